@@ -3,11 +3,8 @@
 find_package(Threads REQUIRED)
 find_package(PkgConfig REQUIRED)
 
-# Compiles a target with the precompiled header of Asio. GCC takes it only for code that is compiled alike:
-# executables, too, as position-independent as the libraries for which it was made.
+# Compiles a target with the precompiled header of Asio.
 function(kadenza_precompile_asio name)
-  set_target_properties(${name} PROPERTIES POSITION_INDEPENDENT_CODE OFF)
-  target_compile_options(${name} PRIVATE -fPIC)
   target_precompile_headers(${name} REUSE_FROM kadenza_boost)
 endfunction()
 
