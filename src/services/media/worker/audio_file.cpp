@@ -21,6 +21,10 @@ using core::Errc;
 /// Stands for all of them: the container says how the samples lie.
 constexpr auto kPcm = AV_CODEC_ID_FIRST_AUDIO;
 
+/// What FFmpeg allocates and hands to its FLAC parser at a time. Its own 1 KiB makes a song take 1.7 times as
+/// long; more gains nothing, and slows down silence, of which thousands of frames fit in.
+constexpr int kFlacReadBytes = 8 * 1024;
+
 struct CodecFormat {
   Container container;
   AVCodecID codec;
@@ -103,7 +107,10 @@ core::Result<void> AudioFile::open_container() {
   context->max_streams = 16;
   const auto* const demuxer = demuxer_of(container_);
   context->format_whitelist = av_strdup(demuxer->name);
-  const int opened = avformat_open_input(&context, nullptr, demuxer, nullptr);
+  AVDictionary* options = nullptr;
+  av_dict_set_int(&options, "raw_packet_size", kFlacReadBytes, 0);
+  const int opened = avformat_open_input(&context, nullptr, demuxer, &options);
+  av_dict_free(&options);
   context_.reset(opened < 0 ? nullptr : context);
   if (opened < 0) return media_failure(opened, "the file is cut, or its headers are broken");
   // FFmpeg's MP3 demuxer goes on to sum up the whole file when it finds no Xing header to check by the sum.
