@@ -100,8 +100,8 @@ struct Failover::Outcome {
   bool hopeless() const { return final || (poor && !is_elsewhere_better(poor->status())); }
   /// What is told when there is no answer. That a node does not know somebody else's log-in says nothing when
   /// the node that does know it was not reached.
-  core::Result<Response> best(bool has_own_login) && {
-    const bool stranger = poor && poor->status() == 401 && !has_own_login;
+  core::Result<Response> best(bool logged_in_somewhere) && {
+    const bool stranger = poor && poor->status() == 401 && logged_in_somewhere;
     if (error && (final || !poor || stranger)) return std::unexpected(std::move(*error));
     if (poor) return std::move(*poor);
     return core::fail(core::Errc::kUnavailable, "No server is known.");
@@ -230,7 +230,7 @@ core::Task<core::Result<Response>> Failover::send(Request& request, Wanted wante
     if (outcome.answer) co_return std::move(*outcome.answer);
     std::optional<core::Duration> pause;
     if (!outcome.hopeless()) pause = rounds.next(clock_.now() - began, outcome.retry_after, random_);
-    if (!pause) co_return std::move(outcome).best(request.has_own_login);
+    if (!pause) co_return std::move(outcome).best(!request.has_own_login && book_.has_any_token());
     boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor, *pause);
     co_await timer.async_wait(boost::asio::use_awaitable);
   }

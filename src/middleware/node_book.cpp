@@ -41,6 +41,10 @@ const std::string& NodeBook::token_for(std::size_t index) const {
   return has_own_token(index) ? nodes_[index].token : nodes_[nodes_[index].origin].token;
 }
 
+bool NodeBook::has_any_token() const {
+  return std::ranges::any_of(nodes_, [](const KnownNode& node) { return !node.token.empty(); });
+}
+
 bool NodeBook::learn(const Endpoint& endpoint, std::size_t teacher) {
   if (!may_teach(nodes_[teacher].endpoint, endpoint)) return false;
   const std::size_t origin = nodes_[teacher].origin;

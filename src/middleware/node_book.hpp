@@ -46,6 +46,7 @@ class NodeBook {
   /// The token to show to this node: of its own log-in, else of the node through which it was met.
   const std::string& token_for(std::size_t index) const;
   bool has_own_token(std::size_t index) const { return !nodes_[index].token.empty(); }
+  bool has_any_token() const;
 
   /// Takes over what node `teacher` says of its network: true when this is a new node. Never one without TLS
   /// from one with it, nor an address of this very machine from one on another. A given node without a

@@ -106,6 +106,14 @@ TEST(FailoverTest, SomebodyElsesLogInDoesNotHideThatTheNodeIsDead) {
   EXPECT_NE(get(nodes).find(dead), std::string::npos) << get(nodes);
 }
 
+TEST(FailoverTest, ADeadNodeDoesNotHideThatThereIsNoLogInAtAll) {
+  ScriptedServer alive(always("401 Unauthorized", "log in"));
+  auto known = servers(dead_url() + "," + alive.url());
+  for (Server& server : known) server.token.clear();
+  Failover nodes(std::move(known), patient());
+  EXPECT_EQ(get(nodes), "401 log in");
+}
+
 TEST(FailoverTest, GoesOnUntilTheAnswerIsTheWantedOne) {
   ScriptedServer first(always("200 OK", "a"));
   ScriptedServer second(always("202 Accepted", "b"));
