@@ -10,6 +10,7 @@
 #include "core/clock.hpp"
 #include "core/music_library.hpp"
 #include "core/network.hpp"
+#include "core/quota.hpp"
 #include "views/http_options.hpp"
 #include "views/metrics.hpp"
 #include "views/site.hpp"
@@ -33,8 +34,8 @@ struct Environment {
   Metrics metrics;
   std::atomic<bool> ready{false};
   std::atomic<bool> stopping{false};
-  std::atomic<std::size_t> uploads{0};       ///< under way
-  std::atomic<std::size_t> unread_bytes{0};  ///< of answers in memory that their peers still take
+  core::Quota uploads{options.limits.uploads};  ///< under way, by user
+  std::atomic<std::size_t> unread_bytes{0};     ///< of answers in memory that their peers still take
 };
 
 }  // namespace kadenza::views

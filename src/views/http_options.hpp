@@ -34,7 +34,8 @@ struct HttpLimits {
   std::uint64_t body_rate = 1024;
   std::size_t connections = 8192;
   std::size_t connections_per_address = 4096;
-  std::size_t uploads = 64;               ///< under way at once; each holds a buffer of 1 MiB
+  /// Under way at once, of one user at most four fifths (core::Quota); each holds a buffer of 1 MiB.
+  std::size_t uploads = 80;
   std::size_t unread_bytes = 256u << 20;  ///< of answers in memory (lists, covers) that nobody has read yet
 };
 

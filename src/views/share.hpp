@@ -10,19 +10,16 @@ namespace kadenza::views {
 class Share {
  public:
   /// `taken`: by all of them; outlives this.
-  Share(std::atomic<std::size_t>& taken, std::size_t size)
-      : taken_(taken), size_(size), total_(taken.fetch_add(size) + size) {}
+  Share(std::atomic<std::size_t>& taken, std::size_t size) : taken_(taken), size_(size) {
+    taken_.fetch_add(size_);
+  }
   Share(const Share&) = delete;
   Share& operator=(const Share&) = delete;
   ~Share() { taken_.fetch_sub(size_); }
 
-  /// Of all of them, with this one.
-  std::size_t total() const noexcept { return total_; }
-
  private:
   std::atomic<std::size_t>& taken_;
   const std::size_t size_;
-  const std::size_t total_;
 };
 
 }  // namespace kadenza::views

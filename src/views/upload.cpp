@@ -9,7 +9,6 @@
 #include "views/answer.hpp"
 #include "views/handlers.hpp"
 #include "views/multipart.hpp"
-#include "views/share.hpp"
 
 namespace kadenza::views {
 
@@ -209,8 +208,8 @@ class Receiver {
 }  // namespace
 
 core::Task<Response> post_song(Environment& environment, Request& request) {
-  const Share slot(environment.uploads, 1);
-  if (slot.total() > environment.options.limits.uploads) {
+  const auto place = environment.uploads.take(request.principal->user);
+  if (!place) {
     // 503: another node may have a place; the code tells those who know one node only to wait for theirs.
     auto busy = problem(http::status::service_unavailable, core::to_string(Errc::kTooManyRequests),
                         "Too many uploads are under way at once; try again in a moment.");

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // POST /api/v1/songs in all its forms.
+#include <list>
+
 #include "core/sha256.hpp"
 #include "unit/views/server_fixture.hpp"
 
@@ -249,6 +251,17 @@ TEST_F(Uploads, AreLimitedInNumber) {
   const auto second = post(kSongs, kFile);
   EXPECT_EQ(second.result_int(), 503U);
   EXPECT_EQ(second.count("Retry-After"), 1U);
+}
+
+TEST_F(Uploads, OfOneUserLeaveAPlaceForAnother) {
+  options.limits.uploads = 5;
+  start();
+  std::list<testing::HttpClient> unfinished;
+  for (int i = 0; i < 4; ++i)
+    unfinished.emplace_back(port()).send(request("POST", kSongs, "Content-Length: 1000\r\n"));
+  ASSERT_TRUE(eventually([&] { return library->uploads_alive == 4; }));
+  EXPECT_EQ(post(kSongs, kFile).result_int(), 503U);
+  EXPECT_EQ(post(kSongs, kFile, "", "admin").result_int(), 201U);
 }
 
 }  // namespace

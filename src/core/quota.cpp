@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "core/quota.hpp"
+
+#include <mutex>
+#include <set>
+
+namespace kadenza::core {
+
+struct Quota::State {
+  static constexpr std::size_t kHeldPerFree = 4;
+
+  explicit State(std::size_t all) : places(all) {}
+
+  const std::size_t places;
+  std::mutex mutex;                   ///< guards owners
+  std::multiset<std::string> owners;  ///< of each place that is taken
+};
+
+Quota::Quota(std::size_t places) : state_(std::make_shared<State>(places)) {}
+
+Quota::Place Quota::take(const std::string& owner) {
+  std::unique_lock lock(state_->mutex);
+  auto& owners = state_->owners;
+  if (owners.count(owner) >= State::kHeldPerFree * (state_->places - owners.size())) return nullptr;
+  const auto taken = owners.insert(owner);
+  lock.unlock();
+  auto give_back = [state = state_, taken](const void*) {
+    const std::lock_guard guard(state->mutex);
+    state->owners.erase(taken);
+  };
+  return {state_.get(), std::move(give_back)};
+}
+
+}  // namespace kadenza::core
