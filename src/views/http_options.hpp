@@ -33,7 +33,7 @@ struct HttpLimits {
   /// Bytes a second that a body must bring, on the average of the time that this node waits for it.
   std::uint64_t body_rate = 1024;
   std::size_t connections = 8192;
-  std::size_t connections_per_address = 4096;
+  std::size_t connections_per_address = 4096;  ///< an IPv6 network counts as one: core::source_of()
   /// Under way at once, of one user at most four fifths (core::Quota); each holds a buffer of 1 MiB.
   std::size_t uploads = 80;
   std::size_t unread_bytes = 256u << 20;  ///< of answers in memory (lists, covers) that nobody has read yet

@@ -13,6 +13,7 @@
 
 #include "core/await_tuple.hpp"
 #include "core/log.hpp"
+#include "core/source.hpp"
 #include "core/spawn.hpp"
 #include "views/connection.hpp"
 #include "views/tls_context.hpp"
@@ -153,7 +154,7 @@ bool HttpServer::State::admit(const asio::ip::address& peer) {
   const auto& limits = environment.options.limits;
   const std::lock_guard lock(mutex);
   if (environment.stopping || admitted >= limits.connections) return false;
-  auto& of_peer = per_address[peer];
+  auto& of_peer = per_address[core::source_of(peer)];
   if (of_peer >= limits.connections_per_address) return false;
   ++of_peer;
   ++admitted;
@@ -166,7 +167,7 @@ void HttpServer::State::leave(const Connection* connection, const asio::ip::addr
   const std::lock_guard lock(mutex);
   connections.erase(connection);
   --admitted;
-  const auto found = per_address.find(peer);
+  const auto found = per_address.find(core::source_of(peer));
   if (--found->second == 0) per_address.erase(found);
 }
 

@@ -6,17 +6,6 @@
 
 namespace kadenza::distributed::rpc {
 
-namespace ip = boost::asio::ip;
-
-ip::address source_of(const ip::address& address) {
-  if (!address.is_v6()) return address;
-  const auto v6 = address.to_v6();
-  if (v6.is_v4_mapped()) return ip::make_address_v4(ip::v4_mapped, v6);
-  auto bytes = v6.to_bytes();
-  std::fill(bytes.begin() + 8, bytes.end(), 0);
-  return ip::address_v6(bytes);
-}
-
 bool FairPlaces::take(const Source& source, Holder holder, core::Instant now) {
   if (taken_.size() >= options_.places) {
     std::map<Source, std::size_t> counts;

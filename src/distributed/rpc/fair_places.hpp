@@ -11,10 +11,6 @@
 
 namespace kadenza::distributed::rpc {
 
-/// Whom connections count as coming from: an IPv4 address, however it was reached, or an IPv6 network of 64
-/// bits, which is the least that one household or machine has to itself.
-boost::asio::ip::address source_of(const boost::asio::ip::address& address);
-
 /// A few places for connections of whom nothing is known yet. When all are taken, a source that has many
 /// gives one up for a source that has fewer, and whoever has had his for long gives way to anybody, since
 /// nodes that mean well may come from the same address as one that does not. Pure; one owner.

@@ -16,6 +16,7 @@
 
 #include "core/await_tuple.hpp"
 #include "core/log.hpp"
+#include "core/source.hpp"
 #include "core/spawn.hpp"
 #include "distributed/rpc/fair_places.hpp"
 #include "distributed/rpc/server_connection.hpp"
@@ -147,7 +148,7 @@ void RpcServer::State::take(tcp::socket socket) {
   error_code error;
   const auto remote = socket.remote_endpoint(error);
   if (error || stopping) return;
-  const auto source = source_of(remote.address());
+  const auto source = core::source_of(remote.address());
   const auto executor = socket.get_executor();
   const auto connection = std::make_shared<ServerConnection>(std::move(socket), shared, shared_from_this());
   {

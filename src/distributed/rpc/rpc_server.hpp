@@ -22,7 +22,7 @@ namespace kadenza::distributed::rpc {
 /// What others may hold open or send.
 struct RpcLimits {
   std::size_t connections = 1024;            ///< of members
-  std::size_t connections_per_source = 256;  ///< of members and of strangers; see source_of()
+  std::size_t connections_per_source = 256;  ///< of members and of strangers; see core::source_of()
   std::size_t handshakes = 64;               ///< under way at once; shared fairly, see FairPlaces
   std::uint32_t calls_per_connection = 128;  ///< under way at once
   std::size_t message_bytes = peers::kMessageBytesMax;

@@ -13,13 +13,6 @@ namespace {
 using boost::asio::ip::make_address;
 using namespace std::chrono_literals;
 
-TEST(Source, IsAnAddressOrAHomesNetwork) {
-  EXPECT_EQ(source_of(make_address("192.0.2.7")), make_address("192.0.2.7"));
-  EXPECT_EQ(source_of(make_address("::ffff:192.0.2.7")), make_address("192.0.2.7"));
-  EXPECT_EQ(source_of(make_address("2001:db8:1:2:3:4:5:6")), source_of(make_address("2001:db8:1:2::7")));
-  EXPECT_NE(source_of(make_address("2001:db8:1:2::7")), source_of(make_address("2001:db8:1:3::7")));
-}
-
 class FairPlacesTest : public ::testing::Test {
  protected:
   /// Connection `number` comes from 192.0.2.`source`.

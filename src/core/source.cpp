@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "core/source.hpp"
+
+#include <algorithm>
+
+namespace kadenza::core {
+
+namespace ip = boost::asio::ip;
+
+ip::address source_of(const ip::address& address) {
+  if (!address.is_v6()) return address;
+  const auto v6 = address.to_v6();
+  if (v6.is_v4_mapped()) return ip::make_address_v4(ip::v4_mapped, v6);
+  auto bytes = v6.to_bytes();
+  std::fill(bytes.begin() + 8, bytes.end(), 0);
+  return ip::address_v6(bytes);
+}
+
+}  // namespace kadenza::core
