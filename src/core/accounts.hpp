@@ -49,8 +49,9 @@ class Accounts {
   virtual ~Accounts() = default;
 
   /// kUnauthenticated for a wrong name or password, in the same time for both; kTooManyRequests after
-  /// repeated failures.
-  virtual Task<Result<Session>> log_in(std::string user, std::string password, Deadline deadline) = 0;
+  /// repeated failures from the same `source`: where the attempt comes from (source_of()), as text.
+  virtual Task<Result<Session>> log_in(std::string user, std::string password, std::string source,
+                                       Deadline deadline) = 0;
   /// Exchanges a one-time sign-in code (from a link) for a session; works once.
   virtual Task<Result<Session>> redeem(std::string code, Deadline deadline) = 0;
   /// A new one-time sign-in code for the principal, valid for kOneTimeCodeLifetime.

@@ -140,6 +140,7 @@ core::Task<bool> Connection::answer_one() {
   const auto& message = parser_->get();
   Request request{.method = message.method(), .fields = message.base(), .body = *this};
   request.deadline = began + environment_.options.timeouts.call;
+  request.peer = peer_.address();
   request.from_loopback = from_loopback();
   Dispatched done{{}, "none"};
   auto target = parse_target(message.target());

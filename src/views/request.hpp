@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include <boost/asio/ip/address.hpp>
 #include <boost/beast/http/fields.hpp>
 #include <boost/beast/http/verb.hpp>
 #include <boost/json/object.hpp>
@@ -46,6 +47,7 @@ struct Request {
   core::Instant deadline{};                  ///< for calls of the library
   std::string_view token;                    ///< as presented; may be empty
   std::optional<core::Principal> principal;  ///< set on routes that need a log-in
+  boost::asio::ip::address peer;
   bool from_loopback = false;
 
   std::optional<std::string_view> field(http::field name) const;

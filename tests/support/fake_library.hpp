@@ -269,7 +269,7 @@ class FakeLibrary final : public core::MusicLibrary {
 /// Tokens "listener", "uploader", "admin" are valid and name their role; the password of each is "secret".
 class FakeAccounts final : public core::Accounts {
  public:
-  core::Task<core::Result<core::Session>> log_in(std::string user, std::string password,
+  core::Task<core::Result<core::Session>> log_in(std::string user, std::string password, std::string,
                                                  core::Deadline) override {
     if (password == "again") co_return core::fail(core::Errc::kTooManyRequests, "Too many failed log-ins.");
     auto principal = authenticate(user);
@@ -278,8 +278,8 @@ class FakeAccounts final : public core::Accounts {
     co_return core::Session{user, *principal, core::WallTime(std::chrono::seconds(2'000'000'000))};
   }
   core::Task<core::Result<core::Session>> redeem(std::string code, core::Deadline deadline) override {
-    if (code != "code") return log_in("", "", deadline);
-    return log_in("listener", "secret", deadline);
+    if (code != "code") return log_in("", "", "", deadline);
+    return log_in("listener", "secret", "", deadline);
   }
   core::Task<core::Result<std::string>> one_time_code(core::Principal, core::Deadline) override {
     co_return "code";

@@ -1,5 +1,9 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Who may come in: local token, password, bearer tokens."""
+import contextlib
+import http.client
+import json
+import re
 import stat
 
 import pytest
@@ -108,3 +112,21 @@ def test_guessing_is_slowed_down(new_node):
                               timeout=60).status_code for n in range(12)]
     assert set(statuses) == {401, 429}
     assert node.json("/session")["user"] == user, "who is logged in stays so"
+
+
+@pytest.mark.parametrize(("stranger", "owner"), [
+    ({"address": "127.0.0.2"}, {"address": "127.0.0.3"}),
+    ({"forwarded_for": "192.0.2.1, 2001:db8::66"}, {"forwarded_for": "192.0.2.1"}),
+], ids=["directly", "behind a proxy"])
+def test_a_stranger_s_guesses_do_not_lock_the_owner_out(new_node, stranger, owner):
+    node = new_node()
+
+    def log_in(password, address="127.0.0.1", forwarded_for=None):
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", node.port, 60, (address, 0))) as connection:
+            connection.request("POST", "/api/v1/session", json.dumps({"user": "admin", "password": password}),
+                               {"X-Forwarded-For": forwarded_for} if forwarded_for else {})
+            return connection.getresponse().status
+
+    password = re.search(r"password (\S+)", node.log())[1]
+    assert any(log_in("a guess", **stranger) == 429 for _ in range(12))
+    assert log_in(password, **owner) == 201

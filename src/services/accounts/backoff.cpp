@@ -5,23 +5,32 @@
 
 namespace kadenza::services::accounts {
 
-core::Duration Backoff::wait(const std::string& name, core::Instant now) const {
-  const auto entry = names_.find(name);
-  return entry == names_.end() ? core::Duration::zero() : entry->second.open_again - now;
+std::string Backoff::Entry::counted_as(const std::string& source) const {
+  return by_source.size() < kSourcesMax || by_source.contains(source) ? source : "all others";
 }
 
-void Backoff::failed(const std::string& name, core::Instant now) {
+core::Duration Backoff::wait(const std::string& name, const std::string& source, core::Instant now) const {
+  const auto entry = names_.find(name);
+  if (entry == names_.end()) return core::Duration::zero();
+  const auto& by_source = entry->second.by_source;
+  const auto failures = by_source.find(entry->second.counted_as(source));
+  return failures == by_source.end() ? core::Duration::zero() : failures->second.open_again - now;
+}
+
+void Backoff::failed(const std::string& name, const std::string& source, core::Instant now) {
   auto [entry, fresh] = names_.try_emplace(name);
   if (fresh) {
     entry->second.age = by_age_.insert(by_age_.end(), name);
   } else {
     by_age_.splice(by_age_.end(), by_age_, entry->second.age);
   }
-  Entry& state = entry->second;
-  ++state.failures;
-  if (state.failures >= kFreeFailures) {
-    const unsigned doublings = std::min(state.failures - kFreeFailures, 6u);
-    state.open_again = now + std::min<core::Duration>(kFirstWait * (1u << doublings), kLongestWait);
+  auto& by_source = entry->second.by_source;
+  std::erase_if(by_source, [now](const auto& old) { return now - old.second.open_again >= kMemory; });
+  Failures& failures = by_source[entry->second.counted_as(source)];
+  failures.open_again = now;
+  if (++failures.count >= kFreeFailures) {
+    const unsigned doublings = std::min(failures.count - kFreeFailures, 6u);
+    failures.open_again += std::min<core::Duration>(kFirstWait * (1u << doublings), kLongestWait);
   }
   if (names_.size() > kNamesMax) {
     names_.erase(by_age_.front());
@@ -29,7 +38,14 @@ void Backoff::failed(const std::string& name, core::Instant now) {
   }
 }
 
-void Backoff::succeeded(const std::string& name) {
+void Backoff::succeeded(const std::string& name, const std::string& source) {
+  const auto entry = names_.find(name);
+  if (entry == names_.end()) return;
+  entry->second.by_source.erase(source);
+  if (entry->second.by_source.empty()) forget(name);
+}
+
+void Backoff::forget(const std::string& name) {
   const auto entry = names_.find(name);
   if (entry == names_.end()) return;
   by_age_.erase(entry->second.age);

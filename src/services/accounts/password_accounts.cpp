@@ -2,7 +2,6 @@
 #include "services/accounts/password_accounts.hpp"
 
 #include <algorithm>
-#include <atomic>
 #include <deque>
 #include <mutex>
 #include <utility>
@@ -13,6 +12,7 @@
 #include <fmt/format.h>
 
 #include "core/blocking.hpp"
+#include "core/quota.hpp"
 #include "core/sha256.hpp"
 #include "services/accounts/backoff.hpp"
 #include "services/accounts/sessions.hpp"
@@ -26,7 +26,7 @@ constexpr std::size_t kGeneratedPasswordBytes = 10;
 constexpr std::size_t kNameBytesMax = 64;
 constexpr std::size_t kTokenTextMax = 128;
 constexpr std::size_t kCodesPerUserMax = 8;
-constexpr std::size_t kWaitingLogInsMax = 16;
+constexpr std::size_t kWaitingLogInsMax = 20;
 constexpr std::chrono::minutes kCodeLifetime = core::kOneTimeCodeLifetime;
 
 core::Error wrong_credentials() {
@@ -61,7 +61,8 @@ struct PasswordAccounts::State : std::enable_shared_from_this<State> {
 
   void renew_later(const core::Digest& token);
   core::Result<core::Session> open_session(core::Principal principal);
-  core::Result<core::Session> log_in(const std::string& user, std::string_view password);
+  core::Result<core::Session> log_in(const std::string& user, std::string_view password,
+                                     const std::string& source);
   std::string any_hash() const;
 
   const std::shared_ptr<AccountBook> book;
@@ -69,7 +70,7 @@ struct PasswordAccounts::State : std::enable_shared_from_this<State> {
   const boost::asio::any_io_executor hashing;  ///< a strand: one password at a time
   const std::string local_token;
   const core::Digest local_token_hash;
-  std::atomic<std::size_t> waiting_log_ins = 0;
+  core::Quota waiting_log_ins{kWaitingLogInsMax};  ///< by source
 
   mutable std::mutex mutex;  ///< guards backoff and codes; never held while hashing or writing
   Backoff backoff;
@@ -95,10 +96,11 @@ core::Result<core::Session> PasswordAccounts::State::open_session(core::Principa
 }
 
 core::Result<core::Session> PasswordAccounts::State::log_in(const std::string& name,
-                                                            std::string_view password) {
+                                                            std::string_view password,
+                                                            const std::string& source) {
   {
     const std::lock_guard lock(mutex);
-    const core::Duration wait = backoff.wait(name, config.clock->now());
+    const core::Duration wait = backoff.wait(name, source, config.clock->now());
     if (wait > core::Duration::zero()) {
       return core::fail(core::Errc::kTooManyRequests,
                         fmt::format("Too many wrong passwords for this name. Try again in {} s.",
@@ -111,10 +113,10 @@ core::Result<core::Session> PasswordAccounts::State::log_in(const std::string& n
   {
     const std::lock_guard lock(mutex);
     if (!user || !right) {
-      backoff.failed(name, config.clock->now());
+      backoff.failed(name, source, config.clock->now());
       return std::unexpected(wrong_credentials());
     }
-    backoff.succeeded(name);
+    backoff.succeeded(name, source);
   }
   return open_session({user->name, user->role});
 }
@@ -149,7 +151,7 @@ core::Result<void> PasswordAccounts::set_password(std::string_view name, std::st
   KADENZA_TRY(std::string hash, hash_password(password, state_->config.cost));
   KADENZA_TRY_VOID(state_->book->set_password(name, std::move(hash)));
   const std::lock_guard lock(state_->mutex);
-  state_->backoff.succeeded(std::string(name));
+  state_->backoff.forget(std::string(name));
   return {};
 }
 
@@ -168,17 +170,17 @@ core::Task<void> PasswordAccounts::spread() {
 }
 
 core::Task<core::Result<core::Session>> PasswordAccounts::log_in(std::string user, std::string password,
-                                                                 core::Deadline) {
+                                                                 std::string source, core::Deadline) {
   std::shared_ptr<State> state = state_;
   if (user.size() > kNameBytesMax || password.size() > kPasswordBytesMax) {
     co_return core::fail(core::Errc::kInvalidArgument, "The name or the password is too long.");
   }
-  const std::shared_ptr<void> place(nullptr, [state](void*) { state->waiting_log_ins.fetch_sub(1); });
-  if (state->waiting_log_ins.fetch_add(1) >= kWaitingLogInsMax) {
+  const auto place = state->waiting_log_ins.take(source);
+  if (!place) {
     co_return core::fail(core::Errc::kTooManyRequests,
                          "Too many people are logging in at this moment. Try again in a few seconds.");
   }
-  auto work = [state, place, user, password] { return state->log_in(user, password); };
+  auto work = [state, place, user, password, source] { return state->log_in(user, password, source); };
   auto session = co_await core::run_on(state->hashing, std::move(work));
   if (session) co_await state->book->spread();
   co_return session;

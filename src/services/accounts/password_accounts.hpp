@@ -53,7 +53,7 @@ class PasswordAccounts : public core::Accounts {
   /// Waits until the nodes that can be reached know what the calls above have written; not for long.
   core::Task<void> spread();
 
-  core::Task<core::Result<core::Session>> log_in(std::string user, std::string password,
+  core::Task<core::Result<core::Session>> log_in(std::string user, std::string password, std::string source,
                                                  core::Deadline deadline) override;
   core::Task<core::Result<core::Session>> redeem(std::string code, core::Deadline deadline) override;
   core::Task<core::Result<std::string>> one_time_code(core::Principal principal,

@@ -129,7 +129,7 @@ class Cluster {
     return world.engine.now() - start;
   }
   Result<core::Session> log_in(std::size_t i, std::string user, std::string secret) {
-    return world.wait(node(i).accounts->log_in(std::move(user), std::move(secret), kNever));
+    return world.wait(node(i).accounts->log_in(std::move(user), std::move(secret), "home", kNever));
   }
 
   World world;
@@ -350,7 +350,7 @@ TEST(ClusterAccounts, ANodeThatWasAloneTakesItsUsersAlong) {
   ASSERT_TRUE(alone);
   const std::string password = (*alone)->take_generated_password().value_or("");
   ASSERT_TRUE((*alone)->create_user("ana", "long enough", core::Role::kUploader));
-  const auto session = cluster.world.wait((*alone)->log_in("ana", "long enough", kNever));
+  const auto session = cluster.world.wait((*alone)->log_in("ana", "long enough", "home", kNever));
   ASSERT_TRUE(session);
 
   auto document = ClusterDocument::create(node.options(), kCluster, Settings{});
@@ -360,7 +360,7 @@ TEST(ClusterAccounts, ANodeThatWasAloneTakesItsUsersAlong) {
   ASSERT_TRUE(accounts);
   EXPECT_FALSE((*accounts)->take_generated_password());
   EXPECT_EQ((*accounts)->authenticate(session->token)->role, core::Role::kUploader);
-  EXPECT_TRUE(cluster.world.wait((*accounts)->log_in("admin", password, kNever)));
+  EXPECT_TRUE(cluster.world.wait((*accounts)->log_in("admin", password, "home", kNever)));
 }
 
 TEST(Settings, WhatDoesNotFitTogetherIsRefusedWithItsNumbers) {

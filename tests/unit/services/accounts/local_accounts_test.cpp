@@ -56,7 +56,7 @@ class LocalAccountsTest : public ::testing::Test {
     return core::spawn_future(pool_.get_executor(), std::move(task)).get();
   }
   core::Result<core::Session> log_in(const std::string& user, const std::string& password) {
-    return run(accounts_->log_in(user, password, core::Instant::max()));
+    return run(accounts_->log_in(user, password, "home", core::Instant::max()));
   }
   std::string content() const {
     std::ifstream in(folder_ / "accounts");
