@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstdlib>
 #include <exception>
 #include <filesystem>
 #include <fstream>
@@ -76,10 +77,16 @@ inline pid_t media_process() {
   return -1;
 }
 
+/// This build's kadenza-media, unless the environment names another's.
+inline std::filesystem::path media_program() {
+  const char* const another = std::getenv("KADENZA_MEDIA");
+  return another != nullptr ? another : KADENZA_MEDIA;
+}
+
 /// A service on the real kadenza-media, or on `program`.
 class MediaTest : public ::testing::Test {
  protected:
-  static MediaOptions options(std::filesystem::path program = KADENZA_MEDIA) {
+  static MediaOptions options(std::filesystem::path program = media_program()) {
     MediaOptions options;
     options.program = std::move(program);
     return options;

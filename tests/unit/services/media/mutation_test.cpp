@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-// Ten thousand mutated real files through the workers, one process each, as in production: every one gets an
+// Ten thousand mutated real files through the workers: every one gets an
 // answer, and the service is as well afterwards as before.
 #include <array>
 #include <random>
