@@ -6,10 +6,21 @@
 #include <boost/json/parse.hpp>
 #include <fmt/format.h>
 
+#include "core/source.hpp"
+
 namespace kadenza::views {
 
 using core::Errc;
 using core::fail;
+
+std::string Request::source() const {
+  const auto [first, end] = fields.equal_range("X-Forwarded-For");
+  std::string_view list;
+  if (from_loopback && first != end) list = std::prev(end)->value();
+  boost::system::error_code none;
+  const auto client = boost::asio::ip::make_address(list.substr(list.find_last_of(", \t") + 1), none);
+  return core::source_of(none ? peer : client).to_string();
+}
 
 std::optional<std::string_view> Request::field(http::field name) const {
   for (const auto& field : fields)  // they are few: Beast's search by text takes ten times as long

@@ -50,6 +50,9 @@ struct Request {
   boost::asio::ip::address peer;
   bool from_loopback = false;
 
+  /// Whom it counts as coming from (core::source_of()). Behind a reverse proxy on this machine that is the
+  /// last address of X-Forwarded-For: the proxy wrote that one, the client may have made up those before it.
+  std::string source() const;
   std::optional<std::string_view> field(http::field name) const;
   /// The first parameter of this name; of route parameters only.
   std::optional<std::string_view> parameter(std::string_view name) const;

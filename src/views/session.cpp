@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Log-in, log-out, one-time codes.
-#include "core/source.hpp"
 #include "views/answer.hpp"
 #include "views/handlers.hpp"
 #include "views/http_date.hpp"
@@ -26,17 +25,6 @@ core::Result<Credentials> credentials_of(const boost::json::object& object) {
   return credentials;
 }
 
-/// Behind a reverse proxy on this machine it is the last address of X-Forwarded-For: the proxy wrote that
-/// one, the client may have made up those before it.
-boost::asio::ip::address client_of(const Request& request) {
-  const auto [first, end] = request.fields.equal_range("X-Forwarded-For");
-  if (!request.from_loopback || first == end) return request.peer;
-  const std::string_view list = std::prev(end)->value();
-  boost::system::error_code malformed;
-  const auto client = boost::asio::ip::make_address(list.substr(list.find_last_of(", \t") + 1), malformed);
-  return malformed ? request.peer : client;
-}
-
 core::Task<core::Result<core::Session>> log_in(Environment& environment, Request& request) {
   auto object = co_await read_json(request.body, environment.options.limits.json_bytes);
   if (!object) co_return std::unexpected(std::move(object).error());
@@ -44,7 +32,7 @@ core::Task<core::Result<core::Session>> log_in(Environment& environment, Request
   if (!credentials) co_return std::unexpected(std::move(credentials).error());
   if (credentials->code)
     co_return co_await environment.accounts.redeem(std::move(*credentials->code), request.deadline);
-  auto source = core::source_of(client_of(request)).to_string();
+  auto source = request.source();
   co_return co_await environment.accounts.log_in(
       std::move(*credentials->user), std::move(*credentials->password), std::move(source), request.deadline);
 }

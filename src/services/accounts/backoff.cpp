@@ -5,7 +5,10 @@
 
 namespace kadenza::services::accounts {
 
-std::string Backoff::Entry::counted_as(const std::string& source) const {
+std::string Backoff::counted_as(const std::string& name, const std::string& source) const {
+  const auto familiar = familiar_.find(name);
+  if (familiar != familiar_.end() && std::ranges::count(familiar->second, source) > 0) return source;
+  const auto& by_source = names_.at(name).by_source;
   return by_source.size() < kSourcesMax || by_source.contains(source) ? source : "all others";
 }
 
@@ -13,7 +16,7 @@ core::Duration Backoff::wait(const std::string& name, const std::string& source,
   const auto entry = names_.find(name);
   if (entry == names_.end()) return core::Duration::zero();
   const auto& by_source = entry->second.by_source;
-  const auto failures = by_source.find(entry->second.counted_as(source));
+  const auto failures = by_source.find(counted_as(name, source));
   return failures == by_source.end() ? core::Duration::zero() : failures->second.open_again - now;
 }
 
@@ -26,7 +29,7 @@ void Backoff::failed(const std::string& name, const std::string& source, core::I
   }
   auto& by_source = entry->second.by_source;
   std::erase_if(by_source, [now](const auto& old) { return now - old.second.open_again >= kMemory; });
-  Failures& failures = by_source[entry->second.counted_as(source)];
+  Failures& failures = by_source[counted_as(name, source)];
   failures.open_again = now;
   if (++failures.count >= kFreeFailures) {
     const unsigned doublings = std::min(failures.count - kFreeFailures, 6u);
@@ -39,6 +42,11 @@ void Backoff::failed(const std::string& name, const std::string& source, core::I
 }
 
 void Backoff::succeeded(const std::string& name, const std::string& source) {
+  auto& familiar = familiar_[name];
+  std::erase(familiar, source);
+  if (familiar.size() == kSourcesMax) familiar.erase(familiar.begin());
+  familiar.push_back(source);
+
   const auto entry = names_.find(name);
   if (entry == names_.end()) return;
   entry->second.by_source.erase(source);

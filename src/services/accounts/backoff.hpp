@@ -6,16 +6,17 @@
 #include <map>
 #include <string>
 #include <unordered_map>
+#include <vector>
 
 #include "core/clock.hpp"
 
 namespace kadenza::services::accounts {
 
 /// Slows down guessing: after a few failures in a row for a name, the source that they came from must wait,
-/// twice as long after each further one. Other sources need not, so a stranger cannot lock the name's owner
-/// out; but only kSourcesMax of them are told apart, and all further ones wait together, so many addresses
-/// are worth little. Names that do not exist are treated alike, so that waiting tells nothing. Pure; one
-/// owner.
+/// twice as long after each further one. Only kSourcesMax sources are told apart, and all further ones wait
+/// together, so that many addresses are worth little; those from which the name has logged in lately never
+/// wait for others' failures. Names that do not exist are treated alike, so that waiting tells nothing. Pure;
+/// one owner.
 class Backoff {
  public:
   static constexpr unsigned kFreeFailures = 5;
@@ -43,10 +44,13 @@ class Backoff {
   struct Entry {
     std::map<std::string, Failures> by_source;
     std::list<std::string>::iterator age;
-
-    /// The source itself, or what stands for all that found no room.
-    std::string counted_as(const std::string& source) const;
   };
+
+  /// The source itself, or what stands for all that found no room. `name` must have an entry.
+  std::string counted_as(const std::string& name, const std::string& source) const;
+
+  /// Where each user has logged in from, the latest last; at most kSourcesMax.
+  std::unordered_map<std::string, std::vector<std::string>> familiar_;
   std::unordered_map<std::string, Entry> names_;
   std::list<std::string> by_age_;  ///< front: failed longest ago
 };

@@ -15,6 +15,26 @@ namespace {
 
 using Query = std::vector<std::pair<std::string, std::string>>;
 
+std::string source_of_request(const char* peer, std::initializer_list<const char*> forwarded_for) {
+  struct NoBody final : RequestBody {
+    core::Task<core::Result<std::size_t>> read(std::span<std::uint8_t>) override { co_return 0U; }
+    std::optional<std::uint64_t> length() const override { return 0; }
+    core::Result<void> limit(std::uint64_t) override { return {}; }
+  } body;
+  http::fields fields;
+  for (const char* line : forwarded_for) fields.insert("X-Forwarded-For", line);
+  const auto address = boost::asio::ip::make_address(peer);
+  return Request{.fields = fields, .body = body, .peer = address, .from_loopback = address.is_loopback()}
+      .source();
+}
+
+TEST(SourceOfARequest, IsWhatAProxyOnThisMachineWroteElseThePeer) {
+  EXPECT_EQ(source_of_request("2001:db8::66", {}), "2001:db8::");
+  EXPECT_EQ(source_of_request("192.0.2.66", {"192.0.2.1"}), "192.0.2.66");
+  EXPECT_EQ(source_of_request("127.0.0.1", {"192.0.2.1", "192.0.2.2,192.0.2.66"}), "192.0.2.66");
+  EXPECT_EQ(source_of_request("127.0.0.1", {"192.0.2.1, unknown"}), "127.0.0.1");
+}
+
 TEST(ParseTarget, DecodesSegmentsAndParameters) {
   const auto target = parse_target("/api/v1/genres/AC%2FDC?q=coraz%C3%B3n+x%2By&empty=&q=2");
   ASSERT_TRUE(target);

@@ -57,6 +57,16 @@ TEST(Backoff, AThousandSourcesGetNoMoreGuessesThanAFew) {
   EXPECT_EQ(guesses, (Backoff::kSourcesMax + 1) * Backoff::kFreeFailures);
 }
 
+TEST(Backoff, AFamiliarSourceWaitsForItsOwnFailuresOnly) {
+  Backoff backoff;
+  backoff.succeeded("ana", "home");
+  for (int i = 0; i < 1000; ++i) backoff.failed("ana", std::to_string(i), kNow);
+  EXPECT_EQ(backoff.wait("ana", "hotel", kNow), Backoff::kLongestWait);
+  EXPECT_LE(backoff.wait("ana", "home", kNow), core::Duration::zero());
+  for (unsigned i = 0; i < Backoff::kFreeFailures; ++i) backoff.failed("ana", "home", kNow);
+  EXPECT_EQ(backoff.wait("ana", "home", kNow), Backoff::kFirstWait);
+}
+
 TEST(Backoff, SourcesOfLongAgoMakeRoom) {
   Backoff backoff;
   for (std::size_t i = 0; i < Backoff::kSourcesMax; ++i) backoff.failed("ana", std::to_string(i), kNow);

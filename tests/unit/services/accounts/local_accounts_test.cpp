@@ -3,9 +3,12 @@
 
 #include <atomic>
 #include <fstream>
+#include <future>
 #include <iterator>
 #include <thread>
+#include <vector>
 
+#include <boost/asio/io_context.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <boost/asio/use_future.hpp>
 #include <gtest/gtest.h>
@@ -143,6 +146,21 @@ TEST_F(LocalAccountsTest, GuessingIsSlowedDownEvenForTheRightPassword) {
   EXPECT_TRUE(log_in("admin", password_));
   for (int i = 0; i < 5; ++i) (void)log_in("nobody", "wrong guess");
   EXPECT_EQ(log_in("nobody", "wrong guess").error().code, core::Errc::kTooManyRequests);
+}
+
+TEST_F(LocalAccountsTest, AFloodOfLogInsLeavesAPlaceForAnotherSource) {
+  boost::asio::io_context loop;  // of one thread: all ask before the first is answered
+  const auto begin = [&](const std::string& user, const std::string& source) {
+    return core::spawn_future(loop.get_executor(),
+                              accounts_->log_in(user, password_, source, core::Instant::max()));
+  };
+  std::vector<std::future<core::Result<core::Session>>> flood;
+  for (int i = 0; i < 100; ++i) flood.push_back(begin(std::to_string(i), "stranger"));
+  auto owner = begin("admin", "home");
+  loop.run();
+  EXPECT_EQ(flood.back().get().error().code, core::Errc::kTooManyRequests);
+  EXPECT_TRUE(owner.get());
+  pool_.join();  // before the loop goes, to which it has answered
 }
 
 TEST_F(LocalAccountsTest, ACodeWorksOnceAndNotForLong) {
