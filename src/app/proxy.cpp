@@ -7,11 +7,14 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/signal_set.hpp>
+#include <boost/json/object.hpp>
+#include <boost/json/serialize.hpp>
 #include <fmt/format.h>
 
 #include "app/logging.hpp"
 #include "core/log.hpp"
 #include "core/spawn.hpp"
+#include "interface/console.hpp"
 #include "interface/i18n.hpp"
 #include "interface/sentences.hpp"
 #include "middleware/proxy/proxy.hpp"
@@ -29,13 +32,19 @@ int proxy(const interface::ProxyOptions& options) {
                                                 .http = {.authorities = options.authorities, .timeouts = {}},
                                                 .memory = middleware::NodeMemory::of_user(),
                                                 .upload_limit = options.upload_limit});
-  if (auto started = proxy.start(options.listen.host, options.listen.port); !started) {
+  const auto started = proxy.start(options.listen.host, options.listen.port);
+  if (options.json) {
+    const auto answer = started ? boost::json::object{{"url", proxy.url()}}
+                                : boost::json::object{{"error", interface::error_json(started.error())}};
+    fmt::print("{}\n", boost::json::serialize(answer));
+  } else if (started) {
+    fmt::print("{}\n", trf("Kadenza's proxy is ready: give apps the address {}", proxy.url()));
+  } else {
     fmt::print(stderr, "kadenza: {}\n",
                trf("the proxy cannot start: {}", interface::translated(started.error().detail)));
-    return EXIT_FAILURE;
   }
-  fmt::print("{}\n", trf("Kadenza's proxy is ready: give apps the address {}", proxy.url()));
   std::fflush(stdout);
+  if (!started) return EXIT_FAILURE;
 
   asio::signal_set signals(loop, SIGINT, SIGTERM);
   signals.async_wait([&](const boost::system::error_code& error, int) {

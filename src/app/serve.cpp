@@ -8,6 +8,9 @@
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/signal_set.hpp>
+#include <boost/json/object.hpp>
+#include <boost/json/serialize.hpp>
+#include <boost/json/value_from.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <malloc.h>
@@ -18,6 +21,7 @@
 #include "app/logging.hpp"
 #include "app/node.hpp"
 #include "core/log.hpp"
+#include "interface/console.hpp"
 #include "interface/i18n.hpp"
 #include "interface/sentences.hpp"
 
@@ -54,7 +58,20 @@ void announce(Node& node, const std::filesystem::path& data) {
             data.string()));
   }
   show_generated_password(node);
-  std::fflush(stdout);
+}
+
+void announce_in_json(Node& node, const core::Result<void>& started) {
+  boost::json::object answer;
+  if (started) {
+    answer["urls"] = boost::json::value_from(node.public_urls());
+    answer["listens"] = boost::json::value_from(node.urls());
+    if (const auto endpoint = node.network_endpoint()) answer["rpc"] = *endpoint;
+    answer["new_cluster"] = node.began_cluster();
+  } else {
+    answer["error"] = interface::error_json(started.error());
+  }
+  if (const auto password = node.take_generated_password()) answer["admin_password"] = *password;
+  fmt::print("{}\n", boost::json::serialize(answer));
 }
 
 /// Waits for the end: SIGTERM or SIGINT stops the node in order, a second one at once; SIGHUP reads the
@@ -98,13 +115,18 @@ int serve(const interface::ServeOptions& options) {
 
   // There is one way out: the one by which its owner ends it, too.
   Node node(options.threads, [] { ::kill(::getpid(), SIGTERM); });
-  if (const auto started = node.start(options); !started) {
+  const auto started = node.start(options);
+  if (options.json) {
+    announce_in_json(node, started);
+  } else if (started) {
+    announce(node, options.data);
+  } else {
     fmt::print(stderr, "kadenza: {}\n",
                trf("the node cannot start: {}", interface::translated(started.error().detail)));
     show_generated_password(node);
-    return EXIT_FAILURE;
   }
-  announce(node, options.data);
+  std::fflush(stdout);
+  if (!started) return EXIT_FAILURE;
   wait_for_signals(node);
   std::signal(SIGINT, SIG_DFL);
   std::signal(SIGTERM, SIG_DFL);

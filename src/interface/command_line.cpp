@@ -91,6 +91,10 @@ void CommandLine::add_server_options(CLI::App& command) {
 
 void CommandLine::add_client_options(CLI::App& command) {
   add_server_options(command);
+  add_json(command);
+}
+
+void CommandLine::add_json(CLI::App& command) {
   command.add_flag("--json", client.json, tr("Answer in JSON, for programs"));
 }
 
@@ -119,6 +123,7 @@ void CommandLine::add_proxy() {
   auto* limit = proxy->add_option("--upload-limit", proxy_.upload_limit, tr("Refuse larger uploads"));
   settings_.add(*proxy, *limit->type_name(tr("SIZE"))->capture_default_str(), "proxy.upload-limit");
   add_logging(*proxy);
+  add_json(*proxy);
   add_server_options(*proxy);
 }
 
@@ -155,6 +160,7 @@ void CommandLine::add_serve() {
           tr("N"))
       ->check(CLI::Range(1U, 256U));
   add_logging(*serve);
+  add_json(*serve);
   add_config(*serve);
 }
 
@@ -354,7 +360,7 @@ void CommandLine::add_node_options(CLI::App& command) {
   auto* data = command.add_option("--data", serve_.data, tr("Data folder of the running node"));
   data->type_name(tr("FOLDER"))->default_str(default_data_folder().string());
   settings_.add(command, *data, "serve.data");
-  command.add_flag("--json", client.json, tr("Answer in JSON, for programs"));
+  add_json(command);
   add_config(command);
 }
 
@@ -593,6 +599,7 @@ core::Result<ProxyOptions> CommandLine::proxy_options() const {
   if (!client.authorities.empty()) options.authorities = client.authorities;
   options.log_level = log_level();
   options.log_format = log_format();
+  options.json = client.json;
   return options;
 }
 
@@ -625,6 +632,7 @@ core::Result<ServeOptions> CommandLine::serve_options() const {
   options.insecure_http = serve_.insecure_http;
   options.log_level = log_level();
   options.log_format = log_format();
+  options.json = client.json;
   options.threads = serve_.threads > 0 ? serve_.threads : std::max(1U, std::thread::hardware_concurrency());
   KADENZA_TRY_VOID(check_serve_options(options));
   return options;

@@ -175,6 +175,7 @@ class CommandLine {
   void add_node_options(CLI::App& command);
   void add_server_options(CLI::App& command);
   void add_client_options(CLI::App& command);
+  void add_json(CLI::App& command);
   void add_logging(CLI::App& command);
   void add_config(CLI::App& command);
   void add_https_options();

@@ -106,13 +106,13 @@ std::string describe(const core::Error& error) {
   return fault ? fmt::format("{}: {}", category(error.code), sentence) : sentence;
 }
 
+boost::json::object error_json(const core::Error& error) {
+  return {{"code", core::to_string(error.code)}, {"detail", valid_utf8(error.detail)}};
+}
+
 void print_error(Console& console, const core::Error& error, bool json) {
   if (json) {
-    boost::json::object inner;
-    inner["code"] = core::to_string(error.code);
-    inner["detail"] = valid_utf8(error.detail);
-    boost::json::object outer;
-    outer["error"] = std::move(inner);
+    const boost::json::object outer{{"error", error_json(error)}};
     console.out << boost::json::serialize(outer) << '\n';
     return;
   }

@@ -8,6 +8,10 @@
 
 #include "core/error.hpp"
 
+namespace boost::json {
+class object;
+}
+
 namespace kadenza::interface {
 
 /// Where a command writes. Results go to `out`, everything else to `err`.
@@ -36,6 +40,8 @@ ExitCode exit_code(core::Errc code);
 
 /// The error's sentence in the person's language; what it is before it, if it is a fault.
 std::string describe(const core::Error& error);
+/// {"code","detail"}
+boost::json::object error_json(const core::Error& error);
 /// "kadenza: …" on `err`, or as {"error":{"code","detail"}} on `out` for programs.
 void print_error(Console& console, const core::Error& error, bool json);
 /// The same for what a command ends with, with the advice to log in where that is missing,

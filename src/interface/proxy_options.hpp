@@ -20,6 +20,7 @@ struct ProxyOptions {
   std::uint64_t upload_limit = 0;                    ///< bytes
   core::log::Level log_level = core::log::Level::kInfo;
   LogFormat log_format = LogFormat::kText;
+  bool json = false;  ///< how the start went is said in one line of JSON
 };
 
 }  // namespace kadenza::interface

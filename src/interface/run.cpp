@@ -33,15 +33,15 @@ ExitCode not_understood(Console& console, const CLI::ParseError& error, bool jso
 
 int run_serve(const CommandLine& line, Console& console, const Commands& commands) {
   const core::Result<ServeOptions> options = line.serve_options();
-  if (!options) return static_cast<int>(misused(console, options.error(), false));
+  if (!options) return static_cast<int>(misused(console, options.error(), line.client.json));
   return commands.serve(*options);
 }
 
 int run_proxy(const CommandLine& line, Console& console, const Commands& commands) {
   core::Result<ProxyOptions> options = line.proxy_options();
-  if (!options) return static_cast<int>(misused(console, options.error(), false));
+  if (!options) return static_cast<int>(misused(console, options.error(), line.client.json));
   auto servers = known_servers(line.client, middleware::TokenStore::of_user());
-  if (!servers) return static_cast<int>(misused(console, servers.error(), false));
+  if (!servers) return static_cast<int>(misused(console, servers.error(), line.client.json));
   options->servers = std::move(*servers);
   return commands.proxy(*options);
 }

@@ -78,6 +78,7 @@ struct ServeOptions {
   std::vector<std::string> https_domains;  ///< that a new web authority may certify besides private ones
   core::log::Level log_level = core::log::Level::kInfo;
   LogFormat log_format = LogFormat::kText;
+  bool json = false;           ///< how the start went is said in one line of JSON
   bool insecure_http = false;  ///< plain HTTP may leave this machine
   unsigned threads = 0;        ///< of the HTTP server; never 0 once checked
 };

@@ -119,19 +119,12 @@ std::string kinds_of(const std::map<std::string, std::size_t>& left_out) {
   return kinds.size() > kShown ? text + ", …" : text;
 }
 
-json::object json_of(const core::Error& error) {
-  json::object object;
-  object["code"] = core::to_string(error.code);
-  object["detail"] = valid_utf8(error.detail);
-  return object;
-}
-
 json::object json_of(const UploadResult& result) {
   json::object object;
   object["path"] = valid_utf8(result.path.string());
   object["outcome"] = name_of(result.kind);
   if (result.kind == UploadResult::Kind::kRefused) {
-    object["error"] = json_of(result.error);
+    object["error"] = error_json(result.error);
   } else {
     object["song"] = result.song.json;
     object["searchable"] = result.searchable;
@@ -247,7 +240,7 @@ void UploadReport::print_json(Console& console) const {
   object["left_out"] = std::move(others);
   object["bytes"] = bytes;
   object["seconds"] = time.count();
-  if (stopped) object["stopped"] = json_of(*stopped);
+  if (stopped) object["stopped"] = error_json(*stopped);
   json::array array;
   for (const UploadResult& result : results) array.push_back(json_of(result));
   object["files"] = std::move(array);

@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """The command line's own behaviour: exit codes, help, languages, servers, log-in, completion."""
+import contextlib
 import json
 import re
 import stat
 import subprocess
 
 import pytest
+import requests
 from kadenza import BINARY, free_port, run_cli
 
 OK, FAILED, USAGE, UNREACHABLE, NOT_LOGGED_IN = 0, 1, 2, 3, 4
@@ -161,6 +163,31 @@ def test_spanish(node, next_tune, tmp_path):
     assert "Ejemplos" in node.cli("--help", env={"LC_ALL": "", "LANG": "C", "LANGUAGE": "es", "LC_MESSAGES": "es_AR.UTF-8"}).stdout
     assert "Examples" in node.cli("--help", env={"LC_ALL": "C", "LANG": "es_ES.UTF-8"}).stdout
     assert "Examples" in node.cli("--help", env={"LC_ALL": "", "LANG": "de_DE.UTF-8"}).stdout
+
+
+@contextlib.contextmanager
+def announced(command, environment):
+    """Runs a server with --json; gives its one line of output."""
+    with subprocess.Popen([*command, "--json"], stdout=subprocess.PIPE, env=environment) as process:
+        try:
+            yield json.loads(process.stdout.readline())
+        finally:
+            process.terminate()
+        assert process.stdout.read() == b""
+    assert process.returncode == OK
+
+
+def test_servers_tell_programs_where_they_are_and_the_first_password(new_node):
+    node = new_node(start=False)
+    proxy_command = [BINARY, "proxy", "--listen", f"127.0.0.1:{free_port()}", "--server", node.url]
+    with announced(node.command(), node.environment()) as first, announced(proxy_command, node.environment()) as proxy:
+        login = {"user": "admin", "password": first.pop("admin_password")}
+        assert requests.post(f"{proxy['url']}/api/v1/session", json=login, timeout=60).status_code == 201
+        for command in (node.command(), proxy_command):
+            twin = run_cli(*command[1:], "--json", env=node.environment())
+            assert twin.returncode == FAILED and json.loads(twin.stdout)["error"]["detail"]
+    with announced(node.command(), node.environment()) as second:
+        assert first == second == {"urls": [node.url], "listens": [node.url], "new_cluster": False}
 
 
 # What is typed before Tab, and all that is offered then. The current folder holds a file, song.mp3.
