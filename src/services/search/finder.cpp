@@ -2,20 +2,38 @@
 #include "services/search/finder.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace kadenza::services::search {
+namespace {
+
+/// Of any tier but the first.
+std::pair<MatchKind, std::size_t> match_and_field(Tier tier) {
+  const auto number = static_cast<unsigned>(tier) - 1;
+  return {static_cast<MatchKind>(number / 3), number % 3};
+}
+
+}  // namespace
 
 std::vector<Found> Finder::find(RowKind kind, std::size_t limit, Tier from,
                                 std::optional<catalogue::Position> at) {
   std::vector<Found> found;
+  // A row belongs to the best of its tiers only. On a first page all rows of better tiers are among those
+  // found, and the index need not be asked for them again.
+  const bool first_page = from == Tier::kWholeTitle && !at;
   for (auto number = static_cast<unsigned>(from); number < kTiers && found.size() < limit; ++number) {
     const auto here = static_cast<Tier>(number);
-    const auto stream = tier(kind, here);
+    auto stream = tier(kind, here);
+    if (!first_page)
+      stream = without(std::move(stream), [this, kind, here] { return better_than(kind, here); });
     if (!stream) continue;
     const bool resume = at && here == from;
     std::uint64_t document = resume ? document_id(kind, *at) : 0;
-    while (found.size() < limit && (document = stream->seek(document)) != Stream::kEnd)
-      found.push_back({here, position_of(kind, static_cast<Xapian::docid>(document++))});
+    while (found.size() < limit && (document = stream->seek(document)) != Stream::kEnd) {
+      const auto position = position_of(kind, static_cast<Xapian::docid>(document++));
+      if (std::ranges::find(found, position, &Found::position) == found.end())
+        found.push_back({here, position});
+    }
   }
   return found;
 }
@@ -26,20 +44,21 @@ StreamPtr Finder::whole(RowKind kind) {
 
 StreamPtr Finder::tier(RowKind kind, Tier tier) {
   if (tier == Tier::kWholeTitle) return whole(kind);
-  const auto number = static_cast<unsigned>(tier) - 1;
-  const auto match = static_cast<MatchKind>(number / 3);
-  const std::size_t field = number % 3;
-  if (field >= fields_of(kind) || !may_match(match)) return nullptr;
-  // A row belongs to the best of its tiers only; in each kind of match, more fields find more.
-  return without(matches(kind, match, field), [this, kind, match, field] {
-    std::vector<StreamPtr> better;
-    better.push_back(whole(kind));
-    if (field > 0) better.push_back(matches(kind, match, field - 1));
-    if (match != MatchKind::kExact)
-      better.push_back(
-          matches(kind, static_cast<MatchKind>(static_cast<unsigned>(match) - 1), fields_of(kind) - 1));
-    return any_of(std::move(better));
-  });
+  const auto [match, field] = match_and_field(tier);
+  return field < fields_of(kind) && may_match(match) ? matches(kind, match, field) : nullptr;
+}
+
+StreamPtr Finder::better_than(RowKind kind, Tier tier) {
+  if (tier == Tier::kWholeTitle) return nullptr;
+  const auto [match, field] = match_and_field(tier);
+  // In each kind of match, more fields find more.
+  std::vector<StreamPtr> better;
+  better.push_back(whole(kind));
+  if (field > 0) better.push_back(matches(kind, match, field - 1));
+  if (match != MatchKind::kExact)
+    better.push_back(
+        matches(kind, static_cast<MatchKind>(static_cast<unsigned>(match) - 1), fields_of(kind) - 1));
+  return any_of(std::move(better));
 }
 
 StreamPtr Finder::matches(RowKind kind, MatchKind match, std::size_t field) {

@@ -36,7 +36,9 @@ class Finder {
 
  private:
   StreamPtr whole(RowKind kind);
+  /// The rows that are good enough for the tier; some may belong to a better one.
   StreamPtr tier(RowKind kind, Tier tier);
+  StreamPtr better_than(RowKind kind, Tier tier);
   /// Rows in which all words are found, in fields up to `field`.
   StreamPtr matches(RowKind kind, MatchKind match, std::size_t field);
   StreamPtr word(RowKind kind, std::size_t index, MatchKind match, std::size_t field);
