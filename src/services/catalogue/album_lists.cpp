@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -34,8 +35,13 @@ constexpr std::string_view kYearUpSql =
     KADENZA_ALBUM_LIST "(l.year, l.album) > (?2, ?3) AND l.year <= ?4 ORDER BY l.year, l.album";
 constexpr std::string_view kYearDownSql =
     KADENZA_ALBUM_LIST "(l.year, l.album) < (?2, ?3) AND l.year >= ?4 ORDER BY l.year DESC, l.album DESC";
-constexpr std::string_view kOrdinalSql = KADENZA_ALBUM_LIST "l.ordinal = ?2";
 #undef KADENZA_ALBUM_LIST
+/// ?2 is a JSON array. A statement for each album would spend as long on opening the tables as on reading
+/// them.
+constexpr std::string_view kOrdinalsSql = "SELECT " KADENZA_ALBUM_COLUMNS
+                                          " FROM json_each(?2) AS wanted CROSS JOIN album_lists AS l CROSS "
+                                          "JOIN albums ON albums.position = l.album "
+                                          "WHERE l.genre = ?1 AND l.ordinal = wanted.value";
 
 struct List {
   std::int64_t genre = kAllAlbums;
@@ -140,11 +146,15 @@ Result<Page<Album>> shuffled(Connection& connection, const List& list, const Alb
   KADENZA_TRY(auto next, RandomPlace::of(request.page, name, list.size));
   const Permutation order(request.seed, next.size);
   PageFiller<Album> filler(name, request.page.limit);
-  while (next.place < next.size && !filler.full()) {
-    Query query(connection, kOrdinalSql, list.genre, order.at(next.place++));
-    if (!query.step()) continue;  // the list has become shorter since its first page
-    KADENZA_TRY(auto row, read_album(query));
-    filler.take(std::move(row.item), next.cursor());
+  // More than once only when the list has become shorter since its first page.
+  for (std::size_t room = request.page.limit; room > 0 && next.place < next.size;) {
+    std::vector<std::uint64_t> ordinals;
+    while (ordinals.size() < room && next.place < next.size) ordinals.push_back(order.at(next.place++));
+    const auto wanted = fmt::format("[{}]", fmt::join(ordinals, ","));
+    for (Query query(connection, kOrdinalsSql, list.genre, wanted); query.step(); --room) {
+      KADENZA_TRY(auto row, read_album(query));
+      filler.take(std::move(row.item), next.cursor());
+    }
   }
   return filler.finish(next.place < next.size);
 }

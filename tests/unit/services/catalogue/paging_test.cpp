@@ -261,6 +261,8 @@ TEST_F(ListPlans, NoListSortsOrScans) {
       std::string plan;
       Query query(connection, "EXPLAIN QUERY PLAN " + sql);
       while (query.step()) plan += query.text(3) + "\n";
+      // No table: the ordinals of one page, given as a parameter and gone through once.
+      if (plan.starts_with("SCAN wanted VIRTUAL TABLE")) plan.erase(0, plan.find('\n'));
       EXPECT_THAT(plan, Not(HasSubstr("TEMP B-TREE"))) << sql;
       EXPECT_THAT(plan, Not(HasSubstr("SCAN"))) << sql;
       ++lists;
