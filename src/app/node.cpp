@@ -179,7 +179,6 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
   KADENZA_TRY_VOID(start_control(options));
   KADENZA_TRY_VOID(wait_for(https->prepare()));
   KADENZA_TRY_VOID(start_http(options));
-  leave_local_tokens();  // before anybody hears that this node is ready
   if (music) music->announce_http(public_urls);
   if (network && network->expects_others()) {
     core::spawn(io.get_executor(), ready_when_joined());
@@ -282,7 +281,9 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
   for (auto& loop : http_loops) loops.push_back(loop.executor());
   http = std::make_unique<views::HttpServer>(std::move(loops), std::move(dependencies),
                                              std::move(http_settings));
-  KADENZA_TRY_VOID(http->start());
+  KADENZA_TRY_VOID(http->listen());
+  leave_local_tokens();  // who is refused with the token of the last start looks for the new one at once
+  http->start();
   public_urls = app::public_urls(options, http->addresses());
   listening = true;
   https->keep([this] { return http->reload_tls(); });

@@ -87,7 +87,7 @@ struct HttpServer::State : std::enable_shared_from_this<State> {
 
   const std::vector<asio::any_io_executor> loops;
   Environment environment;
-  std::vector<BoundAddress> addresses;               ///< fixed once start() has answered
+  std::vector<BoundAddress> addresses;               ///< fixed once listen() has answered
   std::vector<std::unique_ptr<Acceptor>> acceptors;  ///< likewise; one of each loop for each address
 
   std::mutex mutex;  ///< guards what follows
@@ -240,7 +240,7 @@ HttpServer::HttpServer(std::vector<asio::any_io_executor> loops, HttpDependencie
 
 HttpServer::~HttpServer() = default;
 
-core::Result<void> HttpServer::start() {
+core::Result<void> HttpServer::listen() {
   std::signal(SIGPIPE, SIG_IGN);  // sendfile and OpenSSL cannot be told MSG_NOSIGNAL
   const auto& options = state_->environment.options;
   KADENZA_TRY_VOID(reload_tls());
@@ -253,12 +253,15 @@ core::Result<void> HttpServer::start() {
       return listening;
     }
   }
-  state_->environment.ready = options.ready;
+  return {};
+}
+
+void HttpServer::start() {
+  state_->environment.ready = state_->environment.options.ready;
   state_->accepting = state_->acceptors.size();
   for (const auto& acceptor : state_->acceptors)
     core::spawn(acceptor->acceptor.get_executor(),
                 [state = state_, &acceptor] { return state->accept(*acceptor); });
-  return {};
 }
 
 std::vector<BoundAddress> HttpServer::addresses() const {

@@ -62,9 +62,12 @@ class HttpServer {
   /// Nothing of the server may be running any more: stop() has answered, or its io_context is stopped.
   ~HttpServer();
 
-  /// Binds and starts to accept. On an error (address in use, bad certificate) nothing is left open.
-  core::Result<void> start();
+  /// Takes the addresses; who connects waits for start(). On an error (address in use, bad certificate)
+  /// nothing is left open.
+  core::Result<void> listen();
   std::vector<BoundAddress> addresses() const;
+  /// Begins to answer. Once, after listen().
+  void start();
 
   /// What /readyz says; HttpOptions::ready from start() on unless set otherwise, false once stop() began.
   void set_ready(bool ready);

@@ -3,7 +3,9 @@
 import contextlib
 import http.client
 import json
+import os
 import re
+import select
 import stat
 
 import pytest
@@ -33,6 +35,24 @@ def test_the_token_file_is_the_owner_s_alone(node):
     assert stat.S_IMODE(node.token_file.parent.stat().st_mode) & 0o077 == 0
     assert node.token_file.read_text() == node.token + "\n"
     assert len(node.token) >= 40
+
+
+def test_nobody_is_refused_before_the_new_token_can_be_read(new_node):
+    """Who is refused after a restart reads the token file again, once."""
+    node = new_node()
+    old = node.token
+    node.kill()
+    node.token_file.unlink()
+    os.mkfifo(node.token_file)  # the node reads what it replaces: this holds it between its port and its token
+    node.launch()
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", node.port, timeout=20)) as client:
+        with open(node.token_file, "wb"):
+            client.request("GET", "/api/v1/totals", headers={"Authorization": f"Bearer {old}"})
+            answered, _, _ = select.select([client.sock], [], [], 1)
+            node.token_file.unlink()
+        assert not answered
+        assert client.getresponse().status == 401
+    assert node.get("/totals").status_code == 200
 
 
 def test_the_data_folder_is_the_owner_s_alone(node):

@@ -268,10 +268,10 @@ TEST_F(Protocol, SaysWhyItCannotListen) {
   taken.listen = {{"127.0.0.1", port(), false}};
   HttpServer second({loops[0].get_executor()},
                     {*library, accounts, clock, std::make_shared<prometheus::Registry>(), nullptr}, taken);
-  const auto started = second.start();
-  ASSERT_FALSE(started);
-  EXPECT_NE(started.error().detail.find("Address already in use"), std::string::npos)
-      << started.error().detail;
+  const auto listening = second.listen();
+  ASSERT_FALSE(listening);
+  EXPECT_NE(listening.error().detail.find("Address already in use"), std::string::npos)
+      << listening.error().detail;
 }
 
 /// A certificate of its own, with a name to tell it from another.

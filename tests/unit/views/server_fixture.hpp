@@ -39,8 +39,9 @@ class ServerFixture : public ::testing::Test {
         HttpDependencies{*library, accounts, clock, std::make_shared<prometheus::Registry>(), access_log,
                          network, site, web_authority},
         options);
-    const auto started = server->start();
-    ASSERT_TRUE(started) << started.error().detail;
+    const auto listening = server->listen();
+    ASSERT_TRUE(listening) << listening.error().detail;
+    server->start();
     for (auto& loop : loops) {
       work.emplace_back(loop.get_executor());
       threads.emplace_back([&loop] { loop.run(); });
