@@ -135,13 +135,18 @@ def test_refused_files_are_summed_up(home, tmp_path, next_tune, album):
     assert "3 refused" in people.stdout and "1 already there" in people.stdout
 
 
+def wait_under_way(node):
+    """Until more songs are stored than the uploader sends at once: it has heard of one."""
+    wait_until(lambda: node.json("/totals")["songs"] >= 20, "the upload is under way")
+
+
 def test_an_interrupted_upload_goes_on(new_node, tmp_path, next_tune):
     node = new_node()
     for n in range(400):
         (tmp_path / f"{n:03}.mp3").write_bytes(next_tune(seconds=10))
     uploader = subprocess.Popen([BINARY, "upload", tmp_path, "--json"], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
                                 env=node.environment(KADENZA_SERVER=node.url), text=True)
-    wait_until(lambda: node.json("/totals")["songs"] >= 5, "the upload is under way")
+    wait_under_way(node)
     uploader.send_signal(signal.SIGINT)
     output, _ = uploader.communicate(timeout=30)
     assert uploader.returncode == 130
@@ -160,7 +165,7 @@ def test_an_upload_outlasts_a_restart_of_its_node(new_node, tmp_path, next_tune)
         (tmp_path / f"{n:03}.mp3").write_bytes(next_tune(seconds=10))
     uploader = subprocess.Popen([BINARY, "upload", tmp_path, "--json"], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
                                 env=node.environment(KADENZA_SERVER=node.url), text=True)
-    wait_until(lambda: node.json("/totals")["songs"] >= 5, "the upload is under way")
+    wait_under_way(node)
     node.kill()
     assert uploader.poll() is None
     node.start()
