@@ -3,7 +3,9 @@
 import asyncio
 import base64
 import contextlib
+import hashlib
 import http.client
+import itertools
 import os
 import pathlib
 import signal
@@ -69,10 +71,22 @@ class Cluster:
         """The nodes that have the song's audio on disk, whether they live or not."""
         return [node for node in self.nodes if song["audio_hash"] in node.blobs()]
 
+    def members(self):
+        return {raw_id(id_of(node)): node for node in self.nodes}
+
+    def tags_placed_on(self, node):
+        """Title, artist and album of a song of which this node is the first holder; by docs/song-id.md."""
+        members = self.members()
+        for number in itertools.count():
+            tags = {"title": f"tune {number}", "artist": "system test", "album": "placed"}
+            song = hashlib.sha256(b"".join(len(text).to_bytes(4, "big") + text.encode() for text in tags.values()))
+            if order(song.digest(), members)[0] is node:
+                return tags
+
     def wait_placed(self, song):
         """Until those who are to hold the song do, and nobody else: the node through which it was uploaded keeps a copy
         until they all have theirs. Where each node has the same capacity class and runs."""
-        wanted = order(raw_id(song["id"]), {raw_id(id_of(node)): node for node in self.nodes})[:REPLICAS]
+        wanted = order(raw_id(song["id"]), self.members())[:REPLICAS]
         wait_until(lambda: set(self.holders(song)) == set(wanted), f"{song['title']!r} is where it belongs", 60 * SLOWNESS)
         return wanted
 

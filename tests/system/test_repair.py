@@ -202,26 +202,16 @@ def test_both_sides_of_a_partition_write_and_agree_when_it_heals(cluster, next_t
     check_plays(cluster.nodes, uploaded)
 
 
-def is_kept_by(cluster, node, song):
-    """Whether the node alone has the song, once the entry's copy has gone."""
-    try:
-        wait_until(lambda: node in cluster.holders(song), "it gets a copy", 5 * SLOWNESS)
-    except TimeoutError:
-        return False
-    return wait_until(lambda: cluster.holders(song) == [node], "the entry lets its copy go", 60)
-
-
 def test_what_was_played_of_a_record_that_lost_is_not_played_for_the_winner(cluster, next_tune):
     """A node's cache has the later record of a song when a partition heals."""
     cluster.add("--replicas", "1", "--write-quorum", "1", through_a_way=True)
     listens, holds, apart = cluster.grow(3, through_a_way=True)
+    tags = cluster.tags_placed_on(holds)
+    earlier, later = next_tune(seconds=20, **tags), next_tune(seconds=21, **tags)
     with Partition([apart], [listens, holds]):
-        lost = None
-        while lost is None or not is_kept_by(cluster, holds, lost):
-            earlier = next_tune(seconds=20)
-            won = stored_at_last(apart, earlier)
-            later = next_tune(title=won["title"], seconds=21)
-            lost = stored_at_last(listens, later)
+        won = stored_at_last(apart, earlier)
+        lost = stored_at_last(listens, later)
+        wait_until(lambda: cluster.holders(lost) == [holds], "the entry lets its copy go", REPAIR_SECONDS)
         check_plays([listens], [(lost, later)])
     wait_until(lambda: listens.json(f"/songs/{won['id']}") == won, "the earlier record has won", REPAIR_SECONDS)
     wait_until(lambda: listens.audio(won["id"]).status_code == 200, "its holder is in reach", REPAIR_SECONDS)
