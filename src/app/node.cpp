@@ -180,11 +180,6 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
   KADENZA_TRY_VOID(wait_for(https->prepare()));
   KADENZA_TRY_VOID(start_http(options));
   if (music) music->announce_http(public_urls);
-  if (network && network->expects_others()) {
-    core::spawn(io.get_executor(), ready_when_joined());
-  } else {
-    http->set_ready(true);
-  }
   return {};
 }
 
@@ -325,6 +320,14 @@ Node::~Node() {
 
 Result<void> Node::start(const interface::ServeOptions& options) {
   return parts_->start(options);
+}
+
+void Node::become_ready() {
+  if (parts_->network && parts_->network->expects_others()) {
+    core::spawn(parts_->io.get_executor(), parts_->ready_when_joined());
+  } else {
+    parts_->http->set_ready(true);
+  }
 }
 
 std::vector<std::string> Node::urls() const {

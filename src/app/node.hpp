@@ -23,6 +23,8 @@ class Node {
 
   /// Once. What is asked of a node that did not start is only its generated password.
   core::Result<void> start(const interface::ServeOptions& options);
+  /// Lets /readyz say yes: at once, or when the other nodes are met. Once, after start() succeeded.
+  void become_ready();
 
   /// Where it listens.
   std::vector<std::string> urls() const;

@@ -32,6 +32,7 @@ int proxy(const interface::ProxyOptions& options) {
                                                 .http = {.authorities = options.authorities, .timeouts = {}},
                                                 .memory = middleware::NodeMemory::of_user(),
                                                 .upload_limit = options.upload_limit});
+  asio::signal_set signals(loop, SIGINT, SIGTERM);  // who hears that it is ready may stop it at once
   const auto started = proxy.start(options.listen.host, options.listen.port);
   if (options.json) {
     const auto answer = started ? boost::json::object{{"url", proxy.url()}}
@@ -46,7 +47,6 @@ int proxy(const interface::ProxyOptions& options) {
   std::fflush(stdout);
   if (!started) return EXIT_FAILURE;
 
-  asio::signal_set signals(loop, SIGINT, SIGTERM);
   signals.async_wait([&](const boost::system::error_code& error, int) {
     if (error) return;
     signals.clear();  // the next signal is the system's own again

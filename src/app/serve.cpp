@@ -74,9 +74,22 @@ void announce_in_json(Node& node, const core::Result<void>& started) {
   fmt::print("{}\n", boost::json::serialize(answer));
 }
 
+void report_start(Node& node, const interface::ServeOptions& options, const core::Result<void>& started) {
+  if (options.json) {
+    announce_in_json(node, started);
+  } else if (started) {
+    announce(node, options.data);
+  } else {
+    fmt::print(stderr, "kadenza: {}\n",
+               trf("the node cannot start: {}", interface::translated(started.error().detail)));
+    show_generated_password(node);
+  }
+  std::fflush(stdout);
+}
+
 /// Waits for the end: SIGTERM or SIGINT stops the node in order, a second one at once; SIGHUP reads the
-/// certificate again.
-void wait_for_signals(Node& node) {
+/// certificate again. No signal is missed from the call of `when_watching` on.
+void wait_for_signals(Node& node, const std::function<void()>& when_watching) {
   boost::asio::io_context loop;
   boost::asio::signal_set signals(loop, SIGINT, SIGTERM, SIGHUP);
   std::function<void()> next = [&] {
@@ -92,6 +105,7 @@ void wait_for_signals(Node& node) {
     });
   };
   next();
+  when_watching();
   loop.run();
 }
 
@@ -116,18 +130,14 @@ int serve(const interface::ServeOptions& options) {
   // There is one way out: the one by which its owner ends it, too.
   Node node(options.threads, [] { ::kill(::getpid(), SIGTERM); });
   const auto started = node.start(options);
-  if (options.json) {
-    announce_in_json(node, started);
-  } else if (started) {
-    announce(node, options.data);
-  } else {
-    fmt::print(stderr, "kadenza: {}\n",
-               trf("the node cannot start: {}", interface::translated(started.error().detail)));
-    show_generated_password(node);
+  if (!started) {
+    report_start(node, options, started);
+    return EXIT_FAILURE;
   }
-  std::fflush(stdout);
-  if (!started) return EXIT_FAILURE;
-  wait_for_signals(node);
+  wait_for_signals(node, [&] {  // who hears that it is ready may stop it at once
+    node.become_ready();
+    report_start(node, options, started);
+  });
   std::signal(SIGINT, SIG_DFL);
   std::signal(SIGTERM, SIG_DFL);
   core::log::info("stopping: requests under way may finish");
