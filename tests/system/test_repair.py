@@ -211,7 +211,7 @@ def test_what_was_played_of_a_record_that_lost_is_not_played_for_the_winner(clus
     with Partition([apart], [listens, holds]):
         won = stored_at_last(apart, earlier)
         lost = stored_at_last(listens, later)
-        wait_until(lambda: cluster.holders(lost) == [holds], "the entry lets its copy go", REPAIR_SECONDS)
+        wait_until(lambda: cluster.holders(lost) == [holds], "the entry lets its copy go", 60)
         check_plays([listens], [(lost, later)])
     wait_until(lambda: listens.json(f"/songs/{won['id']}") == won, "the earlier record has won", REPAIR_SECONDS)
     wait_until(lambda: listens.audio(won["id"]).status_code == 200, "its holder is in reach", REPAIR_SECONDS)
