@@ -1,14 +1,17 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """The command line's own behaviour: exit codes, help, languages, servers, log-in, completion."""
 import contextlib
+import fcntl
 import json
+import os
 import re
+import socket
 import stat
 import subprocess
 
 import pytest
 import requests
-from kadenza import BINARY, free_port, run_cli
+from kadenza import BINARY, STOP_SECONDS, free_port, run_cli, wait_until
 
 OK, FAILED, USAGE, UNREACHABLE, NOT_LOGGED_IN = 0, 1, 2, 3, 4
 COMMANDS = ["serve", "upload", "search", "get", "network", "lookup", "login", "proxy", "completion"]
@@ -188,6 +191,27 @@ def test_servers_tell_programs_where_they_are_and_the_first_password(new_node):
             assert twin.returncode == FAILED and json.loads(twin.stdout)["error"]["detail"]
     with announced(node.command(), node.environment()) as second:
         assert first == second == {"urls": [node.url], "listens": [node.url], "new_cluster": False}
+
+
+@pytest.mark.parametrize("server", ["node", "proxy"])
+def test_a_server_that_is_stopped_while_it_announces_itself_ends_in_good_order(new_node, server):
+    node = new_node(start=False)
+
+    def listens():
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", node.port)) == 0
+
+    proxy_command = [BINARY, "proxy", "--listen", f"127.0.0.1:{node.port}", "--server", f"http://127.0.0.1:{free_port()}"]
+    command, is_ready = (node.command(), node.is_ready) if server == "node" else (proxy_command, listens)
+    reading, writing = os.pipe()
+    os.write(writing, bytes(fcntl.fcntl(writing, fcntl.F_GETPIPE_SZ)))  # a full pipe holds it in its announcement
+    node.process = subprocess.Popen(command, stdout=writing, env=node.environment(), start_new_session=True)
+    os.close(writing)
+    with open(reading, "rb") as output:
+        wait_until(is_ready, "it is ready")
+        node.process.terminate()
+        output.read()
+    assert node.process.wait(STOP_SECONDS) == OK
 
 
 # What is typed before Tab, and all that is offered then. The current folder holds a file, song.mp3.
