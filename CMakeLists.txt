@@ -5,6 +5,7 @@ list(APPEND CMAKE_MODULE_PATH ${CMAKE_CURRENT_SOURCE_DIR}/cmake)
 include(kadenza_options)
 include(kadenza_proto)
 include(kadenza_targets)
+include(kadenza_unity)
 
 enable_testing()
 add_subdirectory(src)
@@ -23,3 +24,5 @@ if(KADENZA_FUZZ)
   add_subdirectory(tests/fuzz)
   add_subdirectory(tests/lint)
 endif()
+
+kadenza_unify_all(${CMAKE_SOURCE_DIR})

@@ -5,6 +5,7 @@ option(KADENZA_BENCH "Build the benchmarks" OFF)
 option(KADENZA_PLANTED_BUGS "Faults that kadenza-sim can switch on (docs/simulation.md)" OFF)
 option(KADENZA_FUZZ "Build the fuzzers (clang only)" OFF)
 set(KADENZA_SANITIZE "" CACHE STRING "Sanitizers, as for -fsanitize: 'address,undefined' or 'thread'")
+set(KADENZA_UNITY_BATCH 8 CACHE STRING "Files per translation unit in a unity build; 0: all of a target")
 
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)

@@ -4,7 +4,7 @@ find_package(spdlog REQUIRED)
 pkg_check_modules(ICU REQUIRED IMPORTED_TARGET icu-uc)
 
 add_library(kadenza_boost STATIC boost_impl.cpp)
-target_precompile_headers(kadenza_boost PRIVATE boost_pch.hpp)
+target_precompile_headers(kadenza_boost PRIVATE <core/boost_pch.hpp>)
 target_link_libraries(kadenza_boost PUBLIC OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
 
 kadenza_library(kadenza_core
