@@ -10,6 +10,7 @@ import urllib3
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from fixtures import formats, mp3  # noqa: E402
+from hosts import Hosts, why_unavailable  # noqa: E402
 from kadenza import BINARY, REPOSITORY, Node  # noqa: E402
 
 urllib3.disable_warnings()
@@ -68,6 +69,17 @@ def new_node(request, tmp_path_factory):
     make, made = nodes_of(request.node, tmp_path_factory)
     yield make
     end(made)
+
+
+@pytest.fixture
+def hosts(request, tmp_path_factory):
+    """Makes LANs and hosts, in network namespaces that live as long as the test."""
+    if reason := why_unavailable():
+        pytest.skip(f"no network namespaces ({reason}). Run the tests as root, or under: unshare --map-root-user")
+    made = Hosts(tmp_path_factory.mktemp("hosts"), request.node.stash.setdefault(NODES, []))
+    yield made
+    made.close()
+    end(made.nodes)
 
 
 @pytest.fixture(scope="module")
