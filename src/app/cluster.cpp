@@ -125,20 +125,19 @@ Result<void> Cluster::build() {
                                     .clock = options_.clock,
                                     .changed = [this](const auto& keys) { keys_changed(keys); }});
   KADENZA_TRY(enrolment_,
-              enrolment::Enrolment::open(
-                  {.files = files,
-                   .key = options_.standing.key,
-                   .identity = options_.standing.identity,
-                   .authority = options_.standing.authority,
-                   .addresses = token_addresses(options_.network, options_.kademlia->local().port),
-                   .blocking = options_.blocking,
-                   .membership = membership_.get(),
-                   .keys = keys_.get(),
-                   .peers = peers_.get(),
-                   .find_contact = find,
-                   .seeds = [this] { return seeds(); },
-                   .clock = options_.clock,
-                   .changed = [this](const auto& own) { identity_changed(own); }}));
+              enrolment::Enrolment::open({.files = files,
+                                          .key = options_.standing.key,
+                                          .identity = options_.standing.identity,
+                                          .authority = options_.standing.authority,
+                                          .addresses = [this] { return addresses(); },
+                                          .blocking = options_.blocking,
+                                          .membership = membership_.get(),
+                                          .keys = keys_.get(),
+                                          .peers = peers_.get(),
+                                          .find_contact = find,
+                                          .seeds = [this] { return seeds(); },
+                                          .clock = options_.clock,
+                                          .changed = [this](const auto& own) { identity_changed(own); }}));
   web_issuer_ = std::make_unique<enrolment::WebIssuer>(
       enrolment::WebIssuer::Options{.self = self_,
                                     .file = files.web_authority,
@@ -284,12 +283,25 @@ Task<Result<kademlia::Contact>> Cluster::find_contact(core::NodeId id, core::Dea
   co_return fail(Errc::kUnavailable, "The node is not in reach at present.");
 }
 
+std::vector<std::string> Cluster::addresses() const {
+  return token_addresses(options_.network, options_.kademlia->local().port);
+}
+
 /// Whoever starts from these may find nobody else alive, so they include whoever was met just now.
 Task<std::vector<kademlia::Contact>> Cluster::seeds() {
   co_await note_contacts();
   const auto seen = co_await options_.kademlia->snapshot();
-  std::vector<kademlia::Contact> seeds{seen.self};
-  if (!seeds.front().endpoint.usable()) seeds.front().endpoint = options_.kademlia->local();
+  std::vector<kademlia::Contact> seeds;
+  if (seen.self.endpoint.usable()) {
+    seeds.push_back(seen.self);
+  } else if (const auto local = options_.kademlia->local(); local.usable()) {
+    seeds.push_back({self_, local, seen.self.capacity_class});
+  } else {
+    for (const std::string& address : addresses()) {
+      if (const auto endpoint = kademlia::Endpoint::parse(address))
+        seeds.push_back({self_, *endpoint, seen.self.capacity_class});
+    }
+  }
   for (const kademlia::Contact& contact : known_contacts()) {
     if (seeds.size() < kSeedsMax) seeds.push_back(contact);
   }

@@ -91,6 +91,7 @@ class Cluster {
   core::Task<void> look_after_membership();
   core::Task<void> look_after_keys();
   core::Task<void> note_contacts();
+  std::vector<std::string> addresses() const;
   std::vector<distributed::kademlia::Contact> known_contacts() const;
   core::Task<std::vector<distributed::kademlia::Contact>> seeds();
 

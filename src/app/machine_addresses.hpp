@@ -7,7 +7,8 @@
 
 namespace kadenza::app {
 
-/// The machine's addresses that others could reach, IPv4 before IPv6; loopback when there are no others.
+/// The machine's addresses that others could reach, connected interfaces first, IPv4 before IPv6; loopback
+/// when there are no others.
 std::vector<boost::asio::ip::address> machine_addresses(bool v6_too);
 
 }  // namespace kadenza::app

@@ -47,7 +47,8 @@ struct Music::Parts {
   Result<void> open_accounts();
   void open_view();
   void serve_describe();
-  bool keep_own_record();
+  bool keep_own_record(bool met_others);
+  Task<void> publish_own_record();
   Task<void> keep_books(unsigned round);
   void end_when_drained();
 
@@ -93,27 +94,27 @@ Result<void> Music::Parts::open_member() {
   KADENZA_TRY(cache, streaming::SongCache::open({.folder = options.data / "cache"}));
   routing = std::make_unique<KademliaRouting>(options.kademlia);
   auto& document = options.cluster.document();
-  member = std::make_unique<Member>(
-      Member::Parts{.self = options.self,
-                    .peers = options.cluster.peers(),
-                    .routing = *routing,
-                    .songs = options.local.songs(),
-                    .rows = options.local.rows(),
-                    .documents = options.local.documents(),
-                    .cache = cache.get(),
-                    .clock = clock,
-                    .timers = timers,
-                    .random = random,
-                    .executor = options.io,
-                    .blocking = options.blocking,
-                    .settings = document.view()->settings,
-                    .grace = options.grace,
-                    .repair = {.schedule = {.promise = kPromisedGraces * options.grace},
-                               .bytes_per_second = options.repair_rate,
-                               .scrub_every = options.scrub_every},
-                    .is_member = [&document](const core::NodeId& id) { return !document.is_removed(id); },
-                    .enrolled = [&document] { return document.view()->members.size(); },
-                    .on_round = [this](unsigned round) { return keep_books(round); }});
+  member = std::make_unique<Member>(Member::Parts{
+      .self = options.self,
+      .peers = options.cluster.peers(),
+      .routing = *routing,
+      .songs = options.local.songs(),
+      .rows = options.local.rows(),
+      .documents = options.local.documents(),
+      .cache = cache.get(),
+      .clock = clock,
+      .timers = timers,
+      .random = random,
+      .executor = options.io,
+      .blocking = options.blocking,
+      .settings = document.view()->settings,
+      .grace = options.grace,
+      .repair = {.schedule = {.promise = kPromisedGraces * options.grace},
+                 .bytes_per_second = options.repair_rate,
+                 .scrub_every = options.scrub_every},
+      .is_member = [&document](const core::NodeId& id) { return !document.is_removed(id); },
+      .enrolled = [&document, self = options.self.id] { return document.view()->active_members(self); },
+      .on_round = [this](unsigned round) { return keep_books(round); }});
   library = std::make_unique<DistributedLibrary>(options.local, member->replicator(), member->remote_songs());
   return {};
 }
@@ -164,11 +165,11 @@ void Music::Parts::serve_describe() {
 }
 
 /// Writes down where this node's listeners are, once it is listed as a member. True: the others are to know.
-bool Music::Parts::keep_own_record() {
+bool Music::Parts::keep_own_record(bool met_others) {
   auto& document = options.cluster.document();
   const auto shown = document.view();
   const auto listed = std::ranges::find(shown->members, options.self.id, &cluster::Member::id);
-  if (listed == shown->members.end()) return false;
+  if (listed == shown->members.end() || (listed->pending() && !met_others)) return false;
   auto record = listed->record;
   {
     const std::lock_guard lock(urls_mutex);
@@ -183,10 +184,15 @@ bool Music::Parts::keep_own_record() {
   return true;
 }
 
-Task<void> Music::Parts::keep_books(unsigned round) {
-  auto keep = [this] { return keep_own_record(); };
+Task<void> Music::Parts::publish_own_record() {
+  const auto seen = co_await options.kademlia->snapshot();
+  auto keep = [this, joined = seen.joined] { return keep_own_record(joined); };
   const bool changed = co_await core::run_on(options.blocking, std::move(keep));
   if (changed) co_await options.cluster.exchange().spread();
+}
+
+Task<void> Music::Parts::keep_books(unsigned round) {
+  co_await publish_own_record();
   end_when_drained();
   if (round % kRoundsBetweenQuestions == 0) co_await members->ask_all();
 }
@@ -239,6 +245,10 @@ std::optional<std::string> Music::take_generated_password() {
 void Music::announce_http(std::vector<std::string> urls) {
   const std::lock_guard lock(parts_->urls_mutex);
   parts_->http_urls = std::move(urls);
+}
+
+Task<void> Music::complete_join() {
+  return parts_->publish_own_record();
 }
 
 }  // namespace kadenza::app

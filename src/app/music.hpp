@@ -71,6 +71,8 @@ class Music {
 
   /// Where this node's listeners are, for the other members to know.
   void announce_http(std::vector<std::string> urls);
+  /// Tells the members now, instead of within a second, that this node counts towards quorums.
+  core::Task<void> complete_join();
 
  private:
   struct Parts;

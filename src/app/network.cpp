@@ -90,9 +90,11 @@ Result<std::unique_ptr<NodeNetwork>> NodeNetwork::start(Options options) {
     driver.advertise = distributed::rpc::from_asio(advertised.front());
   }
   KADENZA_TRY(driver.seeds, seeds_of(options.network, v6_too, knows_others || !options.seeds.empty()));
-  for (const auto& seed : options.seeds) driver.seeds.push_back(seed.endpoint);
+  for (const auto& seed : options.seeds) {
+    if (seed.endpoint.usable()) driver.seeds.push_back(seed.endpoint);
+  }
   driver.capacity_class = distributed::kademlia::capacity_class(options.capacity);
-  const bool expects_others = knows_others || !driver.seeds.empty();
+  const bool expects_others = knows_others || !driver.seeds.empty() || !options.seeds.empty();
 
   distributed::kademlia::Contact self{options.id, {}, driver.capacity_class};
   const auto advertised_at = driver.advertise;
@@ -114,7 +116,9 @@ core::Task<void> NodeNetwork::joined(core::Duration patience) {
     timer.expires_after(kJoinPoll);
     co_await timer.async_wait(asio::use_awaitable);
   }
-  core::log::warn("no other node answered yet; this node serves what it has, and goes on trying");
+  core::log::warn(
+      "no other node answered yet; this node serves what it has and keeps trying. Check that the RPC port is "
+      "open for UDP and TCP, or name a member with --bootstrap HOST:PORT");
 }
 
 core::Task<void> NodeNetwork::stop() {

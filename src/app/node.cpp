@@ -287,6 +287,7 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
 
 core::Task<void> Node::Parts::ready_when_joined() {
   co_await network->joined(kJoinPatience);
+  co_await music->complete_join();
   http->set_ready(true);
 }
 

@@ -14,6 +14,7 @@
 
 #include "app/data_folder.hpp"
 #include "app/machine_addresses.hpp"
+#include "app/saved_cluster.hpp"
 #include "core/log.hpp"
 #include "core/replace_file.hpp"
 #include "core/spawn.hpp"
@@ -55,16 +56,22 @@ bool is_here(const asio::ip::tcp::endpoint& endpoint) {
   return address.is_loopback() || std::ranges::find(ours, address) != ours.end();
 }
 
-/// `listens_here`: on loopback. A member of which the others hear nothing would only stand in their way.
-core::Task<Result<std::string>> join_at(const core::Clock& clock, bool listens_here, std::string address,
-                                        core::Digest authority, std::string request,
+/// `listen`: where this node will. A member of which the others hear nothing would only stand in their way.
+core::Task<Result<std::string>> join_at(const core::Clock& clock, interface::ListenAddress listen,
+                                        std::string address, core::Digest authority, std::string request,
                                         core::Deadline deadline) {
   KADENZA_CO_TRY(const auto endpoints, resolve(address));
-  if (listens_here && !std::ranges::all_of(endpoints, is_here)) {
+  if (listen.is_loopback() && !std::ranges::all_of(endpoints, is_here)) {
     co_return std::unexpected(interface::listens_to_itself(address));
   }
   Result<std::string> answer = core::fail(core::Errc::kUnavailable, "its name has no address");
+  boost::system::error_code is_a_name;
+  const bool ipv4_only = asio::ip::make_address(listen.host, is_a_name).is_v4() && !is_a_name;
   for (const auto& endpoint : endpoints) {
+    if (ipv4_only && endpoint.address().is_v6()) {
+      answer = core::fail(core::Errc::kUnavailable, "an IPv6 address needs --rpc [::]:4748");
+      continue;
+    }
     const auto to = distributed::rpc::from_asio({endpoint.address(), endpoint.port()});
     const auto executor = co_await asio::this_coro::executor;
     answer =
@@ -106,11 +113,12 @@ std::filesystem::path document_file(const std::filesystem::path& data) {
 
 Result<enrolment::Standing> take_standing(const interface::NetworkOptions& options,
                                           const std::filesystem::path& data, const core::Clock& clock) {
+  KADENZA_TRY(const auto saved, read_saved_document(data));
   asio::io_context io;
-  const bool listens_here = options.listen.is_loopback();
-  enrolment::JoinCall call = [&clock, listens_here](std::string address, core::Digest authority,
-                                                    std::string request, core::Deadline deadline) {
-    return join_at(clock, listens_here, std::move(address), authority, std::move(request), deadline);
+
+  enrolment::JoinCall call = [&clock, &options](std::string address, core::Digest authority,
+                                                std::string request, core::Deadline deadline) {
+    return join_at(clock, options.listen, std::move(address), authority, std::move(request), deadline);
   };
   enrolment::StartOptions start{
       .folder = data, .join = options.join, .name = options.name, .may_begin = options.bootstrap.empty()};
@@ -122,7 +130,10 @@ Result<enrolment::Standing> take_standing(const interface::NetworkOptions& optio
   auto taken = core::spawn_future(io.get_executor(), taking);
   io.run();
   taken.get();
-  if (*standing) log_standing(**standing, options, data);
+  if (*standing) {
+    log_standing(**standing, options, data);
+    repair_seeds((*standing)->identity.seeds, options.join, saved);
+  }
   return std::move(*standing);
 }
 

@@ -27,6 +27,11 @@ std::unexpected<core::Error> full() {
 
 }  // namespace
 
+std::size_t View::active_members(const core::NodeId& self) const {
+  const auto counts = [&](const Member& member) { return member.id != self && !member.pending(); };
+  return 1 + static_cast<std::size_t>(std::ranges::count_if(members, counts));
+}
+
 ClusterDocument::ClusterDocument(Options options, ClusterState state)
     : options_(std::move(options)), state_(std::move(state)), stamps_(crdt::writer_of(options_.self)) {
   // Its own past is trusted: a clock that was set back must not make this node repeat a stamp.

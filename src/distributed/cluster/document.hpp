@@ -27,6 +27,9 @@ struct Member {
   core::NodeId id;
   MemberRecord record;
   std::string authority;  ///< its authority's certificate; empty: it is no issuer
+
+  /// Enrolled, but its join never completed: a node publishes its URLs once it serves and has met a member.
+  bool pending() const noexcept { return record.http_urls.empty() && authority.empty(); }
 };
 
 struct User {
@@ -52,6 +55,9 @@ struct View {
   std::unordered_set<core::NodeId> removed;
   std::unordered_map<std::string, User> users;
   std::unordered_map<core::Digest, Session> sessions;
+
+  /// The members that count towards quorums: `self`, and the others that are not pending.
+  std::size_t active_members(const core::NodeId& self) const;
 };
 
 /// This node's copy of the cluster document (docs/formats/cluster-document.md). Thread-safe: writers come one

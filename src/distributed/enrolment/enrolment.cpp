@@ -125,7 +125,7 @@ Task<Result<identity::JoinToken>> Enrolment::invite(std::string name, std::chron
   };
   auto secret = co_await core::run_on(owner_, std::move(note));
   if (!secret) co_return std::unexpected(std::move(secret).error());
-  co_return identity::JoinToken{issuer->authority->certificate().fingerprint(), options_.addresses, *secret,
+  co_return identity::JoinToken{issuer->authority->certificate().fingerprint(), options_.addresses(), *secret,
                                 std::chrono::floor<std::chrono::seconds>(now + lifetime)};
 }
 

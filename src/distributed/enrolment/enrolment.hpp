@@ -54,8 +54,8 @@ class Enrolment {
     IdentityFiles files;
     std::shared_ptr<const identity::NodeKey> key;
     identity::NodeIdentity identity;
-    std::optional<identity::Authority> authority;  ///< this node is an issuer
-    std::vector<std::string> addresses;            ///< of this node for tokens, "HOST:PORT"
+    std::optional<identity::Authority> authority;         ///< this node is an issuer
+    std::function<std::vector<std::string>()> addresses;  ///< of this node for tokens, "HOST:PORT"
     boost::asio::any_io_executor blocking;
     Membership* membership = nullptr;
     KeyKeeper* keys = nullptr;

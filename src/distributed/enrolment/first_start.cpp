@@ -2,6 +2,7 @@
 #include "distributed/enrolment/first_start.hpp"
 
 #include <algorithm>
+#include <optional>
 #include <utility>
 
 #include <fmt/format.h>
@@ -23,6 +24,7 @@ using identity::ClusterKeys;
 using identity::NodeIdentity;
 
 constexpr std::chrono::seconds kJoinPatience{15};
+constexpr std::chrono::seconds kFirstAttemptTimeout{3};
 
 std::span<const std::uint8_t> as_bytes(const std::string& text) {
   return {reinterpret_cast<const std::uint8_t*>(text.data()), text.size()};
@@ -87,6 +89,51 @@ bool worth_another_address(Errc code) {
   return code == Errc::kUnavailable || code == Errc::kDeadlineExceeded;
 }
 
+struct IssuerReply {
+  std::string address;
+  std::string bytes;
+};
+
+/// A host with several interfaces lists addresses that lead nowhere from here, or to another machine. So each
+/// gets a short attempt first, and those that ran out of time a long one afterwards.
+Task<Result<IssuerReply>> call_issuer(const identity::JoinToken& token, const std::string& request,
+                                      const JoinCall& call, const core::Clock& clock) {
+  std::vector<std::string> attempts = token.addresses;
+  std::string silent;
+  std::optional<core::Error> refusal;
+  for (std::size_t i = 0; i < attempts.size(); ++i) {
+    const std::string address = attempts[i];
+    const bool brief = token.addresses.size() > 1 && i < token.addresses.size();
+    const core::Deadline deadline = clock.now() + (brief ? kFirstAttemptTimeout : kJoinPatience);
+    auto answer = co_await call(address, token.authority, request, deadline);
+    if (answer) co_return IssuerReply{address, std::move(*answer)};
+    if (answer.error().code == Errc::kForbidden) {
+      if (!refusal) refusal = answer.error();
+    } else if (!worth_another_address(answer.error().code)) {
+      co_return std::unexpected(std::move(answer).error());
+    } else if (brief && clock.now() >= deadline) {
+      attempts.push_back(address);
+    } else {
+      silent += fmt::format("{}{} ({})", silent.empty() ? "" : ", ", address, answer.error().detail);
+    }
+  }
+  if (refusal) co_return std::unexpected(std::move(*refusal));
+  co_return fail(Errc::kUnavailable,
+                 fmt::format("The node that made the join token was not found: {}. It has to run, and this "
+                             "machine has to reach its RPC port by TCP.",
+                             silent));
+}
+
+/// The first seed is the issuer, which cannot know which of its addresses works from here.
+void use_issuer_address(std::vector<kademlia::Contact>& seeds, std::string_view address) {
+  const auto endpoint = kademlia::Endpoint::parse(address);
+  if (!endpoint || seeds.empty()) return;
+  kademlia::Contact issuer = seeds.front();
+  issuer.endpoint = *endpoint;
+  std::erase_if(seeds, [&](const kademlia::Contact& seed) { return seed.id == issuer.id; });
+  seeds.insert(seeds.begin(), issuer);
+}
+
 }  // namespace
 
 Result<NodeIdentity> create_cluster(const IdentityFiles& files, const identity::NodeKey& key,
@@ -128,31 +175,21 @@ Task<Result<NodeIdentity>> enrol(const IdentityFiles& files, const identity::Nod
   request.set_name(std::move(name));
   const std::string encoded = request.SerializeAsString();
 
-  std::string silent;
-  for (const std::string& address : token.addresses) {
-    auto answer = co_await call(address, token.authority, encoded, clock.now() + kJoinPatience);
-    if (!answer && worth_another_address(answer.error().code)) {
-      silent += fmt::format("{}{} ({})", silent.empty() ? "" : ", ", address, answer.error().detail);
-      continue;
-    }
-    if (!answer) co_return std::unexpected(std::move(answer).error());
-    v1::JoinReply reply;
-    if (!reply.ParseFromString(*answer)) {
-      co_return fail(Errc::kUnavailable, fmt::format("{} answered with something unreadable.", address));
-    }
-    auto joined = check_reply(reply, key, token, clock.wall_now());
-    if (!joined) {
-      co_return fail(Errc::kUnavailable,
-                     fmt::format("{} gave an answer that does not fit: {}.", address, joined.error().detail));
-    }
-    auto saved = save(files, *joined, save_document);
-    if (!saved) co_return std::unexpected(std::move(saved).error());
-    co_return std::move(joined->identity);
+  auto answer = co_await call_issuer(token, encoded, call, clock);
+  if (!answer) co_return std::unexpected(std::move(answer).error());
+  v1::JoinReply reply;
+  if (!reply.ParseFromString(answer->bytes)) {
+    co_return fail(Errc::kUnavailable,
+                   fmt::format("{} answered with something unreadable.", answer->address));
   }
-  co_return fail(Errc::kUnavailable,
-                 fmt::format("The node that made the join token was not found: {}. It has to run, and this "
-                             "machine has to reach its RPC port by TCP.",
-                             silent));
+  auto joined = check_reply(reply, key, token, clock.wall_now());
+  if (!joined) {
+    co_return fail(Errc::kUnavailable, fmt::format("{} gave an answer that does not fit: {}.",
+                                                   answer->address, joined.error().detail));
+  }
+  use_issuer_address(joined->identity.seeds, answer->address);
+  KADENZA_CO_TRY_VOID(save(files, *joined, save_document));
+  co_return std::move(joined->identity);
 }
 
 Result<NodeIdentity> recover_cluster(const IdentityFiles& files, std::string_view exported,

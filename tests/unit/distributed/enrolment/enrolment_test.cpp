@@ -164,7 +164,7 @@ void TestNode::start(identity::NodeIdentity identity) {
                              .key = key,
                              .identity = std::move(identity),
                              .authority = *identity::Authority::load(files.authority),
-                             .addresses = {"127.0.0.1:4748"},
+                             .addresses = [] { return std::vector<std::string>{"127.0.0.1:4748"}; },
                              .blocking = world.pool.get_executor(),
                              .membership = &world.membership,
                              .keys = keys.get(),

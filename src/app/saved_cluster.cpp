@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "app/saved_cluster.hpp"
+
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "app/standing.hpp"
+#include "distributed/cluster/document.hpp"
+#include "distributed/identity/join_token.hpp"
+#include "middleware/endpoint.hpp"
+
+namespace kadenza::app {
+namespace {
+
+std::vector<std::string> addresses_from_urls(const distributed::kademlia::Contact& seed,
+                                             const SavedDocument& document) {
+  const std::string* listed =
+      document ? document->members.find(distributed::cluster::key_of(seed.id)) : nullptr;
+  if (listed == nullptr) return {};
+  const auto record = distributed::cluster::MemberRecord::decode(*listed);
+  std::vector<std::string> addresses;
+  for (const std::string& url : record->http_urls) {
+    const auto http = middleware::parse_endpoint(url);
+    if (!http) continue;
+    const std::string host = http->host.contains(':') ? "[" + http->host + "]" : http->host;
+    addresses.push_back(fmt::format("{}:{}", host, seed.endpoint.port));
+  }
+  return addresses;
+}
+
+}  // namespace
+
+core::Result<SavedDocument> read_saved_document(const std::filesystem::path& data) {
+  const std::string file = document_file(data).string();
+  KADENZA_TRY(const auto bytes, distributed::cluster::load_document(file));
+  if (!bytes) return SavedDocument();
+  auto state = distributed::cluster::ClusterState::decode(*bytes);
+  if (state) return SavedDocument(std::move(*state));
+  return core::fail(
+      core::Errc::kCorrupted,
+      fmt::format("{} is corrupt ({}). Copy it from another member or from a backup. If this is the only "
+                  "node, you can move it away instead: the music stays, and users must be created again.",
+                  file, state.error().detail));
+}
+
+void repair_seeds(std::vector<distributed::kademlia::Contact>& seeds, const std::optional<std::string>& token,
+                  const SavedDocument& document) {
+  if (seeds.empty() || seeds.front().endpoint.usable()) return;
+  const distributed::kademlia::Contact issuer = seeds.front();
+  auto addresses = addresses_from_urls(issuer, document);
+  if (const auto parsed = distributed::identity::JoinToken::parse(token.value_or(""))) {
+    addresses.insert(addresses.begin(), parsed->addresses.begin(), parsed->addresses.end());
+  }
+  for (const std::string& address : addresses) {
+    const auto endpoint = distributed::kademlia::Endpoint::parse(address);
+    if (endpoint) seeds.push_back({issuer.id, *endpoint, issuer.capacity_class});
+  }
+}
+
+}  // namespace kadenza::app

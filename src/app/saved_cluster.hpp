@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/error.hpp"
+#include "distributed/cluster/state.hpp"
+#include "distributed/kademlia/contact.hpp"
+
+/// What a data folder says about its cluster before the node runs. Blocking; for the main thread.
+namespace kadenza::app {
+
+using SavedDocument = std::optional<distributed::cluster::ClusterState>;
+
+/// Empty without the file. kCorrupted names the file and the remedy.
+core::Result<SavedDocument> read_saved_document(const std::filesystem::path& data);
+
+/// Issuers of release 0.1.0 gave their address as 0.0.0.0 or [::]. Replaces such seeds with the addresses in
+/// the join token, if it is still given, and with the hosts of the issuer's HTTP URLs.
+void repair_seeds(std::vector<distributed::kademlia::Contact>& seeds, const std::optional<std::string>& token,
+                  const SavedDocument& document);
+
+}  // namespace kadenza::app
