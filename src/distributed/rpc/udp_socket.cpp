@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "distributed/rpc/udp_socket.hpp"
 
+#include <algorithm>
+#include <cstddef>
 #include <cstring>
 #include <utility>
 #include <vector>
@@ -34,6 +36,24 @@ Endpoint endpoint_of(const sockaddr_storage& address) {
   std::memcpy(endpoint.address.data(), &v6.sin6_addr, 16);
   endpoint.port = ntohs(v6.sin6_port);
   return endpoint;
+}
+
+/// A control message with the local address of a datagram.
+struct LocalAddress {
+  alignas(cmsghdr) char bytes[CMSG_SPACE(sizeof(in6_pktinfo))];
+};
+
+/// Makes `reply` leave from the address at which `received` arrived. On a host with several addresses the
+/// kernel may pick another, and the requester would discard the reply.
+void send_from_arrival_address(const msghdr& received, msghdr& reply, LocalAddress& storage) {
+  if (received.msg_controllen == 0 || (received.msg_flags & MSG_CTRUNC) != 0) return;
+  std::memcpy(storage.bytes, received.msg_control, received.msg_controllen);
+  reply.msg_control = storage.bytes;
+  reply.msg_controllen = received.msg_controllen;
+  cmsghdr* const info = CMSG_FIRSTHDR(&reply);
+  const std::size_t interface = info->cmsg_level == IPPROTO_IP ? offsetof(in_pktinfo, ipi_ifindex)
+                                                               : offsetof(in6_pktinfo, ipi6_ifindex);
+  std::memset(CMSG_DATA(info) + interface, 0, sizeof(int));  // routing chooses it
 }
 
 /// Binds `socket`; on an IPv6 address also for IPv4.
@@ -95,12 +115,15 @@ struct UdpSocket::Buffers {
   std::array<sockaddr_storage, kBatch> in_addresses;
   std::array<std::array<std::uint8_t, kReceiveBytes>, kBatch> in_bytes;
   std::array<Datagram, kBatch> in;
+  std::array<LocalAddress, kBatch> in_local;
+  std::size_t in_count = 0;  ///< received since the last flush()
   std::array<Unreachable, kBatch> unreachable;
 
   std::array<mmsghdr, kBatch> out_headers;
   std::array<iovec, kBatch> out_parts;
   std::array<sockaddr_storage, kBatch> out_addresses;
   std::array<std::array<std::uint8_t, UdpSeal::kDatagramMax>, kBatch> out_bytes;
+  std::array<LocalAddress, kBatch> out_local;
   std::size_t out_count = 0;
   std::size_t lost = 0;
 };
@@ -133,6 +156,10 @@ core::Result<UdpSocket> UdpSocket::open(boost::asio::any_io_executor executor, c
   const int on = 1;
   setsockopt(socket.native_handle(), IPPROTO_IP, IP_RECVERR, &on, sizeof on);
   if (v6) setsockopt(socket.native_handle(), IPPROTO_IPV6, IPV6_RECVERR, &on, sizeof on);
+  if (listen.address().is_unspecified()) {
+    setsockopt(socket.native_handle(), v6 ? IPPROTO_IPV6 : IPPROTO_IP, v6 ? IPV6_RECVPKTINFO : IP_PKTINFO,
+               &on, sizeof on);
+  }
   return UdpSocket(std::move(socket), v6);
 }
 
@@ -149,8 +176,8 @@ std::span<const UdpSocket::Datagram> UdpSocket::receive() {
                                .msg_namelen = sizeof(sockaddr_storage),
                                .msg_iov = &b.in_parts[i],
                                .msg_iovlen = 1,
-                               .msg_control = nullptr,
-                               .msg_controllen = 0,
+                               .msg_control = b.in_local[i].bytes,
+                               .msg_controllen = sizeof(LocalAddress),
                                .msg_flags = 0};
   }
   int count;
@@ -158,6 +185,7 @@ std::span<const UdpSocket::Datagram> UdpSocket::receive() {
     count = recvmmsg(socket_.native_handle(), b.in_headers.data(), kBatch, MSG_DONTWAIT, nullptr);
   } while (count < 0 &&
            (errno == EINTR || errno == ECONNREFUSED || errno == EHOSTUNREACH || errno == ENETUNREACH));
+  b.in_count = static_cast<std::size_t>(std::max(count, 0));
   if (count < 0) return {};
   for (int i = 0; i < count; ++i) {
     b.in[i] = {endpoint_of(b.in_addresses[i]), std::span(b.in_bytes[i]).first(b.in_headers[i].msg_len),
@@ -198,7 +226,11 @@ std::span<const UdpSocket::Unreachable> UdpSocket::unreachable() {
 
 std::span<std::uint8_t, UdpSeal::kDatagramMax> UdpSocket::prepare() {
   Buffers& b = *buffers_;
-  if (b.out_count == kBatch) b.lost += flush();
+  if (b.out_count == kBatch) {
+    const std::size_t unanswered = b.in_count;
+    b.lost += flush();
+    b.in_count = unanswered;
+  }
   return b.out_bytes[b.out_count];
 }
 
@@ -236,6 +268,11 @@ void UdpSocket::commit(const Endpoint& to, std::size_t size) {
                               .msg_control = nullptr,
                               .msg_controllen = 0,
                               .msg_flags = 0};
+  const auto received = std::span(b.in).first(b.in_count);
+  if (const auto request = std::ranges::find(received, to, &Datagram::from); request != received.end()) {
+    send_from_arrival_address(b.in_headers[request - received.begin()].msg_hdr, b.out_headers[i].msg_hdr,
+                              b.out_local[i]);
+  }
   ++b.out_count;
 }
 
@@ -259,6 +296,7 @@ std::size_t UdpSocket::flush() {
     }
   }
   lost += b.out_count - sent;
+  b.in_count = 0;
   b.out_count = 0;
   return lost;
 }
