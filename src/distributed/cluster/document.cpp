@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "core/plausible_time.hpp"
 #include "core/replace_file.hpp"
 #include "core/sha256.hpp"
 
@@ -17,6 +18,10 @@ using core::Errc;
 using core::Result;
 
 namespace {
+
+std::string web_authority_key(const core::NodeId& issuer) {
+  return "web-authority/" + issuer.text();
+}
 
 std::unexpected<core::Error> full() {
   return core::fail(Errc::kNoSpace,
@@ -32,11 +37,27 @@ std::size_t View::active_members(const core::NodeId& self) const {
   return 1 + static_cast<std::size_t>(std::ranges::count_if(members, counts));
 }
 
+core::FeatureLevel View::supported_level() const {
+  if (members.empty()) return feature_level;
+  core::FeatureLevel lowest = core::kFeatureLevel;
+  for (const Member& member : members) lowest = std::min(lowest, member.record.feature_level);
+  return lowest;
+}
+
+Result<void> View::require_level(core::FeatureLevel level) const {
+  if (std::max(feature_level, supported_level()) >= level) return {};
+  std::vector<std::string> behind;
+  for (const Member& member : members) {
+    if (member.record.feature_level < level) behind.push_back(member.record.name);
+  }
+  return core::fail(
+      Errc::kConflict,
+      fmt::format("This needs feature level {} on every node. Upgrade or remove these nodes first: {}.",
+                  level, fmt::join(behind, ", ")));
+}
+
 ClusterDocument::ClusterDocument(Options options, ClusterState state)
-    : options_(std::move(options)), state_(std::move(state)), stamps_(crdt::writer_of(options_.self)) {
-  // Its own past is trusted: a clock that was set back must not make this node repeat a stamp.
-  const crdt::Stamp newest = state_.newest();
-  (void)stamps_.observe(newest, newest.wall());
+    : options_(std::move(options)), state_(std::move(state)) {
   state_.prune(options_.clock->wall_now());
   view_ = arranged();
 }
@@ -50,6 +71,7 @@ Result<std::unique_ptr<ClusterDocument>> ClusterDocument::create(Options options
   std::unique_ptr<ClusterDocument> document(new ClusterDocument(std::move(options), std::move(state)));
   const Write write = [&](const ClusterState&, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
     delta.set_quorums(settings, stamp);
+    delta.raise_feature_level(core::kFeatureLevel, stamp);
     return {};
   };
   KADENZA_TRY_VOID(document->write(write));
@@ -58,6 +80,11 @@ Result<std::unique_ptr<ClusterDocument>> ClusterDocument::create(Options options
 
 Result<std::unique_ptr<ClusterDocument>> ClusterDocument::open(Options options, std::string_view bytes) {
   KADENZA_TRY(ClusterState state, ClusterState::decode(bytes));
+  if (state.feature_level() > core::kFeatureLevel) {
+    return core::fail(Errc::kConflict, fmt::format("The cluster uses feature level {}, and this node "
+                                                   "supports only level {}. Upgrade Kadenza on this node.",
+                                                   state.feature_level(), core::kFeatureLevel));
+  }
   std::unique_ptr<ClusterDocument> document(new ClusterDocument(std::move(options), std::move(state)));
   KADENZA_TRY_VOID(document->save());
   return document;
@@ -78,10 +105,14 @@ std::shared_ptr<const View> ClusterDocument::arranged() const {
   view->bytes = state_.encode();
   view->digest = core::sha256(view->bytes);
   view->settings = state_.agreed_settings();
+  view->feature_level = state_.feature_level();
+  view->newest = state_.newest();
   for (const auto& [key, entry] : state_.members.entries()) {
     const auto id = *id_of<core::NodeId>(key);
     const std::string* authority = state_.authorities.find(key);
-    view->members.push_back({id, *MemberRecord::decode(*entry.value), authority ? *authority : ""});
+    const std::string* web = state_.settings.find(web_authority_key(id));
+    view->members.push_back({id, *MemberRecord::decode(*entry.value), authority ? *authority : "",
+                             web ? id_of<core::Digest>(*web) : std::nullopt});
     view->member_ids.insert(id);
   }
   for (const auto& [key, stamp] : state_.members.removals()) view->removed.insert(*id_of<core::NodeId>(key));
@@ -104,12 +135,20 @@ Result<void> ClusterDocument::save_locked(const View& view) {
   return {};
 }
 
+/// Follows the newest stamp unless that is from the future: one wrong clock must not drag later writes along.
+crdt::Stamp ClusterDocument::next_stamp(core::WallTime now) const {
+  const crdt::Stamp newest = view()->newest;
+  const bool follow = !core::is_plausible(now) || newest.wall() <= now + crdt::HybridClock::kAheadMax;
+  return {std::max(crdt::hybrid_time(now), follow ? newest.time + 1 : 0), crdt::writer_of(options_.self)};
+}
+
 Result<void> ClusterDocument::write(const Write& write) {
   const std::lock_guard lock(writing_);
   const core::WallTime now = options_.clock->wall_now();
   ClusterState delta = state_.nothing();
-  KADENZA_TRY_VOID(write(state_, stamps_.tick(now), delta));
+  KADENZA_TRY_VOID(write(state_, next_stamp(now), delta));
   if (delta == state_.nothing()) return {};
+  delta.supersede(state_);
   ClusterState before = state_;
   KADENZA_TRY_VOID(state_.merge(delta));
   state_.prune(now);
@@ -137,13 +176,13 @@ std::optional<std::string> ClusterDocument::take_delta() {
 }
 
 Result<bool> ClusterDocument::merge(std::string_view bytes) {
-  KADENZA_TRY(const ClusterState other, ClusterState::decode(bytes));
+  KADENZA_TRY(ClusterState other, ClusterState::decode(bytes));
   const std::lock_guard lock(writing_);
   const core::WallTime now = options_.clock->wall_now();
+  other.drop_after(crdt::latest_accepted(now));
   ClusterState merged = state_;
   KADENZA_TRY(const bool brought, merged.merge(other));
   if (!brought) return false;
-  KADENZA_TRY_VOID(stamps_.observe(other.newest(), now));
   merged.prune(now);
   if (merged == state_) return false;
   std::swap(state_, merged);
@@ -208,6 +247,20 @@ ClusterDocument::Write remove_member(core::NodeId id) {
     if (!now.members.find(key_of(id))) return core::fail(Errc::kNotFound, "This node is not a member.");
     delta.members.remove(key_of(id), stamp);
     delta.authorities.remove(key_of(id), stamp);
+    return {};
+  };
+}
+
+ClusterDocument::Write put_web_authority(core::NodeId id, core::Digest fingerprint) {
+  return [id, fingerprint](const ClusterState&, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
+    delta.settings.put(web_authority_key(id), std::string(key_of(fingerprint)), stamp);
+    return {};
+  };
+}
+
+ClusterDocument::Write raise_feature_level(core::FeatureLevel level) {
+  return [level](const ClusterState& now, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
+    if (now.feature_level() < level) delta.raise_feature_level(level, stamp);
     return {};
   };
 }

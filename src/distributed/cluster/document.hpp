@@ -26,7 +26,8 @@ namespace kadenza::distributed::cluster {
 struct Member {
   core::NodeId id;
   MemberRecord record;
-  std::string authority;  ///< its authority's certificate; empty: it is no issuer
+  std::string authority;                      ///< its authority's certificate; empty: it is no issuer
+  std::optional<core::Digest> web_authority;  ///< fingerprint of the root with which it certifies HTTPS
 
   /// Enrolled, but its join never completed: a node publishes its URLs once it serves and has met a member.
   bool pending() const noexcept { return record.http_urls.empty() && authority.empty(); }
@@ -50,6 +51,8 @@ struct View {
   core::Digest digest;  ///< SHA-256 of `bytes`
   std::string bytes;
   Settings settings;
+  core::FeatureLevel feature_level = core::kFirstFeatureLevel;
+  crdt::Stamp newest;
   std::vector<Member> members;  ///< in the order of ids
   std::unordered_set<core::NodeId> member_ids;
   std::unordered_set<core::NodeId> removed;
@@ -58,6 +61,10 @@ struct View {
 
   /// The members that count towards quorums: `self`, and the others that are not pending.
   std::size_t active_members(const core::NodeId& self) const;
+  /// The highest level that every member has announced, offline ones included.
+  core::FeatureLevel supported_level() const;
+  /// kConflict, naming the nodes to upgrade or remove, while the cluster is below `level`.
+  core::Result<void> require_level(core::FeatureLevel level) const;
 };
 
 /// This node's copy of the cluster document (docs/formats/cluster-document.md). Thread-safe: writers come one
@@ -78,6 +85,7 @@ class ClusterDocument {
   /// One that was saved, or got from another node on joining (which is saved first). kCorrupted, kTooLarge.
   static core::Result<std::unique_ptr<ClusterDocument>> open(Options options, std::string_view bytes);
 
+  const core::NodeId& self() const noexcept { return options_.self; }
   std::shared_ptr<const View> view() const;
   bool is_member(const core::NodeId& id) const { return view()->member_ids.contains(id); }
   bool is_removed(const core::NodeId& id) const { return view()->removed.contains(id); }
@@ -94,7 +102,7 @@ class ClusterDocument {
 
   /// Takes in another node's document or delta. True when it brought anything: save() is due then. Errors
   /// (nothing has happened): kCorrupted, kTooLarge, kNoSpace (the two together are too large), kConflict
-  /// (another cluster), kInvalidArgument (written in the future: somebody's clock is wrong).
+  /// (another cluster).
   core::Result<bool> merge(std::string_view bytes);
   /// Blocking. Saves what merge() brought, if anything.
   core::Result<void> save();
@@ -104,13 +112,14 @@ class ClusterDocument {
 
   core::Result<void> save_locked(const View& view);
   std::shared_ptr<const View> arranged() const;
+  crdt::Stamp next_stamp(core::WallTime now) const;
   void show(std::shared_ptr<const View> next);
 
   const Options options_;
 
   std::mutex writing_;  ///< guards what a writer needs; taken before `showing_`
   ClusterState state_;
-  crdt::HybridClock stamps_;
+
   std::optional<ClusterState> delta_;
 
   std::mutex saving_;  ///< one at a time; never taken while holding another, except by write()
@@ -128,5 +137,7 @@ std::function<core::Result<void>(std::string_view)> save_to(std::string file);
 ClusterDocument::Write put_member(core::NodeId id, MemberRecord record);
 ClusterDocument::Write put_authority(core::NodeId id, std::string certificate);
 ClusterDocument::Write remove_member(core::NodeId id);
+ClusterDocument::Write put_web_authority(core::NodeId id, core::Digest fingerprint);
+ClusterDocument::Write raise_feature_level(core::FeatureLevel level);
 
 }  // namespace kadenza::distributed::cluster

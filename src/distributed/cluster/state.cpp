@@ -2,12 +2,15 @@
 #include "distributed/cluster/state.hpp"
 
 #include <algorithm>
+#include <array>
+#include <charconv>
 #include <map>
 #include <tuple>
 #include <utility>
 #include <vector>
 
 #include <fmt/format.h>
+#include <google/protobuf/unknown_field_set.h>
 
 #include "cluster.pb.h"
 #include "distributed/crdt/codec.hpp"
@@ -22,6 +25,10 @@ using services::accounts::Sessions;
 
 constexpr std::uint32_t kVersion = 1;
 constexpr std::string_view kQuorums = "quorums";
+constexpr std::string_view kLevelPrefix = "level/";
+constexpr std::array kLwwParts{&ClusterState::settings, &ClusterState::authorities, &ClusterState::roles,
+                               &ClusterState::app_passwords, &ClusterState::withheld};
+constexpr std::array kFinalParts{&ClusterState::members, &ClusterState::users, &ClusterState::sessions};
 constexpr std::size_t kNameBytesMax = 64;
 constexpr int kUrlsMax = 8;
 constexpr std::size_t kUrlBytesMax = 256;
@@ -52,6 +59,12 @@ bool parse(Message& message, std::string_view bytes) {
   return message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()));
 }
 
+std::string unknown_fields(const google::protobuf::Message& message) {
+  std::string bytes;
+  message.GetReflection()->GetUnknownFields(message).SerializeToString(&bytes);
+  return bytes;
+}
+
 /// What every part's keys and values must look like; whoever reads them relies on it.
 Result<void> check(const ClusterState& state) {
   const auto ids = [](const auto& entries) {
@@ -77,7 +90,8 @@ std::string MemberRecord::encode() const {
   for (const std::string& url : http_urls) message.add_http_urls(url);
   message.set_since_ms(milliseconds(since));
   message.set_capacity_bytes(capacity_bytes);
-  return message.SerializeAsString();
+  if (feature_level > core::kFirstFeatureLevel) message.set_feature_level(feature_level);
+  return message.SerializeAsString() + unknown;
 }
 
 Result<MemberRecord> MemberRecord::decode(std::string_view bytes) {
@@ -90,7 +104,9 @@ Result<MemberRecord> MemberRecord::decode(std::string_view bytes) {
   return MemberRecord{message.name(),
                       {message.http_urls().begin(), message.http_urls().end()},
                       wall(message.since_ms()),
-                      message.capacity_bytes()};
+                      message.capacity_bytes(),
+                      std::max(message.feature_level(), core::kFirstFeatureLevel),
+                      unknown_fields(message)};
 }
 
 std::string SessionRecord::encode() const {
@@ -99,14 +115,16 @@ std::string SessionRecord::encode() const {
   message.set_expires_ms(milliseconds(expires));
   message.set_password_time(password.time);
   message.set_password_writer(password.writer);
-  return message.SerializeAsString();
+  return message.SerializeAsString() + unknown;
 }
 
 Result<SessionRecord> SessionRecord::decode(std::string_view bytes) {
   v1::SessionRecord message;
   if (!parse(message, bytes)) return corrupted("a session");
-  return SessionRecord{
-      message.user(), wall(message.expires_ms()), {message.password_time(), message.password_writer()}};
+  return SessionRecord{message.user(),
+                       wall(message.expires_ms()),
+                       {message.password_time(), message.password_writer()},
+                       unknown_fields(message)};
 }
 
 std::string encode_role(core::Role role) {
@@ -154,24 +172,47 @@ core::Role ClusterState::role_of(std::string_view user) const {
   }
 }
 
+core::FeatureLevel ClusterState::feature_level() const {
+  core::FeatureLevel highest = core::kFirstFeatureLevel;
+  for (const auto& [key, entry] : settings.entries()) {
+    if (!key.starts_with(kLevelPrefix)) continue;
+    core::FeatureLevel level = 0;
+    std::from_chars(key.data() + kLevelPrefix.size(), key.data() + key.size(), level);
+    highest = std::max(highest, level);
+  }
+  return highest;
+}
+
+void ClusterState::raise_feature_level(core::FeatureLevel level, crdt::Stamp stamp) {
+  settings.put(fmt::format("{}{}", kLevelPrefix, level), "", stamp);
+}
+
 Result<bool> ClusterState::merge(const ClusterState& other) {
   if (other.cluster != cluster || other.partition_bits != partition_bits) {
     return core::fail(Errc::kConflict, "this is the document of another cluster");
   }
-  bool changed = settings.merge(other.settings);
-  changed |= members.merge(other.members);
-  changed |= authorities.merge(other.authorities);
-  changed |= users.merge(other.users);
-  changed |= roles.merge(other.roles);
-  changed |= app_passwords.merge(other.app_passwords);
-  changed |= sessions.merge(other.sessions);
-  changed |= withheld.merge(other.withheld);
+  bool changed = false;
+  for (const auto part : kLwwParts) changed |= (this->*part).merge(other.*part);
+  for (const auto part : kFinalParts) changed |= (this->*part).merge(other.*part);
+  for (const auto& [number, part] : other.unknown) changed |= unknown[number].merge(part);
   return changed;
 }
 
 crdt::Stamp ClusterState::newest() const {
   return std::max({settings.newest(), members.newest(), authorities.newest(), users.newest(), roles.newest(),
                    app_passwords.newest(), sessions.newest(), withheld.newest()});
+}
+
+void ClusterState::supersede(const ClusterState& current) {
+  for (const auto part : kLwwParts) (this->*part).supersede(current.*part);
+  for (const auto part : kFinalParts) (this->*part).supersede(current.*part);
+}
+
+void ClusterState::drop_after(core::WallTime moment) {
+  for (const auto part : kLwwParts) (this->*part).drop_after(moment);
+  for (const auto part : kFinalParts) (this->*part).drop_after(moment);
+  for (auto& [number, part] : unknown) part.drop_after(moment);
+  std::erase_if(unknown, [](const auto& part) { return part.second.entries().empty(); });
 }
 
 void ClusterState::prune(core::WallTime now) {
@@ -207,9 +248,7 @@ void ClusterState::prune(core::WallTime now) {
   const core::WallTime forgotten = today - kMemory;
   sessions.forget_removals(forgotten);
   sessions.forget_removals_beyond(kEndedSessionsMax);
-  for (auto* map : {&settings, &authorities, &roles, &app_passwords, &withheld}) {
-    map->forget_removals(forgotten);
-  }
+  for (const auto part : kLwwParts) (this->*part).forget_removals(forgotten);
 }
 
 std::string ClusterState::encode() const {
@@ -225,12 +264,16 @@ std::string ClusterState::encode() const {
   message.set_app_passwords(encoded(app_passwords));
   message.set_sessions(encoded(sessions));
   message.set_withheld(encoded(withheld));
+  for (const auto& [number, part] : unknown) {
+    message.GetReflection()->MutableUnknownFields(&message)->AddLengthDelimited(number, encoded(part));
+  }
   return message.SerializeAsString();
 }
 
 bool ClusterState::fits(std::string_view encoded) const {
   const auto few = [](const auto&... entries) { return ((entries.size() <= crdt::kEntriesMax) && ...); };
   return encoded.size() <= kDocumentBytesMax &&
+         std::ranges::all_of(unknown, [&](const auto& part) { return few(part.second.entries()); }) &&
          few(settings.entries(), members.entries(), members.removals(), authorities.entries(),
              users.entries(), users.removals(), roles.entries(), app_passwords.entries(), sessions.entries(),
              sessions.removals(), withheld.entries());
@@ -262,6 +305,13 @@ Result<ClusterState> ClusterState::decode(std::string_view bytes) {
   KADENZA_TRY_VOID(read(state.app_passwords, message.app_passwords()));
   KADENZA_TRY_VOID(read(state.sessions, message.sessions()));
   KADENZA_TRY_VOID(read(state.withheld, message.withheld()));
+  const auto& later = message.GetReflection()->GetUnknownFields(message);
+  for (int i = 0; i < later.field_count(); ++i) {
+    const auto& field = later.field(i);
+    if (field.type() != google::protobuf::UnknownField::TYPE_LENGTH_DELIMITED) continue;
+    auto part = crdt::decode<crdt::LwwMap>(field.length_delimited());
+    if (part && !part->entries().empty()) state.unknown[field.number()] = std::move(*part);
+  }
   KADENZA_TRY_VOID(check(state));
   return state;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -10,6 +11,7 @@
 #include "core/accounts.hpp"
 #include "core/clock.hpp"
 #include "core/error.hpp"
+#include "core/feature_level.hpp"
 #include "core/ids.hpp"
 #include "distributed/cluster/settings.hpp"
 #include "distributed/crdt/final_map.hpp"
@@ -31,6 +33,8 @@ struct MemberRecord {
   std::vector<std::string> http_urls;  ///< where listeners reach it; at most 8 of at most 256 bytes
   core::WallTime since{};
   std::uint64_t capacity_bytes = 0;
+  core::FeatureLevel feature_level = core::kFirstFeatureLevel;
+  std::string unknown;  ///< encoded fields of later releases
 
   std::string encode() const;
   static core::Result<MemberRecord> decode(std::string_view bytes);
@@ -42,6 +46,7 @@ struct SessionRecord {
   std::string user;
   core::WallTime expires{};
   crdt::Stamp password;  ///< of the password with which it was opened: it ends when that changes
+  std::string unknown;   ///< encoded fields of later releases
 
   std::string encode() const;
   static core::Result<SessionRecord> decode(std::string_view bytes);
@@ -62,6 +67,7 @@ struct ClusterState {
   crdt::LwwMap app_passwords;
   crdt::FinalMap sessions;  ///< by the 32 bytes of the token's SHA-256
   crdt::LwwMap withheld;
+  std::map<int, crdt::LwwMap> unknown;  ///< parts of later releases, by field number
 
   /// Nothing of the same cluster, to write a delta into.
   ClusterState nothing() const;
@@ -69,10 +75,16 @@ struct ClusterState {
   Settings agreed_settings() const;
   void set_quorums(const Settings& settings, crdt::Stamp stamp);
   core::Role role_of(std::string_view user) const;
+  /// The highest level that was ever set; it cannot go down.
+  core::FeatureLevel feature_level() const;
+  void raise_feature_level(core::FeatureLevel level, crdt::Stamp stamp);
 
   /// True when `other` brought anything. kConflict for the document of another cluster.
   core::Result<bool> merge(const ClusterState& other);
   crdt::Stamp newest() const;
+  /// As in crdt::LwwMap, for all parts.
+  void supersede(const ClusterState& current);
+  void drop_after(core::WallTime moment);
   /// Drops what has ended by itself, alike on every node: expired sessions, those of removed users or changed
   /// passwords, those beyond services::accounts::Sessions' limits, and removals older than kMemory (by whole
   /// days, so that nodes do it at the same moment). Removals of members and users are never forgotten.

@@ -54,4 +54,9 @@ void FinalMap::forget_removals_beyond(std::size_t count) {
   for (std::size_t i = count; i < latest.size(); ++i) removals_.erase(latest[i].second);
 }
 
+void FinalMap::drop_after(core::WallTime moment) {
+  live_.drop_after(moment);
+  std::erase_if(removals_, [&](const auto& removal) { return removal.second.wall() > moment; });
+}
+
 }  // namespace kadenza::distributed::crdt

@@ -35,6 +35,10 @@ class FinalMap {
 
   bool merge(const FinalMap& other);
   Stamp newest() const;
+  /// As in LwwMap.
+  void supersede(const FinalMap& current) { live_.supersede(current.live_); }
+  void drop_after(core::WallTime moment);
+
   /// Only for keys that no node can still hold: a copy that comes back later would live again.
   void forget_removals(core::WallTime moment);
   /// Keeps the `count` latest removals.

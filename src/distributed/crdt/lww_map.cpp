@@ -52,4 +52,16 @@ void LwwMap::drop(std::string_view key) {
   if (found != entries_.end()) entries_.erase(found);
 }
 
+void LwwMap::supersede(const LwwMap& current) {
+  for (auto& [key, entry] : entries_) {
+    const auto old = current.entries_.find(key);
+    if (old != current.entries_.end())
+      entry.stamp.time = std::max(entry.stamp.time, old->second.stamp.time + 1);
+  }
+}
+
+void LwwMap::drop_after(core::WallTime moment) {
+  std::erase_if(entries_, [&](const auto& entry) { return entry.second.stamp.wall() > moment; });
+}
+
 }  // namespace kadenza::distributed::crdt

@@ -38,6 +38,11 @@ class LwwMap {
   /// True when it brought anything.
   bool merge(const LwwMap& other);
   Stamp newest() const;
+  /// For a delta: raises the stamps that would lose against the same keys in `current`.
+  void supersede(const LwwMap& current);
+  /// Drops what is stamped after `moment`.
+  void drop_after(core::WallTime moment);
+
   /// Drops the tombstones of removals before `moment`.
   void forget_removals(core::WallTime moment);
   /// Drops an entry without a trace: for what every node drops at the same time by itself.

@@ -29,6 +29,12 @@ struct Stamp {
 /// The first hybrid time of the millisecond `wall`.
 std::uint64_t hybrid_time(core::WallTime wall) noexcept;
 
+/// The latest stamp accepted for data whose writes supersede stamps from wrong clocks: a century ahead, so
+/// that a greater stamp always exists.
+inline core::WallTime latest_accepted(core::WallTime now) noexcept {
+  return now + std::chrono::days(36'500);
+}
+
 /// Gives stamps that follow everything this node has seen. Pure; one owner.
 class HybridClock {
  public:

@@ -20,10 +20,11 @@ enum class Refusal : std::uint8_t {
   kNotJoining,        ///< asks to join where nobody can
   kBadHandshake,      ///< anything else that is not TLS 1.3 with HTTP/2
   kHandshakeTimeout,
-  kOverLimit,  ///< too many connections
-  kProtocol,   ///< broke HTTP/2's rules, or a limit of ours
+  kOverLimit,   ///< too many connections
+  kProtocol,    ///< broke HTTP/2's rules, or a limit of ours
+  kOldRelease,  ///< its feature level is below the cluster's
 };
-inline constexpr std::size_t kRefusals = 12;
+inline constexpr std::size_t kRefusals = 13;
 
 /// "plain_text": for logs, /metrics and /api/v1/network.
 std::string_view to_string(Refusal reason) noexcept;

@@ -100,6 +100,15 @@ void ServerConnection::on_call(ServerSession::Call call) {
     return close({Errc::kForbidden, std::string(tls::describe(Refusal::kRemoved))});
   }
   owner_->on_call();
+  if (const auto required = shared_.identity.required_level();
+      check_.level < required && call.path != "/kadenza.v1.Node/Describe") {
+    owner_->on_refused(*this, Refusal::kOldRelease);
+    return session_->answer(
+        call.stream,
+        fail(Errc::kForbidden, fmt::format("The cluster uses feature level {}, and this node supports only "
+                                           "level {}. Upgrade Kadenza on this node.",
+                                           required, check_.level)));
+  }
   const auto* handler = (joining_ ? *joining_ : shared_.handlers).find(call.path);
   if (handler == nullptr) {
     return session_->answer(

@@ -41,6 +41,10 @@ std::optional<Refusal> check_id(PeerCheck& check, X509* certificate) {
   const auto id = shared(certificate).node();
   if (!id || (check.wanted && *check.wanted != *id)) return Refusal::kWrongId;
   if (check.identity != nullptr && !check.identity->is_member(*id)) return Refusal::kRemoved;
+  // A server refuses each request instead, which tells the older node why.
+  if (check.wanted && check.identity != nullptr && check.level < check.identity->required_level()) {
+    return Refusal::kOldRelease;
+  }
   check.id = *id;
   return std::nullopt;
 }
@@ -68,6 +72,25 @@ int verify(X509_STORE_CTX* store, void*) {
   return 0;
 }
 
+/// A TLS extension of the private-use range, in ClientHello and EncryptedExtensions: one byte, the level.
+void exchange_feature_levels(SSL_CTX& context) {
+  constexpr unsigned kExtension = 0xff4b;
+  static constexpr unsigned char kOwn{core::kFeatureLevel};
+  const auto add = [](SSL*, unsigned, unsigned, const unsigned char** out, std::size_t* size, X509*,
+                      std::size_t, int*, void*) {
+    *out = &kOwn;
+    *size = 1;
+    return 1;
+  };
+  const auto parse = [](SSL* ssl, unsigned, unsigned, const unsigned char* in, std::size_t size, X509*,
+                        std::size_t, int*, void*) {
+    if (size > 0) check_of(ssl).level = in[0];
+    return 1;
+  };
+  SSL_CTX_add_custom_ext(&context, kExtension, SSL_EXT_CLIENT_HELLO | SSL_EXT_TLS1_3_ENCRYPTED_EXTENSIONS,
+                         add, nullptr, nullptr, parse, nullptr);
+}
+
 int on_server_name(SSL* ssl, int* alert, void*) {
   const char* name = SSL_get_servername(ssl, TLSEXT_NAMETYPE_host_name);
   if (name == nullptr || name != kJoinServerName) return SSL_TLSEXT_ERR_OK;
@@ -92,11 +115,13 @@ void attach(PeerCheck& check, TlsEngine& engine) {
 }
 
 void install_client_check(SSL_CTX& context) {
+  exchange_feature_levels(context);
   SSL_CTX_set_verify(&context, SSL_VERIFY_PEER, nullptr);
   SSL_CTX_set_cert_verify_callback(&context, verify, nullptr);
 }
 
 void install_server_check(SSL_CTX& context) {
+  exchange_feature_levels(context);
   SSL_CTX_set_verify(&context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
   SSL_CTX_set_cert_verify_callback(&context, verify, nullptr);
   SSL_CTX_set_tlsext_servername_callback(&context, on_server_name);
@@ -127,7 +152,7 @@ std::string_view describe(Refusal reason) noexcept {
     case Refusal::kUnknownAuthority:
       return "its certificate is not of this cluster";
     case Refusal::kExpired:
-      return "its certificate is not valid at this time";
+      return "its certificate is not valid at this time (check the clocks of both machines)";
     case Refusal::kWrongId:
       return "it is another node than the one that was wanted";
     case Refusal::kRemoved:
@@ -142,6 +167,8 @@ std::string_view describe(Refusal reason) noexcept {
       return "too many connections are open";
     case Refusal::kProtocol:
       return "it does not keep to HTTP/2";
+    case Refusal::kOldRelease:
+      return "its release of Kadenza is too old for this cluster";
   }
   return "";
 }

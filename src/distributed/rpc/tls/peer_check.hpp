@@ -28,6 +28,7 @@ struct PeerCheck {
   // Found.
   bool joining = false;  ///< server: the other side has no certificate and wants one
   core::NodeId id;       ///< the other side, once the handshake is done and unless it is joining
+  core::FeatureLevel level = core::kFirstFeatureLevel;  ///< what the other side announced
   std::optional<Refusal> refusal;
 };
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -11,6 +12,7 @@
 #include <openssl/types.h>
 
 #include "core/error.hpp"
+#include "core/feature_level.hpp"
 #include "core/ids.hpp"
 #include "distributed/identity/certificate.hpp"
 #include "distributed/identity/node_key.hpp"
@@ -54,6 +56,10 @@ class TlsIdentity {
   bool is_member(const core::NodeId& id) const { return is_member_(id); }
   std::shared_ptr<const TlsContexts> contexts() const;
 
+  /// The cluster's feature level: nodes below it are neither called nor served.
+  core::FeatureLevel required_level() const noexcept { return required_level_; }
+  void require_level(core::FeatureLevel level) noexcept { required_level_ = level; }
+
  private:
   TlsIdentity(const identity::NodeKey& key, IsMember is_member);
   core::Result<std::shared_ptr<const TlsContexts>> make(const Credentials& credentials) const;
@@ -61,6 +67,7 @@ class TlsIdentity {
   core::NodeId id_;
   std::shared_ptr<EVP_PKEY> key_;
   IsMember is_member_;
+  std::atomic<core::FeatureLevel> required_level_ = core::kFirstFeatureLevel;
   mutable std::mutex mutex_;  ///< guards contexts_
   std::shared_ptr<const TlsContexts> contexts_;
 };

@@ -13,6 +13,7 @@
 #include "core/sha256.hpp"
 #include "core/spawn.hpp"
 #include "distributed/cluster/cluster_accounts.hpp"
+#include "distributed/cluster/cluster_methods.hpp"
 #include "distributed/cluster/document.hpp"
 #include "distributed/cluster/exchange.hpp"
 #include "services/accounts/local_accounts.hpp"
@@ -215,14 +216,98 @@ TEST(Cluster, HalvesWriteApartAndConvergeAfterwards) {
   }
 }
 
-TEST(Cluster, ANodeInTheFutureIsNotBelieved) {
-  Cluster cluster(3, 1, 2min);
+TEST(Cluster, AStampFromTheFutureBlocksNothingAndLosesToLaterWrites) {
+  Cluster cluster(3, 1, 10min);
   cluster.write(2, put_member(node_id(2), {"ahead", {}, {}, 1}));
-  cluster.world.engine.run_for(30s);
-  EXPECT_FALSE(cluster.node(0).document->is_member(node_id(2)));
+  cluster.spread(2);
+  cluster.write(0, put_member(node_id(2), {"renamed", {}, {}, 1}));
+  cluster.spread(0);
+  for (std::size_t i = 0; i < 3; ++i) EXPECT_EQ(cluster.view(i)->members.at(0).record.name, "renamed");
+
   cluster.write(0, put_member(node_id(0), {"right", {}, {}, 1}));
-  cluster.world.engine.run_for(30s);
-  EXPECT_TRUE(cluster.node(2).document->is_member(node_id(0)));
+  const auto delta = ClusterState::decode(*cluster.node(0).document->take_delta());
+  EXPECT_EQ(delta->newest().wall(), cluster.node(0).clock.wall_now()) << "other keys keep the true time";
+
+  cluster.world.engine.run_for(1min);
+  EXPECT_EQ(cluster.node(0).exchange->monitor().findings(node_id(2)).skew, 10min);
+  EXPECT_FALSE(cluster.node(0).exchange->monitor().findings(node_id(1)).skew);
+}
+
+TEST(Cluster, AStampThatCouldNeverBeSupersededIsLeftOutAlone) {
+  Cluster cluster(1);
+  ClusterState delta = ClusterState::decode(cluster.view(0)->bytes)->nothing();
+  delta.users.put("pinned", "hash", {~std::uint64_t{0}, 1});
+  delta.users.put("ana", "hash", {1, 1});
+  ASSERT_TRUE(cluster.node(0).document->merge(delta.encode()));
+  EXPECT_FALSE(cluster.view(0)->users.contains("pinned"));
+  EXPECT_TRUE(cluster.view(0)->users.contains("ana"));
+}
+
+TEST(Cluster, NodesOfLevelOneAreSentNoFutureStamps) {
+  Cluster cluster(3, 1, 10min);
+  cluster.write(2, put_member(node_id(2), {"ahead", {}, {}, 1}));
+  cluster.spread(2);
+  v1::ExchangeRequest request;
+  request.set_digest("another");
+  const auto reply =
+      cluster.world.wait(peers::call(*cluster.node(1).peers, cluster.world.peers.contact(node_id(0)), request,
+                                     cluster.world.engine.now() + 5s));
+  const auto state = ClusterState::decode(reply.value().state());
+  EXPECT_TRUE(state->members.entries().empty());
+  EXPECT_TRUE(state->users.find("admin"));
+}
+
+TEST(Cluster, PartsAndFieldsOfLaterReleasesSurvive) {
+  Cluster cluster(3);
+  const std::string later_field = "\xa0\x06\x07";  // field 100, the number 7
+  for (std::size_t i = 0; i < 2; ++i) {
+    ClusterState delta = ClusterState::decode(cluster.view(i)->bytes)->nothing();
+    delta.unknown[40].put(std::to_string(i), "value", {1, 1});
+    delta.members.put(key_of(node_id(0)), MemberRecord{"old name"}.encode() + later_field, {1, 1});
+    ASSERT_TRUE(cluster.node(i).document->merge(delta.encode()));
+  }
+  MemberRecord record = cluster.view(0)->members.at(0).record;
+  record.name = "new name";
+  cluster.write(0, put_member(node_id(0), record));
+  ASSERT_TRUE(cluster.time_to_converge());
+  const auto saved = ClusterState::decode(cluster.node(2).disk);
+  EXPECT_EQ(saved->unknown.at(40).entries().size(), 2U);
+  EXPECT_EQ(*saved->members.find(key_of(node_id(0))), MemberRecord{"new name"}.encode() + later_field);
+}
+
+TEST(Cluster, TheFeatureLevelWaitsForEveryMemberAndNeverFalls) {
+  Cluster cluster(1);
+  EXPECT_EQ(cluster.view(0)->feature_level, core::kFeatureLevel) << "a new cluster";
+  ClusterState state = ClusterState::decode(cluster.view(0)->bytes)->nothing();
+  const auto document = *ClusterDocument::open(cluster.node(0).options(), state.encode());
+  ASSERT_TRUE(document->write(put_member(node_id(0), {.name = "attic", .feature_level = 2})));
+  ASSERT_TRUE(document->write(put_member(node_id(1), {.name = "cellar"})));
+  EXPECT_EQ(document->view()->supported_level(), 1U);
+  EXPECT_TRUE(document->view()->require_level(2).error().detail.ends_with("first: cellar."));
+
+  ASSERT_TRUE(document->write(remove_member(node_id(1))));
+  ASSERT_TRUE(document->write(raise_feature_level(document->view()->supported_level())));
+  state.raise_feature_level(1, {document->view()->newest.time + 1, 1});
+  ASSERT_TRUE(document->merge(state.encode()));
+  EXPECT_EQ(document->view()->feature_level, 2U);
+
+  state.raise_feature_level(core::kFeatureLevel + 1, {1, 1});
+  EXPECT_EQ(ClusterDocument::open(cluster.node(0).options(), state.encode()).error().code, Errc::kConflict);
+}
+
+TEST(PeerMonitor, TellsACopyFromARestart) {
+  World world(1);
+  const sim::SimClock clock(world.engine, 0s);
+  PeerMonitor monitor(clock);
+  const auto hear = [&](std::initializer_list<std::uint64_t> instances) {
+    for (const auto one : instances)
+      monitor.observe(node_id(1), clock.wall_now(), one, "host\n" + std::to_string(one));
+    return monitor.findings(node_id(1)).twin;
+  };
+  EXPECT_EQ(hear({1, 1, 2, 1, 2, 2, 3, 4, 5}), "") << "restarts, and one delayed message";
+  EXPECT_EQ(hear({6, 5, 6, 5}), "host?6");
+  world.engine.run_for(PeerMonitor::kFindingLifetime);
+  EXPECT_EQ(hear({5}), "");
 }
 
 TEST(Cluster, AnotherClustersDocumentIsRefused) {

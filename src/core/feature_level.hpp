@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+
+namespace kadenza::core {
+
+/// Names a set of stored and sent formats (docs/upgrading.md). A node that announces none is at level 1.
+using FeatureLevel = std::uint32_t;
+
+inline constexpr FeatureLevel kFirstFeatureLevel = 1;
+/// Unknown fields survive, and HTTPS certificates may have an intermediate.
+inline constexpr FeatureLevel kExtensibleFormats = 2;
+/// The highest level that this program supports.
+inline constexpr FeatureLevel kFeatureLevel = kExtensibleFormats;
+
+}  // namespace kadenza::core

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/ids.hpp"
+#include "distributed/cluster/document.hpp"
+#include "distributed/cluster/peer_monitor.hpp"
+
+namespace kadenza::distributed::cluster {
+
+/// Something about a member that its operator should fix.
+struct Warning {
+  std::string_view code;  ///< stable (docs/control-socket.md); points to a literal
+  core::NodeId node;
+  std::string detail;  ///< the cause and the remedy
+};
+
+std::vector<Warning> member_warnings(const View& view, const PeerMonitor& monitor);
+
+}  // namespace kadenza::distributed::cluster
