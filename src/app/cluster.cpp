@@ -9,6 +9,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "app/standing.hpp"
+#include "core/blocking.hpp"
 #include "core/log.hpp"
 #include "core/spawn.hpp"
 #include "distributed/enrolment/commands.hpp"
@@ -30,7 +31,7 @@ using core::Task;
 
 constexpr std::chrono::seconds kRound{1};
 constexpr int kRoundsBetweenKeys = 10;  ///< comparisons of keys with another member
-constexpr std::chrono::hours kRefreshInterval{24};
+constexpr std::chrono::hours kRefreshInterval{1};
 constexpr std::chrono::seconds kStopPatience{2};
 constexpr std::size_t kSeedsMax = 20;
 
@@ -99,6 +100,7 @@ Result<void> Cluster::build() {
   KADENZA_TRY(identity_,
               rpc::tls::TlsIdentity::create(*options_.standing.key, credentials(options_.standing.identity),
                                             member_check()));
+  identity_->require_level(document_->view()->feature_level);
   peers_ = std::make_unique<rpc::PeerConnections>(options_.io, *options_.clock, identity_);
   exchange_ = std::make_unique<cluster::ClusterExchange>(
       cluster::ClusterExchange::Parts{.document = *document_,
@@ -107,7 +109,10 @@ Result<void> Cluster::build() {
                                       .timers = timers_,
                                       .random = random_,
                                       .blocking = options_.blocking,
-                                      .contacts = [this] { return known_contacts(); }});
+                                      .contacts = [this] { return known_contacts(); },
+                                      .instance = random_.next(),
+                                      .location = addresses().front() + " (" + options_.data.string() + ")"});
+  status_ = std::make_unique<ClusterStatus>(*document_, *exchange_);
   membership_ = std::make_unique<enrolment::DocumentMembership>(*document_, options_.blocking,
                                                                 [this] { return exchange_->spread(); });
   const enrolment::FindContact find = [this](core::NodeId id, core::Deadline deadline) {
@@ -157,7 +162,9 @@ Result<void> Cluster::build() {
       rpc::RpcServer::Options{.listen = {tcp_endpoint(options_.kademlia->local())}});
   server_->set_joining(joining_);
 
-  enrolment::add_cluster_commands(*options_.control, *enrolment_, *membership_, self_);
+  enrolment::add_cluster_commands(*options_.control, *enrolment_, *membership_, self_,
+                                  {.status = [this] { return status_->describe(); },
+                                   .unreached = [this] { return status_->unreached(); }});
   const enrolment::CallJson call = [this](kademlia::Contact to, std::string method, std::string request,
                                           core::Deadline deadline) {
     return rpc::call_json(*peers_, to, std::move(method), std::move(request), deadline);
@@ -213,6 +220,9 @@ Task<void> Cluster::keep_up() {
   for (int round = 0;; ++round) {
     co_await note_contacts();
     co_await look_after_membership();
+    co_await update_feature_level();
+    co_await publish_web_authority();
+    status_->log_new_warnings();
     if (round % kRoundsBetweenKeys == 0) co_await look_after_keys();
     timer.expires_after(kRound);
     co_await timer.async_wait(asio::use_awaitable);
@@ -221,7 +231,8 @@ Task<void> Cluster::keep_up() {
 
 Task<void> Cluster::look_after_membership() {
   const auto view = document_->view();
-  if (view->digest == seen_ && options_.clock->now() < refresh_at_) co_return;
+  const core::WallTime now = options_.clock->wall_now();
+  if (view->digest == seen_ && std::chrono::abs(now - refreshed_at_) < kRefreshInterval) co_return;
   for (const core::NodeId& id : view->removed) {
     peers_->drop(id);
     server_->drop(id);
@@ -230,11 +241,47 @@ Task<void> Cluster::look_after_membership() {
   if (!registered) core::log::warn("this node is not listed as a member: {}", registered.error().detail);
   auto refreshed = co_await enrolment_->refresh();
   if (!refreshed) {
-    core::log::warn("the certificate is not renewed yet: {}", refreshed.error().detail);
+    if (std::exchange(refresh_error_, refreshed.error().detail) != refreshed.error().detail) {
+      core::log::warn("the certificate is not renewed yet: {}", refreshed.error().detail);
+    }
     co_return;
   }
   seen_ = view->digest;
-  refresh_at_ = options_.clock->now() + kRefreshInterval;
+  refreshed_at_ = now;
+  refresh_error_.clear();
+}
+
+Task<void> Cluster::write(cluster::ClusterDocument::Write change) {
+  auto work = [this, change = std::move(change)] { return document_->write(change); };
+  const auto written = co_await core::run_on(options_.blocking, std::move(work));
+  if (!written) core::log::warn("the cluster document cannot be updated: {}", written.error().detail);
+  co_await exchange_->spread();
+}
+
+Task<void> Cluster::update_feature_level() {
+  const auto view = document_->view();
+  if (view->supported_level() > view->feature_level) {
+    auto raise = cluster::raise_feature_level(view->supported_level());
+    co_await write(std::move(raise));
+  }
+  const core::FeatureLevel level = document_->view()->feature_level;
+  if (level != identity_->required_level()) core::log::info("the cluster is now at feature level {}", level);
+  identity_->require_level(level);
+}
+
+/// Members replace an HTTPS certificate that is not from the published authority.
+Task<void> Cluster::publish_web_authority() {
+  const auto fingerprint = web_issuer_->fingerprint();
+  const auto view = document_->view();
+  const auto own = std::ranges::find(view->members, self_, &cluster::Member::id);
+  if (!fingerprint || own == view->members.end() || own->web_authority == fingerprint) co_return;
+  auto publish = cluster::put_web_authority(self_, *fingerprint);
+  co_await write(std::move(publish));
+}
+
+Task<Result<identity::Certificate>> Cluster::rotate_web_authority() {
+  KADENZA_CO_TRY_VOID(document_->view()->require_level(core::kExtensibleFormats));
+  co_return co_await web_issuer_->rotate();
 }
 
 Task<void> Cluster::look_after_keys() {

@@ -11,6 +11,7 @@
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/strand.hpp>
 
+#include "app/cluster_status.hpp"
 #include "core/background.hpp"
 #include "core/clock.hpp"
 #include "core/error.hpp"
@@ -62,9 +63,12 @@ class Cluster {
   distributed::cluster::ClusterDocument& document() noexcept { return *document_; }
   distributed::cluster::ClusterExchange& exchange() noexcept { return *exchange_; }
   distributed::control::ControlServer& control() noexcept { return *options_.control; }
+  ClusterStatus& status() noexcept { return *status_; }
   const std::string& name() const noexcept { return options_.standing.identity.name; }
   /// Who certifies nodes to browsers.
   std::vector<distributed::enrolment::WebSource> web_sources();
+  /// As WebIssuer::rotate(); kConflict while a member could not serve the new chain.
+  core::Task<core::Result<distributed::identity::Certificate>> rotate_web_authority();
   /// This node began the cluster.
   bool founder() const;
 
@@ -90,6 +94,9 @@ class Cluster {
   core::Task<void> keep_up();
   core::Task<void> look_after_membership();
   core::Task<void> look_after_keys();
+  core::Task<void> update_feature_level();
+  core::Task<void> publish_web_authority();
+  core::Task<void> write(distributed::cluster::ClusterDocument::Write change);
   core::Task<void> note_contacts();
   std::vector<std::string> addresses() const;
   std::vector<distributed::kademlia::Contact> known_contacts() const;
@@ -108,6 +115,7 @@ class Cluster {
   std::shared_ptr<distributed::rpc::tls::TlsIdentity> identity_;
   std::unique_ptr<distributed::rpc::PeerConnections> peers_;
   std::unique_ptr<distributed::cluster::ClusterExchange> exchange_;
+  std::unique_ptr<ClusterStatus> status_;
   std::unique_ptr<distributed::enrolment::DocumentMembership> membership_;
   std::unique_ptr<distributed::enrolment::KeyKeeper> keys_;
   std::unique_ptr<distributed::enrolment::Enrolment> enrolment_;
@@ -119,8 +127,9 @@ class Cluster {
   core::Background loops_;
   // On the strand:
   std::size_t next_key_partner_ = 0;
-  core::Digest seen_;           ///< the document that this node's identity is up to date with
-  core::Instant refresh_at_{};  ///< even if the document is the same: certificates grow old
+  core::Digest seen_;              ///< the document that this node's identity is up to date with
+  core::WallTime refreshed_at_{};  ///< by the wall clock, so that a correction triggers a refresh
+  std::string refresh_error_;      ///< the last one logged
 };
 
 }  // namespace kadenza::app

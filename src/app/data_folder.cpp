@@ -18,4 +18,15 @@ core::Result<void> prepare_data_folder(const std::filesystem::path& folder) {
   return {};
 }
 
+core::Result<void> check_has_node(const std::filesystem::path& folder) {
+  std::error_code unknown;
+  for (const char* name : {"membership", "cluster-document", "accounts"}) {
+    if (std::filesystem::exists(folder / name, unknown)) return {};
+  }
+  return core::fail(core::Errc::kNotFound,
+                    fmt::format("The data folder {} holds no node, and --require-data is set. Check that its "
+                                "disk is mounted. To create a node there, start once without that setting.",
+                                folder.string()));
+}
+
 }  // namespace kadenza::app

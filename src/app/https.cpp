@@ -31,7 +31,7 @@ using core::Result;
 using core::Task;
 
 constexpr std::chrono::seconds kWatchEvery{5};
-constexpr std::chrono::hours kRenewEvery{1};
+constexpr std::chrono::minutes kRenewalBackoff{1};
 constexpr std::chrono::seconds kRetry{1};
 constexpr std::chrono::seconds kIssuerPatience{30};
 
@@ -85,6 +85,22 @@ Result<Names> names_of(const interface::ServeOptions& options) {
   return names;
 }
 
+constexpr std::string_view kDirectRootWarning =
+    "The web authority signs with its root key, so Android and Java do not limit it to private names. Run "
+    "“kadenza cluster ca --rotate” on the issuer, then replace the certificate on each device.";
+
+json::object describe_root(const identity::Certificate& root) {
+  return {{"pem", root.pem()},
+          {"fingerprint", written(root.fingerprint())},
+          {"expires", written(root.not_after())},
+          {"expires_ms", root.not_after().time_since_epoch().count()}};
+}
+
+std::unexpected<core::Error> no_web_authority() {
+  return core::fail(Errc::kNotFound,
+                    "This node has no certificate of the cluster's web authority. Start it with --https.");
+}
+
 bool may_pass(const core::Error& error) {
   return error.code == Errc::kUnavailable || error.code == Errc::kDeadlineExceeded;
 }
@@ -124,6 +140,7 @@ Result<void> Https::set_up_own() {
         .clock = options_.clock});
     KADENZA_TRY_VOID(alone_->load());
     sources = [this] { return std::vector{enrolment::own_source({}, *alone_)}; };
+    options_.rotate = [this] { return alone_->rotate(); };
   }
   own_ = std::make_unique<enrolment::WebCertificates>(
       enrolment::WebCertificates::Options{.files = files,
@@ -152,6 +169,7 @@ Task<Result<void>> Https::prepare() {
                          fmt::format("There is no certificate for --https: {}.", refreshed.error().detail));
   }
   if (!refreshed) core::log::warn("the certificate for https is not renewed: {}", refreshed.error().detail);
+  if (!held->has_intermediate()) core::log::warn("{}", kDirectRootWarning);
   core::log::info("https is certified for {} until {}",
                   fmt::join(identity::names_of(held->certificate), ", "),
                   written(held->certificate.not_after()));
@@ -170,26 +188,30 @@ std::optional<views::TlsFiles> Https::files() const {
 
 std::string Https::authority() const {
   const auto held = own_ ? own_->current() : std::nullopt;
-  return held ? held->authority.pem() : std::string();
+  return held ? held->root.pem() : std::string();
 }
 
 Result<json::value> Https::describe() const {
   const auto held = own_ ? own_->current() : std::nullopt;
-  if (!held) {
-    return core::fail(Errc::kNotFound,
-                      "This node has no certificate of the cluster's web authority. Start it with --https.");
-  }
+  if (!held) return no_web_authority();
   json::array names;
   for (const std::string& name : identity::names_of(held->certificate)) names.emplace_back(name);
-  return json::value{{"pem", held->authority.pem()},
-                     {"fingerprint", written(held->authority.fingerprint())},
-                     {"expires", written(held->authority.not_after())},
-                     {"expires_ms", held->authority.not_after().time_since_epoch().count()},
-                     {"certificate",
-                      {{"names", std::move(names)},
-                       {"fingerprint", written(held->certificate.fingerprint())},
-                       {"expires", written(held->certificate.not_after())},
-                       {"expires_ms", held->certificate.not_after().time_since_epoch().count()}}}};
+  json::object answer = describe_root(held->root);
+  answer["certificate"] = {{"names", std::move(names)},
+                           {"fingerprint", written(held->certificate.fingerprint())},
+                           {"expires", written(held->certificate.not_after())},
+                           {"expires_ms", held->certificate.not_after().time_since_epoch().count()}};
+  auto& warnings = answer["warnings"].emplace_array();
+  if (!held->has_intermediate())
+    warnings.push_back(json::object{{"code", "direct_root"}, {"detail", kDirectRootWarning}});
+  return answer;
+}
+
+Task<Result<json::value>> Https::rotate() {
+  if (!options_.rotate) co_return no_web_authority();
+  auto root = co_await options_.rotate();
+  if (!root) co_return std::unexpected(std::move(root).error());
+  co_return describe_root(*root);
 }
 
 /// Differs when the files do, also behind links that point elsewhere now.
@@ -232,11 +254,18 @@ Task<void> Https::watch(std::function<Result<void>()> reload) {
 
 Task<void> Https::renew() {
   asio::steady_timer timer(co_await asio::this_coro::executor);
+  std::optional<core::WallTime> failed_at;  // by the wall clock, so that a correction ends the back-off
+  std::string logged;
   while (true) {
-    timer.expires_after(kRenewEvery);
+    timer.expires_after(kWatchEvery);
     co_await timer.async_wait(asio::use_awaitable);
+    const core::WallTime now = options_.clock->wall_now();
+    if (failed_at && std::chrono::abs(now - *failed_at) < kRenewalBackoff) continue;
     auto refreshed = co_await own_->refresh();
-    if (!refreshed) core::log::warn("the certificate for https is not renewed: {}", refreshed.error().detail);
+    failed_at = refreshed ? std::nullopt : std::optional(now);
+    const std::string error = refreshed ? "" : refreshed.error().detail;
+    if (std::exchange(logged, error) != error && !refreshed)
+      core::log::warn("the certificate for https is not renewed: {}", error);
   }
 }
 

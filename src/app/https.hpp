@@ -32,6 +32,7 @@ class Https {
   struct Options {
     interface::ServeOptions serve;
     std::function<std::vector<distributed::enrolment::WebSource>()> sources;  ///< null: the node is alone
+    std::function<core::Task<core::Result<distributed::identity::Certificate>>()> rotate;  ///< likewise
     boost::asio::any_io_executor io;
     boost::asio::any_io_executor blocking;
     const core::Clock* clock = nullptr;
@@ -47,6 +48,8 @@ class Https {
   std::string authority() const;
   /// The same for people, with when it and the certificate expire. kNotFound.
   core::Result<boost::json::value> describe() const;
+  /// Replaces the web authority and describes the new one. Certificates follow within seconds.
+  core::Task<core::Result<boost::json::value>> rotate();
 
   /// From now on calls `reload` when the files have changed.
   void keep(std::function<core::Result<void>()> reload);

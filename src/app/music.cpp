@@ -176,6 +176,7 @@ bool Music::Parts::keep_own_record(bool met_others) {
     record.http_urls = http_urls;
   }
   record.capacity_bytes = options.capacity;
+  record.feature_level = core::kFeatureLevel;
   if (record == listed->record || record.http_urls.empty()) return false;
   if (const auto written = document.write(cluster::put_member(options.self.id, record)); !written) {
     core::log::warn("the other members cannot be told of this node's addresses: {}", written.error().detail);

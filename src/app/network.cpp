@@ -13,6 +13,7 @@
 
 #include "core/await_tuple.hpp"
 #include "core/log.hpp"
+#include "distributed/enrolment/enrolment.hpp"
 
 namespace kadenza::app {
 namespace {
@@ -78,7 +79,7 @@ Result<std::unique_ptr<NodeNetwork>> NodeNetwork::start(Options options) {
   KademliaDriver::Options driver;
   driver.keys = std::move(options.keys);
   driver.id = options.id;
-  driver.saved_table = options.data / "contacts";
+  driver.saved_table = distributed::enrolment::IdentityFiles(options.data).contacts;
   std::error_code unknown;
   const bool knows_others = std::filesystem::exists(driver.saved_table, unknown);
 

@@ -29,6 +29,7 @@
 #include "core/clock.hpp"
 #include "core/log.hpp"
 #include "core/loopback.hpp"
+#include "core/plausible_time.hpp"
 #include "core/spawn.hpp"
 #include "distributed/control/account_commands.hpp"
 #include "middleware/token_store.hpp"
@@ -81,6 +82,20 @@ middleware::Endpoint seen_from_here(const views::BoundAddress& address) {
   std::string host = address.host;
   if (core::is_unspecified(host)) host = host.find(':') == std::string::npos ? "127.0.0.1" : "::1";
   return {.tls = address.tls, .host = std::move(host), .port = address.port, .prefix = {}};
+}
+
+/// A first start needs certificates, and none is issued until the clock is set.
+void wait_for_clock(const interface::ServeOptions& options, const core::Clock& clock) {
+  const auto checked = distributed::identity::check_clock(clock.wall_now());
+  if (checked) return;
+  core::log::warn("{}", checked.error().detail);
+  const distributed::enrolment::IdentityFiles files(options.data);
+  std::error_code unknown;
+  if ((!options.network || exists(files.membership, unknown)) &&
+      (!options.https || exists(files.web_certificate, unknown)))
+    return;
+  core::log::warn("waiting until the clock is set");
+  while (!core::is_plausible(clock.wall_now())) std::this_thread::sleep_for(std::chrono::seconds(1));
 }
 
 /// A thread with an event loop of its own: what happens there wakes no other thread.
@@ -156,7 +171,9 @@ struct Node::Parts {
 };
 
 Result<void> Node::Parts::start(const interface::ServeOptions& options) {
+  if (options.require_data) KADENZA_TRY_VOID(check_has_node(options.data));
   KADENZA_TRY_VOID(prepare_data_folder(options.data));
+  wait_for_clock(options, clock);
 
   services::library::LocalLibrary::Options library_options;
   library_options.data = options.data;
@@ -188,7 +205,11 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
   const auto& choice = options.network->cluster;
   KADENZA_TRY(const auto settings, chosen_settings(choice));  // before anything is written
   KADENZA_TRY(auto domains, web_domains(options));
-  KADENZA_TRY(auto standing, take_standing(*options.network, options.data, clock));
+  const auto has_songs = [this] {
+    const auto totals = wait_for(library->totals(core::Deadline::max()));
+    return !totals || totals->songs > 0;
+  };
+  KADENZA_TRY(auto standing, take_standing(*options.network, options.data, clock, has_songs));
   began_cluster = standing.how == distributed::enrolment::Standing::How::kBegan;
   KADENZA_TRY(network, NodeNetwork::start({.network = *options.network,
                                            .id = standing.key->id(),
@@ -235,10 +256,13 @@ Result<void> Node::Parts::start_control(const interface::ServeOptions& options) 
   control.add("ca", [this](boost::json::object) -> core::Task<Result<boost::json::value>> {
     co_return https->describe();
   });
-  distributed::control::add_account_commands(
-      control, {.accounts = accounts(), .blocking = blocking.get_executor(), .urls = [this] {
-                  return listening ? public_urls : std::vector<std::string>();
-                }});
+  control.add("ca.rotate", [this](boost::json::object) { return https->rotate(); });
+  distributed::control::AccountParts account_parts{
+      .accounts = accounts(), .blocking = blocking.get_executor(), .urls = [this] {
+        return listening ? public_urls : std::vector<std::string>();
+      }};
+  if (cluster) account_parts.unreached = [this] { return cluster->status().unreached(); };
+  distributed::control::add_account_commands(control, std::move(account_parts));
   return control.start(options.data);
 }
 
@@ -255,7 +279,10 @@ std::vector<std::string> Node::Parts::urls() const {
 Result<void> Node::Parts::open_https(const interface::ServeOptions& options) {
   Https::Options wanted{
       .serve = options, .io = io.get_executor(), .blocking = blocking.get_executor(), .clock = &clock};
-  if (cluster) wanted.sources = [this] { return cluster->web_sources(); };
+  if (cluster) {
+    wanted.sources = [this] { return cluster->web_sources(); };
+    wanted.rotate = [this] { return cluster->rotate_web_authority(); };
+  }
   KADENZA_TRY(https, Https::open(std::move(wanted)));
   return {};
 }

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "app/standing.hpp"
+#include "core/log.hpp"
 #include "distributed/cluster/document.hpp"
 #include "distributed/identity/join_token.hpp"
 #include "middleware/endpoint.hpp"
@@ -56,6 +57,39 @@ void repair_seeds(std::vector<distributed::kademlia::Contact>& seeds, const std:
     const auto endpoint = distributed::kademlia::Endpoint::parse(address);
     if (endpoint) seeds.push_back({issuer.id, *endpoint, issuer.capacity_class});
   }
+}
+
+core::Result<void> check_may_leave(const SavedDocument& document, const core::NodeId& self, bool has_songs) {
+  const bool alone = !document || document->members.entries().size() ==
+                                      document->members.entries().count(distributed::cluster::key_of(self));
+  if (!alone) {
+    return core::fail(core::Errc::kConflict,
+                      "The join token is from another cluster, and this node's cluster has other members. To "
+                      "stay, start without --join. To move, start without --join, run “kadenza node drain”, "
+                      "then join with an empty data folder.");
+  }
+  if (has_songs) {
+    return core::fail(core::Errc::kConflict,
+                      "The join token is from another cluster, and this node has songs. To stay, start "
+                      "without --join. To move, start without --join, run “kadenza export DIR”, join with an "
+                      "empty data folder, then run “kadenza upload DIR”.");
+  }
+  return {};
+}
+
+core::Result<void> check_document_present(const std::filesystem::path& data,
+                                          const distributed::enrolment::Standing& standing) {
+  const distributed::enrolment::IdentityFiles files(data);
+  std::error_code unknown;
+  if (standing.how != distributed::enrolment::Standing::How::kMember || exists(files.document, unknown))
+    return {};
+  if (!standing.identity.seeds.empty() || exists(files.contacts, unknown)) {
+    return core::fail(
+        core::Errc::kNotFound,
+        fmt::format("{} is missing. Copy it from another member or from a backup.", files.document.string()));
+  }
+  core::log::warn("{} is missing; creating a new one, without the previous users", files.document.string());
+  return {};
 }
 
 }  // namespace kadenza::app

@@ -8,6 +8,7 @@
 
 #include "core/error.hpp"
 #include "distributed/cluster/state.hpp"
+#include "distributed/enrolment/standing.hpp"
 #include "distributed/kademlia/contact.hpp"
 
 /// What a data folder says about its cluster before the node runs. Blocking; for the main thread.
@@ -22,5 +23,13 @@ core::Result<SavedDocument> read_saved_document(const std::filesystem::path& dat
 /// the join token, if it is still given, and with the hosts of the issuer's HTTP URLs.
 void repair_seeds(std::vector<distributed::kademlia::Contact>& seeds, const std::optional<std::string>& token,
                   const SavedDocument& document);
+
+/// kConflict, with the way to go, unless the node is alone in its cluster and has no songs.
+core::Result<void> check_may_leave(const SavedDocument& document, const core::NodeId& self, bool has_songs);
+
+/// kNotFound when a node that knows other members has lost its document: a new one would overwrite the
+/// cluster's settings and the admin's password.
+core::Result<void> check_document_present(const std::filesystem::path& data,
+                                          const distributed::enrolment::Standing& standing);
 
 }  // namespace kadenza::app

@@ -108,11 +108,12 @@ void log_standing(const enrolment::Standing& standing, const interface::NetworkO
 }  // namespace
 
 std::filesystem::path document_file(const std::filesystem::path& data) {
-  return data / "cluster-document";
+  return enrolment::IdentityFiles(data).document;
 }
 
 Result<enrolment::Standing> take_standing(const interface::NetworkOptions& options,
-                                          const std::filesystem::path& data, const core::Clock& clock) {
+                                          const std::filesystem::path& data, const core::Clock& clock,
+                                          const std::function<bool()>& has_songs) {
   KADENZA_TRY(const auto saved, read_saved_document(data));
   asio::io_context io;
 
@@ -122,6 +123,8 @@ Result<enrolment::Standing> take_standing(const interface::NetworkOptions& optio
   };
   enrolment::StartOptions start{
       .folder = data, .join = options.join, .name = options.name, .may_begin = options.bootstrap.empty()};
+  if (saved) start.saved_cluster = saved->cluster;
+  start.may_leave = [&](const core::NodeId& self) { return check_may_leave(saved, self, has_songs()); };
   std::optional<Result<enrolment::Standing>> standing;
   auto taking = [&]() -> core::Task<void> {
     standing.emplace(
@@ -131,6 +134,7 @@ Result<enrolment::Standing> take_standing(const interface::NetworkOptions& optio
   io.run();
   taken.get();
   if (*standing) {
+    KADENZA_TRY_VOID(check_document_present(data, **standing));
     log_standing(**standing, options, data);
     repair_seeds((*standing)->identity.seeds, options.join, saved);
   }

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -22,7 +23,8 @@ std::filesystem::path document_file(const std::filesystem::path& data);
 /// Blocking, for as long as an issuer takes to answer.
 core::Result<distributed::enrolment::Standing> take_standing(const interface::NetworkOptions& options,
                                                              const std::filesystem::path& data,
-                                                             const core::Clock& clock);
+                                                             const core::Clock& clock,
+                                                             const std::function<bool()>& has_songs);
 
 /// The settings of the cluster that the node begins, or confirms to be a member of. kInvalidArgument with
 /// what does not fit together.

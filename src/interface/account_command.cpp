@@ -32,6 +32,7 @@ ExitCode ask(const CommandLine& line, Console& console, std::string_view method,
     console.out << json::serialize(*answer) << '\n';
   } else {
     tell(*answer);
+    print_warnings(*answer, console.err);
   }
   return ExitCode::kOk;
 }

@@ -108,6 +108,7 @@ ExitCode run_members(const CommandLine& line, Console& console) {
     table.add({{text_of(member, "name")}, {text_of(member, "id")}, {text_of(member, "since")}, {role}});
   }
   table.print(console, 0);
+  print_warnings(*answer, console.err);
   return ExitCode::kOk;
 }
 
@@ -120,6 +121,7 @@ ExitCode run_issuer_add(const CommandLine& line, Console& console) {
     console.out << trf("{} is an issuer: it invites and removes nodes like this one.",
                        text_of(*answer, "name"))
                 << '\n';
+    print_warnings(*answer, console.err);
   }
   return ExitCode::kOk;
 }
@@ -164,6 +166,7 @@ ExitCode run_authority(const CommandLine& line, Console& console) {
                      text_of(object->contains("certificate") ? object->at("certificate") : json::value(),
                              "expires"))
               << '\n';
+  print_warnings(*answer, console.err);
   return ExitCode::kOk;
 }
 

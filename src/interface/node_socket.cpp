@@ -14,6 +14,7 @@
 #include "core/unique_fd.hpp"
 #include "interface/console.hpp"
 #include "interface/i18n.hpp"
+#include "interface/sentences.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -113,6 +114,18 @@ const json::array& list_of(const json::value& answer, std::string_view key) {
   const auto* value = object != nullptr ? object->if_contains(key) : nullptr;
   const auto* list = value != nullptr ? value->if_array() : nullptr;
   return list != nullptr ? *list : kNone;
+}
+
+void print_warnings(const json::value& answer, std::ostream& out) {
+  for (const json::value& warning : list_of(answer, "warnings")) {
+    out << trf("Warning: {}", translated(text_of(warning, "detail"))) << '\n';
+  }
+  for (const json::value& member : list_of(answer, "unreached")) {
+    out << trf("Warning: the change has not reached {} yet. It is retried automatically; check that node's "
+               "connection and clock.",
+               text_of(member, "name"))
+        << '\n';
+  }
 }
 
 }  // namespace kadenza::interface

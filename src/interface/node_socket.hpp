@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <ostream>
 #include <string>
 #include <string_view>
 
@@ -22,5 +23,8 @@ core::Result<boost::json::value> ask_node(const std::filesystem::path& data, std
 std::string text_of(const boost::json::value& answer, std::string_view key);
 /// A list of an answer; empty when it is not there.
 const boost::json::array& list_of(const boost::json::value& answer, std::string_view key);
+
+/// Prints the `warnings` of an answer, and the members that its change has not reached.
+void print_warnings(const boost::json::value& answer, std::ostream& out);
 
 }  // namespace kadenza::interface

@@ -41,7 +41,12 @@ Task<Result<json::value>> change(const AccountParts& parts, core::Principal user
   auto written = co_await core::run_on(parts.blocking, std::move(write));
   if (!written) co_return std::unexpected(std::move(written).error());
   co_await parts.accounts.spread();
-  co_return in_json(user);
+  json::object answer = in_json(user);
+  if (parts.unreached) {
+    json::array behind = co_await parts.unreached();
+    if (!behind.empty()) answer["unreached"] = std::move(behind);
+  }
+  co_return answer;
 }
 
 Task<Result<json::value>> add(const AccountParts& parts, json::object params) {

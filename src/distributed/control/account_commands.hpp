@@ -17,6 +17,8 @@ struct AccountParts {
   services::accounts::PasswordAccounts& accounts;
   boost::asio::any_io_executor blocking;           ///< a pool that may block
   std::function<std::vector<std::string>()> urls;  ///< where listeners reach the node; none while it starts
+  /// The members that lack a change, as `[{id, name}]`; null on a standalone node.
+  std::function<core::Task<boost::json::array>()> unreached;
 };
 
 /// Adds what `kadenza account` asks for: account.list, .add, .password, .remove and .link

@@ -54,7 +54,7 @@ Task<Result<json::value>> invite(Enrolment& enrolment, json::object params) {
                         {"addresses", std::move(addresses)}};
 }
 
-json::value list(const Membership& membership, const core::NodeId& self) {
+json::value list(const Membership& membership, const core::NodeId& self, json::object status) {
   json::array members;
   for (const Member& member : membership.members()) {
     json::object entry = in_json(member);
@@ -63,7 +63,8 @@ json::value list(const Membership& membership, const core::NodeId& self) {
     entry["self"] = member.id == self;
     members.push_back(std::move(entry));
   }
-  return {{"members", std::move(members)}};
+  status["members"] = std::move(members);
+  return status;
 }
 
 Task<Result<json::value>> remove(Enrolment& enrolment, const Membership& membership, json::object params) {
@@ -91,16 +92,19 @@ Task<Result<json::value>> export_cluster(Enrolment& enrolment, json::object para
 }  // namespace
 
 void add_cluster_commands(control::ControlServer& control, Enrolment& enrolment, const Membership& membership,
-                          core::NodeId self) {
+                          core::NodeId self, const ClusterReports& reports) {
   control.add("invite", [&](json::object params) { return invite(enrolment, std::move(params)); });
-  control.add("members", [&membership, self](json::object) -> Task<Result<json::value>> {
-    co_return list(membership, self);
+  control.add("members", [&membership, self, reports](json::object) -> Task<Result<json::value>> {
+    co_return list(membership, self, reports.status());
   });
-  control.add("issuer.add", [&](json::object params) -> Task<Result<json::value>> {
+  control.add("issuer.add", [&, reports](json::object params) -> Task<Result<json::value>> {
     KADENZA_CO_TRY(const Member member, member_param(params, membership));
     auto made = co_await enrolment.make_issuer(member.id);
     if (!made) co_return std::unexpected(std::move(made).error());
-    co_return in_json(member);
+    json::array behind = co_await reports.unreached();
+    json::object answer = in_json(member);
+    if (!behind.empty()) answer["unreached"] = std::move(behind);
+    co_return answer;
   });
   control.add("remove",
               [&](json::object params) { return remove(enrolment, membership, std::move(params)); });

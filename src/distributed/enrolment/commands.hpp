@@ -13,10 +13,16 @@
 
 namespace kadenza::distributed::enrolment {
 
+/// What the commands report beside their own result.
+struct ClusterReports {
+  std::function<boost::json::object()> status;                ///< further fields of `members`
+  std::function<core::Task<boost::json::array>()> unreached;  ///< members that lack a change
+};
+
 /// Adds what `kadenza cluster` asks for: invite, members, issuer.add, remove, export. docs/control-socket.md.
 /// `enrolment` and `membership` outlive the server.
 void add_cluster_commands(control::ControlServer& control, Enrolment& enrolment, const Membership& membership,
-                          core::NodeId self);
+                          core::NodeId self, const ClusterReports& reports);
 
 /// Calls "Service.Method" of a node with a message in protobuf's JSON form, as rpc::call_json() does.
 using CallJson = std::function<core::Task<core::Result<std::string>>(kademlia::Contact to, std::string method,

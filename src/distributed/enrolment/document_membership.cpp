@@ -15,7 +15,7 @@ std::vector<Member> DocumentMembership::members() const {
   std::vector<Member> members;
   members.reserve(view->members.size());
   for (const cluster::Member& listed : view->members) {
-    Member member{listed.id, listed.record.name, listed.record.since, std::nullopt};
+    Member member{listed.id, listed.record.name, listed.record.since, std::nullopt, listed.web_authority};
     // Whoever lists as his authority what is none is no issuer.
     auto authority = identity::Certificate::from_der(listed.authority);
     if (authority && authority->is_authority()) member.authority = std::move(*authority);

@@ -9,7 +9,9 @@
 #include <fmt/format.h>
 
 #include "core/blocking.hpp"
+#include "core/plausible_time.hpp"
 #include "core/replace_file.hpp"
+#include "distributed/enrolment/first_start.hpp"
 #include "distributed/enrolment/methods.hpp"
 #include "distributed/identity/sealed_backup.hpp"
 #include "distributed/identity/secret_file.hpp"
@@ -52,7 +54,9 @@ IdentityFiles::IdentityFiles(const std::filesystem::path& folder)
       invitations(folder / "invitations"),
       web_authority(folder / "web-authority.key"),
       web_key(folder / "https.key"),
-      web_certificate(folder / "https.pem") {}
+      web_certificate(folder / "https.pem"),
+      document(folder / "cluster-document"),
+      contacts(folder / "contacts") {}
 
 Result<std::unique_ptr<Enrolment>> Enrolment::open(Options options) {
   KADENZA_TRY(auto invitations, identity::Invitations::open(options.files.invitations));
@@ -105,7 +109,9 @@ Task<Result<void>> Enrolment::register_self() {
     auto added = co_await options_.membership->add(std::move(member));
     if (!added) co_return added;
   }
-  if (own.authority && (known == nullptr || !known->authority)) {
+  if (own.authority &&
+      (known == nullptr || !known->authority || !core::is_plausible(known->authority->not_before())) &&
+      core::is_plausible(own.authority->certificate().not_before())) {
     co_return co_await options_.membership->set_authority(self, own.authority->certificate());
   }
   co_return Result<void>();
@@ -120,6 +126,7 @@ Task<Result<identity::JoinToken>> Enrolment::invite(std::string name, std::chron
     if (free != name) co_return fail(Errc::kConflict, fmt::format("Another node is called “{}”.", name));
   }
   const core::WallTime now = options_.clock->wall_now();
+  KADENZA_CO_TRY_VOID(identity::check_clock(now, &issuer->authority->certificate()));
   auto note = [this, name = std::move(name), lifetime, now]() mutable {
     return invitations_.invite(std::move(name), lifetime, now);
   };
@@ -145,6 +152,7 @@ Task<Result<v1::JoinReply>> Enrolment::join(v1::JoinRequest request) {
   }
   std::ranges::copy(request.secret(), secret.begin());
   const core::WallTime now = options_.clock->wall_now();
+  KADENZA_CO_TRY_VOID(identity::check_clock(now, &issuer->authority->certificate()));
   auto redeem = [this, secret, node, now] { return invitations_.redeem(secret, node, now); };
   auto invited = co_await core::run_on(owner_, std::move(redeem));
   if (!invited) co_return std::unexpected(std::move(invited).error());
@@ -247,14 +255,21 @@ Task<Result<void>> Enrolment::refresh() {
   auto learnt = co_await learn(known);
   if (!learnt) co_return learnt;
   const core::WallTime now = options_.clock->wall_now();
+  KADENZA_CO_TRY_VOID(identity::check_clock(now));
   const bool issuer_is_there =
       std::ranges::any_of(known, [&](const Certificate& one) { return certificate.signed_by(one); });
   if (issuer_is_there && !identity::due_for_renewal(certificate, now)) co_return Result<void>();
 
   if (own.authority) {
-    KADENZA_CO_TRY(const std::string request, identity::certificate_request(*options_.key));
-    KADENZA_CO_TRY(Certificate renewed, own.authority->certify(request, now));
-    co_return co_await take_certificate(std::move(renewed), known);
+    auto renew_self = [this, now]() -> Result<void> {
+      NodeIdentity next = *standing_.identity;
+      KADENZA_TRY_VOID(renew_issuer(options_.files, *options_.key, next, now));
+      KADENZA_TRY(standing_.authority, Authority::load(options_.files.authority));
+      return become(std::move(next));
+    };
+    auto renewed = co_await core::run_on(owner_, std::move(renew_self));
+    if (!renewed) co_return renewed;
+    co_return co_await register_self();
   }
   core::Error failure{Errc::kUnavailable, "no issuer is known that could renew this node's certificate"};
   for (const Member& member : members) {

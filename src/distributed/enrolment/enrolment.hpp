@@ -43,6 +43,8 @@ struct IdentityFiles {
   std::filesystem::path web_authority;    ///< WebAuthority, on issuers that were asked for certificates
   std::filesystem::path web_key;          ///< WebKey
   std::filesystem::path web_certificate;  ///< for browsers, with its authority's behind it
+  std::filesystem::path document;         ///< the cluster document
+  std::filesystem::path contacts;         ///< the routing table, once another node was met
 };
 
 /// How nodes enter the cluster, stay in it and leave it, on this node: every issuer certifies those that

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "core/plausible_time.hpp"
 #include "core/replace_file.hpp"
 #include "distributed/enrolment/methods.hpp"
 #include "distributed/identity/sealed_backup.hpp"
@@ -159,8 +160,15 @@ Result<NodeIdentity> create_cluster(const IdentityFiles& files, const identity::
 
 Result<void> renew_issuer(const IdentityFiles& files, const identity::NodeKey& key, NodeIdentity& identity,
                           core::WallTime now) {
-  KADENZA_TRY(const auto authority, Authority::load(files.authority));
+  KADENZA_TRY(auto authority, Authority::load(files.authority));
   if (!authority) return {};
+  if (!core::is_plausible(authority->certificate().not_before())) {
+    KADENZA_TRY(authority, authority->reissued(now));
+    KADENZA_TRY(const std::string pem, authority->pem());
+    KADENZA_TRY_VOID(core::replace_file(files.authority, pem, 0600));
+  }
+  std::erase_if(identity.authorities,
+                [](const Certificate& one) { return !core::is_plausible(one.not_before()); });
   KADENZA_TRY(identity.certificate, own_certificate(*authority, key, now));
   identity.learn({&authority->certificate(), 1});
   return identity.save(files.membership);

@@ -29,7 +29,8 @@ using JoinCall = std::function<core::Task<core::Result<std::string>>(
 core::Result<identity::NodeIdentity> create_cluster(const IdentityFiles& files, const identity::NodeKey& key,
                                                     std::string name, core::WallTime now);
 
-/// Certifies the node with these files anew, if it is an issuer: it needs nobody else for that. Blocking.
+/// Certifies the node with these files anew, if it is an issuer: it needs nobody else for that. An authority
+/// made while the clock was not set gets new dates. Blocking.
 core::Result<void> renew_issuer(const IdentityFiles& files, const identity::NodeKey& key,
                                 identity::NodeIdentity& identity, core::WallTime now);
 

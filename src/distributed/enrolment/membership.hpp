@@ -23,6 +23,7 @@ struct Member {
   std::string name;  ///< for people
   core::WallTime since;
   std::optional<identity::Certificate> authority;  ///< with which it certifies others: it is an issuer
+  std::optional<core::Digest> web_authority;       ///< fingerprint of its HTTPS root
 };
 
 /// Who belongs to the cluster, as the cluster document says. What is written is durable on this node when

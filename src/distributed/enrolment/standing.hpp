@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -30,14 +31,19 @@ struct Standing {
 
 struct StartOptions {
   std::filesystem::path folder;
-  std::optional<std::string> join;  ///< a token
-  std::string name;                 ///< for a new member; empty: the machine's
-  bool may_begin = true;            ///< a cluster of its own; false when others to ask were named
+  std::optional<std::string> join;            ///< a token
+  std::string name;                           ///< for a new member; empty: the machine's
+  bool may_begin = true;                      ///< a cluster of its own; false when others to ask were named
+  std::optional<core::Digest> saved_cluster;  ///< named by the folder's cluster document
+  /// Whether the node with this id may leave its cluster for the token's; the error explains why not.
+  std::function<core::Result<void>(const core::NodeId&)> may_leave = [](const core::NodeId&) {
+    return core::Result<void>();
+  };
 };
 
 /// Reads the node's identity. A node that has none joins with the token, or begins a cluster of its own. A
-/// token that a member is given is not used, unless the member's certificate has expired and it is no issuer.
-/// Errors say what to do; nothing is half done, or the next start goes on.
+/// token that a member is given is not used, unless it is of another cluster, or the member's certificate has
+/// expired and it is no issuer. Errors say what to do; nothing is half done, or the next start goes on.
 core::Task<core::Result<Standing>> take_standing(StartOptions options, JoinCall call,
                                                  SaveDocument save_document, const core::Clock& clock);
 

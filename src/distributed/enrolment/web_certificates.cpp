@@ -27,7 +27,9 @@ constexpr double kUrgentAfter = 5.0 / 6;  ///< the others, too, though listeners
 
 bool signed_by_one_of(const WebCertificate& held, const std::vector<WebSource>& sources) {
   const auto issuer = identity::web_issuer(held.certificate);
-  return std::ranges::any_of(sources, [&](const auto& source) { return source.issuer == issuer; });
+  return std::ranges::any_of(sources, [&](const auto& source) {
+    return source.issuer == issuer && (!source.root || source.root == held.root.fingerprint());
+  });
 }
 
 }  // namespace
@@ -46,11 +48,12 @@ Result<void> WebCertificates::load() {
   const auto parsed = identity::WebKey::parse(*key);
   const auto certificates = identity::certificates_from_pem(*chain);
   // A crash between the writing of the two leaves ones that do not fit: they are made again.
-  if (!parsed || !certificates || certificates->size() != 2 || !parsed->belongs_to(certificates->front())) {
+  if (!parsed || !certificates || certificates->size() < 2 ||
+      !(*certificates)[1].signed_by(certificates->back()) || !parsed->belongs_to(certificates->front())) {
     return {};
   }
   const std::lock_guard lock(mutex_);
-  held_ = WebCertificate{certificates->front(), certificates->back()};
+  held_ = WebCertificate{certificates->front(), (*certificates)[1], certificates->back()};
   return {};
 }
 
@@ -58,7 +61,8 @@ bool WebCertificates::good_until(const WebCertificate& held, double part_of_time
   const auto now = options_.clock->wall_now();
   const auto begin = held.certificate.not_before();
   const auto whole = std::chrono::duration<double>(held.certificate.not_after() - begin);
-  return now >= begin && std::chrono::duration<double>(now - begin) < whole * part_of_time;
+  return held.authority.valid_at(now) && now >= begin &&
+         std::chrono::duration<double>(now - begin) < whole * part_of_time;
 }
 
 std::vector<std::string> WebCertificates::missing(const Certificate& certificate) const {
@@ -71,8 +75,13 @@ std::vector<std::string> WebCertificates::missing(const Certificate& certificate
 }
 
 Result<void> WebCertificates::take(WebCertificate fresh, const identity::WebKey& key) {
-  if (!key.belongs_to(fresh.certificate) || !fresh.certificate.signed_by(fresh.authority)) {
+  if (!key.belongs_to(fresh.certificate) || !fresh.certificate.signed_by(fresh.authority) ||
+      !fresh.authority.signed_by(fresh.root)) {
     return fail(Errc::kUnavailable, "the issuer answered with a certificate that does not fit");
+  }
+  if (!fresh.certificate.valid_at(options_.clock->wall_now())) {
+    return fail(Errc::kUnavailable,
+                "the new certificate is not valid now; check the clocks of this node and the issuer");
   }
   if (const auto left_out = missing(fresh.certificate); !left_out.empty()) {
     return fail(
@@ -85,8 +94,10 @@ Result<void> WebCertificates::take(WebCertificate fresh, const identity::WebKey&
   }
   KADENZA_TRY(const std::string key_pem, key.pem());
   KADENZA_TRY_VOID(core::replace_file(options_.files.web_key, key_pem, 0600));
-  KADENZA_TRY_VOID(core::replace_file(options_.files.web_certificate,
-                                      fresh.certificate.pem() + fresh.authority.pem(), 0600));
+  KADENZA_TRY_VOID(core::replace_file(
+      options_.files.web_certificate,
+      fresh.certificate.pem() + fresh.authority.pem() + (fresh.has_intermediate() ? fresh.root.pem() : ""),
+      0600));
   const std::lock_guard lock(mutex_);
   held_ = std::move(fresh);
   return {};
@@ -109,6 +120,7 @@ Task<Result<void>> WebCertificates::refresh() {
     auto loaded = co_await core::run_on(options_.blocking, std::move(read));
     if (!loaded) co_return loaded;
   }
+  KADENZA_CO_TRY_VOID(identity::check_clock(options_.clock->wall_now()));
   const auto sources = options_.sources();
   const auto held = current();
   const bool usable = held && missing(held->certificate).empty() && signed_by_one_of(*held, sources);

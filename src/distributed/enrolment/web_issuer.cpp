@@ -6,6 +6,8 @@
 #include <boost/asio/strand.hpp>
 
 #include "core/blocking.hpp"
+#include "core/log.hpp"
+#include "core/plausible_time.hpp"
 #include "core/replace_file.hpp"
 #include "distributed/enrolment/methods.hpp"
 #include "distributed/identity/secret_file.hpp"
@@ -44,13 +46,46 @@ Result<void> WebIssuer::load() {
 }
 
 Result<void> WebIssuer::make_if_missing() {
-  if (authority_) return {};
-  KADENZA_TRY(auto made,
-              identity::WebAuthority::create(options_.self, options_.domains, options_.clock->wall_now()));
+  const core::WallTime now = options_.clock->wall_now();
+  if (authority_ && core::is_plausible(authority_->root().not_before())) return {};
+  KADENZA_TRY(auto made, authority_ ? authority_->successor(options_.self, now)
+                                    : identity::WebAuthority::create(options_.self, options_.domains, now));
+  if (authority_)
+    core::log::warn(
+        "replacing the web authority, which was made while the clock was not set; install the new one on "
+        "each device");
+  return replace(std::move(made));
+}
+
+Result<void> WebIssuer::replace(identity::WebAuthority made) {
   KADENZA_TRY(const std::string pem, made.pem());
   KADENZA_TRY_VOID(core::replace_file(options_.file, pem, 0600));
+  const std::lock_guard lock(mutex_);
   authority_ = std::move(made);
   return {};
+}
+
+std::optional<core::Digest> WebIssuer::fingerprint() const {
+  const std::lock_guard lock(mutex_);
+  return authority_ ? std::optional(authority_->root().fingerprint()) : std::nullopt;
+}
+
+Task<Result<identity::Certificate>> WebIssuer::rotate() {
+  auto may = co_await options_.check_issuer();
+  if (!may) co_return std::unexpected(std::move(may).error());
+  auto work = [this]() -> Result<std::optional<identity::Certificate>> {
+    if (!authority_) {
+      return core::fail(
+          Errc::kNotFound,
+          "This issuer has no web authority. Run the command on the issuer that has been a member longest.");
+    }
+    KADENZA_TRY(auto made, authority_->successor(options_.self, options_.clock->wall_now()));
+    KADENZA_TRY_VOID(replace(std::move(made)));
+    return authority_->root();
+  };
+  auto root = co_await core::run_on(owner_, std::move(work));
+  if (!root) co_return std::unexpected(std::move(root).error());
+  co_return std::move(**root);
 }
 
 Task<Result<WebCertificate>> WebIssuer::certify(std::string request, std::vector<std::string> names) {
@@ -60,7 +95,7 @@ Task<Result<WebCertificate>> WebIssuer::certify(std::string request, std::vector
                names = std::move(names)]() -> Result<std::optional<WebCertificate>> {
     KADENZA_TRY_VOID(make_if_missing());
     KADENZA_TRY(auto certificate, authority_->certify(request, names, options_.clock->wall_now()));
-    return WebCertificate{std::move(certificate), authority_->certificate()};
+    return WebCertificate{std::move(certificate), authority_->certificate(), authority_->root()};
   };
   auto made = co_await core::run_on(owner_, std::move(sign));
   if (!made) co_return std::unexpected(std::move(made).error());
@@ -76,6 +111,7 @@ void WebIssuer::serve(peers::Handlers& handlers) {
         v1::CertifyWebReply reply;
         reply.set_certificate(made->certificate.der());
         reply.set_authority(made->authority.der());
+        if (made->has_intermediate()) reply.set_root(made->root.der());
         co_return reply;
       });
 }

@@ -3,6 +3,7 @@
 
 #include <filesystem>
 #include <functional>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
@@ -21,7 +22,11 @@ namespace kadenza::distributed::enrolment {
 /// A node's certificate for browsers, and that of the web authority which made it.
 struct WebCertificate {
   identity::Certificate certificate;
-  identity::Certificate authority;
+  identity::Certificate authority;  ///< signed it
+  identity::Certificate root;       ///< devices install it
+
+  /// False for authorities of release 0.1.0, whose root signs directly.
+  bool has_intermediate() const { return authority.der() != root.der(); }
 };
 
 /// An issuer's web authority at work: made when the first certificate is asked for, then kept. On other nodes
@@ -50,15 +55,22 @@ class WebIssuer {
   /// As Options::check_issuer and WebAuthority::certify(); errors of the file.
   core::Task<core::Result<WebCertificate>> certify(std::string request, std::vector<std::string> names);
 
+  /// Replaces the authority with a new one for the same names; returns its root. kNotFound: there is none.
+  core::Task<core::Result<identity::Certificate>> rotate();
+  /// Of the root; none before the first certificate.
+  std::optional<core::Digest> fingerprint() const;
+
   /// Offers CertifyWeb to members; who is one, whoever serves the handlers has checked.
   void serve(peers::Handlers& handlers);
 
  private:
   core::Result<void> make_if_missing();
+  core::Result<void> replace(identity::WebAuthority made);
 
   Options options_;
   boost::asio::any_io_executor owner_;  ///< a strand of `blocking`; what follows changes on it
   std::optional<identity::WebAuthority> authority_;
+  mutable std::mutex mutex_;  ///< held to change authority_, and to read it off the strand
 };
 
 }  // namespace kadenza::distributed::enrolment

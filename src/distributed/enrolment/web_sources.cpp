@@ -30,22 +30,29 @@ Task<Result<WebCertificate>> certify_at(peers::Peers& peers, FindContact find_co
   if (!reply) co_return std::unexpected(std::move(reply).error());
   KADENZA_CO_TRY(Certificate certificate, Certificate::from_der(reply->certificate()));
   KADENZA_CO_TRY(Certificate authority, Certificate::from_der(reply->authority()));
-  co_return WebCertificate{std::move(certificate), std::move(authority)};
+  KADENZA_CO_TRY(Certificate root,
+                 Certificate::from_der(reply->root().empty() ? reply->authority() : reply->root()));
+  co_return WebCertificate{std::move(certificate), std::move(authority), std::move(root)};
 }
 
-WebSource source_at(const WebIssuers& issuers, const core::NodeId& issuer) {
-  return {issuer, [&peers = issuers.peers, find = issuers.find_contact, &clock = issuers.clock, issuer](
-                      std::string request, std::vector<std::string> names) {
+WebSource source_at(const WebIssuers& issuers, const Member& member) {
+  const core::NodeId issuer = member.id;
+  return {issuer,
+          [&peers = issuers.peers, find = issuers.find_contact, &clock = issuers.clock, issuer](
+              std::string request, std::vector<std::string> names) {
             return certify_at(peers, find, clock, issuer, std::move(request), std::move(names));
-          }};
+          },
+          member.web_authority};
 }
 
 }  // namespace
 
 WebSource own_source(const core::NodeId& self, WebIssuer& own) {
-  return {self, [&own](std::string request, std::vector<std::string> names) {
+  return {self,
+          [&own](std::string request, std::vector<std::string> names) {
             return own.certify(std::move(request), std::move(names));
-          }};
+          },
+          own.fingerprint()};
 }
 
 std::vector<WebSource> web_sources(const WebIssuers& issuers) {
@@ -55,7 +62,7 @@ std::vector<WebSource> web_sources(const WebIssuers& issuers) {
   std::vector<WebSource> sources;
   for (const Member& member : members) {
     sources.push_back(member.id == issuers.self ? own_source(issuers.self, issuers.own)
-                                                : source_at(issuers, member.id));
+                                                : source_at(issuers, member));
   }
   if (sources.empty()) sources.push_back(own_source(issuers.self, issuers.own));
   return sources;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -20,6 +21,7 @@ struct WebSource {
   core::NodeId issuer;
   std::function<core::Task<core::Result<WebCertificate>>(std::string request, std::vector<std::string> names)>
       certify;
+  std::optional<core::Digest> root;  ///< fingerprint of its current web authority, if known
 };
 
 /// This node's own issuer, and how the others are reached; all outlive what is made from them.

@@ -40,6 +40,11 @@ core::Result<core::NodeId> check_request(X509_REQ* request) {
 core::Result<Authority> Authority::create(core::WallTime now) {
   std::shared_ptr<EVP_PKEY> key(EVP_PKEY_Q_keygen(nullptr, nullptr, "ED25519"), EVP_PKEY_free);
   if (!key) return openssl_failed();
+  return with_key(std::move(key), now);
+}
+
+core::Result<Authority> Authority::with_key(std::shared_ptr<EVP_PKEY> key, core::WallTime now) {
+  KADENZA_TRY_VOID(check_clock(now));
   KADENZA_TRY(const core::NodeId id, id_of_key(key.get()));
   // A name of its own: OpenSSL finds the issuer of a certificate by name.
   auto made = begin_certificate(key.get(), "Kadenza " + id.text(), now, kAuthorityValidity);
@@ -80,6 +85,7 @@ core::Result<core::NodeId> Authority::requester(std::string_view request) {
 }
 
 core::Result<Certificate> Authority::certify(std::string_view request, core::WallTime now) const {
+  KADENZA_TRY_VOID(check_clock(now, &certificate_));
   KADENZA_TRY(const RequestHandle parsed, parse_request(request));
   KADENZA_TRY(const core::NodeId id, check_request(parsed.get()));
   auto made = begin_certificate(X509_REQ_get0_pubkey(parsed.get()), id.text(), now, kNodeValidity);
@@ -98,7 +104,7 @@ core::Result<Certificate> Authority::certify(std::string_view request, core::Wal
 
 bool due_for_renewal(const Certificate& certificate, core::WallTime now) {
   const auto whole = certificate.not_after() - certificate.not_before();
-  return now >= certificate.not_before() + whole * 2 / 3;
+  return now < certificate.not_before() || now >= certificate.not_before() + whole * 2 / 3;
 }
 
 }  // namespace kadenza::distributed::identity

@@ -22,7 +22,10 @@ class Authority {
   static constexpr std::chrono::hours kNodeValidity{24 * 365};
   static constexpr std::chrono::hours kAuthorityValidity{24 * 365 * 30};
 
+  /// Errors: as check_clock(), here and wherever a certificate is made.
   static core::Result<Authority> create(core::WallTime now);
+  /// The same key and name, valid from `now`: for an authority that was made while the clock was not set.
+  core::Result<Authority> reissued(core::WallTime now) const { return with_key(key_, now); }
 
   /// Key and certificate in one PEM text. kCorrupted.
   static core::Result<Authority> parse(std::string_view pem);
@@ -41,6 +44,7 @@ class Authority {
   core::Result<Certificate> certify(std::string_view request, core::WallTime now) const;
 
  private:
+  static core::Result<Authority> with_key(std::shared_ptr<evp_pkey_st> key, core::WallTime now);
   Authority(std::shared_ptr<evp_pkey_st> key, Certificate certificate)
       : key_(std::move(key)), certificate_(std::move(certificate)) {}
 
@@ -48,7 +52,7 @@ class Authority {
   Certificate certificate_;
 };
 
-/// The certificate ends soon: two thirds of its time are over.
+/// The certificate ends soon: two thirds of its time are over. Also if it has not begun yet.
 bool due_for_renewal(const Certificate& certificate, core::WallTime now);
 
 }  // namespace kadenza::distributed::identity

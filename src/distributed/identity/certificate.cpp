@@ -4,10 +4,12 @@
 #include <algorithm>
 #include <ctime>
 
+#include <fmt/format.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 
 #include "core/check.hpp"
+#include "core/plausible_time.hpp"
 #include "core/sha256.hpp"
 #include "distributed/identity/certificate_maker.hpp"
 #include "distributed/identity/openssl.hpp"
@@ -144,6 +146,26 @@ core::Result<std::string> certificate_request(const NodeKey& key) {
     return fail(Errc::kInternal, "OpenSSL cannot make a certificate request.");
   }
   return request_der(request.get());
+}
+
+core::Result<void> check_clock(core::WallTime now, const Certificate* authority) {
+  const auto date = [](core::WallTime time) {
+    const std::chrono::year_month_day day(std::chrono::floor<std::chrono::days>(time));
+    return fmt::format("{}-{:02}-{:02}", int{day.year()}, unsigned{day.month()}, unsigned{day.day()});
+  };
+  if (!core::is_plausible(now)) {
+    return fail(Errc::kUnavailable, fmt::format("The clock shows {}, which cannot be right. No certificate "
+                                                "is issued until it is set, for example by NTP.",
+                                                date(now)));
+  }
+  if (authority != nullptr && !authority->valid_at(now)) {
+    return fail(
+        Errc::kUnavailable,
+        fmt::format(
+            "The issuer's clock shows {}, but its authority is valid from {} to {}. Check that clock.",
+            date(now), date(authority->not_before()), date(authority->not_after())));
+  }
+  return {};
 }
 
 }  // namespace kadenza::distributed::identity

@@ -31,6 +31,7 @@ class Certificate {
   core::Digest fingerprint() const;  ///< SHA-256 of the DER form
   core::WallTime not_before() const;
   core::WallTime not_after() const;
+  bool valid_at(core::WallTime now) const { return not_before() <= now && now < not_after(); }
   bool is_authority() const;
   bool signed_by(const Certificate& authority) const;
 
@@ -42,6 +43,10 @@ class Certificate {
  private:
   std::shared_ptr<x509_st> handle_;
 };
+
+/// kUnavailable when the clock is implausible: it is not set, or lies outside the validity of the `authority`
+/// that would sign. Nothing may be issued then.
+core::Result<void> check_clock(core::WallTime now, const Certificate* authority = nullptr);
 
 /// Several certificates in one PEM text, at most 64. kInvalidArgument: none, or something else.
 core::Result<std::vector<Certificate>> certificates_from_pem(std::string_view pem);

@@ -118,7 +118,10 @@ core::Result<ClusterKeys> ClusterKeys::parse(std::string_view text) {
 
 core::Result<ClusterKeys> ClusterKeys::load(const std::filesystem::path& file) {
   KADENZA_TRY(const std::optional<std::string> text, read_secret_file(file));
-  if (!text) return fail(Errc::kNotFound, "There are no cluster keys in " + file.string() + ".");
+  if (!text) {
+    return fail(Errc::kNotFound,
+                fmt::format("{} is missing. Copy it from another member or from a backup.", file.string()));
+  }
   auto keys = parse(*text);
   if (!keys) {
     return fail(Errc::kCorrupted, file.string() + ": " + keys.error().detail +

@@ -67,30 +67,63 @@ core::Result<std::vector<std::string>> checked(std::span<const std::string> name
 
 core::Result<WebAuthority> WebAuthority::create(const core::NodeId& issuer,
                                                 std::span<const std::string> domains, core::WallTime now) {
-  std::shared_ptr<EVP_PKEY> key(EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"), EVP_PKEY_free);
-  if (!key) return openssl_failed();
-  auto made =
-      begin_certificate(key.get(), "Kadenza web " + issuer.text().substr(0, 10), now, kAuthorityValidity);
-  if (!made || !add_issuer(X509_get_subject_name(made.get()), issuer) ||
-      X509_set_issuer_name(made.get(), X509_get_subject_name(made.get())) != 1 ||
-      !add_extension(made.get(), made.get(), NID_basic_constraints, "critical,CA:TRUE,pathlen:0") ||
-      !add_extension(made.get(), made.get(), NID_key_usage, "critical,keyCertSign,cRLSign") ||
-      !add_extension(made.get(), made.get(), NID_ext_key_usage, "serverAuth") ||
-      !add_extension(made.get(), made.get(), NID_name_constraints, constraints(domains)) ||
-      !add_extension(made.get(), made.get(), NID_subject_key_identifier, "hash") ||
-      X509_sign(made.get(), key.get(), EVP_sha256()) == 0) {
+  return make(issuer, now, [&](X509* made) {
+    return add_extension(made, made, NID_name_constraints, constraints(domains));
+  });
+}
+
+core::Result<WebAuthority> WebAuthority::successor(const core::NodeId& issuer, core::WallTime now) const {
+  X509* const own = certificate_.handle();
+  X509_EXTENSION* const limits = X509_get_ext(own, X509_get_ext_by_NID(own, NID_name_constraints, -1));
+  return make(issuer, now,
+              [&](X509* made) { return limits != nullptr && X509_add_ext(made, limits, -1) == 1; });
+}
+
+core::Result<WebAuthority> WebAuthority::make(const core::NodeId& issuer, core::WallTime now,
+                                              const std::function<bool(X509*)>& add_constraints) {
+  KADENZA_TRY_VOID(check_clock(now));
+  const auto new_key = [] {
+    return std::shared_ptr<EVP_PKEY>(EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"), EVP_PKEY_free);
+  };
+  const auto root_key = new_key();
+  auto key = new_key();
+  if (!root_key || !key) return openssl_failed();
+  // The time tells a rotated root from its predecessor in a device's list.
+  const std::string name =
+      fmt::format("Kadenza web {} {}", issuer.text().substr(0, 10),
+                  std::chrono::floor<std::chrono::seconds>(now).time_since_epoch().count());
+  auto root = begin_certificate(root_key.get(), name, now, kAuthorityValidity);
+  auto intermediate = begin_certificate(key.get(), name + " intermediate", now, kAuthorityValidity);
+  const auto sign = [&](X509* made, const char* basic_constraints) {
+    return made != nullptr && add_issuer(X509_get_subject_name(made), issuer) &&
+           X509_set_issuer_name(made, X509_get_subject_name(root.get())) == 1 &&
+           add_extension(made, root.get(), NID_basic_constraints, basic_constraints) &&
+           add_extension(made, root.get(), NID_key_usage, "critical,keyCertSign,cRLSign") &&
+           add_extension(made, root.get(), NID_ext_key_usage, "serverAuth") && add_constraints(made) &&
+           add_extension(made, root.get(), NID_subject_key_identifier, "hash") &&
+           (made == root.get() ||
+            add_extension(made, root.get(), NID_authority_key_identifier, "keyid:always")) &&
+           X509_sign(made, root_key.get(), EVP_sha256()) != 0;
+  };
+  if (!sign(root.get(), "critical,CA:TRUE,pathlen:1") ||
+      !sign(intermediate.get(), "critical,CA:TRUE,pathlen:0")) {
     return openssl_failed();
   }
-  return WebAuthority(std::move(key), Certificate(made.release()));
+  return WebAuthority(std::move(key), Certificate(intermediate.release()), Certificate(root.release()));
 }
 
 core::Result<WebAuthority> WebAuthority::parse(std::string_view pem) {
   KADENZA_TRY(KeyAndCertificate parsed, parse_authority(pem));
-  return WebAuthority(std::move(parsed.key), Certificate(parsed.certificate.release()));
+  Certificate signer(parsed.certificate.release());
+  const auto chain = certificates_from_pem(pem);
+  Certificate root = chain ? chain->back() : signer;
+  if (!signer.signed_by(root)) return fail(Errc::kCorrupted, "the root certificate is missing");
+  return WebAuthority(std::move(parsed.key), std::move(signer), std::move(root));
 }
 
 core::Result<std::string> WebAuthority::pem() const {
-  return key_and_certificate_pem(key_.get(), certificate_.pem());
+  const bool signs_directly = root_.der() == certificate_.der();
+  return key_and_certificate_pem(key_.get(), certificate_.pem() + (signs_directly ? "" : root_.pem()));
 }
 
 bool WebAuthority::permits(const std::string& name) const {
@@ -107,6 +140,7 @@ bool WebAuthority::permits(const std::string& name) const {
 
 core::Result<Certificate> WebAuthority::certify(std::string_view request, std::span<const std::string> names,
                                                 core::WallTime now) const {
+  KADENZA_TRY_VOID(check_clock(now, &certificate_));
   KADENZA_TRY(const RequestHandle parsed, parse_request(request));
   EVP_PKEY* const key = X509_REQ_get0_pubkey(parsed.get());
   if (key == nullptr || X509_REQ_verify(parsed.get(), key) != 1) {

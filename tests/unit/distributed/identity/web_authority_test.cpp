@@ -23,9 +23,10 @@ const core::WallTime kIssuedAt = core::WallTime(1'800'000'000s);
 const core::NodeId kIssuer{{7}};
 
 /// As a browser that has installed the authority does: purpose, times and name constraints.
-int verified(const Certificate& certificate, const Certificate& authority, core::WallTime now = kIssuedAt) {
+int verified(const Certificate& certificate, const WebAuthority& authority, core::WallTime now = kIssuedAt) {
   const Store store(X509_STORE_new());
-  X509_STORE_add_cert(store.get(), authority.handle());
+  X509_STORE_add_cert(store.get(), authority.root().handle());
+  X509_STORE_add_cert(store.get(), authority.certificate().handle());
   const Check check(X509_STORE_CTX_new());
   X509_STORE_CTX_init(check.get(), store.get(), certificate.handle(), nullptr);
   X509_STORE_CTX_set_time(check.get(), 0,
@@ -43,8 +44,8 @@ TEST(WebAuthority, CertifiesPrivateNamesAndAddresses) {
   const auto certificate = authority->certify(*key->request(), names, kIssuedAt);
   ASSERT_TRUE(certificate) << certificate.error().detail;
   EXPECT_EQ(names_of(*certificate), names);
-  EXPECT_EQ(verified(*certificate, authority->certificate()), X509_V_OK);
-  EXPECT_EQ(verified(*certificate, authority->certificate(), kIssuedAt + WebAuthority::kServerValidity),
+  EXPECT_EQ(verified(*certificate, *authority), X509_V_OK);
+  EXPECT_EQ(verified(*certificate, *authority, kIssuedAt + WebAuthority::kServerValidity),
             X509_V_ERR_CERT_HAS_EXPIRED);
   EXPECT_TRUE(key->belongs_to(*certificate));
   EXPECT_EQ(web_issuer(*certificate), kIssuer);
@@ -67,8 +68,32 @@ TEST(WebAuthority, CannotSpeakForTheRestOfTheInternet) {
   const auto stolen = WebAuthority::parse(*generous->pem());
   const auto forged = stolen->certify(*key->request(), wide, kIssuedAt);
   ASSERT_TRUE(forged);
-  EXPECT_EQ(verified(*forged, generous->certificate()), X509_V_OK);
-  EXPECT_NE(verified(*forged, authority->certificate()), X509_V_OK);
+  EXPECT_EQ(verified(*forged, *generous), X509_V_OK);
+  EXPECT_NE(verified(*forged, *authority), X509_V_OK);
+}
+
+TEST(WebAuthority, KeepsOnlyTheKeyOfAConstrainedIntermediate) {
+  const Names domains{"music.example"};
+  const auto first = WebAuthority::create(kIssuer, domains, kIssuedAt);
+  const std::string pem = *first->successor(kIssuer, kIssuedAt)->pem();
+  EXPECT_EQ(pem.find("BEGIN PRIVATE KEY"), pem.rfind("BEGIN PRIVATE KEY"));
+  const auto kept = WebAuthority::parse(pem);
+  ASSERT_TRUE(kept);
+  EXPECT_NE(kept->root().der(), first->root().der());
+  EXPECT_TRUE(kept->certificate().signed_by(kept->root()));
+  EXPECT_GE(X509_get_ext_by_NID(kept->certificate().handle(), NID_name_constraints, -1), 0);
+  EXPECT_FALSE(
+      kept->certify(*WebKey::generate()->request(), domains, kIssuedAt).value().signed_by(kept->root()));
+  EXPECT_FALSE(kept->permits("bank.example"));
+}
+
+TEST(WebAuthority, IssuesNothingUnderAnImplausibleClock) {
+  EXPECT_FALSE(WebAuthority::create(kIssuer, {}, core::WallTime(1h)));
+  const auto authority = WebAuthority::create(kIssuer, {}, kIssuedAt);
+  const Names names{"attic.local"};
+  for (const core::WallTime now : {core::WallTime(1h), kIssuedAt - 48h, kIssuedAt + 24h * 4000}) {
+    EXPECT_FALSE(authority->certify(*WebKey::generate()->request(), names, now));
+  }
 }
 
 TEST(WebAuthority, DomainsChosenWhenItIsMadeAreItsOwn) {
@@ -79,7 +104,7 @@ TEST(WebAuthority, DomainsChosenWhenItIsMadeAreItsOwn) {
   const auto certificate = authority->certify(*key->request(), names, kIssuedAt);
   ASSERT_TRUE(certificate) << certificate.error().detail;
   EXPECT_EQ(names_of(*certificate), names);
-  EXPECT_EQ(verified(*certificate, authority->certificate()), X509_V_OK);
+  EXPECT_EQ(verified(*certificate, *authority), X509_V_OK);
   EXPECT_FALSE(authority->permits("notmusic.example"));
 }
 

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "app/cluster_status.hpp"
+
+#include <boost/json/value.hpp>
+
+#include "core/log.hpp"
+#include "distributed/cluster/warnings.hpp"
+
+namespace kadenza::app {
+
+boost::json::object ClusterStatus::describe() const {
+  const auto view = document_.view();
+  boost::json::array warnings;
+  for (const auto& warning : member_warnings(*view, exchange_.monitor())) {
+    warnings.push_back(boost::json::object{
+        {"code", warning.code}, {"node", warning.node.text()}, {"detail", warning.detail}});
+  }
+  return {{"feature_level", view->feature_level}, {"warnings", std::move(warnings)}};
+}
+
+core::Task<boost::json::array> ClusterStatus::unreached() {
+  const auto members = co_await exchange_.unreached();
+  boost::json::array list;
+  for (const auto& member : members) {
+    list.push_back(boost::json::object{{"id", member.id.text()}, {"name", member.record.name}});
+  }
+  co_return list;
+}
+
+void ClusterStatus::log_new_warnings() {
+  const auto before = std::exchange(logged_, {});
+  const auto view = document_.view();
+  for (const auto& warning : member_warnings(*view, exchange_.monitor())) {
+    // The other kinds show for a moment in every ordinary join or upgrade.
+    if (warning.code != "clock_skew" && warning.code != "duplicate_node") continue;
+    logged_.emplace(warning.code, warning.node);
+    if (!before.contains({warning.code, warning.node})) core::log::warn("{}", warning.detail);
+  }
+}
+
+}  // namespace kadenza::app
