@@ -89,6 +89,16 @@ def test_one_authority_serves_all_nodes(cluster, tmp_path, next_tune):
     assert abs(float(metric[1]) - time.time() - 90 * 86400) < 86400
 
 
+def test_a_rotated_authority_reaches_all_nodes_and_keeps_its_domains(cluster, tmp_path):
+    first = start_secure(cluster, "--https-domain", "music.example")
+    second = start_secure(cluster, "--https-name", "attic.music.example")
+    old, new = tmp_path / "old.pem", tmp_path / "new.pem"
+    cluster_json(first, "ca", "--output", old)
+    cluster_json(first, "ca", "--rotate", "--output", new)
+    wait_until(lambda: accepts(first, new, "127.0.0.1") and accepts(second, new, "attic.music.example"), "rotated", 60)
+    assert not accepts(second, old, "attic.music.example")
+
+
 def test_a_restart_without_the_issuer_keeps_the_certificate(cluster):
     first, second = start_secure(cluster), start_secure(cluster)
     shown = peer_certificate(second)
