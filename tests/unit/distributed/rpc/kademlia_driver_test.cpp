@@ -86,8 +86,11 @@ TEST(KademliaDriver, ANodeThatDiesYoungRestartsFromItsSavedTable) {
 
 TEST(KademliaDriver, ADeadPortIsNoticedAtOnce) {
   Loopback net;
-  for (int i = 0; i < 6; ++i) net.add();
-  const Driver asker = net.drivers()[0];
+  // No timeout can fire, so only the ICMP error can fail the request.
+  auto options = net.options();
+  options.config.soft_timeout_min = options.config.soft_timeout_max = options.config.hard_timeout_max = 10min;
+  const Driver asker = net.add(options);
+  for (int i = 0; i < 5; ++i) net.add();
   ASSERT_TRUE(Loopback::eventually([&] { return Loopback::contacts(net.snapshot(asker)) == 5; }));
   const core::NodeId dead = net.snapshot(net.drivers()[4]).self.id;
   net.stop(net.drivers()[4]);
@@ -95,7 +98,6 @@ TEST(KademliaDriver, ADeadPortIsNoticedAtOnce) {
   ASSERT_TRUE(found);
   EXPECT_EQ(found->failed, 1);
   EXPECT_EQ(found->contacts.size(), 4u);
-  EXPECT_LT(found->took, 50ms) << "it waited for a time-out";
 }
 
 TEST(KademliaDriver, EveryLookupEnds) {

@@ -28,10 +28,10 @@ TEST_F(Calls, CarryARequestAndItsReply) {
 
 TEST_F(Calls, TellWhoCallsAndHowLongItWaits) {
   ASSERT_TRUE(here_.call(there_.contact(), "/test/Echo", "connect"));
-  ASSERT_TRUE(here_.call(there_.contact(), "/test/Echo", "x", 7s));
+  ASSERT_TRUE(here_.call(there_.contact(), "/test/Echo", "x", 7h));
   EXPECT_EQ(there_.last_caller, here_.key.id());
-  EXPECT_GT(there_.last_patience.load(), 5s);
-  EXPECT_LE(there_.last_patience.load(), 7s + 1ms);
+  EXPECT_GT(there_.last_patience.load(), 6h);
+  EXPECT_LE(there_.last_patience.load(), 7h + 1ms);
 }
 
 TEST_F(Calls, ShareOneConnectionAtOnce) {
@@ -298,7 +298,6 @@ TEST(CallTimes, NoticeANodeThatHangs) {
   times.quiet = 50ms;
   times.answer = 100ms;
   times.connect = 1s;
-  times.back_off = 2s;
   times.tick = 10ms;
   CallingNode here(authority, times);
   ASSERT_TRUE(here.call(there.contact(), "/test/Echo", "x"));
@@ -312,11 +311,24 @@ TEST(CallTimes, NoticeANodeThatHangs) {
   const auto again = here.call(contact, "/test/Echo", "x");
   ASSERT_FALSE(again) << "its machine accepts connections, it does not";
   EXPECT_EQ(again.error().code, Errc::kUnavailable);
-  const auto begun = std::chrono::steady_clock::now();
-  EXPECT_FALSE(here.call(contact, "/test/Echo", "x"));
-  EXPECT_LT(std::chrono::steady_clock::now() - begun, times.connect) << "not tried again at once";
   wake.set_value();
   EXPECT_TRUE(eventually([&] { return here.call(contact, "/test/Echo", "x").has_value(); }));
+}
+
+TEST(PeerBackOff, PreventsASecondConnectionAttempt) {
+  const TestAuthority authority;
+  ServingNode there(authority);
+  auto times = CallingNode::patient_times();
+  times.back_off = times.back_off_max = 1h;
+  CallingNode here(authority, times);
+  const auto contact = there.contact();
+  there.stop(2s);
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    const auto reply = here.call(contact, "/test/Echo", "x");
+    ASSERT_FALSE(reply);
+    EXPECT_EQ(reply.error().code, Errc::kUnavailable);
+    EXPECT_EQ(here.peers.snapshot().unreachable, 1u);
+  }
 }
 
 }  // namespace

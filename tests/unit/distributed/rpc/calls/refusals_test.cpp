@@ -174,16 +174,18 @@ TEST_F(Refusals, ByTheCallerOfARemovedNode) {
 }
 
 TEST_F(Refusals, WhereNobodyListensComeAtOnce) {
+  // Waiting for the connect timeout would end the call with kDeadlineExceeded.
+  auto times = CallingNode::patient_times();
+  times.connect = 1h;
+  CallingNode here(authority_, times);
   auto contact = there_.contact();
   contact.endpoint.port = 1;
-  const auto begun = std::chrono::steady_clock::now();
-  const auto reply = here_.call(contact, "/test/Echo", "x");
+  const auto reply = here.call(contact, "/test/Echo", "x");
   ASSERT_FALSE(reply);
   EXPECT_EQ(reply.error().code, Errc::kUnavailable);
   EXPECT_FALSE(reply.error().answered);
-  EXPECT_LT(std::chrono::steady_clock::now() - begun, 1s);
-  EXPECT_EQ(here_.peers.snapshot().unreachable, 1u);
-  EXPECT_TRUE(here_.call(there_.contact(), "/test/Echo", "x")) << "the right address is tried at once";
+  EXPECT_EQ(here.peers.snapshot().unreachable, 1u);
+  EXPECT_TRUE(here.call(there_.contact(), "/test/Echo", "x")) << "the right address is tried at once";
 }
 
 TEST(RefusalLimits, OfConnectionsFromOneAddress) {
