@@ -13,12 +13,14 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 SENTENCES = ROOT / "src/interface/sentences.cpp"
-COMMAND_LINE = [*sorted((ROOT / "src/interface").glob("*.cpp")), ROOT / "src/app/serve.cpp", ROOT / "src/app/proxy.cpp"]
+COMMAND_LINE = [*sorted((ROOT / "src/interface").rglob("*.cpp")), ROOT / "src/app/serve.cpp", ROOT / "src/app/proxy.cpp"]
 # Patterns of CLI11's English, and scripts for shells.
 NO_TEXTS = {"usage_error.cpp", "completion.cpp", "sentences.cpp"}
 # Layers that speak to whoever runs a node or types a command: in whole sentences, with a capital and a full stop.
 SPEAKING = ["app", "middleware", "services/accounts", "distributed/cluster", "distributed/control", "distributed/enrolment",
             "distributed/identity"]
+# Their subfolders count too, except this one: like src/views, it answers apps with problem documents in English.
+HTTP_ONLY = "middleware/proxy"
 
 ENTRY = re.compile(r'^msgid (".*"(?:\n".*")*)\n(?:msgid_plural (".*"(?:\n".*")*)\n)?((?:msgstr.*\n(?:".*"\n?)*)+)', re.MULTILINE)
 WORDS = re.compile(r"[A-Za-z]+ [a-z]+ [a-z]+")
@@ -66,9 +68,10 @@ def main():
     found += [f"not marked by tr(): {one}" for one in sorted(unmarked) if WORDS.search(one)]
 
     below = {file: file.relative_to(ROOT / "src").parent.as_posix() for file in (ROOT / "src").rglob("*.[ch]pp")
-             if "interface" not in file.parts}
+             if not file.is_relative_to(ROOT / "src/interface")}
     found += [f"sentences.cpp: nobody says any more: {one}" for one in sorted(sentences - strings_in(below))]
-    speaking = strings_in([file for file, folder in below.items() if folder in SPEAKING]) - marked
+    speaking = strings_in([file for file, folder in below.items()
+                           if folder != HTTP_ONLY and any(map(Path(folder).is_relative_to, SPEAKING))]) - marked
     found += [f"sentences.cpp lacks: {one}" for one in sorted(speaking - sentences) if SENTENCE.match(one) and WORDS.search(one)]
 
     print("\n".join(found) if found else f"{len(marked) + len(sentences)} texts, all translated")
