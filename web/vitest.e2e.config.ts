@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import { defineConfig } from 'vitest/config';
 
-// Real nodes and a real browser: one test at a time, each with a deadline of its own.
+// Real nodes and a real browser: two files at a time, since they mostly wait for playback. The timeouts only catch hangs.
 export default defineConfig({
   test: {
     include: ['tests/e2e/**/*.test.ts'],
     environment: 'node',
-    fileParallelism: false,
-    testTimeout: 60_000,
-    hookTimeout: 90_000,
+    minWorkers: 1,
+    maxWorkers: 2,
+    testTimeout: 180_000,
+    hookTimeout: 180_000,
     sequence: { concurrent: false },
   },
 });

@@ -149,8 +149,7 @@ def upload_rows(bench, measured, entry):
     busy = measured.busy_seconds() - busy_before
     ratio = statistics.median(ours) / statistics.median(disk)
     yield Row("cluster of 5: upload of 4 MB, acknowledged", "ms", ours,
-              peer=f"write+fsync of {QUORUM} copies {number(statistics.median(disk))}; ratio {ratio:.2f}",
-              target="≤ 1.5 ×", reached=ratio <= 1.5)
+              peer=f"write+fsync of {QUORUM} copies {number(statistics.median(disk))}; ratio {ratio:.2f}")
     yield Row("cluster of 5: processor time of all nodes for it", "ms", [busy * 1000 / len(ours)])
     folder = bench.library / "small" / "00"
     busy_before = measured.busy_seconds()

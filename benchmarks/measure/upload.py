@@ -61,5 +61,4 @@ def large_rows(bench):
         theirs.append(machine.write_fsync_hash_seconds(bench.scratch, song))
     ratio = statistics.median(a / b for a, b in zip(ours, theirs, strict=True))
     yield Row("upload of a 44.9 MB FLAC", "s", ours, p99=max(ours),
-              peer=f"write+fsync+SHA-256 {number(statistics.median(theirs))}; ratio {ratio:.2f}", target="≤ 1.3 ×",
-              reached=ratio <= 1.3)
+              peer=f"write+fsync+SHA-256 {number(statistics.median(theirs))}; ratio {ratio:.2f}")

@@ -32,3 +32,5 @@ def rows(bench):
     yield Row("player: last letter typed until what was found is drawn", "ms", samples["search"],
               note="drawn with the next frame: 16.7 ms at most are the screen's")
     yield Row("player: click on a song until it sounds (10 MB, MP3, local)", "ms", samples["play"])
+    yield Row("player: longest silence between the songs of an album", "ms", samples["silence"], target="< 60 ms",
+              reached=max(samples["silence"]) < 60)

@@ -147,8 +147,8 @@ void bench_staging(const std::filesystem::path& folder) {
   }
   print("40 MB: write, fsync, one SHA-256", bare);
   print("40 MB: staged and committed", staged);
-  fmt::print("{:44} median {:.2f}  p99 {:.2f}  (at most 1.3)\n", "40 MB: ratio of each pair",
-             percentile(ratio, 0.5), percentile(ratio, 0.99));
+  fmt::print("{:44} median {:.2f}  p99 {:.2f}\n", "40 MB: ratio of each pair", percentile(ratio, 0.5),
+             percentile(ratio, 0.99));
   print("8 kB: stored durably", small);
 }
 

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 import fcntl
+import os
 import subprocess
 import sys
 from pathlib import Path
@@ -21,9 +22,33 @@ def pytest_configure(config):
         raise pytest.UsageError(f"{BINARY} does not exist: build it, or say where it is with KADENZA_BIN")
 
 
+def shares_state(item):
+    """Whether the test uses the session's node, or a fixture that lives as long as its module."""
+    scopes = {definitions[-1].scope for definitions in item._fixtureinfo.name2fixturedefs.values()}
+    return "node" in item.fixturenames or "module" in scopes
+
+
+@pytest.hookimpl(tryfirst=True)  # before xdist reads the groups
 def pytest_collection_modifyitems(items):
-    """A worker takes whole files, in their order: whoever began the longest one last would end it alone."""
-    items.sort(key=lambda item: item.path.name != "test_repair.py")
+    """With `--dist loadgroup`, the tests of a file that share state run in order on one worker; the others run anywhere.
+    Long tests (with their own timeout, with hosts, with a cluster) start first, so that no worker finishes alone."""
+    def rank(item):
+        if shares_state(item):
+            return 3
+        if item.get_closest_marker("timeout"):
+            return 0
+        if "hosts" in item.fixturenames:
+            return 1
+        return 2 if "cluster" in item.fixturenames else 4
+
+    for item in filter(shares_state, items):
+        item.add_marker(pytest.mark.xdist_group(item.path.stem))
+    items.sort(key=rank)
+
+
+def pytest_itemcollected(item):
+    if "released_binary" in item.fixturenames:
+        item.add_marker(pytest.mark.full)
 
 
 @pytest.hookimpl(hookwrapper=True)
@@ -121,6 +146,18 @@ def album():
             if result.returncode == 0:
                 return Path(result.stdout.strip())
     raise RuntimeError("neither a real album nor synthesised tunes")
+
+
+@pytest.fixture(scope="session")
+def released_binary():
+    """The `kadenza` of the last release: KADENZA_RELEASED_BIN, or else built once and cached."""
+    if given := os.environ.get("KADENZA_RELEASED_BIN"):
+        return Path(given)
+    built = subprocess.run([REPOSITORY / "scripts" / "build_released"], capture_output=True, text=True)
+    if built.returncode == os.EX_UNAVAILABLE:
+        pytest.skip(built.stderr.strip())
+    assert built.returncode == 0, built.stderr[-4000:]
+    return Path(built.stdout.strip())
 
 
 @pytest.fixture(scope="session")

@@ -15,7 +15,7 @@ from pathlib import Path
 import requests
 
 REPOSITORY = Path(__file__).resolve().parents[2]
-BINARY = Path(os.environ.get("KADENZA_BIN", REPOSITORY / "build/release/bin/kadenza"))
+BINARY = Path(os.environ.get("KADENZA_BIN", REPOSITORY / "build/test/bin/kadenza"))
 # AddressSanitizer keeps what was freed for a while and pads what is not.
 MEMORY_FACTOR = 4 if BINARY.exists() and b"__asan_init" in BINARY.read_bytes() else 1
 START_SECONDS = 30
@@ -24,9 +24,9 @@ LONGEST_PAUSE = 0.25  # seconds between two questions
 SANITIZER_REPORT = re.compile(r"^.*(?:ERROR: \w+Sanitizer|: runtime error: )", re.MULTILINE)
 
 
-def wait_until(condition, what, seconds=20):
+def wait_until(condition, what, seconds=60):
     """The first true answer of `condition`, asked again and again until the deadline; ever more seldom, because the
-    questions cost the nodes the time in which they would come true."""
+    questions cost the nodes the time in which they would come true. The deadline only catches hangs."""
     deadline = time.monotonic() + seconds
     pause = 0.01
     while True:
@@ -65,7 +65,8 @@ def free_port():
 class Node:
     """One `kadenza serve` with a folder, a configuration and a user's home of its own; alone unless told otherwise."""
 
-    def __init__(self, home, *options, data=None, port=None, command_prefix=(), standalone=True):
+    def __init__(self, home, *options, data=None, port=None, command_prefix=(), standalone=True, binary=BINARY):
+        self.binary = binary
         self.home = Path(home)
         self.data = Path(data or self.home / "data")
         self.config = self.home / "config"
@@ -102,7 +103,7 @@ class Node:
 
     def command(self):
         alone = ["--standalone"] if self.standalone else []
-        return [*self.command_prefix, str(BINARY), "serve", *alone, "--data", str(self.data),
+        return [*self.command_prefix, str(self.binary), "serve", *alone, "--data", str(self.data),
                 "--http", f"127.0.0.1:{self.port}", *map(str, self.options)]
 
     def launch(self):
@@ -149,12 +150,12 @@ class Node:
     def processes(self):
         """Ids of the node's living processes: the session that it was started in."""
         found = []
-        for entry in Path("/proc").iterdir():
-            if entry.name.isdigit():
-                with contextlib.suppress(OSError):
-                    fields = (entry / "stat").read_text().rpartition(")")[2].split()
-                    if int(fields[3]) == self.process.pid and fields[0] not in "ZX":
-                        found.append(int(entry.name))
+        for pid in map(int, filter(str.isdigit, os.listdir("/proc"))):
+            with contextlib.suppress(OSError):
+                if os.getsid(pid) == self.process.pid:
+                    state = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0]
+                    if state not in "ZX":
+                        found.append(pid)
         return found
 
     def memory(self, what="Pss"):
@@ -224,17 +225,9 @@ class Node:
         return self.json("/search", q=words, **params)
 
     def finds(self, song, words):
-        """Waits until a search for the words finds the song; a search that does not must say that it is partial or
-        come within the second that is promised after an upload."""
-        started = time.monotonic()
-
-        def found():
-            results = self.search(words)
-            assert results["partial"] or time.monotonic() - started < 3 or \
-                song["id"] in [hit["id"] for hit in results["songs"]], f"{words!r} does not find {song['title']!r}"
-            return song["id"] in [hit["id"] for hit in results["songs"]]
-
-        return wait_until(found, f"{words!r} finds {song['title']!r}", 10)
+        """Waits until a search for the words finds the song."""
+        return wait_until(lambda: song["id"] in [hit["id"] for hit in self.search(words)["songs"]],
+                          f"{words!r} finds {song['title']!r}")
 
     def connect(self, receive_buffer=None):
         """A bare TCP connection, for clients that misbehave."""
@@ -255,6 +248,7 @@ class Node:
 
     def cli(self, *arguments, **options):
         """Runs a client command against this node, as the same person on the same machine."""
+        options.setdefault("binary", self.binary)
         return run_cli(*arguments, env=self.environment(KADENZA_SERVER=self.url, **options.pop("env", {})), **options)
 
     def cli_json(self, *arguments, expect=0):
@@ -263,8 +257,8 @@ class Node:
         return json.loads(result.stdout)
 
 
-def run_cli(*arguments, env, timeout=120, text=True, **options):
-    return subprocess.run([str(BINARY), *map(str, arguments)], env=env, capture_output=True, text=text,
+def run_cli(*arguments, env, timeout=120, text=True, binary=BINARY, **options):
+    return subprocess.run([str(binary), *map(str, arguments)], env=env, capture_output=True, text=text,
                           stdin=subprocess.DEVNULL, timeout=timeout, **options)
 
 

@@ -1,15 +1,20 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""The music plays on: listeners on one node while others die, hang, lose their network or their bits."""
+"""The music plays on: listeners on one node while others die, hang, lose their network or their bits.
+
+Every byte must arrive while the fault lasts. Stalls are bounded in virtual time by streaming_test, and measured by
+`./bench --only failover`.
+"""
 import threading
 import time
 
 import pytest
-from cluster import PIECE, SLOWNESS, STALL, Cluster, Listener, Stopped, play_all
+from cluster import PIECE, Cluster, Listener, Stopped, play_all
+from faults import Cut, Rotten, Slow
 from fixtures import mp3
+from kadenza import wait_until
 
 LISTENERS = 50
 SONGS = 10
-FIRST_BYTE = 0.5 * SLOWNESS
 
 
 def long_tunes(count, megabytes, first_seed):
@@ -41,71 +46,35 @@ def busiest_holder(cluster, songs, *but):
     return max(cluster.others(*but), key=lambda node: sum(node in cluster.holders(song) for song, _ in songs))
 
 
+def wait_played(listeners, position):
+    wait_until(lambda: all(listener.error or len(listener.received) >= position for listener, _ in listeners),
+               f"all listeners have reached byte {position}", 60)
+
+
+def finish(listeners):
+    for listener, _ in listeners:
+        listener.release()
+    for listener, audio in listeners:
+        listener.join(120)
+        listener.check(audio)
+
+
 def test_fifty_listeners_do_not_notice_that_two_nodes_are_killed(cluster):
     nodes = cluster.grow(5)
-    # A node under a sanitizer cannot verify and send 30 MB/s; it gets a third, still five times a good MP3's rate.
-    pace, megabytes = (200_000, 3) if SLOWNESS > 1 else (600_000, 6)  # bytes a second: longer than the kills take
-    songs = cluster.upload(nodes[0], long_tunes(SONGS, megabytes, first_seed=1))
+    songs = cluster.upload(nodes[0], long_tunes(SONGS, 3, first_seed=1))
     entry, remote = entry_and_songs(cluster, songs)
     played = remote + [pair for pair in songs if pair not in remote]
-    listeners = [(Listener(entry, song, pace, piece=PIECE if number // SONGS % 2 else None), audio)
+    listeners = [(Listener(entry, song, 200_000, piece=PIECE if number // SONGS % 2 else None, hold=True), audio)
                  for number, (song, audio) in enumerate((played * LISTENERS)[:LISTENERS])]
     for listener, _ in listeners:
         listener.start()
-    for _ in range(2):
-        time.sleep(2)  # into the songs
+    for position in (400_000, 800_000):
+        wait_played(listeners, position)
         victim = busiest_holder(cluster, remote, entry, *[node for node in nodes if node.process.poll() is not None])
         victim.kill()
     assert all(listener.is_alive() for listener, _ in listeners), "the kills came while all listened"
-    for listener, audio in listeners:
-        listener.join(60)
-        listener.check(audio, STALL)
-    play_all(entry, songs, STALL, FIRST_BYTE)
-
-
-def flip_a_bit_in_each_chunk(path):
-    """As a rotting disk does, to a file that is not open."""
-    path.chmod(0o600)
-    content = bytearray(path.read_bytes())
-    for at in range(1000, len(content), 65536):
-        content[at] ^= 0x10
-    path.write_bytes(content)
-
-
-class Rotten:
-    """A node of whose every stored file each chunk has a wrong bit."""
-
-    def __init__(self, node):
-        self.node = node
-
-    def __enter__(self):
-        for path in self.node.blobs().values():
-            flip_a_bit_in_each_chunk(path)
-
-    def __exit__(self, *_):
-        pass
-
-
-class Cut:
-    def __init__(self, node):
-        self.way = node.way
-
-    def __enter__(self):
-        self.way.is_cut = True
-
-    def __exit__(self, *_):
-        self.way.is_cut = False
-
-
-class Slow:
-    def __init__(self, node):
-        self.way = node.way
-
-    def __enter__(self):
-        self.way.bytes_per_second = 10_000
-
-    def __exit__(self, *_):
-        self.way.bytes_per_second = None
+    finish(listeners)
+    play_all(entry, songs)
 
 
 @pytest.mark.parametrize("fault", [Stopped, Cut, Slow, Rotten])
@@ -114,30 +83,28 @@ def test_a_bad_replica_is_not_felt(cluster, fault):
     songs = cluster.upload(nodes[0], long_tunes(SONGS, 2, first_seed=100))
     entry, remote = entry_and_songs(cluster, songs)
     warm, fresh = remote[:1], remote[1:] or remote
-    play_all(entry, warm, STALL, FIRST_BYTE)
+    play_all(entry, warm)
     bad = busiest_holder(cluster, fresh, entry)
     with fault(bad):
-        play_all(entry, fresh, STALL, FIRST_BYTE)
+        play_all(entry, fresh)
         others = [node for node in cluster.others(entry, bad)]
         for node in others:
-            play_all(node, songs[:3], STALL, FIRST_BYTE)
+            play_all(node, songs[:3])
+    if fault is Slow:
+        assert bad.way.throttled_bytes < len(fresh[0][1]) / 2, "the slow replica was not bypassed"
 
 
 def test_a_replica_that_turns_bad_in_the_middle_is_not_felt(cluster):
     nodes = cluster.grow(5, through_a_way=True)
-    # As above, and the ways are Python's.
-    pace, megabytes = (400_000, 3) if SLOWNESS > 1 else (1_500_000, 6)
-    songs = cluster.upload(nodes[0], long_tunes(SONGS, megabytes, first_seed=200))
+    songs = cluster.upload(nodes[0], long_tunes(SONGS, 3, first_seed=200))
     entry, remote = entry_and_songs(cluster, songs)
     bad = busiest_holder(cluster, remote, entry)
-    listeners = [(Listener(entry, song, pace), audio) for song, audio in remote]
+    listeners = [(Listener(entry, song, 400_000, hold=True), audio) for song, audio in remote]
     for listener, _ in listeners:
         listener.start()
-    time.sleep(0.7)  # into the songs
+    wait_played(listeners, 250_000)
     with Cut(bad):
-        for listener, audio in listeners:
-            listener.join(60)
-            listener.check(audio, STALL)
+        finish(listeners)
 
 
 def test_a_rotten_disk_of_the_node_that_is_asked_is_not_felt(cluster):
@@ -148,7 +115,7 @@ def test_a_rotten_disk_of_the_node_that_is_asked_is_not_felt(cluster):
     with Rotten(rotten):
         rotten.start()
         cluster.wait_complete()
-        play_all(rotten, songs, STALL, FIRST_BYTE)
+        play_all(rotten, songs)
 
 
 def test_seeks_anywhere_while_a_replica_hangs(cluster):
@@ -159,10 +126,8 @@ def test_seeks_anywhere_while_a_replica_hangs(cluster):
     with Stopped(bad):
         for song, audio in remote:
             for at in (len(audio) - 100, 1_999_999, 65_536, 3_000_001):
-                started = time.monotonic()
                 answer = entry.audio(song["id"], Range=f"bytes={at}-{at + 99_999}")
                 assert answer.content == audio[at:at + 100_000]
-                assert time.monotonic() - started < FIRST_BYTE + STALL
 
 
 def test_the_last_replica_s_return_ends_the_wait(cluster):
@@ -184,14 +149,13 @@ def test_the_last_replica_s_return_ends_the_wait(cluster):
         for one in stopped:
             one.__exit__()
     listener.join(30)
-    listener.check(audio, stall=5 * SLOWNESS)
+    listener.check(audio)
 
 
 def test_listeners_and_uploads_together(cluster, next_tune):
     nodes = cluster.grow(4)
-    # A node under a sanitizer cannot verify 16 MB/s beside the uploads; a quarter is still six good MP3s for each listener.
-    songs = cluster.upload(nodes[0], long_tunes(4, 4 // SLOWNESS, first_seed=600))
-    listeners = [(Listener(node, song, 1_000_000 // SLOWNESS), audio) for node in nodes for song, audio in songs]
+    songs = cluster.upload(nodes[0], long_tunes(4, 1, first_seed=600))
+    listeners = [(Listener(node, song, 250_000), audio) for node in nodes for song, audio in songs]
     for listener, _ in listeners:
         listener.start()
     refused, stop = [], threading.Event()
@@ -207,7 +171,7 @@ def test_listeners_and_uploads_together(cluster, next_tune):
         uploader.start()
     for listener, audio in listeners:
         listener.join(60)
-        listener.check(audio, STALL)
+        listener.check(audio)
     stop.set()
     for uploader in uploaders:
         uploader.join()

@@ -11,12 +11,10 @@ from pathlib import Path
 
 import pytest
 import requests
-from cluster import REPLICAS, SLOWNESS, Cluster, Partition, at_node
+from cluster import REPLICAS, Cluster, Partition, at_node
 from kadenza import BINARY, run_cli, wait_until
 
 GRACE = 6
-# Nodes at first, those that join them, those that leave, songs. Of full size without the sanitizers.
-JOIN_AND_LEAVE = (3, 3, 3, 24) if SLOWNESS > 1 else (5, 10, 5, 120)
 REPAIR_SECONDS = 90
 
 
@@ -328,8 +326,9 @@ def wait_in_place(cluster, songs):
 
 
 @pytest.mark.timeout(900)
-def test_nodes_join_one_by_one_and_leave_with_drain(cluster, next_tune):
-    first, joining, leaving, tunes = JOIN_AND_LEAVE
+@pytest.mark.parametrize("first, joining, leaving, tunes", [
+    (3, 3, 3, 24), pytest.param(5, 10, 5, 120, marks=[pytest.mark.full, pytest.mark.timeout(900)])])
+def test_nodes_join_one_by_one_and_leave_with_drain(cluster, next_tune, first, joining, leaving, tunes):
     nodes = grow(cluster, first)
     uploaded = cluster.upload(nodes[0], [next_tune() for _ in range(tunes)])
     songs = only_songs(uploaded)

@@ -10,7 +10,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
-from cluster import PIECE, STALL, Cluster, Listener, at_node, id_of, live_contacts
+from cluster import PIECE, Cluster, Listener, at_node, id_of, live_contacts
 from kadenza import wait_until
 
 PROTO = pathlib.Path(__file__).parents[2] / "proto"
@@ -137,7 +137,7 @@ def test_removal_changes_the_keys_and_nobody_notices(cluster, next_tune):
     while len(listeners) < len(staying):  # each node plays a song that it has to get from others
         (song, tune), = cluster.upload(staying[0], [next_tune(seconds=400)])
         for node in cluster.others(leaving, *cluster.wait_placed(song)):
-            listeners.setdefault(node, (Listener(node, song, bytes_per_second=150_000, piece=PIECE), tune))
+            listeners.setdefault(node, (Listener(node, song, bytes_per_second=150_000, piece=PIECE, hold=True), tune))
     for listener, _ in listeners.values():
         listener.start()
     wait_until(lambda: all(listener.received for listener, _ in listeners.values()), "everybody listens")
@@ -152,11 +152,11 @@ def test_removal_changes_the_keys_and_nobody_notices(cluster, next_tune):
 
         wait_until(is_over, "who stays has new keys", 30)
         assert removal.result().returncode == 0, removal.result().stderr
-    assert all(listener.is_alive() for listener, _ in listeners.values()), "it took longer than the songs"
+    assert all(listener.is_alive() for listener, _ in listeners.values()), "a listener was cut off"
     for listener, tune in listeners.values():
-        listener.pace = None
+        listener.release()
         listener.join(60)
-        listener.check(tune, STALL)
+        listener.check(tune)
 
     cluster.wait_complete(staying)
     cluster.nodes.remove(leaving)

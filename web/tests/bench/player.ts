@@ -5,7 +5,8 @@ import { readFileSync } from 'node:fs';
 
 import type { Browser, Page } from 'playwright-core';
 
-import { launch, listen, visitor } from '../e2e/browser';
+import { launch, listen, playsFor, signIn, visitor } from '../e2e/browser';
+import { KadenzaNode, tone } from '../e2e/node';
 
 interface Task {
   url: string;
@@ -25,6 +26,7 @@ interface Samples {
   secondView: number[];
   search: number[];
   play: number[];
+  silence: number[];
 }
 
 async function oneTimeLink({ url, token }: Task): Promise<string> {
@@ -114,8 +116,39 @@ async function playTime(browser: Browser, task: Task): Promise<number> {
   return took;
 }
 
+/** The longest silence in what is heard of an album of three tones. */
+async function longestSilence(browser: Browser): Promise<number> {
+  const node = await KadenzaNode.start();
+  const { context, page } = await visitor(browser);
+  try {
+    const songs = await Promise.all([500, 700, 900].map((hertz, index) =>
+      node.upload(tone(hertz, 5), { title: `Part ${index + 1}`, artist: 'Gapless', album: 'One Piece', track: String(index + 1) })));
+    const { album_id } = await node.api<{ album_id: string }>(`/songs/${songs[0].id}`);
+    await listen(page);
+    await signIn(page, node, `/album/${album_id}`);
+    await page.getByRole('button', { name: 'Play Part 1' }).click();
+    await page.locator('.dock', { hasText: 'Part 3' }).waitFor();
+    await playsFor(page, 1);
+    return await page.evaluate(() => {
+      const samples = (window as unknown as { heard: Float32Array[] }).heard.flatMap((block) => [...block]);
+      let longest = 0;
+      let lastSound: number | undefined;
+      samples.forEach((sample, index) => {
+        if (Math.abs(sample) <= 0.003) return;
+        longest = Math.max(longest, index - (lastSound ?? index));
+        lastSound = index;
+      });
+      if (lastSound === undefined) throw new Error('nothing was heard');
+      return (longest / new AudioContext().sampleRate) * 1000;
+    });
+  } finally {
+    await context.close();
+    await node.destroy();
+  }
+}
+
 async function measure(task: Task): Promise<Samples> {
-  const samples: Samples = { scriptBytes: [], firstView: [], secondView: [], search: [], play: [] };
+  const samples: Samples = { scriptBytes: [], firstView: [], secondView: [], search: [], play: [], silence: [] };
   const browser = await launch();
   try {
     for (let round = 0; round < task.rounds; round += 1) await firstView(browser, task, samples);
@@ -125,6 +158,7 @@ async function measure(task: Task): Promise<Samples> {
     for (const text of task.searches) samples.search.push(await searchTime(page, text));
     await context.close();
     for (let round = 0; round < task.rounds; round += 1) samples.play.push(await playTime(browser, task));
+    for (let round = 0; round < Math.min(task.rounds, 5); round += 1) samples.silence.push(await longestSilence(browser));
   } finally {
     await browser.close();
   }

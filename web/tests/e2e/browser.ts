@@ -68,6 +68,27 @@ export async function listen(page: Page): Promise<void> {
   });
 }
 
+interface Start {
+  deck: number;
+  buffered: boolean;
+}
+
+/** Records the first call of play() for each song; the result looks them up by song id. Needs `listen()`. */
+export async function recordStarts(page: Page): Promise<(ids: string[]) => Promise<Start[]>> {
+  type Scope = { decks: HTMLMediaElement[]; starts: Record<string, Start> };
+  await page.addInitScript(() => {
+    const scope = window as unknown as Scope;
+    scope.starts = {};
+    const { play } = HTMLMediaElement.prototype;
+    HTMLMediaElement.prototype.play = function () {
+      const id = this.src.split('/').at(-2) ?? '';
+      scope.starts[id] ??= { deck: scope.decks.indexOf(this), buffered: this.readyState >= this.HAVE_FUTURE_DATA };
+      return play.call(this);
+    };
+  });
+  return (ids) => page.evaluate((wanted) => wanted.map((id) => (window as unknown as Scope).starts[id]), ids);
+}
+
 /** The element that plays: how far it is, and whether it moves. */
 export const playing = (page: Page) =>
   page.evaluate(() => {

@@ -99,4 +99,4 @@ it('plays a song to its end though the node that the page came from is killed', 
   expect(bytes).toBe(song.length);
   expect(complaints()).toEqual([]);
   await context.close();
-}, 120_000);
+});

@@ -9,7 +9,7 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const repository = resolve(fileURLToPath(new URL('.', import.meta.url)), '../../..');
-export const program = process.env.KADENZA_BIN ?? join(repository, 'build/release/bin/kadenza');
+export const program = process.env.KADENZA_BIN ?? join(repository, 'build/test/bin/kadenza');
 const startMs = 40_000;
 
 export const sleep = (ms: number) => new Promise((done) => setTimeout(done, ms));
@@ -25,10 +25,10 @@ export async function until<T>(what: string, condition: () => T | Promise<T>, ms
   }
 }
 
-/** A free loopback port below the range that the system hands to outgoing connections. */
+/** A free loopback port below the range that the system hands to outgoing connections. Test files that run at once get disjoint ranges. */
 export async function freePort(): Promise<number> {
   for (;;) {
-    const port = 20_000 + Math.floor(Math.random() * 12_000);
+    const port = 20_000 + (Number(process.env.VITEST_POOL_ID ?? 0) % 2) * 6_000 + Math.floor(Math.random() * 4_900);
     const free = await new Promise<boolean>((done) => {
       const probe = createServer().once('error', () => done(false));
       probe.listen(port, '127.0.0.1', () => probe.close(() => done(true)));

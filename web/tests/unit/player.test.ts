@@ -99,6 +99,14 @@ it('plays on with the song that is fetched already, by "next" and at the end', a
   expect(asked).toEqual(['a', 'b', 'c']);
 });
 
+it('starts the next song within the last 60 ms of the current one', async () => {
+  await comeTo(lengthS - 0.5);
+  await vi.advanceTimersByTimeAsync(440);
+  expect(heard()).toEqual(['a']);
+  await vi.advanceTimersByTimeAsync(59);
+  expect(heard()).toEqual(['a', 'b']);
+});
+
 it('begins the next song in time though there was a pause just before', async () => {
   await comeTo(lengthS - 0.5);
   player.pause();
