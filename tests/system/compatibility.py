@@ -1,0 +1,155 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""Observes a binary's public interface. record_release.py stores the release's; test_compatibility.py compares."""
+import hashlib
+import json
+import re
+import subprocess
+from pathlib import Path
+
+from cluster import Cluster
+from fixtures import formats, mp3
+from kadenza import wait_until
+
+RELEASED = Path(__file__).parent / "released"
+LIBRARY = RELEASED / "library.tar.xz"
+RECORD = RELEASED / "record.json"
+USER = {"user": "listener", "password": "only a test fixture"}
+
+
+def command(node, *arguments, text=""):
+    """Runs a command on the node's host, with `text` as its input."""
+    environment = node.environment(KADENZA_SERVER=node.url, KADENZA_DATA=str(node.data))
+    return subprocess.run([node.binary, *map(str, arguments)], env=environment, input=text, capture_output=True,
+                          text=True, timeout=120)
+
+
+def differences(old, new, path=""):
+    """What `new` lacks or changes of `old`. Objects may gain fields."""
+    if isinstance(old, dict) and isinstance(new, dict):
+        for key, value in old.items():
+            yield from differences(value, new[key], f"{path} {key}") if key in new else [f"{path} {key}: missing"]
+    elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
+        for index, pair in enumerate(zip(old, new)):
+            yield from differences(*pair, f"{path}[{index}]")
+    elif old != new:
+        yield f"{path}: was {old!r}, is {new!r}"
+
+
+def fields(value, path="$"):
+    """{path: JSON type} of everything in a document. Null counts only where no array element has a value."""
+    names = {dict: "object", list: "array", str: "string", bool: "boolean", int: "number", float: "number"}
+    found = {path: names.get(type(value))}
+    if isinstance(value, dict):
+        for key, inner in value.items():
+            found |= fields(inner, f"{path}.{key}")
+    elif isinstance(value, list):
+        for inner in value:
+            found |= {name: kind or found.get(name) for name, kind in fields(inner, f"{path}[]").items()}
+    return found
+
+
+def content(node, path):
+    """What a GET returns: the JSON document, or the SHA-256 of other bytes."""
+    response = node.get(path)
+    assert response.status_code == 200, f"{path}: {response.text}"
+    if "json" in response.headers["Content-Type"]:
+        return response.json()
+    return hashlib.sha256(response.content).hexdigest()
+
+
+def flags(node, *words):
+    """{command: flags} of a command and all below it, from their help."""
+    text = command(node, *words, "--help").stdout
+    found = {" ".join(["kadenza", *words]): sorted(
+        flag for names in re.findall(r"^  (-[-\w]+(?:, ?-[-\w]+)*)", text, re.M) for flag in re.split(", ?", names))}
+    for name in re.findall(r"^  ([a-z][-a-z]*) ", text.partition("\nCommands:\n")[2].partition("\n\n")[0], re.M):
+        found |= flags(node, *words, name)
+    return found
+
+
+def knows_setting(node, key):
+    """Whether the configuration file may have this key. `account list` checks all keys and uses none of the values."""
+    file = node.home / "one_key.toml"
+    file.write_text(f'{key} = "1"\n')
+    return command(node, "account", "list", "--data", node.data, "--config", file).returncode == 0
+
+
+def routes(node, song):
+    """{request: its status, media type and fields}, for every route."""
+    seen = {}
+
+    def call(route, query="", label="", value=song["id"], **options):
+        method, path = route.split()
+        response = node.http.request(method, node.url + re.sub(r"\{\w+\}", value, path), params=query, timeout=60,
+                                     **options)
+        kind = response.headers.get("Content-Type", "").partition(";")[0]
+        body = response.json() if "json" in kind else {}
+        result = {"status": response.status_code, "type": kind} | ({} if response.ok else {"code": body["code"]})
+        seen[f"{route} {label}".strip()] = result | {"fields": fields(body)}
+        return body
+
+    for path in ("/healthz", "/readyz", "/metrics", "/ca.pem"):
+        call(f"GET {path}")
+    for path in ("session", "totals", "network", "network/lookup/{key}", "songs/{id}", "songs/{id}/waveform",
+                 "songs/{id}/holders"):
+        call(f"GET /api/v1/{path}")
+    token = call("POST /api/v1/session", json={"code": call("POST /api/v1/session/code")["code"]})["token"]
+    anonymous = {"Authorization": None}
+    call("GET /api/v1/songs/{id}/audio", f"download=1&access_token={token}", headers=anonymous)
+    call("GET /api/v1/songs/{id}/audio", label="(range)", headers={"Range": "bytes=1-9"})
+    call("GET /api/v1/songs/{id}/cover", f"size=64&access_token={token}", headers=anonymous)
+    call("DELETE /api/v1/session", headers={"Authorization": f"Bearer {token}"})
+    call("GET /api/v1/audio/{hash}", {name: song[name] for name in ("title", "artist", "album")},
+         value=song["audio_hash"])
+    call("GET /api/v1/search", "q=probe&limit=5&songs=5&albums=5&artists=5")
+    call("GET /api/v1/songs", "order=random&seed=1&genre=Rock&from=1990&to=2010&limit=5")
+    call("GET /api/v1/songs", f"order=title&artist={song['artist_id']}", "(of an artist)")
+    call("GET /api/v1/albums", "order=random&seed=1&genre=Rock&limit=5")
+    call("GET /api/v1/albums", "order=year&from=1990&to=2010", "(by year)")
+    call("GET /api/v1/albums/{id}", value=song["album_id"])
+    call("GET /api/v1/artists", "limit=5")
+    call("GET /api/v1/artists/{id}", value=song["artist_id"])
+    call("GET /api/v1/genres", "limit=5")
+    call("GET /api/v1/genres/{name}", value="Rock")
+    call("POST /api/v1/songs", "title=T&artist=A&album=B&album_artist=C&track=1&disc=1&year=2001&genre=Pop&guess=1"
+         "&path=A/B/T.mp3", data=mp3.tune(2))
+    call("POST /api/v1/songs", label="(not audio)", data=b"plain text" * 100)
+    call("GET /api/v1/songs/{id}", label="(unknown)", value="a" * 51 + "q")
+    call("GET /api/v1/songs", "limit=x", "(bad parameter)")
+    call("GET /api/v1/songs", label="(not logged in)", headers=anonymous)
+    return seen
+
+
+def commands(node, song):
+    """{command: its exit code and the fields of its JSON}. Ends by removing node1."""
+    seen = {}
+
+    def call(words, *more, text=""):
+        result = command(node, *words.split(), *more, "--json", text=text)
+        seen[f"kadenza {words}"] = {"exit": result.returncode, "fields": fields(json.loads(result.stdout))}
+
+    file = node.home / "new.mp3"
+    file.write_bytes(mp3.tune(3, title="New", artist="Other"))
+    call("upload", file)
+    call("get", song["id"], "-o", node.home / "song.mp3")
+    call(f"get {'a' * 51}q")
+    for words in ("search probe", "search probe --limit x", "lookup --hash text", "rpc node1 Node.Describe {}",
+                  "account link", "account list", "cluster invite", "cluster members", "cluster issuer add node1"):
+        call(words)
+    for words in ("account add guest --role uploader", "account password", "login"):
+        call(f"{words} --password-stdin", text=USER["password"])
+    call("account remove guest")
+    call("cluster export --passphrase-stdin", node.home / "export", text=USER["password"])
+    call("cluster remove node1")
+    return seen
+
+
+def responses(new_node):
+    """The routes and commands of a new cluster of two."""
+    cluster = Cluster(new_node)
+    node, _ = cluster.grow(2)
+    song = node.stored(mp3.tune(1, 4, cover=formats.cover_jpeg(100), title="Probe", artist="Probe", album="Probe",
+                                genre="Rock", year=2000, track=1))
+    node.finds(song, "probe")
+    wait_until(lambda: node.get(f"/songs/{song['id']}/waveform").ok, "the song is analysed", 60)
+    return routes(node, song) | commands(node, song)

@@ -1,0 +1,91 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""Writes released/library.tar.xz and released/record.json with the binary of the commit in released/commit.
+
+Usage: tests/system/record_release.py "$(scripts/build_released)"
+"""
+import contextlib
+import json
+import re
+import subprocess
+import sys
+import tarfile
+import tempfile
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+
+import compatibility  # noqa: E402
+from fixtures import formats, mp3  # noqa: E402
+from kadenza import REPOSITORY, Node, wait_until  # noqa: E402
+
+# Named one by one, so that no key can get into the repository.
+ARCHIVED = ("accounts", "blobs", "library.db", "search")
+
+
+def released_file(path):
+    commit = (compatibility.RELEASED / "commit").read_text().strip()
+    return subprocess.check_output(["git", "show", f"{commit}:{path}"], cwd=REPOSITORY, text=True)
+
+
+def write_library(node):
+    """Fills a standalone node and archives its data. Returns {path: content} of what it serves."""
+    cover = formats.cover_jpeg(64)
+    songs = [node.stored(formats.make(node.home / f"{one.name}.{one.suffix}", one, formats.TAGS[one.name], seconds=0.5,
+                                      cover=cover if one.cover else None)) for one in formats.FORMATS]
+    songs += [node.stored(mp3.tune(track, cover=cover, title=f"Part {track}", artist="The Fixtures", album="Released",
+                                   track=track, year=1999, genre="Rock")) for track in (2, 1, 3)]
+    compatibility.command(node, "account", "add", compatibility.USER["user"], "--password-stdin",
+                          text=compatibility.USER["password"]).check_returncode()
+    paths = ["/totals", "/songs?order=title", "/albums?order=title", "/artists", "/genres", "/search?q=corazon",
+             "/search?q=月亮", f"/albums/{songs[-1]['album_id']}", f"/songs/{songs[0]['id']}/cover"]
+    for song in songs:
+        node.finds(song, song["title"])
+        wait_until(lambda: node.get(f"/songs/{song['id']}/waveform").ok, "the song is analysed", 120)
+        paths += [f"/songs/{song['id']}/audio", f"/songs/{song['id']}/waveform"]
+    served = {path: compatibility.content(node, path) for path in paths}
+    assert node.stop() == 0
+    with tarfile.open(compatibility.LIBRARY, "w:xz") as archive:
+        for name in ARCHIVED:
+            archive.add(node.data / name, name)
+    return served
+
+
+def documented_settings():
+    cells = re.findall(r"^\| (`[^|]+)\|", released_file("docs/configuration.md"), re.M)
+    return re.findall(r"`([^`]+)`", " ".join(cells))
+
+
+def documented_routes():
+    blocks = re.findall(r"^  (/\S*):\n((?:    .*\n)+)", released_file("docs/openapi.yaml"), re.M)
+    return {f"{method.upper()} {path}" for path, block in blocks for method in re.findall(r"^    (\w+):", block, re.M)}
+
+
+def one_entry_per_line(record):
+    def section(entries):
+        return ",\n".join("  " + json.dumps({key: value}, ensure_ascii=False)[1:-1] for key, value in entries.items())
+    return "{\n" + ",\n".join(f' "{name}": {{\n{section(entries)}\n }}' for name, entries in record.items()) + "\n}\n"
+
+
+def main(binary):
+    with contextlib.ExitStack() as stack:
+        def new_node(*options, start=True, **more):
+            node = Node(stack.enter_context(tempfile.TemporaryDirectory()), *options, binary=binary, **more)
+            stack.callback(node.destroy)
+            return node.start() if start else node
+
+        node = new_node()
+        record = {"flags": compatibility.flags(node),
+                  "settings": {key: compatibility.knows_setting(node, key) for key in documented_settings()},
+                  "responses": compatibility.responses(new_node),
+                  "library": write_library(node)}
+    assert all(record["settings"].values()), record["settings"]
+    missing = documented_routes() - set(record["responses"])
+    assert not missing, f"add these to compatibility.routes(): {missing}"
+    compatibility.RECORD.write_text(one_entry_per_line(record))
+
+
+if __name__ == "__main__":
+    if len(sys.argv) != 2:
+        sys.exit(__doc__)
+    main(Path(sys.argv[1]).resolve())
