@@ -1,15 +1,25 @@
-# The simulator in the preset `simulate`: optimised, without sanitizers, with the planted bugs that show that its
-# checkers can fail. Seeds are shared among two processes, one for each core.
+# simulation_test(LABEL NAME COMMAND...)
+function(simulation_test label name)
+  add_test(NAME simulation_${name} COMMAND ${ARGN})
+  set_tests_properties(simulation_${name} PROPERTIES TIMEOUT 1200 LABELS ${label})
+endfunction()
+
+# ./test sample. Sanitized, the simulator is several times slower.
+if(KADENZA_SANITIZE)
+  simulation_test(sample sample_swarm kadenza-sim seeds --from 1001 --count 4 --nodes 100)
+  simulation_test(sample sample_library kadenza-sim libraries --from 1001 --count 6)
+else()
+  simulation_test(sample sample_swarm kadenza-sim seeds --from 1 --count 8 --nodes 300)
+  simulation_test(sample sample_library kadenza-sim libraries --from 1 --count 12)
+  simulation_test(sample same_twice ${CMAKE_CURRENT_SOURCE_DIR}/same_twice.py $<TARGET_FILE:kadenza-sim>)
+endif()
+
+# ./test simulate. Two processes share the seeds.
 foreach(half 1 2)
-  add_test(NAME simulation_swarm_${half} COMMAND kadenza-sim seeds --from ${half} --count 100 --step 2 --nodes 300)
-  add_test(NAME simulation_library_${half} COMMAND kadenza-sim libraries --from ${half} --count 150 --step 2)
+  simulation_test(simulation swarm_${half} kadenza-sim seeds --from ${half} --count 100 --step 2 --nodes 300)
+  simulation_test(simulation library_${half} kadenza-sim libraries --from ${half} --count 150 --step 2)
 endforeach()
-add_test(NAME simulation_planted_bugs
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/planted_bugs.py $<TARGET_FILE:kadenza-sim>)
-add_test(NAME simulation_same_twice
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/same_twice.py $<TARGET_FILE:kadenza-sim>)
-add_test(NAME simulation_balance
-  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/balance.py $<TARGET_FILE:kadenza-sim>)
-set_tests_properties(
-  simulation_balance simulation_swarm_1 simulation_swarm_2 simulation_library_1 simulation_library_2 simulation_planted_bugs
-  simulation_same_twice PROPERTIES TIMEOUT 1200 LABELS simulation)
+simulation_test(simulation balance ${CMAKE_CURRENT_SOURCE_DIR}/balance.py $<TARGET_FILE:kadenza-sim>)
+if(KADENZA_PLANTED_BUGS)
+  simulation_test(simulation planted_bugs ${CMAKE_CURRENT_SOURCE_DIR}/planted_bugs.py $<TARGET_FILE:kadenza-sim>)
+endif()

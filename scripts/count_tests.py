@@ -1,0 +1,39 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""Prints "PASSED FAILED SKIPPED" for one step of ./test. Usage: count_tests.py FOLDER_OF_JUNIT_REPORTS EXIT_STATUS"""
+import sys
+from collections import Counter
+from pathlib import Path
+from xml.etree import ElementTree
+
+
+def outcome(case: ElementTree.Element) -> str:
+    tags = {child.tag for child in case}
+    if tags & {"failure", "error"}:
+        return "failed"
+    return "skipped" if "skipped" in tags or case.get("status") == "notrun" else "passed"
+
+
+def count(reports: list[Path], status: int) -> Counter[str]:
+    """A step without reports, such as a linter, is one test. A crash, or a filter that matches nothing, fails."""
+    if not reports:
+        return Counter(["failed" if status else "passed"])
+    counts: Counter[str] = Counter()
+    for report in reports:
+        try:
+            counts.update(map(outcome, ElementTree.parse(report).iter("testcase")))
+        except ElementTree.ParseError as error:
+            print(f"test: {report.name} is unreadable: {error}", file=sys.stderr)
+            counts["failed"] += 1
+    # Vitest reports the tests that its filter leaves out as skipped.
+    nothing_ran = not counts or (set(counts) == {"skipped"} and reports[0].name == "vitest.xml")
+    if nothing_ran:
+        print("test: no test ran. Check the name.", file=sys.stderr)
+    if status or nothing_ran:
+        counts["failed"] = max(counts["failed"], 1)
+    return counts
+
+
+if __name__ == "__main__":
+    total = count(list(Path(sys.argv[1]).glob("*.xml")), int(sys.argv[2]))
+    print(total["passed"], total["failed"], total["skipped"])

@@ -1,0 +1,57 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""The scripts behind ./test must not report a failure as a success, or overlook a file."""
+import shutil
+import subprocess
+
+import pytest
+from kadenza import REPOSITORY
+
+
+def script(name, *arguments, root=REPOSITORY):
+    return subprocess.run([root / "scripts" / name, *map(str, arguments)], capture_output=True, text=True)
+
+
+@pytest.mark.parametrize("cases, status, counts", [
+    (None, 0, "1 0 0"),
+    (None, 1, "0 1 0"),
+    ("<testcase/><testcase><skipped/></testcase><testcase status='notrun'/>", 0, "1 0 2"),
+    ("<testcase><failure/><failure/></testcase><testcase><error/></testcase>", 1, "0 2 0"),
+    ("<testcase/>", 8, "1 1 0"),
+    ("", 0, "0 1 0"),
+    ("<testca", 0, "0 1 0"),
+], ids=["linter_passed", "linter_failed", "skipped", "failed", "crashed", "nothing_matched", "truncated"])
+def test_reports_are_counted(tmp_path, cases, status, counts):
+    if cases is not None:
+        (tmp_path / "report.xml").write_text(f"<testsuite>{cases}</testsuite>")
+    assert script("count_tests.py", tmp_path, status).stdout.strip() == counts
+
+
+@pytest.mark.parametrize("name, start", [
+    ("core_test", "gtest\tcore_test\t*"),
+    ("tests/unit/core/base32_test.cpp", "gtest\tcore_test\tBase32."),
+    ("Calls.SayWhichMethodIsUnknown", "gtest\trpc_calls_test\tCalls.SayWhichMethodIsUnknown:"),
+    ("test_no_hits", "pytest\ttests/system/test_search.py::test_no_hits\t"),
+    ("web/tests/e2e/player.test.ts::signing in", "browser\t"),
+], ids=["program", "file", "case", "function", "browser"])
+def test_a_test_is_found_by_name(name, start):
+    (line,) = script("find_test.py", name).stdout.splitlines()
+    assert line.startswith(start)
+
+
+def test_an_unknown_name_is_a_usage_error():
+    result = script("find_test.py", "Calls.NoSuchCase")
+    assert result.returncode == 2 and "Calls.NoSuchCase" in result.stderr
+
+
+def test_a_source_archive_knows_its_new_files_and_that_it_lacks_the_release(tmp_path, monkeypatch):
+    for name in ("scripts/source_files.py", "scripts/build_released", "scripts/lint", "tests/lint/released_files.txt",
+                 "tests/system/released/commit"):
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy(REPOSITORY / name, tmp_path / name)
+    (tmp_path / "build").mkdir()
+    (tmp_path / "build/generated.sh").touch()
+    assert script("source_files.py", "--new", "shell", root=tmp_path).stdout.split() == ["scripts/build_released"]
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
+    monkeypatch.setenv("GIT_CEILING_DIRECTORIES", str(tmp_path.parent))
+    result = script("build_released", root=tmp_path)
+    assert result.returncode == 69 and "KADENZA_RELEASED_BIN" in result.stderr
