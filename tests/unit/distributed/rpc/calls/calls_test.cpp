@@ -28,10 +28,10 @@ TEST_F(Calls, CarryARequestAndItsReply) {
 
 TEST_F(Calls, TellWhoCallsAndHowLongItWaits) {
   ASSERT_TRUE(here_.call(there_.contact(), "/test/Echo", "connect"));
-  ASSERT_TRUE(here_.call(there_.contact(), "/test/Echo", "x", 7h));
+  ASSERT_TRUE(here_.call(there_.contact(), "/test/Echo", "x", 7min));
   EXPECT_EQ(there_.last_caller, here_.key.id());
-  EXPECT_GT(there_.last_patience.load(), 6h);
-  EXPECT_LE(there_.last_patience.load(), 7h + 1ms);
+  EXPECT_GT(there_.last_patience.load(), 6min);
+  EXPECT_LE(there_.last_patience.load(), 7min + 1ms);
 }
 
 TEST_F(Calls, ShareOneConnectionAtOnce) {
