@@ -19,7 +19,7 @@ Match = tuple[str, str, str]
 def programs() -> Iterator[tuple[str, list[Path]]]:
     """Each GoogleTest program and its sources, from the calls of kadenza_test() and its wrappers."""
     for file in sorted((ROOT / "tests").rglob("CMakeLists.txt")):
-        for name, arguments in re.findall(r"^\w+_test\((\w+)([^)]*)\)", file.read_text(), re.MULTILINE):
+        for name, arguments in re.findall(r"^\w+_test\((\w+_test)\b([^)]*)\)", file.read_text(), re.MULTILINE):
             yield name, [file.parent / word for word in arguments.split() if word.endswith(".cpp")]
 
 

@@ -26,8 +26,15 @@ import headers  # noqa: E402
 BUILD = ROOT / "build/tidy-new"
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "kadenza-dev/tidy"
 TIDY = "clang-tidy-16"
-# The static analyzer looks at the main file only, which here is a list of includes. `scripts/lint --tidy` runs it.
-CHECKS = "-clang-analyzer-*,-bugprone-suspicious-include"
+# Left to `scripts/lint --tidy`.
+CHECKS = ",".join([
+    # These look at the main file, which here is a list of includes.
+    "-clang-analyzer-*", "-misc-unused-using-decls", "-bugprone-suspicious-include",
+    # A fifth of the checking time, for faults that the naming rules and C++23 mostly reject.
+    "-bugprone-reserved-identifier", "-bugprone-stringview-nullptr",
+    # Coroutines must take parameters by value: a reference would dangle.
+    "-performance-unnecessary-value-param",
+])
 HEADERS_TARGET = "kadenza_headers_alone"
 FINDING = re.compile(r"^(?=\S.*:\d+:\d+: (?:error|warning): |error: )", re.MULTILINE)
 

@@ -165,6 +165,7 @@ def stored_at_last(node, tune, **tags):
     return answer.json()["song"]
 
 
+@pytest.mark.timeout(600)
 def test_both_sides_of_a_partition_write_and_agree_when_it_heals(cluster, next_tune):
     for _ in range(6):
         cluster.add("--grace", f"{GRACE}s", through_a_way=True)
@@ -326,8 +327,9 @@ def wait_in_place(cluster, songs):
 
 
 @pytest.mark.timeout(900)
+@pytest.mark.timeout(900)
 @pytest.mark.parametrize("first, joining, leaving, tunes", [
-    (3, 3, 3, 24), pytest.param(5, 10, 5, 120, marks=[pytest.mark.full, pytest.mark.timeout(900)])])
+    (3, 3, 3, 24), pytest.param(5, 10, 5, 120, marks=pytest.mark.full)])
 def test_nodes_join_one_by_one_and_leave_with_drain(cluster, next_tune, first, joining, leaving, tunes):
     nodes = grow(cluster, first)
     uploaded = cluster.upload(nodes[0], [next_tune() for _ in range(tunes)])
