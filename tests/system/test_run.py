@@ -4,6 +4,7 @@ import re
 import signal
 import socket
 import subprocess
+from pathlib import Path
 
 import pytest
 import requests
@@ -71,3 +72,32 @@ def test_its_link_signs_in_once(run, tmp_path):
     answers = [requests.post(f"{url}/api/v1/session", json={"code": code}, timeout=20) for _ in range(2)]
     assert [answer.status_code for answer in answers] == [201, 401]
     assert answers[0].json()["role"] == "admin"
+
+
+def test_the_password_is_shown_and_no_secret_is_left_to_other_users(run, tmp_path):
+    port = low_port()
+    process = run("--nodes", "2", "--empty", "--http", f"127.0.0.1:{port}")
+    said = tmp_path / "said"
+    wait_until(lambda: "is playing at" in said.read_text() or process.poll() is not None, "it runs", 120)
+    password = re.search(r"with the password (\S+) \(", said.read_text())[1]
+    login = {"user": "admin", "password": password}
+    assert requests.post(f"http://127.0.0.1:{port}/api/v1/session", json=login, timeout=60).status_code == 201
+    for folder in (tmp_path / "data/node1", tmp_path / "data/node2"):
+        log = folder / "kadenza.log"
+        assert password not in log.read_text()
+        assert (folder.stat().st_mode | log.stat().st_mode) & 0o077 == 0
+    children = Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split()
+    assert len(children) >= 2
+    assert not any("kadenza-join" in Path(f"/proc/{pid}/cmdline").read_text() for pid in children)
+
+
+def test_a_password_in_an_old_log_is_shown_and_removed(run, tmp_path):
+    log = tmp_path / "data/kadenza.log"
+    log.parent.mkdir(0o755)
+    log.write_text("kept\nFirst start: log in as admin with the password old-secret (it is not shown again).\n")
+    log.chmod(0o644)
+    run("--nodes", "1", "--empty", "--http", f"127.0.0.1:{low_port()}")
+    wait_until(lambda: "is playing at" in (tmp_path / "said").read_text(), "it runs", 120)
+    assert "old-secret" in (tmp_path / "said").read_text()
+    assert log.read_text().startswith("kept\n") and "old-secret" not in log.read_text()
+    assert (log.parent.stat().st_mode | log.stat().st_mode) & 0o077 == 0
