@@ -5,6 +5,9 @@
 #include <atomic>
 #include <chrono>
 #include <exception>
+#include <optional>
+#include <set>
+#include <vector>
 
 #include <boost/asio/cancellation_signal.hpp>
 #include <boost/asio/dispatch.hpp>
@@ -38,6 +41,7 @@ constexpr auto kPauseAfterFailure = std::chrono::seconds(30);
 constexpr auto kQuiet = std::chrono::milliseconds(500);
 constexpr auto kPatience = std::chrono::seconds(10);
 constexpr std::size_t kBatch = 16;
+constexpr std::size_t kScanBatch = 256;
 }  // namespace
 
 struct Analyser::State {
@@ -51,10 +55,17 @@ struct Analyser::State {
   core::Task<bool> analyse(core::SongId id);
   core::Task<void> wait_until(SteadyClock::time_point when);
   core::Task<void> step_aside();
+  core::Result<std::vector<core::SongId>> next_batch();
+  core::Result<std::vector<core::SongId>> scan_for_damaged();
 
   Parts parts;
   std::atomic<SteadyClock::time_point> last_arrival{SteadyClock::time_point::min()};
   asio::strand<asio::any_io_executor> strand;
+  // Used by run() only, directly or through next_batch().
+  std::set<core::SongId>
+      postponed;  // failed; retried after all others, so that one song cannot block the queue
+  std::optional<core::SongId> scanned_to;
+  bool scanning = true;
   // All below belongs to the strand.
   asio::steady_timer wakeup;
   asio::steady_timer ended;  // cancelled when run() has returned
@@ -119,25 +130,55 @@ core::Task<void> Analyser::State::step_aside() {
   }
 }
 
+/// The songs marked damaged among the next records. Blocking.
+core::Result<std::vector<core::SongId>> Analyser::State::scan_for_damaged() {
+  KADENZA_TRY(auto ids, parts.records.list(core::SongId{}, 0, scanned_to, kScanBatch));
+  scanning = ids.size() == kScanBatch;
+  if (scanning) scanned_to = ids.back();
+  std::erase_if(ids, [this](core::SongId id) {
+    const auto facts = parts.records.facts(id);
+    if (!facts) return facts.error().code != Errc::kCorrupted;
+    return !*facts || !(*facts)->damaged;
+  });
+  return ids;
+}
+
+/// New songs first, then those marked damaged, then those that failed. Blocking.
+core::Result<std::vector<core::SongId>> Analyser::State::next_batch() {
+  KADENZA_TRY(auto ids, parts.records.unanalysed(kBatch + postponed.size()));
+  std::erase_if(ids, [this](core::SongId id) { return postponed.contains(id); });
+  if (!ids.empty()) return ids;
+  if (scanning) return scan_for_damaged();
+  postponed.clear();
+  return parts.records.unanalysed(kBatch);
+}
+
 core::Task<void> Analyser::State::run() {
   // A cancelled step answers kCancelled; the coroutine itself goes on to its orderly end.
   co_await asio::this_coro::throw_if_cancelled(false);
+  if (stopping) co_return;
+  const auto sandbox = co_await parts.media.self_test();
+  if (!sandbox && !stopping) {
+    core::log::error("media sandbox self-test failed; uploads, thumbnails and analysis need it: {}",
+                     sandbox.error().detail);
+  }
   while (!stopping) {
     notified = false;
-    const auto ids =
-        co_await core::run_on(parts.blocking, [this] { return parts.records.unanalysed(kBatch); });
-    bool failed = !ids;
-    if (ids) {
-      for (const auto id : *ids) {
-        co_await step_aside();
-        if (stopping) break;
-        failed = !co_await analyse(id);
-        if (failed) break;
-      }
-    }
-    if (failed) {
+    auto find = [this] { return next_batch(); };
+    const auto ids = co_await core::run_on(parts.blocking, find);
+    if (!ids) {
       co_await wait_until(SteadyClock::now() + kPauseAfterFailure);
-    } else if (ids->empty() && !notified) {
+      continue;
+    }
+    for (const auto id : *ids) {
+      co_await step_aside();
+      if (stopping) break;
+      const bool analysed = co_await analyse(id);
+      if (analysed) continue;
+      postponed.insert(id);
+      co_await wait_until(SteadyClock::now() + kPauseAfterFailure);
+    }
+    if (ids->empty() && !notified && !scanning && postponed.empty()) {
       idle = true;
       co_await wait_until(SteadyClock::time_point::max());
       idle = false;

@@ -24,7 +24,9 @@ namespace kadenza::services::library {
 /// oldest first, for as long as the node runs. The queue is in the database, so a restart goes on with it.
 /// Songs that arrive, uploaded or copied from other nodes, have the processor first: it begins none until
 /// nothing has arrived for half a second, or after ten seconds when they never cease.
-/// All members are thread-safe; the work runs on a strand of `io`, its disk access on `blocking`.
+/// At start it self-tests the media sandbox. Once per run, with the queue empty, it analyses the songs marked
+/// damaged again: the file may have been repaired, and older versions stored host failures as damage. All
+/// members are thread-safe; the work runs on a strand of `io`, its disk access on `blocking`.
 class Analyser {
  public:
   struct Parts {

@@ -4,7 +4,7 @@ kadenza_library(kadenza_services_media_messages
   LINK kadenza_core)
 
 kadenza_library(kadenza_services_media
-  SOURCES early_probe.cpp job_gate.cpp job_reply.cpp media_process.cpp media_service.cpp
+  SOURCES early_probe.cpp job_reply.cpp media_process.cpp media_service.cpp reference_file.cpp
   LINK kadenza_services_media_messages kadenza_core fmt
   PRECOMPILED_ASIO)
 

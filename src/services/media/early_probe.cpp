@@ -22,7 +22,7 @@ constexpr core::Duration kLongestProbe = std::chrono::hours(24);
 
 }  // namespace
 
-EarlyProbe::EarlyProbe(JobGate::Slot place, core::UniqueFd reply, const core::Clock& clock,
+EarlyProbe::EarlyProbe(core::Semaphore::Permit place, core::UniqueFd reply, const core::Clock& clock,
                        core::Instant give_up_at)
     : place_(std::move(place)), reply_(std::move(reply)), clock_(clock), give_up_at_(give_up_at) {}
 
@@ -51,7 +51,10 @@ core::Task<core::Result<Probe>> EarlyProbe::result(core::Deadline deadline) {
   auto* const body = std::get_if<0>(&first);
   if (body == nullptr) co_return core::fail(Errc::kDeadlineExceeded, "there was no time left for the file");
   if (!*body) co_return std::unexpected(std::move(*body).error());
-  co_return decode_probe(**body);
+  auto probed = decode_probe(**body);
+  // No verdict yet: after any failure here, the caller probes the whole file.
+  if (!probed && probed.error().code == kParserFailed) probed.error().code = Errc::kDamagedMedia;
+  co_return probed;
 }
 
 }  // namespace kadenza::services::media

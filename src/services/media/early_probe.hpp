@@ -5,9 +5,9 @@
 
 #include "core/clock.hpp"
 #include "core/error.hpp"
+#include "core/semaphore.hpp"
 #include "core/task.hpp"
 #include "core/unique_fd.hpp"
-#include "services/media/job_gate.hpp"
 #include "services/media/media_service.hpp"
 
 namespace kadenza::services::media {
@@ -19,7 +19,8 @@ namespace kadenza::services::media {
 class EarlyProbe {
  public:
   /// Of the worker that answers on `reply`; gives up when the file is not whole by `give_up_at`.
-  EarlyProbe(JobGate::Slot place, core::UniqueFd reply, const core::Clock& clock, core::Instant give_up_at);
+  EarlyProbe(core::Semaphore::Permit place, core::UniqueFd reply, const core::Clock& clock,
+             core::Instant give_up_at);
 
   /// There is more of the file. Never blocks.
   void grown();
@@ -29,7 +30,7 @@ class EarlyProbe {
   core::Task<core::Result<Probe>> result(core::Deadline deadline);
 
  private:
-  std::optional<JobGate::Slot> place_;
+  std::optional<core::Semaphore::Permit> place_;
   core::UniqueFd reply_;  ///< none once it has given up
   const core::Clock& clock_;
   const core::Instant give_up_at_;

@@ -15,13 +15,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "core/semaphore.hpp"
 #include "core/sha256.hpp"
 #include "core/unique_fd.hpp"
 #include "services/media/early_probe.hpp"
-#include "services/media/job_gate.hpp"
 #include "services/media/job_reply.hpp"
 #include "services/media/media_process.hpp"
 #include "services/media/messages.hpp"
+#include "services/media/reference_file.hpp"
 
 namespace kadenza::services::media {
 namespace {
@@ -33,7 +34,7 @@ using Bytes = std::vector<std::uint8_t>;
 constexpr std::chrono::hours kLongest{24};
 
 core::Result<core::UniqueFd> in_memory_file(std::span<const std::uint8_t> bytes) {
-  core::UniqueFd file(::memfd_create("image", MFD_CLOEXEC));
+  core::UniqueFd file(::memfd_create("media", MFD_CLOEXEC));
   std::size_t written = 0;
   while (file && written < bytes.size()) {
     const auto put = ::write(file.get(), bytes.data() + written, bytes.size() - written);
@@ -41,10 +42,23 @@ core::Result<core::UniqueFd> in_memory_file(std::span<const std::uint8_t> bytes)
     written += static_cast<std::size_t>(std::max<ssize_t>(put, 0));
   }
   if (!file || written < bytes.size()) {
-    return core::fail(Errc::kUnavailable, fmt::format("no memory is left to resize a picture: {}",
+    return core::fail(Errc::kUnavailable, fmt::format("cannot create an in-memory file (memfd_create): {}",
                                                       std::generic_category().message(errno)));
   }
   return file;
+}
+
+core::Error queue_error(Errc code) {
+  if (code == Errc::kTooManyRequests)
+    return {code, "too many files are waiting to be parsed; try again in a moment"};
+  if (code == Errc::kCancelled) return {code, "the call was cancelled"};
+  return {code, "the file's turn to be parsed did not come in time"};
+}
+
+template <class T>
+std::optional<core::Error> error_of(const core::Result<T>& result) {
+  if (result) return std::nullopt;
+  return result.error();
 }
 
 std::uint64_t size_of(int file) noexcept {
@@ -76,8 +90,9 @@ class MediaService::Impl {
   core::Task<core::Result<Bytes>> run(JobKind kind, int file, std::string uploader, std::uint32_t pixels,
                                       core::Deadline deadline) {
     const bool background = kind == JobKind::kAnalyse;
-    KADENZA_CO_TRY(const auto slot,
-                   co_await (background ? background_ : foreground_).enter(time_left(deadline)));
+    auto& slots = background ? background_ : foreground_;
+    const auto slot = co_await slots.acquire(time_left(deadline));
+    if (!slot) co_return std::unexpected(queue_error(slot.error().code));
     // A second time when the media process was just ending, being idle, or was killed, or when a worker that
     // had seen files before did not like this one: then by one that has seen none.
     for (int attempt = 0; attempt < 2; ++attempt) {
@@ -97,7 +112,7 @@ class MediaService::Impl {
   }
 
   std::unique_ptr<EarlyProbe> probe_early(int file, std::uint64_t size, std::string_view uploader) {
-    auto place = early_.try_enter();
+    auto place = early_.try_acquire();
     if (!place) return nullptr;
     auto job = job_of(JobKind::kProbe, options_.foreground_limit);
     job.uploader = number_of(uploader);
@@ -110,18 +125,39 @@ class MediaService::Impl {
     return std::make_unique<EarlyProbe>(std::move(*place), std::move(*socket), clock_, give_up_at);
   }
 
-  /// A time-out is the file's fault unless the caller had less patience than the node.
+  /// Runs the reference file through a fresh worker. `kind` is kProbe or kAnalyse.
+  core::Task<core::Result<void>> self_test(JobKind kind, core::Deadline deadline) {
+    KADENZA_CO_TRY(const auto file, in_memory_file(reference_file()));
+    KADENZA_CO_TRY(const auto body, co_await run(kind, file.get(), {}, 0, deadline));
+    const auto error =
+        kind == JobKind::kAnalyse ? error_of(decode_facts(body)) : error_of(decode_probe(body));
+    if (!error) co_return core::Result<void>();
+    if (error->code == Errc::kUnavailable) co_return std::unexpected(*error);
+    if (error->code == Errc::kDeadlineExceeded)
+      co_return core::fail(Errc::kDeadlineExceeded, "there was no time left for the file");
+    co_return core::fail(Errc::kUnavailable,
+                         "this node's media sandbox fails even on a valid test file; check the system call "
+                         "filter and the memory limit of its service or container");
+  }
+
+  /// Decides whether a failed job is the file's fault. A timeout is, unless the caller's deadline caused it.
+  /// A crash is, unless the reference file fails too.
   template <class T>
-  core::Result<T> judged(core::Result<T> result, core::Deadline deadline) const {
-    if (!result && result.error().code == Errc::kDeadlineExceeded && clock_.now() < deadline)
-      result.error().code = Errc::kDamagedMedia;
-    return result;
+  core::Task<core::Result<T>> judged(core::Result<T> result, JobKind test, core::Deadline deadline) {
+    if (result) co_return std::move(result);
+    auto& code = result.error().code;
+    if (code == kParserFailed) {
+      auto control = co_await self_test(test, deadline);
+      if (!control) co_return std::unexpected(std::move(control).error());
+      code = Errc::kDamagedMedia;
+    }
+    if (code == Errc::kDeadlineExceeded && clock_.now() < deadline) code = Errc::kDamagedMedia;
+    co_return std::move(result);
   }
 
  private:
   Job job_of(JobKind kind, std::chrono::milliseconds limit) const {
     return {.kind = kind,
-            .allow_unconfined = options_.allow_unconfined,
             .limit_ms = static_cast<std::uint32_t>(limit.count()),
             .memory_bytes = options_.memory_bytes};
   }
@@ -134,24 +170,30 @@ class MediaService::Impl {
   const core::Clock& clock_;
   const MediaOptions options_;
   MediaProcess process_;
-  JobGate foreground_, early_, background_;
+  core::Semaphore foreground_, early_, background_;
 };
 
 MediaService::MediaService(const core::Clock& clock, MediaOptions options)
     : impl_(std::make_unique<Impl>(clock, std::move(options))) {}
 MediaService::~MediaService() = default;
 
+core::Task<core::Result<void>> MediaService::self_test() {
+  return impl_->self_test(JobKind::kProbe, core::Deadline::max());
+}
+
 core::Task<core::Result<Probe>> MediaService::probe(int file, std::string uploader, core::Deadline deadline) {
   KADENZA_CO_TRY(const auto body,
                  co_await impl_->run(JobKind::kProbe, file, std::move(uploader), 0, deadline));
-  co_return impl_->judged(decode_probe(body), deadline);
+  auto probed = decode_probe(body);
+  co_return co_await impl_->judged(std::move(probed), JobKind::kProbe, deadline);
 }
 
 core::Task<core::Result<core::Tags>> MediaService::tags(int file, std::string uploader,
                                                         core::Deadline deadline) {
   KADENZA_CO_TRY(const auto body,
                  co_await impl_->run(JobKind::kTags, file, std::move(uploader), 0, deadline));
-  KADENZA_CO_TRY(auto probed, decode_probe(body));
+  auto decoded = decode_probe(body);
+  KADENZA_CO_TRY(auto probed, co_await impl_->judged(std::move(decoded), JobKind::kProbe, deadline));
   co_return std::move(probed.tags);
 }
 
@@ -162,14 +204,17 @@ std::unique_ptr<EarlyProbe> MediaService::probe_early(int file, std::uint64_t si
 
 core::Task<core::Result<core::DerivedFacts>> MediaService::analyse(int file, core::Deadline deadline) {
   KADENZA_CO_TRY(const auto body, co_await impl_->run(JobKind::kAnalyse, file, {}, 0, deadline));
-  co_return impl_->judged(decode_facts(body), deadline);
+  auto facts = decode_facts(body);
+  co_return co_await impl_->judged(std::move(facts), JobKind::kAnalyse, deadline);
 }
 
 core::Task<core::Result<core::Image>> MediaService::resize(std::vector<std::uint8_t> image,
                                                            std::uint32_t pixels, core::Deadline deadline) {
   KADENZA_CO_TRY(const auto file, in_memory_file(image));
+  image = Bytes();  // up to 16 MiB, not needed while the job waits and runs
   KADENZA_CO_TRY(const auto body, co_await impl_->run(JobKind::kResize, file.get(), {}, pixels, deadline));
-  co_return impl_->judged(decode_image(body), deadline);
+  auto resized = decode_image(body);
+  co_return co_await impl_->judged(std::move(resized), JobKind::kProbe, deadline);
 }
 
 }  // namespace kadenza::services::media

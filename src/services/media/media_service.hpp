@@ -38,8 +38,6 @@ struct MediaOptions {
   std::chrono::milliseconds foreground_limit{30'000};  ///< wall-clock and CPU time of one probe or resize
   std::chrono::milliseconds background_limit{600'000};
   std::chrono::milliseconds arrival_limit{4'000};  ///< how long an early probe waits for the rest of its file
-  /// Runs jobs although this machine cannot confine them (no seccomp). Never the default.
-  bool allow_unconfined = false;
 };
 
 class EarlyProbe;
@@ -51,13 +49,16 @@ class EarlyProbe;
 ///
 /// Errors of all calls: kUnsupportedMedia (not one of the formats of core::AudioFormat), kDamagedMedia (cut
 /// or broken, or its process crashed or went over a limit), kDeadlineExceeded, kTooManyRequests (queue
-/// full), kUnavailable (the media process cannot be started, or the machine cannot confine it), kCancelled.
+/// full), kUnavailable (the host failed, not the file: no sandbox, a read error, overload), kCancelled.
 class MediaService {
  public:
   MediaService(const core::Clock& clock, MediaOptions options);
   ~MediaService();
   MediaService(const MediaService&) = delete;
   MediaService& operator=(const MediaService&) = delete;
+
+  /// Parses a built-in valid file in the sandbox. kUnavailable says why this host cannot, and what to do.
+  core::Task<core::Result<void>> self_test();
 
   /// Checks a file before it is acknowledged: what it is (by content), its tags and cover, every packet
   /// demuxed, the first and last 5 s decoded. `file` is borrowed until the call ends, is read from offset 0

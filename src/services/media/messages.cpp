@@ -14,7 +14,8 @@ using core::Errc;
 
 /// The failures that a worker may report. Values travel between processes of one build only.
 constexpr std::array kReportable{Errc::kUnsupportedMedia, Errc::kDamagedMedia, Errc::kTooLarge,
-                                 Errc::kDeadlineExceeded, Errc::kUnavailable,  Errc::kInternal};
+                                 Errc::kDeadlineExceeded, Errc::kUnavailable,  kParserFailed,
+                                 Errc::kInternal};
 constexpr std::uint8_t kSuccess = 0;  // otherwise 1 + the place in kReportable
 
 class Writer {

@@ -22,7 +22,6 @@ enum class JobKind : std::uint8_t { kProbe = 1, kAnalyse = 2, kResize = 3, kTags
 /// Sent by the trusted side only, as it lies in memory.
 struct Job {
   JobKind kind = JobKind::kProbe;
-  bool allow_unconfined = false;
   /// Whose file it is. Files of one uploader may be parsed by one worker, one after the other; 0: the worker
   /// gets no other file.
   std::uint64_t uploader = 0;
@@ -35,6 +34,10 @@ struct Job {
   bool arriving = false;
   std::uint64_t memory_bytes = 0;
 };
+
+/// Reported when the parser crashed or ran out of memory, which either the file or the host may have caused.
+/// MediaService finds out which, and never returns this code.
+inline constexpr core::Errc kParserFailed = core::Errc::kCorrupted;
 
 /// A reply is its length (4 bytes, little-endian) and as many bytes.
 inline constexpr std::size_t kReplyHeaderBytes = 4;

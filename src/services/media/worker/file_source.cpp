@@ -33,6 +33,7 @@ std::size_t FileSource::read_file(std::uint64_t offset, std::span<std::uint8_t> 
         ::pread(descriptor_, out.data() + filled, out.size() - filled, static_cast<off_t>(offset + filled));
     if (got < 0 && errno == EINTR) continue;
     if (got == 0 && offset + filled < size_ && wait_for_more()) continue;
+    if (got < 0) read_error_ = errno;
     if (got <= 0) break;
     filled += static_cast<std::size_t>(got);
   }

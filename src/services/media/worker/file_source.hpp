@@ -17,6 +17,8 @@ class FileSource {
       : descriptor_(descriptor), size_(size), news_(news) {}
 
   std::uint64_t size() const noexcept { return size_; }
+  /// The errno of a failed read, or 0. To a parser, such a failure looks like a truncated file.
+  int read_error() const noexcept { return read_error_; }
 
   /// Fills as much of `out` as there is from `offset` on; fewer bytes only at the end or after a read error.
   std::size_t read(std::uint64_t offset, std::span<std::uint8_t> out);
@@ -29,6 +31,7 @@ class FileSource {
   const int descriptor_;
   const std::uint64_t size_;
   int news_ = -1;  ///< none when the file is whole
+  int read_error_ = 0;
   std::vector<std::uint8_t> window_;
   std::uint64_t window_offset_ = 0;
 };

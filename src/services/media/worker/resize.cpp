@@ -24,7 +24,11 @@ std::unexpected<core::Error> broken_image() {
   return core::fail(core::Errc::kDamagedMedia, "the cover picture is broken");
 }
 
-core::Result<Frame> decode_frame(std::span<const std::uint8_t> bytes) {
+core::Result<Frame> decode_frame(FileSource& source) {
+  const Packet packet(av_packet_alloc());
+  if (!packet || av_new_packet(packet.get(), static_cast<int>(source.size())) < 0) throw std::bad_alloc();
+  const std::span<std::uint8_t> bytes(packet->data, static_cast<std::size_t>(packet->size));
+  if (source.read(0, bytes) != bytes.size()) return broken_image();
   constexpr std::array<std::pair<std::string_view, const char*>, 5> kImageDecoders{{{"image/jpeg", "mjpeg"},
                                                                                     {"image/png", "png"},
                                                                                     {"image/gif", "gif"},
@@ -40,11 +44,8 @@ core::Result<Frame> decode_frame(std::span<const std::uint8_t> bytes) {
       std::ranges::find(kImageDecoders, std::string_view(type), [](auto& d) { return d.first; });
   const auto* const codec = avcodec_find_decoder_by_name(known->second);
   const CodecContext context(avcodec_alloc_context3(codec));
-  const Packet packet(av_packet_alloc());
   Frame frame(av_frame_alloc());
-  if (!context || !packet || !frame || av_new_packet(packet.get(), static_cast<int>(bytes.size())) < 0)
-    throw std::bad_alloc();
-  std::ranges::copy(bytes, packet->data);
+  if (!context || !frame) throw std::bad_alloc();
   packet->flags |= AV_PKT_FLAG_KEY;
   context->thread_count = 1;
   context->max_pixels = kPixelsMax;
@@ -128,9 +129,7 @@ core::Result<core::Image> encoded(AVFrame& image, const char* encoder, const cha
 }  // namespace
 
 core::Result<core::Image> resize(FileSource& source, std::uint32_t pixels) {
-  std::vector<std::uint8_t> bytes(source.size());
-  bytes.resize(source.read(0, bytes));
-  KADENZA_TRY(const auto image, decode_frame(bytes));
+  KADENZA_TRY(const auto image, decode_frame(source));
   const auto size = fitted(*image, pixels);
   if (may_be_transparent(*image)) {
     KADENZA_TRY(const auto rgba, converted(*image, size, AV_PIX_FMT_RGBA));

@@ -8,10 +8,12 @@
 
 #include <fmt/format.h>
 #include <linux/seccomp.h>
+#include <sched.h>
 #include <seccomp.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "core/unique_fd.hpp"
@@ -61,9 +63,30 @@ void limit(__rlimit_resource resource, rlim_t value, rlim_t grace = 0) {
   ::setrlimit(resource, &both);
 }
 
+/// Tries an optional system call in a child, because a filter such as systemd's SystemCallFilter kills the
+/// caller instead of returning an error.
+bool survives(void (*call)()) {
+  const pid_t child = ::_Fork();
+  if (child == 0) {
+    ::prctl(PR_SET_DUMPABLE, 0);
+    call();
+    ::_exit(0);
+  }
+  int status = 0;
+  return child > 0 && ::waitpid(child, &status, 0) == child && WIFEXITED(status);
+}
+
 }  // namespace
 
+void Sandbox::lower_priority() const {
+  if (may_set_nice_) ::setpriority(PRIO_PROCESS, 0, 19);
+  const sched_param none{};
+  if (may_set_policy_) ::sched_setscheduler(0, SCHED_IDLE, &none);
+}
+
 core::Result<Sandbox> Sandbox::prepare() {
+  // Skips libseccomp's kernel detection, so that a host without seccomp gets the explanation in enter().
+  seccomp_api_set(3);
   const std::unique_ptr<void, FreeFilter> context(seccomp_init(SCMP_ACT_KILL_PROCESS));
   const core::UniqueFd exported(::memfd_create("filter", MFD_CLOEXEC));
   if (!context || !exported || !add_rules(context.get()) ||
@@ -71,6 +94,12 @@ core::Result<Sandbox> Sandbox::prepare() {
     return core::fail(core::Errc::kUnavailable, "the filter of system calls cannot be built");
   }
   Sandbox sandbox;
+  // Both calls name no process, so they change nothing: a child at idle priority could take long to exit.
+  sandbox.may_set_policy_ = survives([] {
+    const sched_param none{};
+    ::sched_setscheduler(-1, SCHED_IDLE, &none);
+  });
+  sandbox.may_set_nice_ = survives([] { ::setpriority(PRIO_PROCESS, static_cast<id_t>(-1), 19); });
   const auto bytes = ::lseek(exported.get(), 0, SEEK_END);
   sandbox.program_.resize(static_cast<std::size_t>(bytes) / sizeof(sock_filter));
   if (::pread(exported.get(), sandbox.program_.data(), static_cast<std::size_t>(bytes), 0) != bytes)
@@ -98,7 +127,8 @@ core::Result<void> Sandbox::enter(const SandboxLimits& limits) const {
   return core::fail(
       core::Errc::kUnavailable,
       fmt::format("this machine cannot confine the process that parses audio files (seccomp: {}); "
-                  "use a kernel with seccomp, or allow parsing without it explicitly",
+                  "use a kernel with CONFIG_SECCOMP_FILTER, and let the service or container call "
+                  "prctl(PR_SET_SECCOMP)",
                   std::generic_category().message(errno)));
 }
 

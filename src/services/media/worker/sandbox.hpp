@@ -32,7 +32,12 @@ class Sandbox {
   /// this machine cannot filter system calls; everything else is in force then.
   core::Result<void> enter(const SandboxLimits& limits) const;
 
+  /// Gives the calling process the lowest priority that the host permits. Call it before enter().
+  void lower_priority() const;
+
  private:
+  bool may_set_policy_ = false;
+  bool may_set_nice_ = false;
   std::vector<sock_filter> program_;
 };
 

@@ -10,6 +10,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <poll.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -38,17 +39,36 @@ void report(int reply, const core::Error& error) {
 }
 
 core::Error cause_of_death(int status) {
-  const int signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
+  if (!WIFSIGNALED(status))
+    return {core::Errc::kUnavailable, "the process for the file has ended; try again"};
+  const int signal = WTERMSIG(status);
   switch (signal) {
     case SIGSYS:
-      return {core::Errc::kDamagedMedia,
-              "the file made its parser try what it may not do, and so it was stopped"};
+      return {kParserFailed, "the file made its parser try what it may not do, and so it was stopped"};
     case SIGXCPU:
       return {core::Errc::kDeadlineExceeded, "the file takes too long to parse"};
-    default:
-      return {core::Errc::kDamagedMedia,
+    case SIGABRT:
+    case SIGBUS:
+    case SIGFPE:
+    case SIGILL:
+    case SIGSEGV:
+    case SIGTRAP:
+      return {kParserFailed,
               fmt::format("the file made its parser crash (signal {}); it is broken or malicious", signal)};
+    default:
+      return {core::Errc::kUnavailable,
+              fmt::format(
+                  "this node's media worker was killed (signal {}), perhaps for lack of memory; try again",
+                  signal)};
   }
+}
+
+/// A worker that spent most of its time waiting for the CPU or the disk has shown nothing about its file.
+core::Error cause_of_timeout(std::chrono::milliseconds time_limit, const rusage& usage) {
+  const std::chrono::seconds cpu_rounded_up(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec + 1);
+  if (2 * cpu_rounded_up < time_limit)
+    return {core::Errc::kUnavailable, "this node is too busy to parse the file in time; try again later"};
+  return {core::Errc::kDeadlineExceeded, "the file takes too long to parse"};
 }
 
 }  // namespace
@@ -109,8 +129,9 @@ bool Supervisor::fork_worker() {
   if (pid == 0) {
     // Nothing of the parent's is left to the child: neither the node's socket nor other workers'.
     ::dup2(sockets.theirs.get(), kJobsDescriptor);
-    ::close_range(kFileDescriptor, kJobsDescriptor - 1, 0);
-    ::close_range(kJobsDescriptor + 1, ~0U, 0);
+    ::close(kFileDescriptor);
+    ::close(kReplyDescriptor);
+    ::closefrom(kJobsDescriptor + 1);  // unlike close_range(), works before Linux 5.9
     static_cast<void>(sockets.ours.release());
     static_cast<void>(sockets.theirs.release());
     work(sandbox_);
@@ -151,6 +172,7 @@ void Supervisor::dispatch(ReceivedJob received) {
   const auto limit = received.job.kind == JobKind::kAnalyse
                          ? std::chrono::milliseconds(kIdlePatience)
                          : std::chrono::milliseconds(received.job.limit_ms);
+  worker->time_limit = limit;
   worker->must_end = Clock::now() + limit + std::chrono::milliseconds(received.job.arrival_ms);
 }
 
@@ -174,15 +196,15 @@ void Supervisor::end_overdue() {
 Supervisor::Workers::iterator Supervisor::end(Workers::iterator worker) {
   ::kill(worker->pid, SIGKILL);
   int status = 0;
-  while (::waitpid(worker->pid, &status, 0) < 0 && errno == EINTR) {
+  rusage usage{};
+  while (::wait4(worker->pid, &status, 0, &usage) < 0 && errno == EINTR) {
   }
   const bool answered = WIFEXITED(status) && WEXITSTATUS(status) == 0;
   // What it died of may lie in an earlier file. Told nothing, the node tries once more, with another worker.
   const bool may_be_innocent = worker->jobs_before > 0 && !worker->out_of_time;
   if (worker->reply && !answered && !may_be_innocent) {
-    report(worker->reply.get(), worker->out_of_time ? core::Error{core::Errc::kDeadlineExceeded,
-                                                                  "the file takes too long to parse"}
-                                                    : cause_of_death(status));
+    report(worker->reply.get(),
+           worker->out_of_time ? cause_of_timeout(worker->time_limit, usage) : cause_of_death(status));
   }
   return workers_.erase(worker);
 }

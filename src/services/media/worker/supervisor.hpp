@@ -38,6 +38,7 @@ class Supervisor {
     std::uint64_t uploader = 0;  ///< whose files alone it gets; 0: nobody's yet, or of a job without one
     unsigned jobs_before = 0;    ///< that it has done
     Clock::time_point must_end = Clock::time_point::max();
+    std::chrono::milliseconds time_limit{0};  ///< of the current job
     bool out_of_time = false;
   };
   using Workers = std::list<Worker>;

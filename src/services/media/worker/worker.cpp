@@ -3,6 +3,7 @@
 
 #include <cerrno>
 #include <chrono>
+#include <cstring>
 #include <ctime>
 #include <new>
 #include <span>
@@ -10,8 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include <sched.h>
-#include <sys/resource.h>
+#include <fmt/format.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -49,8 +49,7 @@ Done done(const core::Result<T>& result) {
   return {result.has_value(), result ? encode_reply(*result) : encode_failure(result.error())};
 }
 
-Done do_job(const Job& job) try {
-  FileSource source(kFileDescriptor, job.file_bytes, job.arriving ? kReplyDescriptor : -1);
+Done parse(const Job& job, FileSource& source) try {
   switch (job.kind) {
     case JobKind::kProbe:
       return done(probe(source));
@@ -63,16 +62,21 @@ Done do_job(const Job& job) try {
   }
   return refusal(core::Errc::kInternal, "this kind of job is not known");
 } catch (const std::bad_alloc&) {
-  return refusal(core::Errc::kDamagedMedia,
+  return refusal(kParserFailed,
                  "the file needs more memory to parse than is allowed; it is broken or malicious");
 } catch (const std::exception&) {
-  return refusal(core::Errc::kDamagedMedia, "the file's parser gave up; it is broken or malicious");
+  return refusal(kParserFailed, "the file's parser gave up; it is broken or malicious");
 }
 
-void yield_to_everyone() {
-  const sched_param none{};
-  ::sched_setscheduler(0, SCHED_IDLE, &none);
-  ::setpriority(PRIO_PROCESS, 0, 19);
+Done do_job(const Job& job) {
+  FileSource source(kFileDescriptor, job.file_bytes, job.arriving ? kReplyDescriptor : -1);
+  auto result = parse(job, source);
+  if (source.read_error() == 0) return result;
+  // strerror() may open a message catalogue, which the sandbox forbids.
+  const char* const cause = ::strerrordesc_np(source.read_error());
+  return refusal(core::Errc::kUnavailable,
+                 fmt::format("this node cannot read its copy of the file ({}); check its disk",
+                             cause != nullptr ? cause : "?"));
 }
 
 /// The processor time that this process has used.
@@ -91,11 +95,11 @@ ReceivedJob next_job() {
 }
 
 void confine(const Job& job, const Sandbox& sandbox) {
-  if (job.kind == JobKind::kAnalyse) yield_to_everyone();
+  if (job.kind == JobKind::kAnalyse) sandbox.lower_priority();
   const timeval wait{.tv_sec = kNextJobWait.count(), .tv_usec = 0};
   ::setsockopt(kJobsDescriptor, SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof wait);
   const auto confined = sandbox.enter({job.memory_bytes, (job.limit_ms + 999) / 1000});
-  if (confined || job.allow_unconfined) return;
+  if (confined) return;
   const auto body = encode_failure(confined.error());
   send_reply(encode_header(body.size()));
   send_reply(body);
