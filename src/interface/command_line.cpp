@@ -57,6 +57,7 @@ CommandLine::CommandLine(const std::string& version)
   add_upload();
   add_search();
   add_get();
+  add_library_export();
   add_network();
   add_lookup();
   add_login();
@@ -311,6 +312,30 @@ void CommandLine::add_get() {
                   tr("File to write, or folder for it; “-” is standard output"))
       ->type_name(tr("FILE"));
   add_client_options(*get);
+}
+
+void CommandLine::add_library_export() {
+  export_library = app.add_subcommand("export", tr("Copy the library, an artist or an album to a folder"));
+  export_library->footer(
+      tr("Writes the original files as Artist/Album/NN Title.ext and verifies each one. Run it again to\n"
+         "resume or to add new songs. Existing files are never overwritten.\n"
+         "Examples:\n"
+         "  kadenza export /mnt/backup/music\n"
+         "  kadenza export /media/usb --artist \"Miles Davis\" --album \"Kind of Blue\""));
+  auto& options = library_export_options;
+  export_library->add_option("DIR", options.folder, tr("Destination folder; created if missing"))
+      ->type_name(tr("FOLDER"))
+      ->required();
+  // Bound directly, an empty name would count as no filter and export everything.
+  const auto filter = [this](const char* flag, std::optional<std::string>& value, const char* help) {
+    export_library
+        ->add_option_function<std::string>(
+            flag, [&value](const std::string& name) { value = name; }, help)
+        ->type_name(tr("NAME"));
+  };
+  filter("--artist", options.artist, tr("Only this artist (name or id)"));
+  filter("--album", options.album, tr("Only this album (title or id)"));
+  add_client_options(*export_library);
 }
 
 void CommandLine::add_network() {

@@ -45,6 +45,11 @@ struct GetOptions {
   std::string output;  ///< empty: a name made from the tags; "-": standard output
 };
 
+struct LibraryExportOptions {
+  std::string folder;
+  std::optional<std::string> artist, album;  ///< a name or an id
+};
+
 struct LookupOptions {
   std::string key;
   bool hash = false;  ///< `key` is a text whose SHA-256 is the key
@@ -115,6 +120,7 @@ class CommandLine {
   CLI::App* upload = nullptr;
   CLI::App* search = nullptr;
   CLI::App* get = nullptr;
+  CLI::App* export_library = nullptr;
   CLI::App* network = nullptr;
   CLI::App* lookup = nullptr;
   CLI::App* login = nullptr;
@@ -142,6 +148,7 @@ class CommandLine {
   UploadOptions upload_options;
   SearchOptions search_options;
   GetOptions get_options;
+  LibraryExportOptions library_export_options;
   LookupOptions lookup_options;
   LoginOptions login_options;
   AccountOptions account_options;
@@ -159,6 +166,7 @@ class CommandLine {
   void add_upload();
   void add_search();
   void add_get();
+  void add_library_export();
   void add_network();
   void add_lookup();
   void add_login();

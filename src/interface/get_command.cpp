@@ -48,22 +48,6 @@ core::Task<core::Result<void>> pipe_song(middleware::Client& client, Console& co
   }
 }
 
-core::Task<core::Result<void>> fill(middleware::Client& client, Console& console,
-                                    const middleware::SongInfo& song, SongFile& file) {
-  if (file.size() > song.size) KADENZA_CO_TRY_VOID(file.clear());
-  Progress progress(console, song.size, 0);
-  progress.skipped(file.size());
-  middleware::Download download = client.audio(song.id, file.size());
-  std::vector<std::uint8_t> piece(kPieceBytes);
-  while (file.size() < song.size) {
-    KADENZA_CO_TRY(const std::size_t count, co_await download.read(piece));
-    if (count == 0) break;
-    KADENZA_CO_TRY_VOID(file.append(std::span(piece).first(count)));
-    progress.moved(static_cast<std::int64_t>(count));
-  }
-  co_return core::Result<void>();
-}
-
 /// A file that is named is replaced; one that gets the song's name is not.
 core::Result<std::filesystem::path> choose_target(const GetOptions& options,
                                                   const middleware::SongInfo& song) {
@@ -89,14 +73,8 @@ core::Task<core::Result<std::filesystem::path>> save_song(middleware::Client& cl
                                                           middleware::SongInfo song) {
   KADENZA_CO_TRY(const std::filesystem::path target, choose_target(options, song));
   KADENZA_CO_TRY(SongFile file, SongFile::open(target));
-  const bool continued = file.size() > 0;
-  KADENZA_CO_TRY_VOID(co_await fill(client, console, song, file));
-  core::Result<void> finished = file.finish(song.audio_hash);
-  if (!finished && finished.error().code == core::Errc::kCorrupted && continued) {
-    // What an earlier run left was of another song.
-    KADENZA_CO_TRY_VOID(co_await fill(client, console, song, file));
-    finished = file.finish(song.audio_hash);
-  }
+  Progress progress(console, song.size, 0);
+  auto finished = co_await download_song(client, song, file, progress);
   if (!finished) co_return std::unexpected(std::move(finished).error());
   co_return target;
 }

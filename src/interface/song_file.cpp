@@ -2,6 +2,7 @@
 #include "interface/song_file.hpp"
 
 #include <cerrno>
+#include <cstdio>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -22,11 +23,51 @@ constexpr std::string_view kPartial = ".part";
 constexpr std::size_t kReadBytes = 256u << 10;
 
 std::unexpected<core::Error> io_error(const std::filesystem::path& file) {
-  const int number = errno;
+  return std::unexpected(write_error(file, errno));
+}
+
+/// Like rename(), but fails with EEXIST if `to` exists.
+int rename_new(const char* from, const char* to) {
+  if (::renameat2(AT_FDCWD, from, AT_FDCWD, to, RENAME_NOREPLACE) == 0) return 0;
+  if (errno != EINVAL && errno != ENOSYS) return -1;
+  // NFS and some FUSE file systems lack the flag: claim the name first.
+  const int claimed = ::open(to, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
+  if (claimed < 0) return -1;
+  ::close(claimed);
+  return ::rename(from, to);
+}
+
+core::Task<core::Result<void>> download_rest(middleware::Client& client, const middleware::SongInfo& song,
+                                             SongFile& file, Progress& progress) {
+  middleware::Download download = client.audio(song.id, file.size());
+  std::vector<std::uint8_t> piece(kReadBytes);
+  while (file.size() < song.size) {
+    KADENZA_CO_TRY(const std::size_t count, co_await download.read(piece));
+    if (count == 0) break;
+    KADENZA_CO_TRY_VOID(file.append(std::span(piece).first(count)));
+    progress.moved(static_cast<std::int64_t>(count));
+  }
+  co_return file.finish(song.audio_hash);
+}
+
+}  // namespace
+
+core::Task<core::Result<void>> download_song(middleware::Client& client, const middleware::SongInfo& song,
+                                             SongFile& file, Progress& progress) {
+  if (file.size() > song.size) KADENZA_CO_TRY_VOID(file.clear());
+  const bool resumed = file.size() > 0;
+  progress.skipped(file.size());
+  auto finished = co_await download_rest(client, song, file, progress);
+  const bool wrong_bytes = !finished && finished.error().code == core::Errc::kCorrupted && file.size() == 0;
+  if (!resumed || !wrong_bytes) co_return finished;
+  progress.moved(-static_cast<std::int64_t>(song.size));
+  co_return co_await download_rest(client, song, file, progress);
+}
+
+core::Error write_error(const std::filesystem::path& file, int number) {
   const core::Errc code =
       number == ENOSPC || number == EDQUOT ? core::Errc::kNoSpace : core::Errc::kInvalidArgument;
-  return core::fail(code,
-                    trf("Cannot write {}: {}.", file.string(), std::generic_category().message(number)));
+  return {code, trf("Cannot write {}: {}.", file.string(), std::generic_category().message(number))};
 }
 
 std::string cut_to_bytes(std::string_view text, std::size_t limit) {
@@ -34,8 +75,6 @@ std::string cut_to_bytes(std::string_view text, std::size_t limit) {
   while (limit > 0 && (static_cast<unsigned char>(text[limit]) >> 6U) == 2) --limit;
   return std::string(text.substr(0, limit));
 }
-
-}  // namespace
 
 std::string file_name_for(const middleware::SongInfo& song) {
   std::string name = printable(fmt::format("{} - {}", song.artist, song.title));
@@ -55,6 +94,7 @@ SongFile::SongFile(SongFile&& other) noexcept
     : target_(std::move(other.target_)),
       partial_(std::move(other.partial_)),
       descriptor_(std::exchange(other.descriptor_, -1)),
+      replaces_(other.replaces_),
       size_(other.size_),
       hash_(std::move(other.hash_)) {}
 
@@ -67,7 +107,13 @@ SongFile::~SongFile() {
 core::Result<SongFile> SongFile::open(std::filesystem::path target) {
   std::filesystem::path partial = target;
   partial += kPartial;
-  const int descriptor = ::open(partial.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0644);
+  KADENZA_TRY(SongFile file, open_new(std::move(target), std::move(partial)));
+  file.replaces_ = true;
+  return file;
+}
+
+core::Result<SongFile> SongFile::open_new(std::filesystem::path target, std::filesystem::path partial) {
+  const int descriptor = ::open(partial.c_str(), O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0644);
   if (descriptor < 0) return io_error(partial);
   SongFile file(std::move(target), std::move(partial), descriptor);
   KADENZA_TRY_VOID(file.hash_existing());
@@ -111,7 +157,9 @@ core::Result<void> SongFile::finish(std::string_view audio_hash) {
                       tr("The bytes that arrived are not the song's; nothing was kept."));
   }
   if (::fsync(descriptor_) != 0) return io_error(partial_);
-  if (::rename(partial_.c_str(), target_.c_str()) != 0) return io_error(target_);
+  const int renamed =
+      replaces_ ? ::rename(partial_.c_str(), target_.c_str()) : rename_new(partial_.c_str(), target_.c_str());
+  if (renamed != 0) return io_error(target_);
   ::close(std::exchange(descriptor_, -1));
   return {};
 }

@@ -5,9 +5,11 @@
 #include <filesystem>
 #include <span>
 #include <string>
+#include <string_view>
 
 #include "core/error.hpp"
 #include "core/sha256.hpp"
+#include "interface/progress.hpp"
 #include "middleware/client.hpp"
 
 namespace kadenza::interface {
@@ -16,12 +18,20 @@ namespace kadenza::interface {
 /// not hidden, at most 255 bytes.
 std::string file_name_for(const middleware::SongInfo& song);
 
+/// At most `limit` bytes of UTF-8, cut between characters.
+std::string cut_to_bytes(std::string_view text, std::size_t limit);
+
+/// kNoSpace or kInvalidArgument, for the errno `number`.
+core::Error write_error(const std::filesystem::path& file, int number);
+
 /// A song's file under way: NAME.part, which a later run continues, and NAME only once every byte is there
 /// and has the right hash. Blocking; one owner.
 class SongFile {
  public:
   /// Takes up what an earlier run left. kInvalidArgument when the file cannot be written.
   static core::Result<SongFile> open(std::filesystem::path target);
+  /// The same with a chosen partial file, but finish() fails rather than replace an existing `target`.
+  static core::Result<SongFile> open_new(std::filesystem::path target, std::filesystem::path partial);
   SongFile(SongFile&& other) noexcept;
   SongFile& operator=(SongFile&&) = delete;
   ~SongFile();
@@ -40,8 +50,13 @@ class SongFile {
   std::filesystem::path target_;
   std::filesystem::path partial_;
   int descriptor_;
+  bool replaces_ = false;
   std::uint64_t size_ = 0;
   core::Sha256 hash_;
 };
+
+/// Downloads what `file` lacks, verifies it and finishes it. Starts over once if resumed bytes were wrong.
+core::Task<core::Result<void>> download_song(middleware::Client& client, const middleware::SongInfo& song,
+                                             SongFile& file, Progress& progress);
 
 }  // namespace kadenza::interface
