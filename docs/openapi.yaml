@@ -11,6 +11,8 @@ info:
     `application/problem+json` (RFC 9457); `code` is for programs, `detail` for people. Every answer carries
     `X-Request-Id`. HEAD is answered wherever GET is. Pages of any origin may use what lies under /api/v1: nothing rests
     on cookies. Every other address belongs to the web player.
+
+    An overloaded node queues requests or answers 503 with `Retry-After`. http-limits.md lists the limits and timeouts.
 servers:
   - url: http://127.0.0.1:4747
 security:

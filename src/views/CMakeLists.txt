@@ -6,12 +6,13 @@ pkg_check_modules(PROMETHEUS REQUIRED IMPORTED_TARGET prometheus-cpp-core)
 
 # What strangers send, taken apart: pure, and a library so that its fuzzers need no server to be built.
 kadenza_library(kadenza_views_requests
-  SOURCES http_date.cpp multipart.cpp range.cpp request.cpp router.cpp url.cpp
+  SOURCES http_date.cpp multipart.cpp range.cpp redaction.cpp request.cpp router.cpp url.cpp
   LINK kadenza_core Boost::json Boost::url fmt::fmt
   PRECOMPILED_ASIO)
 
 kadenza_library(kadenza_views PRECOMPILED_ASIO
   SOURCES
+    admission/cover_loader.cpp admission/descriptors.cpp
     browse.cpp connection.cpp connection_io.cpp dispatch.cpp http_server.cpp json.cpp
     json_writer.cpp metrics.cpp network.cpp network_json.cpp network_metrics.cpp problem.cpp response.cpp routes.cpp
     session.cpp site.cpp songs.cpp status.cpp tls_context.cpp transport.cpp upload.cpp

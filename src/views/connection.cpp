@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <atomic>
 #include <cstring>
+#include <iterator>
 #include <utility>
 
 #include <boost/asio/dispatch.hpp>
@@ -17,7 +18,6 @@
 #include "views/dispatch.hpp"
 #include "views/http_date.hpp"
 #include "views/problem.hpp"
-#include "views/share.hpp"
 
 namespace kadenza::views {
 
@@ -156,14 +156,13 @@ core::Task<bool> Connection::answer_one() {
   if (body_timed_out_)
     done.response = problem(http::status::request_timeout, "request_timeout", kBodyTooSlow);
 
-  const auto* in_memory = std::get_if<std::string>(&done.response.body);
-  const Share memory(environment_.unread_bytes, in_memory ? in_memory->size() : 0);
-
   const bool keep_alive =
       parser_->keep_alive() && !environment_.stopping && !unencrypted_ && body_can_be_skipped();
   const auto status = static_cast<unsigned>(done.response.status);
   const auto failed = co_await send(done.response, keep_alive);
-  done.response.body = {};  // a song's audio is let go before what the peer still sends is waited for
+  // Released before waiting for what the peer still sends.
+  done.response.body = std::string_view();
+  done.response.held.reset();
   const auto took = environment_.clock.now() - began;
   environment_.metrics.request_done(std::string_view(http::to_string(message.method())), done.route, status,
                                     took, sent_bytes_);
@@ -190,6 +189,7 @@ core::Task<Connection::Head> Connection::read_head(Response& refusal) {
   body_limit_ = 0;
   body_awaited_ = {};
   body_timed_out_ = false;
+  any_rate_ = false;
   request_id_.clear();
   if (buffer_.size() == 0) {
     if (buffer_.capacity() > kHeadReadBytes) buffer_ = {};
@@ -200,12 +200,26 @@ core::Task<Connection::Head> Connection::read_head(Response& refusal) {
   }
   idle_ = false;
   std::optional<TimePoint> deadline;
+  const auto& limits = environment_.options.limits;
+  std::size_t head_bytes = 0;
   while (!parser_->is_header_done()) {
     while (!parser_->got_some() && buffer_.size() > 0 &&
            strchr("\r\n", *static_cast<const char*>(buffer_.data().data())))
       buffer_.consume(1);  // empty lines between requests (RFC 9112, section 2.2)
     Transport::ErrorCode error;
-    buffer_.consume(parser_->put(buffer_.data(), error));
+    const auto used = parser_->put(buffer_.data(), error);
+    buffer_.consume(used);
+    // Beast limits only what one call sees, and allocates for each field however short it is.
+    head_bytes += used;
+    auto& fields = parser_->get().base();
+    if (head_bytes > limits.header_bytes ||
+        static_cast<std::size_t>(std::distance(fields.begin(), fields.end())) > limits.header_fields) {
+      fields.clear();
+      refusal = problem(http::status::request_header_fields_too_large, "header_too_large",
+                        fmt::format("A request header may have {} fields and {} bytes.", limits.header_fields,
+                                    limits.header_bytes));
+      co_return Head::kRefused;
+    }
     if (error && error != http::error::need_more) {
       refusal = *refusal_of(error);
       co_return Head::kRefused;

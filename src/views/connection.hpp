@@ -41,6 +41,7 @@ class Connection final : public std::enable_shared_from_this<Connection>, privat
   core::Task<core::Result<std::size_t>> read(std::span<std::uint8_t> out) override;
   std::optional<std::uint64_t> length() const override;
   core::Result<void> limit(std::uint64_t bytes) override;
+  void allow_any_rate() override { any_rate_ = true; }
 
   core::Task<Head> read_head(Response& refusal);
   std::optional<Response> refusal_of(const Parser::value_type& head) const;
@@ -56,7 +57,7 @@ class Connection final : public std::enable_shared_from_this<Connection>, privat
   core::Task<bool> skip_body();
   core::Task<void> linger();
   core::Task<std::size_t> receive(std::size_t bytes, TimePoint deadline);
-  core::Task<std::size_t> receive_body();
+  core::Task<std::size_t> receive_body(std::size_t wanted);
   core::Result<std::size_t> parse_body(std::span<std::uint8_t> out);
   core::Error why_body_stopped();
   std::uint64_t body_left() const;
@@ -76,6 +77,7 @@ class Connection final : public std::enable_shared_from_this<Connection>, privat
   std::chrono::steady_clock::duration body_awaited_{};  ///< how long this node waited for the peer
   bool continue_pending_ = false;  ///< the peer waits for "100 Continue" before it sends the body
   bool body_timed_out_ = false;
+  bool any_rate_ = false;
   bool idle_ = true;
   bool unencrypted_ = false;  ///< from another machine, where TLS is spoken
   std::string request_id_;

@@ -22,6 +22,8 @@ using Clock = std::chrono::steady_clock;
 namespace {
 
 constexpr std::size_t kBodyReadBytes = 64 * 1024;
+/// For bodies that are small or discarded, which every connection may be receiving at once.
+constexpr std::size_t kSmallReadBytes = 8 * 1024;
 constexpr std::size_t kSkippedBodyMax = 64 * 1024;
 constexpr std::size_t kChunkHeadMax = 8 * 1024;
 constexpr std::size_t kStreamBytes = 32 * 1024;
@@ -98,13 +100,14 @@ core::Error Connection::why_body_stopped() {
 
 /// Receives more of the body. The peer has so long for each piece and, so that a byte now and then does not
 /// hold the connection, as long for the whole, and longer the more has come.
-core::Task<std::size_t> Connection::receive_body() {
+core::Task<std::size_t> Connection::receive_body(std::size_t wanted) {
   const auto patience = environment_.options.timeouts.body;
   const std::chrono::milliseconds earned(body_bytes_ * 1000 / environment_.options.limits.body_rate);
-  const Clock::duration left = patience + earned - body_awaited_;
+  const Clock::duration left = any_rate_ ? Clock::duration(patience) : patience + earned - body_awaited_;
   const auto began = Clock::now();
   const auto deadline = began + std::min<Clock::duration>(patience, left);
-  const auto got = co_await receive(kBodyReadBytes, deadline);
+  const std::size_t bytes = std::clamp(wanted, kSmallReadBytes, kBodyReadBytes);
+  const auto got = co_await receive(bytes, deadline);
   body_awaited_ += Clock::now() - began;
   co_return got;
 }
@@ -123,7 +126,7 @@ core::Task<core::Result<std::size_t>> Connection::read(std::span<std::uint8_t> o
     if (!parsed) co_return std::unexpected(parsed.error());
     filled += *parsed;
     if (filled == out.size() || parser_->is_done()) co_return filled;
-    const auto got = co_await receive_body();
+    const auto got = co_await receive_body(out.size());
     if (got == 0) co_return std::unexpected(why_body_stopped());
   }
 }
@@ -151,10 +154,11 @@ core::Task<bool> Connection::skip_body() {
 core::Task<void> Connection::linger() {
   transport_.finish_sending();
   if (parser_->is_done()) co_return;
+  buffer_ = {};
   const auto latest = Clock::now() + kLingerMax;
   for (std::size_t got = 1; got > 0;) {
     buffer_.clear();
-    got = co_await receive(kBodyReadBytes,
+    got = co_await receive(kSmallReadBytes,
                            std::min(latest, Clock::now() + environment_.options.timeouts.linger));
   }
 }

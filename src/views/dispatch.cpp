@@ -105,11 +105,16 @@ Response without_route(const Request& request, const std::string& allow) {
   return response;
 }
 
-/// What a listener asks for and does not read stays in memory for a while.
-bool is_too_much(const Environment& environment, const Request& request, const Response& response) {
+/// Charges a response to the budget until the client has read it; false if there is no room. The result of a
+/// write is never withheld.
+bool reserve_memory(Environment& environment, const Request& request, Response& response) {
   const auto* body = std::get_if<std::string>(&response.body);
-  return body != nullptr && !body->empty() && request.principal && request.method == http::verb::get &&
-         environment.unread_bytes + body->size() > environment.options.limits.unread_bytes;
+  const bool is_read = request.method == http::verb::get || request.method == http::verb::head;
+  if (body == nullptr || body->size() <= kUnbudgetedBytes || !is_read) return true;
+  auto& budget = environment.budgets.for_response(body->size());
+  auto permit = budget.try_acquire(std::min(body->size(), budget.capacity()));
+  if (permit) response.held = std::make_shared<core::Semaphore::Permit>(std::move(*permit));
+  return permit.has_value();
 }
 
 /// For what a handler threw.
@@ -144,7 +149,7 @@ core::Task<Dispatched> dispatch(Environment& environment, Request& request) {
       } catch (const std::exception& error) {
         done.response = failure(*found.route, error);
       }
-      if (is_too_much(environment, request, done.response)) {
+      if (!reserve_memory(environment, request, done.response)) {
         done.response =
             problem({Errc::kUnavailable, "Too many answers wait to be read; try again in a moment."});
       }

@@ -11,6 +11,8 @@
 #include "core/music_library.hpp"
 #include "core/network.hpp"
 #include "core/quota.hpp"
+#include "views/admission/budgets.hpp"
+#include "views/admission/cover_loader.hpp"
 #include "views/http_options.hpp"
 #include "views/metrics.hpp"
 #include "views/site.hpp"
@@ -35,7 +37,8 @@ struct Environment {
   std::atomic<bool> ready{false};
   std::atomic<bool> stopping{false};
   core::Quota uploads{options.limits.uploads};  ///< under way, by user
-  std::atomic<std::size_t> unread_bytes{0};     ///< of answers in memory that their peers still take
+  Budgets budgets{options.limits};
+  CoverLoader covers{library, clock, budgets};
 };
 
 }  // namespace kadenza::views

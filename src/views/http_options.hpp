@@ -27,16 +27,23 @@ struct TlsFiles {
 /// What a stranger may send or hold open.
 struct HttpLimits {
   std::size_t header_bytes = 16 * 1024;  ///< request line and header fields together
+  std::size_t header_fields = 128;
   std::size_t target_bytes = 8 * 1024;
   std::size_t json_bytes = 64 * 1024;
   std::uint64_t upload_bytes = 2ULL * 1024 * 1024 * 1024;
   /// Bytes a second that a body must bring, on the average of the time that this node waits for it.
+  /// Uploads are exempt.
   std::uint64_t body_rate = 1024;
-  std::size_t connections = 8192;
+  std::size_t connections = 8192;              ///< lowered to fit the descriptor limit
   std::size_t connections_per_address = 4096;  ///< an IPv6 network counts as one: core::source_of()
-  /// Under way at once, of one user at most four fifths (core::Quota); each holds a buffer of 1 MiB.
+  /// Under way at once, of one user at most four fifths (core::Quota).
   std::size_t uploads = 80;
-  std::size_t unread_bytes = 256u << 20;  ///< of answers in memory (lists, covers) that nobody has read yet
+  std::size_t unread_bytes = 72u << 20;  ///< of answers in memory (lists, covers) that nobody has read yet
+  std::size_t cover_loads = 3;           ///< covers being read, fetched or resized at once
+  std::size_t queries = 8;               ///< lists and searches being built at once
+  std::size_t large_json_bodies = 16;    ///< in memory at once
+  std::size_t large_upload_buffers = 8;
+  std::size_t upload_cover_bytes = 128u << 20;  ///< for the covers of uploads that are being stored
 };
 
 /// How long nothing may move. A slow peer that keeps moving is cut off only when it sends a body at less than

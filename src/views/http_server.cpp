@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "views/http_server.hpp"
 
+#include <cerrno>
 #include <csignal>
 #include <map>
 #include <mutex>
@@ -15,6 +16,7 @@
 #include "core/log.hpp"
 #include "core/source.hpp"
 #include "core/spawn.hpp"
+#include "views/admission/descriptors.hpp"
 #include "views/connection.hpp"
 #include "views/tls_context.hpp"
 
@@ -28,6 +30,7 @@ using core::fail;
 namespace {
 
 constexpr auto kAcceptBackOff = std::chrono::milliseconds(100);
+constexpr auto kAcceptWarningInterval = std::chrono::minutes(1);
 constexpr auto kStopPoll = std::chrono::milliseconds(10);
 
 std::string too_many_connections() {
@@ -71,7 +74,9 @@ struct HttpServer::State : std::enable_shared_from_this<State> {
                     .clock = dependencies.clock,
                     .access_log = std::move(dependencies.access_log),
                     .options = options,
-                    .metrics = Metrics(std::move(dependencies.metrics), options.version)} {}
+                    .metrics = Metrics(std::move(dependencies.metrics), options.version)} {
+    environment.options.limits = within_descriptor_limit(options.limits);
+  }
 
   core::Result<void> listen(const ListenAddress& wanted);
   core::Result<void> listen(const ListenAddress& wanted, tcp::endpoint endpoint);
@@ -87,6 +92,7 @@ struct HttpServer::State : std::enable_shared_from_this<State> {
 
   const std::vector<asio::any_io_executor> loops;
   Environment environment;
+  SpareDescriptor spare;
   std::vector<BoundAddress> addresses;               ///< fixed once listen() has answered
   std::vector<std::unique_ptr<Acceptor>> acceptors;  ///< likewise; one of each loop for each address
 
@@ -134,6 +140,7 @@ core::Result<void> HttpServer::State::listen(const ListenAddress& wanted, tcp::e
 }
 
 core::Task<void> HttpServer::State::accept(Acceptor& acceptor) {
+  auto next_warning = core::Instant::min();
   while (!environment.stopping) {
     auto [error, socket] = co_await acceptor.acceptor.async_accept(core::kAwaitTuple);
     if (!error) {
@@ -141,7 +148,15 @@ core::Task<void> HttpServer::State::accept(Acceptor& acceptor) {
     } else if (error == asio::error::operation_aborted || error == asio::error::bad_descriptor) {
       break;
     } else if (error != asio::error::connection_aborted) {  // out of descriptors or memory
-      core::log::warn("accepting on {} failed: {}", acceptor.address.url(), error.message());
+      if (const auto now = environment.clock.now(); now >= next_warning) {
+        core::log::warn("accepting on {} failed: {}", acceptor.address.url(), error.message());
+        next_warning = now + kAcceptWarningInterval;
+      }
+      if (error == asio::error::no_descriptors || error.value() == ENFILE) {
+        const auto response = acceptor.address.tls ? std::string() : too_many_connections();
+        const auto rejected = spare.reject_pending(acceptor.acceptor.native_handle(), response);
+        for (unsigned i = 0; i < rejected; ++i) environment.metrics.connection_refused();
+      }
       asio::steady_timer timer(acceptor.acceptor.get_executor(), kAcceptBackOff);
       co_await timer.async_wait(core::kAwaitTuple);
     }

@@ -35,6 +35,8 @@ class RequestBody {
   virtual std::optional<std::uint64_t> length() const = 0;
   /// The largest body that read() accepts; kTooLarge at once when length() is over it.
   virtual core::Result<void> limit(std::uint64_t bytes) = 0;
+  /// Lifts HttpLimits::body_rate: read() then times out only when the body stalls.
+  virtual void allow_any_rate() = 0;
 };
 
 /// One request as handlers see it. Lives on its connection's loop until the answer is sent.

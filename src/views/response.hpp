@@ -28,9 +28,11 @@ inline constexpr std::string_view kClosedPolicy = "default-src 'none'; frame-anc
 struct Response {
   http::status status = http::status::ok;
   std::string fields;  ///< "Name: value\r\n" each; use add()
-  /// A string_view's text lives as long as the process.
+  /// A string_view's text lives as long as the process, or is owned by `held`.
   std::variant<std::string, StreamBody, std::string_view> body;
   std::string_view policy = kClosedPolicy;  ///< Content-Security-Policy
+  /// Released once the body is sent: its owner, or its memory permit.
+  std::shared_ptr<const void> held = nullptr;
 
   /// `value` may come from a stranger: line breaks and other control characters become spaces.
   Response& add(std::string_view name, std::string_view value);

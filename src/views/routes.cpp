@@ -1,9 +1,21 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // The API's operations.
 #include "views/handlers.hpp"
+#include "views/problem.hpp"
 #include "views/router.hpp"
 
 namespace kadenza::views {
+namespace {
+
+/// For handlers whose result can be large: only a few run at once.
+template <Handler handler>
+core::Task<Response> as_query(Environment& environment, Request& request) {
+  const auto slot = co_await environment.budgets.queries.acquire(request.deadline - environment.clock.now());
+  if (!slot) co_return problem(overloaded());
+  co_return co_await handler(environment, request);
+}
+
+}  // namespace
 
 std::span<const Route> routes() {
   using enum Access;
@@ -22,7 +34,7 @@ std::span<const Route> routes() {
       {verb::get,
        "/api/v1/songs",
        kLogIn,
-       get_songs,
+       as_query<get_songs>,
        {"order", "seed", "genre", "artist", "from", "to", "limit", "cursor"}},
       {verb::post,
        "/api/v1/songs",
@@ -38,22 +50,22 @@ std::span<const Route> routes() {
       {verb::get,
        "/api/v1/search",
        kLogIn,
-       get_search,
+       as_query<get_search>,
        {"q", "limit", "songs", "albums", "artists", "cursor"}},
       {verb::get,
        "/api/v1/albums",
        kLogIn,
-       get_albums,
+       as_query<get_albums>,
        {"order", "seed", "genre", "from", "to", "limit", "cursor"}},
-      {verb::get, "/api/v1/albums/{id}", kLogIn, get_album, {}},
-      {verb::get, "/api/v1/artists", kLogIn, get_artists, {"limit", "cursor"}},
-      {verb::get, "/api/v1/artists/{id}", kLogIn, get_artist, {}},
-      {verb::get, "/api/v1/genres", kLogIn, get_genres, {"limit", "cursor"}},
-      {verb::get, "/api/v1/genres/{name}", kLogIn, get_genre, {}},
+      {verb::get, "/api/v1/albums/{id}", kLogIn, as_query<get_album>, {}},
+      {verb::get, "/api/v1/artists", kLogIn, as_query<get_artists>, {"limit", "cursor"}},
+      {verb::get, "/api/v1/artists/{id}", kLogIn, as_query<get_artist>, {}},
+      {verb::get, "/api/v1/genres", kLogIn, as_query<get_genres>, {"limit", "cursor"}},
+      {verb::get, "/api/v1/genres/{name}", kLogIn, as_query<get_genre>, {}},
       {verb::get, "/api/v1/totals", kLogIn, get_totals, {}},
 
       {verb::get, "/api/v1/songs/{id}/holders", kLogIn, get_holders, {}},
-      {verb::get, "/api/v1/network", kLogIn, get_network, {}},
+      {verb::get, "/api/v1/network", kLogIn, as_query<get_network>, {}},
       {verb::get, "/api/v1/network/lookup/{key}", kLogIn, get_lookup, {}},
   };
   return table;

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Log-in, log-out, one-time codes.
+#include <utility>
+
 #include "views/answer.hpp"
 #include "views/handlers.hpp"
 #include "views/http_date.hpp"
@@ -26,9 +28,18 @@ core::Result<Credentials> credentials_of(const boost::json::object& object) {
 }
 
 core::Task<core::Result<core::Session>> log_in(Environment& environment, Request& request) {
-  auto object = co_await read_json(request.body, environment.options.limits.json_bytes);
+  const auto json_bytes = environment.options.limits.json_bytes;
+  KADENZA_CO_TRY_VOID(request.body.limit(json_bytes));
+  core::Semaphore::Permit slot;
+  if (request.body.length().value_or(json_bytes) > kUnbudgetedBytes) {
+    auto granted =
+        co_await environment.budgets.large_json_bodies.acquire(request.deadline - environment.clock.now());
+    if (!granted) co_return std::unexpected(overloaded());
+    slot = std::move(*granted);
+  }
+  auto object = co_await read_json(request.body, json_bytes);
   if (!object) co_return std::unexpected(std::move(object).error());
-  auto credentials = credentials_of(*object);
+  auto credentials = credentials_of(std::exchange(*object, {}));  // not kept while the password is hashed
   if (!credentials) co_return std::unexpected(std::move(credentials).error());
   if (credentials->code)
     co_return co_await environment.accounts.redeem(std::move(*credentials->code), request.deadline);

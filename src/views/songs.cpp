@@ -144,11 +144,14 @@ core::Task<Response> get_cover(Environment& environment, Request& request) {
 
   const Validators validators{fmt::format("\"{}-{}\"", song->cover->text(), *pixels), song->first_stored};
   if (auto response = settled(conditions_of(request), validators)) co_return std::move(*response);
-  auto image = co_await environment.library.cover(*id, static_cast<std::uint32_t>(*pixels), request.deadline);
-  if (!image) co_return problem(image.error());
-  const auto* bytes = reinterpret_cast<const char*>(image->bytes.data());
-  auto response =
-      text_response(http::status::ok, image->content_type, std::string(bytes, image->bytes.size()));
+  const auto loaded = co_await environment.covers.load(*id, *song->cover, static_cast<std::uint32_t>(*pixels),
+                                                       request.deadline);
+  if (!loaded) co_return problem(loaded.error());
+  const core::Image& image = **loaded;
+  Response response;
+  response.add("Content-Type", image.content_type);
+  response.body = std::string_view(reinterpret_cast<const char*>(image.bytes.data()), image.bytes.size());
+  response.held = *loaded;
   add_validators(response, validators);
   co_return response;
 }

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <cstring>
 
-#include "core/copying_time.hpp"
 #include "core/path_tags.hpp"
 #include "views/answer.hpp"
 #include "views/handlers.hpp"
@@ -21,9 +20,21 @@ namespace {
 constexpr std::size_t kPieceBytes = 1024 * 1024;
 constexpr std::size_t kSmallPieceBytes = 256 * 1024;
 constexpr auto kFast = std::chrono::milliseconds(50);
+/// Of a slow body, so that a replica which copies it meanwhile sees progress.
+constexpr std::size_t kSlowPieceBytes = 64 * 1024;
+constexpr auto kSlow = std::chrono::seconds(1);
+constexpr std::uint64_t kEmbeddedCoverBytesMax = 16 * 1024 * 1024;
+constexpr std::chrono::seconds kBackstopMax = std::chrono::days(30);
 constexpr std::size_t kFormFieldBytesMax = 8 * 1024;
 constexpr std::string_view kNoFile = "The form has no part \"file\": send the audio in one.";
 constexpr std::string_view kEmptyFile = "The file is empty.";
+
+/// Replication fails by itself when it stalls. The deadline is only a backstop, at a rate below the share of
+/// one copy when the maximum number of uploads is replicated over 0.5 Mbit/s.
+std::chrono::seconds replication_backstop(std::uint64_t bytes) {
+  constexpr std::uint64_t kBytesPerSecond = 100;
+  return std::min(std::chrono::seconds(bytes / kBytesPerSecond), kBackstopMax);
+}
 
 core::Result<void> set_override(core::TagOverrides& overrides, std::string_view name, std::string value) {
   const auto number = [&](std::optional<std::uint16_t>& field) -> core::Result<void> {
@@ -55,6 +66,7 @@ class Receiver {
   core::Task<core::Result<core::UploadOutcome>> run() {
     const auto& limits = environment_.options.limits;
     KADENZA_CO_TRY_VOID(request_.body.limit(limits.upload_bytes));
+    request_.body.allow_any_rate();
     for (const auto& [name, value] : request_.target.query) KADENZA_CO_TRY_VOID(take(name, value));
 
     const auto boundary = multipart_boundary(request_.field(http::field::content_type).value_or(""));
@@ -86,8 +98,14 @@ class Receiver {
   }
 
   core::Task<core::Result<core::UploadOutcome>> store() {
+    // The cover stays in memory until the song is replicated, and only the file's size bounds it beforehand.
+    auto& covers = environment_.budgets.upload_cover_bytes;
+    const auto cover_bytes =
+        std::min<std::size_t>(std::min(size_, kEmbeddedCoverBytesMax), covers.capacity());
+    const auto memory = co_await covers.acquire(kBackstopMax, cover_bytes);
+    if (!memory) co_return std::unexpected(overloaded());
     const auto deadline =
-        environment_.clock.now() + environment_.options.timeouts.store + core::copying_time(size_);
+        environment_.clock.now() + environment_.options.timeouts.store + replication_backstop(size_);
     auto outcome = co_await upload_->finish(overrides_, deadline);
     if (outcome || outcome.error().code != Errc::kMissingTags || path_.empty()) co_return outcome;
     from_path_ = core::tags_from_path(path_);
@@ -130,13 +148,15 @@ class Receiver {
     if (request_.body.length() == 0) co_return fail(Errc::kInvalidArgument, std::string(kEmptyFile));
     auto started = co_await start(request_.body.length());
     if (!started) co_return started;
-    std::vector<std::uint8_t> piece(
-        std::min<std::uint64_t>(request_.body.length().value_or(kPieceBytes), kPieceBytes));
-    for (bool fast = false;;) {
-      const auto room = std::span(piece).first(std::min(piece.size(), fast ? kPieceBytes : kSmallPieceBytes));
+    const auto large = environment_.budgets.large_upload_buffers.try_acquire();
+    std::vector<std::uint8_t> piece(std::min<std::uint64_t>(request_.body.length().value_or(kPieceBytes),
+                                                            large ? kPieceBytes : kSmallPieceBytes));
+    for (std::size_t wanted = kSmallPieceBytes;;) {
+      const auto room = std::span(piece).first(std::min(piece.size(), wanted));
       const auto asked = environment_.clock.now();
       auto got = co_await request_.body.read(room);
-      fast = environment_.clock.now() - asked < kFast;
+      const auto took = environment_.clock.now() - asked;
+      wanted = took < kFast ? kPieceBytes : took < kSlow ? kSmallPieceBytes : kSlowPieceBytes;
       if (!got) co_return std::unexpected(std::move(got).error());
       if (*got == 0) co_return core::Result<void>{};
       auto written = co_await write(room.first(*got));

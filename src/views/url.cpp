@@ -7,6 +7,7 @@
 
 #include <boost/url/parse.hpp>
 #include <boost/url/url_view.hpp>
+#include <fmt/format.h>
 #include <unicode/utf8.h>
 
 namespace kadenza::views {
@@ -76,6 +77,11 @@ std::optional<Target> split_plain_path(std::string_view raw) {
 }  // namespace
 
 core::Result<Target> parse_target(std::string_view raw) {
+  // Each part costs far more memory than its one separator byte.
+  constexpr std::ptrdiff_t kPartsMax = 128;
+  if (std::ranges::count_if(raw, [](char c) { return c == '/' || c == '&'; }) > kPartsMax)
+    return fail(Errc::kInvalidArgument,
+                fmt::format("The address may have {} path segments and parameters.", kPartsMax));
   if (auto plain = split_plain_path(raw)) return std::move(*plain);
   const bool origin_form = raw.starts_with('/');
   const auto parsed =
@@ -89,17 +95,6 @@ core::Result<Target> parse_target(std::string_view raw) {
     return fail(Errc::kInvalidArgument,
                 "The address of the request must be a path, or an http or https URL.");
   return decoded(*parsed);
-}
-
-std::string redacted(std::string_view raw_target) {
-  constexpr std::string_view kMarker = "access_token=";
-  std::string result(raw_target);
-  for (std::size_t at = 0; (at = result.find(kMarker, at)) != std::string::npos;) {
-    at += kMarker.size();
-    const auto end = result.find('&', at);
-    result.replace(at, end == std::string::npos ? std::string::npos : end - at, "***");
-  }
-  return result;
 }
 
 }  // namespace kadenza::views

@@ -26,7 +26,8 @@ bool is_clean_utf8(std::string_view text);
 /// Unicode code points in the first `bytes` bytes of a UTF-8 text.
 std::size_t code_points(std::string_view text, std::size_t bytes);
 
-/// The target as it may be logged: the value of access_token replaced.
+/// The target as it may be logged: credentials are replaced, however they are encoded and whether or not the
+/// target is valid.
 std::string redacted(std::string_view raw_target);
 
 }  // namespace kadenza::views

@@ -61,6 +61,7 @@ class FakeLibrary final : public core::MusicLibrary {
   std::atomic<std::size_t> uploads_alive{0};
   std::atomic<std::size_t> largest_piece{0};
   std::atomic<std::uint64_t> bytes_written{0};
+  std::atomic<core::Deadline> finish_deadline{core::Deadline()};
   core::SearchResults search_results;
   core::SearchRequest last_search;
   core::SongListRequest last_song_list;
@@ -203,7 +204,8 @@ class FakeLibrary final : public core::MusicLibrary {
       co_return core::Result<void>{};
     }
     core::Task<core::Result<core::UploadOutcome>> finish(core::TagOverrides overrides,
-                                                         core::Deadline) override {
+                                                         core::Deadline deadline) override {
+      library_.finish_deadline = deadline;
       if (auto error = library_.refuse("finish")) co_return std::unexpected(*error);
       if (!bytes_.starts_with("SONG\n"))
         co_return core::fail(core::Errc::kUnsupportedMedia, "This is not audio.");

@@ -20,6 +20,7 @@ std::string source_of_request(const char* peer, std::initializer_list<const char
     core::Task<core::Result<std::size_t>> read(std::span<std::uint8_t>) override { co_return 0U; }
     std::optional<std::uint64_t> length() const override { return 0; }
     core::Result<void> limit(std::uint64_t) override { return {}; }
+    void allow_any_rate() override {}
   } body;
   http::fields fields;
   for (const char* line : forwarded_for) fields.insert("X-Forwarded-For", line);
@@ -68,6 +69,13 @@ TEST(Redacted, HidesTokens) {
   EXPECT_EQ(redacted("/a?access_token=secret&b=1"), "/a?access_token=***&b=1");
   EXPECT_EQ(redacted("/a?b=1&access_token=secret"), "/a?b=1&access_token=***");
   EXPECT_EQ(redacted("/a?b=1"), "/a?b=1");
+  EXPECT_EQ(redacted("/a?access%5Ftoken=XYZ&songs=1"), "/a?access%5Ftoken=***&songs=1");
+  for (const auto* target :
+       {"/a?%61ccess_t%6fken=XYZ", "/a?ACCESS_TOKEN=XYZ", "/a?access_toke%256E=XYZ", "/a?access_token%3DXYZ",
+        "/a?access_token%3DXYZ=", "/a?b=1;access_token=XYZ", "/a?b=%zz?access_token=XYZ",
+        "/a&access_token=XYZ", "/#code=XYZ", "/a?next=%2F%23code%3DXYZ", "/a?password=XYZ",
+        "/rest/ping?u=a&p=XYZ&t=XYZ&apiKey=XYZ", "http://a:XYZ@localhost/"})
+    EXPECT_EQ(redacted(target).find("XYZ"), std::string::npos) << target;
 }
 
 TEST(JsonWriter, EscapesAndSeparates) {

@@ -114,7 +114,7 @@ TEST_F(Uploads, WhatIsNoSongIsRefusedWithItsReason) {
   const auto missing = post(kSongs, "SONG\n\nArtist\n\n");
   EXPECT_EQ(missing.result_int(), 422U);
   EXPECT_EQ(code(missing), "missing_tags");
-  EXPECT_EQ(object(missing).at("missing"), boost::json::value({"title"}));
+  EXPECT_EQ(object(missing).at("missing"), boost::json::parse(R"(["title"])"));
 }
 
 TEST_F(Uploads, AreSparedWhenTheFileIsThere) {
