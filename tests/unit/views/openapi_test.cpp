@@ -72,8 +72,8 @@ TEST(OpenApi, DescribesEveryErrorCode) {
   for (int code = 0; code <= static_cast<int>(core::Errc::kInternal); ++code)
     codes.emplace(core::to_string(static_cast<core::Errc>(code)));
   const std::regex in_place(R"re(problem\(\s*http::status::\w+,\s*"(\w+)")re");
-  for (const auto& file : std::filesystem::directory_iterator(KADENZA_VIEWS))
-    codes.merge(all_matches(read(file.path()), in_place));
+  for (const auto& file : std::filesystem::recursive_directory_iterator(KADENZA_VIEWS))
+    if (file.is_regular_file()) codes.merge(all_matches(read(file.path()), in_place));
   EXPECT_GT(codes.size(), 20U);
   EXPECT_EQ(all_matches(read(KADENZA_OPENAPI), std::regex(R"(- \{ const: (\w+), description: "\d{3}: )")),
             codes);

@@ -153,7 +153,7 @@ TEST(Problem, NamesWhatIsMissing) {
   const auto response = missing_tags_problem({core::Errc::kMissingTags, "artist is missing"}, std::nullopt);
   EXPECT_EQ(static_cast<unsigned>(response.status), 422U);
   const auto object = boost::json::parse(std::get<std::string>(response.body)).as_object();
-  EXPECT_EQ(object.at("missing"), boost::json::value({"artist"}));
+  EXPECT_EQ(object.at("missing"), boost::json::parse(R"(["artist"])"));
   EXPECT_EQ(object.at("code").as_string(), "missing_tags");
   EXPECT_EQ(object.at("type").as_string(), "urn:kadenza:problem:missing_tags");
 }
