@@ -142,7 +142,7 @@ ExitCode run_remove(const CommandLine& line, Console& console) {
 }
 
 ExitCode run_authority(const CommandLine& line, Console& console) {
-  const auto answer = ask(line, "ca", {});
+  const auto answer = ask(line, line.authority_options.rotate ? "ca.rotate" : "ca", {});
   if (!answer) return failed(console, answer.error(), line.client.json);
   const auto* object = answer->if_object();
   const auto* text = object != nullptr ? object->if_contains("pem") : nullptr;
@@ -161,6 +161,13 @@ ExitCode run_authority(const CommandLine& line, Console& console) {
     return ExitCode::kOk;
   }
   if (file.empty()) console.out << pem << std::flush;
+  if (line.authority_options.rotate) {
+    console.err
+        << trf("Install the new authority on every device and remove the old one. Fingerprint (SHA-256): {}",
+               text_of(*answer, "fingerprint"))
+        << '\n';
+    return ExitCode::kOk;
+  }
   console.err << trf("Fingerprint (SHA-256): {}\nGood until {}. This node's certificate is good until {}.",
                      text_of(*answer, "fingerprint"), text_of(*answer, "expires"),
                      text_of(object->contains("certificate") ? object->at("certificate") : json::value(),

@@ -195,6 +195,10 @@ void CommandLine::add_https_options() {
       file);
   serve_setting(serve->add_option("--tls-key", serve_.tls_key, tr("The certificate's private key (PEM)")),
                 file);
+  serve_setting(
+      serve->add_flag("--require-data", serve_.require_data,
+                      tr("Refuse an empty data folder, such as an unmounted disk; recommended for services")),
+      nullptr);
   serve_setting(serve->add_flag("--insecure-http", serve_.insecure_http,
                                 tr("Allow unencrypted HTTP from other machines")),
                 nullptr);
@@ -475,6 +479,8 @@ void CommandLine::add_authority() {
       "  kadenza cluster ca --json | jq -r .certificate.expires"));
   authority->add_option("-o,--output", authority_options.output, tr("File to write instead"))
       ->type_name(tr("FILE"));
+  authority->add_flag("--rotate", authority_options.rotate,
+                      tr("Replace the authority; every device must install the new one"));
   add_node_options(*authority);
 }
 
@@ -655,6 +661,7 @@ core::Result<ServeOptions> CommandLine::serve_options() const {
   options.https_names = serve_.https_names;
   options.https_domains = serve_.https_domains;
   options.insecure_http = serve_.insecure_http;
+  options.require_data = serve_.require_data;
   options.log_level = log_level();
   options.log_format = log_format();
   options.json = client.json;

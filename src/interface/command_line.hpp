@@ -74,6 +74,7 @@ struct InviteOptions {
 
 struct AuthorityOptions {
   std::string output;
+  bool rotate = false;
 };
 
 struct ExportOptions {
@@ -209,6 +210,7 @@ class CommandLine {
     std::string name;
     ClusterChoice cluster;
     bool insecure_http = false;
+    bool require_data = false;
     std::string capacity;
     std::string upload_limit = "2GB";
     std::string grace = "15m";

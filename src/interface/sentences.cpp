@@ -14,6 +14,14 @@ namespace {
 /// In the words of who says them; tests/lint/translations.py finds those that are missing or said no more.
 constexpr auto kSentences = std::to_array<const char*>({
     // Uploading
+    "The node is busy with other requests; try again in a moment.",
+    "this node's media sandbox fails even on a valid test file; check the system call filter and the memory "
+    "limit of its service or container",
+    "this node cannot read its copy of the file ({}); check its disk",
+    "this node's media worker was killed (signal {}), perhaps for lack of memory; try again",
+    "this node is too busy to parse the file in time; try again later",
+    "this machine cannot confine the process that parses audio files (seccomp: {}); use a kernel with "
+    "CONFIG_SECCOMP_FILTER, and let the service or container call prctl(PR_SET_SECCOMP)",
     "title and artist are missing",
     "title is missing",
     "artist is missing",
@@ -162,12 +170,8 @@ constexpr auto kSentences = std::to_array<const char*>({
     "This node did not make that join token, or long ago. Ask for a new one: kadenza cluster invite.",
     "The node that made the join token was not found: {}. It has to run, and this machine has to reach its "
     "RPC port by TCP.",
-    "This node began to join a cluster and did not finish. Start it with the same token again (--join), or "
-    "with an empty folder instead of {}.",
     "This node is not a member yet, and --bootstrap is for members. Make a token on an issuer (kadenza "
     "cluster invite) and start with --join TOKEN.",
-    "This node's certificate has expired, because it was away for long. Make a token on an issuer (kadenza "
-    "cluster invite) and start once with --join TOKEN; nothing is lost.",
     "This node was removed from the cluster, which is final. Start it with a new data folder.",
     "Only issuers can do this, and this node is none. Do it at one of these: {}. Or have one of them make "
     "this node an issuer: kadenza cluster issuer add {}",
@@ -209,6 +213,39 @@ constexpr auto kSentences = std::to_array<const char*>({
     "without draining it: the others keep what copies they have",
     "this node is not being drained",
     "the node stays after all",
+    // Clocks, feature levels and the data folder
+    "Cannot move the previous cluster's files to {}: {}.",
+    "The cluster uses feature level {}, and this node supports only level {}. Upgrade Kadenza on this node.",
+    "The data folder {} holds no node, and --require-data is set. Check that its disk is mounted. To create "
+    "a node there, start once without that setting.",
+    "The issuer's clock shows {}, but its authority is valid from {} to {}. Check that clock.",
+    "The clock shows {}, which cannot be right. No certificate is issued until it is set, for example by "
+    "NTP.",
+    "The clock of {} differs from this node's by {} s. Synchronise both clocks, for example with NTP.",
+    "The join token is from another cluster, and this node has songs. To stay, start without --join. To "
+    "move, start without --join, run “kadenza export DIR”, join with an empty data folder, then run “kadenza "
+    "upload DIR”.",
+    "The join token is from another cluster, and this node's cluster has other members. To stay, start "
+    "without --join. To move, start without --join, run “kadenza node drain”, then join with an empty data "
+    "folder.",
+    "The node {} is running twice from a copied data folder: at {} and at {}. Stop one of them. A new node "
+    "needs an empty folder and its own join token.",
+    "The web authority signs with its root key, so Android and Java do not limit it to private names. Run "
+    "“kadenza cluster ca --rotate” on the issuer, then replace the certificate on each device.",
+    "This issuer has no web authority. Run the command on the issuer that has been a member longest.",
+    "This needs feature level {} on every node. Upgrade or remove these nodes first: {}.",
+    "This node did not finish joining a cluster, or its membership file is missing. Start it with a token "
+    "(--join), or with an empty folder instead of {}.",
+    "This node's certificate has expired. If this machine's clock is right, make a token on an issuer "
+    "(kadenza cluster invite) and start once with --join TOKEN; nothing is lost.",
+    "{} has not finished joining and does not count towards the write quorum. Start it, or remove it with "
+    "“kadenza cluster remove”.",
+    "{} is corrupt ({}). Copy it from another member or from a backup. If this is the only node, you can "
+    "move it away instead: the music stays, and users must be created again.",
+    "{} is missing. Copy it from another member or from a backup.",
+    "{} is missing. Restore it from a backup. Or move {} away to start as a new node with the same music; a "
+    "node that is not an issuer then needs --join.",
+    "{} runs an older release. Upgrade or remove it to enable the newer features.",
 });
 
 constexpr std::string_view kPlace = "{}";

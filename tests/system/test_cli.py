@@ -14,7 +14,7 @@ import requests
 from kadenza import BINARY, STOP_SECONDS, free_port, run_cli, wait_until
 
 OK, FAILED, USAGE, UNREACHABLE, NOT_LOGGED_IN = 0, 1, 2, 3, 4
-COMMANDS = ["serve", "upload", "search", "get", "network", "lookup", "login", "proxy", "completion"]
+COMMANDS = ["serve", "upload", "search", "get", "export", "network", "lookup", "login", "proxy", "completion"]
 
 
 @pytest.mark.parametrize("arguments", [[], ["dance"], ["search"], ["get"], ["upload"], ["--nonsense"], ["search", "--limit", "many", "x"],

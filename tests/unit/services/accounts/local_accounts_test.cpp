@@ -2,6 +2,7 @@
 #include "services/accounts/local_accounts.hpp"
 
 #include <atomic>
+#include <ctime>
 #include <fstream>
 #include <future>
 #include <iterator>
@@ -130,9 +131,9 @@ TEST_F(LocalAccountsTest, AnUnknownNameTakesAsLongAsAKnownOne) {
   std::filesystem::remove_all(folder_ / "accounts");
   accounts_ = std::move(*LocalAccounts::open({folder_, pool_.get_executor(), &clock_, {3, 32u << 20}}));
   const auto seconds = [&](const char* name) {
-    const auto start = std::chrono::steady_clock::now();
+    const auto start = std::clock();  // CPU time, which other programs do not stretch
     EXPECT_FALSE(log_in(name, "not the password"));
-    return std::chrono::steady_clock::now() - start;
+    return std::clock() - start;
   };
   // Hashing takes thousands of times longer than all the rest, so a generous factor still tells.
   EXPECT_GT(seconds("nobody") * 10, seconds("admin"));

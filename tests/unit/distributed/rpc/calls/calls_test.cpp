@@ -34,6 +34,22 @@ TEST_F(Calls, TellWhoCallsAndHowLongItWaits) {
   EXPECT_LE(there_.last_patience.load(), 7min + 1ms);
 }
 
+TEST_F(Calls, AreRefusedBelowTheClustersFeatureLevel) {
+  there_.who->require_level(core::kFeatureLevel);
+  EXPECT_EQ(here_.call(there_.contact(), "/test/Echo", "x"), "x");
+  there_.who->require_level(core::kFeatureLevel + 1);
+  const auto refused = here_.call(there_.contact(), "/test/Echo", "x");
+  ASSERT_FALSE(refused);
+  EXPECT_TRUE(refused.error().detail.contains("Upgrade Kadenza")) << refused.error().detail;
+}
+
+TEST_F(Calls, AreNotSentToANodeBelowTheClustersFeatureLevel) {
+  here_.who->require_level(core::kFeatureLevel + 1);
+  const auto refused = here_.call(there_.contact(), "/test/Echo", "x");
+  ASSERT_FALSE(refused);
+  EXPECT_TRUE(refused.error().detail.contains("too old")) << refused.error().detail;
+}
+
 TEST_F(Calls, ShareOneConnectionAtOnce) {
   std::vector<std::future<peers::Answer>> calls;
   for (int i = 0; i < 300; ++i)
