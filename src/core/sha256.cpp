@@ -4,7 +4,6 @@
 #include <openssl/evp.h>
 
 #include "core/check.hpp"
-#include "core/sha256_pair.hpp"
 
 namespace kadenza::core {
 namespace {
@@ -44,13 +43,8 @@ Digest Sha256::finish() {
   return digest;
 }
 
-// OpenSSL needs several times as long to begin and end a digest as to hash a short text, and most are short.
+// The context is reused: creating one takes longer than hashing a short text.
 Digest sha256(std::span<const std::uint8_t> bytes) {
-  if (Sha256Pair::has_instructions()) {
-    Sha256Pair hash;
-    hash.update(bytes);
-    return hash.finish_whole();
-  }
   static thread_local Sha256 hash;
   return hash.update(bytes).finish();
 }

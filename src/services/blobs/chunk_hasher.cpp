@@ -12,25 +12,25 @@ namespace kadenza::services::blobs {
 void ChunkHasher::update(std::span<const std::uint8_t> bytes) {
   while (!bytes.empty()) {
     const auto part = bytes.first(std::min<std::uint64_t>(bytes.size(), core::kChunkBytes - chunk_bytes_));
-    both_.update(part);
+    whole_.update(part);
+    chunk_.update(part);
     bytes = bytes.subspan(part.size());
     chunk_bytes_ += part.size();
     if (chunk_bytes_ < core::kChunkBytes) return;
-    chunks_.push_back(both_.finish_part());
+    chunks_.push_back(chunk_.finish());
     chunk_bytes_ = 0;
   }
 }
 
 void ChunkHasher::update(std::span<const std::uint8_t> bytes, std::span<const core::Digest> chunks) {
   KADENZA_CHECK(chunks.size() == (bytes.size() + core::kChunkBytes - 1) / core::kChunkBytes);
-  if (!whole_) whole_.emplace();
-  whole_->update(bytes);
+  whole_.update(bytes);
   chunks_.insert(chunks_.end(), chunks.begin(), chunks.end());
 }
 
 ChunkHasher::Digests ChunkHasher::finish() {
-  if (chunk_bytes_ > 0) chunks_.push_back(both_.finish_part());
-  return {whole_ ? whole_->finish() : both_.finish_whole(), std::move(chunks_)};
+  if (chunk_bytes_ > 0) chunks_.push_back(chunk_.finish());
+  return {whole_.finish(), std::move(chunks_)};
 }
 
 }  // namespace kadenza::services::blobs

@@ -2,13 +2,11 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <span>
 #include <vector>
 
 #include "core/ids.hpp"
 #include "core/sha256.hpp"
-#include "core/sha256_pair.hpp"
 
 namespace kadenza::services::blobs {
 
@@ -27,8 +25,7 @@ class ChunkHasher {
   Digests finish();
 
  private:
-  core::Sha256Pair both_;
-  std::optional<core::Sha256> whole_;  ///< when the digests of chunks are given
+  core::Sha256 whole_, chunk_;
   std::vector<core::Digest> chunks_;
   std::uint64_t chunk_bytes_ = 0;  ///< of the chunk that is not whole yet
 };
