@@ -31,7 +31,9 @@ constexpr std::array<FormatNames, 8> kFormats{{
 }};
 
 const FormatNames& names_of(AudioFormat format) noexcept {
-  return *std::ranges::find(kFormats, format, &FormatNames::format);
+  static constexpr FormatNames kUnknown{{}, "unknown", "application/octet-stream", "bin"};
+  const auto found = std::ranges::find(kFormats, format, &FormatNames::format);
+  return found == kFormats.end() ? kUnknown : *found;
 }
 
 /// Codes that turn the direction in which following text is read, with which a name can pass for another.

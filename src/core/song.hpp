@@ -15,6 +15,7 @@
 namespace kadenza::core {
 
 /// Audio formats that a node accepts, named by container and codec. Values are stored; never renumber.
+/// A song from a newer node may have a value that is not listed; it is kept and shown as "unknown".
 enum class AudioFormat : std::uint8_t {
   kMp3 = 1,
   kFlac = 2,
@@ -76,6 +77,7 @@ struct Song {
   Digest audio;                 ///< SHA-256 of the audio file
   std::optional<Digest> cover;  ///< SHA-256 of the embedded picture
   WallTime first_stored{};      ///< stamped by the first holder, never by a client
+  std::string unknown_fields;   ///< protobuf fields of a newer version, verbatim
 
   std::optional<AlbumId> album_id() const;  ///< none when the song has no album
   ArtistId artist_id() const;               ///< of tags.artist
@@ -91,6 +93,7 @@ inline constexpr std::uint32_t kChunkBytes = 64 * 1024;
 struct SongRecord {
   Song song;
   std::vector<Digest> chunks;  ///< SHA-256 of every kChunkBytes of the audio file, in order
+  std::string unknown_fields;  ///< protobuf fields of a newer version, verbatim
 
   friend bool operator==(const SongRecord&, const SongRecord&) = default;
 };

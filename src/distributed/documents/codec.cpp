@@ -43,6 +43,19 @@ Result<Document::Counters> counters_of(const v1::Document& message) {
   return counters;
 }
 
+std::set<std::string> unknown_fields_of(const v1::Document& message) {
+  std::set<std::string> encoded;
+  const auto& fields = v1::Document::GetReflection()->GetUnknownFields(message);
+  for (int i = 0; i < fields.field_count(); ++i) {
+    google::protobuf::UnknownFieldSet one;
+    one.AddField(fields.field(i));
+    std::string bytes;
+    one.SerializeToString(&bytes);
+    encoded.insert(std::move(bytes));
+  }
+  return encoded;
+}
+
 }  // namespace
 
 std::string encode(const Document& document) {
@@ -65,7 +78,9 @@ std::string encode(const Document& document) {
     message.add_writers(writer);
     message.add_written(time);
   }
-  return message.SerializeAsString();
+  auto bytes = message.SerializeAsString();
+  for (const auto& field : document.unknown_fields) bytes += field;
+  return bytes;
 }
 
 Result<Document> decode(std::string_view bytes) {
@@ -83,6 +98,7 @@ Result<Document> decode(std::string_view bytes) {
   KADENZA_TRY(document.counters, counters_of(message));
   KADENZA_TRY(document.items, crdt::decode<crdt::OrderedList>(message.items()));
   KADENZA_TRY(document.writes, writes_of(message));
+  document.unknown_fields = unknown_fields_of(message);
   return document;
 }
 

@@ -26,6 +26,7 @@ bool Document::merge(const Document& other) {
   }
   changed |= items.merge(other.items);
   changed |= writes.merge(other.writes);
+  for (const auto& field : other.unknown_fields) changed |= unknown_fields.insert(field).second;
   return changed;
 }
 

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -42,6 +43,8 @@ struct Document {
   crdt::CausalContext writes;
   /// Final: it wins over every other change, and nothing of the parts is kept.
   std::optional<crdt::Stamp> removed;
+  /// Protobuf fields of a newer version, one encoded occurrence each. They merge as a grow-only set.
+  std::set<std::string> unknown_fields;
 
   /// True when it brought anything.
   bool merge(const Document& other);

@@ -2,11 +2,11 @@
 #include "distributed/messages/song_message.hpp"
 
 #include <algorithm>
-#include <cstring>
 #include <limits>
 #include <utility>
 
 #include "core/identity.hpp"
+#include "services/formats/song_proto.hpp"
 #include "song.pb.h"
 
 namespace kadenza::distributed::messages {
@@ -18,136 +18,84 @@ using core::Result;
 /// Longer than any song; bounds what a record of chunks may weigh.
 constexpr std::uint64_t kSongBytesMax = std::uint64_t{4} << 30;
 
-constexpr auto kFormatMax = static_cast<std::uint32_t>(core::AudioFormat::kAiff);
-
-template <class T>
-bool narrow(std::uint64_t value, T& out) {
-  out = static_cast<T>(value);
-  return value <= std::numeric_limits<T>::max();
-}
+/// Keeps a full message of rows below the RPC size limit.
+constexpr std::size_t kUnknownBytesMax = 2048;
 
 bool fits(const std::string& text) {
   return text.size() <= core::kTagTextBytesMax;
 }
 
-template <class List>
-bool list_from(const List& message, std::vector<std::string>& out) {
-  out.assign(message.begin(), message.end());
-  return out.size() <= core::kTagListMax && std::ranges::all_of(out, fits);
+bool list_fits(const std::vector<std::string>& list) {
+  return list.size() <= core::kTagListMax && std::ranges::all_of(list, fits);
 }
 
-bool tags_from(const v1::Song& message, core::Tags& tags) {
-  tags.title = message.title();
-  tags.artist = message.artist();
-  tags.album = message.album();
-  tags.album_artist = message.album_artist();
-  tags.isrc = message.isrc();
-  tags.musicbrainz_recording = message.musicbrainz_recording();
-  tags.compilation = message.compilation();
+bool tags_fit(const core::Tags& tags) {
   return fits(tags.title) && fits(tags.artist) && fits(tags.album) && fits(tags.album_artist) &&
          fits(tags.isrc) && fits(tags.musicbrainz_recording) && !tags.title.empty() && !tags.artist.empty() &&
-         list_from(message.genres(), tags.genres) && list_from(message.composers(), tags.composers) &&
-         narrow(message.track(), tags.track) && narrow(message.track_total(), tags.track_total) &&
-         narrow(message.disc(), tags.disc) && narrow(message.disc_total(), tags.disc_total) &&
-         narrow(message.year(), tags.year) && narrow(message.bpm(), tags.bpm);
+         list_fits(tags.genres) && list_fits(tags.composers);
 }
 
-bool properties_from(const v1::Song& message, core::AudioProperties& properties) {
-  properties.format = static_cast<core::AudioFormat>(message.format());
-  properties.duration = std::chrono::milliseconds(message.duration_ms());
-  properties.bit_rate = message.bit_rate();
-  properties.sample_rate = message.sample_rate();
-  return message.format() >= 1 && message.format() <= kFormatMax &&
-         message.duration_ms() <= std::numeric_limits<std::uint32_t>::max() &&
-         narrow(message.channels(), properties.channels) &&
-         narrow(message.bits_per_sample(), properties.bits_per_sample);
+bool is_ascii(const std::string& text) {
+  return std::ranges::all_of(text, [](unsigned char c) { return c < 0x80; });
 }
 
-}  // namespace
-
-void to_message(const core::Song& song, v1::Song& message) {
+/// Only ASCII is normalised alike by every ICU version, and a newer node may hash fields unknown here.
+bool has_wrong_id(const core::Song& song) {
   const auto& tags = song.tags;
-  message.set_id(bytes_of(song.id));
-  message.set_title(tags.title);
-  message.set_artist(tags.artist);
-  message.set_album(tags.album);
-  message.set_album_artist(tags.album_artist);
-  message.set_track(tags.track);
-  message.set_track_total(tags.track_total);
-  message.set_disc(tags.disc);
-  message.set_disc_total(tags.disc_total);
-  message.set_year(tags.year);
-  message.mutable_genres()->Assign(tags.genres.begin(), tags.genres.end());
-  message.mutable_composers()->Assign(tags.composers.begin(), tags.composers.end());
-  message.set_bpm(tags.bpm);
-  message.set_isrc(tags.isrc);
-  message.set_musicbrainz_recording(tags.musicbrainz_recording);
-  message.set_compilation(tags.compilation);
-
-  const auto& properties = song.properties;
-  message.set_format(static_cast<std::uint32_t>(properties.format));
-  message.set_duration_ms(static_cast<std::uint64_t>(properties.duration.count()));
-  message.set_bit_rate(properties.bit_rate);
-  message.set_sample_rate(properties.sample_rate);
-  message.set_channels(properties.channels);
-  message.set_bits_per_sample(properties.bits_per_sample);
-
-  message.set_size(song.size);
-  message.set_audio(bytes_of(song.audio));
-  if (song.cover) message.set_cover(bytes_of(*song.cover));
-  message.set_first_stored_ms(static_cast<std::uint64_t>(song.first_stored.time_since_epoch().count()));
+  return !services::formats::is_extended(song) && is_ascii(tags.title) && is_ascii(tags.artist) &&
+         is_ascii(tags.album) && song.id != core::song_id(tags.title, tags.artist, tags.album);
 }
 
-Result<core::Song> song_from(const v1::Song& message) {
-  core::Song song;
-  KADENZA_TRY(song.id, id_from<core::SongId>(message.id()));
-  KADENZA_TRY(song.audio, id_from<core::Digest>(message.audio()));
-  if (!message.cover().empty()) {
-    KADENZA_TRY(song.cover, id_from<core::Digest>(message.cover()));
-  }
-  if (!tags_from(message, song.tags)) {
+Result<void> check_limits(const core::Song& song, const v1::Song& message) {
+  if (!tags_fit(song.tags) || song.unknown_fields.size() > kUnknownBytesMax) {
     return core::fail(Errc::kInvalidArgument, "a song's tags in a message are missing or over their limits");
   }
-  if (!properties_from(message, song.properties)) {
+  if (message.duration_ms() > std::numeric_limits<std::uint32_t>::max()) {
     return core::fail(Errc::kInvalidArgument, "a song's audio properties in a message are out of range");
   }
-  if (song.id != core::song_id(song.tags.title, song.tags.artist, song.tags.album)) {
+  if (has_wrong_id(song)) {
     return core::fail(Errc::kInvalidArgument,
                       "a song's id in a message is not that of its title, artist, album");
   }
-  song.size = message.size();
   if (song.size == 0 || song.size > kSongBytesMax) {
     return core::fail(Errc::kInvalidArgument, "a song's size in a message is out of range");
   }
   if (message.first_stored_ms() > static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max() / 2)) {
     return core::fail(Errc::kInvalidArgument, "a song's time in a message is out of range");
   }
-  song.first_stored =
-      core::WallTime(std::chrono::milliseconds(static_cast<std::int64_t>(message.first_stored_ms())));
-  return song;
+  return {};
+}
+
+std::unexpected<core::Error> malformed_song() {
+  return core::fail(Errc::kInvalidArgument,
+                    "a song in a message has a hash of the wrong length or a number out of range");
+}
+
+}  // namespace
+
+void to_message(const core::Song& song, v1::Song& message) {
+  services::formats::to_proto(song, message);
+}
+
+Result<core::Song> song_from(const v1::Song& message) {
+  auto song = services::formats::from_proto(message);
+  if (!song) return malformed_song();
+  KADENZA_TRY_VOID(check_limits(*song, message));
+  return std::move(*song);
 }
 
 void to_message(const core::SongRecord& record, v1::SongRecord& message) {
-  to_message(record.song, *message.mutable_song());
-  auto& chunks = *message.mutable_chunks();
-  chunks.reserve(record.chunks.size() * core::Digest::kBytes);
-  for (const auto& chunk : record.chunks) chunks += bytes_of(chunk);
+  services::formats::to_proto(record, message);
 }
 
 Result<core::SongRecord> record_from(const v1::SongRecord& message) {
-  core::SongRecord record;
-  KADENZA_TRY(record.song, song_from(message.song()));
-  const auto count = (record.song.size + core::kChunkBytes - 1) / core::kChunkBytes;
-  const auto& chunks = message.chunks();
-  if (chunks.size() != count * core::Digest::kBytes) {
+  auto record = services::formats::from_proto(message);
+  if (!record) return malformed_song();
+  KADENZA_TRY_VOID(check_limits(record->song, message.song()));
+  if (!services::formats::has_all_chunks(*record)) {
     return core::fail(Errc::kInvalidArgument, "a record's chunk hashes do not cover the song");
   }
-  record.chunks.resize(count);
-  for (std::size_t i = 0; i < count; ++i) {
-    std::memcpy(record.chunks[i].bytes.data(), chunks.data() + i * core::Digest::kBytes,
-                core::Digest::kBytes);
-  }
-  return record;
+  return std::move(*record);
 }
 
 }  // namespace kadenza::distributed::messages

@@ -15,8 +15,8 @@ class SongRecord;
 namespace kadenza::distributed::messages {
 
 /// Between the songs of core and those of proto/song.proto. What comes from another node is checked: the id
-/// is that of title, artist and album, texts and lists keep to core's limits, hashes have their length.
-/// kInvalidArgument says what does not fit.
+/// is that of title, artist and album (ASCII names only), texts and lists keep to core's limits, hashes have
+/// their length. kInvalidArgument says what does not fit.
 void to_message(const core::Song& song, v1::Song& message);
 core::Result<core::Song> song_from(const v1::Song& message);
 

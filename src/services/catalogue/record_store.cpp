@@ -22,12 +22,14 @@ std::vector<std::uint8_t> joined(const std::vector<core::Digest>& chunks) {
   return bytes;
 }
 
-Result<core::SongRecord> record_from(std::span<const std::uint8_t> song,
-                                     std::span<const std::uint8_t> chunks) {
-  auto decoded = decode_song(song);
-  if (!decoded || chunks.size() % core::Digest::kBytes != 0)
+/// From the columns song, chunks, unknown_fields, checksum.
+Result<core::SongRecord> record_from(const Query& query) {
+  auto decoded = decode_song(query.blob(0));
+  const auto chunks = query.blob(1);
+  if (!decoded || chunks.size() % core::Digest::kBytes != 0 ||
+      checksum(query.blob(2), checksum(chunks)) != query.integer(3))
     return core::fail(Errc::kCorrupted, "a record in library.db is damaged");
-  core::SongRecord record{.song = std::move(*decoded), .chunks = {}};
+  core::SongRecord record{.song = std::move(*decoded), .chunks = {}, .unknown_fields = query.text(2)};
   record.chunks.resize(chunks.size() / core::Digest::kBytes);
   for (std::size_t i = 0; i < record.chunks.size(); ++i)
     std::memcpy(record.chunks[i].bytes.data(), chunks.data() + i * core::Digest::kBytes,
@@ -36,9 +38,9 @@ Result<core::SongRecord> record_from(std::span<const std::uint8_t> song,
 }
 
 Result<std::optional<core::SongRecord>> find(Connection& connection, core::SongId id) {
-  Query query(connection, "SELECT song, chunks FROM records WHERE id = ?1", id);
+  Query query(connection, "SELECT song, chunks, unknown_fields, checksum FROM records WHERE id = ?1", id);
   if (!query.step()) return std::nullopt;
-  KADENZA_TRY(auto record, record_from(query.blob(0), query.blob(1)));
+  KADENZA_TRY(auto record, record_from(query));
   return record;
 }
 
@@ -89,8 +91,10 @@ Result<std::optional<core::SongRecord>> RecordStore::put_if_absent(Transaction& 
 
   const auto song = encode_song(record.song);
   const auto chunks = joined(record.chunks);
-  Query(connection, "INSERT INTO records(id, audio, cover, song, chunks) VALUES (?1, ?2, ?3, ?4, ?5)",
-        record.song.id, record.song.audio, record.song.cover, std::span(song), std::span(chunks))
+  const std::vector<std::uint8_t> unknown(record.unknown_fields.begin(), record.unknown_fields.end());
+  Query(connection, "INSERT INTO records VALUES (NULL, ?1, ?2, ?3, ?4, ?5, ?6, ?7)", record.song.id,
+        record.song.audio, record.song.cover, std::span(song), std::span(chunks), std::span(unknown),
+        checksum(unknown, checksum(chunks)))
       .run();
   Query(connection, "INSERT INTO unanalysed SELECT record FROM records WHERE id = ?1", record.song.id).run();
   Query(connection, "UPDATE totals SET value = value + 1 WHERE name = 'records'").run();

@@ -7,7 +7,8 @@
 #include "core/identity.hpp"
 #include "core/planted_bugs.hpp"
 #include "core/sha256.hpp"
-#include "services/catalogue/song_codec.hpp"
+#include "services/catalogue/legacy_song.hpp"
+#include "services/formats/song_proto.hpp"
 
 namespace kadenza::services::catalogue {
 namespace {
@@ -29,7 +30,9 @@ std::uint8_t shard_of(const core::Song& song) {
 bool wins_over(const core::Song& a, const core::Song& b) {
   if (core::planted(core::PlantedBug::kLastWriterWins)) return a.first_stored > b.first_stored;
   const auto order = std::tie(a.first_stored, a.audio) <=> std::tie(b.first_stored, b.audio);
-  return order != 0 ? order < 0 : a != b && encode_song(a) < encode_song(b);
+  if (order != 0 || a == b) return order < 0;
+  if (formats::is_extended(a) != formats::is_extended(b)) return formats::is_extended(a);
+  return comparison_key(a) < comparison_key(b);
 }
 
 std::uint64_t short_hash(const core::Digest& hash) {
@@ -40,7 +43,10 @@ std::uint64_t short_hash(const core::Digest& hash) {
 
 RowVersion version_of(const core::Song& song) {
   const auto time = big_endian(static_cast<std::uint64_t>(song.first_stored.time_since_epoch().count()));
-  return {song.id, short_hash(core::Sha256().update(time).update(song.audio.bytes).finish())};
+  core::Sha256 hash;
+  hash.update(time).update(song.audio.bytes);
+  if (formats::is_extended(song)) hash.update(formats::serialize(song));
+  return {song.id, short_hash(hash.finish())};
 }
 
 void RowsDigest::add(const RowVersion& row) {

@@ -16,7 +16,8 @@ inline constexpr std::uint32_t kShards = 256;
 std::uint8_t shard_of(const core::Song& song);
 
 /// Which of two rows, or records, of one song everybody keeps: the one stored first, the smaller audio hash
-/// when both were stored in the same millisecond, the smaller encoded row when even the audio is the same.
+/// when both were stored in the same millisecond. With the same audio too, an extended row wins over one
+/// that an old node stripped, and then the smaller comparison_key().
 bool wins_over(const core::Song& a, const core::Song& b);
 
 /// The first 64 bits of a hash, as a number.
@@ -25,7 +26,7 @@ std::uint64_t short_hash(const core::Digest& hash);
 /// A row's name and version.
 struct RowVersion {
   core::SongId id;
-  std::uint64_t version = 0;  ///< 64 bits of a hash of first_stored and audio
+  std::uint64_t version = 0;  ///< 64 bits of a hash of first_stored, audio and, if extended, the whole row
 
   friend bool operator==(const RowVersion&, const RowVersion&) = default;
 };

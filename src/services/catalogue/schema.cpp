@@ -7,6 +7,7 @@
 #include <SQLiteCpp/Transaction.h>
 #include <fmt/format.h>
 
+#include "services/catalogue/legacy_song.hpp"
 #include "services/catalogue/row_version.hpp"
 #include "services/catalogue/song_codec.hpp"
 
@@ -114,7 +115,7 @@ template <class Value>
 core::Result<void> fill(Connection& connection, std::string_view update, Value value) {
   Query songs(connection, "SELECT position, song FROM songs");
   while (songs.step()) {
-    const auto song = decode_song(songs.blob(1));
+    const auto song = decode_legacy_song(songs.blob(1));
     if (!song) return core::fail(core::Errc::kCorrupted, "a song's row in library.db is damaged");
     Query(connection, update, songs.integer(0), value(*song)).run();
   }
@@ -150,15 +151,43 @@ core::Result<void> fill_audio_hashes(Connection& connection) {
   return {};
 }
 
+constexpr const char* kProtobufRows = R"sql(
+ALTER TABLE records ADD COLUMN unknown_fields BLOB NOT NULL DEFAULT x'';
+ALTER TABLE records ADD COLUMN checksum INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE documents ADD COLUMN revision INTEGER NOT NULL DEFAULT 0;
+INSERT INTO totals VALUES ('document_revision', 0);
+)sql";
+
+/// Damaged rows stay as they are, to be repaired after the migration.
+core::Result<void> convert_to_protobuf(Connection& connection) {
+  for (Query rows(connection, "SELECT position, song FROM songs"); rows.step();) {
+    const auto song = decode_legacy_song(rows.blob(1));
+    if (!song) continue;
+    const auto encoded = encode_song(*song);
+    Query(connection, "UPDATE songs SET song = ?2 WHERE position = ?1", rows.integer(0), std::span(encoded))
+        .run();
+  }
+  for (Query rows(connection, "SELECT record, song, chunks FROM records"); rows.step();) {
+    const auto song = decode_legacy_song(rows.blob(1));
+    if (!song) continue;
+    const auto encoded = encode_song(*song);
+    Query(connection, "UPDATE records SET song = ?2, checksum = ?3 WHERE record = ?1", rows.integer(0),
+          std::span(encoded), checksum(rows.blob(2)))
+        .run();
+  }
+  return {};
+}
+
 struct Step {
   const char* sql;
   core::Result<void> (*then)(Connection&) = nullptr;
 };
-constexpr std::array<Step, 5> kSteps{{{kTables},
+constexpr std::array<Step, 6> kSteps{{{kTables},
                                       {kSuperseded},
                                       {kShardsAndReplacement, fill_shards},
                                       {kDocuments},
-                                      {kAudioHashes, fill_audio_hashes}}};
+                                      {kAudioHashes, fill_audio_hashes},
+                                      {kProtobufRows, convert_to_protobuf}}};
 
 int version_of(Connection& connection) {
   return connection.raw().execAndGet("PRAGMA user_version").getInt();

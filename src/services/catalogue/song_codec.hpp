@@ -10,6 +10,9 @@
 
 namespace kadenza::services::catalogue {
 
+/// CRC-32, continued from `previous`. SQLite itself does not notice a changed byte inside a value.
+std::uint32_t checksum(std::span<const std::uint8_t> bytes, std::uint32_t previous = 0);
+
 /// The binary forms of songs and derived facts in library.db, described in docs/formats/library-db.md. Each
 /// begins with its version. Decoding never trusts the bytes: none for anything that is not well formed.
 std::vector<std::uint8_t> encode_song(const core::Song& song);

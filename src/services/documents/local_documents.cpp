@@ -45,8 +45,8 @@ Result<void> change_in(Connection& connection, const core::DocumentId& id,
   KADENZA_TRY(const auto after, change(before));
   if (after == before) return {};
   if (after) {
-    Query(connection, "INSERT OR REPLACE INTO documents VALUES (?1, ?2, ?3)", id, core::sha256(*after),
-          bytes_of(*after))
+    Query(connection, "INSERT OR REPLACE INTO documents(id, hash, state) VALUES (?1, ?2, ?3)", id,
+          core::sha256(*after), bytes_of(*after))
         .run();
   } else {
     Query(connection, "DELETE FROM documents WHERE id = ?1", id).run();
