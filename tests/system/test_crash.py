@@ -96,6 +96,7 @@ def test_kill_9_in_a_loop_during_uploads(new_node, next_tune):
     assert half_files(node) == [], "half files are removed at the start"
     assert interrupted > ROUNDS, "the kills came while uploads were under way"
 
+    wait_until(lambda: len(node.blobs()) == node.json("/totals")["songs"], "audio without a record is adopted", 30)
     totals = node.json("/totals")
     assert len(kept) <= totals["songs"] <= len(kept) + interrupted
     # What was stored but not acknowledged is whole as well.
@@ -106,7 +107,6 @@ def test_kill_9_in_a_loop_during_uploads(new_node, next_tune):
             served = node.audio(song["id"]).content
             assert base32(hashlib.sha256(served).digest()) == song["audio_hash"]
         cursor = page["next"]
-    wait_until(lambda: len(node.blobs()) == totals["songs"], "audio that belongs to no song is removed", 30)
 
 
 def test_kill_9_while_songs_are_analysed(new_node, next_tune):

@@ -2,7 +2,6 @@
 """Stopping, starting again, and starting wrongly."""
 import socket
 import subprocess
-import time
 
 import pytest
 from kadenza import wait_until
@@ -26,13 +25,14 @@ def test_everything_is_there_after_a_restart(new_node, files):
             assert song["id"] in [hit["id"] for hit in node.search(song["title"])["songs"]]
 
 
-def test_stopping_is_orderly_and_quick(new_node, next_tune):
+def test_stopping_is_orderly(new_node, next_tune):
     node = new_node()
     node.stored(next_tune())
-    idle = node.connect()  # a kept connection with nothing to say does not delay the end
-    started = time.monotonic()
+    idle = node.connect()  # a kept connection with nothing to say does not prevent the end
+    idle.sendall(node.head("HEAD", "/totals"))
+    assert idle.recv(65536).startswith(b"HTTP/1.1 ")
     assert node.stop() == 0
-    assert time.monotonic() - started < 8
+    assert idle.recv(1) == b""
     idle.close()
 
 

@@ -174,6 +174,9 @@ core::Task<Result<void>> Follower::compare(std::shared_ptr<Session> session, std
     session->compared.reset();
   }
   session->compared |= shards;
+  ShardSet compared;
+  for (const auto& [id, other] : sessions_) compared |= other->compared;
+  if (compared.all()) parts_.intake.note_synchronized();
   if (shards == session->shards) session->compare_at = parts_.clock.now() + until_next_comparison();
   co_return Result<void>();
 }

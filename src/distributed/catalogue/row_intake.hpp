@@ -48,6 +48,8 @@ class RowIntake {
   /// Returns the rows of this node that win over given ones.
   core::Task<core::Result<std::vector<core::Song>>> merge(std::vector<core::Song> rows);
 
+  void note_synchronized() { rows_.note_synchronized(); }
+
   CatalogueCounters& counters() noexcept { return counters_; }
 
  private:

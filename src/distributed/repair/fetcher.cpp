@@ -38,6 +38,11 @@ core::Task<Result<std::uint64_t>> Fetcher::fetch(HeldCopy wanted, kademlia::Cont
   }
   const auto ours = co_await parts_.songs.record(id);
   if (ours && !services::library::wins_over(record.song, (*ours)->song)) co_return std::uint64_t{0};
+  // A stamp in the future is left for the holder to judge.
+  if (record.song.first_stored <= parts_.clock.wall_now()) {
+    const bool adopted = co_await parts_.songs.adopt(record);
+    if (adopted) co_return std::uint64_t{0};
+  }
   std::vector<kademlia::Contact> sources{source};
   const auto stored = co_await parts_.holder.store(record, std::move(sources), OnConflict::kMerge,
                                                    limit_for(record.song.size), parts_.replicas);

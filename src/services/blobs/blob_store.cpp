@@ -93,6 +93,10 @@ core::Result<void> BlobStore::remove(const core::Digest& digest) {
   return state_->remove(digest);
 }
 
+core::Result<void> BlobStore::quarantine(const core::Digest& digest, std::string_view extension) {
+  return state_->quarantine(digest, extension);
+}
+
 core::Result<void> BlobStore::for_each(const std::function<bool(const core::Digest&)>& visit) const {
   return state_->for_each(visit);
 }

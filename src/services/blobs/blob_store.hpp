@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <string_view>
 #include <vector>
 
 #include "core/audio_stream.hpp"
@@ -106,6 +107,9 @@ class BlobStore {
 
   /// Takes a blob out of the store; kNotFound when there is none. Descriptors that are open stay readable.
   core::Result<void> remove(const core::Digest& digest);
+
+  /// Moves a blob out of the store, to quarantine/DIGEST.`extension` in the store's folder.
+  core::Result<void> quarantine(const core::Digest& digest, std::string_view extension);
 
   /// Calls `visit` with every blob that is there throughout the walk, in no order, until it says false. May
   /// take long; other calls go on meanwhile, from `visit` too.

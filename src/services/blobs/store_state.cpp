@@ -211,6 +211,22 @@ core::Result<void> StoreState::remove(const core::Digest& digest) {
   return {};
 }
 
+core::Result<void> StoreState::quarantine(const core::Digest& digest, std::string_view extension) {
+  KADENZA_TRY(const auto target, open_subfolder(root_.get(), "quarantine"));
+  const auto folder = folder_of(digest);
+  const auto path = blob_path(digest);
+  const std::scoped_lock lock(folder_lock(folder));
+  auto name = fmt::format("{}.{}", digest.text(), extension);
+  for (int copy = 2; ::faccessat(target.get(), name.c_str(), F_OK, 0) == 0; ++copy)
+    name = fmt::format("{}-{}.{}", digest.text(), copy, extension);
+  struct stat status {};
+  if (::fstatat(objects_.get(), path.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0 ||
+      ::renameat(objects_.get(), path.c_str(), target.get(), name.c_str()) != 0)
+    return posix_failure(errno, "move a file to quarantine");
+  add_stored(folder, -static_cast<std::int64_t>(status.st_size));
+  return {};
+}
+
 core::Result<void> StoreState::for_each(const std::function<bool(const core::Digest&)>& visit) const {
   for (unsigned folder = 0; folder < kFolders; ++folder) {
     // Gathered first: `visit` may remove blobs, and must not hold the folder open.

@@ -23,6 +23,7 @@ namespace kadenza::services::blobs {
 ///   lock            held with flock() while a store is open
 ///   staging/N       blobs being received
 ///   objects/ab/ab…  blobs, by the base32 of their digest; 1,024 folders by its first two characters
+///   quarantine/     files set aside for the operator; not counted, never deleted
 /// Thread-safe. Files enter, leave and are counted under the lock of their folder, so that each is counted
 /// exactly once while the first count runs.
 class StoreState {
@@ -45,6 +46,7 @@ class StoreState {
   bool contains(const core::Digest& digest) const;
   core::Result<core::UniqueFd> open_blob(const core::Digest& digest) const;
   core::Result<void> remove(const core::Digest& digest);
+  core::Result<void> quarantine(const core::Digest& digest, std::string_view extension);
 
   core::Result<void> for_each(const std::function<bool(const core::Digest&)>& visit) const;
 

@@ -56,8 +56,15 @@ Result<Catalogue::Merged> Catalogue::merge(Transaction& transaction, std::span<c
   auto& connection = transaction.connection();
   RowWriter writer(connection);
   Merged merged;
+  bool repaired = false;
   for (const auto& song : songs) {
-    KADENZA_TRY(auto there, find_song(connection, song.id));
+    auto found = find_song(connection, song.id);
+    if (!found) {
+      KADENZA_TRY(repaired, writer.repair(song));
+      if (!repaired) return std::unexpected(std::move(found).error());
+      continue;
+    }
+    auto& there = *found;
     if (!there) {
       KADENZA_TRY_VOID(writer.add(song));
       ++merged.added;
@@ -69,7 +76,7 @@ Result<Catalogue::Merged> Catalogue::merge(Transaction& transaction, std::span<c
       merged.stale.push_back(std::move(*there));
     }
   }
-  if (merged.changed()) KADENZA_TRY_VOID(writer.finish());
+  if (merged.changed() || repaired) KADENZA_TRY_VOID(writer.finish());
   return merged;
 }
 
@@ -90,15 +97,24 @@ Result<core::Song> Catalogue::song(core::SongId id) const {
   });
 }
 
-Result<core::Song> Catalogue::song_of(core::Digest audio, const core::TagOverrides& overrides) const {
-  return database_.read([&](Connection& connection) -> Result<core::Song> {
+Result<std::vector<core::Song>> Catalogue::songs_with_audio(core::Digest audio) const {
+  return database_.read([&](Connection& connection) -> Result<std::vector<core::Song>> {
+    std::vector<core::Song> found;
     Query query(connection, "SELECT " KADENZA_SONG_COLUMNS " FROM songs WHERE audio = ?1", short_hash(audio));
     while (query.step()) {
       KADENZA_TRY(auto row, read_song(query));
-      if (row.item.audio == audio && overrides.lead_to(row.item)) return std::move(row.item);
+      if (row.item.audio == audio) found.push_back(std::move(row.item));
     }
-    return core::fail(Errc::kNotFound, "no song has this audio");
+    return found;
   });
+}
+
+Result<core::Song> Catalogue::song_of(core::Digest audio, const core::TagOverrides& overrides) const {
+  KADENZA_TRY(auto found, songs_with_audio(audio));
+  for (auto& candidate : found) {
+    if (overrides.lead_to(candidate)) return std::move(candidate);
+  }
+  return core::fail(Errc::kNotFound, "no song has this audio");
 }
 
 Result<core::AlbumDetail> Catalogue::album(core::AlbumId id) const {

@@ -58,6 +58,7 @@ class Catalogue {
   core::Result<Merged> merge(std::span<const core::Song> songs);
 
   core::Result<core::Song> song(core::SongId id) const;  ///< kNotFound
+  core::Result<std::vector<core::Song>> songs_with_audio(core::Digest audio) const;
   /// The song with this audio to which an upload with these overrides would lead. kNotFound.
   core::Result<core::Song> song_of(core::Digest audio, const core::TagOverrides& overrides) const;
   core::Result<core::Page<core::Song>> songs(const core::SongListRequest& request) const;

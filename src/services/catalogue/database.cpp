@@ -8,6 +8,7 @@
 #include <SQLiteCpp/Column.h>
 #include <SQLiteCpp/Exception.h>
 #include <fmt/format.h>
+#include <sqlite3.h>
 
 #include "core/check.hpp"
 #include "services/catalogue/connection.hpp"
@@ -56,7 +57,7 @@ Result<std::unique_ptr<Database>> Database::open(const std::filesystem::path& di
   return database;
 }
 
-Result<void> Database::prepare() {
+Result<void> Database::prepare() try {
   writer_ = std::make_unique<Connection>(file_, Connection::Mode::kReadWrite, options_.writer_cache_kib);
   // Nothing is written to a file of a newer version, not even its journal mode.
   if (const int found = writer_->raw().execAndGet("PRAGMA user_version").getInt(); found <= schema_version())
@@ -67,6 +68,11 @@ Result<void> Database::prepare() {
     return core::fail(Errc::kCorrupted, "library.db has no identity");
   std::ranges::copy(query.blob(0), identity_.begin());
   return {};
+} catch (const SQLite::Exception& exception) {
+  auto error = to_error(exception);
+  // "No such table" and the like: the file does not have the schema that its version promises.
+  if (exception.getErrorCode() == SQLITE_ERROR) error.code = Errc::kCorrupted;
+  return std::unexpected(std::move(error));
 }
 
 Result<void> Database::write(const Write& work) {
@@ -84,6 +90,8 @@ Result<void> Database::write(const Write& work) {
     leading_ = false;
     batch_done_.notify_all();
   }
+  lock.unlock();
+  if (!*mine.result && mine.result->error().code == Errc::kCorrupted) report_corruption();
   return std::move(*mine.result);
 }
 

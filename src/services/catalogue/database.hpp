@@ -61,7 +61,8 @@ class Database {
   auto read(const Work& work) const -> std::invoke_result_t<const Work&, Connection&> {
     std::invoke_result_t<const Work&, Connection&> result;
     const auto done = run_read([&](Connection& connection) { result = work(connection); });
-    if (!done) return std::unexpected(done.error());
+    if (!done) result = std::unexpected(done.error());
+    if (!result && result.error().code == core::Errc::kCorrupted) report_corruption();
     return result;
   }
 
@@ -70,6 +71,14 @@ class Database {
 
   /// A random identity, made with the file: derived data names it to tell whose it is.
   const std::array<std::uint8_t, 16>& identity() const noexcept { return identity_; }
+
+  /// `listener` is called, on the caller's thread, whenever a read or write ends in kCorrupted. Set it before
+  /// other threads use the database.
+  void on_corruption(std::function<void()> listener) { on_corruption_ = std::move(listener); }
+  /// For readers that skip a damaged row instead of failing.
+  void report_corruption() const {
+    if (on_corruption_) on_corruption_();
+  }
 
  private:
   struct Waiting;
@@ -87,6 +96,7 @@ class Database {
   const Options options_;
   std::array<std::uint8_t, 16> identity_{};
   std::atomic<std::uint64_t> writes_{0};
+  std::function<void()> on_corruption_;
 
   std::unique_ptr<Connection> writer_;  // used by the caller that leads a batch
   std::mutex write_mutex_;              // guards the two below

@@ -50,12 +50,15 @@ std::optional<std::int64_t> row_of(Connection& connection, core::SongId id) {
   return query.integer(0);
 }
 
-void take_out(Connection& connection, const core::Song& song) {
-  const auto row = *row_of(connection, song.id);
+void delete_record(Connection& connection, std::int64_t row) {
   Query(connection, "DELETE FROM derived WHERE record = ?1", row).run();
   Query(connection, "DELETE FROM unanalysed WHERE record = ?1", row).run();
   Query(connection, "DELETE FROM records WHERE record = ?1", row).run();
   Query(connection, "UPDATE totals SET value = value - 1 WHERE name = 'records'").run();
+}
+
+void take_out(Connection& connection, const core::Song& song) {
+  delete_record(connection, *row_of(connection, song.id));
   Query(connection, "UPDATE totals SET value = value - ?1 WHERE name = 'record_bytes'", song.size).run();
 }
 
@@ -79,6 +82,29 @@ Result<std::vector<core::SongId>> ids(Query& query) {
   std::vector<core::SongId> found;
   while (query.step()) found.push_back(query.id<core::SongId>(0));
   return found;
+}
+
+struct RecordScan {
+  std::vector<std::int64_t> corrupt_records, corrupt_facts;
+  std::uint64_t audio_bytes = 0;  ///< of the intact records
+};
+
+Result<RecordScan> scan_records(Connection& connection) {
+  RecordScan scan;
+  Query records(connection, "SELECT song, chunks, unknown_fields, checksum, record, id, audio FROM records");
+  while (records.step()) {
+    const auto record = record_from(records);
+    if (record && std::ranges::equal(record->song.id.bytes, records.blob(5)) &&
+        std::ranges::equal(record->song.audio.bytes, records.blob(6))) {
+      scan.audio_bytes += record->song.size;
+    } else {
+      scan.corrupt_records.push_back(records.integer(4));
+    }
+  }
+  for (Query facts(connection, "SELECT record, facts FROM derived"); facts.step();) {
+    if (!decode_facts(facts.blob(1))) scan.corrupt_facts.push_back(facts.integer(0));
+  }
+  return scan;
 }
 
 }  // namespace
@@ -199,6 +225,7 @@ Result<std::vector<core::Song>> RecordStore::songs(
         found.push_back(std::move(*song));
       } else {
         damaged(id);
+        database_.report_corruption();
       }
     }
     return found;
@@ -232,6 +259,23 @@ Result<std::vector<core::SongId>> RecordStore::unanalysed(std::size_t limit) con
                 std::uint64_t{limit});
     return ids(query);
   });
+}
+
+Result<std::size_t> RecordStore::remove_corrupt() {
+  KADENZA_TRY(auto scan, database_.read([](Connection& connection) { return scan_records(connection); }));
+  if (scan.corrupt_records.empty() && scan.corrupt_facts.empty()) return 0;
+  KADENZA_TRY_VOID(database_.write([&](Transaction& transaction) -> Result<void> {
+    auto& connection = transaction.connection();
+    KADENZA_TRY(scan, scan_records(connection));  // row numbers may have been reused meanwhile
+    for (const auto row : scan.corrupt_facts) {
+      Query(connection, "DELETE FROM derived WHERE record = ?1", row).run();
+      Query(connection, "INSERT OR IGNORE INTO unanalysed VALUES (?1)", row).run();
+    }
+    for (const auto row : scan.corrupt_records) delete_record(connection, row);
+    Query(connection, "UPDATE totals SET value = ?1 WHERE name = 'record_bytes'", scan.audio_bytes).run();
+    return {};
+  }));
+  return scan.corrupt_records.size() + scan.corrupt_facts.size();
 }
 
 Result<RecordStore::Totals> RecordStore::totals() const {

@@ -28,7 +28,7 @@ class RecordStore {
   /// The same as the transaction sees it: with what it and others of its commit have written.
   core::Result<std::optional<core::SongRecord>> get(Transaction& transaction, core::SongId id) const;
 
-  /// Whether any record refers to these audio bytes, or to this cover: a blob no record names may go.
+  /// Whether any record refers to these audio bytes, or to this cover.
   core::Result<bool> names_audio(core::Digest audio) const;
   core::Result<bool> names_cover(core::Digest cover) const;
 
@@ -62,6 +62,10 @@ class RecordStore {
 
   /// Songs without derived facts, oldest first. The queue is kept in the database and survives a restart.
   core::Result<std::vector<core::SongId>> unanalysed(std::size_t limit) const;
+
+  /// Takes out corrupt records, for recovery to restore them, and queues the songs with corrupt derived facts
+  /// for analysis. Reads every row; returns how many were corrupt.
+  core::Result<std::size_t> remove_corrupt();
 
   struct Totals {
     std::uint64_t records = 0;

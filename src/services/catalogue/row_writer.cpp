@@ -99,6 +99,31 @@ Result<void> RowWriter::remove(const core::Song& song) {
   return {};
 }
 
+Result<bool> RowWriter::repair(const core::Song& song) {
+  const auto encoded = encode_song(song);
+  Query(connection_, "UPDATE songs SET song = ?4 WHERE id = ?1 AND first_stored = ?2 AND audio = ?3", song.id,
+        milliseconds(song.first_stored), short_hash(song.audio), std::span(encoded))
+      .run();
+  if (connection_.raw().getChanges() == 0) return false;
+  KADENZA_TRY_VOID(set_version(version_of(song)));
+  return true;
+}
+
+Result<void> RowWriter::invalidate(const core::SongId& id) {
+  return set_version({id, 0});
+}
+
+Result<void> RowWriter::set_version(const RowVersion& row) {
+  const auto shard = find_integer(connection_, "SELECT shard FROM songs WHERE id = ?1", row.id);
+  const auto before = find_integer(connection_, "SELECT version FROM songs WHERE id = ?1", row.id);
+  if (!shard || !before) return core::fail(Errc::kCorrupted, "a song's row in library.db is damaged");
+  KADENZA_TRY(auto* const digest, digest_of(static_cast<std::uint8_t>(*shard)));
+  digest->remove({row.id, static_cast<std::uint64_t>(*before)});
+  digest->add(row);
+  Query(connection_, "UPDATE songs SET version = ?2 WHERE id = ?1", row.id, row.version).run();
+  return {};
+}
+
 Result<RowsDigest*> RowWriter::digest_of(std::uint8_t shard) {
   auto known = digests_.find(shard);
   if (known == digests_.end()) {

@@ -27,6 +27,10 @@ class RowWriter {
   core::Result<void> add(const core::Song& song);
   /// `song` must be there as given.
   core::Result<void> remove(const core::Song& song);
+  /// Overwrites the corrupt row of `song`. False if the row was that of another time or audio.
+  core::Result<bool> repair(const core::Song& song);
+  /// Gives a corrupt row version 0, so that anti-entropy fetches it from another node.
+  core::Result<void> invalidate(const core::SongId& id);
   core::Result<void> finish();
 
  private:
@@ -35,6 +39,7 @@ class RowWriter {
     std::int64_t begin = 0, end = 0;
   };
 
+  core::Result<void> set_version(const RowVersion& row);
   core::Result<Position> free_position(const core::Song& song);
   core::Result<RowsDigest*> digest_of(std::uint8_t shard);
 

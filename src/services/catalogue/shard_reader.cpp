@@ -46,8 +46,9 @@ Result<std::vector<core::Song>> ShardReader::find(std::span<const core::SongId> 
   return database_.read([&](Connection& connection) -> Result<std::vector<core::Song>> {
     std::vector<core::Song> songs;
     for (const auto& id : ids) {
-      KADENZA_TRY(auto song, find_song(connection, id));
-      if (song) songs.push_back(std::move(*song));
+      auto song = find_song(connection, id);
+      if (!song) database_.report_corruption();
+      if (song && *song) songs.push_back(std::move(**song));
     }
     return songs;
   });
@@ -67,8 +68,11 @@ Result<ShardReader::Changes> ShardReader::changes(std::uint64_t after, std::span
       changes.last = static_cast<std::uint64_t>(query.integer(0));
       if (!wanted.at(static_cast<std::size_t>(query.integer(1)))) continue;
       auto song = decode_song(query.blob(2));
-      if (!song) return core::fail(Errc::kCorrupted, "a song's row in library.db is damaged");
-      changes.songs.push_back(std::move(*song));
+      if (song) {
+        changes.songs.push_back(std::move(*song));
+      } else {
+        database_.report_corruption();
+      }
     }
     if (changes.songs.size() < limit && scanned < kScannedMax)
       changes.last = std::max(after, change_number(connection));

@@ -1,4 +1,4 @@
 kadenza_library(kadenza_services_documents
-  SOURCES local_documents.cpp
-  LINK kadenza_core kadenza_services_catalogue
+  SOURCES document_snapshots.cpp local_documents.cpp
+  LINK kadenza_core kadenza_proto_sidecar kadenza_services_blobs kadenza_services_catalogue
   PRECOMPILED_ASIO)

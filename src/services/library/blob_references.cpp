@@ -9,6 +9,7 @@ namespace kadenza::services::library {
 BlobReferences::Pin::Pin(BlobReferences& references, core::Digest digest)
     : references_(&references), digest_(digest) {
   const std::lock_guard lock(references_->mutex_);
+  if (references_->is_orphan_locked(digest_).value_or(true)) references_->inherited_.insert(digest_);
   ++references_->pins_[digest_];
 }
 
@@ -22,27 +23,52 @@ BlobReferences::Pin::~Pin() {
   if (--pin->second == 0) references_->pins_.erase(pin);
 }
 
+core::Result<bool> BlobReferences::is_orphan_locked(const core::Digest& digest) const {
+  if (pins_.contains(digest) || !store_.contains(digest)) return false;
+  KADENZA_TRY(const bool audio, records_.names_audio(digest));
+  if (audio) return false;
+  KADENZA_TRY(const bool cover, records_.names_cover(digest));
+  return !cover;
+}
+
+core::Result<bool> BlobReferences::is_orphan(const core::Digest& digest) {
+  const std::lock_guard lock(mutex_);
+  return is_orphan_locked(digest);
+}
+
 core::Result<bool> BlobReferences::remove_if_unused(const core::Digest& digest) {
   const std::lock_guard lock(mutex_);
-  if (pins_.contains(digest)) return false;
-  KADENZA_TRY(const bool audio, records_.names_audio(digest));
-  KADENZA_TRY(const bool cover, records_.names_cover(digest));
-  if (audio || cover) return false;
-  if (auto removed = store_.remove(digest); !removed) return std::unexpected(removed.error());
+  KADENZA_TRY(const bool unused, is_orphan_locked(digest));
+  if (!unused || inherited_.contains(digest)) return false;
+  KADENZA_TRY_VOID(store_.remove(digest));
   return true;
 }
 
-core::Result<std::size_t> BlobReferences::remove_orphans(const std::function<bool()>& stopping) {
-  std::size_t removed = 0;
-  core::Result<void> checked;
+void BlobReferences::note_recorded(const core::Song& song) {
+  const std::lock_guard lock(mutex_);
+  inherited_.erase(song.audio);
+  if (song.cover) inherited_.erase(*song.cover);
+}
+
+core::Result<bool> BlobReferences::quarantine(const core::Digest& digest, std::string_view extension) {
+  const std::lock_guard lock(mutex_);
+  KADENZA_TRY(const bool orphan, is_orphan_locked(digest));
+  if (!orphan) return false;
+  KADENZA_TRY_VOID(store_.quarantine(digest, extension));
+  inherited_.erase(digest);
+  return true;
+}
+
+core::Result<std::vector<core::Digest>> BlobReferences::orphans(const std::stop_token& stop) {
+  std::vector<core::Digest> found;
+  core::Result<bool> orphan = false;
   KADENZA_TRY_VOID(store_.for_each([&](const core::Digest& digest) {
-    const auto gone = remove_if_unused(digest);
-    if (!gone) checked = std::unexpected(gone.error());
-    removed += gone.value_or(false) ? 1 : 0;
-    return checked.has_value() && !stopping();
+    orphan = is_orphan(digest);
+    if (orphan.value_or(false)) found.push_back(digest);
+    return orphan.has_value() && !stop.stop_requested();
   }));
-  if (!checked) return std::unexpected(checked.error());
-  return removed;
+  if (!orphan) return std::unexpected(orphan.error());
+  return found;
 }
 
 }  // namespace kadenza::services::library

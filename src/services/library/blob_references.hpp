@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
-#include <functional>
 #include <map>
 #include <mutex>
+#include <set>
+#include <stop_token>
+#include <string_view>
+#include <vector>
 
 #include "core/error.hpp"
 #include "core/ids.hpp"
@@ -12,8 +15,8 @@
 
 namespace kadenza::services::library {
 
-/// Decides when a blob may go: when no record names it and no upload is about to write such a record.
-/// Thread-safe.
+/// The only way out of the blob store. That no record names a blob is never a reason to delete it: the
+/// caller must have released it. Thread-safe.
 class BlobReferences {
  public:
   BlobReferences(blobs::BlobStore& store, const catalogue::RecordStore& records)
@@ -32,19 +35,28 @@ class BlobReferences {
     core::Digest digest_;
   };
 
-  /// Removes the blob unless a record names it or it is pinned. True when it was removed.
+  /// Deletes a blob that the caller has just released, by taking out its record or abandoning its upload,
+  /// unless a record names it, it is pinned, or it was an orphan before. True when it was removed.
   core::Result<bool> remove_if_unused(const core::Digest& digest);
 
-  /// Removes what a crash between a blob's commit and its record's left behind. Walks the whole store:
-  /// for a background thread, once after a start. Returns how many blobs went; stops early, with those
-  /// removed so far, when `stopping` says so.
-  core::Result<std::size_t> remove_orphans(const std::function<bool()>& stopping);
+  /// A record of `song` has been committed.
+  void note_recorded(const core::Song& song);
+
+  /// Whether the blob is stored, unpinned and named by no record.
+  core::Result<bool> is_orphan(const core::Digest& digest);
+  /// Walks the whole store, or until `stop` is requested.
+  core::Result<std::vector<core::Digest>> orphans(const std::stop_token& stop = {});
+  /// False if it is no orphan any more.
+  core::Result<bool> quarantine(const core::Digest& digest, std::string_view extension);
 
  private:
+  core::Result<bool> is_orphan_locked(const core::Digest& digest) const;
+
   blobs::BlobStore& store_;
   const catalogue::RecordStore& records_;
-  std::mutex mutex_;  // guards pins_, and the step from "unused" to "removed"
+  std::mutex mutex_;  // guards the two below, and the step from "unused" to "removed"
   std::map<core::Digest, int> pins_;
+  std::set<core::Digest> inherited_;  ///< orphans that an upload of the same bytes must not take with it
 };
 
 }  // namespace kadenza::services::library

@@ -3,8 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <condition_variable>
-#include <mutex>
 
 #include <fmt/format.h>
 
@@ -27,7 +25,6 @@ constexpr std::size_t kCachedRecords = 512;
 constexpr std::size_t kCachedCoverBytes = 8 << 20;
 constexpr std::size_t kVerifiedBlobs = 4096;
 constexpr std::size_t kOpenBlobs = 256;
-constexpr auto kSupersededSweep = std::chrono::hours(1);
 
 /// The sizes that covers are scaled to, so that a stranger's choice of numbers cannot make work without end.
 constexpr std::array<std::uint32_t, 6> kCoverPixels{64, 128, 256, 512, 1024, 2048};
@@ -39,57 +36,76 @@ std::uint32_t offered_pixels(std::uint32_t wanted) {
 
 }  // namespace
 
-LocalLibrary::Parts::Parts(Options given, blobs::BlobStore store, std::unique_ptr<catalogue::Database> opened)
+LocalLibrary::Parts::Parts(Options given, blobs::BlobStore store, std::unique_ptr<DatabaseFile> opened)
     : options(std::move(given)),
       blobs(std::move(store)),
-      database(std::move(opened)),
+      file(std::move(opened)),
+      database(&file->database()),
       records(*database),
       catalogue(*database),
-      rows(catalogue, options.blocking),
-      documents(*database, options.blocking),
+      rows(catalogue, options.blocking, [this] { recovery.note_catalogue_complete(); }),
+      documents(*database, options.data / "documents", options.blocking),
       references(blobs, records),
+      sidecars(options.data),
+      writer({*database, records, catalogue, blobs, references, sidecars, *options.clock,
+              [this](const core::Song& song) { note_stored(song); }}),
       media(*options.clock, media::MediaOptions{.program = options.media_program}),
+      orphans({blobs, references, catalogue, writer, media, *options.clock}),
       analyser({options.io, options.blocking, *database, records, blobs, media}),
       record_cache(kCachedRecords),
       cover_cache(kCachedCoverBytes),
       open_blobs(kOpenBlobs),
       verified(kVerifiedBlobs),
-      song_store(*this) {}
+      song_store(*this),
+      recovery({options.data, *file, records, sidecars, blobs, references, writer, orphans, documents,
+                [this] { expire_superseded(); }}) {}
+
+/// The two threads call each other's owners, so both end before any member does.
+LocalLibrary::Parts::~Parts() {
+  recovery.stop();
+  index_updater.reset();
+}
 
 Result<void> LocalLibrary::Parts::start() {
+  // Before recovery, while an index that is ahead of an old database can still be recognised.
   KADENZA_TRY(index, search::SearchIndex::open(options.data / "search", catalogue));
+  const auto last_change = catalogue.last_change();
+  KADENZA_TRY_VOID(recovery.restore());
+  if (catalogue.last_change() != last_change) {
+    index.reset();  // opened again, it knows that its results are partial
+    KADENZA_TRY(index, search::SearchIndex::open(options.data / "search", catalogue));
+  }
   index_updater.emplace(*index, [](const core::Error& error) {
     core::log::error("cannot update the search index: {}", error.detail);
   });
   rows.start(*index_updater);
   analyser.start();
-  orphan_remover = std::jthread([this](const std::stop_token& stop) {
-    remove_orphans(stop);
-    std::mutex mutex;
-    std::condition_variable_any stopped;
-    std::unique_lock lock(mutex);
-    do {
-      if (const auto done = song_store.remove_superseded(); !done) {
-        core::log::warn("cannot remove superseded files: {}", done.error().detail);
-      }
-    } while (!stopped.wait_for(lock, stop, kSupersededSweep, [] { return false; }) && !stop.stop_requested());
-  });
+  if (!options.clustered) recovery.note_catalogue_complete();
+  recovery.start();
   return {};
 }
 
-void LocalLibrary::Parts::remove_orphans(const std::stop_token& stop) {
-  const auto removed = references.remove_orphans([&] { return stop.stop_requested(); });
-  if (!removed) {
-    core::log::warn("cannot look for left-over files: {}", removed.error().detail);
-  } else if (*removed > 0) {
-    core::log::info("removed {} files of uploads that a crash cut short", *removed);
-  }
+void LocalLibrary::Parts::note_stored(const core::Song& song) {
+  if (!index_updater) return;  // restored during start(), before anything listens
+  record_cache.erase(song.id);
+  song_store.note_stored(song);
+  rows.changed();
+  analyser.notify();
+}
+
+void LocalLibrary::Parts::expire_superseded() {
+  if (const auto done = song_store.remove_superseded(); !done)
+    core::log::warn("cannot remove superseded files: {}", done.error().detail);
 }
 
 Result<std::shared_ptr<const core::SongRecord>> LocalLibrary::Parts::record(core::SongId id) {
   if (auto cached = cached_record(id)) return cached;
   const auto erasures = record_cache.erasures();
-  KADENZA_TRY(auto stored, records.get(id));
+  auto row = records.get(id);
+  if (!row && row.error().code == Errc::kCorrupted) {
+    if (auto sidecar = sidecars.read(id); sidecar && !sidecar->chunks.empty()) row = std::move(sidecar);
+  }
+  KADENZA_TRY(auto stored, std::move(row));
   if (!stored) return core::fail(Errc::kNotFound, fmt::format("there is no song {}", id.text()));
   auto shared = std::make_shared<const core::SongRecord>(std::move(*stored));
   record_cache.put_if_current(erasures, id, shared);
@@ -119,7 +135,7 @@ Result<void> LocalLibrary::Parts::in_time(core::Deadline deadline) const {
 Result<std::unique_ptr<LocalLibrary>> LocalLibrary::open(Options options) {
   KADENZA_TRY(auto store,
               blobs::BlobStore::open({.folder = options.data / "blobs", .capacity_bytes = options.capacity}));
-  KADENZA_TRY(auto database, catalogue::Database::open(options.data));
+  KADENZA_TRY(auto database, DatabaseFile::open(options.data, store));
   auto parts = std::make_unique<Parts>(std::move(options), std::move(store), std::move(database));
   KADENZA_TRY_VOID(parts->start());
   return std::unique_ptr<LocalLibrary>(new LocalLibrary(std::move(parts)));
@@ -141,6 +157,8 @@ documents::DocumentStore& LocalLibrary::documents() {
 }
 
 core::Task<void> LocalLibrary::stop() {
+  auto stop_recovery = [this] { parts_->recovery.stop(); };
+  co_await core::run_on(parts_->options.blocking, std::move(stop_recovery));
   co_await parts_->analyser.stop();
 }
 

@@ -34,9 +34,13 @@ class LocalLibrary final : public core::MusicLibrary {
     boost::asio::any_io_executor io;          ///< for background coroutines; run until stop() has answered
     boost::asio::any_io_executor blocking;    ///< a pool that may block
     const core::Clock* clock = nullptr;
+    /// Other nodes may know the songs of files that have no record here. Such files then wait for
+    /// RowStore::note_synchronized() or SongStore::note_alone() before their own tags are used.
+    bool clustered = false;
   };
 
-  /// Opens the library and starts what runs beside the calls: indexing, analysis, removal of left-overs.
+  /// Opens the library, rebuilding library.db if necessary (docs/recovery.md), and starts indexing, analysis
+  /// and periodic checks. Blocks, but waits for neither executor.
   static core::Result<std::unique_ptr<LocalLibrary>> open(Options options);
   ~LocalLibrary() override;
 

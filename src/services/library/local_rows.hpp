@@ -16,8 +16,12 @@ namespace kadenza::services::library {
 /// A LocalLibrary's rows for the exchange with other nodes. `catalogue` must outlive it.
 class LocalRows final : public RowStore {
  public:
-  LocalRows(catalogue::Catalogue& catalogue, boost::asio::any_io_executor blocking)
-      : catalogue_(catalogue), reader_(catalogue.database()), blocking_(std::move(blocking)) {}
+  LocalRows(catalogue::Catalogue& catalogue, boost::asio::any_io_executor blocking,
+            std::function<void()> on_synchronized)
+      : catalogue_(catalogue),
+        reader_(catalogue.database()),
+        blocking_(std::move(blocking)),
+        on_synchronized_(std::move(on_synchronized)) {}
 
   core::Task<core::Result<Merged>> merge(std::vector<core::Song> rows) override;
   core::Task<core::Result<std::vector<catalogue::RowsDigest>>> digests() override;
@@ -29,6 +33,7 @@ class LocalRows final : public RowStore {
                                             std::size_t limit) override;
   core::Task<core::Result<Head>> head() override;
   void on_change(std::function<void()> listener) override;
+  void note_synchronized() override { on_synchronized_(); }
 
   /// Search is told of changes from now on.
   void start(search::IndexUpdater& index) { index_ = &index; }
@@ -39,6 +44,7 @@ class LocalRows final : public RowStore {
   catalogue::Catalogue& catalogue_;
   catalogue::ShardReader reader_;
   boost::asio::any_io_executor blocking_;
+  const std::function<void()> on_synchronized_;
   search::IndexUpdater* index_ = nullptr;
   std::mutex mutex_;  // guards the listener, also while it runs
   std::function<void()> listener_;

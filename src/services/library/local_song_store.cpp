@@ -109,7 +109,7 @@ core::Task<Result<std::vector<core::Song>>> LocalSongStore::held(std::optional<c
                                                                  std::size_t limit) {
   auto work = [this, after, limit] {
     return library_.records.songs(after, limit, [](const core::SongId& id) {
-      core::log::error("the record of song {} in library.db is damaged; the song is left out", id.text());
+      core::log::error("the record of song {} in library.db is damaged; it will be restored", id.text());
     });
   };
   co_return co_await core::run_on(library_.options.blocking, std::move(work));
@@ -176,16 +176,24 @@ core::Task<Result<void>> LocalSongStore::remove(core::SongId id, core::Digest au
 }
 
 Result<void> LocalSongStore::remove_now(const core::SongId& id, const core::Digest& audio) {
-  std::vector<core::Digest> released;
-  KADENZA_TRY_VOID(library_.database->write([&](catalogue::Transaction& transaction) -> Result<void> {
-    KADENZA_TRY(released, library_.records.remove(transaction, id, audio));
-    return {};
-  }));
+  KADENZA_TRY_VOID(library_.writer.remove(id, audio));
   library_.record_cache.erase(id);
-  for (const auto& digest : released) library_.open_blobs.erase(digest);
-  // A failure here leaves orphans, which the next start removes.
-  (void)remove_unused(released);
+  library_.open_blobs.erase(audio);
   return {};
+}
+
+core::Task<bool> LocalSongStore::adopt(core::SongRecord record) {
+  auto work = [this, record = std::move(record)] {
+    const auto& song = record.song;
+    if (!library_.blobs.contains(song.audio)) return false;
+    if (song.cover && !library_.blobs.read_all(*song.cover, kCoverBytesMax)) return false;
+    return library_.orphans.adopt(record).value_or(false);
+  };
+  co_return co_await core::run_on(library_.options.blocking, std::move(work));
+}
+
+void LocalSongStore::note_alone() {
+  library_.recovery.note_catalogue_complete();
 }
 
 Result<std::size_t> LocalSongStore::remove_unused(const std::vector<core::Digest>& blobs) {

@@ -31,6 +31,8 @@ class LocalSongStore final : public SongStore {
                                                          std::size_t limit) override;
   core::Task<core::Result<void>> verify(core::SongId id, std::uint64_t first, std::uint64_t count) override;
   core::Task<core::Result<void>> remove(core::SongId id, core::Digest audio) override;
+  core::Task<bool> adopt(core::SongRecord record) override;
+  void note_alone() override;
   void watch(Watcher watcher) override;
   std::uint64_t used_bytes() const override;
   std::uint64_t capacity_bytes() const override;

@@ -162,7 +162,7 @@ Result<void> LocalUpload::make_durable() {
   return {};
 }
 
-/// A failure leaves an orphan, which the next start removes.
+/// A failure leaves an orphan, which recovery adopts or quarantines.
 void LocalUpload::let_go() {
   if (!durable_) return;
   const auto info = staging_.describe();
@@ -177,13 +177,7 @@ core::Task<Result<HeldSong>> LocalUpload::commit(core::SongRecord record, std::o
     KADENZA_TRY_VOID(library_.in_time(deadline));
     return store(record, cover, on_conflict);
   };
-  auto held = co_await core::run_on(library_.options.blocking, std::move(work));
-  if (held && held->added) {
-    library_.song_store.note_stored(held->song);
-    library_.rows.changed();
-    library_.analyser.notify();
-  }
-  co_return held;
+  co_return co_await core::run_on(library_.options.blocking, std::move(work));
 }
 
 Result<HeldSong> LocalUpload::store(const core::SongRecord& record, const std::optional<core::Image>& cover,
@@ -220,36 +214,7 @@ Result<HeldSong> LocalUpload::store_blobs_and_record(const core::SongRecord& rec
     if (auto stored = library_.blobs.put(cover->bytes); !stored) return std::unexpected(stored.error());
   }
   KADENZA_TRY_VOID(make_durable());
-
-  HeldSong held;
-  KADENZA_TRY_VOID(library_.database->write([&](catalogue::Transaction& transaction) -> Result<void> {
-    KADENZA_TRY(held, put(transaction, record, on_conflict));
-    return {};
-  }));
-  if (held.added) library_.record_cache.erase(record.song.id);
-  return held;
-}
-
-Result<HeldSong> LocalUpload::put(catalogue::Transaction& transaction, const core::SongRecord& record,
-                                  OnConflict on_conflict) {
-  const auto& song = record.song;
-  KADENZA_TRY(auto there, library_.records.get(transaction, song.id));
-  if (there && stays(there->song, song, on_conflict)) return HeldSong{std::move(there->song), false};
-
-  KADENZA_TRY(auto rows, library_.catalogue.merge(transaction, std::span(&song, 1)));
-  auto stored = record;
-  if (!rows.stale.empty()) {
-    stored.song = std::move(rows.stale.front());
-    if (stored.song.audio != song.audio) return HeldSong{std::move(stored.song), false};
-  }
-  if (there && there->song.audio == song.audio) {
-    KADENZA_TRY_VOID(library_.records.remove(transaction, song.id, song.audio));
-  } else if (there) {
-    KADENZA_TRY_VOID(library_.records.supersede(transaction, song.id, there->song.audio, song.audio,
-                                                library_.options.clock->wall_now()));
-  }
-  KADENZA_TRY_VOID(library_.records.put_if_absent(transaction, stored));
-  return HeldSong{std::move(stored.song), true};
+  return library_.writer.store(record, on_conflict);
 }
 
 /// The same audio and cover again pass through commit(), which heals blobs that have rotted meanwhile.

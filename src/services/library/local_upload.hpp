@@ -53,8 +53,6 @@ class LocalUpload final : public core::Upload, public IncomingSong {
   core::Result<HeldSong> store_blobs_and_record(const core::SongRecord& record,
                                                 const std::optional<core::Image>& cover,
                                                 OnConflict on_conflict);
-  core::Result<HeldSong> put(catalogue::Transaction& transaction, const core::SongRecord& record,
-                             OnConflict on_conflict);
   core::Result<HeldSong> already_there(core::Song stored, const std::optional<core::Image>& cover);
 
   LocalLibrary::Parts& library_;

@@ -4,7 +4,6 @@
 #include <atomic>
 #include <memory>
 #include <optional>
-#include <thread>
 
 #include "core/clock.hpp"
 #include "core/lru_cache.hpp"
@@ -18,6 +17,7 @@
 #include "services/library/local_library.hpp"
 #include "services/library/local_rows.hpp"
 #include "services/library/local_song_store.hpp"
+#include "services/library/recovery/recovery.hpp"
 #include "services/library/short_calls.hpp"
 #include "services/library/verified_chunks.hpp"
 #include "services/media/media_service.hpp"
@@ -28,9 +28,11 @@ namespace kadenza::services::library {
 
 /// What a LocalLibrary is made of, in the order of construction. Private to this folder.
 struct LocalLibrary::Parts {
-  Parts(Options given, blobs::BlobStore store, std::unique_ptr<catalogue::Database> opened);
+  Parts(Options given, blobs::BlobStore store, std::unique_ptr<DatabaseFile> opened);
   core::Result<void> start();
-  void remove_orphans(const std::stop_token& stop);
+  ~Parts();
+  void note_stored(const core::Song& song);
+  void expire_superseded();
 
   /// A stored song's record, from memory when it was asked for lately: records never change. kNotFound.
   core::Result<std::shared_ptr<const core::SongRecord>> record(core::SongId id);
@@ -55,13 +57,17 @@ struct LocalLibrary::Parts {
 
   const Options options;
   blobs::BlobStore blobs;
-  const std::unique_ptr<catalogue::Database> database;
+  const std::unique_ptr<DatabaseFile> file;
+  catalogue::Database* const database;
   catalogue::RecordStore records;
   catalogue::Catalogue catalogue;
   LocalRows rows;
   documents::LocalDocuments documents;
   BlobReferences references;
+  RecordSidecars sidecars;
+  RecordWriter writer;
   media::MediaService media;
+  Orphans orphans;
   Analyser analyser;
   std::unique_ptr<search::SearchIndex> index;
   std::optional<search::IndexUpdater> index_updater;
@@ -72,7 +78,7 @@ struct LocalLibrary::Parts {
   VerifiedChunks verified;
   LocalSongStore song_store;
   ShortCalls searches, lists, lookups;  ///< what reads of each kind have taken lately
-  std::jthread orphan_remover;          ///< and, from hour to hour, of superseded songs
+  Recovery recovery;
 };
 
 }  // namespace kadenza::services::library

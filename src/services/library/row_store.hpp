@@ -58,6 +58,10 @@ class RowStore {
   /// `listener` is called after every change, by uploads and by merge(), on whatever thread made it; it must
   /// not block. One at a time; an empty one ends it, and is not called any more when this returns.
   virtual void on_change(std::function<void()> listener) = 0;
+
+  /// Every shard has been compared with another node, so a file that no row names is unknown to the cluster.
+  /// Never blocks.
+  virtual void note_synchronized() {}
 };
 
 /// Most rows of one merge(): one transaction.

@@ -142,6 +142,13 @@ class SongStore {
   /// here, or has other audio.
   virtual core::Task<core::Result<void>> remove(core::SongId id, core::Digest audio) = 0;
 
+  /// Stores another node's record if its files are already on this disk, as after the loss of library.db.
+  /// False if they have to be fetched.
+  virtual core::Task<bool> adopt(core::SongRecord /*record*/) { co_return false; }
+
+  /// The cluster has no other member, so recovery need not wait for its rows. Never blocks.
+  virtual void note_alone() {}
+
   /// Who wants to know what happens to the songs held; any of them may be empty. Called on any thread; must
   /// not block, nor call back.
   struct Watcher {

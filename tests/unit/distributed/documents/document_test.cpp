@@ -69,6 +69,20 @@ TEST(Document, DamagedBytesAreRefusedOrUnderstoodNeverFatal) {
   kadenza::testing::expect_damaged_bytes_do_no_harm<Document>(500, write, kDecode);
 }
 
+TEST(Document, FieldsOfANewerVersionSurviveAMergeInEitherOrder) {
+  const std::string first = "\xa2\x38\x03one", second = "\xa2\x38\x03two";  // field 900
+  Document known;
+  known.fields.put("title", "Summer", {1, 1});
+  auto ours = decode(encode(known) + second).value();
+  auto theirs = decode(encode(Document()) + first).value();
+  const auto before = ours;
+  EXPECT_TRUE(ours.merge(theirs));
+  EXPECT_TRUE(theirs.merge(before));
+  EXPECT_FALSE(ours.merge(theirs));
+  EXPECT_EQ(encode(ours), encode(known) + first + second);
+  EXPECT_EQ(encode(theirs), encode(ours));
+}
+
 TEST(Document, WhatIsTooLargeIsRefused) {
   const auto refused = decode(std::string(kDocumentBytesMax + 1, '\0'));
   ASSERT_FALSE(refused);

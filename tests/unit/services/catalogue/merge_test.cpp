@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "services/catalogue/connection.hpp"
+#include "services/catalogue/legacy_song.hpp"
 #include "support/temporary_folder.hpp"
 #include "unit/services/catalogue/catalogue_fixture.hpp"
 #include "unit/services/catalogue/everything.hpp"
@@ -187,7 +188,13 @@ TEST(Merge, AFileFromBeforeShardsGetsItsDigests) {
   {
     node.database.reset();
     Connection old(file, Connection::Mode::kReadWrite, 1024);
+    for (const auto& song : songs) {
+      const auto legacy = comparison_key(song);
+      Query(old, "UPDATE songs SET song = ?2 WHERE id = ?1", song.id, std::span(legacy)).run();
+    }
     old.raw().exec(R"sql(
+      ALTER TABLE records DROP COLUMN unknown_fields; ALTER TABLE records DROP COLUMN checksum;
+      DELETE FROM totals WHERE name = 'document_revision';
       DROP INDEX songs_of_shard; ALTER TABLE songs DROP COLUMN version; DROP TABLE shards;
       DROP TABLE removed_rows; DROP INDEX appearances_by_album; DELETE FROM totals WHERE name = 'changes';
       ALTER TABLE artists DROP COLUMN lead_time; ALTER TABLE artists DROP COLUMN lead;

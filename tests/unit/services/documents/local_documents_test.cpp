@@ -33,7 +33,7 @@ class LocalDocumentsTest : public ::testing::Test {
     auto opened = catalogue::Database::open(folder.path());
     ASSERT_TRUE(opened) << opened.error().detail;
     database = std::move(*opened);
-    documents.emplace(*database, pool.get_executor());
+    documents.emplace(*database, folder.path() / "documents", pool.get_executor());
   }
   template <class T>
   T wait(core::Task<T> task) {
@@ -105,6 +105,8 @@ TEST_F(LocalDocumentsTest, SpoiltBytesCountAsNone) {
     raw.exec("UPDATE documents SET state = x'62'");
   }
   open();
+  EXPECT_EQ(find(1), "a") << "from its snapshot";
+  std::filesystem::remove_all(folder.path() / "documents");
   EXPECT_EQ(find(1), std::nullopt);
   const auto page = wait(documents->page(std::nullopt, 2));
   ASSERT_TRUE(page);
@@ -128,10 +130,27 @@ TEST_F(LocalDocumentsTest, RemembersWhenItFirstAndLastTookPart) {
   EXPECT_EQ((*presence)->last, last);
 }
 
+TEST_F(LocalDocumentsTest, SnapshotsRestoreALostDatabaseButNothingThatWasDropped) {
+  const core::WallTime present(std::chrono::seconds(5));
+  put(1, "a");
+  put(2, "b");
+  ASSERT_TRUE(wait(documents->update(id(2), [](const State&) -> Result<State> { return State(); })));
+  ASSERT_TRUE(wait(documents->note_presence(present)));
+  documents.reset();
+  database.reset();
+  std::filesystem::remove(folder.path() / "library.db");
+  open();
+  EXPECT_EQ(documents->reconcile(), 1U);
+  EXPECT_EQ(find(1), "a");
+  EXPECT_EQ(find(2), std::nullopt);
+  EXPECT_EQ(wait(documents->presence()).value().value().last, present);
+}
+
 TEST_F(LocalDocumentsTest, AllCanBeDiscarded) {
   put(1, "a");
   put(2, "b");
   ASSERT_TRUE(wait(documents->discard_all()));
+  EXPECT_EQ(documents->reconcile(), 0U);
   EXPECT_EQ(find(1), std::nullopt);
   EXPECT_EQ(find(2), std::nullopt);
 }

@@ -100,14 +100,14 @@ class LocalSongStoreTest : public kadenza::testing::LocalLibraryTest<TurnedClock
     return result ? Errc::kInternal : result.error().code;
   }
 
-  /// What the node's next start would remove, seen with nothing running.
+  /// How many files no record names, seen with nothing running.
   std::size_t removable() {
     close();
     const auto blobs = blobs::BlobStore::open({.folder = folder_.path() / "blobs"});
     const auto database = catalogue::Database::open(folder_.path());
     const catalogue::RecordStore records(**database);
     BlobReferences references(const_cast<blobs::BlobStore&>(*blobs), records);
-    return references.remove_orphans([] { return false; }).value_or(999);
+    return references.orphans().value().size();
   }
   bool has_blob(const core::Digest& digest) {
     const auto name = digest.text();
@@ -136,6 +136,19 @@ class LocalSongStoreTest : public kadenza::testing::LocalLibraryTest<TurnedClock
     const auto byte = static_cast<char>(file.get());
     file.seekp(at);
     file.put(static_cast<char>(byte ^ 1));
+  }
+
+  /// Reopens as a cluster member that has its files and nothing else.
+  void lose_all_records() {
+    close();
+    std::filesystem::remove(folder_.path() / "library.db");
+    std::filesystem::remove_all(folder_.path() / "blobs" / "records");
+    LocalLibraryTest::open({.clustered = true});
+  }
+  bool eventually(const auto& condition) {
+    const auto deadline = std::chrono::steady_clock::now() + 60s;
+    while (!condition() && std::chrono::steady_clock::now() < deadline) io_.run_for(5ms);
+    return condition();
   }
 
   const Bytes early_ = kadenza::testing::make_wav(440, 4);
@@ -527,6 +540,63 @@ TEST_F(LocalSongStoreTest, WhatIsLetGoIsGoneWithItsBytesAndMayComeBack) {
   EXPECT_EQ(failure(await(store().record(record.song.id))), Errc::kNotFound) << "durably";
   ASSERT_TRUE(replicate(early_, record));
   EXPECT_TRUE(has_blob(record.song.audio));
+}
+
+TEST_F(LocalSongStoreTest, AMemberAdoptsItsFilesUnderTheRowsOfOtherNodes) {
+  const auto known = record_of(early_, at_second(1));
+  const auto unknown = record_of(late_, at_second(2), "Unknown to the Others");
+  ASSERT_TRUE(replicate(early_, known));
+  ASSERT_TRUE(replicate(late_, unknown));
+  lose_all_records();
+  ASSERT_TRUE(await(library_->rows().merge({known.song})));
+  EXPECT_TRUE(has_blob(unknown.song.audio));
+  library_->rows().note_synchronized();
+  ASSERT_TRUE(eventually([&] { return await(store().record(known.song.id)).has_value(); }));
+  EXPECT_EQ(**await(store().record(known.song.id)), known);
+  const auto quarantined = folder_.path() / "blobs" / "quarantine" / (unknown.song.audio.text() + ".wav");
+  EXPECT_TRUE(eventually([&] { return std::filesystem::exists(quarantined); }));
+}
+
+TEST_F(LocalSongStoreTest, RepairReusesAFileOnlyIfItIsIntact) {
+  const auto record = record_of(early_, at_second(1));
+  EXPECT_FALSE(await(store().adopt(record)));
+  ASSERT_TRUE(replicate(early_, record));
+  lose_all_records();
+  flip(file_of(early_.size()), 70'000);
+  EXPECT_FALSE(await(store().adopt(record)));
+  flip(file_of(early_.size()), 70'000);
+  ASSERT_TRUE(await(store().adopt(record)));
+  EXPECT_EQ(await(store().read(record.song.id, {0, early_.size()})), early_);
+  ASSERT_TRUE(await(store().remove(record.song.id, record.song.audio)));
+  EXPECT_FALSE(has_blob(record.song.audio));
+}
+
+TEST_F(LocalSongStoreTest, AnAbandonedUploadDeletesOnlyAFileThatItCreated) {
+  ASSERT_TRUE(replicate(early_, record_of(early_, at_second(1))));
+  lose_all_records();
+  for (const auto* audio : {&early_, &late_}) {
+    const auto upload = receive(*audio, Purpose::replica());
+    ASSERT_TRUE(await(upload->prepare(kNever)));
+  }
+  EXPECT_TRUE(has_blob(core::sha256(early_)));
+  EXPECT_FALSE(has_blob(core::sha256(late_)));
+}
+
+TEST_F(LocalSongStoreTest, AnOldDatabaseUndoesNeitherAReplacementNorAHandoff) {
+  const auto other = kadenza::testing::make_wav(880);
+  const auto handed_off = record_of(other, at_second(3), "Handed Off");
+  const auto winner = record_of(early_, at_second(1));
+  ASSERT_TRUE(replicate(late_, record_of(late_, at_second(2))));
+  ASSERT_TRUE(replicate(other, handed_off));
+  close();
+  std::filesystem::copy(folder_.path() / "library.db", folder_.path() / "backup");
+  open();
+  ASSERT_TRUE(replicate(early_, winner, OnConflict::kMerge));
+  ASSERT_TRUE(await(store().remove(handed_off.song.id, handed_off.song.audio)));
+  close();
+  std::filesystem::rename(folder_.path() / "backup", folder_.path() / "library.db");
+  open();
+  EXPECT_EQ(await(store().held(std::nullopt, 10)), std::vector{winner.song});
 }
 
 TEST_F(LocalSongStoreTest, RoomIsSetAsideBeforeTheBytesCome) {

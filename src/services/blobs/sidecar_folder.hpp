@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/error.hpp"
+
+namespace kadenza::services::blobs {
+
+/// Small checksummed files that duplicate rows of library.db (docs/formats/sidecars.md). They are replaced
+/// atomically but not fsynced: the database is the durable copy, and rewrites what a power cut took. Calls
+/// block; the caller serialises the writes of one name. Names come from this program, never from users.
+class SidecarFolder {
+ public:
+  explicit SidecarFolder(std::filesystem::path folder) : folder_(std::move(folder)) {}
+
+  core::Result<void> write(const std::string& name, std::string_view payload) const;
+  /// Empty if the file is missing, unreadable or corrupt.
+  std::optional<std::string> read(const std::string& name) const;
+  /// A missing file is no error.
+  core::Result<void> remove(const std::string& name) const;
+
+  /// The names that are ids, in no order.
+  template <class Id>
+  core::Result<std::vector<Id>> ids() const {
+    KADENZA_TRY(const auto all, names());
+    std::vector<Id> found;
+    for (const auto& name : all) {
+      if (const auto id = Id::parse(name)) found.push_back(*id);
+    }
+    return found;
+  }
+
+ private:
+  core::Result<std::vector<std::string>> names() const;
+  std::filesystem::path path_of(const std::string& name) const;
+
+  std::filesystem::path folder_;
+};
+
+}  // namespace kadenza::services::blobs

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/library/record_writer.hpp"
+
+#include "core/log.hpp"
+#include "services/formats/song_proto.hpp"
+
+namespace kadenza::services::library {
+
+using core::Result;
+
+Result<HeldSong> RecordWriter::store(const core::SongRecord& record, OnConflict on_conflict) {
+  HeldSong held;
+  KADENZA_TRY_VOID(parts_.database.write([&](catalogue::Transaction& transaction) -> Result<void> {
+    KADENZA_TRY(held, put(transaction, record, on_conflict));
+    return {};
+  }));
+  if (!held.added) return held;
+  announce(held.song);
+  const std::lock_guard lock(sidecar_mutex_);
+  if (const auto written = write_sidecar(held.song.id); !written)
+    core::log::warn("song {} has no sidecar until the next check: {}", held.song.id.text(),
+                    written.error().detail);
+  return held;
+}
+
+Result<HeldSong> RecordWriter::put(catalogue::Transaction& transaction, const core::SongRecord& record,
+                                   OnConflict on_conflict) {
+  const auto& song = record.song;
+  KADENZA_TRY(auto there, parts_.records.get(transaction, song.id));
+  if (there && stays(there->song, song, on_conflict)) return HeldSong{std::move(there->song), false};
+
+  KADENZA_TRY(auto rows, parts_.catalogue.merge(transaction, std::span(&song, 1)));
+  auto stored = record;
+  if (!rows.stale.empty()) {
+    stored.song = std::move(rows.stale.front());
+    if (stored.song.audio != song.audio) return HeldSong{std::move(stored.song), false};
+  }
+  if (there && there->song.audio == song.audio) {
+    KADENZA_TRY_VOID(parts_.records.remove(transaction, song.id, song.audio));
+  } else if (there) {
+    KADENZA_TRY_VOID(parts_.records.supersede(transaction, song.id, there->song.audio, song.audio,
+                                              parts_.clock.wall_now()));
+  }
+  KADENZA_TRY_VOID(parts_.records.put_if_absent(transaction, stored));
+  return HeldSong{std::move(stored.song), true};
+}
+
+void RecordWriter::announce(const core::Song& song) {
+  parts_.references.note_recorded(song);
+  parts_.on_stored(song);
+}
+
+/// Reads the record again, because writers of one song may get here in another order than they committed.
+Result<void> RecordWriter::write_sidecar(const core::SongId& id) {
+  KADENZA_TRY(const auto record, parts_.records.get(id));
+  if (!record) return {};
+  return parts_.sidecars.write(*record);
+}
+
+Result<void> RecordWriter::remove(const core::SongId& id, const core::Digest& audio) {
+  const std::lock_guard lock(sidecar_mutex_);
+  std::vector<core::Digest> released;
+  KADENZA_TRY_VOID(parts_.database.write([&](catalogue::Transaction& transaction) -> Result<void> {
+    KADENZA_TRY(released, parts_.records.remove(transaction, id, audio));
+    return parts_.sidecars.remove(id);
+  }));
+  // After a failure or a crash here, the file is adopted and handed off again.
+  for (const auto& digest : released) (void)parts_.references.remove_if_unused(digest);
+  return {};
+}
+
+Result<std::optional<core::Song>> RecordWriter::restore(catalogue::Transaction& transaction,
+                                                        const core::SongRecord& record) {
+  if (formats::has_all_chunks(record) && parts_.blobs.contains(record.song.audio)) {
+    KADENZA_TRY(auto held, put(transaction, record, OnConflict::kMerge));
+    if (held.added) return std::move(held.song);
+  } else if (!parts_.catalogue.song(record.song.id)) {
+    // The row alone keeps id and tags, and lets the file be adopted whenever it is there.
+    KADENZA_TRY_VOID(parts_.catalogue.merge(transaction, std::span(&record.song, 1)));
+  }
+  return std::nullopt;
+}
+
+Result<std::size_t> RecordWriter::reconcile(std::span<const core::SongId> ids) {
+  const std::lock_guard lock(sidecar_mutex_);
+  std::vector<core::SongRecord> found;
+  std::vector<BlobReferences::Pin> pins;
+  for (const auto& id : ids) {
+    auto record = parts_.sidecars.read(id);
+    if (!record) continue;
+    pins.emplace_back(parts_.references, record->song.audio);
+    if (record->song.cover) pins.emplace_back(parts_.references, *record->song.cover);
+    found.push_back(std::move(*record));
+  }
+  std::vector<core::Song> restored;
+  KADENZA_TRY_VOID(parts_.database.write([&](catalogue::Transaction& transaction) -> Result<void> {
+    for (const auto& record : found) {
+      KADENZA_TRY(auto song, restore(transaction, record));
+      if (song) restored.push_back(std::move(*song));
+    }
+    return {};
+  }));
+  for (const auto& song : restored) announce(song);
+  for (const auto& id : ids) KADENZA_TRY_VOID(write_sidecar(id));
+  return restored.size();
+}
+
+}  // namespace kadenza::services::library

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <filesystem>
+#include <stop_token>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <boost/asio/io_context.hpp>
+
+#include "services/library/record_writer.hpp"
+#include "services/media/media_service.hpp"
+
+namespace kadenza::services::library {
+
+/// Adopts or quarantines stored files that no record names (docs/recovery.md). Never deletes. Calls block.
+class Orphans {
+ public:
+  /// All of it must outlive the object.
+  struct Parts {
+    blobs::BlobStore& blobs;
+    BlobReferences& references;
+    const catalogue::Catalogue& catalogue;
+    RecordWriter& writer;
+    media::MediaService& media;
+    const core::Clock& clock;
+  };
+  explicit Orphans(Parts parts) : parts_(parts) {}
+
+  /// Stores `record`, with the chunk hashes of the file, if its audio is here and intact. Thread-safe.
+  core::Result<bool> adopt(core::SongRecord record);
+
+  /// Adopts the files that a catalogue row names. If the catalogue is complete, the others are adopted under
+  /// their own tags or quarantined. Returns those to try again later. One caller at a time.
+  std::vector<core::Digest> settle(const std::vector<core::Digest>& files, bool catalogue_complete,
+                                   const std::stop_token& stop);
+
+ private:
+  core::Result<bool> adopt_by_row(const core::Digest& digest);
+  core::Result<bool> adopt_by_tags(const core::Digest& digest, core::WallTime modified);
+  core::Result<bool> quarantine(const core::Digest& digest, std::string_view extension,
+                                std::string_view reason);
+
+  const Parts parts_;
+  boost::asio::io_context probes_;
+};
+
+}  // namespace kadenza::services::library
