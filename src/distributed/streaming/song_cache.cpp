@@ -9,6 +9,7 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 namespace kadenza::distributed::streaming {
@@ -17,6 +18,7 @@ namespace {
 /// What stays free: this part of the disk, but not more than so many bytes.
 constexpr std::uint64_t kReservedPart = 16;
 constexpr std::uint64_t kReservedMax = 256 << 20;
+constexpr rlim_t kDescriptorShare = 8;
 
 }  // namespace
 
@@ -64,6 +66,9 @@ core::Result<std::unique_ptr<SongCache>> SongCache::open(Options options) {
   if (error) {
     return core::fail(core::Errc::kInternal, fmt::format("cannot create the folder {}: {}",
                                                          options.folder.string(), error.message()));
+  }
+  if (rlimit limit{}; ::getrlimit(RLIMIT_NOFILE, &limit) == 0) {
+    options.songs_max = std::min<std::size_t>(options.songs_max, limit.rlim_cur / kDescriptorShare);
   }
   return std::unique_ptr<SongCache>(new SongCache(std::move(options)));
 }

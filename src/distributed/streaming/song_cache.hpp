@@ -61,7 +61,8 @@ class SongCache {
   struct Options {
     std::filesystem::path folder;  ///< its content is removed
     std::uint64_t capacity_bytes = 1 << 30;
-    std::size_t songs_max = 1024;  ///< each holds a descriptor, however little of it was played
+    /// Each holds a descriptor, so open() lowers this to an eighth of the process's limit.
+    std::size_t songs_max = 1024;
     /// How full the disk is.
     std::function<std::filesystem::space_info(const std::filesystem::path&, std::error_code&)> space =
         [](const std::filesystem::path& path, std::error_code& error) {

@@ -9,6 +9,7 @@
 
 #include <boost/asio/thread_pool.hpp>
 #include <gtest/gtest.h>
+#include <sys/resource.h>
 
 #include "core/random.hpp"
 #include "core/sha256.hpp"
@@ -455,6 +456,18 @@ TEST_F(RemoteSongsTest, SongsOfWhichLittleWasPlayedLeaveTheCacheBeforeDescriptor
   EXPECT_TRUE((*cache)->find(ids[1]));
   EXPECT_TRUE((*cache)->find(ids[2]));
   EXPECT_EQ((*cache)->used_bytes(), 2 * core::kChunkBytes);
+}
+
+TEST_F(RemoteSongsTest, TheCacheTakesAnEighthOfTheDescriptorLimit) {
+  rlimit original{};
+  ASSERT_EQ(::getrlimit(RLIMIT_NOFILE, &original), 0);
+  const rlimit low{64, original.rlim_max};
+  ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &low), 0);
+  auto cache = SongCache::open({.folder = folder.path() / "cache"});
+  ASSERT_EQ(::setrlimit(RLIMIT_NOFILE, &original), 0);
+  ASSERT_TRUE(cache);
+  for (int i = 0; i < 12; ++i) cache_chunk(**cache, i);
+  EXPECT_EQ((*cache)->used_bytes(), 8 * core::kChunkBytes);
 }
 
 TEST_F(RemoteSongsTest, TheCacheGivesWayWhenTheDiskFills) {
