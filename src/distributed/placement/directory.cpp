@@ -140,6 +140,7 @@ void Directory::note_missing(const kademlia::Key& key, const std::vector<Found>&
   const auto radius = found.size() < options_.candidates ? kademlia::Distance::max()
                                                          : kademlia::distance(found.back().contact.id, key);
   for (auto& [id, member] : members_) {
+    if (member.answered > now - options_.fresh) continue;  // a busy link loses datagrams first
     if (member.heard != now && kademlia::distance(id, key) < radius) set_silent(member);
   }
 }
@@ -239,7 +240,15 @@ std::optional<kademlia::Contact> Directory::contact(const core::NodeId& id) cons
 
 void Directory::answered(const kademlia::Contact& contact) {
   const std::lock_guard lock(mutex_);
-  set_heard(heard(contact, clock_.now()));
+  auto& member = heard(contact, clock_.now());
+  member.answered = member.heard;
+  set_heard(member);
+}
+
+void Directory::timed_out(const core::NodeId& id, core::Instant began) {
+  const std::lock_guard lock(mutex_);
+  const auto found = members_.find(id);
+  if (found != members_.end() && found->second.answered <= began) set_silent(found->second);
 }
 
 void Directory::failed(const core::NodeId& id) {

@@ -84,6 +84,8 @@ class Directory : public std::enable_shared_from_this<Directory> {
   void answered(const kademlia::Contact& member);
   /// It was not: nobody there, somebody else there, or not in time.
   void failed(const core::NodeId& member);
+  /// A call made at `began` timed out. A member that has answered another one since is busy, not silent.
+  void timed_out(const core::NodeId& member, core::Instant began);
   /// The member's own word that it leaves, or stays after all. Holds until it is forgotten.
   void note_leaving(const core::NodeId& member, bool leaving);
   /// Whether this node leaves: from then on it is nobody's holder in its own eyes.
@@ -101,6 +103,7 @@ class Directory : public std::enable_shared_from_this<Directory> {
 
     kademlia::Contact contact;
     core::Instant heard{};
+    core::Instant answered = core::Instant::min();  ///< a call, not a lookup
     std::optional<core::Instant> failing_since;
     std::optional<core::Duration> round_trip;
     bool leaving = false;

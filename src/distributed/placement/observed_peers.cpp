@@ -11,10 +11,13 @@ core::Task<peers::Answer> ObservedPeers::call(kademlia::Contact to, std::string_
                                               std::string request, core::Deadline deadline) {
   // Who was given no time cannot be blamed for saying nothing.
   if (deadline <= clock_.now()) co_return core::fail(Errc::kDeadlineExceeded);
+  const auto began = clock_.now();
   auto answer = co_await calls_.call(to, path, std::move(request), deadline);
   if (answer || answer.error().answered) {
     directory_.answered(to);
-  } else if (answer.error().code == Errc::kUnavailable || answer.error().code == Errc::kDeadlineExceeded) {
+  } else if (answer.error().code == Errc::kDeadlineExceeded) {
+    directory_.timed_out(to.id, began);
+  } else if (answer.error().code == Errc::kUnavailable) {
     directory_.failed(to.id);
   }
   co_return answer;

@@ -50,6 +50,8 @@ class Channel : public std::enable_shared_from_this<Channel> {
   bool closed() const noexcept { return closed_; }
   Socket& socket() noexcept { return socket_; }
   TimePoint last_received() const noexcept { return last_received_; }
+  /// Bytes that wait for space in the socket.
+  std::size_t unsent() const noexcept { return sending_.size() - sent_; }
   /// Since when the other side has not taken what we send; none when nothing waits.
   std::optional<TimePoint> stalled_since() const noexcept { return waiting_since_; }
 

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "core/await_tuple.hpp"
+#include "distributed/rpc/tcp_state.hpp"
 #include "distributed/rpc/udp_socket.hpp"
 
 namespace kadenza::distributed::rpc {
@@ -14,6 +15,10 @@ using core::Errc;
 using core::fail;
 
 namespace {
+
+/// On a congested link a PING or its answer may need retransmissions, each after twice the time.
+constexpr int kPingRoundTrips = 7;
+constexpr std::chrono::microseconds kPingTimeoutMax = std::chrono::seconds(30);
 
 http2::Session::Limits client_limits() {
   return {.message_bytes = peers::kMessageBytesMax,
@@ -110,10 +115,19 @@ void ClientConnection::ask_whether_alive(TimePoint now) {
   if (calls_.empty()) return;
   if (!asked_ && now - std::max(last_received(), waiting_since_) > times_.quiet) {
     asked_ = now;
+    const auto state = tcp_state(socket().native_handle());
+    acknowledged_ = state.acknowledged;
+    ping_offset_ = state.acknowledged + state.queued + unsent();
     session_->ping();
     return flush();
   }
-  if (asked_ && now - *asked_ > times_.answer) close({Errc::kUnavailable, "the other node does not react"});
+  if (!asked_) return;
+  const auto state = tcp_state(socket().native_handle());
+  // The PING is still queued behind data that is moving.
+  if (acknowledged_ < std::min(state.acknowledged, ping_offset_)) asked_ = now;
+  acknowledged_ = state.acknowledged;
+  const auto timeout = std::min(kPingRoundTrips * state.round_trip, kPingTimeoutMax);
+  if (now - *asked_ > times_.answer + timeout) close({Errc::kUnavailable, "the other node does not react"});
 }
 
 }  // namespace kadenza::distributed::rpc

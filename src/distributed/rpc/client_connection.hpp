@@ -60,6 +60,8 @@ class ClientConnection final : public Channel, private http2::ClientSession::Lis
   TimePoint last_call_;
   TimePoint waiting_since_;         ///< for any reply
   std::optional<TimePoint> asked_;  ///< whether it is alive
+  std::uint64_t ping_offset_ = 0;   ///< bytes of the TCP stream before that PING
+  std::uint64_t acknowledged_ = 0;  ///< of them
   bool open_ = false;               ///< open() has succeeded
   bool proven_ = false;
 };

@@ -17,7 +17,7 @@
 namespace kadenza::distributed::rpc {
 
 struct PeerTimes {
-  std::chrono::milliseconds connect{2'000};  ///< TCP and TLS together
+  std::chrono::milliseconds connect{5'000};  ///< TCP and TLS together
   std::chrono::milliseconds idle{120'000};   ///< without a call, until a connection is closed
   std::chrono::milliseconds quiet{
       1'000};  ///< without a byte while a call waits, until we ask: are you there?

@@ -70,6 +70,26 @@ TEST_F(ObservedPeersTest, WhoIsNotReachedOrSaysNothingIsSilent) {
   EXPECT_TRUE(silent_after(core::fail(Errc::kDeadlineExceeded)));
 }
 
+TEST_F(ObservedPeersTest, AMemberThatAnswersOtherCallsIsBusyNotSilent) {
+  const auto began = clock_.now();
+  engine_.run_for(1s);
+  directory_->answered(member_);
+  directory_->timed_out(member_.id, began);
+  EXPECT_FALSE(directory_->members().at(0).silent);
+}
+
+TEST_F(ObservedPeersTest, ALookupThatMissesAMemberCountsOnlyWithoutRecentReplies) {
+  const auto silent_after_lookup = [this](core::Duration pause) {
+    engine_.run_for(pause);
+    core::spawn(coroutines_.context().get_executor(), directory_->renew({}, core::Deadline::max()));
+    engine_.run_for(1ms);
+    return directory_->members().at(0).silent;
+  };
+  directory_->answered(member_);
+  EXPECT_FALSE(silent_after_lookup(1s));
+  EXPECT_TRUE(silent_after_lookup(30s));
+}
+
 TEST_F(ObservedPeersTest, NobodyIsBlamedForWhatTheCallerDid) {
   EXPECT_FALSE(silent_after(core::fail(Errc::kCancelled)));
   EXPECT_FALSE(silent_after(core::fail(Errc::kTooLarge))) << "a request that was never sent";
