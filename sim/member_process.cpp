@@ -162,7 +162,6 @@ MemberProcess::MemberProcess(Parts parts)
                .settings = parts_.settings,
                .grace = parts_.grace,
                .repair = parts_.repair,
-               .forwarding = {.beginning_bytes = kUploadPiece, .rest_bytes = kUploadPiece},
                .is_member = [this](const core::NodeId& id) { return enrolled_.is_member(id); },
                .enrolled = [this] { return enrolled_.count(); },
                .on_round = {}}) {

@@ -58,6 +58,7 @@ class Network {
   void cut(std::uint8_t from, std::uint8_t to) { cut_[from][to] = true; }
   void heal() { cut_ = {}; }
 
+  void set_place(HostId host, Place place) { hosts_[host].place = place; }
   void set_line(HostId host, Line line) { hosts_[host].line = line; }
   const Line& line(HostId host) const { return hosts_[host].line; }
   /// How long until the last of so many bytes, which `from` has for `to` now, has passed both lines. They get

@@ -39,8 +39,8 @@ class PeerNetwork {
 
   /// `handlers` must outlive the process.
   void start(HostId host, const distributed::peers::Handlers& handlers) {
-    calls_.start(host, [this, &handlers](HostId from, Message request) {
-      return serve(handlers, from, std::move(request));
+    calls_.start(host, [this, &handlers, host](HostId from, Message request) {
+      return serve(handlers, host, from, std::move(request));
     });
   }
   void crash(HostId host) { calls_.crash(host); }
@@ -64,6 +64,8 @@ class PeerNetwork {
     std::uint64_t bytes = 0;
   };
   const std::map<std::string, Traffic, std::less<>>& traffic() const { return traffic_; }
+  /// Bytes of the replies that the host has sent, whether they arrived or not.
+  std::uint64_t served_bytes(HostId host) { return served_[host]; }
 
  private:
   struct Message {
@@ -106,7 +108,7 @@ class PeerNetwork {
     HostId host_;
   };
 
-  core::Task<core::Result<Said>> serve(const distributed::peers::Handlers& handlers, HostId from,
+  core::Task<core::Result<Said>> serve(const distributed::peers::Handlers& handlers, HostId host, HostId from,
                                        Message message) {
     const auto* handler = handlers.find(message.path);
     if (!handler) {
@@ -114,6 +116,7 @@ class PeerNetwork {
     }
     auto serving = (*handler)({ids_.at(from), message.deadline}, std::move(message.body));
     auto answer = co_await std::move(serving);
+    if (answer) served_[host] += answer->size();
     co_return Said{std::move(answer)};
   }
 
@@ -122,6 +125,7 @@ class PeerNetwork {
   std::map<core::NodeId, HostId> hosts_;
   std::map<HostId, core::NodeId> ids_;
   std::map<std::string, Traffic, std::less<>> traffic_;
+  std::map<HostId, std::uint64_t> served_;
 };
 
 }  // namespace kadenza::sim

@@ -6,10 +6,10 @@
 
 namespace kadenza::core {
 
-/// How long a file may take from one node to another, at worst: at 100 kB/s, over the line of a home that
-/// several uploads share.
+/// A backstop for callers that wait for a copy between nodes. Copies fail on lack of progress long before it;
+/// one that moves does not reach it, even among 80 uploads that share 0.5 Mbit/s.
 constexpr std::chrono::microseconds copying_time(std::uint64_t bytes) {
-  return std::chrono::microseconds(bytes * 10);
+  return std::chrono::milliseconds(bytes * 2);
 }
 
 }  // namespace kadenza::core

@@ -62,7 +62,6 @@ Member::Member(Parts parts)
                                          .timers = parts_.timers,
                                          .executor = parts_.executor,
                                          .settings = parts_.settings,
-                                         .forwarding = parts_.forwarding,
                                          .enrolled = parts_.enrolled,
                                          .announce =
                                              [this](core::Song song, core::Deadline deadline) {

@@ -62,7 +62,6 @@ class Member {
     cluster::Settings settings;
     core::Duration grace = std::chrono::minutes(15);  ///< until a silent node's copies are made again
     repair::SongRepair::Options repair = {};
-    replication::ForwardingOptions forwarding = {};
     std::function<bool(const core::NodeId&)> is_member;
     std::function<std::size_t()> enrolled;  ///< members of the cluster, this one included
     /// Runs after each look at the members, about once a second, counted from 0; none: nothing more is done.

@@ -20,7 +20,7 @@ using core::Task;
 namespace {
 
 constexpr auto kAskTimeout = std::chrono::seconds(2);
-constexpr auto kPieceTimeout = std::chrono::seconds(10);
+constexpr auto kPieceTimeout = std::chrono::seconds(30);
 constexpr auto kLook = std::chrono::seconds(1);
 
 }  // namespace

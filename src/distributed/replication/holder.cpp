@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include <boost/asio/experimental/awaitable_operators.hpp>
+#include <boost/asio/this_coro.hpp>
 #include <fmt/format.h>
 
 #include "core/blocking.hpp"
@@ -28,6 +30,8 @@ namespace {
 
 /// Between two looks at a song that another call is storing.
 constexpr auto kStoringPause = std::chrono::milliseconds(20);
+/// A copy of other audio for the same song may be left over from a dead uploader; the caller moves on.
+constexpr auto kOtherAudioTimeout = std::chrono::seconds(2);
 
 Result<kademlia::Contact> source_from(const std::string& bytes) {
   const auto contact = kademlia::Contact::from_field(bytes);
@@ -70,6 +74,37 @@ Result<core::ByteRange> inside(core::ByteRange range, std::uint64_t size) {
   return core::ByteRange{range.offset, std::min(range.length, size - range.offset)};
 }
 
+v1::CoverReply cover_reply(const core::Image& image, const v1::CoverRequest& request) {
+  const auto size = image.bytes.size();
+  const auto offset = std::min<std::uint64_t>(request.offset(), size);
+  const auto length = std::min<std::uint64_t>(request.length() == 0 ? size : request.length(), size - offset);
+  v1::CoverReply reply;
+  reply.set_content_type(image.content_type);
+  reply.set_image(std::string(reinterpret_cast<const char*>(image.bytes.data()) + offset, length));
+  reply.set_more(offset + length < size);
+  return reply;
+}
+
+/// A hint from older nodes, which follow it with a Store whatever comes of it.
+core::Task<Result<v1::ReceiveReply>> serve_receive(v1::ReceiveRequest request) {
+  if (request.size() == 0) co_return core::fail(Errc::kInvalidArgument, "an upload has a size");
+  if (const auto source = source_from(request.source()); !source) co_return std::unexpected(source.error());
+  co_return v1::ReceiveReply();
+}
+
+core::Task<Result<HeldSong>> pull_and_commit(Puller& puller, Transfer& transfer,
+                                             const core::SongRecord& record,
+                                             const std::vector<kademlia::Contact>& sources,
+                                             OnConflict on_conflict) {
+  using boost::asio::experimental::awaitable_operators::operator&&;
+  auto both = puller.cover(sources) && puller.audio(sources);
+  auto [cover, audio] = co_await std::move(both);
+  if (!audio) co_return std::unexpected(std::move(audio).error());
+  if (!cover) co_return std::unexpected(std::move(cover).error());
+  transfer.writable = false;
+  co_return co_await transfer.file->commit(record, std::move(*cover), on_conflict, core::Deadline::max());
+}
+
 }  // namespace
 
 /// The right to store a song: one call at a time has it.
@@ -104,10 +139,10 @@ void Holder::add_methods(peers::Handlers& handlers) {
   handlers.add<v1::ClaimRequest>([this](Caller, v1::ClaimRequest r) { return serve_claim(std::move(r)); });
   handlers.add<v1::StoreRequest>(
       [this](Caller caller, v1::StoreRequest r) { return serve_store(caller, std::move(r)); });
-  handlers.add<v1::ReceiveRequest>(
-      [this](Caller caller, v1::ReceiveRequest r) { return serve_receive(caller, std::move(r)); });
-  handlers.add<v1::ReadRequest>(
-      [this](Caller caller, v1::ReadRequest r) { return serve_read(caller, std::move(r)); });
+  handlers.add<v1::ProgressRequest>(
+      [this](Caller, v1::ProgressRequest r) { return serve_progress(std::move(r)); });
+  handlers.add<v1::ReceiveRequest>([](Caller, v1::ReceiveRequest r) { return serve_receive(std::move(r)); });
+  handlers.add<v1::ReadRequest>([this](Caller, v1::ReadRequest r) { return serve_read(std::move(r)); });
   handlers.add<v1::CoverRequest>([this](Caller, v1::CoverRequest r) { return serve_cover(std::move(r)); });
   handlers.add<v1::FactsRequest>([this](Caller, v1::FactsRequest r) { return serve_facts(std::move(r)); });
 }
@@ -142,6 +177,7 @@ core::Task<Result<HeldSong>> Holder::store(core::SongRecord record, std::vector<
   const auto& song = record.song;
   KADENZA_CO_TRY_VOID(check_time(song.first_stored));
   Storing storing(*this, song.id);
+  auto give_up = parts_.clock.now() + kOtherAudioTimeout;
   while (true) {
     const auto held = co_await parts_.store.record(song.id);
     if (held && services::library::stays((*held)->song, song, on_conflict))
@@ -152,7 +188,8 @@ core::Task<Result<HeldSong>> Holder::store(core::SongRecord record, std::vector<
     if (begun == Storing::Begin::kTooMany) {
       co_return core::fail(Errc::kTooManyRequests, "this node is storing as many songs as it can");
     }
-    KADENZA_CO_TRY_VOID(co_await wait_for_another(deadline));
+    if (transfers_.received(song.audio)) give_up = deadline;
+    KADENZA_CO_TRY_VOID(co_await wait_for_another(std::min(deadline, give_up)));
   }
   auto stored = co_await copy(record, std::move(sources), on_conflict, deadline, through);
   if (stored) claims_.release(song.id, upload_of(song));
@@ -190,20 +227,32 @@ core::Task<Result<void>> Holder::mend(core::SongRecord record, std::vector<kadem
 core::Task<Result<HeldSong>> Holder::copy(const core::SongRecord& record,
                                           std::vector<kademlia::Contact> sources, OnConflict on_conflict,
                                           core::Deadline deadline, RemoteReplicas& through) {
-  if (const auto early = co_await early_copies_.take(record.song.audio)) {
-    auto cover = co_await pull_cover(through, record.song, sources, deadline);
-    if (!cover) co_return std::unexpected(std::move(cover).error());
-    auto stored = co_await early->commit(record, std::move(*cover), on_conflict, deadline);
-    if (stored || stored.error().code != Errc::kCorrupted) co_return stored;
+  const auto executor = co_await boost::asio::this_coro::executor;
+  const auto transfer = transfers_.begin(record.song.audio);
+  if (!transfer->file) {
+    KADENZA_CO_TRY(transfer->file, co_await allocate(record.song.size, deadline));
   }
+  Puller puller(through, parts_.clock, parts_.timers, record, *transfer);
+  try {
+    auto stored = co_await pull_and_commit(puller, *transfer, record, sources, on_conflict);
+    if (!stored) transfers_.suspend(transfer, executor);
+    co_return stored;
+  } catch (const boost::asio::multiple_exceptions& both) {  // audio and cover were cancelled
+    transfers_.suspend(transfer, executor);
+    std::rethrow_exception(both.first_exception());
+  } catch (const boost::system::system_error&) {  // cancelled, as when the caller's connection breaks
+    transfers_.suspend(transfer, executor);
+    throw;
+  }
+}
+
+core::Task<Result<std::unique_ptr<services::library::IncomingSong>>> Holder::allocate(
+    std::uint64_t size, core::Deadline deadline) {
   using Purpose = services::library::SongStore::Purpose;
-  auto incoming = co_await parts_.store.receive(record.song.size, Purpose::replica(), deadline);
-  if (!incoming) co_return std::unexpected(std::move(incoming).error());
-  auto pulled = co_await pull_audio(through, record, sources, **incoming, deadline);
-  if (!pulled) co_return std::unexpected(std::move(pulled).error());
-  auto cover = co_await pull_cover(through, record.song, std::move(sources), deadline);
-  if (!cover) co_return std::unexpected(std::move(cover).error());
-  co_return co_await (*incoming)->commit(record, std::move(*cover), on_conflict, deadline);
+  while (true) {
+    auto file = co_await parts_.store.receive(size, Purpose::replica(), deadline);
+    if (file || file.error().code != Errc::kNoSpace || !transfers_.discard_suspended()) co_return file;
+  }
 }
 
 std::size_t Holder::stores_under_way() const {
@@ -241,10 +290,6 @@ core::Task<Result<v1::StoreReply>> Holder::serve_store(peers::Caller caller, v1:
   KADENZA_CO_TRY(auto record, messages::record_from(request.record()));
   KADENZA_CO_TRY(auto sources, sources_from(request));
   locate(sources);
-  if (!request.upload().empty()) {
-    KADENZA_CO_TRY(const auto upload, messages::id_from<core::Digest>(request.upload()));
-    early_copies_.identify(upload, record.song.audio);
-  }
   const auto held = co_await store(record, sources, OnConflict::kKeep, caller.deadline);
   if (!held) co_return std::unexpected(held.error());
   if (!held->added && held->song.audio == record.song.audio) {
@@ -257,12 +302,12 @@ core::Task<Result<v1::StoreReply>> Holder::serve_store(peers::Caller caller, v1:
 }
 
 /// What somebody uploads again may be the last whole copy: who holds the song looks at its own first. That
-/// takes a while; the entry node, which would turn to another one, sees by what is read from it that somebody
-/// is at it.
+/// takes a while; an older entry node, which would turn to another one, sees by what is read from it that
+/// somebody is at it.
 core::Task<Result<void>> Holder::make_whole(core::SongRecord record, std::vector<kademlia::Contact> sources,
                                             core::Deadline deadline) {
   if (!sources.empty()) {
-    const core::ByteRange beginning{0, std::min<std::uint64_t>(record.song.size, core::kChunkBytes)};
+    const core::ByteRange beginning{0, 1};
     (void)co_await parts_.replicas.read_audio(sources.front(), record.song, beginning, deadline);
   }
   const bool whole =
@@ -271,20 +316,14 @@ core::Task<Result<void>> Holder::make_whole(core::SongRecord record, std::vector
   co_return co_await mend(std::move(record), std::move(sources), deadline, parts_.replicas);
 }
 
-core::Task<Result<v1::ReceiveReply>> Holder::serve_receive(peers::Caller caller, v1::ReceiveRequest request) {
-  if (parts_.directory && parts_.directory->is_leaving()) {
-    co_return core::fail(Errc::kUnavailable, "this node is about to leave; it stores nothing more");
-  }
-  KADENZA_CO_TRY(const auto upload, messages::id_from<core::Digest>(request.upload()));
-  if (request.size() == 0) co_return core::fail(Errc::kInvalidArgument, "an upload has a size");
-  KADENZA_CO_TRY(const auto source, source_from(request.source()));
-  std::vector<kademlia::Contact> sources{source};
-  locate(sources);
-  KADENZA_CO_TRY_VOID(co_await early_copies_.keep(upload, request.size(), sources.front(), caller.deadline));
-  co_return v1::ReceiveReply();
+core::Task<Result<v1::ProgressReply>> Holder::serve_progress(v1::ProgressRequest request) {
+  KADENZA_CO_TRY(const auto audio, messages::id_from<core::Digest>(request.audio()));
+  v1::ProgressReply reply;
+  reply.set_received(transfers_.received(audio).value_or(0));
+  co_return reply;
 }
 
-core::Task<Result<v1::ReadReply>> Holder::serve_read(peers::Caller caller, v1::ReadRequest request) {
+core::Task<Result<v1::ReadReply>> Holder::serve_read(v1::ReadRequest request) {
   KADENZA_CO_TRY(const auto id, messages::id_from<core::SongId>(request.song()));
   KADENZA_CO_TRY(const auto audio, audio_from(request.audio()));
   if (request.length() == 0 || request.length() > peers::kPieceBytes) {
@@ -294,17 +333,11 @@ core::Task<Result<v1::ReadReply>> Holder::serve_read(peers::Caller caller, v1::R
   core::ByteRange range{request.offset(), request.length()};
   // An offer's record has no time yet.
   const auto offer = audio && !request.with_record() ? parts_.offers.find(*audio) : nullptr;
-  if (offer) {
-    KADENZA_CO_TRY(range, inside(range, offer->record.song.size));
-    if (offer->arrival) {
-      KADENZA_CO_TRY_VOID(co_await offer->arrival->until(range.offset + range.length));
-    }
-  }
   const ServedTime::Call call(served_, !request.background());
   v1::ReadReply reply;
   reply.set_load(served_.under_way());
   if (offer) {
-    offer->readers->note(caller.id, parts_.clock.now());
+    KADENZA_CO_TRY(range, inside(range, offer->record.song.size));
     const auto bytes = co_await offer->bytes->read(range);
     if (!bytes) co_return std::unexpected(bytes.error());
     reply.set_bytes(text_of(*bytes));
@@ -354,18 +387,13 @@ core::Task<Result<std::vector<std::uint8_t>>> Holder::read_cached(core::SongId i
 core::Task<Result<v1::CoverReply>> Holder::serve_cover(v1::CoverRequest request) {
   KADENZA_CO_TRY(const auto id, messages::id_from<core::SongId>(request.song()));
   KADENZA_CO_TRY(const auto audio, audio_from(request.audio()));
-  v1::CoverReply reply;
   if (const auto offer = audio ? parts_.offers.find(*audio) : nullptr) {
     if (!offer->cover) co_return core::fail(Errc::kNotFound, "this song has no cover");
-    reply.set_content_type(offer->cover->content_type);
-    reply.set_image(text_of(offer->cover->bytes));
-    co_return reply;
+    co_return cover_reply(*offer->cover, request);
   }
   const auto image = co_await parts_.store.cover_of(id);
   if (!image) co_return std::unexpected(image.error());
-  reply.set_content_type(image->content_type);
-  reply.set_image(text_of(image->bytes));
-  co_return reply;
+  co_return cover_reply(*image, request);
 }
 
 core::Task<Result<v1::FactsReply>> Holder::serve_facts(v1::FactsRequest request) {

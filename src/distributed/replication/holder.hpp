@@ -17,10 +17,10 @@
 #include "distributed/kademlia/contact.hpp"
 #include "distributed/peers/handlers.hpp"
 #include "distributed/replication/claims.hpp"
-#include "distributed/replication/early_copies.hpp"
 #include "distributed/replication/offers.hpp"
 #include "distributed/replication/remote_replicas.hpp"
 #include "distributed/replication/served_time.hpp"
+#include "distributed/replication/transfers.hpp"
 #include "services/library/song_store.hpp"
 
 namespace kadenza::v1 {
@@ -30,10 +30,10 @@ class CoverReply;
 class CoverRequest;
 class FactsReply;
 class FactsRequest;
+class ProgressReply;
+class ProgressRequest;
 class ReadReply;
 class ReadRequest;
-class ReceiveReply;
-class ReceiveRequest;
 class StoreReply;
 class StoreRequest;
 }  // namespace kadenza::v1
@@ -77,7 +77,7 @@ class Holder {
       : parts_(std::move(parts)),
         claims_(parts_.clock),
         served_(parts_.clock),
-        early_copies_(parts_.store, parts_.replicas) {}
+        transfers_(parts_.clock, parts_.timers) {}
 
   void add_methods(peers::Handlers& handlers);
 
@@ -88,7 +88,8 @@ class Holder {
   core::Result<void> check_time(core::WallTime first_stored) const;
 
   /// Copies the song from `sources` and becomes a holder; when it is one, or another call is making it one,
-  /// that is all. Yes means durable.
+  /// that is all. Yes means durable. `deadline` limits the wait for the copy to start; the copy fails only
+  /// when it stalls or is cancelled, and a retry resumes it.
   core::Task<core::Result<services::library::HeldSong>> store(core::SongRecord record,
                                                               std::vector<kademlia::Contact> sources,
                                                               services::library::OnConflict on_conflict,
@@ -121,12 +122,14 @@ class Holder {
                                                              services::library::OnConflict on_conflict,
                                                              core::Deadline deadline,
                                                              RemoteReplicas& through);
+  core::Task<core::Result<std::unique_ptr<services::library::IncomingSong>>> allocate(
+      std::uint64_t size, core::Deadline deadline);
   core::Task<core::Result<void>> make_whole(core::SongRecord record, std::vector<kademlia::Contact> sources,
                                             core::Deadline deadline);
   core::Task<core::Result<v1::ClaimReply>> serve_claim(v1::ClaimRequest request);
   core::Task<core::Result<v1::StoreReply>> serve_store(peers::Caller caller, v1::StoreRequest request);
-  core::Task<core::Result<v1::ReceiveReply>> serve_receive(peers::Caller caller, v1::ReceiveRequest request);
-  core::Task<core::Result<v1::ReadReply>> serve_read(peers::Caller caller, v1::ReadRequest request);
+  core::Task<core::Result<v1::ProgressReply>> serve_progress(v1::ProgressRequest request);
+  core::Task<core::Result<v1::ReadReply>> serve_read(v1::ReadRequest request);
   core::Task<core::Result<v1::CoverReply>> serve_cover(v1::CoverRequest request);
   core::Task<core::Result<v1::FactsReply>> serve_facts(v1::FactsRequest request);
   core::Task<core::Result<std::vector<std::uint8_t>>> read_cached(core::SongId id, core::ByteRange range,
@@ -135,7 +138,7 @@ class Holder {
   const Parts parts_;
   Claims claims_;
   ServedTime served_;
-  EarlyCopies early_copies_;
+  Transfers transfers_;
   mutable std::mutex mutex_;  // guards the one below
   std::set<core::SongId> storing_;
 };

@@ -6,6 +6,7 @@
 
 KADENZA_METHOD(kadenza::v1::ClaimRequest, kadenza::v1::ClaimReply, "/kadenza.v1.Replicas/Claim");
 KADENZA_METHOD(kadenza::v1::StoreRequest, kadenza::v1::StoreReply, "/kadenza.v1.Replicas/Store");
+KADENZA_METHOD(kadenza::v1::ProgressRequest, kadenza::v1::ProgressReply, "/kadenza.v1.Replicas/Progress");
 KADENZA_METHOD(kadenza::v1::ReceiveRequest, kadenza::v1::ReceiveReply, "/kadenza.v1.Replicas/Receive");
 KADENZA_METHOD(kadenza::v1::ReadRequest, kadenza::v1::ReadReply, "/kadenza.v1.Replicas/Read");
 KADENZA_METHOD(kadenza::v1::CoverRequest, kadenza::v1::CoverReply, "/kadenza.v1.Replicas/Cover");

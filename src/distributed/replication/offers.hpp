@@ -6,34 +6,18 @@
 #include <optional>
 #include <unordered_map>
 
-#include "core/clock.hpp"
 #include "core/ids.hpp"
 #include "core/music_library.hpp"
 #include "core/song.hpp"
-#include "distributed/replication/arrival.hpp"
 #include "services/library/song_store.hpp"
 
 namespace kadenza::distributed::replication {
-
-/// When the nodes that copy a song from here asked for bytes of it last. Thread-safe; one lock.
-class Readers {
- public:
-  void note(const core::NodeId& node, core::Instant now);
-  std::optional<core::Instant> last(const core::NodeId& node) const;
-
- private:
-  mutable std::mutex mutex_;  // guards the one below
-  std::unordered_map<core::NodeId, core::Instant> last_;
-};
 
 /// A received song that others may copy from this node, although it is not, or not yet, stored here.
 struct Offer {
   core::SongRecord record;
   std::optional<core::Image> cover;
   std::shared_ptr<services::library::IncomingSong> bytes;
-  std::shared_ptr<Readers> readers = std::make_shared<Readers>();
-  std::shared_ptr<Arrival> arrival = nullptr;  ///< none: all of it is there
-  std::optional<core::Digest> upload = {};     ///< what it was offered as while it arrived
 };
 
 /// The offers of the uploads under way, by their audio: two uploads of one song may offer different audio.

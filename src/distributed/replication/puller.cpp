@@ -1,21 +1,20 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "distributed/replication/puller.hpp"
 
-#include <algorithm>
-#include <cstdint>
+#include <chrono>
 #include <deque>
 #include <memory>
 #include <span>
 #include <utility>
 
 #include <boost/asio/cancellation_signal.hpp>
-#include <boost/asio/experimental/awaitable_operators.hpp>
 #include <boost/asio/experimental/channel.hpp>
 #include <boost/asio/this_coro.hpp>
 
 #include "core/await_tuple.hpp"
 #include "core/sha256.hpp"
 #include "core/spawn.hpp"
+#include "distributed/replication/read_window.hpp"
 #include "distributed/streaming/verify_chunks.hpp"
 
 namespace kadenza::distributed::replication {
@@ -26,137 +25,143 @@ using core::Errc;
 using core::Result;
 using Bytes = std::vector<std::uint8_t>;
 
-constexpr std::size_t kPiecesAtOnce = 4;
+/// The window keeps reads far shorter than this on any working link.
+constexpr auto kReadTimeout = std::chrono::seconds(30);
 
 /// A piece on its way, shared by the puller and the coroutine that fetches it.
 struct Piece {
-  Piece(const asio::any_io_executor& executor, std::uint64_t at) : offset(at), done(executor, 1) {}
-  const std::uint64_t offset;
+  Piece(const asio::any_io_executor& executor, std::unique_ptr<ReadWindow::Slot> granted)
+      : slot(std::move(granted)), done(executor, 1) {}
+
+  const std::unique_ptr<ReadWindow::Slot> slot;
   asio::experimental::channel<void(boost::system::error_code, Result<Bytes>)> done;
   asio::cancellation_signal cancel;
 };
 
 /// The pieces on their way from one source, in order.
-class Window {
- public:
-  ~Window() {
-    for (const auto& piece : pieces_) piece->cancel.emit(asio::cancellation_type::terminal);
+struct Pipeline {
+  ~Pipeline() {
+    for (const auto& piece : pieces) piece->cancel.emit(asio::cancellation_type::terminal);
   }
 
-  void fetch(const asio::any_io_executor& executor, RemoteReplicas& replicas, const core::Song& song,
-             kademlia::Contact source, core::ByteRange range, core::Deadline deadline) {
-    auto& piece = pieces_.emplace_back(std::make_shared<Piece>(executor, range.offset));
-    auto body = [piece, &replicas, song, source, range, deadline]() -> core::Task<void> {
-      auto bytes = co_await replicas.read_audio(source, song, range, deadline);
-      piece->done.try_send(boost::system::error_code(), std::move(bytes));
-    };
-    core::spawn(executor, std::move(body), {}, piece->cancel.slot());
-  }
-
-  core::Task<Result<Bytes>> next() {
-    const auto piece = pieces_.front();
-    auto [cancelled, bytes] = co_await piece->done.async_receive(core::kAwaitTuple);
-    if (cancelled) co_return core::fail(Errc::kCancelled, "the copy was cancelled");
-    pieces_.pop_front();
-    co_return std::move(bytes);
-  }
-
-  std::size_t size() const { return pieces_.size(); }
-
- private:
-  std::deque<std::shared_ptr<Piece>> pieces_;
+  std::deque<std::shared_ptr<Piece>> pieces;
 };
 
-/// The digests of the chunks that `bytes` bytes from `offset` on lie in.
-std::span<const core::Digest> chunks_of(const core::SongRecord& record, std::uint64_t offset,
-                                        std::size_t bytes) {
-  const auto count = (bytes + core::kChunkBytes - 1) / core::kChunkBytes;
-  return std::span(record.chunks).subspan(offset / core::kChunkBytes, count);
-}
-
-/// Of an upload that is still arriving at its source, nobody knows the digests yet.
-bool is_known(const core::SongRecord& record) {
-  return !record.chunks.empty();
-}
-
-core::Task<Result<void>> write(services::library::IncomingSong& into, const core::SongRecord& record,
-                               std::uint64_t offset, const Bytes& bytes, core::Deadline deadline) {
-  if (!is_known(record)) return into.write(bytes, deadline);
-  return into.write_verified(bytes, chunks_of(record, offset, bytes.size()), deadline);
-}
-
-/// How far a copy has come.
-struct Progress {
-  std::uint64_t written = 0;
-  bool stuck = false;  ///< it cannot be written here, which is no source's fault
-};
-
-/// Goes on as far as this source leads. While a piece is written, the next one is waited for.
-core::Task<Result<void>> pull_from(RemoteReplicas& replicas, const core::SongRecord& record,
-                                   kademlia::Contact source, services::library::IncomingSong& into,
-                                   Progress& progress, core::Deadline deadline) {
-  using namespace asio::experimental::awaitable_operators;
-  const auto executor = co_await asio::this_coro::executor;
-  const auto size = record.song.size;
-  Window window;
-  std::uint64_t asked = progress.written;
-  const auto ask = [&] {
-    while (asked < size && window.size() < kPiecesAtOnce) {
-      const auto length = std::min<std::uint64_t>(peers::kPieceBytes, size - asked);
-      window.fetch(executor, replicas, record.song, source, {asked, length}, deadline);
-      asked += length;
-    }
-  };
-  ask();
-  auto bytes = co_await window.next();
-  while (true) {
-    if (!bytes) co_return std::unexpected(std::move(bytes).error());
-    const auto expected = std::min<std::uint64_t>(peers::kPieceBytes, size - progress.written);
-    if (bytes->size() != expected ||
-        (is_known(record) && !streaming::verify_chunks(record, progress.written, *bytes))) {
-      co_return core::fail(Errc::kCorrupted, "the source's bytes do not match the record");
-    }
-    auto writing = write(into, record, progress.written, *bytes, deadline);
-    if (progress.written + expected == size) {
-      auto stored = co_await std::move(writing);
-      progress.stuck = !stored;
-      co_return stored;
-    }
-    ask();
-    auto [stored, next] = co_await (std::move(writing) && window.next());
-    progress.stuck = !stored;
-    if (!stored) co_return stored;
-    progress.written += expected;
-    bytes = std::move(next);
-  }
+std::unexpected<core::Error> wrong_bytes() {
+  return core::fail(Errc::kCorrupted, "the source's bytes do not match the record");
 }
 
 }  // namespace
 
-core::Task<Result<void>> pull_audio(RemoteReplicas& replicas, const core::SongRecord& record,
-                                    std::vector<kademlia::Contact> sources,
-                                    services::library::IncomingSong& into, core::Deadline deadline) {
-  Progress progress;
+core::Task<Result<void>> Puller::audio(const std::vector<kademlia::Contact>& sources) {
   Result<void> result = core::fail(Errc::kUnavailable, "nobody was named who has the song");
-  for (const auto& source : sources) {
-    result = co_await pull_from(replicas, record, source, into, progress, deadline);
-    if (result || progress.stuck) co_return result;
+  while (true) {
+    const auto before = transfer_.verified;
+    for (const auto& source : sources) {
+      result = co_await audio_from(source);
+      if (result || !transfer_.writable) co_return result;
+    }
+    if (transfer_.verified == before) co_return result;
   }
-  co_return result;
 }
 
-core::Task<Result<std::optional<core::Image>>> pull_cover(RemoteReplicas& replicas, const core::Song& song,
-                                                          std::vector<kademlia::Contact> sources,
-                                                          core::Deadline deadline) {
-  if (!song.cover) co_return std::nullopt;
+core::Task<Result<void>> Puller::audio_from(kademlia::Contact source) {
+  const auto executor = co_await asio::this_coro::executor;
+  const auto window = replicas_.window(source.id, clock_.now());
+  const auto size = record_.song.size;
+  Pipeline pipeline;
+  std::uint64_t requested = transfer_.verified;
+  const auto request = [&](std::unique_ptr<ReadWindow::Slot> slot) {
+    const core::ByteRange range{requested, slot->bytes()};
+    requested += range.length;
+    const auto piece = pipeline.pieces.emplace_back(std::make_shared<Piece>(executor, std::move(slot)));
+    auto fetch = [piece, &replicas = replicas_, &clock = clock_, &timers = timers_, song = record_.song,
+                  source, range]() -> core::Task<void> {
+      const auto began = clock.now();
+      auto bytes = co_await replicas.read_audio(source, song, range, began + kReadTimeout);
+      if (bytes) {
+        const auto backoff = piece->slot->delivered(bytes->size(), clock.now() - began);
+        if (backoff > core::Duration()) co_await timers.sleep_until(clock.now() + backoff);
+      }
+      if (!bytes && bytes.error().code == Errc::kDeadlineExceeded) piece->slot->timed_out();
+      piece->done.try_send(boost::system::error_code(), std::move(bytes));
+    };
+    core::spawn(executor, std::move(fetch), {}, piece->cancel.slot());
+  };
+
+  Bytes unverified;
+  while (transfer_.verified < size) {
+    if (pipeline.pieces.empty()) {
+      auto slot = co_await window->acquire(size - requested);
+      request(std::move(slot));
+    }
+    while (requested < size) {
+      auto slot = window->try_acquire(size - requested);
+      if (!slot) break;
+      request(std::move(slot));
+    }
+    const auto piece = pipeline.pieces.front();
+    auto [cancelled, bytes] = co_await piece->done.async_receive(core::kAwaitTuple);
+    if (cancelled) co_return core::fail(Errc::kCancelled, "the copy was cancelled");
+    pipeline.pieces.pop_front();
+    if (!bytes) co_return std::unexpected(std::move(bytes).error());
+    if (bytes->size() != piece->slot->bytes()) co_return wrong_bytes();
+    transfer_.received += bytes->size();
+    if (unverified.empty()) {
+      unverified = std::move(*bytes);
+    } else {
+      unverified.insert(unverified.end(), bytes->begin(), bytes->end());
+    }
+    KADENZA_CO_TRY_VOID(co_await write_chunks(unverified));
+  }
+  co_return Result<void>();
+}
+
+core::Task<Result<void>> Puller::write_chunks(Bytes& bytes) {
+  const auto offset = transfer_.verified;
+  const bool last = offset + bytes.size() == record_.song.size;
+  const auto length = last ? bytes.size() : bytes.size() / core::kChunkBytes * core::kChunkBytes;
+  if (length == 0) co_return Result<void>();
+  const auto whole = std::span<const std::uint8_t>(bytes).first(length);
+  if (!streaming::verify_chunks(record_, offset, whole)) co_return wrong_bytes();
+  const auto digests =
+      std::span(record_.chunks)
+          .subspan(offset / core::kChunkBytes, (length + core::kChunkBytes - 1) / core::kChunkBytes);
+  transfer_.writable = false;
+  KADENZA_CO_TRY_VOID(co_await transfer_.file->write_verified(whole, digests, core::Deadline::max()));
+  transfer_.writable = true;
+  transfer_.verified += length;
+  bytes.erase(bytes.begin(), bytes.begin() + static_cast<std::ptrdiff_t>(length));
+  co_return Result<void>();
+}
+
+core::Task<Result<std::optional<core::Image>>> Puller::cover(const std::vector<kademlia::Contact>& sources) {
+  if (!record_.song.cover) co_return std::nullopt;
   core::Error last{Errc::kUnavailable, "nobody was named who has the cover"};
   for (const auto& source : sources) {
-    auto cover = co_await replicas.cover_of(source, song, deadline);
-    if (cover && core::sha256(cover->bytes) == *song.cover) co_return std::move(*cover);
-    last = cover ? core::Error{Errc::kCorrupted, "the source's cover does not match the record"}
-                 : std::move(cover).error();
+    auto image = co_await cover_from(source);
+    if (image && core::sha256(image->bytes) == *record_.song.cover) co_return std::move(*image);
+    last = image ? core::Error{Errc::kCorrupted, "the source's cover does not match the record"}
+                 : std::move(image).error();
   }
   co_return std::unexpected(std::move(last));
+}
+
+core::Task<Result<core::Image>> Puller::cover_from(kademlia::Contact source) {
+  const auto window = replicas_.window(source.id, clock_.now());
+  const auto& song = record_.song;
+  core::Image image;
+  for (bool more = true; more;) {
+    const auto slot = co_await window->acquire(peers::kPieceBytes);
+    const auto began = clock_.now();
+    const auto before = image.bytes.size();
+    KADENZA_CO_TRY(more, co_await replicas_.read_cover(source, song.id, song.audio, slot->bytes(), image,
+                                                       began + kReadTimeout));
+    const auto backoff = slot->delivered(image.bytes.size() - before, clock_.now() - began);
+    if (backoff > core::Duration()) co_await timers_.sleep_until(clock_.now() + backoff);
+    transfer_.received += image.bytes.size() - before;
+  }
+  co_return image;
 }
 
 }  // namespace kadenza::distributed::replication

@@ -6,12 +6,16 @@
 #include "distributed/messages/packed.hpp"
 #include "distributed/messages/song_message.hpp"
 #include "distributed/replication/methods.hpp"
+#include "distributed/replication/read_window.hpp"
 
 namespace kadenza::distributed::replication {
 
 using core::Result;
 
 namespace {
+
+constexpr std::size_t kRemoteCoverBytesMax = 64U << 20U;
+constexpr auto kWindowIdleTime = std::chrono::seconds(10);
 
 std::vector<std::uint8_t> bytes_from(const std::string& text) {
   const auto bytes = messages::bytes_in(text);
@@ -26,10 +30,6 @@ v1::ReadRequest read_request(const core::SongId& id, const std::optional<core::D
   request.set_offset(range.offset);
   request.set_length(static_cast<std::uint32_t>(range.length));
   return request;
-}
-
-core::Image image_from(v1::CoverReply& reply) {
-  return {reply.content_type(), bytes_from(reply.image())};
 }
 
 }  // namespace
@@ -57,11 +57,12 @@ core::Task<Result<streaming::RemotePiece>> RemoteReplicas::read(kademlia::Contac
 
 core::Task<Result<core::Image>> RemoteReplicas::cover(kademlia::Contact from, core::SongId id,
                                                       core::Deadline deadline) {
-  v1::CoverRequest request;
-  request.set_song(messages::bytes_of(id));
-  auto reply = co_await peers::call(peers_, from, std::move(request), deadline);
-  if (!reply) co_return std::unexpected(std::move(reply).error());
-  co_return image_from(*reply);
+  core::Image image;
+  for (bool more = true; more;) {
+    KADENZA_CO_TRY(more,
+                   co_await read_cover(from, id, std::nullopt, peers::kMessageBytesMax / 2, image, deadline));
+  }
+  co_return image;
 }
 
 core::Task<Result<core::DerivedFacts>> RemoteReplicas::facts(kademlia::Contact from, core::SongId id,
@@ -90,14 +91,34 @@ core::Task<Result<std::vector<std::uint8_t>>> RemoteReplicas::read_audio(kademli
   co_return bytes_from(reply->bytes());
 }
 
-core::Task<Result<core::Image>> RemoteReplicas::cover_of(kademlia::Contact from, core::Song song,
-                                                         core::Deadline deadline) {
+core::Task<Result<bool>> RemoteReplicas::read_cover(kademlia::Contact from, core::SongId id,
+                                                    std::optional<core::Digest> audio, std::uint64_t length,
+                                                    core::Image& image, core::Deadline deadline) {
   v1::CoverRequest request;
-  request.set_song(messages::bytes_of(song.id));
-  request.set_audio(messages::bytes_of(song.audio));
+  request.set_song(messages::bytes_of(id));
+  if (audio) request.set_audio(messages::bytes_of(*audio));
+  request.set_offset(image.bytes.size());
+  request.set_length(static_cast<std::uint32_t>(length));
   auto reply = co_await peers::call(peers_, from, std::move(request), deadline);
   if (!reply) co_return std::unexpected(std::move(reply).error());
-  co_return image_from(*reply);
+  const auto bytes = messages::bytes_in(reply->image());
+  if (image.bytes.size() + bytes.size() > kRemoteCoverBytesMax) {
+    co_return core::fail(core::Errc::kCorrupted, "the source's cover does not match the record");
+  }
+  image.content_type = reply->content_type();
+  image.bytes.insert(image.bytes.end(), bytes.begin(), bytes.end());
+  co_return reply->more() && !bytes.empty();
+}
+
+std::shared_ptr<ReadWindow> RemoteReplicas::window(const core::NodeId& source, core::Instant now) {
+  const std::lock_guard lock(mutex_);
+  std::erase_if(windows_, [now](const auto& entry) {
+    return entry.second.window.use_count() == 1 && now - entry.second.used > kWindowIdleTime;
+  });
+  auto& recent = windows_[source];
+  if (!recent.window) recent.window = std::make_shared<ReadWindow>();
+  recent.used = now;
+  return recent.window;
 }
 
 }  // namespace kadenza::distributed::replication

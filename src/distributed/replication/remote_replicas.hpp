@@ -1,12 +1,18 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <memory>
+#include <mutex>
+#include <unordered_map>
+
 #include "core/error.hpp"
 #include "core/task.hpp"
 #include "distributed/peers/peers.hpp"
 #include "distributed/streaming/replicas.hpp"
 
 namespace kadenza::distributed::replication {
+
+class ReadWindow;
 
 /// Reading from other nodes by the calls of proto/replication.proto.
 class RemoteReplicas final : public streaming::Replicas {
@@ -28,12 +34,24 @@ class RemoteReplicas final : public streaming::Replicas {
   core::Task<core::Result<std::vector<std::uint8_t>>> read_audio(kademlia::Contact from, core::Song song,
                                                                  core::ByteRange range,
                                                                  core::Deadline deadline);
-  core::Task<core::Result<core::Image>> cover_of(kademlia::Contact from, core::Song song,
-                                                 core::Deadline deadline);
+  /// Appends up to `length` further bytes of the cover to `image`; true when more follow.
+  core::Task<core::Result<bool>> read_cover(kademlia::Contact from, core::SongId id,
+                                            std::optional<core::Digest> audio, std::uint64_t length,
+                                            core::Image& image, core::Deadline deadline);
+
+  /// Shared by the copies from `source`. One that was idle starts afresh, because the link may have changed.
+  std::shared_ptr<ReadWindow> window(const core::NodeId& source, core::Instant now);
 
  private:
+  struct RecentWindow {
+    std::shared_ptr<ReadWindow> window;
+    core::Instant used;
+  };
+
   peers::Peers& peers_;
   const bool background_;
+  std::mutex mutex_;  // guards the one below
+  std::unordered_map<core::NodeId, RecentWindow> windows_;
 };
 
 }  // namespace kadenza::distributed::replication

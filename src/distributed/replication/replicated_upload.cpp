@@ -7,22 +7,12 @@ namespace kadenza::distributed::replication {
 
 ReplicatedUpload::ReplicatedUpload(std::shared_ptr<Replicator> replicator,
                                    std::unique_ptr<services::library::IncomingSong> incoming,
-                                   std::optional<std::uint64_t> size)
-    : replicator_(std::move(replicator)),
-      incoming_(std::move(incoming)),
-      forwarding_(replicator_->forward(incoming_, size.value_or(0))) {}
-
-ReplicatedUpload::~ReplicatedUpload() {
-  if (forwarding_) forwarding_->settle(std::nullopt);
-}
+                                   std::optional<std::uint64_t> /*size*/)
+    : replicator_(std::move(replicator)), incoming_(std::move(incoming)) {}
 
 core::Task<core::Result<void>> ReplicatedUpload::write(std::span<const std::uint8_t> bytes,
                                                        core::Deadline deadline) {
-  auto written = co_await incoming_->write(bytes, deadline);
-  if (!written) co_return written;
-  arrived_ += bytes.size();
-  if (forwarding_) forwarding_->arrived(arrived_);
-  co_return written;
+  return incoming_->write(bytes, deadline);
 }
 
 core::Task<core::Result<core::UploadOutcome>> ReplicatedUpload::finish(core::TagOverrides overrides,
@@ -30,11 +20,6 @@ core::Task<core::Result<core::UploadOutcome>> ReplicatedUpload::finish(core::Tag
   auto examined = co_await incoming_->examine(std::move(overrides), deadline);
   if (!examined) co_return std::unexpected(std::move(examined).error());
   Offer offer{std::move(examined->record), std::move(examined->cover), incoming_};
-  if (forwarding_) {
-    forwarding_->settle(offer.record.song.id);
-    offer.readers = forwarding_->readers();
-    offer.upload = forwarding_->upload();
-  }
   co_return co_await replicator_->place(std::make_shared<const Offer>(std::move(offer)), deadline);
 }
 

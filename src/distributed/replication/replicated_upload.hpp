@@ -15,11 +15,9 @@ namespace kadenza::distributed::replication {
 /// An upload through this node: received here, then stored by the nodes that shall hold it.
 class ReplicatedUpload final : public core::Upload {
  public:
-  /// `size`: bytes that will follow, when known.
   ReplicatedUpload(std::shared_ptr<Replicator> replicator,
                    std::unique_ptr<services::library::IncomingSong> incoming,
-                   std::optional<std::uint64_t> size);
-  ~ReplicatedUpload() override;
+                   std::optional<std::uint64_t> /*size*/ = {});
 
   core::Task<core::Result<void>> write(std::span<const std::uint8_t> bytes, core::Deadline deadline) override;
   core::Task<core::Result<core::UploadOutcome>> finish(core::TagOverrides overrides,
@@ -28,8 +26,6 @@ class ReplicatedUpload final : public core::Upload {
  private:
   const std::shared_ptr<Replicator> replicator_;
   std::shared_ptr<services::library::IncomingSong> incoming_;
-  std::uint64_t arrived_ = 0;
-  const std::shared_ptr<Forwarding> forwarding_;  ///< null when it is not worth while, or the size unknown
 };
 
 }  // namespace kadenza::distributed::replication

@@ -19,7 +19,6 @@
 #include "distributed/cluster/settings.hpp"
 #include "distributed/peers/peers.hpp"
 #include "distributed/placement/directory.hpp"
-#include "distributed/replication/forwarding.hpp"
 #include "distributed/replication/holder.hpp"
 #include "distributed/replication/offers.hpp"
 #include "services/library/row_store.hpp"
@@ -42,7 +41,6 @@ class Replicator : public std::enable_shared_from_this<Replicator> {
     core::Timers& timers;
     boost::asio::any_io_executor executor;  ///< an io_context's, for what goes on after the answer
     cluster::Settings settings;
-    ForwardingOptions forwarding = {};
     std::function<std::size_t()> enrolled;  ///< M: members of the cluster, this one included
     /// Tells the catalogue of a song that was stored; true when its row is durable there.
     std::function<core::Task<bool>(core::Song, core::Deadline)> announce;
@@ -54,10 +52,6 @@ class Replicator : public std::enable_shared_from_this<Replicator> {
 
   /// Whether so many nodes live that an upload can succeed; kUnavailable says how many are missing.
   core::Task<core::Result<void>> check_quorum(core::Deadline deadline);
-
-  /// For an upload that will have `size` bytes. Null when it is not worth while to copy it before its end.
-  std::shared_ptr<Forwarding> forward(std::shared_ptr<services::library::IncomingSong> incoming,
-                                      std::uint64_t size);
 
   /// Stores the song on its holders, or finds that it is there. Answers once the quorum has it; the other
   /// copies follow by themselves. kUnavailable: too few nodes took it by the deadline; the same upload can be
@@ -74,27 +68,13 @@ class Replicator : public std::enable_shared_from_this<Replicator> {
   void take_winner(core::Song winner);
 
  private:
-  class Run;
   std::size_t live_nodes() const;
   core::Task<bool> try_to_take(core::Song winner);
   core::Task<placement::Order> order_of(core::SongId id, core::Deadline deadline);
-  /// The first other node that an upload of this song would be copied to; none when the song is there.
-  core::Task<std::optional<kademlia::Contact>> first_holder(core::SongId id);
   /// For a copy that need not be here.
   bool has_room_to_spare(std::uint64_t bytes) const;
-  struct Claimed {
-    ClaimOutcome outcome;
-    std::vector<placement::Candidate> at;  ///< whoever knows of this upload now
-  };
-  /// At as many of the first live nodes as copies are waited for, so that two uploads of one song meet, also
-  /// when one of their entries does not reach the first node. Waits while another upload has the song.
-  core::Task<core::Result<Claimed>> claim(core::Song song, core::Deadline deadline);
   /// What the catalogue knows of the song.
   core::Task<std::optional<core::Song>> row_of(core::SongId id);
-  /// Whether the song of this row has no copy left: so says every member of the cluster.
-  core::Task<bool> is_lost(core::Song row, core::Song upload, core::Deadline deadline);
-  core::Task<core::Result<ClaimOutcome>> claim_at(placement::Candidate candidate, core::Song song,
-                                                  core::Deadline deadline);
   core::Task<bool> has(placement::Candidate candidate, core::Song song, core::Deadline deadline);
   core::Task<bool> announced(core::Song song);
 

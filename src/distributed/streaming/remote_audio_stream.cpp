@@ -23,6 +23,7 @@ struct RemoteAudioStream::Pending {
   Pending(const asio::any_io_executor& executor, core::ByteRange what) : range(what), done(executor, 1) {}
 
   const core::ByteRange range;
+  core::Duration took{};
   asio::experimental::channel<void(boost::system::error_code, Result<Piece>)> done;
   asio::cancellation_signal cancel;
 };
@@ -48,11 +49,13 @@ core::Task<Result<std::size_t>> RemoteAudioStream::read(std::span<std::uint8_t> 
   if (left_.length == 0 || out.empty()) co_return std::size_t{0};
   const auto executor = co_await asio::this_coro::executor;
   while (ahead() < ahead_allowed() && next_fetch_ < left_.offset + left_.length) {
-    const auto wanted = std::min(piece_size_, left_.offset + left_.length - next_fetch_);
+    const auto wanted = std::min({piece_size_, link_limit_ / 4, left_.offset + left_.length - next_fetch_});
     const auto range = whole_chunks({next_fetch_, wanted}, record_->song.size);
     auto& pending = pending_.emplace_back(std::make_shared<Pending>(executor, range));
     auto fetch = [pending, songs = songs_, record = record_, range, deadline]() -> core::Task<void> {
+      const auto began = songs->clock().now();
       auto piece = co_await songs->fetch(record, range, deadline);
+      pending->took = songs->clock().now() - began;
       pending->done.try_send(boost::system::error_code(), std::move(piece));
     };
     core::spawn(executor, std::move(fetch), {}, pending->cancel.slot());
@@ -71,6 +74,7 @@ core::Task<Result<std::size_t>> RemoteAudioStream::read(std::span<std::uint8_t> 
       }
       co_return std::unexpected(std::move(piece).error());
     }
+    adapt_to(*pending);
     current_ = std::move(*piece);
   }
   co_return take(out);
@@ -81,7 +85,14 @@ std::uint64_t RemoteAudioStream::ahead() const {
 }
 
 std::uint64_t RemoteAudioStream::ahead_allowed() const {
-  return std::min(kAheadMax, kAheadAtFirst + 2 * (left_.offset - begin_));
+  return std::min(link_limit_, kAheadAtFirst + 2 * (left_.offset - begin_));
+}
+
+/// On a slow link, read-ahead only queues up in front of other calls until they, and its own, time out.
+void RemoteAudioStream::adapt_to(const Pending& fetched) {
+  constexpr auto kSlowFetch = std::chrono::milliseconds(1500);
+  const auto limit = fetched.took > kSlowFetch ? ahead_allowed() / 2 : link_limit_ + fetched.range.length;
+  link_limit_ = std::clamp<std::uint64_t>(limit, 2 * core::kChunkBytes, kAheadMax);
 }
 
 std::size_t RemoteAudioStream::take(std::span<std::uint8_t> out) {

@@ -34,6 +34,7 @@ class RemoteAudioStream final : public core::AudioStream {
   struct Pending;
   std::uint64_t ahead() const;
   std::uint64_t ahead_allowed() const;
+  void adapt_to(const Pending& fetched);
   std::size_t take(std::span<std::uint8_t> out);
 
   const std::shared_ptr<RemoteSongs> songs_;
@@ -42,6 +43,7 @@ class RemoteAudioStream final : public core::AudioStream {
   core::ByteRange left_;      // what the listener has not got yet
   std::uint64_t next_fetch_;  // the first byte that nobody fetches yet
   std::uint64_t piece_size_ = core::kChunkBytes;
+  std::uint64_t link_limit_ = kAheadMax;  // read-ahead that the sources deliver in time
   std::optional<Piece> current_;
   std::deque<std::shared_ptr<Pending>> pending_;
 };

@@ -1,3 +1,3 @@
-kadenza_test(replication_test SOURCES claims_test.cpp further_copies_test.cpp holder_test.cpp lost_winners_test.cpp upload_test.cpp LINK
-                 kadenza_distributed kadenza_sim_stores PRECOMPILED_ASIO)
+kadenza_test(replication_test SOURCES claims_test.cpp further_copies_test.cpp holder_test.cpp lost_winners_test.cpp
+                 slow_link_test.cpp upload_test.cpp LINK kadenza_distributed kadenza_sim_stores PRECOMPILED_ASIO)
 target_include_directories(replication_test PRIVATE ${CMAKE_SOURCE_DIR}/tests)

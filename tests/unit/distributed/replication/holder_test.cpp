@@ -309,7 +309,10 @@ TEST_F(HolderTest, WhatIsUploadedNowIsReadOnlyByThoseWhoCopyIt) {
         world.wait(replicas.read_audio(world.contact(0), song.record.song, {0, 100}, World::kNever));
     ASSERT_TRUE(bytes) << bytes.error().detail;
     EXPECT_EQ(*bytes, Bytes(song.audio.begin(), song.audio.begin() + 100));
-    EXPECT_TRUE(world.wait(replicas.cover_of(world.contact(0), song.record.song, World::kNever)));
+    core::Image cover;
+    EXPECT_TRUE(world.wait(
+        replicas.read_cover(world.contact(0), id, song.record.song.audio, 100, cover, World::kNever)));
+    EXPECT_EQ(cover.bytes, song.cover.bytes);
     EXPECT_EQ(world.wait(replicas.read(world.contact(0), id, std::nullopt, {0, 1}, true, World::kNever))
                   .error()
                   .code,
@@ -321,28 +324,20 @@ TEST_F(HolderTest, WhatIsUploadedNowIsReadOnlyByThoseWhoCopyIt) {
             Errc::kNotFound);
 }
 
-TEST_F(HolderTest, AnUploadThatStallsKeepsNoOtherOfTheSongWaiting) {
+TEST_F(HolderTest, AnUploadAnnouncedByAnOlderNodeIsCopiedByItsStore) {
   const Made song;
-  auto& process = world.nodes[0].process();
-  auto incoming = world.wait(process.store.receive(
-      song.audio.size(), services::library::SongStore::Purpose::upload("ana"), World::kNever));
-  Offer stalled{song.record, std::nullopt, std::move(*incoming)};
-  stalled.arrival = std::make_shared<Arrival>();
-  stalled.record.song.audio = core::sha256("the upload");
-  const Offers::Standing offer(process.offers, std::make_shared<Offer>(std::move(stalled)));
-  v1::ReceiveRequest request;
-  request.set_upload(messages::bytes_of(core::sha256("the upload")));
-  request.set_size(song.audio.size());
-  request.set_source(world.contact(0).to_field());
-  (void)world.begin(peers::call(*process.peers, world.contact(1), std::move(request), World::kNever));
-  while (world.nodes[1].process().store.receiving == 0) ASSERT_TRUE(world.engine.step());
-
-  give(2, song);
-  const auto storing = world.begin(world.nodes[1].process().holder.store(song.record, {world.contact(2)},
-                                                                         OnConflict::kKeep, World::kNever));
-  world.engine.run_for(5s);
-  ASSERT_TRUE(*storing);
-  EXPECT_TRUE(**storing) << (*storing)->error().detail;
+  give(1, song);
+  v1::ReceiveRequest receive;
+  receive.set_upload(messages::bytes_of(core::sha256("the upload")));
+  receive.set_size(song.audio.size());
+  receive.set_source(world.contact(1).to_field());
+  EXPECT_TRUE(ask(receive));
+  v1::StoreRequest request;
+  messages::to_message(song.record, *request.mutable_record());
+  request.add_sources(receive.source());
+  request.set_upload(receive.upload());
+  ASSERT_TRUE(ask(request));
+  EXPECT_EQ(*world.nodes[0].disk.audio(song.record.song.id), song.audio);
 }
 
 TEST_F(HolderTest, MalformedRequestsAreRefused) {

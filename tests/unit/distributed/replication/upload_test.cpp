@@ -171,18 +171,6 @@ struct SlowLine {
   const Bytes large = audio(0, 3'000'000);
 };
 
-TEST(UploadTest, IsCopiedWhileItArrives) {
-  SlowLine line;
-  const auto began = line.world.engine.now();
-  const auto outcome = line.world.wait(line.world.upload_slowly(line.entry(), line.large));
-  ASSERT_TRUE(outcome) << outcome.error().detail;
-  EXPECT_LT(line.world.engine.now() - began, 4s) << "the lines are busy at the same time";
-  EXPECT_TRUE(line.world.holding(kSong).contains(line.order[0]));
-  line.world.engine.run_for(60s);
-  expect_held(line.world, first_of(line.order, 3), line.entry(), line.large);
-  EXPECT_TRUE(line.world.at_rest());
-}
-
 TEST(UploadTest, ThatTurnsOutToBeAnotherSongThanItsBeginningSaysIsStoredAsThat) {
   SlowLine line;
   const core::TagOverrides other{.title = "Said otherwise"};
@@ -190,7 +178,7 @@ TEST(UploadTest, ThatTurnsOutToBeAnotherSongThanItsBeginningSaysIsStoredAsThat) 
   ASSERT_TRUE(outcome) << outcome.error().detail;
   EXPECT_EQ(outcome->song.tags.title, "Said otherwise");
   line.world.engine.run_for(60s);
-  EXPECT_TRUE(line.world.at_rest()) << "what was copied early has gone";
+  EXPECT_TRUE(line.world.at_rest());
   EXPECT_TRUE(line.world.holding(kSong).empty());
   EXPECT_GE(line.world.holding(outcome->song.id).size(), 3u);
 }
@@ -203,7 +191,7 @@ TEST(UploadTest, OfSomebodyWhoGoesAwayLeavesNothing) {
   EXPECT_TRUE(line.world.holding(kSong).empty());
 }
 
-TEST(UploadTest, IsCopiedToOthersWhenTheOneThatCopiedItEarlyDies) {
+TEST(UploadTest, IsCopiedToOthersWhenAReplicaDiesWhileItArrives) {
   SlowLine line;
   const auto upload = line.world.begin(line.world.upload_slowly(line.entry(), line.large));
   line.world.engine.run_for(2s);

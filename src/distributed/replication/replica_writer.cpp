@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "distributed/replication/replica_writer.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <deque>
+#include <optional>
+#include <utility>
+
+#include <boost/asio/experimental/concurrent_channel.hpp>
+#include <boost/asio/strand.hpp>
+#include <fmt/format.h>
+
+#include "core/await_tuple.hpp"
+#include "core/log.hpp"
+#include "core/spawn.hpp"
+#include "distributed/replication/remote_store.hpp"
+#include "distributed/replication/upload_claim.hpp"
+
+namespace kadenza::distributed::replication {
+namespace {
+
+using core::Errc;
+using core::Result;
+using placement::Candidate;
+using services::library::HeldSong;
+
+/// Two renewals in a row may get lost.
+constexpr auto kClaimRenewal = Claims::kLease / 4;
+
+class ReplicaWriter : public std::enable_shared_from_this<ReplicaWriter> {
+ public:
+  ReplicaWriter(std::shared_ptr<const Replicator::Parts> parts, ReplicaWrite write)
+      : parts_(std::move(parts)),
+        write_(std::move(write)),
+        standing_(parts_->offers, write_.offer),
+        strand_(boost::asio::make_strand(parts_->executor)),
+        answer_(strand_, 1) {
+    plan();
+  }
+
+  core::Task<Result<HeldSong>> start() {
+    auto body = [self = shared_from_this()] { return self->run(); };
+    core::spawn(strand_, std::move(body));
+    auto [cancelled, held] = co_await answer_.async_receive(core::kAwaitTuple);
+    if (cancelled) co_return core::fail(Errc::kCancelled, "the upload was cancelled");
+    co_return std::move(held);
+  }
+
+ private:
+  void plan() {
+    const auto order = placement::for_writing(write_.order);
+    candidates_.assign(order.begin(), order.end());
+    const auto replicas = std::min<std::size_t>(order.size(), parts_->settings.replicas);
+    const auto fallbacks = candidates_.begin() + static_cast<std::ptrdiff_t>(replicas);
+    // Replicas that have just granted the claim are known to be up.
+    std::stable_partition(candidates_.begin(), fallbacks, [this](const Candidate& candidate) {
+      return std::ranges::any_of(
+          write_.claimed, [&](const Candidate& other) { return other.contact.id == candidate.contact.id; });
+    });
+
+    const auto& self = parts_->directory.self();
+    if (self.capacity_class == 0 || parts_->directory.is_leaving()) return;
+    const bool is_replica = std::ranges::any_of(candidates_.begin(), fallbacks, &Candidate::self);
+    surplus_ = !is_replica && write_.keep_surplus && replicas == parts_->settings.replicas;
+    if (!is_replica && !surplus_) return;
+    std::erase_if(candidates_, [](const Candidate& candidate) { return candidate.self; });
+    candidates_.push_front({.contact = self, .self = true});
+  }
+
+  core::Task<void> run() {
+    for (const auto& node : write_.claimed)
+      core::spawn(strand_, renew_claim(weak_from_this(), parts_, node, write_.record.song));
+    while (copies_ < write_.quorum) {
+      const bool copied = co_await add_copy(write_.deadline);
+      if (!copied) break;
+    }
+    answer_.try_send(boost::system::error_code(), outcome());
+    if (copies_ < write_.quorum) co_return;
+    const std::size_t wanted = parts_->settings.replicas + (surplus_ ? 1U : 0U);
+    for (auto copy = copies_; copy < wanted; ++copy) {
+      auto body = [self = shared_from_this()]() -> core::Task<void> {
+        (void)co_await self->add_copy(core::Deadline::max());
+      };
+      core::spawn(strand_, std::move(body));
+    }
+  }
+
+  static core::Task<void> renew_claim(std::weak_ptr<ReplicaWriter> writer,
+                                      std::shared_ptr<const Replicator::Parts> parts, Candidate node,
+                                      core::Song song) {
+    while (true) {
+      co_await parts->timers.sleep_until(parts->clock.now() + kClaimRenewal);
+      if (writer.expired()) co_return;
+      (void)co_await claim_at(*parts, node, song, core::Deadline::max());
+    }
+  }
+
+  /// Tries candidates until one has stored the song.
+  core::Task<bool> add_copy(core::Deadline deadline) {
+    const auto& song = write_.record.song;
+    while (!winner_ && parts_->clock.now() < deadline) {
+      const auto candidate = next_candidate();
+      if (!candidate) break;
+      auto held = co_await copy_to(*candidate, deadline);
+      if (held && held->song.audio == song.audio) {
+        ++copies_;
+        added_ |= held->added;
+        if (!candidate->self && sources_.size() + 1 < Holder::kSourcesMax)
+          sources_.push_back(candidate->contact);
+        co_return true;
+      }
+      if (candidate->self) surplus_ = false;
+      if (!held) {
+        last_error_ = std::move(held).error();
+        core::log::debug("node {} does not take song {}: {}", candidate->contact.id.text(), song.id.text(),
+                         last_error_.detail);
+      } else if (!services::library::wins_over(song, held->song)) {
+        winner_ = std::move(held->song);
+      }
+    }
+    co_return false;
+  }
+
+  /// The local copy waits until it completes the quorum, so that a refused upload leaves nothing here.
+  std::optional<Candidate> next_candidate() {
+    if (candidates_.empty() || copies_ + candidates_.size() < write_.quorum) return std::nullopt;
+    auto next = candidates_.begin();
+    if (next->self && copies_ + 1 < write_.quorum) ++next;
+    const auto candidate = *next;
+    candidates_.erase(next);
+    return candidate;
+  }
+
+  core::Task<Result<HeldSong>> copy_to(const Candidate& candidate, core::Deadline deadline) {
+    if (candidate.self) return parts_->holder.store(*write_.offer, write_.record, deadline);
+    auto sources = sources_;
+    sources.push_back(parts_->directory.self());
+    return store_remotely(*parts_, candidate.contact, write_.record, std::move(sources), deadline);
+  }
+
+  Result<HeldSong> outcome() const {
+    if (winner_) return HeldSong{*winner_, false};
+    if (copies_ >= write_.quorum) return HeldSong{write_.record.song, added_};
+    auto detail = fmt::format("an upload must be stored by {} nodes, and {} could store it now",
+                              write_.quorum, copies_);
+    if (!last_error_.detail.empty()) detail += fmt::format(" (another one: {})", last_error_.detail);
+    if (copies_ == 0) detail += "; nothing was added";
+    return core::fail(Errc::kUnavailable, detail + "; try again when more nodes are up");
+  }
+
+  const std::shared_ptr<const Replicator::Parts> parts_;
+  const ReplicaWrite write_;
+  const Offers::Standing standing_;
+  const boost::asio::any_io_executor strand_;
+  boost::asio::experimental::concurrent_channel<void(boost::system::error_code, Result<HeldSong>)> answer_;
+
+  std::deque<Candidate> candidates_;        ///< not tried yet
+  std::vector<kademlia::Contact> sources_;  ///< other nodes that have the song
+  std::size_t copies_ = 0;
+  bool surplus_ = false;
+  bool added_ = false;
+  std::optional<core::Song> winner_;
+  core::Error last_error_;
+};
+
+}  // namespace
+
+core::Task<Result<HeldSong>> write_replicas(std::shared_ptr<const Replicator::Parts> parts,
+                                            ReplicaWrite write) {
+  const auto writer = std::make_shared<ReplicaWriter>(std::move(parts), std::move(write));
+  co_return co_await writer->start();
+}
+
+}  // namespace kadenza::distributed::replication
