@@ -51,7 +51,7 @@ struct UploadRun {
   UploadReport& report;
   Progress& progress;
   std::size_t next = 0;
-  std::optional<Clock::time_point> served{};  ///< when a node last judged a file
+  std::optional<Clock::time_point> served{};  ///< when a node last judged a file, or retries began
   bool waiting = false;
   unsigned log_ins = 0;  ///< how often they were read anew
 
@@ -65,6 +65,7 @@ struct UploadRun {
     if (!may_pass(error.code)) return false;
     const auto now = Clock::now();
     if (error.code == core::Errc::kTooManyRequests && !served) served = now;
+    if (served && !waiting) served = now;  // one file may take longer than the whole retry period
     if (!served || now - *served >= kPatience || report.stopped) return false;
     if (!std::exchange(waiting, true)) {
       progress.say(trf("{} Trying again for {} minutes.", describe(error), kPatience.count()));

@@ -4,7 +4,6 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "core/copying_time.hpp"
 #include "middleware/json_answers.hpp"
 
 namespace kadenza::middleware {
@@ -16,8 +15,6 @@ namespace json = boost::json;
 constexpr std::size_t kAnswerBytesMax = 16u << 20;
 /// A smaller file is sent as quickly as it is asked for.
 constexpr std::uint64_t kAskedBytesMin = 256U << 10U;
-/// Longer than a node takes to store a file, besides copying it to others.
-constexpr std::chrono::seconds kStorePatience{150};
 /// The nodes read their copies before they answer.
 constexpr std::chrono::seconds kFindPatience{60};
 
@@ -112,9 +109,6 @@ core::Task<core::Result<UploadAnswer>> Client::upload(FileBody& file, UploadDeta
   request.head.set(http::field::content_type, "application/octet-stream");
   request.body = &file;
   request.repeatable = true;  // the song's id comes from its tags: sent twice, it is there once
-  request.timeouts = nodes_.http()->timeouts();
-  request.timeouts->answer =
-      kStorePatience + std::chrono::ceil<std::chrono::milliseconds>(core::copying_time(file.size()));
   KADENZA_CO_TRY(const json::object answer, co_await ask(request));
   co_return read_upload(answer);
 }

@@ -106,6 +106,10 @@ core::Task<core::Result<std::unique_ptr<Connection>>> Connection::open(
   KADENZA_CO_TRY_VOID(co_await connect(stream, targets, endpoint, timeouts.connect, leash));
   boost::system::error_code ignored;
   stream.socket().set_option(tcp::no_delay(true), ignored);
+  // Otherwise a write waits until a third of a large send buffer has drained, which looks like a stall.
+  constexpr int kUnsentBytesMax = 64 * 1024;
+  ::setsockopt(stream.socket().native_handle(), IPPROTO_TCP, TCP_NOTSENT_LOWAT, &kUnsentBytesMax,
+               sizeof kUnsentBytesMax);
   std::unique_ptr<Connection> connection(
       new Connection(std::move(endpoint), timeouts, std::move(stream), std::move(tls)));
   const Leash::Hold hold(leash, connection->lowest());

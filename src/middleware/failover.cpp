@@ -10,6 +10,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "core/copying_time.hpp"
 #include "middleware/health.hpp"
 #include "middleware/hedged_ask.hpp"
 #include "middleware/retry.hpp"
@@ -21,6 +22,23 @@ namespace http = boost::beast::http;
 namespace json = boost::json;
 
 constexpr std::size_t kProblemBytesMax = 64u << 10;
+/// Longer than a node takes to store a file, besides copying it to others.
+constexpr std::chrono::seconds kStoreTimeout{150};
+/// Other uploads fill the uplink's queue, so a handshake may need retransmissions.
+constexpr std::chrono::milliseconds kUploadConnectTimeout{15'000};
+/// With no other node to turn to, giving up early gains nothing.
+constexpr ProbeTimes kOnlyNodeProbes{std::chrono::seconds(30), std::chrono::seconds(15)};
+
+bool is_upload(const Request& request) {
+  return request.body != nullptr && request.repeatable && request.head.method() == http::verb::post;
+}
+
+/// The answer comes once the node has copied the song over its own uplink. Probes detect a dead node.
+Timeouts upload_timeouts(Timeouts timeouts, std::uint64_t bytes) {
+  timeouts.connect = std::max(timeouts.connect, kUploadConnectTimeout);
+  timeouts.answer = kStoreTimeout + std::chrono::ceil<std::chrono::milliseconds>(core::copying_time(bytes));
+  return timeouts;
+}
 
 std::optional<std::chrono::seconds> retry_after(const Response& response) {
   const std::string_view text = response.header(http::field::retry_after);
@@ -167,8 +185,14 @@ bool Failover::take(core::Result<Response> answer, std::size_t node, const Reque
 
 core::Task<core::Result<Response>> Failover::ask_one(std::size_t node, Request& request) {
   const Endpoint endpoint = book_[node].endpoint;
-  if (book_.nodes().size() == 1) co_return co_await http_->send(endpoint, request);
-  co_return co_await send_watched(http_, endpoint, request);
+  const bool only = book_.nodes().size() == 1;
+  if (is_upload(request)) {
+    request.timeouts = upload_timeouts(request.timeouts.value_or(http_->timeouts()), request.body->size());
+  } else if (only) {
+    co_return co_await http_->send(endpoint, request);
+  }
+  const ProbeTimes times = only ? kOnlyNodeProbes : ProbeTimes();
+  co_return co_await send_watched(http_, endpoint, request, times);
 }
 
 core::Task<Failover::Outcome> Failover::ask_each(Request& request, const Wanted& wanted) {

@@ -13,8 +13,6 @@ namespace {
 namespace asio = boost::asio;
 namespace http = boost::beast::http;
 
-constexpr std::chrono::milliseconds kWatchEvery{1000};
-constexpr std::chrono::milliseconds kWatchLimit{1500};
 constexpr unsigned kSilentProbesMax = 2;
 constexpr std::size_t kHealthBytesMax = 64u << 10;
 
@@ -26,17 +24,18 @@ struct Watch {
   bool over = false;
 };
 
-core::Task<void> watch(std::shared_ptr<Watch> watched, std::shared_ptr<HttpClient> http, Endpoint endpoint) {
+core::Task<void> watch(std::shared_ptr<Watch> watched, std::shared_ptr<HttpClient> http, Endpoint endpoint,
+                       ProbeTimes times) {
   for (unsigned silent = 0; silent < kSilentProbesMax;) {
-    watched->timer.expires_after(kWatchEvery);
+    watched->timer.expires_after(times.interval);
     co_await watched->timer.async_wait(core::kAwaitTuple);
     if (watched->over) co_return;
     const std::uint64_t taken = watched->leash.taken_bytes();
-    const std::optional<Health> health = co_await probe(http, endpoint, kWatchLimit);
+    const std::optional<Health> health = co_await probe(http, endpoint, times.timeout);
     if (watched->over) co_return;
     // On a slow line the probe waits behind this upload, or behind others when this one is all sent.
     if (health || watched->leash.taken_bytes() > taken) http->note_alive(endpoint);
-    silent = http->was_alive_within(endpoint, kWatchEvery + kWatchLimit) ? 0 : silent + 1;
+    silent = http->was_alive_within(endpoint, times.interval + times.timeout) ? 0 : silent + 1;
   }
   watched->leash.cut();
 }
@@ -68,14 +67,14 @@ core::Task<std::optional<Health>> probe(std::shared_ptr<HttpClient> http, Endpoi
 }
 
 core::Task<core::Result<Response>> send_watched(std::shared_ptr<HttpClient> http, Endpoint endpoint,
-                                                Request& request) {
+                                                Request& request, ProbeTimes times) {
   const auto executor = co_await asio::this_coro::executor;
   const auto watched = std::make_shared<Watch>(executor);
   const EndOfWatch end(watched);
   auto ended = [](const std::exception_ptr& thrown) {
     if (thrown) std::rethrow_exception(thrown);
   };
-  core::spawn(executor, watch(watched, http, endpoint), std::move(ended));
+  core::spawn(executor, watch(watched, http, endpoint, times), std::move(ended));
   co_return co_await http->send(std::move(endpoint), request, &watched->leash);
 }
 

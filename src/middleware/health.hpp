@@ -18,9 +18,14 @@ struct Health {
 core::Task<std::optional<Health>> probe(std::shared_ptr<HttpClient> http, Endpoint endpoint,
                                         std::chrono::milliseconds limit);
 
+struct ProbeTimes {
+  std::chrono::milliseconds interval{1000};
+  std::chrono::milliseconds timeout{1500};
+};
+
 /// Sends a request that may take its time, like a large upload. Meanwhile the node is probed, and given up
 /// (kUnavailable) as soon as it has stopped answering.
 core::Task<core::Result<Response>> send_watched(std::shared_ptr<HttpClient> http, Endpoint endpoint,
-                                                Request& request);
+                                                Request& request, ProbeTimes times);
 
 }  // namespace kadenza::middleware

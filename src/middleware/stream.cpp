@@ -42,7 +42,7 @@ Stream::Stream(Failover& nodes, Request request, Response first, Extent extent)
 core::Task<core::Result<std::size_t>> Stream::read_here(std::span<std::uint8_t> into) {
   const milliseconds usual = nodes_.http()->timeouts().idle;
   const bool others = nodes_.has_another(response_->endpoint());
-  const auto limit = std::chrono::ceil<milliseconds>(stall_limit(fruitless_));
+  const auto limit = std::chrono::ceil<milliseconds>(stall_limit(std::max(fruitless_, interruptions_)));
   response_->set_patience(others ? std::min(usual, limit) : usual);
   into = into.first(static_cast<std::size_t>(std::min<std::uint64_t>(into.size(), extent_.end - position_)));
   KADENZA_CO_TRY(const std::size_t count, co_await response_->read_some(into));
@@ -97,6 +97,7 @@ core::Task<core::Result<std::size_t>> Stream::read(std::span<std::uint8_t> into)
       co_return *count;
     }
     last = std::move(count).error();
+    ++interruptions_;
     nodes_.avoid(response_->endpoint());
     response_.reset();
   }

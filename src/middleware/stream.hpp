@@ -40,6 +40,7 @@ class Stream {
   std::optional<Response> response_;
   Endpoint source_;
   unsigned fruitless_ = 0;
+  unsigned interruptions_ = 0;  ///< never reset: when every node stalls, the link is slow
 };
 
 }  // namespace kadenza::middleware

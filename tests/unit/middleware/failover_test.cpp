@@ -55,11 +55,10 @@ ScriptedServer::Script always(const std::string& status, const std::string& body
 TEST(FailoverTest, AnotherNodeIsAskedBesideOneThatSaysNothing) {
   ScriptedServer silent(says_nothing);
   ScriptedServer server(always("200 OK", "b"));
-  Failover nodes(servers(silent.url() + "," + server.url()), patient());
-  const auto began = std::chrono::steady_clock::now();
+  auto config = patient();
+  config.timeouts.idle = std::chrono::hours(24);  // only a hedged request can bring the answer
+  Failover nodes(servers(silent.url() + "," + server.url()), config);
   EXPECT_EQ(get(nodes), "200 b");
-  EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::seconds(20))
-      << "it waited for the time-out";
 }
 
 TEST(FailoverTest, AQuickNodeIsNotDoubted) {
@@ -148,6 +147,17 @@ std::string upload(Failover& nodes) {
   Request request(http::verb::post, "/api/v1/songs");
   request.body = &body;
   return run(ask(nodes, request));
+}
+
+TEST(FailoverTest, AnUploadWaitsPastTheIdleTimeoutWhileTheNodeCopiesIt) {
+  ScriptedServer copying(answering([](const SeenRequest&) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(1500));
+    return http_answer("201 Created", "a");
+  }));
+  auto config = patient();
+  config.timeouts.idle = std::chrono::seconds(1);
+  Failover nodes(servers(copying.url()), config);
+  EXPECT_EQ(upload(nodes), "201 a");
 }
 
 TEST(FailoverTest, AnUploadLeavesANodeThatStoppedAnsweringProbes) {
