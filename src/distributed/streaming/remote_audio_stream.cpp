@@ -20,8 +20,13 @@ using core::Result;
 
 /// A piece on its way, shared by the stream and the coroutine that fetches it.
 struct RemoteAudioStream::Pending {
-  Pending(const asio::any_io_executor& executor, core::ByteRange what) : range(what), done(executor, 1) {}
+  Pending(const asio::any_io_executor& executor, std::shared_ptr<RemoteSongs> source, core::ByteRange what)
+      : songs(std::move(source)), range(what), done(executor, 1) {
+    songs->read_ahead() += range.length;
+  }
+  ~Pending() { songs->read_ahead() -= range.length; }
 
+  const std::shared_ptr<RemoteSongs> songs;
   const core::ByteRange range;
   core::Duration took{};
   asio::experimental::channel<void(boost::system::error_code, Result<Piece>)> done;
@@ -49,9 +54,13 @@ core::Task<Result<std::size_t>> RemoteAudioStream::read(std::span<std::uint8_t> 
   if (left_.length == 0 || out.empty()) co_return std::size_t{0};
   const auto executor = co_await asio::this_coro::executor;
   while (ahead() < ahead_allowed() && next_fetch_ < left_.offset + left_.length) {
+    if (songs_->read_ahead() >= kAheadBudget) {
+      if (current_ || !pending_.empty()) break;
+      piece_size_ = core::kChunkBytes;
+    }
     const auto wanted = std::min({piece_size_, link_limit_ / 4, left_.offset + left_.length - next_fetch_});
     const auto range = whole_chunks({next_fetch_, wanted}, record_->song.size);
-    auto& pending = pending_.emplace_back(std::make_shared<Pending>(executor, range));
+    auto& pending = pending_.emplace_back(std::make_shared<Pending>(executor, songs_, range));
     auto fetch = [pending, songs = songs_, record = record_, range, deadline]() -> core::Task<void> {
       const auto began = songs->clock().now();
       auto piece = co_await songs->fetch(record, range, deadline);

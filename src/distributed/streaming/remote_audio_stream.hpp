@@ -22,6 +22,8 @@ class RemoteAudioStream final : public core::AudioStream {
   static constexpr std::uint64_t kAheadMax = 4 * kPieceMax;
   /// How far ahead is fetched before the listener has taken anything; it grows by twice what was taken.
   static constexpr std::uint64_t kAheadAtFirst = kPieceMax;
+  /// For all streams of a node. Beyond it, a stream fetches one chunk at a time, when that is needed.
+  static constexpr std::uint64_t kAheadBudget = 32 << 20;
 
   /// `first`: chunks that were fetched already, which begin at or before `range`.
   RemoteAudioStream(std::shared_ptr<RemoteSongs> songs, std::shared_ptr<const core::SongRecord> record,

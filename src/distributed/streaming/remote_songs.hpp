@@ -75,6 +75,8 @@ class RemoteSongs : public std::enable_shared_from_this<RemoteSongs> {
   void forget(const core::Song& loser);
 
   const StreamingCounters& counters() const noexcept { return counters_; }
+  /// Bytes that all streams together have requested and not yet begun to deliver.
+  std::atomic<std::uint64_t>& read_ahead() noexcept { return read_ahead_; }
   const core::Clock& clock() const noexcept { return parts_.clock; }
   core::Timers& timers() const noexcept { return parts_.timers; }
 
@@ -101,6 +103,7 @@ class RemoteSongs : public std::enable_shared_from_this<RemoteSongs> {
   KnownCopies copies_;
   SharedFetches fetches_;
   StreamingCounters counters_;
+  std::atomic<std::uint64_t> read_ahead_{0};
   std::atomic<std::size_t> keeping_{0};  ///< bytes on their way to the cache's disk
 };
 

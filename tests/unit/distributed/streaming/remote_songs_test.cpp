@@ -511,5 +511,20 @@ TEST_F(RemoteSongsTest, CoversComeFromWhoeverHoldsTheSong) {
   EXPECT_FALSE(wait(songs->cover(song.id, core::sha256("another"), engine.now() + 1s)));
 }
 
+TEST_F(RemoteSongsTest, StalledListenersShareOneReadAheadBudget) {
+  std::vector<std::unique_ptr<core::AudioStream>> stalled;
+  std::vector<std::uint8_t> buffer(100);
+  for (int i = 0; i < 250; ++i) {
+    stalled.push_back(wait(open({0, replicas.audio.size()}, engine.now() + 10s)).value());
+    ASSERT_TRUE(wait(stalled.back()->read(buffer, engine.now() + 10s)));
+  }
+  EXPECT_GE(songs->read_ahead(), RemoteAudioStream::kAheadBudget);
+  EXPECT_LT(songs->read_ahead(), RemoteAudioStream::kAheadBudget + RemoteAudioStream::kPieceMax);
+  expect_all_plays();
+  stalled.clear();
+  engine.run_for(1s);
+  EXPECT_EQ(songs->read_ahead(), 0U);
+}
+
 }  // namespace
 }  // namespace kadenza::distributed::streaming
