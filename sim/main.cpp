@@ -21,10 +21,10 @@ namespace {
 
 constexpr const char* kExamples = R"(Examples:
   kadenza-sim run --seed 42                          one swarm run; its options are drawn from the seed
-  kadenza-sim seeds --from 1 --count 100 --nodes 300 what ./test runs, in one process
+  kadenza-sim seeds --from 1 --count 100 --nodes 300 what ./test full runs, in one process
   kadenza-sim seeds --from 1 --count 100000          a night; two cores: two processes with other seeds
   kadenza-sim library --seed 42                      whole members with songs, under the faults of the seed
-  kadenza-sim libraries --from 1 --count 150         what ./test runs of them
+  kadenza-sim libraries --from 1 --count 150         what ./test full runs of them
   kadenza-sim measure --nodes 10000 --scenario dead30
   kadenza-sim measure --nodes 1000 --scenario churn --json
   kadenza-sim listen --nodes 1000 --hours 1           people who listen, with lines, churn and lost packets

@@ -194,7 +194,7 @@ Task<Result<core::UploadOutcome>> MemberProcess::upload(std::vector<std::uint8_t
   KADENZA_CO_TRY_VOID(co_await replicator->check_quorum(deadline));
   auto incoming = co_await songs_.receive(audio.size(), SongStore::Purpose::upload("ana"), deadline);
   if (!incoming) co_return std::unexpected(std::move(incoming).error());
-  distributed::replication::ReplicatedUpload upload(replicator, std::move(*incoming), audio.size());
+  distributed::replication::ReplicatedUpload upload(replicator, std::move(*incoming));
   for (std::size_t at = 0; at < audio.size(); at += kUploadPiece) {
     const auto piece = std::span(audio).subspan(at, std::min(kUploadPiece, audio.size() - at));
     KADENZA_CO_TRY_VOID(co_await upload.write(piece, deadline));

@@ -173,10 +173,11 @@ class MemoryIncomingSong final : public IncomingSong {
   }
 
   core::Task<Result<ExaminedSong>> examine(core::TagOverrides overrides, core::Deadline) override {
-    KADENZA_CO_TRY(auto said, co_await tags(core::Deadline::max()));
-    auto tags = core::checked_tags(overrides.apply_to(std::move(said)));
-    if (!tags) co_return std::unexpected(tags.error());
     const auto header = header_of(audio_);
+    if (!header) co_return core::fail(Errc::kUnsupportedMedia, "this is not audio");
+    auto tags = core::checked_tags(
+        overrides.apply_to({.title = (*header)[0], .artist = (*header)[1], .album = (*header)[2]}));
+    if (!tags) co_return std::unexpected(tags.error());
     ExaminedSong examined;
     auto& song = examined.record.song;
     song.id = core::song_id(tags->title, tags->artist, tags->album);
@@ -190,18 +191,6 @@ class MemoryIncomingSong final : public IncomingSong {
     }
     examined.record.chunks = chunk_hashes(audio_);
     co_return examined;
-  }
-
-  Result<void> share() override { return {}; }
-
-  core::Task<Result<core::Tags>> tags(core::Deadline) const override {
-    const auto header = header_of(audio_);
-    if (!header) co_return core::fail(Errc::kUnsupportedMedia, "this is not audio");
-    core::Tags said;
-    said.title = (*header)[0];
-    said.artist = (*header)[1];
-    said.album = (*header)[2];
-    co_return said;
   }
 
   core::Task<Result<Bytes>> read(core::ByteRange range) const override { co_return cut(audio_, range); }

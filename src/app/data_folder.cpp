@@ -29,4 +29,13 @@ core::Result<void> check_has_node(const std::filesystem::path& folder) {
                                 folder.string()));
 }
 
+bool has_audio_files(const std::filesystem::path& folder) {
+  std::error_code error;
+  std::filesystem::recursive_directory_iterator entry(folder / "blobs" / "objects", error);
+  for (; !error && entry != end(entry); entry.increment(error)) {
+    if (entry->is_regular_file(error)) return true;
+  }
+  return false;
+}
+
 }  // namespace kadenza::app

@@ -14,4 +14,7 @@ core::Result<void> prepare_data_folder(const std::filesystem::path& folder);
 /// kNotFound unless a node has run in this folder. Creates nothing.
 core::Result<void> check_has_node(const std::filesystem::path& folder);
 
+/// Also true for files that recovery has not adopted yet.
+bool has_audio_files(const std::filesystem::path& folder);
+
 }  // namespace kadenza::app

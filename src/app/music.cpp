@@ -21,6 +21,7 @@
 #include "distributed/song_holders.hpp"
 #include "distributed/streaming/song_cache.hpp"
 #include "services/library/local_library.hpp"
+#include "services/library/song_store.hpp"
 
 namespace kadenza::app {
 namespace {
@@ -193,6 +194,8 @@ Task<void> Music::Parts::publish_own_record() {
 }
 
 Task<void> Music::Parts::keep_books(unsigned round) {
+  if (options.cluster.document().view()->active_members(options.self.id) == 1)
+    options.local.songs().note_alone();
   co_await publish_own_record();
   end_when_drained();
   if (round % kRoundsBetweenQuestions == 0) co_await members->ask_all();

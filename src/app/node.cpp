@@ -183,6 +183,7 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
   library_options.io = io.get_executor();
   library_options.blocking = blocking.get_executor();
   library_options.clock = &clock;
+  library_options.clustered = options.network.has_value();
   KADENZA_TRY(library, services::library::LocalLibrary::open(std::move(library_options)));
 
   if (options.network) {
@@ -205,9 +206,9 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
   const auto& choice = options.network->cluster;
   KADENZA_TRY(const auto settings, chosen_settings(choice));  // before anything is written
   KADENZA_TRY(auto domains, web_domains(options));
-  const auto has_songs = [this] {
+  const auto has_songs = [&] {
     const auto totals = wait_for(library->totals(core::Deadline::max()));
-    return !totals || totals->songs > 0;
+    return !totals || totals->songs > 0 || has_audio_files(options.data);
   };
   KADENZA_TRY(auto standing, take_standing(*options.network, options.data, clock, has_songs));
   began_cluster = standing.how == distributed::enrolment::Standing::How::kBegan;

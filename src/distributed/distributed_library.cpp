@@ -20,7 +20,7 @@ Task<Result<std::unique_ptr<core::Upload>>> DistributedLibrary::start_upload(
   auto purpose = services::library::SongStore::Purpose::upload(std::move(uploader));
   auto incoming = co_await local_.songs().receive(expected_size, std::move(purpose), deadline);
   if (!incoming) co_return std::unexpected(std::move(incoming).error());
-  co_return std::make_unique<replication::ReplicatedUpload>(replicator_, std::move(*incoming), expected_size);
+  co_return std::make_unique<replication::ReplicatedUpload>(replicator_, std::move(*incoming));
 }
 
 Task<Result<core::Song>> DistributedLibrary::find_uploaded(core::Digest audio, core::TagOverrides overrides,

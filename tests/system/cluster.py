@@ -68,7 +68,7 @@ class Cluster:
 
     def holders(self, song):
         """The nodes that have the song's audio on disk, whether they live or not."""
-        return [node for node in self.nodes if song["audio_hash"] in node.blobs()]
+        return [node for node in self.nodes if node.holds(song)]
 
     def members(self):
         return {raw_id(id_of(node)): node for node in self.nodes}

@@ -170,9 +170,11 @@ class Node:
 
     def blobs(self):
         """{digest: path} of the audio files in its store."""
-        store = self.data / "blobs"
-        named = {"".join(path.relative_to(store).parts): path for path in store.rglob("*") if path.is_file()}
-        return {name[-52:]: path for name, path in named.items() if re.search(r"[a-z2-7]{52}$", name)}
+        return {name: Path(folder, name) for folder, _, names in os.walk(self.data / "blobs" / "objects") for name in names}
+
+    def holds(self, song):
+        digest = song["audio_hash"]
+        return os.path.exists(f"{self.data}/blobs/objects/{digest[:2]}/{digest}")
 
     def log(self):
         return self.log_file.read_text(errors="replace") if self.log_file.exists() else ""

@@ -2,7 +2,6 @@
 """One library on many nodes: what is uploaded through one is found on and played from all, and survives their end."""
 import base64
 import hashlib
-import http.client
 import json
 import re
 import socket
@@ -191,40 +190,6 @@ def test_an_upload_over_a_slow_line_keeps_its_song_until_it_is_stored(cluster, n
 def staged_bytes(node):
     """Of songs that the node is receiving."""
     return sum(path.stat().st_size for path in (node.data / "blobs" / "staging").iterdir())
-
-
-class SlowUpload:
-    """Somebody who sends the first megabytes of a song and then pauses."""
-
-    def __init__(self, node, tune):
-        self.rest = tune[3 << 20:]
-        self.connection = http.client.HTTPConnection("127.0.0.1", node.port, timeout=60)
-        self.connection.putrequest("POST", "/api/v1/songs")
-        self.connection.putheader("Authorization", f"Bearer {node.token}")
-        self.connection.putheader("Content-Length", str(len(tune)))
-        self.connection.endheaders(tune[:3 << 20])
-
-    def finish(self):
-        self.connection.send(self.rest)
-        answer = self.connection.getresponse()
-        assert answer.status == 201
-        return json.loads(answer.read())["song"]
-
-
-def test_an_upload_is_copied_while_it_arrives(cluster, next_tune):
-    nodes = cluster.grow(3)
-    tune = next_tune(seconds=120, kbps=320)
-    upload = SlowUpload(nodes[0], tune)
-    copying = wait_until(lambda: [node for node in nodes[1:] if staged_bytes(node) >= 2 << 20], "another node copies it")
-    assert len(copying) == 1, "the uploader waits for one copy"
-    song = upload.finish()
-    check_everywhere(nodes, song, tune)
-    wait_until(lambda: sum(map(staged_bytes, nodes)) == 0, "nothing is left over")
-
-    gone = SlowUpload(nodes[0], next_tune(seconds=120, kbps=320))
-    wait_until(lambda: any(staged_bytes(node) >= 2 << 20 for node in nodes[1:]), "another node copies it")
-    gone.connection.close()
-    wait_until(lambda: sum(map(staged_bytes, nodes)) == 0, "nothing is left of it")
 
 
 def test_a_song_whose_copies_are_all_lost_gives_way_to_a_new_upload(cluster, next_tune):

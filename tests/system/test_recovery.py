@@ -237,7 +237,7 @@ def test_a_released_folder_without_a_database_is_read_again(released):
 def test_a_member_reuses_its_files(new_node, next_tune):
     cluster = Cluster(new_node)
     first, member = cluster.grow(2)
-    songs = [(first.stored(audio), audio) for audio in (next_tune() for _ in range(4))]
+    songs = [(first.stored(audio := next_tune(), title=f"Renamed {n}"), audio) for n in range(4)]
     for lost in (DATABASE, (*DATABASE, "blobs/records")):
         member.stop()
         remove(member.data, *lost)

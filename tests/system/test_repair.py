@@ -58,7 +58,7 @@ def check_plays(nodes, songs):
 def empty(node):
     """As a node whose disk was replaced: it is who it was, and has no song."""
     for path in node.data.iterdir():
-        if path.name in ("blobs", "search", "cache"):
+        if path.name in ("blobs", "search", "cache", "documents"):
             shutil.rmtree(path)
         elif path.name.startswith("library.db"):
             path.unlink()

@@ -15,17 +15,12 @@ using services::library::OnConflict;
 
 namespace {
 
-constexpr auto kRecordTime = std::chrono::seconds(10);
-/// How many times slower than its pace a copy may be: others share it, and it yields to listeners.
-constexpr double kSlackness = 32;
+/// The record of a 2 GiB file takes 17 s at 0.5 Mbit/s.
+constexpr auto kRecordTime = std::chrono::seconds(60);
+/// Limits the wait before a copy; the copy itself fails only when it stalls.
+constexpr auto kStartTimeout = std::chrono::minutes(1);
 
 }  // namespace
-
-core::Deadline Fetcher::limit_for(std::uint64_t bytes) const {
-  const std::chrono::duration<double> takes(kSlackness * static_cast<double>(bytes) /
-                                            static_cast<double>(parts_.bytes_per_second));
-  return parts_.clock.now() + std::chrono::minutes(1) + std::chrono::duration_cast<core::Duration>(takes);
-}
 
 core::Task<Result<std::uint64_t>> Fetcher::fetch(HeldCopy wanted, kademlia::Contact source) {
   const auto id = wanted.version.id;
@@ -45,7 +40,7 @@ core::Task<Result<std::uint64_t>> Fetcher::fetch(HeldCopy wanted, kademlia::Cont
   }
   std::vector<kademlia::Contact> sources{source};
   const auto stored = co_await parts_.holder.store(record, std::move(sources), OnConflict::kMerge,
-                                                   limit_for(record.song.size), parts_.replicas);
+                                                   parts_.clock.now() + kStartTimeout, parts_.replicas);
   if (!stored) co_return std::unexpected(stored.error());
   co_return stored->added ? record.song.size : 0;
 }
@@ -59,7 +54,7 @@ core::Task<Result<void>> Fetcher::mend(core::SongId id) {
   for (const auto& candidate : order) {
     if (!candidate.self && !candidate.silent) sources.push_back(candidate.contact);
   }
-  auto mended = co_await parts_.holder.mend(**record, std::move(sources), limit_for((*record)->song.size),
+  auto mended = co_await parts_.holder.mend(**record, std::move(sources), parts_.clock.now() + kStartTimeout,
                                             parts_.replicas);
   // A source said so that lacks the song; this node holds it.
   if (!mended && mended.error().code == Errc::kNotFound) mended.error().code = Errc::kUnavailable;

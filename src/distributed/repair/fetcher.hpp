@@ -29,7 +29,6 @@ class Fetcher {
     replication::RemoteReplicas& replicas;  ///< over calls that keep to it
     const core::Clock& clock;
     cluster::Settings settings;
-    std::uint64_t bytes_per_second = 0;  ///< of the pace: gives songs their time
   };
   explicit Fetcher(Parts parts) : parts_(std::move(parts)) {}
 
@@ -41,8 +40,6 @@ class Fetcher {
   core::Task<core::Result<void>> mend(core::SongId id);
 
  private:
-  core::Deadline limit_for(std::uint64_t bytes) const;
-
   const Parts parts_;
 };
 

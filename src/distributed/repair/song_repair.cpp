@@ -44,7 +44,7 @@ SongRepair::SongRepair(Parts parts)
       records_(parts_.peers, true),
       replicas_(paced_, true),
       fetcher_({parts_.holder, parts_.songs, parts_.directory, records_, replicas_, parts_.clock,
-                parts_.settings, parts_.options.bytes_per_second}),
+                parts_.settings}),
       mender_(fetcher_, book_, parts_.clock, parts_.timers),
       scrubber_({parts_.songs, held_, scrubbing_, book_, parts_.clock, parts_.timers, parts_.random,
                  parts_.options.scrub_every}),

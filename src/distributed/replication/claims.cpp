@@ -2,13 +2,13 @@
 #include "distributed/replication/claims.hpp"
 
 #include "core/sha256.hpp"
-#include "services/catalogue/song_codec.hpp"
+#include "services/catalogue/legacy_song.hpp"
 
 namespace kadenza::distributed::replication {
 
 core::Digest upload_of(core::Song song) {
   song.first_stored = {};
-  return core::sha256(services::catalogue::encode_song(song));
+  return core::sha256(services::catalogue::comparison_key(song));
 }
 
 core::Result<Claims::Outcome> Claims::claim(const core::SongId& song, const core::Digest& upload) {

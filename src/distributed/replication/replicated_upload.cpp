@@ -6,8 +6,7 @@
 namespace kadenza::distributed::replication {
 
 ReplicatedUpload::ReplicatedUpload(std::shared_ptr<Replicator> replicator,
-                                   std::unique_ptr<services::library::IncomingSong> incoming,
-                                   std::optional<std::uint64_t> /*size*/)
+                                   std::unique_ptr<services::library::IncomingSong> incoming)
     : replicator_(std::move(replicator)), incoming_(std::move(incoming)) {}
 
 core::Task<core::Result<void>> ReplicatedUpload::write(std::span<const std::uint8_t> bytes,

@@ -16,8 +16,7 @@ namespace kadenza::distributed::replication {
 class ReplicatedUpload final : public core::Upload {
  public:
   ReplicatedUpload(std::shared_ptr<Replicator> replicator,
-                   std::unique_ptr<services::library::IncomingSong> incoming,
-                   std::optional<std::uint64_t> /*size*/ = {});
+                   std::unique_ptr<services::library::IncomingSong> incoming);
 
   core::Task<core::Result<void>> write(std::span<const std::uint8_t> bytes, core::Deadline deadline) override;
   core::Task<core::Result<core::UploadOutcome>> finish(core::TagOverrides overrides,

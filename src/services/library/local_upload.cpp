@@ -132,12 +132,6 @@ Result<void> LocalUpload::share() {
   return {};
 }
 
-core::Task<Result<core::Tags>> LocalUpload::tags(core::Deadline deadline) const {
-  if (!received_) co_return core::fail(Errc::kInvalidArgument, "this song is still being received");
-  const auto file = received_;
-  co_return co_await library_.media.tags(file->get(), uploader_, deadline);
-}
-
 core::Task<Result<std::vector<std::uint8_t>>> LocalUpload::read(core::ByteRange range) const {
   auto work = [file = received_, range]() -> Result<std::vector<std::uint8_t>> {
     if (!file) return core::fail(Errc::kInvalidArgument, "this song is still being received");

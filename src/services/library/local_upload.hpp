@@ -32,8 +32,6 @@ class LocalUpload final : public core::Upload, public IncomingSong {
 
   core::Task<core::Result<ExaminedSong>> examine(core::TagOverrides overrides,
                                                  core::Deadline deadline) override;
-  core::Result<void> share() override;
-  core::Task<core::Result<core::Tags>> tags(core::Deadline deadline) const override;
   core::Task<core::Result<std::vector<std::uint8_t>>> read(core::ByteRange range) const override;
   core::Task<core::Result<void>> prepare(core::Deadline deadline) override;
   core::Task<core::Result<HeldSong>> commit(core::SongRecord record, std::optional<core::Image> cover,
@@ -44,6 +42,7 @@ class LocalUpload final : public core::Upload, public IncomingSong {
   /// Whether so little is left to arrive, at the speed so far, that an early probe is worth its place.
   bool is_nearly_whole() const;
   void probe_early();
+  core::Result<void> share();
   core::Task<core::Result<media::Probe>> probe(core::Deadline deadline);
   core::Result<void> make_durable();
   /// Of audio that is durable, but of no record's.

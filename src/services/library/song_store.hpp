@@ -67,14 +67,8 @@ class IncomingSong {
   virtual core::Task<core::Result<ExaminedSong>> examine(core::TagOverrides overrides,
                                                          core::Deadline deadline) = 0;
 
-  /// From now on read() and tags() serve what has arrived, also beside write(). examine() does the same.
-  virtual core::Result<void> share() = 0;
-
-  /// What an upload's beginning says of it, as far as it is there. The end may say more.
-  virtual core::Task<core::Result<core::Tags>> tags(core::Deadline deadline) const = 0;
-
-  /// Bytes received so far, for the nodes that copy them from here. Any number of calls at once, also beside
-  /// and after commit(). kInvalidArgument when `range` lies outside.
+  /// After examine(): the bytes received, for the nodes that copy them from here. Any number of calls at
+  /// once, also beside and after commit(). kInvalidArgument when `range` lies outside.
   virtual core::Task<core::Result<std::vector<std::uint8_t>>> read(core::ByteRange range) const = 0;
 
   /// Makes the bytes durable ahead of commit(), which has little left to do then. They lie unseen until it,

@@ -188,15 +188,6 @@ core::Task<core::Result<Probe>> MediaService::probe(int file, std::string upload
   co_return co_await impl_->judged(std::move(probed), JobKind::kProbe, deadline);
 }
 
-core::Task<core::Result<core::Tags>> MediaService::tags(int file, std::string uploader,
-                                                        core::Deadline deadline) {
-  KADENZA_CO_TRY(const auto body,
-                 co_await impl_->run(JobKind::kTags, file, std::move(uploader), 0, deadline));
-  auto decoded = decode_probe(body);
-  KADENZA_CO_TRY(auto probed, co_await impl_->judged(std::move(decoded), JobKind::kProbe, deadline));
-  co_return std::move(probed.tags);
-}
-
 std::unique_ptr<EarlyProbe> MediaService::probe_early(int file, std::uint64_t size,
                                                       std::string_view uploader) {
   return impl_->probe_early(file, size, uploader);

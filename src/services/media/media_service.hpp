@@ -66,10 +66,6 @@ class MediaService {
   /// when it is empty, nobody else's file meets the same process.
   core::Task<core::Result<Probe>> probe(int file, std::string uploader, core::Deadline deadline);
 
-  /// The tags that the beginning of a file has, of which more may arrive; empty when there are none. A hint:
-  /// its end may have others.
-  core::Task<core::Result<core::Tags>> tags(int file, std::string uploader, core::Deadline deadline);
-
   /// Begins to probe a file that will have `size` bytes and whose end is about to arrive. Has places of its
   /// own, so that whoever is slow to send keeps nobody else's file waiting. None when they are taken or the
   /// media process does not take the file: then probe() it when it is whole. Blocks for milliseconds at most.

@@ -17,7 +17,7 @@
 /// worker that a file may have taken over: it is read as anything a stranger sends.
 namespace kadenza::services::media {
 
-enum class JobKind : std::uint8_t { kProbe = 1, kAnalyse = 2, kResize = 3, kTags = 4 };
+enum class JobKind : std::uint8_t { kProbe = 1, kAnalyse = 2, kResize = 3 };
 
 /// Sent by the trusted side only, as it lies in memory.
 struct Job {

@@ -79,14 +79,6 @@ int refuse_to_open(AVFormatContext*, AVIOContext**, const char*, int, AVDictiona
 
 }  // namespace
 
-std::vector<AudioFormat> formats_in(Container container) {
-  std::vector<AudioFormat> formats;
-  for (const auto& known : kCodecFormats) {
-    if (known.container == container) formats.push_back(known.format);
-  }
-  return formats;
-}
-
 AudioFile::AudioFile(FileSource& source, Container container)
     : source_(source), container_(container), input_(source) {}
 

@@ -14,9 +14,6 @@
 
 namespace kadenza::services::media {
 
-/// What a container may hold, the most common first.
-std::vector<core::AudioFormat> formats_in(Container container);
-
 /// The audio stream of a file, packet by packet, through FFmpeg. One owner.
 class AudioFile {
  public:

@@ -13,8 +13,6 @@
 namespace kadenza::services::media {
 
 core::Result<Probe> probe(FileSource& source);
-/// The tags alone of what there is of a file.
-core::Result<Probe> probe_beginning(FileSource& source);
 core::Result<core::DerivedFacts> analyse(FileSource& source);
 core::Result<core::Image> resize(FileSource& source, std::uint32_t pixels);
 

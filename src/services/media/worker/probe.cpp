@@ -85,17 +85,6 @@ void complete_tags(core::Tags& tags, const AVDictionary* metadata) {
 
 }  // namespace
 
-core::Result<Probe> probe_beginning(FileSource& source) {
-  Probe probed;
-  const auto container = recognise(source);
-  if (!container) return probed;
-  for (const auto format : formats_in(*container)) {
-    probed.tags = read_tags(source, format).tags;
-    if (!probed.tags.title.empty()) break;
-  }
-  return probed;
-}
-
 core::Result<Probe> probe(FileSource& source) {
   KADENZA_TRY(const auto container, recognise(source));
   KADENZA_TRY(const auto file, AudioFile::open(source, container));

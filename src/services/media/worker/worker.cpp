@@ -53,8 +53,6 @@ Done parse(const Job& job, FileSource& source) try {
   switch (job.kind) {
     case JobKind::kProbe:
       return done(probe(source));
-    case JobKind::kTags:
-      return done(probe_beginning(source));
     case JobKind::kAnalyse:
       return done(analyse(source));
     case JobKind::kResize:

@@ -158,7 +158,7 @@ class World {
     auto incoming =
         co_await process.store.receive(size, services::library::SongStore::Purpose::upload("ana"), deadline);
     if (!incoming) co_return std::unexpected(incoming.error());
-    co_return std::make_unique<ReplicatedUpload>(process.replicator, std::move(*incoming), size);
+    co_return std::make_unique<ReplicatedUpload>(process.replicator, std::move(*incoming));
   }
 
   core::Task<Outcome> upload(std::size_t through, Bytes audio, core::Duration time = 60s,

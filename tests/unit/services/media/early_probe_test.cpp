@@ -92,20 +92,6 @@ INSTANTIATE_TEST_SUITE_P(All, ArrivingTest,
                            return name;
                          });
 
-TEST_F(EarlyProbeTest, TheBeginningMaySayWhichSongItIs) {
-  const auto title_of = [this](const std::string& name) {
-    ArrivingFile file(name);
-    file.arrive(file.size() / 2);
-    const auto tags = run(service_.tags(file.descriptor(), {}, soon()));
-    EXPECT_TRUE(tags) << name << ": " << tags.error().detail;
-    return tags ? tags->title : "";
-  };
-  for (const auto* name : {"tone.mp3", "tone.flac", "tone.ogg", "tone.opus"}) {
-    EXPECT_EQ(title_of(name), "Corazón") << name;
-  }
-  for (const auto* name : {"aac.m4a", "text.mp3", "random.mp3"}) EXPECT_EQ(title_of(name), "") << name;
-}
-
 TEST_F(EarlyProbeTest, TheIndexMayComeLast) {
   const auto bytes = read_file(fixture("aac.m4a"));
   const std::string_view text(reinterpret_cast<const char*>(bytes.data()), bytes.size());
