@@ -184,6 +184,9 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
   library_options.blocking = blocking.get_executor();
   library_options.clock = &clock;
   library_options.clustered = options.network.has_value();
+  library_options.check_extended = [this] {
+    return cluster ? cluster->document().view()->require_level(core::kExtensibleFormats) : Result<void>();
+  };
   KADENZA_TRY(library, services::library::LocalLibrary::open(std::move(library_options)));
 
   if (options.network) {

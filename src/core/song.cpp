@@ -19,7 +19,7 @@ struct FormatNames {
   std::string_view name, content_type, extension;
 };
 
-constexpr std::array<FormatNames, 8> kFormats{{
+constexpr std::array<FormatNames, 18> kFormats{{
     {AudioFormat::kMp3, "mp3", "audio/mpeg", "mp3"},
     {AudioFormat::kFlac, "flac", "audio/flac", "flac"},
     {AudioFormat::kVorbis, "vorbis", "audio/ogg", "ogg"},
@@ -28,6 +28,16 @@ constexpr std::array<FormatNames, 8> kFormats{{
     {AudioFormat::kAlac, "alac", "audio/mp4", "m4a"},
     {AudioFormat::kWav, "wav", "audio/wav", "wav"},
     {AudioFormat::kAiff, "aiff", "audio/aiff", "aiff"},
+    {AudioFormat::kWavPack, "wavpack", "audio/x-wavpack", "wv"},
+    {AudioFormat::kApe, "ape", "audio/x-ape", "ape"},
+    {AudioFormat::kWma, "wma", "audio/x-ms-wma", "wma"},
+    {AudioFormat::kMusepack, "musepack", "audio/x-musepack", "mpc"},
+    {AudioFormat::kDsf, "dsf", "audio/x-dsf", "dsf"},
+    {AudioFormat::kMp2, "mp2", "audio/mpeg", "mp2"},
+    {AudioFormat::kAdts, "adts", "audio/aac", "aac"},
+    {AudioFormat::kOggFlac, "oggflac", "audio/ogg", "oga"},
+    {AudioFormat::kWebM, "webm", "audio/webm", "webm"},
+    {AudioFormat::kMatroska, "matroska", "audio/x-matroska", "mka"},
 }};
 
 const FormatNames& names_of(AudioFormat format) noexcept {

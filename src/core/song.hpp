@@ -25,6 +25,17 @@ enum class AudioFormat : std::uint8_t {
   kAlac = 6,
   kWav = 7,
   kAiff = 8,
+  // These need feature level 2.
+  kWavPack = 9,
+  kApe = 10,
+  kWma = 11,
+  kMusepack = 12,
+  kDsf = 13,
+  kMp2 = 14,
+  kAdts = 15,
+  kOggFlac = 16,
+  kWebM = 17,
+  kMatroska = 18,
 };
 std::string_view to_string(AudioFormat format) noexcept;  ///< "mp3", "flac", "vorbis", …
 std::optional<AudioFormat> parse_audio_format(std::string_view name) noexcept;

@@ -37,6 +37,8 @@ class LocalLibrary final : public core::MusicLibrary {
     /// Other nodes may know the songs of files that have no record here. Such files then wait for
     /// RowStore::note_synchronized() or SongStore::note_alone() before their own tags are used.
     bool clustered = false;
+    /// Refuses the upload of a song that older nodes could not store (docs/formats/song.md). Null: none is.
+    std::function<core::Result<void>()> check_extended;
   };
 
   /// Opens the library, rebuilding library.db if necessary (docs/recovery.md), and starts indexing, analysis

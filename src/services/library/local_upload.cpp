@@ -6,6 +6,7 @@
 #include "core/blocking.hpp"
 #include "core/identity.hpp"
 #include "core/sha256.hpp"
+#include "services/formats/song_proto.hpp"
 
 namespace kadenza::services::library {
 
@@ -109,6 +110,9 @@ core::Task<Result<ExaminedSong>> LocalUpload::examine(core::TagOverrides overrid
   song.audio = info->digest;
   song.size = info->size;
   examined.record.chunks = std::move(info->chunks);
+  if (library_.options.check_extended && formats::is_extended(song)) {
+    KADENZA_CO_TRY_VOID(library_.options.check_extended());
+  }
   co_return examined;
 }
 

@@ -192,6 +192,8 @@ TagsAndCover read_tags(FileSource& source, AudioFormat format) {
       return read_with(TagLib::MP4::File(&stream, false));
     case AudioFormat::kWav:
       return read_with(TagLib::RIFF::WAV::File(&stream, false));
+    default:
+      return {};
     case AudioFormat::kAiff:
       return read_with(TagLib::RIFF::AIFF::File(&stream, false));
   }
