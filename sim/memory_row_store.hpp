@@ -89,6 +89,8 @@ class MemoryRowStore final : public services::library::RowStore {
   }
   core::Task<core::Result<Head>> head() override { co_return head_; }
   void on_change(std::function<void()> listener) override { listener_ = std::move(listener); }
+  void note_synchronized() override { synchronized_ = true; }
+  bool synchronized() const { return synchronized_; }
 
   std::map<core::SongId, core::Song> all() const {
     std::map<core::SongId, core::Song> all;
@@ -123,6 +125,7 @@ class MemoryRowStore final : public services::library::RowStore {
   std::vector<services::catalogue::RowsDigest> digests_;
   Head head_;
   std::function<void()> listener_;
+  bool synchronized_ = false;
 };
 
 }  // namespace kadenza::sim

@@ -36,6 +36,11 @@ core::Result<bool> BlobReferences::is_orphan(const core::Digest& digest) {
   return is_orphan_locked(digest);
 }
 
+bool BlobReferences::is_arriving(const core::Digest& audio) {
+  const std::lock_guard lock(mutex_);
+  return pins_.contains(audio) && !inherited_.contains(audio) && !records_.names_audio(audio).value_or(false);
+}
+
 core::Result<bool> BlobReferences::remove_if_unused(const core::Digest& digest) {
   const std::lock_guard lock(mutex_);
   KADENZA_TRY(const bool unused, is_orphan_locked(digest));

@@ -44,6 +44,8 @@ class BlobReferences {
 
   /// Whether the blob is stored, unpinned and named by no record.
   core::Result<bool> is_orphan(const core::Digest& digest);
+  /// Whether a transfer has created this audio file and is about to commit its record.
+  bool is_arriving(const core::Digest& audio);
   /// Walks the whole store, or until `stop` is requested.
   core::Result<std::vector<core::Digest>> orphans(const std::stop_token& stop = {});
   /// False if it is no orphan any more.

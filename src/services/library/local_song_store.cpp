@@ -185,7 +185,7 @@ Result<void> LocalSongStore::remove_now(const core::SongId& id, const core::Dige
 core::Task<bool> LocalSongStore::adopt(core::SongRecord record) {
   auto work = [this, record = std::move(record)] {
     const auto& song = record.song;
-    if (!library_.blobs.contains(song.audio)) return false;
+    if (!library_.blobs.contains(song.audio) || library_.references.is_arriving(song.audio)) return false;
     if (song.cover && !library_.blobs.read_all(*song.cover, kCoverBytesMax)) return false;
     return library_.orphans.adopt(record).value_or(false);
   };

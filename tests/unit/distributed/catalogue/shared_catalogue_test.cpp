@@ -413,6 +413,14 @@ TEST(SharedCatalogue, AnAnnouncerThatLostLearnsOfTheWinner) {
   EXPECT_EQ(world.nodes[0]->superseded, (std::vector{std::pair(second, first)}));
 }
 
+TEST(SharedCatalogue, TheStoreHearsWhenEveryShardWasComparedWithAnotherNode) {
+  for (const unsigned nodes : {1U, 3U}) {
+    World world(nodes);
+    world.engine.run_for(10s);
+    EXPECT_EQ(world.nodes[0]->rows.synchronized(), nodes > 1);
+  }
+}
+
 TEST(SharedCatalogue, RowsThatCannotBeAreRefusedAndCounted) {
   World world(2);
   world.engine.run_for(5s);

@@ -560,6 +560,11 @@ TEST_F(LocalSongStoreTest, AMemberAdoptsItsFilesUnderTheRowsOfOtherNodes) {
 TEST_F(LocalSongStoreTest, RepairReusesAFileOnlyIfItIsIntact) {
   const auto record = record_of(early_, at_second(1));
   EXPECT_FALSE(await(store().adopt(record)));
+  {
+    const auto arriving = receive(early_, Purpose::replica());
+    ASSERT_TRUE(await(arriving->prepare(kNever)));
+    EXPECT_FALSE(await(store().adopt(record))) << "the transfer commits it";
+  }
   ASSERT_TRUE(replicate(early_, record));
   lose_all_records();
   flip(file_of(early_.size()), 70'000);
