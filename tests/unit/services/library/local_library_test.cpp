@@ -50,15 +50,17 @@ INSTANTIATE_TEST_SUITE_P(Local, LocalAnalyses, ::testing::Values(kLocal),
                          [](const auto& instance) { return instance.param.name; });
 
 /// The upload never ceases: another piece comes with each look.
-TEST_P(LocalAnalyses, AreNotStarvedBySongsThatArrive) {
+TEST_P(LocalAnalyses, StepAsideForSongsThatArriveButNotForEver) {
   using namespace std::chrono_literals;
   const auto arriving = std::move(*await(library().start_upload(std::nullopt, "ana", core::Deadline::max())));
   const std::vector<std::uint8_t> piece(100);
+  const auto begun = std::chrono::steady_clock::now();
   const auto id = must_upload(make_wav(1000, 3), {.title = "Tone", .artist = "Sine"}).song.id;
   EXPECT_TRUE(eventually(120s, [&] {
     EXPECT_TRUE(await(arriving->write(piece, core::Deadline::max())));
     return await(library().derived_facts(id, soon())).has_value();
   }));
+  EXPECT_GE(std::chrono::steady_clock::now() - begun, 500ms);
 }
 
 }  // namespace
