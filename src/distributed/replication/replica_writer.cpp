@@ -71,6 +71,7 @@ class ReplicaWriter : public std::enable_shared_from_this<ReplicaWriter> {
   core::Task<void> run() {
     for (const auto& node : write_.claimed)
       core::spawn(strand_, renew_claim(weak_from_this(), parts_, node, write_.record.song));
+    core::spawn(strand_, answer_by(weak_from_this(), parts_, write_.deadline));
     while (copies_ < write_.quorum) {
       const bool copied = co_await add_copy(write_.deadline);
       if (!copied) break;
@@ -94,6 +95,16 @@ class ReplicaWriter : public std::enable_shared_from_this<ReplicaWriter> {
       if (writer.expired()) co_return;
       (void)co_await claim_at(*parts, node, song, core::Deadline::max());
     }
+  }
+
+  /// A write to the local disk cannot be interrupted. The uploader takes the first answer.
+  static core::Task<void> answer_by(std::weak_ptr<ReplicaWriter> writer,
+                                    std::shared_ptr<const Replicator::Parts> parts, core::Deadline deadline) {
+    while (!writer.expired() && parts->clock.now() < deadline) {
+      const auto next = std::min<core::Deadline>(deadline, parts->clock.now() + kClaimRenewal);
+      co_await parts->timers.sleep_until(next);
+    }
+    if (const auto self = writer.lock()) self->answer_.try_send(boost::system::error_code(), self->outcome());
   }
 
   /// Tries candidates until one has stored the song.

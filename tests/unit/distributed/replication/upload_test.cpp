@@ -336,6 +336,16 @@ TEST(UploadTest, HungNodesDoNotKeepTheUploaderPastItsDeadline) {
   EXPECT_TRUE(world.holding(kSong).empty());
 }
 
+TEST(UploadTest, AStuckLocalDiskDoesNotKeepTheUploaderPastItsDeadline) {
+  World world(3);
+  world.nodes[0].disk.sync = 1min;
+  const auto upload = world.begin(world.upload(0, audio(), 15s));
+  world.engine.run_for(15s + 1ms);
+  ASSERT_TRUE(*upload);
+  EXPECT_FALSE(**upload);
+  world.engine.run_for(2min);
+}
+
 TEST(UploadTest, MembersCountWhetherTheyCanBeReachedOrNot) {
   World world(1);
   world.enrolled = 3;
