@@ -117,7 +117,7 @@ void salvage_legacy_songs(const std::filesystem::path& file,
     if (length == 0) return;
     for (std::size_t at = 0; at < std::min(length, kBlockBytes); ++at) {
       if (buffer[at] != kLegacyVersion) continue;
-      VarintReader in(std::span(buffer).subspan(at, std::min(kPageBytes, length - at)));
+      VarintReader in(std::span{buffer}.subspan(at, std::min(kPageBytes, length - at)));
       const auto song = read_legacy_song(in);
       if (song && song->id == core::song_id(song->tags.title, song->tags.artist, song->tags.album))
         found(*song);

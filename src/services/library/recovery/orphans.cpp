@@ -10,6 +10,7 @@
 
 #include "core/identity.hpp"
 #include "core/log.hpp"
+#include "core/plausible_time.hpp"
 #include "core/sha256.hpp"
 #include "core/spawn.hpp"
 #include "services/blobs/chunk_hasher.hpp"
@@ -21,7 +22,6 @@ namespace {
 /// A file is written shortly before its song is stamped. A guessed stamp has to be the later one, so that the
 /// original record wins if it ever turns up.
 constexpr auto kStampMargin = std::chrono::hours(1);
-constexpr core::WallTime kPlausibleSince{std::chrono::seconds(1'577'836'800)};  // 2020
 
 struct OrphanFile {
   core::Digest digest;
@@ -104,7 +104,7 @@ core::Result<bool> Orphans::adopt_by_tags(const core::Digest& digest, core::Wall
   if (!tags) return quarantine(digest, extension, tags.error().detail);
 
   const auto now = parts_.clock.wall_now();
-  if (now < kPlausibleSince) return core::fail(core::Errc::kUnavailable, "the system clock is not set");
+  if (!core::is_plausible(now)) return core::fail(core::Errc::kUnavailable, "the system clock is not set");
   core::SongRecord record{.chunks = std::move(info.chunks)};
   auto& song = record.song;
   song.id = core::song_id(tags->title, tags->artist, tags->album);
@@ -113,7 +113,7 @@ core::Result<bool> Orphans::adopt_by_tags(const core::Digest& digest, core::Wall
   song.size = info.size;
   song.audio = digest;
   song.first_stored =
-      modified < kPlausibleSince ? now : std::min<core::WallTime>(now, modified + kStampMargin);
+      !core::is_plausible(modified) ? now : std::min<core::WallTime>(now, modified + kStampMargin);
   const auto row = parts_.catalogue.song(song.id);
   if (row && row->audio == digest) return adopt_by_row(digest);
   if (row) return quarantine(digest, extension, "a different recording has its title, artist and album");
