@@ -69,11 +69,11 @@ TEST(NetworkView, RoundTripsAddUp) {
 TEST(NetworkView, EveryReasonOfARefusalHasItsName) {
   rpc::RefusalCounters refusals;
   refusals.add(rpc::Refusal::kPlainText);
-  refusals.add(rpc::Refusal::kProtocol);
+  refusals.add(rpc::Refusal::kOldRelease);
   const auto shown = in_words_of_core(refusals.snapshot());
   ASSERT_EQ(shown.size(), rpc::kRefusals);
   EXPECT_EQ(shown.front(), (std::pair<std::string, std::uint64_t>("plain_text", 1)));
-  EXPECT_EQ(shown.back(), (std::pair<std::string, std::uint64_t>("protocol", 1)));
+  EXPECT_EQ(shown.back(), (std::pair<std::string, std::uint64_t>("old_release", 1)));
 }
 
 TEST(NetworkView, ALookupTellsItsWay) {

@@ -84,7 +84,7 @@ void exchange_feature_levels(SSL_CTX& context) {
   };
   const auto parse = [](SSL* ssl, unsigned, unsigned, const unsigned char* in, std::size_t size, X509*,
                         std::size_t, int*, void*) {
-    if (size > 0) check_of(ssl).level = in[0];
+    if (size > 0 && SSL_get_app_data(ssl) != nullptr) check_of(ssl).level = in[0];
     return 1;
   };
   SSL_CTX_add_custom_ext(&context, kExtension, SSL_EXT_CLIENT_HELLO | SSL_EXT_TLS1_3_ENCRYPTED_EXTENSIONS,

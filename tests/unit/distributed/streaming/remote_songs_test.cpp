@@ -521,7 +521,7 @@ TEST_F(RemoteSongsTest, StalledListenersShareOneReadAheadBudget) {
   EXPECT_GE(songs->read_ahead(), RemoteAudioStream::kAheadBudget);
   EXPECT_LT(songs->read_ahead(), RemoteAudioStream::kAheadBudget + RemoteAudioStream::kPieceMax);
   expect_all_plays();
-  stalled.clear();
+  boost::asio::post(coroutines.context(), [&] { stalled.clear(); });  // on their executor
   engine.run_for(1s);
   EXPECT_EQ(songs->read_ahead(), 0U);
 }
