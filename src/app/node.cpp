@@ -358,6 +358,7 @@ void Node::become_ready() {
   if (parts_->network && parts_->network->expects_others()) {
     core::spawn(parts_->io.get_executor(), parts_->ready_when_joined());
   } else {
+    if (parts_->music) parts_->wait_for(parts_->music->complete_join());
     parts_->http->set_ready(true);
   }
 }

@@ -32,18 +32,22 @@ std::vector<std::string> public_urls(const interface::ServeOptions& options,
   if (options.public_url) return {options.public_url->url};
   std::vector<std::string> urls;
   std::vector<std::string> local_only;  // of an address family that the machine has on loopback alone
+  bool reachable = false;
   for (views::BoundAddress address : bound) {
     if (core::is_unspecified(address.host)) {
       address.host = host_of_all_addresses(options, address.host.find(':') != std::string::npos);
       if (core::is_loopback(address.host)) {
         local_only.push_back(address.url());
-        continue;
       }
     }
+    reachable |= !core::is_loopback(address.host);
     std::string url = address.url();
     if (std::ranges::find(urls, url) == urls.end()) urls.push_back(std::move(url));
   }
-  return urls.empty() ? local_only : urls;
+  if (reachable) {
+    for (const std::string& url : local_only) std::erase(urls, url);
+  }
+  return urls;
 }
 
 }  // namespace kadenza::app

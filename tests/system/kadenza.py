@@ -189,10 +189,11 @@ class Node:
     @property
     def http(self):
         if self._http is None:
-            self._http = requests.Session()
-            self._http.headers["Authorization"] = f"Bearer {self.token}"
-            self._http.verify = False
-            self._http.trust_env = False  # proxies and certificates of whoever runs the tests
+            session = requests.Session()
+            session.headers["Authorization"] = f"Bearer {self.token}"
+            session.verify = False
+            session.trust_env = False  # proxies and certificates of whoever runs the tests
+            self._http = session  # last: other threads may use it at once
         return self._http
 
     def request(self, method, path, **options):
