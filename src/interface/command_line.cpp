@@ -285,6 +285,12 @@ void CommandLine::add_upload() {
   auto* jobs = upload->add_option("-j,--jobs", upload_options.jobs, tr("Files sent at the same time"));
   jobs->type_name(tr("N"))->check(CLI::Range(1U, 64U))->capture_default_str();
   settings_.add(*upload, *jobs, "upload.jobs");
+  upload->add_flag("--watch", upload_options.watch, tr("Keep running and upload new and changed files"));
+  auto* settle =
+      upload->add_option("--settle", upload_options.settle_seconds,
+                         tr("With --watch: seconds that a file must be unchanged before it is sent"));
+  settle->type_name(tr("N"))->check(CLI::Range(1U, 3600U))->capture_default_str();
+  settings_.add(*upload, *settle, "upload.settle");
   add_client_options(*upload);
 }
 

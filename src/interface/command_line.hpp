@@ -33,6 +33,8 @@ struct UploadOptions {
   std::string title, artist, album;  ///< instead of the tags; empty: as they say
   bool guess = false;
   unsigned jobs = 8;
+  bool watch = false;
+  unsigned settle_seconds = 10;
 };
 
 struct SearchOptions {

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-#include "interface/upload_report.hpp"
+#include "interface/upload/report.hpp"
 
 #include <algorithm>
-#include <array>
-#include <set>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -13,238 +11,176 @@
 namespace kadenza::interface {
 namespace {
 
-namespace fs = std::filesystem;
 namespace json = boost::json;
 
-constexpr std::array<std::string_view, 13> kAudioExtensions{".mp3",  ".flac", ".ogg", ".oga", ".opus",
-                                                            ".m4a",  ".m4b",  ".mp4", ".aac", ".wav",
-                                                            ".aiff", ".aif",  ".aifc"};
+constexpr std::array<std::string_view, 4> kUploadOutcomes{"added", "already_there", "other_audio", "refused"};
+constexpr std::size_t kJsonBufferBytes = 4U << 20U;
 
-std::string extension_of(const fs::path& path) {
-  std::string extension = path.extension().string();
-  std::ranges::transform(extension, extension.begin(),
-                         [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  return extension;
-}
-
-/// The last parts of a path, as many as may tell of a song. Nothing when it is not UTF-8.
-std::string telling(const fs::path& path) {
-  constexpr std::ptrdiff_t kParts = 4;  // artist, album, disc, file
-  const auto parts = std::distance(path.begin(), path.end());
-  fs::path end;
-  for (auto part = std::next(path.begin(), std::max<std::ptrdiff_t>(0, parts - kParts)); part != path.end();
-       ++part)
-    end /= *part;
-  return printable(end.string()) == end.string() ? end.string() : std::string();
-}
-
-void refuse(UploadReport& report, const fs::path& path, const std::error_code& error) {
-  UploadResult result;
-  result.path = path;
-  result.error = {
-      error == std::errc::no_such_file_or_directory ? core::Errc::kNotFound : core::Errc::kInvalidArgument,
-      trf("Cannot read {}: {}.", path.string(), error.message())};
-  report.results.push_back(std::move(result));
-  ++report.files;
-}
-
-/// The bin, other programs' stores, and what the file system keeps for itself.
-bool is_hidden(const fs::path& path) {
-  const auto name = path.filename();
-  return name.native().starts_with('.') || name == "lost+found";
-}
-
-/// The visible files in `folder` and in all folders in it, also where links lead.
-std::vector<fs::directory_entry> files_below(const fs::path& folder, UploadReport& report) {
-  std::vector<fs::directory_entry> files;
-  std::vector<fs::path> folders{folder};
-  std::set<fs::path> followed;  // a link that leads back is followed once
-  while (!folders.empty()) {
-    const fs::path at = std::move(folders.back());
-    folders.pop_back();
-    std::error_code error;
-    for (fs::directory_iterator entry(at, error); !error && entry != fs::directory_iterator();
-         entry.increment(error)) {
-      std::error_code vanished;
-      if (is_hidden(entry->path())) continue;
-      if (entry->is_regular_file(vanished)) files.push_back(*entry);
-      if (!entry->is_directory(vanished)) continue;
-      if (!entry->is_symlink(vanished) || followed.insert(fs::canonical(entry->path(), vanished)).second)
-        folders.push_back(entry->path());
-    }
-    if (error) refuse(report, at, error);
-  }
-  std::ranges::sort(files, {}, &fs::directory_entry::path);
-  return files;
-}
-
-void add_folder(const fs::path& folder, std::vector<UploadFile>& files, UploadReport& report) {
-  for (const fs::directory_entry& file : files_below(folder, report)) {
-    const std::string extension = extension_of(file.path());
-    if (std::ranges::find(kAudioExtensions, extension) == kAudioExtensions.end()) {
-      ++report.left_out[extension];
-      continue;
-    }
-    std::error_code vanished;
-    const std::uint64_t size = file.file_size(vanished);
-    if (!vanished) files.push_back({file.path(), size, telling(file.path().lexically_relative(folder))});
-  }
-}
-
-std::string_view name_of(UploadResult::Kind kind) {
-  switch (kind) {
-    case UploadResult::Kind::kAdded:
-      return "added";
-    case UploadResult::Kind::kAlreadyThere:
-      return "already_there";
-    case UploadResult::Kind::kOtherAudio:
-      return "other_audio";
-    case UploadResult::Kind::kRefused:
-      return "refused";
-  }
-  return "refused";
-}
-
-/// "12 .jpg, 3 .wma, …": those first of which there are most.
-std::string kinds_of(const std::map<std::string, std::size_t>& left_out) {
-  constexpr std::size_t kShown = 5;
-  std::vector<std::pair<std::string, std::size_t>> kinds(left_out.begin(), left_out.end());
+/// "12 .jpg, 3 .cue, …", the most frequent first.
+std::string most_frequent(const std::map<std::string, std::size_t>& counts, std::size_t shown) {
+  std::vector<std::pair<std::string, std::size_t>> kinds(counts.begin(), counts.end());
   std::ranges::stable_sort(kinds, std::greater{}, &std::pair<std::string, std::size_t>::second);
   std::string text;
-  for (std::size_t i = 0; i < std::min(kinds.size(), kShown); ++i) {
-    const auto& [extension, count] = kinds[i];
-    const std::string name = extension.empty() ? tr("without an extension") : printable(extension);
-    text += fmt::format("{}{} {}", i > 0 ? ", " : "", count, name);
+  for (std::size_t i = 0; i < std::min(kinds.size(), shown); ++i) {
+    const auto& [name, count] = kinds[i];
+    text += fmt::format("{}{} {}", i > 0 ? ", " : "", count,
+                        name.empty() ? tr("without an extension") : printable(name));
   }
-  return kinds.size() > kShown ? text + ", …" : text;
+  return kinds.size() > shown ? text + ", …" : text;
 }
 
-json::object json_of(const UploadResult& result) {
-  json::object object;
-  object["path"] = valid_utf8(result.path.string());
-  object["outcome"] = name_of(result.kind);
-  if (result.kind == UploadResult::Kind::kRefused) {
-    object["error"] = error_json(result.error);
-  } else {
-    object["song"] = result.song.json;
-    object["searchable"] = result.searchable;
-    object["guessed"] = result.guessed;
-  }
-  return object;
+json::array path_array(const std::set<std::string>& paths) {
+  json::array array;
+  for (const std::string& path : paths) array.emplace_back(valid_utf8(path));
+  return array;
 }
 
 }  // namespace
 
-std::vector<UploadFile> files_to_upload(const std::vector<std::string>& paths, UploadReport& report) {
-  std::vector<UploadFile> files;
-  for (const std::string& text : paths) {
-    const fs::path path(text);
-    std::error_code error;
-    const fs::file_status status = fs::status(path, error);
-    if (error) {
-      refuse(report, path, error);
-    } else if (fs::is_directory(status)) {
-      add_folder(path, files, report);
-    } else {
-      const std::uint64_t size = fs::is_regular_file(status) ? fs::file_size(path, error) : 0;
-      files.push_back({path, error ? 0 : size, telling(path.filename())});
-    }
+void UploadReport::add(const std::string& path, const core::Result<middleware::UploadAnswer>& answer) {
+  const Outcome outcome = !answer              ? kRefused
+                          : answer->added      ? kAdded
+                          : answer->same_audio ? kAlreadyThere
+                                               : kOtherAudio;
+  ++counts_[outcome];
+  ++total_;
+  if (json_) return add_json(path, outcome, answer);
+  if (!answer) {
+    if (answer.error().code == core::Errc::kMissingTags) tags_missing_ = true;
+    messages_.push_back(trf("refused: {}: {}", printable(path), describe(answer.error())));
+    return;
   }
-  report.files += files.size();
-  return files;
+  if (!answer->searchable) ++unsearchable_;
+  if (outcome == kOtherAudio) {
+    messages_.push_back(trf("skipped: {}: a different recording has this title", printable(path)));
+  }
+  if (answer->guessed && outcome != kAlreadyThere) {
+    messages_.push_back(trf("guessed: {}: “{}” by {}", printable(path), printable(answer->song.title),
+                            printable(answer->song.artist)));
+  }
 }
 
-std::size_t UploadReport::count(UploadResult::Kind kind) const {
-  return static_cast<std::size_t>(std::ranges::count(results, kind, &UploadResult::kind));
+void UploadReport::add_json(const std::string& path, Outcome outcome,
+                            const core::Result<middleware::UploadAnswer>& answer) {
+  json::object object;
+  object["path"] = valid_utf8(path);
+  object["outcome"] = kUploadOutcomes[outcome];
+  if (answer) {
+    object["song"] = answer->song.json;
+    object["searchable"] = answer->searchable;
+    object["guessed"] = answer->guessed;
+  } else {
+    object["error"] = error_json(answer.error());
+  }
+  if (total_ > 1) json_buffer_ += ',';
+  json_buffer_ += json::serialize(object);
+  if (json_buffer_.size() < kJsonBufferBytes) return;
+  console_.out << json_buffer_;
+  json_buffer_.clear();
+}
+
+void UploadReport::exclude(Exclusions excluded) {
+  for (const auto& [path, error] : excluded.refused) add(path, std::unexpected(error));
+  for (const auto& [extension, count] : excluded.other_files) excluded_.other_files[extension] += count;
+  excluded_.hidden_folders.merge(excluded.hidden_folders);
+  excluded_.hidden_files.merge(excluded.hidden_files);
+}
+
+bool UploadReport::empty() const {
+  return total_ == 0 && excluded_.hidden_folders.empty() && excluded_.hidden_files.empty() &&
+         excluded_.other_files.empty();
 }
 
 ExitCode UploadReport::exit_code() const {
   if (stopped) return interface::exit_code(stopped->code);
-  return count(UploadResult::Kind::kRefused) > 0 ? ExitCode::kFailed : ExitCode::kOk;
+  return counts_[kRefused] > 0 ? ExitCode::kFailed : ExitCode::kOk;
 }
 
-void UploadReport::print(Console& console) const {
-  using Kind = UploadResult::Kind;
-  const std::size_t refused = count(Kind::kRefused);
-  const std::size_t other = count(Kind::kOtherAudio);
-  for (const UploadResult& result : results) {
-    if (result.kind == Kind::kRefused) {
-      console.err << trf("refused: {}: {}", printable(result.path.string()), describe(result.error)) << '\n';
-    } else if (result.kind == Kind::kOtherAudio) {
-      console.err << trf("other audio: {}: the song is there already with different audio, which stays",
-                         printable(result.path.string()))
-                  << '\n';
-    }
-    if (result.guessed && result.kind != Kind::kAlreadyThere) {
-      console.err << trf("guessed: {}: “{}” by {}", printable(result.path.string()),
-                         printable(result.song.title), printable(result.song.artist))
-                  << '\n';
-    }
-  }
-  print_advice(console);
-  const double rate = static_cast<double>(bytes) / std::max(time.count(), 0.001);
-  console.out << trf("{} added, {} already there, {} refused", count(Kind::kAdded),
-                     count(Kind::kAlreadyThere) + other, refused)
-              << " (" << format_bytes(static_cast<double>(bytes)) << ", " << format_bytes(rate) << "/s, "
-              << format_duration(static_cast<std::size_t>(time.count() + 0.5)) << ")\n";
-  const auto unsearchable =
-      static_cast<unsigned long>(std::ranges::count(results, false, &UploadResult::searchable));
-  if (unsearchable > 0) {
-    console.out << fmt::format(fmt::runtime(trn("{} song is stored, but search will find it only later.",
-                                                "{} songs are stored, but search will find them only later.",
-                                                unsearchable)),
-                               unsearchable)
-                << '\n';
-  }
-  if (stopped && results.size() < files) {
-    const auto left = static_cast<unsigned long>(files - results.size());
-    console.err << fmt::format(
-                       fmt::runtime(trn("{} file is left; run the same command again to go on.",
-                                        "{} files are left; run the same command again to go on.", left)),
-                       left)
-                << '\n';
-  }
+void UploadReport::print() const {
+  json_ ? print_json() : print_text();
+  console_.out.flush();
 }
 
-/// What was not sent, and what to do about it.
-void UploadReport::print_advice(Console& console) const {
-  const auto untagged =
-      static_cast<unsigned long>(std::ranges::count_if(results, [](const UploadResult& result) {
-        return result.kind == UploadResult::Kind::kRefused && result.error.code == core::Errc::kMissingTags;
-      }));
-  if (untagged > 0) {
-    console.err
+void UploadReport::print_text() const {
+  for (const std::string& message : messages_) console_.err << message << '\n';
+  if (tags_missing_) {
+    console_.err
         << tr("Title and artist can be said with --title and --artist, or taken from the names of files and "
               "folders with --guess.")
         << '\n';
   }
-  unsigned long others = 0;
-  for (const auto& [extension, count] : left_out) others += count;
+  print_exclusions();
+  console_.out << trf("{} added, {} already there, {} refused", counts_[kAdded], counts_[kAlreadyThere],
+                      counts_[kRefused]);
+  if (const std::size_t skipped = counts_[kOtherAudio]; skipped > 0) {
+    console_.out << ", "
+                 << fmt::format(fmt::runtime(trn("{} different recording skipped",
+                                                 "{} different recordings skipped", skipped)),
+                                skipped);
+  }
+  const double rate = static_cast<double>(bytes) / std::max(time.count(), 0.001);
+  const auto seconds = static_cast<std::size_t>(std::chrono::round<std::chrono::seconds>(time).count());
+  console_.out << " (" << format_bytes(static_cast<double>(bytes)) << ", " << format_bytes(rate) << "/s, "
+               << format_duration(seconds) << ")\n";
+  if (unsearchable_ > 0) {
+    console_.out << fmt::format(fmt::runtime(trn("{} song is stored, but search will find it only later.",
+                                                 "{} songs are stored, but search will find them only later.",
+                                                 unsearchable_)),
+                                unsearchable_)
+                 << '\n';
+  }
+  if (!stopped) return;
+  if (left > 0) {
+    console_.err << fmt::format(
+                        fmt::runtime(trn("{} file is left; run the same command again to go on.",
+                                         "{} files are left; run the same command again to go on.", left)),
+                        left)
+                 << '\n';
+  }
+  failed(console_, *stopped, false);
+}
+
+void UploadReport::print_exclusions() const {
+  constexpr std::size_t kExtensionsShown = 5, kFoldersShown = 20;
+  for (const std::string& path : excluded_.hidden_files) {
+    console_.err << trf("skipped: {}: the file is hidden", printable(path)) << '\n';
+  }
+  const std::size_t folders = excluded_.hidden_folders.size();
+  if (folders > 0) {
+    std::map<std::string, std::size_t> names;
+    for (const std::string& path : excluded_.hidden_folders) ++names[path.substr(path.rfind('/') + 1)];
+    console_.err << fmt::format(fmt::runtime(trn("{} hidden folder was skipped: {}",
+                                                 "{} hidden folders were skipped: {}", folders)),
+                                folders, most_frequent(names, kFoldersShown))
+                 << '\n';
+  }
+  if (folders > 0 || !excluded_.hidden_files.empty()) {
+    console_.err << tr("To upload a hidden file or folder, pass its path as an argument.") << '\n';
+  }
+  std::size_t others = 0;
+  for (const auto& [extension, count] : excluded_.other_files) others += count;
   if (others > 0) {
-    console.err << fmt::format(fmt::runtime(trn("{} other file was left out: {}",
-                                                "{} other files were left out: {}", others)),
-                               others, kinds_of(left_out))
-                << '\n';
+    console_.err << fmt::format(fmt::runtime(trn("{} other file was left out: {}",
+                                                 "{} other files were left out: {}", others)),
+                                others, most_frequent(excluded_.other_files, kExtensionsShown))
+                 << '\n';
   }
 }
 
-void UploadReport::print_json(Console& console) const {
-  json::object object;
-  for (const auto kind : {UploadResult::Kind::kAdded, UploadResult::Kind::kAlreadyThere,
-                          UploadResult::Kind::kOtherAudio, UploadResult::Kind::kRefused}) {
-    object[name_of(kind)] = count(kind);
-  }
-  object["left"] = files - results.size();
+void UploadReport::print_json() const {
+  json::object totals;
+  for (std::size_t i = 0; i < counts_.size(); ++i) totals[kUploadOutcomes[i]] = counts_[i];
+  totals["left"] = left;
   json::object others;
-  for (const auto& [extension, count] : left_out) others[valid_utf8(extension)] = count;
-  object["left_out"] = std::move(others);
-  object["bytes"] = bytes;
-  object["seconds"] = time.count();
-  if (stopped) object["stopped"] = error_json(*stopped);
-  json::array array;
-  for (const UploadResult& result : results) array.push_back(json_of(result));
-  object["files"] = std::move(array);
-  console.out << json::serialize(object) << '\n';
+  for (const auto& [extension, count] : excluded_.other_files) others[valid_utf8(extension)] = count;
+  totals["left_out"] = std::move(others);
+  totals["hidden_folders"] = path_array(excluded_.hidden_folders);
+  totals["hidden_files"] = path_array(excluded_.hidden_files);
+  totals["bytes"] = bytes;
+  totals["seconds"] = time.count();
+  if (stopped) totals["stopped"] = error_json(*stopped);
+  // The totals continue the object that "files" opened.
+  console_.out << json_buffer_ << "]," << json::serialize(totals).substr(1) << '\n';
 }
 
 }  // namespace kadenza::interface

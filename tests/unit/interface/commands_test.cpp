@@ -70,22 +70,46 @@ TEST_F(UploadCommand, FoldersGoUpAndEveryOutcomeIsTold) {
   ScriptedServer server(answering(judge));
   const Ended run = upload(server.url());
   EXPECT_EQ(run.code, 1);
-  EXPECT_EQ(run.out.substr(0, run.out.find(" (")), "1 added, 2 already there, 1 refused");
+  EXPECT_EQ(run.out.substr(0, run.out.find(" (")),
+            "1 added, 1 already there, 1 refused, 1 different recording skipped");
   EXPECT_NE(run.err.find("bad.opus: The title is missing."), std::string::npos) << run.err;
   EXPECT_EQ(run.err.find("cover.jpg"), std::string::npos);
 }
 
 TEST_F(UploadCommand, WhatIsLeftOutIsCountedByKind) {
   file("new.mp3", "new");
-  for (const auto* name : {"a/1.wma", "a/2.WMA", "a/cover.jpg", "README", ".hidden.mp3"}) file(name, "other");
+  for (const auto* name : {"a/1.log", "a/2.LOG", "a/cover.jpg", "README", ".hidden.mp3"}) file(name, "other");
   ScriptedServer server(answering(judge));
   const Ended run = upload(server.url());
   EXPECT_EQ(run.code, 0);
-  EXPECT_NE(run.err.find("4 other files were left out: 2 .wma, 1 without an extension, 1 .jpg\n"),
+  EXPECT_NE(run.err.find("4 other files were left out: 2 .log, 1 without an extension, 1 .jpg\n"),
             std::string::npos)
       << run.err;
   const auto document = boost::json::parse(upload(server.url(), {"--json"}).out).as_object();
-  EXPECT_EQ(document.at("left_out"), boost::json::value({{"", 1}, {".jpg", 1}, {".wma", 2}}));
+  EXPECT_EQ(document.at("left_out"), boost::json::value({{"", 1}, {".jpg", 1}, {".log", 2}}));
+}
+
+TEST_F(UploadCommand, AudioThatIsNotSentIsReported) {
+  for (const auto* name : {"...So On/1.wv", "...Or Not.wma", "._1.mp3", ".draft.mp3",
+                           ".Trash-1000/files/1.mp3", "a/#recycle/1.mp3", "old.TTA"})
+    file(name, "new");
+  std::filesystem::create_symlink("nowhere", music_.path() / "link.mp3");
+  ScriptedServer server(answering(judge));
+  const Ended run = upload(server.url());
+  EXPECT_EQ(run.code, 1);
+  EXPECT_TRUE(run.out.starts_with("2 added, 0 already there, 2 refused (")) << run.out;
+  for (const auto* text :
+       {"2 hidden folders were skipped: 1 #recycle, 1 .Trash-1000\n", ".draft.mp3: the file is hidden",
+        "old.TTA: The audio format .tta is not supported.", "link.mp3: Cannot read"})
+    EXPECT_TRUE(run.err.contains(text)) << run.err;
+  const auto document = boost::json::parse(upload(server.url(), {"--json"}).out).as_object();
+  EXPECT_EQ(document.at("hidden_folders").as_array().size(), 2U);
+  EXPECT_EQ(document.at("hidden_files").as_array().size(), 1U);
+  EXPECT_TRUE(document.at("left_out").as_object().empty());
+  EXPECT_EQ(document.at("files").at(1).at("error").at("code").as_string(), "unsupported_media");
+  const Ended named =
+      program_({"upload", (music_.path() / ".Trash-1000").string(), "--server", server.url()});
+  EXPECT_TRUE(named.out.starts_with("1 added")) << named.out;
 }
 
 TEST_F(UploadCommand, NamesAreSaidOrGuessed) {

@@ -9,7 +9,7 @@
 #include "interface/progress.hpp"
 #include "interface/search_view.hpp"
 #include "interface/sentences.hpp"
-#include "interface/upload_report.hpp"
+#include "interface/upload/report.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -103,32 +103,31 @@ TEST_F(Rendering, NothingFoundAndPartialAreSaid) {
   EXPECT_NE(err_.str().find("Some nodes"), std::string::npos);
 }
 
-UploadResult result(UploadResult::Kind kind) {
-  UploadResult made;
-  made.path = "file.mp3";
-  made.kind = kind;
-  made.error = {core::Errc::kMissingTags, "The title is missing."};
-  return made;
+middleware::UploadAnswer upload_answer(bool added, bool same_audio) {
+  middleware::UploadAnswer answer;
+  answer.added = added;
+  answer.same_audio = same_audio;
+  return answer;
 }
 
 TEST_F(Rendering, AnUploadIsSummedUp) {
-  using Kind = UploadResult::Kind;
-  UploadReport report;
-  report.results = {result(Kind::kAdded), result(Kind::kAdded), result(Kind::kAlreadyThere),
-                    result(Kind::kOtherAudio), result(Kind::kRefused)};
-  report.files = 5;
+  UploadReport report(console_, false);
+  for (const bool added : {true, true, false}) report.add("file.mp3", upload_answer(added, true));
+  report.add("other.mp3", upload_answer(false, false));
+  report.add("file.mp3", core::fail(core::Errc::kMissingTags, "The title is missing."));
   report.bytes = 10'000'000;
   report.time = 2s;
-  report.print(console_);
-  EXPECT_EQ(out_.str(), "2 added, 2 already there, 1 refused (10.0 MB, 5.0 MB/s, 0:02)\n");
+  report.print();
+  EXPECT_EQ(out_.str(),
+            "2 added, 1 already there, 1 refused, 1 different recording skipped (10.0 MB, 5.0 MB/s, 0:02)\n");
   EXPECT_NE(err_.str().find("file.mp3: The title is missing."), std::string::npos) << err_.str();
-  EXPECT_NE(err_.str().find("different audio"), std::string::npos);
+  EXPECT_NE(err_.str().find("skipped: other.mp3: a different recording has this title"), std::string::npos);
   EXPECT_EQ(report.exit_code(), ExitCode::kFailed);
 }
 
 TEST_F(Rendering, AnUploadEndsWithWhatStoppedIt) {
-  UploadReport report;
-  report.files = 3;
+  UploadReport report(console_, false);
+  report.left = 3;
   EXPECT_EQ(report.exit_code(), ExitCode::kOk);
   report.stopped = core::Error{core::Errc::kUnavailable, ""};
   EXPECT_EQ(report.exit_code(), ExitCode::kUnreachable);
@@ -136,7 +135,7 @@ TEST_F(Rendering, AnUploadEndsWithWhatStoppedIt) {
   EXPECT_EQ(report.exit_code(), ExitCode::kNotLoggedIn);
   report.stopped->code = core::Errc::kCancelled;
   EXPECT_EQ(report.exit_code(), ExitCode::kInterrupted);
-  report.print(console_);
+  report.print();
   EXPECT_NE(err_.str().find("3 files are left"), std::string::npos);
 }
 

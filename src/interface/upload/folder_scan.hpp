@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/error.hpp"
+
+namespace kadenza::interface {
+
+/// Changes when a file is written, replaced or given other permissions.
+struct FileStamp {
+  std::uint64_t size = 0;
+  std::uint64_t modified_ns = 0, changed_ns = 0;
+
+  friend bool operator==(const FileStamp&, const FileStamp&) = default;
+};
+
+/// None if the file is not accessible.
+std::optional<FileStamp> file_stamp(const std::string& path);
+
+struct UploadFile {
+  std::string path;             ///< a std::filesystem::path takes several times the memory
+  std::size_t root_length = 0;  ///< of the prefix that is not used for guessing tags
+  FileStamp stamp;
+};
+
+/// What a scan found and does not upload.
+struct Exclusions {
+  std::map<std::string, core::Error> refused;  ///< by path: unreadable, or in an unsupported format
+  std::set<std::string> hidden_folders, hidden_files;
+  std::map<std::string, std::size_t> other_files;  ///< by extension
+};
+
+/// Finds the audio files below `paths`, following links. The name rules do not apply to `paths` themselves.
+/// Blocking; one thread. Errors become exclusions.
+class FolderScan {
+ public:
+  explicit FolderScan(const std::vector<std::string>& paths);
+
+  bool done() const { return roots_.empty() && folders_.empty(); }
+  /// Reads at most one folder, so that the caller can be interrupted. Only until done().
+  void step();
+
+  std::vector<UploadFile> files;  ///< in the order of `paths`, and sorted below each
+  Exclusions excluded;
+
+ private:
+  void start_root(const std::filesystem::path& root);
+  void visit(const std::filesystem::directory_entry& entry);
+  void add_file(const std::string& path);
+  void unreadable(const std::string& path, const std::error_code& error);
+
+  std::vector<std::string> roots_, folders_;  ///< stacks
+  std::set<std::string> link_targets_;
+  std::size_t root_length_ = 0;
+  std::ptrdiff_t root_first_file_ = 0;
+};
+
+}  // namespace kadenza::interface

@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "interface/upload/watch.hpp"
+
+#include <algorithm>
+#include <cerrno>
+#include <csignal>
+#include <optional>
+#include <utility>
+
+#include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <fcntl.h>
+#include <linux/magic.h>
+#include <sys/vfs.h>
+#include <unistd.h>
+
+#include "interface/client_command.hpp"
+#include "interface/command_line.hpp"
+#include "interface/i18n.hpp"
+#include "interface/upload/batch.hpp"
+#include "interface/upload/change_tracker.hpp"
+
+namespace kadenza::interface {
+namespace {
+
+namespace asio = boost::asio;
+
+/// Linux denies a read lease with EAGAIN while a file has a writer. False if unknown: leases are only for a
+/// file's owner, and NFS and SMB give the same error for other reasons.
+bool is_open_for_writing(const std::string& path) {
+  const int descriptor = ::open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+  if (descriptor < 0) return false;
+  struct statfs mount {};
+  const auto type = ::fstatfs(descriptor, &mount) == 0 ? static_cast<std::uint32_t>(mount.f_type) : 0U;
+  const bool remote = type == NFS_SUPER_MAGIC || type == CIFS_SUPER_MAGIC || type == SMB2_SUPER_MAGIC;
+  // A writer that arrives during the lease raises a signal. SIGIO would end the process; SIGURG is ignored.
+  const bool has_writer = !remote && ::fcntl(descriptor, F_SETSIG, SIGURG) == 0 &&
+                          ::fcntl(descriptor, F_SETLEASE, F_RDLCK) != 0 && errno == EAGAIN;
+  ::close(descriptor);
+  return has_writer;
+}
+
+class FolderWatch {
+ public:
+  FolderWatch(const CommandLine& line, Console& console, const middleware::TokenStore& tokens)
+      : options_(line.upload_options),
+        json_(line.client.json),
+        console_(console),
+        tokens_(tokens),
+        tracker_(std::chrono::seconds(options_.settle_seconds)),
+        report_(std::in_place, console, json_) {}
+
+  /// Ends only with an error, or by cancellation.
+  core::Task<core::Result<void>> run(middleware::Client& client) {
+    console_.err << tr("Watching for new and changed files. Press Ctrl-C to stop.") << '\n';
+    const auto executor = co_await asio::this_coro::executor;
+    for (;;) {
+      const auto start = Steady::now();
+      FolderScan scan(options_.paths);
+      while (!scan.done()) {
+        scan.step();
+        co_await asio::post(executor, asio::use_awaitable);
+      }
+      const auto files = select(scan);
+      const auto scan_time = Steady::now() - start;
+      if (!files.empty()) {
+        const auto sent = co_await send(client, files);
+        if (!sent && is_fatal(sent.error())) co_return sent;
+        update_backoff(sent);
+      }
+      if (!report_->empty() && (!files.empty() || report_->left == 0)) flush_report();
+
+      const Steady::duration interval = std::chrono::milliseconds(500) * options_.settle_seconds;
+      const auto delay = std::max(std::max(interval, backoff_), scan_time * kIdleFactor);
+      asio::steady_timer pause(executor, delay);
+      co_await pause.async_wait(asio::use_awaitable);
+    }
+  }
+
+  ExitCode end(const core::Error& reason) {
+    if (reason.code != core::Errc::kCancelled || report_->left > 0) report_->stopped = reason;
+    if (report_->stopped || !report_->empty()) report_->print();
+    return report_->stopped ? report_->exit_code() : ExitCode::kOk;
+  }
+
+ private:
+  using Steady = std::chrono::steady_clock;
+  /// Scanning a large or slow folder takes at most a tenth of the time.
+  static constexpr int kIdleFactor = 9;
+  static constexpr std::chrono::seconds kBackoffMin{1}, kBackoffMax{30};
+
+  std::vector<UploadFile> select(FolderScan& scan) {
+    auto files = tracker_.due(std::move(scan.files), Steady::now());
+    report_->left = tracker_.pending();
+    report_->exclude(tracker_.unreported(std::move(scan.excluded)));
+    return files;
+  }
+
+  core::Task<core::Result<void>> send(middleware::Client& client, const std::vector<UploadFile>& files) {
+    std::set<std::string> open_files;
+    UploadBatch batch{client, tokens_, options_, console_, *report_, files};
+    batch.may_send = [&open_files](const UploadFile& file) {
+      // In a long batch, the scan may be hours old.
+      if (!is_open_for_writing(file.path)) return file_stamp(file.path) == file.stamp;
+      open_files.insert(file.path);
+      return false;
+    };
+    batch.on_outcome = [this](const UploadFile& file, const core::Error* refusal) {
+      started_ = true;
+      tracker_.finish(file.path, refusal, Steady::now());
+    };
+    auto sent = co_await send_batch(batch);
+    for (const std::string& path : open_files) {
+      if (open_files_.contains(path)) continue;
+      console_.err << trf("waiting: {}: another program has the file open for writing", printable(path))
+                   << '\n';
+    }
+    open_files_.swap(open_files);
+    co_return sent;
+  }
+
+  /// A login that fails later can be renewed while the command keeps running.
+  bool is_fatal(const core::Error& error) const {
+    return error.code == core::Errc::kCancelled ||
+           (!started_ && exit_code(error.code) == ExitCode::kNotLoggedIn);
+  }
+
+  void update_backoff(const core::Result<void>& sent) {
+    if (sent) {
+      backoff_ = {};
+      failure_.reset();
+      return;
+    }
+    if (failure_ != sent.error().code) {
+      console_.err << trf("Uploads are paused and will be retried: {}", describe(sent.error())) << '\n';
+    }
+    started_ = true;
+    failure_ = sent.error().code;
+    backoff_ = std::clamp<Steady::duration>(backoff_ * 2, kBackoffMin, kBackoffMax);
+  }
+
+  void flush_report() {
+    report_->print();
+    const std::size_t left = report_->left;
+    report_.emplace(console_, json_).left = left;
+  }
+
+  const UploadOptions& options_;
+  bool json_;
+  Console& console_;
+  const middleware::TokenStore& tokens_;
+  ChangeTracker tracker_;
+  std::optional<UploadReport> report_;  ///< always set; replaced after printing
+  std::set<std::string> open_files_;
+  std::optional<core::Errc> failure_;
+  Steady::duration backoff_{};
+  bool started_ = false;  ///< past the first request
+};
+
+}  // namespace
+
+ExitCode run_upload_watch(const CommandLine& line, Console& console, const middleware::TokenStore& tokens) {
+  for (const std::string& path : line.upload_options.paths) {
+    std::error_code error;
+    if (std::filesystem::exists(std::filesystem::status(path, error))) continue;
+    return failed(console, {core::Errc::kNotFound, trf("Cannot read {}: {}.", path, error.message())},
+                  line.client.json);
+  }
+  FolderWatch watch(line, console, tokens);
+  const auto ended =
+      run_client(line.client, tokens, [&watch](middleware::Client& client) { return watch.run(client); });
+  return watch.end(ended.error());
+}
+
+}  // namespace kadenza::interface
