@@ -7,7 +7,8 @@
   import { t } from '../i18n/index.svelte';
   import { session } from '../session.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
-  import { droppedFiles } from '../upload/files';
+  import { chosenFiles, droppedFiles } from '../upload/files';
+  import { audioExtensions } from '../upload/names';
   import UploadRow from '../upload/UploadRow.svelte';
   import { uploads } from '../upload/uploads.svelte';
 
@@ -22,17 +23,21 @@
   }
   function choose(event: Event) {
     const input = event.currentTarget as HTMLInputElement;
-    uploads.add([...(input.files ?? [])]);
+    uploads.add(chosenFiles(input.files ?? []));
     input.value = '';
   }
   const share = $derived(uploads.bytes > 0 ? uploads.sent / uploads.bytes : 0);
   const left = $derived(uploads.bytesPerSecond > 0 ? (uploads.bytes - uploads.sent) / uploads.bytesPerSecond : 0);
   const summary = $derived(
-    (['added', 'there', 'other_audio', 'untagged', 'refused', 'failed', 'cancelled'] as const)
+    (['added', 'there', 'other_audio', 'hidden', 'untagged', 'refused', 'failed', 'cancelled'] as const)
       .map((outcome) => ({ outcome, n: uploads.count(outcome) }))
       .filter(({ n }) => n > 0)
       .map(({ outcome, n }) => t(`upload.sum.${outcome}`, { n })),
   );
+  const excluded = $derived(joined(
+    uploads.hiddenFolders > 0 && t('upload.hidden_folders', { n: uploads.hiddenFolders }),
+    uploads.ignored > 0 && t('upload.ignored', { n: uploads.ignored }),
+  ));
 </script>
 
 <svelte:window ondragover={(event) => { event.preventDefault(); over = true; }} ondrop={drop}
@@ -50,7 +55,7 @@
       <button class="button primary" onclick={() => files?.click()}><Files size={18} /> {t('upload.files')}</button>
       <button class="button" onclick={() => folder?.click()}><Folder size={18} /> {t('upload.folder')}</button>
     </p>
-    <input bind:this={files} type="file" multiple accept="audio/*,.flac,.opus,.ogg,.m4a,.aiff" hidden aria-label={t('upload.files')} onchange={choose} />
+    <input bind:this={files} type="file" multiple accept="audio/*,{audioExtensions.join(',')}" hidden aria-label={t('upload.files')} onchange={choose} />
     <input bind:this={folder} type="file" webkitdirectory hidden aria-label={t('upload.folder')} onchange={choose} />
   </div>
 {/if}
@@ -67,7 +72,7 @@
     </div>
     <progress max="1" value={share} aria-label={t('upload.total')}></progress>
     <div class="line">
-      <span role="status">{joined(...summary, uploads.ignored > 0 && t('upload.ignored', { n: uploads.ignored }))}</span>
+      <span role="status">{joined(...summary, excluded)}</span>
       <span class="buttons">
         {#if uploads.active}<button class="chip" onclick={() => uploads.cancelAll()}>{t('upload.cancel_all')}</button>{/if}
         {#if uploads.count('failed', 'cancelled') > 0}<button class="chip" onclick={() => uploads.retryAll()}>{t('upload.retry_all')}</button>{/if}
@@ -78,8 +83,8 @@
   <ol aria-label={t('upload.list')}>
     {#each uploads.all as upload (upload.key)}<UploadRow {upload} />{/each}
   </ol>
-{:else if uploads.ignored > 0}
-  <p class="panel">{t('upload.ignored', { n: uploads.ignored })}</p>
+{:else if excluded}
+  <p class="panel">{excluded}</p>
 {/if}
 
 <style>

@@ -1,10 +1,40 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Files out of what was dropped or chosen.
+import { fileKind, isHiddenFolder } from './names';
 
-const audio = /\.(mp3|flac|ogg|oga|opus|m4a|m4b|mp4|aac|wav|aif|aiff|aifc)$/i;
+export interface Found {
+  file: File;
+  /** The last parts of the path below the given folder, from which the node may guess tags. */
+  path: string;
+  kind: 'audio' | 'unsupported' | 'hidden' | 'unreadable';
+}
 
-/** Whether a file may be a song by its name; the node looks at the bytes. Pure. */
-export const looksLikeAudio = (name: string): boolean => audio.test(name) && !name.startsWith('.');
+/** Artist, album, disc and file. */
+const guessedParts = 4;
+
+/** The contents of a drop or a choice. What was given directly is never hidden. */
+export class Scan {
+  readonly found: Found[] = [];
+  readonly hiddenFolders = new Set<string>();
+  otherFiles = 0;
+
+  /** `folders` lead to the file, starting with the one that was given. */
+  add(file: File, folders: string[]): void {
+    if (this.skips(folders)) return;
+    const kind = fileKind(file.name);
+    if (kind === 'other') this.otherFiles += 1;
+    if (kind === 'other' || kind === 'metadata') return;
+    const path = [...folders.slice(1), file.name].slice(-guessedParts).join('/');
+    this.found.push({ file, path, kind: kind === 'hidden' && folders.length === 0 ? 'audio' : kind });
+  }
+
+  /** Whether one of the folders is hidden; records the outermost. */
+  skips(folders: string[]): boolean {
+    const hidden = folders.findIndex((name, depth) => depth > 0 && isHiddenFolder(name));
+    if (hidden > 0) this.hiddenFolders.add(folders.slice(0, hidden + 1).join('/'));
+    return hidden > 0;
+  }
+}
 
 async function entriesOf(folder: FileSystemDirectoryEntry): Promise<FileSystemEntry[]> {
   const reader = folder.createReader();
@@ -17,18 +47,32 @@ async function entriesOf(folder: FileSystemDirectoryEntry): Promise<FileSystemEn
   }
 }
 
-async function filesOf(entry: FileSystemEntry): Promise<File[]> {
-  if (entry.isFile) {
-    const file = await new Promise<File>((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject));
-    return [file];
+async function visit(entry: FileSystemEntry, folders: string[], scan: Scan): Promise<void> {
+  const path = [...folders, entry.name];
+  try {
+    if (entry.isFile) {
+      scan.add(await new Promise<File>((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject)), folders);
+    } else if (!scan.skips(path)) {
+      await Promise.all((await entriesOf(entry as FileSystemDirectoryEntry)).map((child) => visit(child, path, scan)));
+    }
+  } catch {
+    scan.found.push({ file: new File([], entry.name), path: entry.name, kind: 'unreadable' });
   }
-  const inside = await Promise.all((await entriesOf(entry as FileSystemDirectoryEntry)).map(filesOf));
-  return inside.flat();
+}
+
+/** The files of a file or folder chooser. */
+export function chosenFiles(files: Iterable<File>): Scan {
+  const scan = new Scan();
+  for (const file of files) scan.add(file, file.webkitRelativePath.split('/').slice(0, -1));
+  return scan;
 }
 
 /** All files of a drop, those in folders too. */
-export async function droppedFiles(transfer: DataTransfer): Promise<File[]> {
+export async function droppedFiles(transfer: DataTransfer): Promise<Scan> {
   const entries = [...transfer.items].flatMap((item) => item.webkitGetAsEntry() ?? []);
-  if (entries.length === 0) return [...transfer.files];
-  return (await Promise.all(entries.map(filesOf))).flat();
+  if (entries.length === 0) return chosenFiles(transfer.files);
+  const scan = new Scan();
+  await Promise.all(entries.map((entry) => visit(entry, [], scan)));
+  scan.found.sort((a, b) => a.path.localeCompare(b.path));
+  return scan;
 }

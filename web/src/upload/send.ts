@@ -40,12 +40,12 @@ export async function sentBefore(file: File, tags: Tags, signal: AbortSignal): P
  * song that is there already stays what it is.
  */
 export function send(
-  node: string, file: File, tags: Tags, signal: AbortSignal, onprogress: (bytes: number) => void,
+  node: string, file: File, details: Tags & { path?: string }, signal: AbortSignal, onprogress: (bytes: number) => void,
 ): Promise<Uploaded> {
   return new Promise((resolve, reject) => {
     signal.throwIfAborted();
     const request = new XMLHttpRequest();
-    request.open('POST', node + withQuery('/api/v1/songs', { ...tags, path: file.name }));
+    request.open('POST', node + withQuery('/api/v1/songs', { ...details }));
     request.setRequestHeader('Authorization', `Bearer ${access.token}`);
     request.setRequestHeader('Content-Type', 'application/octet-stream');
     request.responseType = 'json';

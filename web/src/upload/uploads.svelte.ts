@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import type { ApiError } from '../api/client';
 import type { Song } from '../api/types';
+import { t } from '../i18n/index.svelte';
 import { problemText } from '../i18n/problem';
 import { middleware } from '../middleware.svelte';
-import { looksLikeAudio } from './files';
+import type { Found, Scan } from './files';
+import { lowerExtension } from './names';
 import { Refused, send, sentBefore, worthRetry, type Tags } from './send';
 import { Speed } from './speed';
 
-export type Outcome = 'waiting' | 'sending' | 'added' | 'there' | 'other_audio' | 'untagged' | 'refused' | 'failed' | 'cancelled';
+export type Outcome = 'waiting' | 'sending' | 'added' | 'there' | 'other_audio' | 'hidden' | 'untagged' | 'refused' | 'failed' | 'cancelled';
 
 const atOnce = 3;
 const attempts = 4;
@@ -17,6 +19,7 @@ const pauseMs = 800;
 export class Upload {
   readonly key: number;
   readonly file: File;
+  readonly path: string;
   outcome = $state<Outcome>('waiting');
   sent = $state(0);
   song = $state.raw<Song | null>(null);
@@ -26,9 +29,13 @@ export class Upload {
   tags = $state<Tags>({});
   controller = new AbortController();
 
-  constructor(key: number, file: File) {
+  constructor(key: number, { file, path, kind }: Found) {
     this.key = key;
     this.file = file;
+    this.path = path;
+    if (kind === 'audio') return;
+    this.outcome = kind === 'hidden' ? 'hidden' : 'refused';
+    if (kind !== 'hidden') this.why = t(`upload.${kind}`, { extension: lowerExtension(file.name) });
   }
   get over(): boolean {
     return this.outcome !== 'waiting' && this.outcome !== 'sending';
@@ -40,6 +47,7 @@ class Uploads {
   all = $state.raw<Upload[]>([]);
   /** Files that were left out because they are no audio. */
   ignored = $state(0);
+  hiddenFolders = $state(0);
   bytesPerSecond = $state(0);
   #speed = new Speed();
   #nextKey = 1;
@@ -58,10 +66,10 @@ class Uploads {
     return this.all.filter((one) => outcomes.includes(one.outcome)).length;
   }
 
-  add(files: File[]): void {
-    const songs = files.filter((file) => looksLikeAudio(file.name));
-    this.ignored += files.length - songs.length;
-    this.all = [...this.all, ...songs.map((file) => new Upload(this.#nextKey++, file))];
+  add(scan: Scan): void {
+    this.ignored += scan.otherFiles;
+    this.hiddenFolders += scan.hiddenFolders.size;
+    this.all = [...this.all, ...scan.found.map((found) => new Upload(this.#nextKey++, found))];
     this.#fill();
   }
 
@@ -89,6 +97,7 @@ class Uploads {
   clear(): void {
     this.all = this.all.filter((one) => !one.over);
     this.ignored = 0;
+    this.hiddenFolders = 0;
   }
 
   #fill(): void {
@@ -122,7 +131,9 @@ class Uploads {
       upload.outcome = 'cancelled';
     } else if (error instanceof Refused && error.missing.length > 0) {
       upload.missing = error.missing;
-      upload.tags = { ...error.guess, ...upload.tags };
+      // A guess must not replace a tag that the file has.
+      const [first, second] = error.missing;
+      upload.tags = { ...(second ? error.guess : { [first]: error.guess[first] ?? '' }), ...upload.tags };
       upload.outcome = 'untagged';
     } else {
       upload.why = problemText(error as ApiError);
@@ -136,7 +147,8 @@ class Uploads {
       const nodes = await middleware.nodes();
       try {
         let shown = 0;
-        return await send(nodes[attempt % nodes.length], upload.file, upload.tags, upload.controller.signal, (bytes) => {
+        const details = { ...upload.tags, path: upload.path };
+        return await send(nodes[attempt % nodes.length], upload.file, details, upload.controller.signal, (bytes) => {
           this.bytesPerSecond = this.#speed.add(Math.max(0, bytes - shown), performance.now());
           shown = bytes;
           upload.sent = bytes;

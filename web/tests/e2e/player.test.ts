@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // What one listener does at one node, from signing in to listening without it.
-import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -89,6 +89,21 @@ describe('uploading', () => {
     await row.getByRole('link', { name: 'Plain Tone' }).click();
     await page.getByRole('heading', { level: 1, name: 'Tones' }).waitFor();
     expect(complaints()).toEqual([]);
+    await context.close();
+  });
+
+  it('a folder: lists what is not sent and guesses from the path', async () => {
+    const { page, context } = await visitor(browser);
+    await signIn(page, node, '/upload');
+    const folder = mkdtempSync(join(tmpdir(), 'kadenza-upload-'));
+    for (const name of ['Band/1998 - Pier/...Dots.wav', '#recycle/Old.wav', 'Rare.tta']) {
+      mkdirSync(dirname(join(folder, name)), { recursive: true });
+      writeFileSync(join(folder, name), tone(330, 1));
+    }
+    await page.locator('input[webkitdirectory]').setInputFiles(folder);
+    await page.getByText('1 lacks tags · 1 refused · 1 hidden folder skipped').waitFor();
+    await page.getByText('The audio format .tta is not supported.').waitFor();
+    expect(await page.getByRole('listitem').filter({ hasText: '...Dots' }).getByLabel('Album').inputValue()).toBe('Pier');
     await context.close();
   });
 

@@ -13,7 +13,6 @@ import { pieces } from '../../src/ui/highlight';
 import { dominantHue, fraction } from '../../src/ui/tint';
 import { bars } from '../../src/ui/waveform';
 import { windowOf } from '../../src/ui/window';
-import { looksLikeAudio } from '../../src/upload/files';
 import { Speed } from '../../src/upload/speed';
 
 const loudness = (integrated_lufs: number, true_peak = 0.5) => ({ integrated_lufs, true_peak, range_lu: 5, track_gain_db: -18 - integrated_lufs });
@@ -131,11 +130,6 @@ describe('small things', () => {
     expect(fraction('abc')).toBe(fraction('abc'));
     expect(fraction('abc')).not.toBe(fraction('abd'));
     expect(fraction('abc', 1)).not.toBe(fraction('abc', 2));
-  });
-  it('know songs by their files’ names', () => {
-    expect(looksLikeAudio('a.FLAC')).toBe(true);
-    expect(looksLikeAudio('cover.jpg')).toBe(false);
-    expect(looksLikeAudio('._a.mp3')).toBe(false);
   });
   it('measure speed over the last moments', () => {
     const speed = new Speed();
