@@ -7,9 +7,8 @@
 
 namespace kadenza::core {
 
-/// What the path of a file without tags tells of its song: title, artist, album and track, as far as it does.
-/// "Artist - Title.mp3", "07 - Artist - Title.mp3", "Artist/Album/07 Title.mp3", "Title.mp3"; further folders
-/// before these, and those of single discs ("CD 2"), say nothing. A guess, for people to confirm. Pure.
+/// Guesses title, artist, album, album artist, year, disc and track from the path of an untagged file, for
+/// people to confirm. docs/cli.md lists the recognised forms. Pure.
 Tags tags_from_path(std::string_view path);
 
 }  // namespace kadenza::core

@@ -125,6 +125,10 @@ class Receiver {
   void fill_in_album() {
     if (!overrides_.album && !from_path_->album.empty()) overrides_.album = from_path_->album;
     if (!overrides_.track && from_path_->track > 0) overrides_.track = from_path_->track;
+    if (!overrides_.disc && from_path_->disc > 0) overrides_.disc = from_path_->disc;
+    if (!overrides_.year && from_path_->year > 0) overrides_.year = from_path_->year;
+    if (!overrides_.album_artist && !from_path_->album_artist.empty())
+      overrides_.album_artist = from_path_->album_artist;
   }
 
   core::Deadline piece_deadline() const {

@@ -174,3 +174,11 @@ def test_an_upload_outlasts_a_restart_of_its_node(new_node, tmp_path, next_tune)
     report = json.loads(output)
     assert report["refused"] == report["left"] == 0
     assert node.json("/totals")["songs"] == 300
+
+
+def test_guessed_tags_are_stored(new_node, tmp_path, next_tune):
+    file = tmp_path / "VA - Uno (2004)/CD2/03-Ana - Tren.mp3"
+    file.parent.mkdir(parents=True)
+    file.write_bytes(next_tune(title="", artist=""))
+    song = new_node().cli_json("upload", "--guess", tmp_path)["files"][0]["song"]
+    assert [song[key] for key in ("album_artist", "album", "year", "disc", "track")] == ["Various Artists", "Uno", 2004, 2, 3]
