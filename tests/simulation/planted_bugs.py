@@ -17,7 +17,7 @@ CAUGHT = {
     6: (SWARM, 1, "does not name the nearest of its contacts"),
     7: (LIBRARY, 20, "was acknowledged when 1 of 2 disks had it"),
     8: (LIBRARY, 1, "was acknowledged when 1 of 2 disks had it"),
-    9: (LIBRARY, 7, "let go of song"),
+    9: (LIBRARY, 2, "let go of song"),
     11: (LIBRARY, 3, "is still on rank"),
     12: (LIBRARY, 5, "has 2 copies"),
     13: (LIBRARY, 2, "has a rotten copy"),
