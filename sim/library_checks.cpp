@@ -70,7 +70,12 @@ std::optional<std::string> copies_are_missing(LibraryWorld& world, const Rows& r
   for (const auto& [id, song] : rows) {
     const auto copies = world.intact_copies(song);
     if (copies == 0) continue;  // nobody was told that it is stored, or the world would have said so
-    if (copies < wanted) return fmt::format("song {} has {} copies", id.text(), copies);
+    // Two departures at once can leave fewer hosts with free space than there are replicas.
+    const auto has_space = [&row = song](const LibraryHost* host) {
+      return host->disk.holds(row.id) || host->disk.used_bytes() + row.size <= host->disk.capacity;
+    };
+    const auto possible = static_cast<std::size_t>(std::ranges::count_if(running, has_space));
+    if (copies < std::min(wanted, possible)) return fmt::format("song {} has {} copies", id.text(), copies);
     if (small_disks) continue;  // who has no room is passed over
     const auto order = world.order_of(id);
     for (std::size_t rank = 0; rank < order.size(); ++rank) {
