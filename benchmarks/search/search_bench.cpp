@@ -174,6 +174,13 @@ void measure_searches(const services::search::SearchIndex& index, const Words& w
     search(misspelt(long_word(words, 5, random), random) + " " +
            misspelt(long_word(words, 5, random), random));
   });
+  const auto common = [&] { return words.by_rank(random() % 50); };
+  measure("one word too many", 300, [&](auto) { search(common() + " qxzj " + common()); });
+  measure("two words joined", 300, [&](auto) { search(common() + common()); });
+  measure("two unfinished words", 300, [&](auto) {
+    search(long_word(words, 5, random).substr(0, 3) + " " + long_word(words, 5, random).substr(0, 3));
+  });
+  measure("word and year", 300, [&](auto i) { search(fmt::format("{} {}", common(), 1960 + i % 65)); });
   measure("miss, 6 letters", 1000, [&](auto i) { search(fmt::format("qx{}zj{}", i % 10, i)); });
   measure("miss, 10 letters", 1000, [&](auto i) { search(fmt::format("xqzwvkjh{}", i)); });
   measure("sixteen words", 200, [&](auto) {

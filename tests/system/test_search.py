@@ -2,8 +2,11 @@
 """What people find when they type, and the index as data that can be made again."""
 import os
 import shutil
+import tarfile
 
+import compatibility
 import pytest
+from cluster import Cluster
 from kadenza import wait_until
 from test_crash import search_folder
 
@@ -85,10 +88,24 @@ def test_no_hits(node, songs):
     assert (found["songs"], found["albums"], found["artists"], found["next"]) == ([], [], [], None)
 
 
-def test_each_upload_becomes_searchable(node, next_tune):
+@pytest.mark.parametrize("clustered", [False, True])
+def test_the_next_search_finds_a_searchable_upload(new_node, next_tune, clustered):
+    node = Cluster(new_node).add() if clustered else new_node()
     for number in range(10):
-        song = node.stored(next_tune(title=f"Instantly {number}"))
-        node.finds(song, f"instantly {number}")
+        answer = node.upload(next_tune(title=f"Instantly {number}")).json()
+        assert answer["searchable"]
+        found = node.search(f"instantly {number}")
+        assert [hit["id"] for hit in found["songs"]][:1] == [answer["song"]["id"]]
+        assert found["partial"] is False
+
+
+def test_the_index_of_the_last_release_gains_the_extra_words(new_node):
+    node = new_node(start=False)
+    with tarfile.open(compatibility.LIBRARY) as archive:
+        archive.extractall(node.data)
+    node.start()
+    wait_until(lambda: not node.search("corazon")["partial"], "the index is rebuilt")
+    assert [hit["title"] for hit in node.search("yue liang")["songs"]] == ["月亮代表我的心"]
 
 
 @pytest.mark.parametrize("harm", ["deleted", "emptied", "truncated", "garbage"])

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 
 #include <fmt/format.h>
 
@@ -25,13 +26,17 @@ constexpr std::size_t kCachedRecords = 512;
 constexpr std::size_t kCachedCoverBytes = 8 << 20;
 constexpr std::size_t kVerifiedBlobs = 4096;
 constexpr std::size_t kOpenBlobs = 256;
+/// The longest that a search waits for the index to commit recent uploads.
+constexpr core::Duration kIndexTimeout = std::chrono::seconds(5);
 
 /// The sizes that covers are scaled to, so that a stranger's choice of numbers cannot make work without end.
-constexpr std::array<std::uint32_t, 6> kCoverPixels{64, 128, 256, 512, 1024, 2048};
+/// Includes every size that the web player requests.
+constexpr auto kCoverPixels = std::to_array<std::uint32_t>(
+    {1, 8, 16, 32, 48, 64, 96, 128, 160, 192, 256, 300, 384, 512, 600, 768, 1024, 1280, 1536, 2048});
 
+/// The largest size that does not exceed `wanted`, which is at least 1.
 std::uint32_t offered_pixels(std::uint32_t wanted) {
-  const auto* fits = std::ranges::lower_bound(kCoverPixels, wanted);
-  return fits == kCoverPixels.end() ? kCoverPixels.back() : *fits;
+  return *(std::ranges::upper_bound(kCoverPixels, wanted) - 1);
 }
 
 }  // namespace
@@ -283,7 +288,19 @@ core::Task<Result<core::DerivedFacts>> LocalLibrary::derived_facts(core::SongId 
 
 core::Task<Result<core::SearchResults>> LocalLibrary::search(core::SearchRequest request,
                                                              core::Deadline deadline) {
-  auto work = [this, request = std::move(request)] { return parts_->index->search(request); };
+  // Read-your-writes. The search waits, not the upload, so that an import keeps sharing commits.
+  bool current = parts_->index_updater->current();
+  if (!current) {
+    KADENZA_CO_TRY_VOID(parts_->in_time(deadline));
+    const auto timeout =
+        std::min<core::Duration>(kIndexTimeout, (deadline - parts_->options.clock->now()) / 2);
+    current = co_await parts_->index_updater->catch_up(timeout);
+  }
+  auto work = [this, current, request = std::move(request)] {
+    auto results = parts_->index->search(request);
+    if (results && !current) results->partial = true;
+    return results;
+  };
   co_return co_await in_turn(*parts_, parts_->searches, deadline, std::move(work));
 }
 

@@ -18,7 +18,11 @@ core::Task<Result<RowStore::Merged>> LocalRows::merge(std::vector<core::Song> ro
   }
   auto work = [this, rows = std::move(rows)] { return catalogue_.merge(rows); };
   auto merged = co_await core::run_on(blocking_, std::move(work));
-  if (merged && merged->changed()) changed();
+  if (merged && merged->changed()) {
+    changed();
+  } else if (merged) {
+    index_->notify();  // a concurrent writer may have committed the same rows and not notified yet
+  }
   co_return merged;
 }
 

@@ -5,87 +5,99 @@
 #include <utility>
 
 namespace kadenza::services::search {
-namespace {
 
-/// Of any tier but the first.
-std::pair<MatchKind, std::size_t> match_and_field(Tier tier) {
-  const auto number = static_cast<unsigned>(tier) - 1;
-  return {static_cast<MatchKind>(number / 3), number % 3};
-}
-
-}  // namespace
-
-std::vector<Found> Finder::find(RowKind kind, std::size_t limit, Tier from,
-                                std::optional<catalogue::Position> at) {
+std::vector<Found> Finder::find(RowKind kind, std::size_t limit, std::optional<Found> from) {
   std::vector<Found> found;
   // A row belongs to the best of its tiers only. On a first page all rows of better tiers are among those
   // found, and the index need not be asked for them again.
-  const bool first_page = from == Tier::kWholeTitle && !at;
-  for (auto number = static_cast<unsigned>(from); number < kTiers && found.size() < limit; ++number) {
-    const auto here = static_cast<Tier>(number);
-    auto stream = tier(kind, here);
-    if (!first_page)
-      stream = without(std::move(stream), [this, kind, here] { return better_than(kind, here); });
+  for (const auto& here : kTiers) {
+    if (found.size() == limit) break;
+    if (from && here.rank > from->tier->rank) continue;
+    auto stream = rows_in(kind, here);
+    if (from) stream = without(std::move(stream), [this, kind, &here] { return better_than(kind, here); });
     if (!stream) continue;
-    const bool resume = at && here == from;
-    std::uint64_t document = resume ? document_id(kind, *at) : 0;
+    std::uint64_t document = from && &here == from->tier ? document_id(kind, from->position) : 0;
     while (found.size() < limit && (document = stream->seek(document)) != Stream::kEnd) {
       const auto position = position_of(kind, static_cast<Xapian::docid>(document++));
       if (std::ranges::find(found, position, &Found::position) == found.end())
-        found.push_back({here, position});
+        found.push_back({&here, position});
     }
   }
   return found;
 }
 
-StreamPtr Finder::whole(RowKind kind) {
-  return lists_.open(whole_term(kind, query_.whole));
-}
-
-StreamPtr Finder::tier(RowKind kind, Tier tier) {
-  if (tier == Tier::kWholeTitle) return whole(kind);
-  const auto [match, field] = match_and_field(tier);
-  return field < fields_of(kind) && may_match(match) ? matches(kind, match, field) : nullptr;
-}
-
-StreamPtr Finder::better_than(RowKind kind, Tier tier) {
-  if (tier == Tier::kWholeTitle) return nullptr;
-  const auto [match, field] = match_and_field(tier);
-  // In each kind of match, more fields find more.
-  std::vector<StreamPtr> better;
-  better.push_back(whole(kind));
-  if (field > 0) better.push_back(matches(kind, match, field - 1));
-  if (match != MatchKind::kExact)
-    better.push_back(
-        matches(kind, static_cast<MatchKind>(static_cast<unsigned>(match) - 1), fields_of(kind) - 1));
-  return any_of(std::move(better));
-}
-
-StreamPtr Finder::matches(RowKind kind, MatchKind match, std::size_t field) {
-  std::vector<StreamPtr> words;
-  for (std::size_t i = 0; i < query_.words.size(); ++i) {
-    words.push_back(word(kind, i, match, field));
-    if (!words.back()) return nullptr;
-  }
-  return all_of(std::move(words));
-}
-
-StreamPtr Finder::word(RowKind kind, std::size_t index, MatchKind match, std::size_t field) {
-  const auto& sought = query_.words[index];
-  const bool last = index + 1 == query_.words.size();
-  const bool exact = match == MatchKind::kExact || sought.gram || (match == MatchKind::kPrefix && !last) ||
-                     (!last && sought.edits == 0);
+StreamPtr Finder::rows_in(RowKind kind, const Tier& tier) {
   std::vector<StreamPtr> streams;
-  for (std::size_t in = 0; in <= field; ++in) {
-    streams.push_back(exact ? lists_.open(word_term(kind, in, sought.text))
-                            : lists_.open(rows_with(expansion(index, match), kind, in)));
+  for (const auto& query : plan_.queries(tier)) {
+    if (!adds_rows(kind, query, tier)) continue;
+    if (auto stream = matches(kind, query, tier)) streams.push_back(std::move(stream));
   }
   return any_of(std::move(streams));
 }
 
+StreamPtr Finder::better_than(RowKind kind, const Tier& tier) {
+  std::vector<StreamPtr> better;
+  for (const auto* other = kTiers.data(); other != &tier; ++other) {
+    // In each kind of match, more fields find more.
+    const bool in_next = !other->relaxed() && static_cast<std::size_t>(other->scope) + 1 < fields_of(kind);
+    if (!in_next || other + 1 == &tier) better.push_back(rows_in(kind, *other));
+  }
+  return any_of(std::move(better));
+}
+
+bool Finder::adds_rows(RowKind kind, const Query& query, const Tier& tier) {
+  if (tier.rewrite != Rewrite::kNone || tier.scope == Scope::kWholeTitle) return true;
+  if (tier.match == MatchKind::kPrefix && !query.words.back().prefix) return false;
+  if (tier.match == MatchKind::kFuzzy &&
+      std::ranges::none_of(query.words, [](const auto& sought) { return sought.edits > 0; }))
+    return false;
+  if (tier.scope != Scope::kExtra) return static_cast<std::size_t>(tier.scope) < fields_of(kind);
+  for (const auto& sought : query.words) {
+    if (!sought.synonyms.empty() || word(kind, sought, tier.match, extra_field(kind))) return true;
+    // Expanding a misspelt word is expensive, so stop at the first word that no row has.
+    bool present = tier.match != MatchKind::kFuzzy || &sought == &query.words.back();
+    for (std::size_t field = 0; !present && field < fields_of(kind); ++field)
+      present = word(kind, sought, tier.match, field) != nullptr;
+    if (!present) break;
+  }
+  return false;
+}
+
+StreamPtr Finder::matches(RowKind kind, const Query& query, const Tier& tier) {
+  if (tier.scope == Scope::kWholeTitle) return lists_.open(whole_term(kind, query.whole));
+  const auto last_field = tier.scope == Scope::kExtra
+                              ? extra_field(kind)
+                              : std::min(static_cast<std::size_t>(tier.scope), fields_of(kind) - 1);
+  std::vector<StreamPtr> words;
+  for (const auto& sought : query.words) {
+    std::vector<StreamPtr> streams;
+    for (std::size_t field = 0; field <= last_field; ++field) {
+      streams.push_back(word(kind, sought, tier.match, field));
+      if (!tier.relaxed()) continue;
+      for (const auto& synonym : sought.synonyms)
+        streams.push_back(lists_.open(word_term(kind, field, synonym)));
+    }
+    words.push_back(any_of(std::move(streams)));
+    if (!words.back()) return nullptr;
+  }
+  return all_of(std::move(words),
+                tier.relaxed() ? kRelaxedRejectionsMax / plan_.queries(tier).size() : UINT64_MAX);
+}
+
+StreamPtr Finder::word(RowKind kind, const QueryWord& sought, MatchKind match, std::size_t field) {
+  const bool prefix = match != MatchKind::kExact && sought.prefix &&
+                      (field != extra_field(kind) || sought.text.size() >= kExtraPrefixBytesMin);
+  const auto edits = match == MatchKind::kFuzzy ? sought.edits : 0;
+  if (prefix || edits > 0) return lists_.open(rows_with(expansion(sought.text, prefix, edits), kind, field));
+  // The vocabulary is in memory and spares most lookups of lists that do not exist.
+  if (!is_gram(sought.text) && !sought.gram && !words_.has(sought.text, list_bit(kind, field)))
+    return nullptr;
+  return lists_.open(word_term(kind, field, sought.text));
+}
+
 const UnitedLists& Finder::rows_with(const Expansion& words, RowKind kind, std::size_t field) {
   const auto list = list_bit(kind, field);
-  const auto [at, is_new] = united_.try_emplace({&words, list});
+  const auto [at, is_new] = united_.try_emplace({&words, kind, field});
   if (!is_new) return at->second;
   std::vector<std::string> terms;
   for (const auto& beginning : words.beginnings) terms.push_back(beginning_term(kind, field, beginning));
@@ -94,26 +106,11 @@ const UnitedLists& Finder::rows_with(const Expansion& words, RowKind kind, std::
   return at->second = lists_.unite(terms);
 }
 
-const Expansion& Finder::expansion(std::size_t index, MatchKind match) {
-  const auto& sought = query_.words[index];
-  const bool last = index + 1 == query_.words.size();
-  if (match == MatchKind::kPrefix || sought.edits == 0) {
-    auto& begun = begun_[index];
-    if (!begun) begun = words_.begun_by(sought.text);
-    return *begun;
-  }
-  auto& similar = similar_[index];
-  if (!similar)
-    similar = last ? words_.begun_similar_to(sought.text, sought.edits)
-                   : words_.similar_to(sought.text, sought.edits);
-  return *similar;
-}
-
-bool Finder::may_match(MatchKind match) const {
-  if (match == MatchKind::kPrefix) return !query_.words.back().gram;
-  if (match == MatchKind::kFuzzy)
-    return std::ranges::any_of(query_.words, [](const auto& word) { return word.edits > 0; });
-  return true;
+const Expansion& Finder::expansion(std::string_view text, bool prefix, unsigned edits) {
+  const auto [at, is_new] = expansions_.try_emplace({text, prefix, edits});
+  if (!is_new) return at->second;
+  if (edits == 0) return at->second = words_.begun_by(text);
+  return at->second = prefix ? words_.begun_similar_to(text, edits) : words_.similar_to(text, edits);
 }
 
 }  // namespace kadenza::services::search

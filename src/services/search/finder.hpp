@@ -4,13 +4,14 @@
 #include <cstdint>
 #include <map>
 #include <optional>
-#include <utility>
+#include <string_view>
+#include <tuple>
 #include <vector>
 
 #include <xapian.h>
 
 #include "services/search/posting_lists.hpp"
-#include "services/search/query.hpp"
+#include "services/search/query_plan.hpp"
 #include "services/search/scoring.hpp"
 #include "services/search/streams.hpp"
 #include "services/search/terms.hpp"
@@ -19,40 +20,41 @@
 namespace kadenza::services::search {
 
 struct Found {
-  Tier tier;
+  const Tier* tier;  ///< in kTiers
   catalogue::Position position;
 };
 
 /// Finds the rows of one query, tier by tier and newest first. Lives as long as one search; the lists, the
-/// query and the words must outlive it.
+/// plan and the words must outlive it.
 class Finder {
  public:
-  Finder(PostingLists& lists, const Query& query, const VocabularySnapshot& words)
-      : lists_(lists), query_(query), words_(words) {}
+  /// Candidates that one relaxed tier may reject for one kind of row, shared among its queries.
+  static constexpr std::uint64_t kRelaxedRejectionsMax = 8192;
 
-  /// Up to `limit` rows of a kind, beginning in tier `from` at the row with position `at` when given.
-  std::vector<Found> find(RowKind kind, std::size_t limit, Tier from = Tier::kWholeTitle,
-                          std::optional<catalogue::Position> at = std::nullopt);
+  Finder(PostingLists& lists, const QueryPlan& plan, const VocabularySnapshot& words)
+      : lists_(lists), plan_(plan), words_(words) {}
+
+  /// Up to `limit` rows of a kind, beginning at `from` when given.
+  std::vector<Found> find(RowKind kind, std::size_t limit, std::optional<Found> from = std::nullopt);
 
  private:
-  StreamPtr whole(RowKind kind);
   /// The rows that are good enough for the tier; some may belong to a better one.
-  StreamPtr tier(RowKind kind, Tier tier);
-  StreamPtr better_than(RowKind kind, Tier tier);
-  /// Rows in which all words are found, in fields up to `field`.
-  StreamPtr matches(RowKind kind, MatchKind match, std::size_t field);
-  StreamPtr word(RowKind kind, std::size_t index, MatchKind match, std::size_t field);
-  const Expansion& expansion(std::size_t index, MatchKind match);
+  StreamPtr rows_in(RowKind kind, const Tier& tier);
+  StreamPtr better_than(RowKind kind, const Tier& tier);
+  /// False if better tiers have all the rows that the query would find in this one.
+  bool adds_rows(RowKind kind, const Query& query, const Tier& tier);
+  /// Rows in which all words are found.
+  StreamPtr matches(RowKind kind, const Query& query, const Tier& tier);
+  StreamPtr word(RowKind kind, const QueryWord& sought, MatchKind match, std::size_t field);
+  const Expansion& expansion(std::string_view text, bool prefix, unsigned edits);
   /// The rows that have any of the words in the field.
   const UnitedLists& rows_with(const Expansion& words, RowKind kind, std::size_t field);
-  bool may_match(MatchKind match) const;
 
   PostingLists& lists_;
-  const Query& query_;
+  const QueryPlan& plan_;
   const VocabularySnapshot& words_;
-  std::vector<std::optional<Expansion>> begun_ = std::vector<std::optional<Expansion>>(kQueryWordsMax);
-  std::vector<std::optional<Expansion>> similar_ = std::vector<std::optional<Expansion>>(kQueryWordsMax);
-  std::map<std::pair<const Expansion*, std::uint8_t>, UnitedLists> united_;  ///< by words and list_bit()
+  std::map<std::tuple<std::string_view, bool, unsigned>, Expansion> expansions_;
+  std::map<std::tuple<const Expansion*, RowKind, std::size_t>, UnitedLists> united_;
 };
 
 }  // namespace kadenza::services::search

@@ -3,14 +3,17 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
+#include "services/search/synonyms.hpp"
 #include "services/search/text.hpp"
+#include "services/search/transliteration.hpp"
 
 namespace kadenza::services::search {
 namespace {
 
 unsigned edits_for(const Token& token) {
-  const bool number = std::ranges::all_of(token.text, [](char c) { return c >= '0' && c <= '9'; });
+  const bool number = std::ranges::all_of(token.text, is_digit);
   if (token.gram || number) return 0;
   const auto letters = count_characters(token.text);
   return letters >= 8 ? 2 : letters >= 4 ? 1 : 0;
@@ -25,7 +28,10 @@ bool stands_for_and(const Token& token) {
 }  // namespace
 
 Query parse_query(std::string_view typed) {
-  auto tokens = tokenize(typed);
+  return make_query(tokenize(typed), true);
+}
+
+Query make_query(std::vector<Token> tokens, bool unfinished) {
   Query query{.words = {}, .whole = whole_name(tokens)};
   std::erase_if(tokens, [](const Token& token) { return token.joined; });
   // The last one may become another word.
@@ -43,6 +49,15 @@ Query parse_query(std::string_view typed) {
     if (!in_pair && !again) query.words.push_back({token.text, token.gram, edits_for(token)});
   }
   if (query.words.size() > kQueryWordsMax) query.words.resize(kQueryWordsMax);
+  if (!query.words.empty()) query.words.back().prefix = unfinished && !query.words.back().gram;
+  for (auto& word : query.words) {
+    if (word.gram) {
+      if (auto simple = simplified_chinese(word.text); simple != word.text)
+        word.synonyms.push_back(std::move(simple));
+    } else if (query.words.size() > 1) {  // alone, "1" would find every "I"
+      word.synonyms = synonyms_of(word.text);
+    }
+  }
   return query;
 }
 

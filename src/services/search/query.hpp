@@ -5,12 +5,16 @@
 #include <string_view>
 #include <vector>
 
+#include "services/search/text.hpp"
+
 namespace kadenza::services::search {
 
 struct QueryWord {
-  std::string text;    ///< folded
-  bool gram = false;   ///< see Token::gram
-  unsigned edits = 0;  ///< misspellings it may have: 1 from 4 letters, 2 from 8; none for bare numbers
+  std::string text;     ///< folded
+  bool gram = false;    ///< see Token::gram
+  unsigned edits = 0;   ///< misspellings it may have: 1 from 4 letters, 2 from 8; none for bare numbers
+  bool prefix = false;  ///< it may be unfinished
+  std::vector<std::string> synonyms;  ///< accepted in its place by relaxed tiers
 
   friend bool operator==(const QueryWord&, const QueryWord&) = default;
 };
@@ -25,5 +29,7 @@ inline constexpr std::size_t kQueryWordsMax = 16;
 
 /// Pure; any bytes will do. No words: nothing was asked for.
 Query parse_query(std::string_view typed);
+/// The same from tokens. `unfinished`: the last one may be a prefix.
+Query make_query(std::vector<Token> tokens, bool unfinished);
 
 }  // namespace kadenza::services::search

@@ -12,30 +12,9 @@
 #include "core/song.hpp"
 #include "services/search/query.hpp"
 #include "services/search/text.hpp"
+#include "services/search/tiers.hpp"
 
 namespace kadenza::services::search {
-
-/// How a row matches, best first. The value is part of scores and cursors that travel between nodes: never
-/// renumber. Within each of exact, prefix and fuzzy, the fields that are needed to find all words decide:
-/// title alone, title and artist, or all three.
-enum class Tier : std::uint8_t {
-  kWholeTitle = 0,  ///< the title is what was typed
-  kExactTitle = 1,
-  kExactArtist = 2,
-  kExactAny = 3,
-  kPrefixTitle = 4,
-  kPrefixArtist = 5,
-  kPrefixAny = 6,
-  kFuzzyTitle = 7,
-  kFuzzyArtist = 8,
-  kFuzzyAny = 9,
-};
-inline constexpr unsigned kTiers = 10;
-
-enum class MatchKind : std::uint8_t { kExact = 0, kPrefix = 1, kFuzzy = 2 };
-constexpr Tier tier_of(MatchKind kind, std::size_t field) {
-  return static_cast<Tier>(1 + 3 * static_cast<unsigned>(kind) + field);
-}
 
 /// What search sees of a row: its fields in the order title, artist, album. An album has the first two, an
 /// artist the first.
@@ -48,20 +27,30 @@ struct SearchedRow {
   };
   std::vector<Field> fields;
   core::WallTime newest{};
+  const core::Tags* tags = nullptr;  ///< of a song
 };
 SearchedRow searched(const core::Song& song);
 SearchedRow searched(const core::Album& album);
 SearchedRow searched(const core::Artist& artist, core::WallTime newest);
 
-/// The tier in which the query finds the row, if it does. A pure function of the two.
-std::optional<Tier> match(const Query& query, const SearchedRow& row);
+/// A word that finds a row only in tiers of Scope::kExtra; see extra_words().
+struct ExtraWord {
+  Token token;
+  std::optional<std::size_t> field;  ///< the displayed field that the token's offsets refer to, if any
+  bool literal = false;  ///< its characters are those at the offsets, so a part of it can be highlighted
+};
+/// Shorter prefixes do not find extra words. Three bytes are three Latin letters or one Korean syllable.
+inline constexpr std::size_t kExtraPrefixBytesMin = 3;
+
+/// If one of the queries finds the row in this tier: where its words are in the shown texts, in order,
+/// without overlaps. Pure.
+std::optional<std::vector<core::Highlight>> match(std::span<const Query> queries, const SearchedRow& row,
+                                                  const Tier& tier);
 
 /// Higher is better: tier, then newest first.
-std::uint64_t score(Tier tier, core::WallTime newest) noexcept;
-Tier tier_in(std::uint64_t score) noexcept;
+std::uint64_t score(const Tier& tier, core::WallTime newest) noexcept;
+/// An element of kTiers; null if the score is invalid.
+const Tier* tier_in(std::uint64_t score) noexcept;
 core::WallTime newest_in(std::uint64_t score) noexcept;
-
-/// Where the query's words stand in the shown texts, in order, without overlaps.
-std::vector<core::Highlight> highlights(const Query& query, const SearchedRow& row, Tier tier);
 
 }  // namespace kadenza::services::search

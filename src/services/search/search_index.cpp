@@ -27,11 +27,12 @@ using core::SearchRequest;
 using core::SearchResults;
 
 /// Of the documents and terms. With another number, an index is begun anew.
-constexpr int kVersion = 2;
+constexpr int kVersion = 3;
 
 /// What a search found in the index, before the rows are loaded. One song more than asked for tells whether
 /// there are further ones.
 struct Hits {
+  QueryPlan plan;
   std::vector<Found> songs, albums, artists;
 };
 
@@ -56,10 +57,21 @@ std::vector<Position> positions(const std::vector<Found>& found) {
 
 /// The row, scored; nothing when it does not match after all, as with words cut at their limit.
 template <class T>
-void append_match(const Query& query, const SeenRow<T>& seen, std::vector<core::Match<T>>& matches) {
-  const auto tier = match(query, seen.words);
-  if (!tier) return;
-  matches.push_back({seen.row.item, score(*tier, seen.words.newest), highlights(query, seen.words, *tier)});
+void append_match(const QueryPlan& plan, const Tier& tier, const SeenRow<T>& seen,
+                  std::vector<core::Match<T>>& matches) {
+  if (auto marks = match(plan.queries(tier), seen.words, tier))
+    matches.push_back({seen.row.item, score(tier, seen.words.newest), std::move(*marks)});
+}
+
+const Tier& tier_at(const std::vector<Found>& found, Position position) {
+  return *std::ranges::find(found, position, &Found::position)->tier;
+}
+
+/// A relaxed tier that reaches its work limit cannot exclude its rows from later pages; this does.
+bool in_better_relaxed_tier(const QueryPlan& plan, const Tier& tier, const SearchedRow& row) {
+  return std::ranges::any_of(kTiers, [&](const Tier& other) {
+    return other.rank > tier.rank && other.relaxed() && match(plan.queries(other), row, other);
+  });
 }
 
 template <class T>
@@ -83,9 +95,8 @@ void sort_by_score(std::vector<core::Match<T>>& matches) {
 
 /// Where the songs of a page begin.
 struct Start {
-  Tier tier = Tier::kWholeTitle;
-  std::optional<Position> position;
-  std::optional<core::SongId> after;  ///< the last song of the page before, which stands at `position`
+  std::optional<Found> from;
+  std::optional<core::SongId> after;  ///< the last song of the page before, which stands at `from`
 };
 
 std::string describe(const Query& query) {
@@ -97,12 +108,12 @@ std::string describe(const Query& query) {
 Result<Start> find_start(const Catalogue& catalogue, const SearchRequest& request, const Query& query) {
   if (request.cursor.empty()) return Start{};
   KADENZA_TRY(const auto cursor, Cursor::parse(request.cursor, describe(query)));
-  const auto tier = tier_in(cursor.value);
-  if (static_cast<unsigned>(tier) >= kTiers)
+  const auto* tier = tier_in(cursor.value);
+  if (tier == nullptr)
     return core::fail(Errc::kInvalidArgument, "the cursor is damaged; start again without one");
   const core::SongId id{cursor.id};
   KADENZA_TRY(const auto position, catalogue.position_of(newest_in(cursor.value), id));
-  return Start{tier, position, id};
+  return Start{Found{tier, position}, id};
 }
 
 }  // namespace
@@ -124,9 +135,9 @@ struct SearchIndex::State {
 
   Result<void> open();
   Result<bool> fits(std::uint64_t songs) const;
-  Result<Hits> find(const SearchRequest& request, const Query& query, const Start& start) const;
+  Result<Hits> find(const SearchRequest& request, const Start& start) const;
   Result<SearchResults> load(const SearchRequest& request, const Query& query, const Start& start,
-                             Hits hits) const;
+                             const Hits& hits) const;
 };
 
 Result<void> SearchIndex::State::open() {
@@ -143,18 +154,23 @@ Result<void> SearchIndex::State::open() {
   return {};
 }
 
-Result<Hits> SearchIndex::State::find(const SearchRequest& request, const Query& query,
-                                      const Start& start) const {
+Result<Hits> SearchIndex::State::find(const SearchRequest& request, const Start& start) const {
   Hits hits;
   const auto done = store.read([&](PostingLists& lists, const VocabularySnapshot& words) {
     hits = {};
-    Finder finder(lists, query, words);
-    // The song that the cursor names may come once more, and one further tells whether there is a next page.
-    if (request.songs > 0)
-      hits.songs = finder.find(RowKind::kSong, request.songs + 2, start.tier, start.position);
-    if (start.after) return;
-    hits.albums = finder.find(RowKind::kAlbum, request.albums);
-    hits.artists = finder.find(RowKind::kArtist, request.artists);
+    for (unsigned pass = start.from ? start.from->tier->pass : 0; pass < kPasses; ++pass) {
+      hits.plan = QueryPlan(request.query, pass, words);
+      Finder finder(lists, hits.plan, words);
+      // The song that the cursor names may come once more, and one further tells whether there is a next
+      // page.
+      hits.songs = finder.find(RowKind::kSong, request.songs + 2, start.from);
+      if (start.after) break;
+      if (hits.songs.empty()) continue;  // the words of albums and artists are words of their songs
+      hits.albums = finder.find(RowKind::kAlbum, request.albums);
+      hits.artists = finder.find(RowKind::kArtist, request.artists);
+      break;
+    }
+    if (request.songs == 0) hits.songs.clear();
   });
   if (done) return hits;
   if (done.error().code != Errc::kCorrupted) return std::unexpected(done.error());
@@ -164,7 +180,7 @@ Result<Hits> SearchIndex::State::find(const SearchRequest& request, const Query&
 }
 
 Result<SearchResults> SearchIndex::State::load(const SearchRequest& request, const Query& query,
-                                               const Start& start, Hits hits) const {
+                                               const Start& start, const Hits& hits) const {
   KADENZA_TRY(const auto rows,
               seen.at(positions(hits.songs), positions(hits.albums), positions(hits.artists)));
   SearchResults results;
@@ -179,11 +195,15 @@ Result<SearchResults> SearchIndex::State::load(const SearchRequest& request, con
       results.next = last.text(describe(query));
       break;
     }
-    last = {.value = score(hits.songs[at].tier, row.newest), .id = row.item.id.bytes};
-    append_match(query, *song, results.songs);
+    const auto& tier = *hits.songs[at].tier;
+    last = {.value = score(tier, row.newest), .id = row.item.id.bytes};
+    if (start.after && in_better_relaxed_tier(hits.plan, tier, song->words)) continue;
+    append_match(hits.plan, tier, *song, results.songs);
   }
-  for (const auto& album : rows.albums) append_match(query, *album, results.albums);
-  for (const auto& artist : rows.artists) append_match(query, *artist, results.artists);
+  for (const auto& album : rows.albums)
+    append_match(hits.plan, tier_at(hits.albums, album->row.position), *album, results.albums);
+  for (const auto& artist : rows.artists)
+    append_match(hits.plan, tier_at(hits.artists, artist->row.position), *artist, results.artists);
   sort_by_score(results.albums);
   sort_by_score(results.artists);
   return results;
@@ -204,6 +224,10 @@ Result<std::unique_ptr<SearchIndex>> SearchIndex::open(const std::filesystem::pa
 Result<bool> SearchIndex::update() {
   const std::lock_guard lock(state_->update_mutex);
   return update_locked();
+}
+
+bool SearchIndex::complete() const noexcept {
+  return state_->complete;
 }
 
 Result<void> SearchIndex::flush() {
@@ -238,7 +262,7 @@ Result<bool> SearchIndex::update_locked() {
   append_documents(RowKind::kArtist, changes.artists, documents, words);
   const auto written = state_->store.write(removed, documents, changes.last, words);
   if (written) {
-    if (changes.songs.size() < state_->options.batch_songs) state_->complete = true;
+    state_->complete = changes.songs.size() < state_->options.batch_songs;
     return true;
   }
   state_->damaged = written.error().code == Errc::kCorrupted;
@@ -250,8 +274,8 @@ Result<SearchResults> SearchIndex::search(const SearchRequest& request) const {
   const auto query = parse_query(request.query);
   if (query.words.empty()) return SearchResults{};
   KADENZA_TRY(const auto start, find_start(state_->catalogue, request, query));
-  KADENZA_TRY(auto hits, state_->find(request, query, start));
-  return state_->load(request, query, start, std::move(hits));
+  KADENZA_TRY(const auto hits, state_->find(request, start));
+  return state_->load(request, query, start, hits);
 }
 
 }  // namespace kadenza::services::search

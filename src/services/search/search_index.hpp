@@ -41,8 +41,11 @@ class SearchIndex {
   /// update() until the index has all rows that were in the catalogue when the call was made.
   core::Result<void> flush();
 
-  /// Albums and artists come with the first page only. `partial` says that the index is still catching up
-  /// after a start. kInvalidArgument for a query longer than kQueryBytesMax, a limit above kPageLimitMax, or
+  /// False while the index catches up after a start, or with a backlog of more than one batch.
+  bool complete() const noexcept;
+
+  /// Albums and artists come with the first page only. `partial` is the opposite of complete().
+  /// kInvalidArgument for a query longer than kQueryBytesMax, a limit above kPageLimitMax, or
   /// a cursor of another query; kUnavailable while a damaged index waits for update().
   core::Result<core::SearchResults> search(const core::SearchRequest& request) const;
 

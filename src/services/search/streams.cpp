@@ -42,18 +42,21 @@ class AnyOf final : public Stream {
 
 class AllOf final : public Stream {
  public:
-  explicit AllOf(std::vector<StreamPtr> streams) : streams_(std::move(streams)) {
+  AllOf(std::vector<StreamPtr> streams, std::uint64_t rejections_max)
+      : streams_(std::move(streams)), rejections_left_(rejections_max) {
     std::ranges::sort(streams_, {}, &Stream::size);
   }
 
   /// The shortest leads: however long the others are, they are only asked for what it has.
   std::uint64_t seek(std::uint64_t document) override {
+    if (rejections_left_ == 0) return kEnd;
     document = streams_.front()->seek(document);
     for (std::size_t i = 1; i < streams_.size() && document != kEnd;) {
       const auto here = streams_[i]->seek(document);
       if (here == document) {
         ++i;
       } else {
+        if (here == kEnd || --rejections_left_ == 0) return kEnd;
         document = streams_.front()->seek(here);
         i = 1;
       }
@@ -65,6 +68,7 @@ class AllOf final : public Stream {
 
  private:
   std::vector<StreamPtr> streams_;
+  std::uint64_t rejections_left_;
 };
 
 class Without final : public Stream {
@@ -102,10 +106,10 @@ StreamPtr any_of(std::vector<StreamPtr> streams) {
   return std::make_unique<AnyOf>(std::move(streams));
 }
 
-StreamPtr all_of(std::vector<StreamPtr> streams) {
+StreamPtr all_of(std::vector<StreamPtr> streams, std::uint64_t rejections_max) {
   if (streams.empty() || std::ranges::count(streams, StreamPtr()) > 0) return nullptr;
   if (streams.size() == 1) return std::move(streams.front());
-  return std::make_unique<AllOf>(std::move(streams));
+  return std::make_unique<AllOf>(std::move(streams), rejections_max);
 }
 
 StreamPtr without(StreamPtr stream, std::function<StreamPtr()> excluded) {

@@ -26,7 +26,8 @@ class Stream {
 using StreamPtr = std::unique_ptr<Stream>;
 
 StreamPtr any_of(std::vector<StreamPtr> streams);
-StreamPtr all_of(std::vector<StreamPtr> streams);
+/// Ends early after rejecting `rejections_max` candidates.
+StreamPtr all_of(std::vector<StreamPtr> streams, std::uint64_t rejections_max);
 /// `stream` without the ids of what `excluded` makes, which is called at the first id found.
 StreamPtr without(StreamPtr stream, std::function<StreamPtr()> excluded);
 

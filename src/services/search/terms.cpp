@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include "services/search/extra_words.hpp"
+
 namespace kadenza::services::search {
 namespace {
 
@@ -39,7 +41,7 @@ struct ListReader {
 std::vector<ListReader> list_readers(const Xapian::Database& database) {
   std::vector<ListReader> readers;
   for (const auto kind : {RowKind::kSong, RowKind::kAlbum, RowKind::kArtist}) {
-    for (std::size_t field = 0; field < fields_of(kind); ++field) {
+    for (std::size_t field = 0; field <= extra_field(kind); ++field) {
       const auto prefix = word_term(kind, field, "");
       readers.push_back({database.allterms_begin(prefix),
                          database.allterms_end(prefix),
@@ -83,18 +85,22 @@ Xapian::docid first_document(RowKind kind) {
 Xapian::Document document(RowKind kind, const SearchedRow& row, Vocabulary::NewWords& words) {
   Xapian::Document document;
   document.add_boolean_term(whole_term(kind, whole_name(row.fields.front().tokens)));
+  const auto add = [&](std::size_t field, const Token& token) {
+    document.add_boolean_term(word_term(kind, field, token.text));
+    if (token.gram) return;
+    words[token.text] |= list_bit(kind, field);
+    const auto characters = std::min(count_characters(token.text), kIndexedBeginning);
+    for (std::size_t count = 1; count <= characters; ++count) {
+      const auto prefix = first_characters(token.text, count);
+      if (field != extra_field(kind) || prefix.size() >= kExtraPrefixBytesMin)
+        document.add_boolean_term(beginning_term(kind, field, prefix));
+    }
+  };
   for (std::size_t field = 0; field < row.fields.size(); ++field) {
-    const auto add = [&](const Token& token) {
-      document.add_boolean_term(word_term(kind, field, token.text));
-      if (token.gram) return;
-      words[token.text] |= list_bit(kind, field);
-      const auto characters = std::min(count_characters(token.text), kIndexedBeginning);
-      for (std::size_t count = 1; count <= characters; ++count)
-        document.add_boolean_term(beginning_term(kind, field, first_characters(token.text, count)));
-    };
-    std::ranges::for_each(row.fields[field].tokens, add);
-    std::ranges::for_each(row.fields[field].unshown, add);
+    for (const auto& token : row.fields[field].tokens) add(field, token);
+    for (const auto& token : row.fields[field].unshown) add(field, token);
   }
+  for (const auto& extra : extra_words(row)) add(extra_field(kind), extra.token);
   return document;
 }
 

@@ -18,8 +18,13 @@ enum class RowKind : std::uint8_t { kSong = 0, kAlbum = 1, kArtist = 2 };
 constexpr std::size_t fields_of(RowKind kind) {
   return 3 - static_cast<std::size_t>(kind);
 }
-/// The bit of a posting list in Expansion::Word::lists.
+/// The field of extra_words() follows the displayed ones.
+constexpr std::size_t extra_field(RowKind kind) {
+  return fields_of(kind);
+}
+/// The bit of a posting list in Expansion::Word::lists. The extra fields of albums and artists share one.
 constexpr std::uint8_t list_bit(RowKind kind, std::size_t field) {
+  if (field == extra_field(kind)) return kind == RowKind::kSong ? 0x40 : 0x80;
   constexpr unsigned kFirst[] = {0, 3, 5};
   return static_cast<std::uint8_t>(1U << (kFirst[static_cast<std::size_t>(kind)] + field));
 }

@@ -358,6 +358,13 @@ bool is_gram(std::string_view folded) noexcept {
   return has_no_spaces_between_words(static_cast<UChar32>(next_character(folded, at)));
 }
 
+UScriptCode script_of(std::string_view text) noexcept {
+  if (is_ascii(text, 0)) return USCRIPT_LATIN;
+  std::size_t at = 0;
+  UErrorCode status = U_ZERO_ERROR;
+  return uscript_getScript(static_cast<UChar32>(next_character(text, at)), &status);
+}
+
 std::size_t count_characters(std::string_view folded) noexcept {
   return folded.size() - static_cast<std::size_t>(std::ranges::count_if(folded, is_continuation));
 }

@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include <unicode/uscript.h>
+
 namespace kadenza::services::search {
 
 /// A word as it is compared, and where it stands in the original text.
@@ -38,6 +40,13 @@ inline constexpr std::size_t kWholeBytesMax = 200;
 
 /// Whether a token's text is one of text without spaces between words; see Token::gram.
 bool is_gram(std::string_view folded) noexcept;
+
+/// The script of the first character; Latin for all of ASCII.
+UScriptCode script_of(std::string_view text) noexcept;
+
+constexpr bool is_digit(char c) noexcept {
+  return c >= '0' && c <= '9';
+}
 
 /// Reads the character at `at` and moves past it.
 char32_t next_character(std::string_view folded, std::size_t& at) noexcept;

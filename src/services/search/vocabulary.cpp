@@ -146,6 +146,21 @@ std::size_t WordList::lower_bound(std::string_view text, std::size_t low) const 
   return low;
 }
 
+VocabularySnapshot::Presence VocabularySnapshot::presence(std::string_view text) const noexcept {
+  auto best = Presence::kAbsent;
+  for (const auto& part : parts_) {
+    const auto i = part->lower_bound(text);
+    if (i == part->size() || !part->word(i).starts_with(text)) continue;
+    if (part->word(i).size() == text.size()) return Presence::kWord;
+    best = Presence::kPrefix;
+  }
+  return best;
+}
+
+bool VocabularySnapshot::has(std::string_view word, std::uint8_t list) const {
+  return std::ranges::any_of(parts_, [&](const auto& part) { return search::has(*part, word, list); });
+}
+
 Expansion VocabularySnapshot::begun_by(std::string_view word) const {
   Expansion found;
   if (count_characters(word) <= kIndexedBeginning) {

@@ -54,6 +54,11 @@ class VocabularySnapshot {
   VocabularySnapshot(std::shared_ptr<const WordList> base, std::shared_ptr<const WordList> recent)
       : parts_{std::move(base), std::move(recent)} {}
 
+  enum class Presence : std::uint8_t { kAbsent, kPrefix, kWord };
+  Presence presence(std::string_view text) const noexcept;
+  /// Whether the word has the posting list with this bit.
+  bool has(std::string_view word, std::uint8_t list) const;
+
   Expansion begun_by(std::string_view word) const;
   Expansion similar_to(std::string_view word, unsigned edits) const;
   Expansion begun_similar_to(std::string_view word, unsigned edits) const;

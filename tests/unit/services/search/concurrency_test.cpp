@@ -5,6 +5,9 @@
 #include <thread>
 #include <vector>
 
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/use_future.hpp>
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -44,6 +47,22 @@ TEST_F(SearchTest, AnUpdaterMakesSongsFoundWithinASecond) {
     updater.notify();
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(20);
     while (songs(title).empty() && std::chrono::steady_clock::now() < deadline) std::this_thread::yield();
+    EXPECT_THAT(songs(title), Contains(title));
+  }
+}
+
+TEST_F(SearchTest, CatchingUpCutsThePauseShort) {
+  IndexUpdater updater(
+      *index, [](const core::Error& error) { ADD_FAILURE() << error.detail; }, std::chrono::hours(1));
+  for (const std::string title : {"morning", "noon", "evening"}) {
+    add({sample_song({.title = title, .artist = "A"}, ++time)});
+    updater.notify();
+    boost::asio::io_context io;
+    auto caught_up =
+        boost::asio::co_spawn(io, updater.catch_up(std::chrono::seconds(20)), boost::asio::use_future);
+    io.run();
+    EXPECT_TRUE(caught_up.get());
+    EXPECT_TRUE(updater.current());
     EXPECT_THAT(songs(title), Contains(title));
   }
 }

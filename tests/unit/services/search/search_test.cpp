@@ -8,8 +8,10 @@
 #include <sys/resource.h>
 
 #include "services/search/posting_lists.hpp"
+#include "services/search/query_plan.hpp"
 #include "services/search/scoring.hpp"
 #include "services/search/seen_rows.hpp"
+#include "services/search/terms.hpp"
 #include "unit/services/search/search_fixture.hpp"
 
 namespace kadenza::services::search {
@@ -36,7 +38,8 @@ TEST_F(SearchTest, FindsEveryWordInAnyField) {
        {.title = "Yesterday", .artist = "Boyz II Men", .album = "II"}});
   EXPECT_EQ(search("help yesterday beat").songs.size(), 1);
   EXPECT_EQ(search("yesterday").songs.size(), 2);
-  EXPECT_THAT(songs("yesterday polka"), IsEmpty());
+  EXPECT_EQ(tier_in(search("yesterday polka").songs.at(0).score)->rewrite, Rewrite::kWordDropped);
+  EXPECT_THAT(songs("yesterday polka waltz"), IsEmpty());
 }
 
 TEST_F(SearchTest, FindsTheSameWordInSongsThatCameAfterASearch) {
@@ -89,7 +92,7 @@ TEST_F(SearchTest, FindsWhileTyping) {
   const std::string typed = "bohemian rhapsody queen";
   for (std::size_t length = 1; length <= typed.size(); ++length)
     EXPECT_THAT(songs(typed.substr(0, length)), ElementsAre("Bohemian Rhapsody")) << typed.substr(0, length);
-  EXPECT_THAT(songs("boh rhapsody"), IsEmpty()) << "only the last word is a beginning";
+  EXPECT_EQ(tier_in(search("boh rhapsody").songs.at(0).score)->rewrite, Rewrite::kAllPrefixes);
 }
 
 TEST_F(SearchTest, IgnoresAccentsAndCaseInAllScripts) {
@@ -220,11 +223,19 @@ struct Scored {
 };
 
 std::vector<Scored> plain_search(const std::vector<core::Song>& songs, const std::string& typed) {
-  const auto query = parse_query(typed);
+  Vocabulary::NewWords words;
+  for (const auto& song : songs) document(RowKind::kSong, searched(song), words);
+  Vocabulary vocabulary;
+  vocabulary.add(words);
   std::vector<Scored> found;
-  for (const auto& song : songs) {
-    if (const auto tier = match(query, searched(song)))
-      found.push_back({score(*tier, song.first_stored), song.id});
+  for (unsigned pass = 0; pass < kPasses && found.empty(); ++pass) {
+    const QueryPlan plan(typed, pass, vocabulary.snapshot());
+    for (const auto& song : songs) {
+      const auto row = searched(song);
+      const auto* best = std::ranges::find_if(
+          kTiers, [&](const Tier& tier) { return match(plan.queries(tier), row, tier).has_value(); });
+      if (best != kTiers.end()) found.push_back({score(*best, song.first_stored), song.id});
+    }
   }
   std::ranges::sort(found, [](const auto& a, const auto& b) {
     return a.score != b.score ? a.score > b.score : a.id < b.id;
@@ -244,7 +255,10 @@ TEST_F(SearchTest, FindsWhatAPlainSearchFindsInTheSameOrder) {
     add({all.begin() + static_cast<std::ptrdiff_t>(i), all.begin() + static_cast<std::ptrdiff_t>(i + 100)});
     ASSERT_TRUE(index->flush());
   }
-  for (const auto& typed : kQueries) {
+  auto queries = kQueries;
+  queries.insert(queries.end(), {"zhuk", "zhukk beat", "东京", "to night", "glovebeat", "rha cor",
+                                 "glove qqq beat", "rapsody by glove"});
+  for (const auto& typed : queries) {
     const auto expected = plain_search(all, typed);
     for (const std::uint32_t limit : {1U, 7U, 500U}) {
       std::vector<Scored> found;
