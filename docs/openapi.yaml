@@ -565,7 +565,7 @@ components:
         musicbrainz_recording: { type: string }
         compilation: { type: boolean }
         duration_ms: { type: integer }
-        format: { type: string, enum: [mp3, flac, vorbis, opus, aac, alac, wav, aiff] }
+        format: { type: string, enum: [mp3, flac, vorbis, opus, aac, alac, wav, aiff, wavpack, ape, wma, musepack, dsf, mp2, adts, oggflac, webm, matroska, unknown] }
         content_type: { type: string }
         bit_rate: { type: [integer, "null"] }
         sample_rate: { type: [integer, "null"] }

@@ -32,7 +32,7 @@ constexpr auto kSentences = std::to_array<const char*>({
     "the file is encrypted (copy protection)",
     "audio of the kind {} is not supported in this kind of file",
     "the file is none of the audio formats that Kadenza knows: MP3, FLAC, Ogg Vorbis, Opus, M4A (AAC or "
-    "ALAC), WAV, AIFF",
+    "ALAC), WAV, AIFF, WavPack, APE, WMA, Musepack, DSF, MP2, AAC, Ogg FLAC, WebM, Matroska",
     "the audio in the file is damaged: {} of {} pieces at its start and end cannot be decoded",
     "the file is cut, or its headers are broken",
     "the file is cut or broken: {}",

@@ -142,7 +142,7 @@ core::AudioProperties read_properties(Reader& in) {
   core::AudioProperties properties;
   const auto format = in.number<std::uint8_t>();
   if (format < static_cast<std::uint8_t>(core::AudioFormat::kMp3) ||
-      format > static_cast<std::uint8_t>(core::AudioFormat::kAiff)) {
+      format > static_cast<std::uint8_t>(core::AudioFormat::kMatroska)) {
     in.refuse();
   } else {
     properties.format = static_cast<core::AudioFormat>(format);

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "services/media/worker/codecs.hpp"
+#include "services/media/worker/file_end.hpp"
 
 namespace kadenza::services::media {
 namespace {
@@ -18,12 +19,14 @@ namespace {
 using core::AudioFormat;
 using core::Errc;
 
-/// Stands for all of them: the container says how the samples lie.
-constexpr auto kPcm = AV_CODEC_ID_FIRST_AUDIO;
+/// Any codec that has a decoder here.
+constexpr auto kAnyCodec = AV_CODEC_ID_NONE;
 
 /// What FFmpeg allocates and hands to its FLAC parser at a time. Its own 1 KiB makes a song take 1.7 times as
 /// long; more gains nothing, and slows down silence, of which thousands of frames fit in.
 constexpr int kFlacReadBytes = 8 * 1024;
+
+constexpr std::int64_t kTimestampMax = std::int64_t{1} << 60;
 
 struct CodecFormat {
   Container container;
@@ -37,8 +40,19 @@ constexpr std::array kCodecFormats{
     CodecFormat{Container::kOgg, AV_CODEC_ID_OPUS, AudioFormat::kOpus},
     CodecFormat{Container::kMp4, AV_CODEC_ID_AAC, AudioFormat::kAac},
     CodecFormat{Container::kMp4, AV_CODEC_ID_ALAC, AudioFormat::kAlac},
-    CodecFormat{Container::kWav, kPcm, AudioFormat::kWav},
-    CodecFormat{Container::kAiff, kPcm, AudioFormat::kAiff},
+    CodecFormat{Container::kOgg, AV_CODEC_ID_FLAC, AudioFormat::kOggFlac},
+    CodecFormat{Container::kWav, kAnyCodec, AudioFormat::kWav},
+    CodecFormat{Container::kAiff, kAnyCodec, AudioFormat::kAiff},
+    CodecFormat{Container::kMp2, kAnyCodec, AudioFormat::kMp2},
+    CodecFormat{Container::kAdts, kAnyCodec, AudioFormat::kAdts},
+    CodecFormat{Container::kWavPack, kAnyCodec, AudioFormat::kWavPack},
+    CodecFormat{Container::kApe, kAnyCodec, AudioFormat::kApe},
+    CodecFormat{Container::kAsf, kAnyCodec, AudioFormat::kWma},
+    CodecFormat{Container::kMusepack7, kAnyCodec, AudioFormat::kMusepack},
+    CodecFormat{Container::kMusepack8, kAnyCodec, AudioFormat::kMusepack},
+    CodecFormat{Container::kDsf, kAnyCodec, AudioFormat::kDsf},
+    CodecFormat{Container::kWebM, kAnyCodec, AudioFormat::kWebM},
+    CodecFormat{Container::kMatroska, kAnyCodec, AudioFormat::kMatroska},
 };
 
 bool is_pcm(AVCodecID codec) {
@@ -47,9 +61,9 @@ bool is_pcm(AVCodecID codec) {
 
 std::optional<AudioFormat> format_of(Container container, AVCodecID codec) {
   if (find_audio_decoder(codec) == nullptr) return std::nullopt;
-  if (is_pcm(codec)) codec = kPcm;
   for (const auto& known : kCodecFormats) {
-    if (known.container == container && known.codec == codec) return known.format;
+    if (known.container == container && (known.codec == codec || known.codec == kAnyCodec))
+      return known.format;
   }
   return std::nullopt;
 }
@@ -80,7 +94,9 @@ int refuse_to_open(AVFormatContext*, AVIOContext**, const char*, int, AVDictiona
 }  // namespace
 
 AudioFile::AudioFile(FileSource& source, Container container)
-    : source_(source), container_(container), input_(source) {}
+    : source_(source),
+      container_(container),
+      input_(source, container == Container::kFlac || container == Container::kAdts) {}
 
 core::Result<std::unique_ptr<AudioFile>> AudioFile::open(FileSource& source, Container container) {
   std::unique_ptr<AudioFile> file(new AudioFile(source, container));
@@ -101,6 +117,7 @@ core::Result<void> AudioFile::open_container() {
   context->format_whitelist = av_strdup(demuxer->name);
   AVDictionary* options = nullptr;
   av_dict_set_int(&options, "raw_packet_size", kFlacReadBytes, 0);
+  if (is_streamed_wav(source_)) av_dict_set_int(&options, "ignore_length", 1, 0);
   const int opened = avformat_open_input(&context, nullptr, demuxer, &options);
   av_dict_free(&options);
   context_.reset(opened < 0 ? nullptr : context);
@@ -127,6 +144,10 @@ core::Result<void> AudioFile::choose_stream() {
   }
   if (stream_ == nullptr) return core::fail(Errc::kUnsupportedMedia, "there is no audio in the file");
   if (is_encrypted()) return core::fail(Errc::kUnsupportedMedia, "the file is encrypted (copy protection)");
+  // ASF counts its buffering time in; its size tells whether it is whole.
+  if (stream_->duration != AV_NOPTS_VALUE && container_ != Container::kAsf)
+    duration_announced_ = std::max<std::int64_t>(stream_->duration, 0);
+  find_stream_parameters();
   const auto format = format_of(container_, stream_->codecpar->codec_id);
   if (!format) {
     return core::fail(Errc::kUnsupportedMedia,
@@ -134,13 +155,23 @@ core::Result<void> AudioFile::choose_stream() {
                                   avcodec_get_name(stream_->codecpar->codec_id)));
   }
   format_ = *format;
-  if (stream_->duration != AV_NOPTS_VALUE) duration_announced_ = std::max<std::int64_t>(stream_->duration, 0);
   return {};
 }
 
+/// In many containers FFmpeg knows the codec, or how long a packet lasts, only after it has decoded one.
+void AudioFile::find_stream_parameters() {
+  const auto codec = stream_->codecpar->codec_id;
+  if (container_ == Container::kMpeg || container_ == Container::kFlac || container_ == Container::kOgg ||
+      is_pcm(codec) || find_audio_decoder(codec) == nullptr)
+    return;
+  std::string allowed;
+  for (const auto* decoder : audio_decoders()) allowed.append(decoder->name).push_back(',');
+  context_->codec_whitelist = av_strdup(allowed.c_str());
+  avformat_find_stream_info(context_.get(), nullptr);  // a failure shows again when the packets are read
+}
+
 bool AudioFile::is_lossless() const noexcept {
-  return format_ == AudioFormat::kFlac || format_ == AudioFormat::kAlac || format_ == AudioFormat::kWav ||
-         format_ == AudioFormat::kAiff;
+  return (avcodec_descriptor_get(stream_->codecpar->codec_id)->props & AV_CODEC_PROP_LOSSLESS) != 0;
 }
 
 core::Result<bool> AudioFile::next(AVPacket& packet) {
@@ -157,19 +188,24 @@ core::Result<bool> AudioFile::next(AVPacket& packet) {
 }
 
 void AudioFile::account(const AVPacket& packet) {
-  if (packet.duration > 0) duration_read_ += packet.duration;
-  if (container_ == Container::kOgg && packet.pts != AV_NOPTS_VALUE) {
-    // Vorbis packets do not all know how long they last; where the next one begins tells.
+  // In an Ogg file of one page, FFmpeg reports a negative length as an unsigned 32-bit number.
+  const std::int64_t duration = packet.duration > 0 && packet.duration <= INT32_MAX ? packet.duration : 0;
+  duration_read_ += duration;
+  const bool has_timestamps = container_ == Container::kOgg || container_ == Container::kMp4 ||
+                              container_ == Container::kAsf || container_ == Container::kApe ||
+                              container_ == Container::kWebM || container_ == Container::kMatroska;
+  if (has_timestamps && packet.pts > -kTimestampMax && packet.pts < kTimestampMax) {
+    // Packets do not all know how long they last; where the next one begins tells.
     if (!first_time_) first_time_ = packet.pts;
-    duration_read_ =
-        std::max(duration_read_, packet.pts + std::max<std::int64_t>(packet.duration, 0) - *first_time_);
+    duration_read_ = std::max(duration_read_, packet.pts + duration - *first_time_);
+  }
+  if (container_ == Container::kApe) {  // only the header knows how long the last frame is
+    const auto* const last = avformat_index_get_entry(stream_, avformat_index_get_entries_count(stream_) - 1);
+    if (last != nullptr && packet.pts == last->timestamp) duration_read_ = duration_announced_;
   }
   bytes_read_ += static_cast<std::uint64_t>(packet.size);
   last_packet_cut_ = (packet.flags & AV_PKT_FLAG_CORRUPT) != 0;
-  if (container_ == Container::kMpeg && packet.size >= 4) {
-    const auto expected = mpeg_frame_bytes(std::span(packet.data, 4).first<4>());
-    last_packet_cut_ = static_cast<std::size_t>(packet.size) < expected;
-  }
+
   std::size_t length = 0;
   const auto* const skip = av_packet_get_side_data(&packet, AV_PKT_DATA_SKIP_SAMPLES, &length);
   if (skip == nullptr || length < 8) return;
@@ -188,10 +224,15 @@ core::Result<void> AudioFile::check_complete() const {
   };
   // Headers may count the encoder's padding or not: about two frames.
   constexpr double kSlackSeconds = 0.12;
-  if (announced > seconds_read() + kSlackSeconds)
+  if (is_streamed_wav(source_)) return {};
+  // Editors cut MPEG audio at any byte, and trim silence without updating the header.
+  const bool mpeg =
+      container_ == Container::kMpeg || container_ == Container::kMp2 || container_ == Container::kAdts;
+  const double slack = mpeg ? std::clamp(announced * 0.05, kSlackSeconds, 3.0) : kSlackSeconds;
+  if (announced > seconds_read() + slack)
     return cut(
         fmt::format("it says that it lasts {:.1f} s, but has only {:.1f} s", announced, seconds_read()));
-  if (last_packet_cut_) return cut("its last piece of audio is incomplete");
+  if (last_packet_cut_ && !mpeg) return cut("its last piece of audio is incomplete");
   if (promises_more(source_, container_)) return cut("its end is missing");
   if (container_ == Container::kOgg && !has_last_ogg_page(source_)) return cut("its end is missing");
   return {};
@@ -201,6 +242,10 @@ core::AudioProperties AudioFile::properties(const AVCodecContext& decoder) const
   core::AudioProperties properties;
   properties.format = format_;
   properties.sample_rate = static_cast<std::uint32_t>(std::max(decoder.sample_rate, 0));
+  if (format_ == AudioFormat::kDsf) {  // FFmpeg counts bytes of eight 1-bit samples
+    properties.sample_rate *= 8;
+    properties.bits_per_sample = 1;
+  }
   properties.channels = static_cast<std::uint8_t>(std::clamp(decoder.ch_layout.nb_channels, 0, 255));
   const auto trimmed = stream_->codecpar->sample_rate > 0
                            ? static_cast<double>(samples_trimmed_) / stream_->codecpar->sample_rate

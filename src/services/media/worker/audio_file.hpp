@@ -24,6 +24,7 @@ class AudioFile {
   core::AudioFormat format() const noexcept { return format_; }
   bool is_lossless() const noexcept;
   const AVStream& stream() const noexcept { return *stream_; }
+  const AVFormatContext& context() const noexcept { return *context_; }
   const AVDictionary* metadata() const noexcept { return context_->metadata; }
 
   /// The next audio packet, or false at the end. kDamagedMedia when the container is broken there.
@@ -44,6 +45,7 @@ class AudioFile {
   core::Result<void> open_container();
   core::Result<void> choose_stream();
   bool is_encrypted() const;
+  void find_stream_parameters();
   void account(const AVPacket& packet);
 
   FileSource& source_;

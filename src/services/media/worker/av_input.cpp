@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/media/worker/av_input.hpp"
 
+#include <algorithm>
 #include <cstdio>
 #include <new>
+
+#include "services/media/worker/file_end.hpp"
 
 namespace kadenza::services::media {
 namespace {
@@ -11,7 +14,7 @@ constexpr int kBufferBytes = 32 * 1024;
 
 }  // namespace
 
-AvInput::AvInput(FileSource& source) : source_(source) {
+AvInput::AvInput(FileSource& source, bool hide_tags) : source_(source), hide_tags_(hide_tags) {
   auto* const buffer = static_cast<std::uint8_t*>(av_malloc(kBufferBytes));
   if (buffer != nullptr)
     context_.reset(avio_alloc_context(buffer, kBufferBytes, 0, this, read, nullptr, seek));
@@ -21,8 +24,12 @@ AvInput::AvInput(FileSource& source) : source_(source) {
 int AvInput::read(void* self, std::uint8_t* out, int length) {
   auto& input = *static_cast<AvInput*>(self);
   if (length <= 0) return AVERROR(EINVAL);
-  const auto got = input.source_.read(static_cast<std::uint64_t>(input.position_),
-                                      {out, static_cast<std::size_t>(length)});
+  const auto offset = static_cast<std::uint64_t>(input.position_);
+  auto got = input.source_.read(offset, {out, static_cast<std::size_t>(length)});
+  // Only near the end: looking there waits until an upload is complete.
+  if (input.hide_tags_ && offset + got + kBufferBytes > input.source_.size()) {
+    got = std::min<std::uint64_t>(got, std::max(content_end(input.source_), offset) - offset);
+  }
   if (got == 0) return AVERROR_EOF;
   input.position_ += static_cast<std::int64_t>(got);
   return static_cast<int>(got);

@@ -11,7 +11,8 @@ namespace kadenza::services::media {
 /// A FileSource as FFmpeg reads it. FFmpeg keeps its address: it does not move.
 class AvInput {
  public:
-  explicit AvInput(FileSource& source);
+  /// `hide_tags`: appended tags are left out, for demuxers that would take them for audio.
+  AvInput(FileSource& source, bool hide_tags);
   AvInput(const AvInput&) = delete;
   AvInput& operator=(const AvInput&) = delete;
 
@@ -22,6 +23,7 @@ class AvInput {
   static std::int64_t seek(void* self, std::int64_t offset, int whence);
 
   FileSource& source_;
+  const bool hide_tags_;
   std::int64_t position_ = 0;
   IoContext context_;
 };

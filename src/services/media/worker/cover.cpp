@@ -3,11 +3,13 @@
 
 #include <string_view>
 
+#include <taglib/apetag.h>
 #include <taglib/attachedpictureframe.h>
 #include <taglib/id3v2tag.h>
 #include <taglib/xiphcomment.h>
 
 #include "services/media/messages.hpp"
+#include "services/media/worker/jobs.hpp"
 
 namespace kadenza::services::media {
 namespace {
@@ -19,13 +21,20 @@ std::span<const std::uint8_t> bytes_of(const TagLib::ByteVector& data) {
 /// Takes the first front cover, or else the first picture that there is.
 class Choice {
  public:
-  void offer(const TagLib::ByteVector& data, bool is_front) {
-    const auto bytes = bytes_of(data);
+  void offer(const TagLib::ByteVector& data, bool is_front) { offer(bytes_of(data), is_front); }
+  void offer(std::span<const std::uint8_t> bytes, bool is_front) {
     const auto* const type = image_content_type(bytes);
-    if (type == nullptr || bytes.size() > kPictureBytesMax) return;
+    if (type == nullptr) return;
     if (best_ && (is_front_ || !is_front)) return;
+    if (bytes.size() <= kPictureBytesMax) {
+      best_ = core::Image{type, {bytes.begin(), bytes.end()}};
+    } else {
+      constexpr std::uint32_t kScaledPixels = 2000;  // fits the limit even as uncompressed RGBA
+      auto scaled = resize(bytes, kScaledPixels);
+      if (!scaled) return;
+      best_ = std::move(*scaled);
+    }
     is_front_ = is_front;
-    best_ = core::Image{type, {bytes.begin(), bytes.end()}};
   }
   std::optional<core::Image> take() { return std::move(best_); }
 
@@ -70,7 +79,27 @@ const char* image_content_type(std::span<const std::uint8_t> bytes) noexcept {
 }
 
 std::optional<core::Image> read_cover(TagLib::MPEG::File& file) {
-  return from_id3(file.ID3v2Tag());
+  if (auto cover = from_id3(file.ID3v2Tag()); cover || file.APETag() == nullptr) return cover;
+  Choice choice;
+  for (const auto& [key, item] : file.APETag()->itemListMap()) {
+    if (!key.startsWith("COVER ART")) continue;
+    const auto data = item.binaryData();  // a file name, a zero byte, the picture
+    choice.offer(data.mid(static_cast<unsigned>(data.find('\0') + 1)), key == "COVER ART (FRONT)");
+  }
+  return choice.take();
+}
+
+std::optional<core::Image> read_cover(const AVFormatContext& file) {
+  Choice choice;
+  for (const AVStream* stream : std::span(file.streams, file.nb_streams)) {
+    if ((stream->disposition & AV_DISPOSITION_ATTACHED_PIC) == 0) continue;
+    const auto* const kind = av_dict_get(stream->metadata, "comment", nullptr, 0);
+    const bool is_front = (kind != nullptr && std::string_view(kind->value) == "Cover (front)") ||
+                          av_dict_get(stream->metadata, "Cover Art (Front)", nullptr, 0) != nullptr;
+    choice.offer(std::span(stream->attached_pic.data, static_cast<std::size_t>(stream->attached_pic.size)),
+                 is_front);
+  }
+  return choice.take();
 }
 std::optional<core::Image> read_cover(TagLib::FLAC::File& file) {
   if (auto cover = from_pictures(file.pictureList())) return cover;

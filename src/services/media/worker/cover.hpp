@@ -13,14 +13,15 @@
 #include <taglib/wavfile.h>
 
 #include "core/music_library.hpp"
+#include "services/media/worker/ffmpeg.hpp"
 
 namespace kadenza::services::media {
 
 /// The content type of a JPEG, PNG, GIF, BMP or WebP by its first bytes; null for anything else.
 const char* image_content_type(std::span<const std::uint8_t> bytes) noexcept;
 
-/// The front cover among the pictures of a file, or else the first one. Pictures that are no images, or over
-/// kPictureBytesMax, do not count.
+/// The front cover among the pictures of a file, or else the first one. Pictures that are no images do not
+/// count; one over kPictureBytesMax is scaled down.
 std::optional<core::Image> read_cover(TagLib::MPEG::File& file);
 std::optional<core::Image> read_cover(TagLib::FLAC::File& file);
 std::optional<core::Image> read_cover(TagLib::Ogg::Vorbis::File& file);
@@ -28,5 +29,6 @@ std::optional<core::Image> read_cover(TagLib::Ogg::Opus::File& file);
 std::optional<core::Image> read_cover(TagLib::MP4::File& file);
 std::optional<core::Image> read_cover(TagLib::RIFF::WAV::File& file);
 std::optional<core::Image> read_cover(TagLib::RIFF::AIFF::File& file);
+std::optional<core::Image> read_cover(const AVFormatContext& file);
 
 }  // namespace kadenza::services::media

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <span>
 
 #include "core/error.hpp"
 #include "core/music_library.hpp"
@@ -15,5 +16,6 @@ namespace kadenza::services::media {
 core::Result<Probe> probe(FileSource& source);
 core::Result<core::DerivedFacts> analyse(FileSource& source);
 core::Result<core::Image> resize(FileSource& source, std::uint32_t pixels);
+core::Result<core::Image> resize(std::span<const std::uint8_t> picture, std::uint32_t pixels);
 
 }  // namespace kadenza::services::media

@@ -61,6 +61,8 @@ void warm_up_libraries() {
   std::qsort(numbers.data(), numbers.size(), sizeof(int), [](const void*, const void*) { return 0; });
   demuxer_of(Container::kMpeg);
   for (const auto* codec : audio_decoders()) {
+    // The tables of the rarer codecs would stay in every idle node's memory.
+    if (codec->id == AV_CODEC_ID_MP2) break;
     const CodecContext context(avcodec_alloc_context3(codec));
     // Plausible values; a decoder that wants more has no tables worth warming.
     context->sample_rate = 44'100;

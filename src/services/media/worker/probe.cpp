@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
+#include <algorithm>
 #include <deque>
 #include <new>
 
 #include <fmt/format.h>
+#include <taglib/mpcfile.h>
 
 #include "services/media/worker/decoder.hpp"
 #include "services/media/worker/jobs.hpp"
+#include "services/media/worker/tag_stream.hpp"
 #include "services/media/worker/tags.hpp"
 
 namespace kadenza::services::media {
@@ -77,6 +80,14 @@ std::string metadata_text(const AVDictionary* metadata, const char* key) {
   return entry == nullptr ? std::string() : std::string(entry->value);
 }
 
+/// FFmpeg counts Musepack in whole packets, of up to 1.7 s each.
+void shorten_to_musepack_header(FileSource& source, core::AudioProperties& properties) {
+  TagStream stream(source);
+  const TagLib::MPC::File file(&stream);
+  const int stated = file.audioProperties() != nullptr ? file.audioProperties()->lengthInMilliseconds() : 0;
+  if (stated > 0) properties.duration = std::min(properties.duration, std::chrono::milliseconds(stated));
+}
+
 /// AIFF's own NAME and AUTH chunks, which TagLib does not read.
 void complete_tags(core::Tags& tags, const AVDictionary* metadata) {
   if (tags.title.empty()) tags.title = metadata_text(metadata, "title");
@@ -100,7 +111,8 @@ core::Result<Probe> probe(FileSource& source) {
   }
   Probe probed;
   probed.properties = file->properties(decoder.context());
-  auto read = read_tags(source, file->format());
+  if (container == Container::kMusepack8) shorten_to_musepack_header(source, probed.properties);
+  auto read = read_tags(source, *file);
   probed.tags = std::move(read.tags);
   probed.cover = std::move(read.cover);
   if (file->format() == core::AudioFormat::kAiff) complete_tags(probed.tags, file->metadata());

@@ -10,6 +10,8 @@ extern "C" {
 #include <libavutil/pixdesc.h>
 }
 
+#include <vector>
+
 #include "services/media/worker/cover.hpp"
 #include "services/media/worker/ffmpeg.hpp"
 #include "services/media/worker/jobs.hpp"
@@ -17,18 +19,18 @@ extern "C" {
 namespace kadenza::services::media {
 namespace {
 
-constexpr std::int64_t kPixelsMax = 40'000'000;
+constexpr std::int64_t kPixelsMax = 80'000'000;
 constexpr int kJpegQuality = 3;  ///< FFmpeg's scale, 2 (best) … 31
 
 std::unexpected<core::Error> broken_image() {
-  return core::fail(core::Errc::kDamagedMedia, "the cover picture is broken");
+  return core::fail(core::Errc::kDamagedMedia,
+                    "the cover picture is broken, or has more than 80 million pixels");
 }
 
-core::Result<Frame> decode_frame(FileSource& source) {
+core::Result<Frame> decode_frame(std::span<const std::uint8_t> bytes) {
   const Packet packet(av_packet_alloc());
-  if (!packet || av_new_packet(packet.get(), static_cast<int>(source.size())) < 0) throw std::bad_alloc();
-  const std::span<std::uint8_t> bytes(packet->data, static_cast<std::size_t>(packet->size));
-  if (source.read(0, bytes) != bytes.size()) return broken_image();
+  if (!packet || av_new_packet(packet.get(), static_cast<int>(bytes.size())) < 0) throw std::bad_alloc();
+  std::ranges::copy(bytes, packet->data);
   constexpr std::array<std::pair<std::string_view, const char*>, 5> kImageDecoders{{{"image/jpeg", "mjpeg"},
                                                                                     {"image/png", "png"},
                                                                                     {"image/gif", "gif"},
@@ -129,7 +131,13 @@ core::Result<core::Image> encoded(AVFrame& image, const char* encoder, const cha
 }  // namespace
 
 core::Result<core::Image> resize(FileSource& source, std::uint32_t pixels) {
-  KADENZA_TRY(const auto image, decode_frame(source));
+  std::vector<std::uint8_t> picture(source.size());
+  if (source.read(0, picture) != picture.size()) return broken_image();
+  return resize(picture, pixels);
+}
+
+core::Result<core::Image> resize(std::span<const std::uint8_t> picture, std::uint32_t pixels) {
+  KADENZA_TRY(const auto image, decode_frame(picture));
   const auto size = fitted(*image, pixels);
   if (may_be_transparent(*image)) {
     KADENZA_TRY(const auto rgba, converted(*image, size, AV_PIX_FMT_RGBA));

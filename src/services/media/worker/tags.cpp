@@ -8,15 +8,20 @@
 #include <string_view>
 
 #include <taglib/aifffile.h>
+#include <taglib/apefile.h>
+#include <taglib/asffile.h>
 #include <taglib/flacfile.h>
 #include <taglib/id3v1genres.h>
 #include <taglib/id3v2framefactory.h>
 #include <taglib/mp4file.h>
+#include <taglib/mpcfile.h>
 #include <taglib/mpegfile.h>
+#include <taglib/oggflacfile.h>
 #include <taglib/opusfile.h>
 #include <taglib/tpropertymap.h>
 #include <taglib/vorbisfile.h>
 #include <taglib/wavfile.h>
+#include <taglib/wavpackfile.h>
 
 #include "services/media/messages.hpp"
 #include "services/media/worker/cover.hpp"
@@ -101,10 +106,22 @@ class Properties {
 
   std::uint16_t number(std::initializer_list<const char*> keys) const { return leading_number(text(keys)); }
 
-  /// Of "1999", "1999-04-12" or "19990412".
+  /// The first plausible year in a date of any order: "1999-04-12", "12.04.1999", "April 1999", "19990412".
   std::uint16_t year(std::initializer_list<const char*> keys) const {
-    const auto date = text(keys);
-    return leading_number(trimmed(date).substr(0, 4));
+    constexpr const char* kDigits = "0123456789";
+    for (const auto* key : keys) {
+      const auto date = text({key});
+      for (auto at = date.find_first_of(kDigits); at != std::string::npos;) {
+        const auto end = date.find_first_not_of(kDigits, at);
+        const auto digits = std::string_view(date).substr(at, end - at);
+        const auto first = leading_number(digits.substr(0, 4));
+        const auto last = digits.size() == 8 ? leading_number(digits.substr(4)) : std::uint16_t{0};
+        if (last >= 1900 && last < 2200) return last;
+        if (first >= 1000 && first < 2200) return first;
+        at = date.find_first_of(kDigits, end);
+      }
+    }
+    return 0;
   }
 
   /// "3" or "3/12".
@@ -132,16 +149,29 @@ class Properties {
   const TagLib::PropertyMap& map_;
 };
 
+/// "B2", "B-2" or "B" alone: each side of a record counts as a disc.
+void read_vinyl_position(std::string_view text, core::Tags& tags) {
+  text = trimmed(text);
+  const int side = text.empty() ? 0 : (text.front() | 0x20) - 'a' + 1;
+  if (side < 1 || side > 26) return;
+  tags.track = text.size() == 1 ? 1 : leading_number(text.substr(text[1] == '-' || text[1] == '.' ? 2 : 1));
+  if (tags.track == 0) return;
+  tags.disc = static_cast<std::uint16_t>(side);
+  tags.disc_total = tags.track_total = 0;
+}
+
 core::Tags to_tags(const TagLib::PropertyMap& map) {
   const Properties properties(map);
   core::Tags tags;
   tags.title = properties.text({"TITLE"});
   tags.artist = properties.text({"ARTIST"});
   tags.album = properties.text({"ALBUM"});
-  tags.album_artist = properties.text({"ALBUMARTIST", "ALBUM ARTIST"});
+  tags.album_artist = properties.text({"ALBUMARTIST", "ALBUM ARTIST", "ALBUM_ARTIST"});
+  if (trimmed(tags.artist).empty()) tags.artist = tags.album_artist;
   properties.number_of({"TRACKNUMBER", "TRACK"}, {"TRACKTOTAL", "TOTALTRACKS"}, tags.track, tags.track_total);
   properties.number_of({"DISCNUMBER", "DISC"}, {"DISCTOTAL", "TOTALDISCS"}, tags.disc, tags.disc_total);
-  tags.year = properties.year({"DATE", "YEAR", "ORIGINALDATE"});
+  if (tags.track == 0) read_vinyl_position(properties.text({"TRACKNUMBER", "TRACK"}), tags);
+  tags.year = properties.year({"DATE", "YEAR", "ORIGINALDATE", "DATE_RELEASED", "DATE_RECORDED"});
   for (const auto& genre : properties.list("GENRE")) tags.genres.push_back(genre_name(genre));
   tags.composers = properties.list("COMPOSER");
   tags.bpm = properties.number({"BPM", "TEMPO"});
@@ -165,37 +195,67 @@ TagLib::PropertyMap properties_of(const File& file) {
 }
 
 template <class File>
-TagsAndCover read_with(File&& file) {
+TagsAndCover read_with(File&& file, const AudioFile& audio) {
   TagsAndCover read;
-  if (!file.isValid()) return read;
+  if (!file.isValid() || file.tag() == nullptr) return read;
   read.tags = to_tags(properties_of(file));
-  read.cover = read_cover(file);
+  if constexpr (requires { read_cover(file); }) {
+    read.cover = read_cover(file);
+  } else {
+    read.cover = read_cover(audio.context());
+  }
   return read;
+}
+
+TagsAndCover read_with_ffmpeg(const AudioFile& audio) {
+  TagLib::PropertyMap properties;
+  for (const AVDictionary* tags : {audio.stream().metadata, audio.context().metadata}) {
+    for (const AVDictionaryEntry* tag = nullptr;
+         (tag = av_dict_get(tags, "", tag, AV_DICT_IGNORE_SUFFIX)) != nullptr;) {
+      properties.replace(TagLib::String(tag->key, TagLib::String::UTF8),
+                         TagLib::String(tag->value, TagLib::String::UTF8));
+    }
+  }
+  return {to_tags(properties), read_cover(audio.context())};
 }
 
 }  // namespace
 
-TagsAndCover read_tags(FileSource& source, AudioFormat format) {
+TagsAndCover read_tags(FileSource& source, const AudioFile& audio) {
   TagStream stream(source);
   auto* const frames = TagLib::ID3v2::FrameFactory::instance();
-  switch (format) {
+  switch (audio.format()) {
     case AudioFormat::kMp3:
-      return read_with(TagLib::MPEG::File(&stream, frames, false));
+    case AudioFormat::kMp2:
+    case AudioFormat::kAdts:
+      return read_with(TagLib::MPEG::File(&stream, frames, false), audio);
     case AudioFormat::kFlac:
-      return read_with(TagLib::FLAC::File(&stream, frames, false));
+      return read_with(TagLib::FLAC::File(&stream, frames, false), audio);
     case AudioFormat::kVorbis:
-      return read_with(TagLib::Ogg::Vorbis::File(&stream, false));
+      return read_with(TagLib::Ogg::Vorbis::File(&stream, false), audio);
     case AudioFormat::kOpus:
-      return read_with(TagLib::Ogg::Opus::File(&stream, false));
+      return read_with(TagLib::Ogg::Opus::File(&stream, false), audio);
     case AudioFormat::kAac:
     case AudioFormat::kAlac:
-      return read_with(TagLib::MP4::File(&stream, false));
+      return read_with(TagLib::MP4::File(&stream, false), audio);
     case AudioFormat::kWav:
-      return read_with(TagLib::RIFF::WAV::File(&stream, false));
-    default:
-      return {};
+      return read_with(TagLib::RIFF::WAV::File(&stream, false), audio);
     case AudioFormat::kAiff:
-      return read_with(TagLib::RIFF::AIFF::File(&stream, false));
+      return read_with(TagLib::RIFF::AIFF::File(&stream, false), audio);
+    case AudioFormat::kWavPack:
+      return read_with(TagLib::WavPack::File(&stream, false), audio);
+    case AudioFormat::kApe:
+      return read_with(TagLib::APE::File(&stream, false), audio);
+    case AudioFormat::kWma:
+      return read_with(TagLib::ASF::File(&stream, false), audio);
+    case AudioFormat::kMusepack:
+      return read_with(TagLib::MPC::File(&stream, false), audio);
+    case AudioFormat::kOggFlac:
+      return read_with(TagLib::Ogg::FLAC::File(&stream, false), audio);
+    case AudioFormat::kDsf:
+    case AudioFormat::kWebM:
+    case AudioFormat::kMatroska:
+      return read_with_ffmpeg(audio);
   }
   return {};
 }

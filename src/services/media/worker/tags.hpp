@@ -5,6 +5,7 @@
 
 #include "core/music_library.hpp"
 #include "core/song.hpp"
+#include "services/media/worker/audio_file.hpp"
 #include "services/media/worker/file_source.hpp"
 
 namespace kadenza::services::media {
@@ -14,8 +15,8 @@ struct TagsAndCover {
   std::optional<core::Image> cover;
 };
 
-/// Reads ID3v1 and ID3v2, APE, Vorbis comments, MP4 atoms and RIFF INFO with TagLib. A file with broken tags
-/// has none.
-TagsAndCover read_tags(FileSource& source, core::AudioFormat format);
+/// Reads ID3v1 and ID3v2, APE, Vorbis comments, MP4 atoms, ASF and RIFF INFO with TagLib, and DSF and
+/// Matroska with FFmpeg. A file with broken tags has none.
+TagsAndCover read_tags(FileSource& source, const AudioFile& audio);
 
 }  // namespace kadenza::services::media

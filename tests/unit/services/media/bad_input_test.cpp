@@ -21,9 +21,8 @@ TEST_P(CutTest, IsDamagedAndSaysSo) {
 }
 
 INSTANTIATE_TEST_SUITE_P(All, CutTest,
-                         ::testing::Values("cut-tone.mp3", "cut-cbr.mp3", "cut-tone.flac", "cut-tone.ogg",
-                                           "cut-tone.opus", "cut-aac.m4a", "cut-alac.m4a", "cut-tone.wav",
-                                           "cut-tone.aiff", "short-tone.mp3", "short-cbr.mp3",
+                         ::testing::Values("cut-tone.mp3", "cut-tone.flac", "cut-tone.ogg", "cut-tone.opus",
+                                           "cut-aac.m4a", "cut-alac.m4a", "cut-tone.wav", "cut-tone.aiff",
                                            "short-tone.flac", "short-tone.ogg", "short-tone.opus",
                                            "short-aac.m4a", "short-alac.m4a", "short-tone.wav",
                                            "short-tone.aiff", "rotten.flac", "huge.flac", "huge.wav",
@@ -45,14 +44,24 @@ TEST_P(NoAudioTest, IsUnsupported) {
 
 INSTANTIATE_TEST_SUITE_P(All, NoAudioTest,
                          ::testing::Values("empty.mp3", "text.mp3", "random.mp3", "zeros.flac", "image.mp3",
-                                           "video.mp4", "film.mp4", "flac.ogg", "wma.wma", "mp2.mp2",
-                                           "huge-atom.m4a", "bomb.png"),
+                                           "video.mp4", "film.mp4", "huge-atom.m4a", "bomb.png"),
                          [](const auto& instance) {
                            std::string name = instance.param;
                            std::ranges::replace_if(
                                name, [](char c) { return c == '-' || c == '.'; }, '_');
                            return name;
                          });
+
+TEST_F(MediaTest, AnMp3MayEndInsideAFrame) {
+  for (const auto* name : {"short-tone.mp3", "short-cbr.mp3", "cut-cbr.mp3"})
+    EXPECT_TRUE(probe(name)) << name;
+}
+
+TEST_F(MediaTest, RarerFormatsAreRecognised) {
+  EXPECT_EQ(probe("flac.ogg").value().properties.format, core::AudioFormat::kOggFlac);
+  EXPECT_EQ(probe("wma.wma").value().properties.format, core::AudioFormat::kWma);
+  EXPECT_EQ(probe("mp2.mp2").value().properties.format, core::AudioFormat::kMp2);
+}
 
 TEST_F(MediaTest, HugeTagsAreBounded) {
   const auto probed = probe("huge-tags.mp3");

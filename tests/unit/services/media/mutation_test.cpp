@@ -80,8 +80,9 @@ class MutationTest : public MediaTest {
 
 TEST_F(MutationTest, TenThousandMutantsAreAnswered) {
   std::vector<Bytes> sources;
-  for (const auto* name : {"small.mp3", "small.flac", "small.ogg", "small.opus", "small.aac.m4a",
-                           "small.alac.m4a", "small.wav", "small.aiff"}) {
+  for (const auto* name :
+       {"small.mp3", "small.flac", "small.ogg", "small.opus", "small.aac.m4a", "small.alac.m4a", "small.wav",
+        "small.aiff", "small.wv", "small.wma", "small.oga", "small.mka"}) {
     ASSERT_TRUE(probe(name)) << name;
     sources.push_back(read_file(fixture(name)));
   }
