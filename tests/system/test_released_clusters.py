@@ -5,6 +5,7 @@ import time
 from kadenza import BINARY, wait_until
 from machines import (check_shared, first_node, members_report, next_node, operate, refusal, root_of, trusts,
                       wait_connected, warnings)
+from test_music_files import dsf
 
 
 def upgrade(node):
@@ -33,9 +34,11 @@ def test_a_stuck_cluster_recovers_and_its_level_rises_with_the_last_upgrade(host
     assert "host2" in warnings(first, "old_release")[0]
     refused = first.cli("cluster", "ca", "--rotate", "--data", first.data)
     assert refused.returncode != 0 and "host2" in refused.stderr
+    assert "host2" in first.upload(dsf(), title="New", artist="Format").json()["detail"]
 
     upgrade(third)
     wait_until(lambda: all("now at feature level" in node.log() for node in nodes), "the level rises", 60)
+    first.stored(dsf(), title="New", artist="Format")
     assert "Upgrade Kadenza" in refusal(next_node(hosts.host(lan), first, released_binary))
     new_root = operate(first, "cluster", "ca", "--rotate").stdout
     wait_until(lambda: all(trusts(first.host, new_root, node.host.addresses[0]) for node in nodes), "rotated", 90)
