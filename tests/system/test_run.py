@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """`./run`, as a newcomer meets it; web/tests/e2e/run.test.ts opens its link in a browser."""
+import itertools
 import re
 import signal
 import socket
@@ -8,7 +9,7 @@ from pathlib import Path
 
 import pytest
 import requests
-from kadenza import BINARY, REPOSITORY, free_port, wait_until
+from kadenza import BINARY, REPOSITORY, is_free, own_ports, wait_until
 
 
 @pytest.fixture
@@ -30,9 +31,17 @@ def run(tmp_path):
         process.wait(60)
 
 
+# ./run also takes the next port, and both 1000 higher. So these lie below the ports of all other tests, and each
+# worker has its own.
+RUN_PORTS = itertools.cycle(16000 + 2 * (port - 20000) for port in own_ports() if port < 20500)
+
+
 def low_port():
-    """A free port with room above it for what ./run chooses by itself."""
-    return next(port for port in iter(free_port, None) if port <= 30_000)
+    """A port that is free, as are those that ./run derives from it for two nodes."""
+    def all_free(port):
+        return all(is_free(port + above, kind) for above in (0, 1, 1000, 1001) for kind in (socket.SOCK_STREAM, socket.SOCK_DGRAM))
+
+    return next(filter(all_free, RUN_PORTS))
 
 
 def test_a_port_of_another_program(node, run, tmp_path):
