@@ -70,6 +70,13 @@ CommandLine::CommandLine(const std::string& version)
   group_help_flags(app);
 }
 
+const CommandLine::Action* CommandLine::action() const {
+  for (const auto& [command, action] : actions_) {
+    if (command->parsed()) return &action;
+  }
+  return nullptr;
+}
+
 void CommandLine::add_config(CLI::App& command) {
   auto* option = command.add_option("--config", config_, tr("Configuration file (TOML)"));
   option->type_name(tr("FILE"))->check(CLI::ExistingFile)->envname("KADENZA_CONFIG");
@@ -263,37 +270,6 @@ void CommandLine::add_cluster_choice() {
         tr("Of a new cluster: parts into which songs fall, a power of 2 (default: 65536)"));
 }
 
-void CommandLine::add_upload() {
-  upload = app.add_subcommand("upload", tr("Upload files and folders"));
-  upload->footer(
-      tr("Folders are searched for audio files, with all folders in them. An interrupted upload goes on when "
-         "it is\n"
-         "run again: what is there already is not sent once more.\n"
-         "Examples:\n"
-         "  kadenza upload ~/Music\n"
-         "  kadenza upload --artist \"Los Sabandeños\" --guess old-tapes\n"
-         "  kadenza upload song.mp3 other.flac --json"));
-  upload->add_option("PATH", upload_options.paths, tr("Files and folders"))->required();
-  const auto tag = [this](const char* name, std::string& value, const char* help) {
-    upload->add_option(name, value, help)->type_name(tr("TEXT"));
-  };
-  tag("--title", upload_options.title, tr("Title of the file, instead of its tag"));
-  tag("--artist", upload_options.artist, tr("Artist of all files, instead of their tags"));
-  tag("--album", upload_options.album, tr("Album of all files, instead of their tags"));
-  upload->add_flag("--guess", upload_options.guess,
-                   tr("Take a missing title or artist from the names of file and folders"));
-  auto* jobs = upload->add_option("-j,--jobs", upload_options.jobs, tr("Files sent at the same time"));
-  jobs->type_name(tr("N"))->check(CLI::Range(1U, 64U))->capture_default_str();
-  settings_.add(*upload, *jobs, "upload.jobs");
-  upload->add_flag("--watch", upload_options.watch, tr("Keep running and upload new and changed files"));
-  auto* settle =
-      upload->add_option("--settle", upload_options.settle_seconds,
-                         tr("With --watch: seconds that a file must be unchanged before it is sent"));
-  settle->type_name(tr("N"))->check(CLI::Range(1U, 3600U))->capture_default_str();
-  settings_.add(*upload, *settle, "upload.settle");
-  add_client_options(*upload);
-}
-
 void CommandLine::add_search() {
   search = app.add_subcommand("search", tr("Search songs, albums and artists"));
   search->footer(
@@ -402,41 +378,6 @@ void CommandLine::add_node_options(CLI::App& command) {
 void CommandLine::add_node(CLI::App& command) {
   command.add_option("NODE", node, tr("A node's name, its id, or the id's first letters (at least 4)"))
       ->required();
-}
-
-void CommandLine::add_account() {
-  account = app.add_subcommand("account", tr("Choose who may use the network, and replace lost passwords"));
-  account->require_subcommand(1);
-  account->footer(
-      tr("To be run on the machine and account of a node that runs; it needs no log-in.\n"
-         "Examples:\n"
-         "  kadenza account password           a new one for admin\n"
-         "  kadenza account link               signs in a browser, once\n"
-         "  kadenza account add ana --role uploader"));
-  const auto command = [this](const char* name, const char* help) {
-    CLI::App* added = account->add_subcommand(name, help);
-    add_node_options(*added);
-    return added;
-  };
-  const auto password_flag = [this](CLI::App& of) {
-    of.add_flag("--password-stdin", account_options.password_from_stdin,
-                tr("Read the password from standard input"));
-  };
-  const char* name = tr("Name of the user");
-  account_list = command("list", tr("List who may log in"));
-  account_add = command("add", tr("Let somebody in"));
-  account_add->add_option("NAME", account_options.user, name)->required();
-  account_add->add_option("--role", account_options.role, tr("What they may do"))
-      ->check(CLI::IsMember({"listener", "uploader", "admin"}))
-      ->capture_default_str();
-  password_flag(*account_add);
-  account_password = command("password", tr("Give a user a new password, and end their log-ins"));
-  account_password->add_option("NAME", account_options.user, name)->capture_default_str();
-  password_flag(*account_password);
-  account_link = command("link", tr("Print a link that signs in a browser once, and its code"));
-  account_link->add_option("NAME", account_options.user, name)->capture_default_str();
-  account_remove = command("remove", tr("Remove a user for good, and end their log-ins"));
-  account_remove->add_option("NAME", account_options.user, name)->required();
 }
 
 void CommandLine::add_cluster() {

@@ -3,16 +3,20 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <CLI/CLI.hpp>
 
 #include "core/log.hpp"
+#include "interface/console.hpp"
 #include "interface/proxy_options.hpp"
 #include "interface/serve_options.hpp"
 #include "interface/settings.hpp"
+#include "interface/upload/upload_options.hpp"
 #include "middleware/endpoint.hpp"
 
 namespace kadenza::interface {
@@ -26,15 +30,6 @@ struct ClientOptions {
 
   /// All of `servers`, in order. kInvalidArgument names one that is no address.
   core::Result<std::vector<middleware::Endpoint>> endpoints() const;
-};
-
-struct UploadOptions {
-  std::vector<std::string> paths;
-  std::string title, artist, album;  ///< instead of the tags; empty: as they say
-  bool guess = false;
-  unsigned jobs = 8;
-  bool watch = false;
-  unsigned settle_seconds = 10;
 };
 
 struct SearchOptions {
@@ -118,6 +113,16 @@ class CommandLine {
   /// Of the node that `account`, `cluster`, `node` and `rpc` speak to.
   std::filesystem::path data_folder() const;
 
+  /// For commands that are declared in their own files. `action` owns their options' variables.
+  using Action = std::function<ExitCode(Console&)>;
+  void on_run(const CLI::App& command, Action action) { actions_.emplace_back(&command, std::move(action)); }
+  /// The action of the parsed command, or null.
+  const Action* action() const;
+  /// --data and --json, for commands that use the control socket.
+  void add_node_options(CLI::App& command);
+  /// --server, --ca and --json, for commands that use HTTP.
+  void add_client_options(CLI::App& command);
+
   CLI::App app;
   CLI::App* serve = nullptr;
   CLI::App* upload = nullptr;
@@ -183,9 +188,7 @@ class CommandLine {
   void add_proxy();
   void add_completion();
   void add_node(CLI::App& command);
-  void add_node_options(CLI::App& command);
   void add_server_options(CLI::App& command);
-  void add_client_options(CLI::App& command);
   void add_json(CLI::App& command);
   void add_logging(CLI::App& command);
   void add_config(CLI::App& command);
@@ -199,6 +202,7 @@ class CommandLine {
   core::log::Level log_level() const;
   LogFormat log_format() const { return log_format_ == "json" ? LogFormat::kJson : LogFormat::kText; }
 
+  std::vector<std::pair<const CLI::App*, Action>> actions_;
   Settings settings_;
   std::string config_;
   struct {

@@ -90,6 +90,10 @@ int run(std::vector<std::string> arguments, Console& console, const Commands& co
   } catch (const CLI::ParseError& error) {
     return static_cast<int>(not_understood(console, error, json));
   }
+  if (const auto* action = line.action()) {
+    std::signal(SIGPIPE, SIG_IGN);
+    return static_cast<int>((*action)(console));
+  }
   if (line.serve->parsed()) return run_serve(line, console, commands);
   if (line.proxy->parsed()) return run_proxy(line, console, commands);
   if (line.account->parsed()) return static_cast<int>(run_account(line, console));

@@ -60,6 +60,8 @@ core::Result<void> authorise(Environment& environment, const Route& route, Reque
   }
   if (route.access == Access::kUploader && principal->role < core::Role::kUploader)
     return fail(Errc::kForbidden, "This user may listen, but not upload.");
+  if (route.access == Access::kAdmin && principal->role < core::Role::kAdmin)
+    return fail(Errc::kForbidden, "Only an administrator can do this.");
   request.principal = std::move(*principal);
   return {};
 }

@@ -19,7 +19,8 @@ enum class Access : std::uint8_t {
   kOpen,
   kLogIn,
   kLogInUnlessLocal,  ///< from this very machine without
-  kUploader           ///< logged in with the role of an uploader or more
+  kUploader,          ///< logged in with the role of an uploader or more
+  kAdmin
 };
 
 using Handler = core::Task<Response> (*)(Environment& environment, Request& request);

@@ -15,12 +15,10 @@ core::Task<Response> as_query(Environment& environment, Request& request) {
   co_return co_await handler(environment, request);
 }
 
-}  // namespace
-
-std::span<const Route> routes() {
+std::vector<Route> library_routes() {
   using enum Access;
   using http::verb;
-  static const std::vector<Route> table{
+  return {
       {verb::get, "/healthz", kOpen, get_health, {}},
       {verb::get, "/readyz", kOpen, get_readiness, {}},
       {verb::get, "/metrics", kLogInUnlessLocal, get_metrics, {}},
@@ -68,6 +66,19 @@ std::span<const Route> routes() {
       {verb::get, "/api/v1/network", kLogIn, as_query<get_network>, {}},
       {verb::get, "/api/v1/network/lookup/{key}", kLogIn, get_lookup, {}},
   };
+}
+
+}  // namespace
+
+std::span<const Route> routes() {
+  static const std::vector<Route> table = [] {
+    std::vector<Route> all;
+    const auto add = [&all](const std::vector<Route>& some) {
+      all.insert(all.end(), some.begin(), some.end());
+    };
+    add(library_routes());
+    return all;
+  }();
   return table;
 }
 

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "interface/command_line.hpp"
+#include "interface/i18n.hpp"
+
+namespace kadenza::interface {
+
+void CommandLine::add_upload() {
+  upload = app.add_subcommand("upload", tr("Upload files and folders"));
+  upload->footer(
+      tr("Folders are searched for audio files, with all folders in them. An interrupted upload goes on when "
+         "it is\n"
+         "run again: what is there already is not sent once more.\n"
+         "Examples:\n"
+         "  kadenza upload ~/Music\n"
+         "  kadenza upload --artist \"Los Sabandeños\" --guess old-tapes\n"
+         "  kadenza upload song.mp3 other.flac --json"));
+  upload->add_option("PATH", upload_options.paths, tr("Files and folders"))->required();
+  const auto tag = [this](const char* name, std::string& value, const char* help) {
+    upload->add_option(name, value, help)->type_name(tr("TEXT"));
+  };
+  tag("--title", upload_options.title, tr("Title of the file, instead of its tag"));
+  tag("--artist", upload_options.artist, tr("Artist of all files, instead of their tags"));
+  tag("--album", upload_options.album, tr("Album of all files, instead of their tags"));
+  upload->add_flag("--guess", upload_options.guess,
+                   tr("Take a missing title or artist from the names of file and folders"));
+  auto* jobs = upload->add_option("-j,--jobs", upload_options.jobs, tr("Files sent at the same time"));
+  jobs->type_name(tr("N"))->check(CLI::Range(1U, 64U))->capture_default_str();
+  settings_.add(*upload, *jobs, "upload.jobs");
+  upload->add_flag("--watch", upload_options.watch, tr("Keep running and upload new and changed files"));
+  auto* settle =
+      upload->add_option("--settle", upload_options.settle_seconds,
+                         tr("With --watch: seconds that a file must be unchanged before it is sent"));
+  settle->type_name(tr("N"))->check(CLI::Range(1U, 3600U))->capture_default_str();
+  settings_.add(*upload, *settle, "upload.settle");
+  add_client_options(*upload);
+}
+
+}  // namespace kadenza::interface

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace kadenza::interface {
+
+struct UploadOptions {
+  std::vector<std::string> paths;
+  std::string title, artist, album;  ///< instead of the tags; empty: as they say
+  bool guess = false;
+  unsigned jobs = 8;
+  bool watch = false;
+  unsigned settle_seconds = 10;
+};
+
+}  // namespace kadenza::interface
