@@ -156,8 +156,9 @@ core::Task<bool> Connection::answer_one() {
   if (body_timed_out_)
     done.response = problem(http::status::request_timeout, "request_timeout", kBodyTooSlow);
 
-  const bool keep_alive =
-      parser_->keep_alive() && !environment_.stopping && !unencrypted_ && body_can_be_skipped();
+  const bool ends_by_closing = message.version() == 10 && done.response.length() == kUnknownLength;
+  const bool keep_alive = parser_->keep_alive() && !environment_.stopping && !unencrypted_ && !ends_by_closing &&
+                          body_can_be_skipped();
   const auto status = static_cast<unsigned>(done.response.status);
   const auto failed = co_await send(done.response, keep_alive);
   // Released before waiting for what the peer still sends.

@@ -52,6 +52,7 @@ class Connection final : public std::enable_shared_from_this<Connection>, privat
   /// `response` must last as long.
   core::Task<Transport::ErrorCode> send(const Response& response, bool keep_alive);
   core::Task<Transport::ErrorCode> send_pieces(const StreamBody& body);
+  core::Task<Transport::ErrorCode> send_until_end(core::AudioStream& stream);
   void write_head(const Response& response, bool keep_alive);
   bool body_can_be_skipped() const;
   core::Task<bool> skip_body();

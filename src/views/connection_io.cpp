@@ -174,8 +174,11 @@ void Connection::write_head(const Response& response, bool keep_alive) {
                  static_cast<unsigned>(response.status),
                  std::string_view(http::obsolete_reason(response.status)),
                  date_field(environment_.clock.wall_now()), request_id_, response.policy, response.fields);
-  if (has_body(response.status))
+  if (response.length() == kUnknownLength) {
+    if (parser_->get().version() != 10) head_ += "Transfer-Encoding: chunked\r\n";
+  } else if (has_body(response.status)) {
     fmt::format_to(std::back_inserter(head_), FMT_COMPILE("Content-Length: {}\r\n"), response.length());
+  }
   if (!keep_alive)
     head_ += "Connection: close\r\n";
   else if (parser_->get().version() == 10)
@@ -189,6 +192,7 @@ core::Task<Transport::ErrorCode> Connection::send(const Response& response, bool
   Outgoing outgoing{head_, {}, {}};
   if (parser_->get().method() != http::verb::head && has_body(response.status)) {
     if (const auto* stream = std::get_if<StreamBody>(&response.body)) {
+      if (stream->length == kUnknownLength) return send_until_end(*stream->stream);
       outgoing.file = stream->stream->file();
       if (!outgoing.file) return send_pieces(*stream);
     } else {
@@ -213,6 +217,22 @@ core::Task<Transport::ErrorCode> Connection::send_pieces(const StreamBody& body)
     if (error) co_return error;
   }
   co_return Transport::ErrorCode{};
+}
+
+core::Task<Transport::ErrorCode> Connection::send_until_end(core::AudioStream& stream) {
+  const bool chunked = parser_->get().version() != 10;
+  std::vector<std::uint8_t> piece(kStreamBytes);
+  for (;;) {
+    const auto deadline = environment_.clock.now() + environment_.options.timeouts.call;
+    const auto got = co_await stream.read(piece, deadline);
+    if (!got) co_return asio::error::eof;
+    // head_ holds what precedes the piece: the response head or the end of the previous chunk.
+    if (chunked) fmt::format_to(std::back_inserter(head_), "{:x}\r\n{}", *got, *got == 0 ? "\r\n" : "");
+    const Outgoing outgoing{head_, {reinterpret_cast<const char*>(piece.data()), *got}, {}};
+    const auto error = co_await transport_.send(outgoing, environment_.options.timeouts.write, sent_bytes_);
+    if (error || *got == 0) co_return error;
+    head_ = chunked ? "\r\n" : "";
+  }
 }
 
 }  // namespace kadenza::views

@@ -143,6 +143,7 @@ core::Task<Dispatched> dispatch(Environment& environment, Request& request) {
   } else {
     done.route = found.route->pattern.text();
     request.argument = found.argument;
+    request.second_argument = found.second_argument;
     std::erase_if(request.target.query, [&](const auto& pair) { return !takes(*found.route, pair.first); });
     const auto authorised = authorise(environment, *found.route, request);
     if (authorised) {

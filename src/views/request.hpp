@@ -43,7 +43,8 @@ class RequestBody {
 struct Request {
   http::verb method = http::verb::get;
   Target target;
-  std::string_view argument;  ///< of `target`: what stands for the {…} of the route's pattern
+  std::string_view argument;  ///< of `target`: what stands for the first {…} of the route's pattern
+  std::string_view second_argument;
   const http::fields& fields;
   RequestBody& body;
   core::Instant deadline{};                  ///< for calls of the library

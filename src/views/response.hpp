@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <limits>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -15,7 +16,11 @@ namespace kadenza::views {
 
 namespace http = boost::beast::http;
 
-/// A body that is not in memory.
+/// StreamBody::length of a body that ends when read() returns 0. It is sent chunked; a read error aborts the
+/// connection, so that the client can tell a truncated body from a complete one.
+inline constexpr std::uint64_t kUnknownLength = std::numeric_limits<std::uint64_t>::max();
+
+/// A body that is not in memory. The stream is destroyed when it has been sent or the client has left.
 struct StreamBody {
   std::unique_ptr<core::AudioStream> stream;  ///< null for HEAD
   std::uint64_t length = 0;

@@ -2,26 +2,28 @@
 #include "views/router.hpp"
 
 #include <algorithm>
+#include <array>
 #include <optional>
 
 namespace kadenza::views {
 
 namespace {
 
-/// What stands for the pattern's {…}, empty when there is none; nullopt when the path is another one.
-std::optional<std::string_view> match(const Pattern& pattern, std::span<const std::string> segments) {
+/// What stands for the pattern's {…}s, empty where there is none; nullopt when the path is another one.
+std::optional<std::array<std::string_view, 2>> match(const Pattern& pattern, std::span<const std::string> segments) {
   if (pattern.segments() != segments.size()) return std::nullopt;
-  std::string_view argument, rest = pattern.text();
+  std::array<std::string_view, 2> arguments;
+  std::string_view rest = pattern.text();
   for (const auto& segment : segments) {
     rest.remove_prefix(1);  // the slash
     const auto part = rest.substr(0, rest.find('/'));
     rest.remove_prefix(part.size());
     if (part.starts_with('{') && !segment.empty())
-      argument = segment;
+      arguments[arguments[0].empty() ? 0 : 1] = segment;
     else if (part != segment)
       return std::nullopt;
   }
-  return argument;
+  return arguments;
 }
 
 /// Methods that the path takes, as the field Allow names them; empty when there is no such path.
@@ -41,9 +43,9 @@ Found find_route(std::span<const Route> routes, http::verb method, std::span<con
   const auto wanted = method == http::verb::head ? http::verb::get : method;
   for (const auto& route : routes) {
     if (route.method != wanted) continue;
-    if (const auto argument = match(route.pattern, segments)) return {&route, *argument, {}};
+    if (const auto found = match(route.pattern, segments)) return {&route, (*found)[0], (*found)[1], {}};
   }
-  return {nullptr, {}, allowed(routes, segments)};
+  return {nullptr, {}, {}, allowed(routes, segments)};
 }
 
 }  // namespace kadenza::views

@@ -25,7 +25,7 @@ enum class Access : std::uint8_t {
 
 using Handler = core::Task<Response> (*)(Environment& environment, Request& request);
 
-/// A route's path; {…} stands for one segment of any text. At most one in a pattern.
+/// A route's path; {…} stands for one segment of any text. At most two in a pattern.
 class Pattern {
  public:
   constexpr Pattern(const char* text) : text_(text) {  // NOLINT(google-explicit-constructor)
@@ -54,7 +54,8 @@ std::span<const Route> routes();
 
 struct Found {
   const Route* route = nullptr;  ///< null: no route with this path and method
-  std::string_view argument;     ///< the segment that stands for the pattern's {…}
+  std::string_view argument;     ///< the segment that stands for the pattern's first {…}
+  std::string_view second_argument;
   std::string allow;             ///< without a route: methods of the path; empty: no such path
 };
 
