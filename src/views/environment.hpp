@@ -21,6 +21,12 @@ namespace spdlog {
 class logger;
 }
 
+namespace kadenza::core {
+class Listeners;
+class Transcoder;
+class Users;
+}  // namespace kadenza::core
+
 namespace kadenza::views {
 
 /// What every handler may use; owned by the server, lives as long as its connections. Thread-safe.
@@ -29,7 +35,11 @@ struct Environment {
   core::Accounts& accounts;
   core::Network* network;  ///< null = this node is alone
   Site site;
-  std::function<std::string()> web_authority;  ///< may be null
+  std::function<std::string()> web_authority;       ///< may be null
+  std::function<core::Task<std::string>()> doctor;  ///< likewise
+  core::Users* users;                               ///< likewise
+  core::Listeners* listeners;                       ///< likewise
+  core::Transcoder* transcoder;                     ///< likewise
   const core::Clock& clock;
   std::shared_ptr<spdlog::logger> access_log;
   HttpOptions options;

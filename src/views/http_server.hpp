@@ -26,6 +26,12 @@ namespace spdlog {
 class logger;
 }
 
+namespace kadenza::core {
+class Listeners;
+class Transcoder;
+class Users;
+}  // namespace kadenza::core
+
 namespace kadenza::views {
 
 /// What the server speaks to. The references outlive the server and every thread of its executor.
@@ -39,6 +45,11 @@ struct HttpDependencies {
   Site site;                                      ///< the web player; empty = none
   /// The authority that listeners install, in PEM form, for GET /ca.pem; null or empty text = none.
   std::function<std::string()> web_authority;
+  /// Runs the node's checks and returns the JSON of GET /api/v1/doctor; null = none.
+  std::function<core::Task<std::string>()> doctor;
+  core::Users* users = nullptr;            ///< null = no user management
+  core::Listeners* listeners = nullptr;    ///< null = no personal data
+  core::Transcoder* transcoder = nullptr;  ///< null = no transcoding
 };
 
 /// An address that really is listened on (`port` is never 0), and its URL without a path.
