@@ -46,6 +46,48 @@ struct RoundTrips {
   Duration total{};
 };
 
+/// How this node's requests reach another member.
+struct NetworkPath {
+  enum class Kind : std::uint8_t {
+    kNone,     ///< not connected yet, or the last attempt failed
+    kDirect,   ///< whichever side opened the connection
+    kRelayed,  ///< through `relay`
+  };
+
+  Kind kind = Kind::kNone;  ///< of the open connection, or of the last one if it was closed as idle
+  std::optional<NodeId> relay;
+  std::string error;  ///< why the last attempt to connect failed; empty if it did not
+};
+
+/// Whether other members can open a connection to a node.
+enum class Reachability : std::uint8_t {
+  kUnknown,  ///< no member has dialled back yet, or the node runs an older release
+  kReachable,
+  kUnreachable,  ///< behind NAT or a firewall; it needs a relay
+};
+
+/// The forwarding of the RPC port that a node asks its router for.
+struct PortMapping {
+  enum class State : std::uint8_t { kOff, kSearching, kMapped, kFailed };
+
+  State state = State::kOff;
+  std::string protocol;  ///< "NAT-PMP" or "UPnP", when mapped
+  std::string address;   ///< the router's external "HOST:PORT", when mapped
+  std::string error;     ///< when failed
+
+  friend bool operator==(const PortMapping&, const PortMapping&) = default;
+};
+
+/// How others reach this node.
+struct Connectivity {
+  Reachability reachability = Reachability::kUnknown;
+  std::vector<std::string> addresses;  ///< that it publishes, "HOST:PORT"
+  std::vector<NodeId> relays;          ///< connected now; unreachable and none: no member is reachable
+  PortMapping port_mapping;
+  std::uint64_t relayed_connections = 0;  ///< that it forwards for others now
+  std::uint64_t relayed_bytes = 0;        ///< since the start
+};
+
 /// A member of the cluster, as people know it.
 struct NetworkMember {
   NodeId id;
@@ -57,6 +99,8 @@ struct NetworkMember {
   std::optional<Duration> round_trip;         ///< of calls, smoothed
   std::optional<std::uint64_t> stored_bytes;  ///< none: not heard yet
   std::uint64_t capacity_bytes = 0;           ///< configured
+  NetworkPath path = {};
+  Reachability reachability = Reachability::kUnknown;  ///< as it publishes
 };
 
 /// A node that holds a song.
@@ -134,6 +178,7 @@ struct NetworkSnapshot {
   std::vector<std::pair<std::string, std::uint64_t>> refused;
   NetworkSettings settings;
   RepairState repair;
+  Connectivity connectivity;
 };
 
 /// One request of a lookup.
