@@ -31,6 +31,8 @@ constexpr std::optional<Role> parse_role(std::string_view name) noexcept {
 struct Principal {
   std::string user;
   Role role = Role::kListener;
+  /// Tells apart accounts that had the same name one after the other. Empty for the first.
+  std::string account_id = {};
 };
 
 /// A log-in: a random bearer token, shown once.
@@ -50,16 +52,19 @@ class Accounts {
 
   /// kUnauthenticated for a wrong name or password, in the same time for both; kTooManyRequests after
   /// repeated failures from the same `source`: where the attempt comes from (source_of()), as text.
+  /// kForbidden for a disabled user. `client` labels the session.
   virtual Task<Result<Session>> log_in(std::string user, std::string password, std::string source,
-                                       Deadline deadline) = 0;
+                                       Deadline deadline, std::string client = {}) = 0;
   /// Exchanges a one-time sign-in code (from a link) for a session; works once.
-  virtual Task<Result<Session>> redeem(std::string code, Deadline deadline) = 0;
+  virtual Task<Result<Session>> redeem(std::string code, Deadline deadline, std::string client = {}) = 0;
   /// A new one-time sign-in code for the principal, valid for kOneTimeCodeLifetime.
   virtual Task<Result<std::string>> one_time_code(Principal principal, Deadline deadline) = 0;
   virtual Task<Result<void>> log_out(std::string token, Deadline deadline) = 0;
 
   /// Answers at once, from memory (the log-in check of every request).
   virtual Result<Principal> authenticate(std::string_view token) const = 0;
+  /// From memory. kNotFound for an unknown or disabled user.
+  virtual Result<Principal> principal_of(std::string_view user) const = 0;
 };
 
 }  // namespace kadenza::core

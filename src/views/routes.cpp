@@ -3,6 +3,7 @@
 #include "views/handlers.hpp"
 #include "views/problem.hpp"
 #include "views/router.hpp"
+#include "views/transcoding.hpp"
 
 namespace kadenza::views {
 namespace {
@@ -77,6 +78,7 @@ std::span<const Route> routes() {
       all.insert(all.end(), some.begin(), some.end());
     };
     add(library_routes());
+    add(transcoding_routes());
     return all;
   }();
   return table;

@@ -272,14 +272,15 @@ class FakeLibrary final : public core::MusicLibrary {
 class FakeAccounts final : public core::Accounts {
  public:
   core::Task<core::Result<core::Session>> log_in(std::string user, std::string password, std::string,
-                                                 core::Deadline) override {
+                                                 core::Deadline, std::string = {}) override {
     if (password == "again") co_return core::fail(core::Errc::kTooManyRequests, "Too many failed log-ins.");
     auto principal = authenticate(user);
     if (!principal || password != "secret")
       co_return core::fail(core::Errc::kUnauthenticated, "The name or the password is wrong.");
     co_return core::Session{user, *principal, core::WallTime(std::chrono::seconds(2'000'000'000))};
   }
-  core::Task<core::Result<core::Session>> redeem(std::string code, core::Deadline deadline) override {
+  core::Task<core::Result<core::Session>> redeem(std::string code, core::Deadline deadline,
+                                                 std::string = {}) override {
     if (code != "code") return log_in("", "", "", deadline);
     return log_in("listener", "secret", "", deadline);
   }
@@ -295,6 +296,9 @@ class FakeAccounts final : public core::Accounts {
     if (token == "uploader") return core::Principal{"uploader", core::Role::kUploader};
     if (token == "admin") return core::Principal{"admin", core::Role::kAdmin};
     return core::fail(core::Errc::kUnauthenticated, "The log-in is not valid any more; log in again.");
+  }
+  core::Result<core::Principal> principal_of(std::string_view user) const override {
+    return authenticate(user);
   }
   std::string logged_out;
 };

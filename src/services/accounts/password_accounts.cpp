@@ -165,12 +165,19 @@ core::Result<void> PasswordAccounts::remove_user(std::string_view name) {
   return state_->book->remove_user(name);
 }
 
+core::Result<core::Principal> PasswordAccounts::principal_of(std::string_view name) const {
+  const auto user = state_->book->user(name);
+  if (!user) return core::fail(core::Errc::kNotFound, fmt::format("There is no user called {}.", name));
+  return core::Principal{user->name, user->role};
+}
+
 core::Task<void> PasswordAccounts::spread() {
   return state_->book->spread();
 }
 
 core::Task<core::Result<core::Session>> PasswordAccounts::log_in(std::string user, std::string password,
-                                                                 std::string source, core::Deadline) {
+                                                                 std::string source, core::Deadline,
+                                                                 std::string) {
   std::shared_ptr<State> state = state_;
   if (user.size() > kNameBytesMax || password.size() > kPasswordBytesMax) {
     co_return core::fail(core::Errc::kInvalidArgument, "The name or the password is too long.");
@@ -186,7 +193,8 @@ core::Task<core::Result<core::Session>> PasswordAccounts::log_in(std::string use
   co_return session;
 }
 
-core::Task<core::Result<core::Session>> PasswordAccounts::redeem(std::string code, core::Deadline) {
+core::Task<core::Result<core::Session>> PasswordAccounts::redeem(std::string code, core::Deadline,
+                                                                 std::string) {
   std::shared_ptr<State> state = state_;
   std::optional<core::Principal> principal;
   if (code.size() <= kTokenTextMax) {

@@ -54,12 +54,14 @@ class PasswordAccounts : public core::Accounts {
   core::Task<void> spread();
 
   core::Task<core::Result<core::Session>> log_in(std::string user, std::string password, std::string source,
-                                                 core::Deadline deadline) override;
-  core::Task<core::Result<core::Session>> redeem(std::string code, core::Deadline deadline) override;
+                                                 core::Deadline deadline, std::string client = {}) override;
+  core::Task<core::Result<core::Session>> redeem(std::string code, core::Deadline deadline,
+                                                 std::string client = {}) override;
   core::Task<core::Result<std::string>> one_time_code(core::Principal principal,
                                                       core::Deadline deadline) override;
   core::Task<core::Result<void>> log_out(std::string token, core::Deadline deadline) override;
   core::Result<core::Principal> authenticate(std::string_view token) const override;
+  core::Result<core::Principal> principal_of(std::string_view user) const override;
 
  private:
   struct State;

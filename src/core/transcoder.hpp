@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "core/audio_stream.hpp"
+#include "core/clock.hpp"
+#include "core/error.hpp"
+#include "core/song.hpp"
+#include "core/task.hpp"
+
+namespace kadenza::core {
+
+/// An output format of the transcoder. Bit rates are in kbit/s, and 0 for lossless formats.
+struct Encoding {
+  std::string_view name;
+  std::string_view content_type;
+  std::string_view extension;
+  std::uint32_t kbit_min, kbit_default, kbit_max;
+
+  /// The supported bit rate nearest to `kbit`; the default for 0.
+  constexpr std::uint32_t bit_rate(std::uint32_t kbit) const {
+    return kbit == 0 ? kbit_default : std::clamp(kbit, kbit_min, kbit_max);
+  }
+};
+
+/// The last two are fragmented MP4, for Media Source Extensions.
+inline constexpr std::array<Encoding, 6> kEncodings{{{"opus", "audio/ogg", "opus", 16, 128, 256},
+                                                     {"mp3", "audio/mpeg", "mp3", 32, 192, 320},
+                                                     {"aac", "audio/aac", "aac", 32, 192, 320},
+                                                     {"flac", "audio/flac", "flac", 0, 0, 0},
+                                                     {"opus-mp4", "audio/mp4", "mp4", 16, 128, 256},
+                                                     {"flac-mp4", "audio/mp4", "mp4", 0, 0, 0}}};
+
+/// An element of kEncodings, or null.
+constexpr const Encoding* find_encoding(std::string_view name) {
+  for (const Encoding& encoding : kEncodings) {
+    if (encoding.name == name) return &encoding;
+  }
+  return nullptr;
+}
+
+struct TranscodeRequest {
+  const Encoding* encoding = kEncodings.data();  ///< an element of kEncodings
+  std::uint32_t kbit = 0;                        ///< as Encoding::bit_rate() takes it
+  std::chrono::milliseconds offset{0};           ///< where in the song the output starts
+};
+
+/// A complete transcode in the cache. It stays readable if it is evicted meanwhile.
+class CachedTranscode : public AudioStream {
+ public:
+  virtual std::uint64_t size() const = 0;
+  /// Of the encoded bytes, since two nodes may encode differently.
+  virtual const Digest& digest() const = 0;
+  /// Restricts the stream to a range inside size(). Call it before the first read.
+  virtual void select(ByteRange range) = 0;
+};
+
+/// Converts songs, wherever they are stored, to other formats. Thread-safe.
+class Transcoder {
+ public:
+  virtual ~Transcoder() = default;
+
+  /// Null when it is not cached.
+  virtual std::unique_ptr<CachedTranscode> cached(const Song& song, const TranscodeRequest& request) = 0;
+  /// Returns once the first bytes exist. The stream must stay on the caller's executor, and destroying it
+  /// stops the encoder. kTooManyRequests: no slot is free for `user`; kInvalidArgument: the offset is past
+  /// the end; kDamagedMedia; and the errors of MusicLibrary::open().
+  virtual Task<Result<std::unique_ptr<AudioStream>>> start(Song song, TranscodeRequest request,
+                                                           std::string user, Deadline deadline) = 0;
+};
+
+}  // namespace kadenza::core

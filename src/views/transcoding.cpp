@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "views/transcoding.hpp"
+
+#include <limits>
+#include <memory>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "views/handlers.hpp"
+#include "views/problem.hpp"
+#include "views/range.hpp"
+
+namespace kadenza::views {
+namespace {
+
+/// Only entity tags validate a transcode: a date cannot tell two encodings apart.
+Response cached_response(const Request& request, const core::Encoding& encoding,
+                         std::unique_ptr<core::CachedTranscode> cached) {
+  const Validators validators{'"' + cached->digest().text() + '"', {}};
+  Conditions conditions;
+  conditions.if_match = request.field(http::field::if_match);
+  conditions.if_none_match = request.field(http::field::if_none_match);
+  const auto precondition = evaluate(conditions, validators);
+  if (precondition == Precondition::kFailed) {
+    return problem(http::status::precondition_failed, "precondition_failed",
+                   "The transcode has changed. Resume by time offset.");
+  }
+  Response response;
+  response.add("ETag", validators.etag).add("Cache-Control", "private, no-cache");
+  if (precondition == Precondition::kNotModified) {
+    response.status = http::status::not_modified;
+    return response;
+  }
+
+  const std::uint64_t size = cached->size();
+  RangeAnswer wanted;
+  const auto range_field = request.field(http::field::range);
+  const bool unchanged = request.field(http::field::if_range).value_or(validators.etag) == validators.etag;
+  if (range_field && unchanged && request.method != http::verb::head)
+    wanted = select_range(*range_field, size);
+  if (wanted.kind == RangeAnswer::Kind::kUnsatisfiable) {
+    response = problem(http::status::range_not_satisfiable, "range_not_satisfiable",
+                       fmt::format("The range lies outside of the song's {} bytes.", size));
+    response.add("Content-Range", fmt::format("bytes */{}", size));
+    return response;
+  }
+  core::ByteRange range{0, size};
+  if (wanted.kind == RangeAnswer::Kind::kPart) {
+    range = wanted.range;
+    response.status = http::status::partial_content;
+    response.add("Content-Range",
+                 fmt::format("bytes {}-{}/{}", range.offset, range.offset + range.length - 1, size));
+  }
+  response.add("Content-Type", encoding.content_type).add("Accept-Ranges", "bytes");
+  cached->select(range);
+  response.body = StreamBody{std::move(cached), range.length};
+  return response;
+}
+
+core::Result<core::TranscodeRequest> transcode_request_of(const Request& request) {
+  constexpr std::uint64_t kKbitMax = 100'000;
+  core::TranscodeRequest wanted;
+  wanted.encoding = core::find_encoding(request.parameter("format").value_or("opus"));
+  if (wanted.encoding == nullptr) {
+    return core::fail(core::Errc::kInvalidArgument,
+                      "The format must be opus, mp3, aac, flac, opus-mp4 or flac-mp4.");
+  }
+  KADENZA_TRY(const auto kbit, request.number("bitrate", 0, kKbitMax, 0));
+  KADENZA_TRY(const auto offset,
+              request.number("offset_ms", 0, std::numeric_limits<std::uint32_t>::max(), 0));
+  wanted.kbit = static_cast<std::uint32_t>(kbit);
+  wanted.offset = std::chrono::milliseconds(offset);
+  return wanted;
+}
+
+core::Task<Response> get_transcode(Environment& environment, Request& request) {
+  const auto id = id_argument<core::SongId>(request, "song");
+  if (!id) co_return problem(id.error());
+  const auto wanted = transcode_request_of(request);
+  if (!wanted) co_return problem(wanted.error());
+  const auto song = co_await environment.library.song(*id, request.deadline);
+  if (!song) co_return problem(song.error());
+  auto response = co_await transcoded_response(environment, request, *song, *wanted);
+  if (!response) co_return problem(response.error());
+  co_return std::move(*response);
+}
+
+}  // namespace
+
+core::Task<core::Result<Response>> transcoded_response(Environment& environment, Request& request,
+                                                       const core::Song& song,
+                                                       core::TranscodeRequest wanted) {
+  if (environment.transcoder == nullptr)
+    co_return core::fail(core::Errc::kUnavailable, "This node cannot transcode.");
+  if (auto cached = environment.transcoder->cached(song, wanted))
+    co_return cached_response(request, *wanted.encoding, std::move(cached));
+
+  StreamBody body{nullptr, kUnknownLength};
+  if (request.method != http::verb::head) {
+    std::string user = request.principal ? request.principal->user : request.source();
+    auto stream = co_await environment.transcoder->start(song, wanted, std::move(user), request.deadline);
+    if (!stream && stream.error().code == core::Errc::kTooManyRequests) co_return problem(stream.error());
+    if (!stream) co_return std::unexpected(std::move(stream).error());
+    body.stream = std::move(*stream);
+  }
+  Response response;
+  response.add("Content-Type", wanted.encoding->content_type).add("Accept-Ranges", "none");
+  response.add("Cache-Control", "no-store");
+  response.body = std::move(body);
+  co_return response;
+}
+
+std::vector<Route> transcoding_routes() {
+  return {{http::verb::get,
+           "/api/v1/songs/{id}/transcode",
+           Access::kLogIn,
+           get_transcode,
+           {"access_token", "format", "bitrate", "offset_ms"}}};
+}
+
+}  // namespace kadenza::views

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <vector>
+
+#include "core/song.hpp"
+#include "core/transcoder.hpp"
+#include "views/router.hpp"
+
+namespace kadenza::views {
+
+/// The song in another format. A cached transcode has a length, an ETag and byte ranges; any other is
+/// streamed while it is encoded, and Range is ignored. A full transcoder gives a 429 response with
+/// Retry-After, not an error. Slots are shared out by `request.principal`, or by source without one.
+core::Task<core::Result<Response>> transcoded_response(Environment& environment, Request& request,
+                                                       const core::Song& song, core::TranscodeRequest wanted);
+
+std::vector<Route> transcoding_routes();
+
+}  // namespace kadenza::views
