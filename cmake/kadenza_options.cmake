@@ -1,6 +1,7 @@
 # How everything is compiled: language, warnings, sanitizers, linker, compiler cache.
 
 option(KADENZA_TESTS "Build the tests" ON)
+option(KADENZA_WERROR "Treat warnings as errors" OFF)
 option(KADENZA_BENCH "Build the benchmarks" OFF)
 option(KADENZA_PLANTED_BUGS "Faults that kadenza-sim can switch on (docs/simulation.md)" OFF)
 option(KADENZA_FUZZ "Build the fuzzers (clang only)" OFF)
@@ -35,7 +36,10 @@ if(MOLD)
   add_link_options(-fuse-ld=mold)
 endif()
 
-add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Woverloaded-virtual -Wimplicit-fallthrough -Wno-missing-field-initializers -Werror)
+add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Woverloaded-virtual -Wimplicit-fallthrough -Wno-missing-field-initializers)
+if(KADENZA_WERROR)
+  add_compile_options(-Werror)
+endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
   # False alarms of GCC 12 inside coroutine frames and std::variant, std::optional, std::expected.
   add_compile_options(-Wno-maybe-uninitialized -Wno-mismatched-new-delete -Wno-restrict -Wno-stringop-overflow -Wno-array-bounds -Wno-dangling-pointer)
