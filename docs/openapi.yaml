@@ -117,7 +117,7 @@ paths:
           multipart/form-data:
             schema: { $ref: "#/components/schemas/UploadForm" }
       responses:
-        "200": { description: Title, artist and album were there already., content: { application/json: { schema: { $ref: "#/components/schemas/Uploaded" } } } }
+        "200": { description: "Title, artist and album were there already.", content: { application/json: { schema: { $ref: "#/components/schemas/Uploaded" } } } }
         "201": { description: Stored; Location names the song., content: { application/json: { schema: { $ref: "#/components/schemas/Uploaded" } } } }
         "400": { $ref: "#/components/responses/Problem" }
         "408": { $ref: "#/components/responses/Problem" }
@@ -192,8 +192,8 @@ paths:
     get:
       summary: Search as you type
       parameters:
-        - { name: q, in: query, required: true, description: Words; the last one counts as a prefix., schema: { type: string, maxLength: 256 } }
-        - { name: limit, in: query, description: Of songs, albums and artists each, unless given apart., schema: { type: integer, minimum: 1, maximum: 500 } }
+        - { name: q, in: query, required: true, description: "Words, at most 256 bytes of UTF-8. The last one counts as a prefix.", schema: { type: string } }
+        - { name: limit, in: query, description: "Of songs, albums and artists each, unless given apart.", schema: { type: integer, minimum: 1, maximum: 500 } }
         - { name: songs, in: query, schema: { type: integer, minimum: 0, maximum: 500, default: 20 } }
         - { name: albums, in: query, schema: { type: integer, minimum: 0, maximum: 500, default: 10 } }
         - { name: artists, in: query, schema: { type: integer, minimum: 0, maximum: 500, default: 10 } }
@@ -292,6 +292,13 @@ paths:
       responses:
         "200": { description: Nearest first., content: { application/json: { schema: { $ref: "#/components/schemas/Lookup" } } } }
         default: { $ref: "#/components/responses/Problem" }
+  /api/v1/doctor:
+    get:
+      summary: Check this node and its cluster
+      description: Admins only. Calls every member, so it can take several seconds. The worst findings come first.
+      responses:
+        "200": { description: The findings., content: { application/json: { schema: { $ref: "#/components/schemas/Findings" } } } }
+        default: { $ref: "#/components/responses/Problem" }
 components:
   securitySchemes:
     bearer: { type: http, scheme: bearer }
@@ -310,6 +317,17 @@ components:
         application/problem+json:
           schema: { $ref: "#/components/schemas/Problem" }
   schemas:
+    Findings:
+      type: object
+      properties:
+        findings:
+          type: array
+          items:
+            type: object
+            properties:
+              check: { enum: [reachability, path, membership, version, issuer, replication, certificate, clock, disk, file_system, sandbox] }
+              severity: { enum: [error, warning, ok] }
+              detail: { type: string, description: What was found and what to do. }
     Id: { type: string, pattern: "^[a-z2-7]{52}$", description: "256 bits in lower-case base32." }
     Problem:
       type: object
