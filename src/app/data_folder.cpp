@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include "core/file_system.hpp"
+
 namespace kadenza::app {
 
 core::Result<void> prepare_data_folder(const std::filesystem::path& folder) {
@@ -36,6 +38,55 @@ bool has_audio_files(const std::filesystem::path& folder) {
     if (entry->is_regular_file(error)) return true;
   }
   return false;
+}
+
+core::Result<void> link_audio_folder(const std::filesystem::path& folder,
+                                     const std::filesystem::path& audio) {
+  namespace fs = std::filesystem;
+  const fs::path link = folder / "blobs";
+  std::error_code error;
+  if (!fs::equivalent(link, audio, error) && has_audio_files(folder)) {
+    return core::fail(core::Errc::kConflict,
+                      fmt::format("This node's audio is in {}. Move the content of that folder to {}, then "
+                                  "start the node again.",
+                                  fs::canonical(link, error).string(), audio.string()));
+  }
+  const fs::path target = fs::absolute(audio, error);
+  if (fs::read_symlink(link, error) == target) {
+    if (fs::exists(audio / "objects", error)) return {};
+    return core::fail(core::Errc::kNotFound,
+                      fmt::format("The audio folder {} is empty or missing. Check that its disk is mounted. "
+                                  "To start without that audio, delete the link {}.",
+                                  audio.string(), link.string()));
+  }
+  if (fs::equivalent(link, audio, error)) return {};
+  // A folder without audio may still hold sidecars and quarantined files.
+  const bool is_folder = fs::is_directory(fs::symlink_status(link, error));
+  if (is_folder && !fs::is_empty(link, error)) {
+    fs::rename(link, folder / "blobs.old", error);
+  } else {
+    fs::remove(link, error);
+  }
+  if (!error) fs::create_directories(audio / "objects", error);
+  if (!error) fs::create_directory_symlink(target, link, error);
+  if (!error) return {};
+  return core::fail(core::Errc::kInternal,
+                    fmt::format("Cannot use {} for audio: {}.", audio.string(), error.message()));
+}
+
+std::optional<std::string> file_system_problem(const std::filesystem::path& folder) {
+  const auto disk = core::file_system_of(folder);
+  if (disk.is_remote()) {
+    return fmt::format(
+        "{} is on a network file system ({}), where the database can be corrupted. Move the "
+        "data folder to a local disk; the music can stay here with --audio.",
+        folder.string(), disk.type);
+  }
+  if (!disk.lacks_permissions()) return std::nullopt;
+  return fmt::format(
+      "{} is on a file system ({}) that cannot keep keys private. Move the data folder to a "
+      "Linux file system; the music can stay here with --audio.",
+      folder.string(), disk.type);
 }
 
 }  // namespace kadenza::app

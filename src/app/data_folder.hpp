@@ -2,6 +2,8 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
+#include <string>
 
 #include "core/error.hpp"
 
@@ -16,5 +18,12 @@ core::Result<void> check_has_node(const std::filesystem::path& folder);
 
 /// Also true for files that recovery has not adopted yet.
 bool has_audio_files(const std::filesystem::path& folder);
+
+/// Makes `folder`/blobs a link to `audio`, so that audio lies on another disk. Refuses to hide audio that is
+/// in `folder`, and an `audio` that was used before and is empty now: its disk is not mounted.
+core::Result<void> link_audio_folder(const std::filesystem::path& folder, const std::filesystem::path& audio);
+
+/// Why the file system of `folder` should not hold the database and keys, and what to do; none if it is fine.
+std::optional<std::string> file_system_problem(const std::filesystem::path& folder);
 
 }  // namespace kadenza::app

@@ -15,12 +15,14 @@
 #include <boost/asio/strand.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <boost/asio/use_future.hpp>
+#include <boost/json/serialize.hpp>
 #include <fmt/format.h>
 #include <prometheus/registry.h>
 #include <spdlog/spdlog.h>
 
 #include "app/cluster.hpp"
 #include "app/data_folder.hpp"
+#include "app/doctor/doctor.hpp"
 #include "app/https.hpp"
 #include "app/music.hpp"
 #include "app/network.hpp"
@@ -58,7 +60,7 @@ std::filesystem::path media_program() {
 Result<std::uint64_t> space_for(const interface::ServeOptions& options) {
   if (options.capacity) return *options.capacity;
   std::error_code error;
-  const auto space = std::filesystem::space(options.data, error);
+  const auto space = std::filesystem::space(options.audio.value_or(options.data), error);
   if (error) {
     return core::fail(core::Errc::kInternal, fmt::format("Cannot measure the disk of {}: {}.",
                                                          options.data.string(), error.message()));
@@ -162,6 +164,7 @@ struct Node::Parts {
   std::unique_ptr<Music> music;                                     ///< likewise
   bool began_cluster = false;
   std::unique_ptr<Https> https;
+  std::unique_ptr<Doctor> doctor;
   std::unique_ptr<views::HttpServer> http;
   std::vector<std::string> public_urls;  ///< set before `listening`
   std::atomic<bool> listening = false;   ///< `http` has its addresses
@@ -173,6 +176,8 @@ struct Node::Parts {
 Result<void> Node::Parts::start(const interface::ServeOptions& options) {
   if (options.require_data) KADENZA_TRY_VOID(check_has_node(options.data));
   KADENZA_TRY_VOID(prepare_data_folder(options.data));
+  if (const auto problem = file_system_problem(options.data)) core::log::warn("{}", *problem);
+  if (options.audio) KADENZA_TRY_VOID(link_audio_folder(options.data, *options.audio));
   wait_for_clock(options, clock);
 
   services::library::LocalLibrary::Options library_options;
@@ -261,6 +266,19 @@ Result<void> Node::Parts::start_control(const interface::ServeOptions& options) 
     co_return https->describe();
   });
   control.add("ca.rotate", [this](boost::json::object) { return https->rotate(); });
+  doctor = std::make_unique<Doctor>(Doctor::Parts{.data = options.data,
+                                                  .capacity = options.capacity,
+                                                  .media_program = media_program(),
+                                                  .library = *library,
+                                                  .https = *https,
+                                                  .cluster = cluster.get(),
+                                                  .network = music ? &music->network() : nullptr,
+                                                  .clock = clock,
+                                                  .io = io.get_executor(),
+                                                  .blocking = blocking.get_executor()});
+  control.add("doctor", [this](boost::json::object) -> core::Task<Result<boost::json::value>> {
+    co_return co_await doctor->examine();
+  });
   distributed::control::AccountParts account_parts{
       .accounts = accounts(), .blocking = blocking.get_executor(), .urls = [this] {
         return listening ? public_urls : std::vector<std::string>();
@@ -301,6 +319,10 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
                                        music ? &music->network() : nullptr,
                                        web::site(),
                                        [this] { return https->authority(); }};
+  dependencies.doctor = [this]() -> core::Task<std::string> {
+    const auto findings = co_await doctor->examine();
+    co_return boost::json::serialize(findings);
+  };
   auto http_settings = http_options(options, https->files());
   http_settings.ready = false;
   std::vector<asio::any_io_executor> loops;

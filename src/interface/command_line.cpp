@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <thread>
 
+#include "interface/doctor_command.hpp"
 #include "interface/i18n.hpp"
+#include "middleware/user_folders.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -64,6 +66,7 @@ CommandLine::CommandLine(const std::string& version)
   add_account();
   add_cluster();
   add_node_command();
+  add_doctor_command(*this);
   add_rpc();
   add_proxy();
   add_completion();
@@ -148,6 +151,9 @@ void CommandLine::add_serve() {
   const auto setting = [this](CLI::Option* option, const char* type) { return serve_setting(option, type); };
   setting(serve->add_option("--data", serve_.data, tr("Folder of the node's music and state")), tr("FOLDER"))
       ->default_str(default_data_folder().string());
+  setting(serve->add_option("--audio", serve_.audio,
+                            tr("Keep the audio in this folder, such as on a NAS or USB disk")),
+          tr("FOLDER"));
   setting(serve->add_option("--http", serve_.http, tr("Address to listen on; may be repeated")),
           tr("HOST:PORT"))
       ->take_all()
@@ -488,7 +494,7 @@ void CommandLine::add_rpc() {
 }
 
 std::filesystem::path CommandLine::data_folder() const {
-  return serve_.data.empty() ? default_data_folder() : std::filesystem::path(serve_.data);
+  return serve_.data.empty() ? default_data_folder() : middleware::expand_home(serve_.data);
 }
 
 void CommandLine::add_completion() {
@@ -509,12 +515,19 @@ core::Result<std::vector<middleware::Endpoint>> ClientOptions::endpoints() const
   return middleware::parse_servers(list);
 }
 
+/// A node that is started by hand never takes over the service's folder.
+std::optional<std::filesystem::path> CommandLine::config_file() const {
+  if (!config_.empty()) return config_;
+  if (serve->parsed() || !middleware::administers_service()) return std::nullopt;
+  return middleware::kServiceConfig;
+}
+
 core::Result<void> CommandLine::parse(std::vector<std::string> arguments) {
   protect_paths(arguments);
   std::ranges::reverse(arguments);  // CLI11 takes them from the back
   app.parse(std::move(arguments));
-  KADENZA_TRY_VOID(
-      settings_.apply(config_.empty() ? std::nullopt : std::optional<std::filesystem::path>(config_)));
+  KADENZA_TRY_VOID(settings_.apply(config_file()));
+  client.authorities = middleware::expand_home(client.authorities).string();
   if (auto servers = client.endpoints(); !servers) return std::unexpected(std::move(servers).error());
   return {};
 }
@@ -583,10 +596,11 @@ core::Result<ProxyOptions> CommandLine::proxy_options() const {
 
 core::Result<ServeOptions> CommandLine::serve_options() const {
   const auto path = [](const std::string& text) {
-    return text.empty() ? std::nullopt : std::optional<std::filesystem::path>(text);
+    return text.empty() ? std::nullopt : std::optional(middleware::expand_home(text));
   };
   ServeOptions options;
   options.data = data_folder();
+  options.audio = path(serve_.audio);
   for (const std::string& text : serve_.http) {
     KADENZA_TRY(ListenAddress address, parse_listen_address(text));
     options.http.push_back(std::move(address));

@@ -199,6 +199,7 @@ class CommandLine {
   CLI::Option* serve_setting(CLI::Option* option, const char* type);
   core::Result<std::optional<NetworkOptions>> network_options() const;
 
+  std::optional<std::filesystem::path> config_file() const;
   core::log::Level log_level() const;
   LogFormat log_format() const { return log_format_ == "json" ? LogFormat::kJson : LogFormat::kText; }
 
@@ -207,6 +208,7 @@ class CommandLine {
   std::string config_;
   struct {
     std::string data;
+    std::string audio;
     std::vector<std::string> http{"127.0.0.1:4747"};
     bool standalone = false;
     std::string rpc = "127.0.0.1:4748";

@@ -5,6 +5,7 @@
 #include <csignal>
 #include <iostream>
 
+#include <fmt/ranges.h>
 #include <poll.h>
 #include <unistd.h>
 
@@ -14,6 +15,7 @@
 #include "interface/completion.hpp"
 #include "interface/i18n.hpp"
 #include "interface/node_command.hpp"
+#include "interface/suggestion.hpp"
 #include "interface/usage_error.hpp"
 #include "middleware/token_store.hpp"
 
@@ -25,8 +27,13 @@ bool wants_json(const std::vector<std::string>& arguments) {
   return std::ranges::find(arguments, "--json") != arguments.end();
 }
 
-ExitCode not_understood(Console& console, const CLI::ParseError& error, bool json) {
-  const ExitCode code = misused(console, {core::Errc::kInvalidArgument, usage_message(error.what())}, json);
+ExitCode not_understood(Console& console, const CLI::App& app, const CLI::ParseError& error, bool json) {
+  std::string message = usage_message(error.what());
+  if (const auto meant = suggestion(app)) {
+    message = trf("Not understood: {}. Did you mean “{}”?",
+                  fmt::format("{}", fmt::join(app.remaining(true), " ")), *meant);
+  }
+  const ExitCode code = misused(console, {core::Errc::kInvalidArgument, message}, json);
   if (!json) console.err << tr("kadenza --help and kadenza COMMAND --help say what is possible.") << '\n';
   return code;
 }
@@ -88,7 +95,7 @@ int run(std::vector<std::string> arguments, Console& console, const Commands& co
   } catch (const CLI::Success& help_or_version) {
     return line.app.exit(help_or_version, console.out, console.err);
   } catch (const CLI::ParseError& error) {
-    return static_cast<int>(not_understood(console, error, json));
+    return static_cast<int>(not_understood(console, line.app, error, json));
   }
   if (const auto* action = line.action()) {
     std::signal(SIGPIPE, SIG_IGN);

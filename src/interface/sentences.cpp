@@ -246,6 +246,56 @@ constexpr auto kSentences = std::to_array<const char*>({
     "{} is missing. Restore it from a backup. Or move {} away to start as a new node with the same music; a "
     "node that is not an issuer then needs --join.",
     "{} runs an older release. Upgrade or remove it to enable the newer features.",
+    "All online nodes run version {}.",
+    "Cannot use {} for audio: {}.",
+    "Corrupt songs on this node that are not repaired yet: {}. Check its disk. If no other node has them, "
+    "upload them again.",
+    "Every member has finished joining and runs only once.",
+    "Issuers online: {}.",
+    "No clock problem was found.",
+    "No issuer is online, so no node can join and certificates will expire. Start {}, or restore an issuer "
+    "with “kadenza cluster recover”.",
+    "No other node has tested yet whether it can connect to this node.",
+    "Other nodes can connect to this node.",
+    "Songs with too few replicas, of those that this node is responsible for: {}. Repair restores them. If "
+    "the number stays, start the offline nodes or add capacity.",
+    "The HTTPS certificate expires in {} days. Renew the file of --tls-cert or, with --https, start an "
+    "issuer.",
+    "The HTTPS certificate has expired. Renew the file of --tls-cert or, with --https, start an issuer.",
+    "The HTTPS certificate is valid for {} more days.",
+    "The audio folder {} is empty or missing. Check that its disk is mounted. To start without that audio, "
+    "delete the link {}.",
+    "The disk of {} has only {} MB free. Free some space, or add a node.",
+    "The file system is suitable for the database and keys.",
+    "The media sandbox works.",
+    "The router did not forward the RPC port ({}). For direct connections, enable UPnP or NAT-PMP on it, or "
+    "forward the port by hand.",
+    "The songs that this node is responsible for have enough replicas.",
+    "There is enough free disk space.",
+    "This machine's clock is not set. Enable NTP.",
+    "This node has used more than 90 % of its capacity. Raise --capacity, or add a node.",
+    "This node is behind NAT and depends on one relay, {}. Make a second node reachable by forwarding its "
+    "RPC port.",
+    "This node is behind NAT and is connected to reachable members.",
+    "This node is behind NAT and no member is reachable. On one node, forward the RPC port (TCP and UDP) on "
+    "its router, or use --port-mapping.",
+    "This node's audio is in {}. Move the content of that folder to {}, then start the node again.",
+    "This node's certificate is valid for {} more days.",
+    "This node's certificate was not renewed, and the node stops working in {} days. Start an issuer, or "
+    "restore one with “kadenza cluster recover”.",
+    "Uploads cannot be read: {}.",
+    "{} does not respond. Start it and check its connection, or remove it with “kadenza cluster remove”.",
+    "{} holds a secret, but its file system ({}) has no permissions. Move the data folder to a Linux file "
+    "system; the music can stay here with --audio.",
+    "{} is on a file system ({}) that cannot keep keys private. Move the data folder to a Linux file system; "
+    "the music can stay here with --audio.",
+    "{} is on a network file system ({}), where the database can be corrupted. Move the data folder to a "
+    "local disk; the music can stay here with --audio.",
+    "{} is reached directly.",
+    "{} is reached through the relay {}.",
+    "{} is the only issuer online. If it is lost, all nodes stop within a year. Run “kadenza cluster issuer "
+    "add NODE” there.",
+    "{} runs version {} and this node runs {}. Upgrade the older one.",
 });
 
 constexpr std::string_view kPlace = "{}";

@@ -63,7 +63,8 @@ struct PublicUrl {
 /// plain HTTP leaves the machine only when that was said explicitly. Sizes in bytes.
 struct ServeOptions {
   std::filesystem::path data;
-  bool require_data = false;  ///< refuse a folder in which no node has run
+  std::optional<std::filesystem::path> audio;  ///< none: in `data`
+  bool require_data = false;                   ///< refuse a folder in which no node has run
   std::vector<ListenAddress> http;
   std::optional<PublicUrl> public_url;
   std::optional<NetworkOptions> network;  ///< none: --standalone

@@ -3,13 +3,13 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <numeric>
 #include <sstream>
 
 #include <CLI/CLI.hpp>
 #include <toml++/toml.h>
 
 #include "interface/i18n.hpp"
+#include "interface/suggestion.hpp"
 #include "interface/usage_error.hpp"
 #include "middleware/user_folders.hpp"
 
@@ -18,20 +18,6 @@ namespace {
 
 std::unexpected<core::Error> invalid(std::string detail) {
   return core::fail(core::Errc::kInvalidArgument, std::move(detail));
-}
-
-std::size_t edit_distance(std::string_view a, std::string_view b) {
-  std::vector<std::size_t> row(b.size() + 1);
-  std::iota(row.begin(), row.end(), std::size_t{0});
-  for (std::size_t i = 0; i < a.size(); ++i) {
-    std::size_t diagonal = std::exchange(row[0], i + 1);
-    for (std::size_t j = 0; j < b.size(); ++j) {
-      const std::size_t replaced = diagonal + (a[i] == b[j] ? 0 : 1);
-      diagonal = row[j + 1];
-      row[j + 1] = std::min({replaced, row[j] + 1, row[j + 1] + 1});
-    }
-  }
-  return row.back();
 }
 
 std::optional<std::string> scalar_text(const toml::node& node) {

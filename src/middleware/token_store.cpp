@@ -31,7 +31,9 @@ TokenStore::TokenStore(std::filesystem::path folder) : folder_(std::move(folder)
 
 TokenStore TokenStore::of_user() {
   const auto config = config_folder();
-  return TokenStore(config ? *config / "tokens" : std::filesystem::path());
+  TokenStore store(config ? *config / "tokens" : std::filesystem::path());
+  store.or_service_ = administers_service();
+  return store;
 }
 
 std::filesystem::path TokenStore::file(std::string_view host, std::uint16_t port) const {
@@ -41,6 +43,8 @@ std::filesystem::path TokenStore::file(std::string_view host, std::uint16_t port
 }
 
 std::optional<std::string> TokenStore::read(const std::filesystem::path& file) const {
+  std::error_code unknown;
+  if (folder_ == kServiceTokens && is_symlink(file, unknown)) return std::nullopt;  // root may be reading
   std::ifstream in(file);
   std::string token;
   if (!std::getline(in, token) || !is_token(token)) return std::nullopt;
@@ -50,6 +54,9 @@ std::optional<std::string> TokenStore::read(const std::filesystem::path& file) c
 std::optional<std::string> TokenStore::load(const Endpoint& endpoint) const {
   if (folder_.empty()) return std::nullopt;
   if (auto token = read(file(endpoint.host, endpoint.port))) return token;
+  if (or_service_) {
+    if (auto token = TokenStore(kServiceTokens).load(endpoint)) return token;
+  }
   if (endpoint.host != "localhost") return std::nullopt;
   for (const char* address : {"127.0.0.1", "::1"}) {
     if (auto token = read(file(address, endpoint.port))) return token;

@@ -28,6 +28,7 @@ class TokenStore {
   std::optional<std::string> read(const std::filesystem::path& file) const;
 
   std::filesystem::path folder_;  ///< empty: keeps nothing
+  bool or_service_ = false;       ///< load() falls back to the system service's tokens
 };
 
 }  // namespace kadenza::middleware

@@ -2,6 +2,8 @@
 #include "middleware/user_folders.hpp"
 
 #include <cstdlib>
+#include <string>
+#include <system_error>
 
 namespace kadenza::middleware {
 namespace {
@@ -25,6 +27,21 @@ std::optional<std::filesystem::path> config_folder() {
 
 std::optional<std::filesystem::path> state_folder() {
   return folder("XDG_STATE_HOME", ".local/state");
+}
+
+std::filesystem::path expand_home(std::string_view text) {
+  const char* home = std::getenv("HOME");
+  if (home == nullptr || (text != "~" && !text.starts_with("~/"))) return text;
+  return home + std::string(text.substr(1));
+}
+
+bool administers_service() {
+  std::error_code unreadable;
+  const auto own = config_folder();
+  if (std::getenv("XDG_CONFIG_HOME") != nullptr || (own && exists(*own / "config.toml", unreadable)))
+    return false;
+  return std::filesystem::exists(kServiceConfig, unreadable) &&
+         std::filesystem::exists(kServiceTokens, unreadable);
 }
 
 }  // namespace kadenza::middleware

@@ -157,8 +157,8 @@ core::Task<bool> Connection::answer_one() {
     done.response = problem(http::status::request_timeout, "request_timeout", kBodyTooSlow);
 
   const bool ends_by_closing = message.version() == 10 && done.response.length() == kUnknownLength;
-  const bool keep_alive = parser_->keep_alive() && !environment_.stopping && !unencrypted_ && !ends_by_closing &&
-                          body_can_be_skipped();
+  const bool keep_alive = parser_->keep_alive() && !environment_.stopping && !unencrypted_ &&
+                          !ends_by_closing && body_can_be_skipped();
   const auto status = static_cast<unsigned>(done.response.status);
   const auto failed = co_await send(done.response, keep_alive);
   // Released before waiting for what the peer still sends.
@@ -235,6 +235,7 @@ core::Task<Connection::Head> Connection::read_head(Response& refusal) {
     co_return Head::kRefused;
   }
   parser_->eager(true);
+  join_list_fields(parser_->get().base());
   write_request_id(parser_->get().base(), request_id_);
   continue_pending_ = !parser_->is_done() && parser_->get().find(http::field::expect) != parser_->get().end();
   if (auto refused = refusal_of(parser_->get())) {

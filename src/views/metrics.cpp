@@ -73,7 +73,7 @@ Metrics::Metrics(std::shared_ptr<prometheus::Registry> registry, std::string_vie
       refused_(
           counter(*registry_, "kadenza_http_connections_refused_total", "Connections refused over a limit.")),
       connections_(gauge(*registry_, "kadenza_http_connections", "Connections open.")),
-      cpu_seconds_(gauge(*registry_, "process_cpu_seconds_total", "Processor time used, in seconds.")),
+      cpu_seconds_(counter(*registry_, "process_cpu_seconds_total", "CPU time used, in seconds.")),
       resident_bytes_(gauge(*registry_, "process_resident_memory_bytes", "Resident memory.")),
       open_descriptors_(gauge(*registry_, "process_open_fds", "File descriptors open.")) {
   prometheus::BuildGauge()
@@ -134,7 +134,7 @@ void Metrics::set_totals(const core::LibraryTotals& totals) {
 }
 
 void Metrics::measure_process() {
-  cpu_seconds_.Set(cpu_seconds());
+  cpu_seconds_.Increment(cpu_seconds() - cpu_seconds_.Value());  // ignored if negative
   resident_bytes_.Set(resident_bytes());
   open_descriptors_.Set(open_descriptors());
 }

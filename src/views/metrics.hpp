@@ -60,7 +60,7 @@ class Metrics {
   prometheus::Counter& log_in_failures_;
   prometheus::Counter& refused_;
   prometheus::Gauge& connections_;
-  prometheus::Gauge& cpu_seconds_;
+  prometheus::Counter& cpu_seconds_;
   prometheus::Gauge& resident_bytes_;
   prometheus::Gauge& open_descriptors_;
 

@@ -22,6 +22,17 @@ std::string Request::source() const {
   return core::source_of(none ? peer : client).to_string();
 }
 
+void join_list_fields(http::fields& fields) {
+  for (const http::field name : {http::field::if_match, http::field::if_none_match}) {
+    std::string list;
+    unsigned lines = 0;
+    for (const auto& field : fields) {
+      if (field.name() == name) list.append(lines++ > 0 ? ", " : "").append(field.value());
+    }
+    if (lines > 1) fields.set(name, list);
+  }
+}
+
 std::optional<std::string_view> Request::field(http::field name) const {
   for (const auto& field : fields)  // they are few: Beast's search by text takes ten times as long
     if (field.name() == name) return std::string_view(field.value());

@@ -69,6 +69,9 @@ struct Request {
 core::Result<std::uint64_t> parse_number(std::string_view name, std::string_view text, std::uint64_t smallest,
                                          std::uint64_t largest);
 
+/// Joins repeated If-Match and If-None-Match lines, which form one list (RFC 9110, section 5.3).
+void join_list_fields(http::fields& fields);
+
 inline constexpr std::size_t kJsonDepthMax = 16;
 
 /// A JSON object and nothing else. kInvalidArgument says what is wrong. Pure.

@@ -66,6 +66,7 @@ std::vector<Route> library_routes() {
       {verb::get, "/api/v1/songs/{id}/holders", kLogIn, get_holders, {}},
       {verb::get, "/api/v1/network", kLogIn, as_query<get_network>, {}},
       {verb::get, "/api/v1/network/lookup/{key}", kLogIn, get_lookup, {}},
+      {verb::get, "/api/v1/doctor", kAdmin, get_doctor, {}},
   };
 }
 

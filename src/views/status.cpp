@@ -43,6 +43,14 @@ core::Task<Response> get_metrics(Environment& environment, Request& request) {
   co_return response;
 }
 
+core::Task<Response> get_doctor(Environment& environment, Request&) {
+  if (!environment.doctor) co_return problem({core::Errc::kNotFound, "There is nothing at this address."});
+  auto findings = co_await environment.doctor();
+  auto response = json_response(std::move(findings));
+  response.add("Cache-Control", "no-store");
+  co_return response;
+}
+
 core::Task<Response> get_web_authority(Environment& environment, Request&) {
   std::string pem = environment.web_authority ? environment.web_authority() : std::string();
   if (pem.empty()) {

@@ -4,6 +4,10 @@
 #include <fstream>
 #include <system_error>
 
+#include <fmt/format.h>
+
+#include "core/file_system.hpp"
+
 namespace kadenza::distributed::identity {
 
 core::Result<std::optional<std::string>> read_secret_file(const std::filesystem::path& file,
@@ -16,6 +20,13 @@ core::Result<std::optional<std::string>> read_secret_file(const std::filesystem:
                       "Cannot look at " + file.string() + ": " + error.message() + ".");
   using std::filesystem::perms;
   if ((status.permissions() & (perms::group_all | perms::others_all)) != perms::none) {
+    if (const auto disk = core::file_system_of(file); disk.lacks_permissions()) {
+      return core::fail(
+          core::Errc::kForbidden,
+          fmt::format("{} holds a secret, but its file system ({}) has no permissions. Move the "
+                      "data folder to a Linux file system; the music can stay here with --audio.",
+                      file.string(), disk.type));
+    }
     return core::fail(core::Errc::kForbidden, "Others may read " + file.string() +
                                                   ", which holds a secret. Make it yours alone: chmod 600 " +
                                                   file.string());

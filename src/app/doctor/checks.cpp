@@ -1,0 +1,234 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "app/doctor/checks.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/plausible_time.hpp"
+
+namespace kadenza::app {
+namespace {
+
+constexpr std::uint64_t kDiskFullBytes = 100'000'000;
+constexpr std::uint64_t kDiskLowBytes = 2'000'000'000;
+/// Certificates are renewed when a third of their validity is left: 30 days for HTTPS, 121 for nodes.
+constexpr std::chrono::days kHttpsOverdue{14};
+constexpr std::chrono::days kNodeOverdue{90};
+
+/// Collects the findings of one check.
+class Check {
+ public:
+  Check(std::vector<Finding>& all, std::string_view name) : all_(all), name_(name), before_(all.size()) {}
+
+  void error(std::string detail) { all_.push_back({name_, Finding::Severity::kError, std::move(detail)}); }
+  void warn(std::string detail) { all_.push_back({name_, Finding::Severity::kWarning, std::move(detail)}); }
+  void ok(std::string detail) { all_.push_back({name_, Finding::Severity::kOk, std::move(detail)}); }
+  void otherwise_ok(std::string detail) {
+    if (all_.size() == before_) ok(std::move(detail));
+  }
+
+ private:
+  std::vector<Finding>& all_;
+  std::string_view name_;
+  std::size_t before_;
+};
+
+void check_disks(const NodeFacts& facts, Check check) {
+  for (const DiskFacts& disk : facts.disks) {
+    if (disk.available >= std::min(kDiskLowBytes, disk.size / 10) && disk.available >= kDiskFullBytes)
+      continue;
+    auto detail = fmt::format("The disk of {} has only {} MB free. Free some space, or add a node.",
+                              disk.folder.string(), disk.available / 1'000'000);
+    disk.available < kDiskFullBytes ? check.error(std::move(detail)) : check.warn(std::move(detail));
+  }
+  if (facts.capacity && facts.stored_bytes > *facts.capacity - *facts.capacity / 10) {
+    check.warn("This node has used more than 90 % of its capacity. Raise --capacity, or add a node.");
+  }
+  check.otherwise_ok("There is enough free disk space.");
+}
+
+void check_host(const NodeFacts& facts, std::vector<Finding>& all) {
+  check_disks(facts, {all, "disk"});
+  Check file_system(all, "file_system");
+  if (facts.file_system_problem) file_system.warn(*facts.file_system_problem);
+  file_system.otherwise_ok("The file system is suitable for the database and keys.");
+  Check sandbox(all, "sandbox");
+  if (facts.sandbox_problem)
+    sandbox.error(fmt::format("Uploads cannot be read: {}.", *facts.sandbox_problem));
+  sandbox.otherwise_ok("The media sandbox works.");
+}
+
+void add_warnings(const NodeFacts& facts, std::string_view code, Check& check) {
+  if (!facts.cluster) return;
+  for (const auto& warning : facts.cluster->warnings) {
+    if (warning.code == code) check.warn(warning.detail);
+  }
+}
+
+void check_clock(const NodeFacts& facts, Check check) {
+  if (!core::is_plausible(facts.now)) check.error("This machine's clock is not set. Enable NTP.");
+  add_warnings(facts, "clock_skew", check);
+  check.otherwise_ok("No clock problem was found.");
+}
+
+void check_certificates(const NodeFacts& facts, Check check) {
+  const auto days_until = [&](core::WallTime end) {
+    return std::chrono::floor<std::chrono::days>(end - facts.now);
+  };
+  if (facts.https_end) {
+    const auto left = days_until(*facts.https_end);
+    if (left.count() < 0) {
+      check.error(
+          "The HTTPS certificate has expired. Renew the file of --tls-cert or, with --https, start an "
+          "issuer.");
+    } else if (left < kHttpsOverdue) {
+      check.warn(
+          fmt::format("The HTTPS certificate expires in {} days. Renew the file of --tls-cert or, with "
+                      "--https, start an issuer.",
+                      left.count()));
+    } else {
+      check.ok(fmt::format("The HTTPS certificate is valid for {} more days.", left.count()));
+    }
+  }
+  if (!facts.cluster || !facts.cluster->certificate_end) return;
+  const auto left = days_until(*facts.cluster->certificate_end);
+  if (left < kNodeOverdue) {
+    check.error(
+        fmt::format("This node's certificate was not renewed, and the node stops working in {} days. Start "
+                    "an issuer, or restore one with “kadenza cluster recover”.",
+                    std::max(left, {}).count()));
+  } else {
+    check.ok(fmt::format("This node's certificate is valid for {} more days.", left.count()));
+  }
+}
+
+void check_issuers(const ClusterFacts& cluster, Check check) {
+  std::vector<std::string> online;
+  std::vector<std::string> offline;
+  for (const auto& member : cluster.network.members) {
+    if (std::ranges::find(cluster.issuers, member.id) == cluster.issuers.end()) continue;
+    (cluster.versions.contains(member.id) ? online : offline).push_back(member.name);
+  }
+  if (online.empty()) {
+    check.error(
+        fmt::format("No issuer is online, so no node can join and certificates will expire. Start {}, or "
+                    "restore an issuer with “kadenza cluster recover”.",
+                    fmt::join(offline, ", ")));
+  } else if (online.size() == 1 && cluster.network.members.size() > 1) {
+    check.warn(
+        fmt::format("{} is the only issuer online. If it is lost, all nodes stop within a year. Run "
+                    "“kadenza cluster issuer add NODE” there.",
+                    online.front()));
+  } else {
+    check.ok(fmt::format("Issuers online: {}.", fmt::join(online, ", ")));
+  }
+}
+
+void check_versions(const NodeFacts& facts, Check check) {
+  add_warnings(facts, "old_release", check);
+  const auto& versions = facts.cluster->versions;
+  const std::string& own = versions.at(facts.cluster->network.self);
+  for (const auto& member : facts.cluster->network.members) {
+    const auto theirs = versions.find(member.id);
+    if (theirs == versions.end() || theirs->second == own) continue;
+    check.warn(fmt::format("{} runs version {} and this node runs {}. Upgrade the older one.", member.name,
+                           theirs->second, own));
+  }
+  check.otherwise_ok(fmt::format("All online nodes run version {}.", own));
+}
+
+void check_membership(const NodeFacts& facts, Check check) {
+  add_warnings(facts, "duplicate_node", check);
+  add_warnings(facts, "pending_join", check);
+  check.otherwise_ok("Every member has finished joining and runs only once.");
+}
+
+void check_replication(const core::NetworkSnapshot& network, Check check) {
+  if (network.repair.under_replicated > 0) {
+    check.warn(
+        fmt::format("Songs with too few replicas, of those that this node is responsible for: {}. Repair "
+                    "restores them. If the number stays, start the offline nodes or add capacity.",
+                    network.repair.under_replicated));
+  }
+  if (network.repair.rotten > network.repair.healed) {
+    check.error(
+        fmt::format("Corrupt songs on this node that are not repaired yet: {}. Check its disk. If no other "
+                    "node has them, upload them again.",
+                    network.repair.rotten - network.repair.healed));
+  }
+  check.otherwise_ok("The songs that this node is responsible for have enough replicas.");
+}
+
+std::string name_of(const core::NetworkSnapshot& network, const core::NodeId& id) {
+  const auto member = std::ranges::find(network.members, id, &core::NetworkMember::id);
+  return member == network.members.end() ? id.text() : member->name;
+}
+
+void check_paths(const ClusterFacts& cluster, Check check) {
+  for (const auto& member : cluster.network.members) {
+    if (member.self) continue;
+    if (!cluster.versions.contains(member.id)) {
+      check.warn(
+          fmt::format("{} does not respond. Start it and check its connection, or remove it with “kadenza "
+                      "cluster remove”.",
+                      member.name));
+    } else if (member.path.relay) {
+      check.ok(fmt::format("{} is reached through the relay {}.", member.name,
+                           name_of(cluster.network, *member.path.relay)));
+    } else {
+      check.ok(fmt::format("{} is reached directly.", member.name));
+    }
+  }
+}
+
+void check_reachability(const core::NetworkSnapshot& network, Check check) {
+  const auto& own = network.connectivity;
+  if (own.reachability == core::Reachability::kReachable)
+    return check.ok("Other nodes can connect to this node.");
+  if (own.reachability == core::Reachability::kUnknown) {
+    return check.ok("No other node has tested yet whether it can connect to this node.");
+  }
+  if (own.port_mapping.state == core::PortMapping::State::kFailed) {
+    check.warn(
+        fmt::format("The router did not forward the RPC port ({}). For direct connections, enable UPnP or "
+                    "NAT-PMP on it, or forward the port by hand.",
+                    own.port_mapping.error));
+  }
+  if (own.relays.empty()) {
+    check.error(
+        "This node is behind NAT and no member is reachable. On one node, forward the RPC port (TCP and "
+        "UDP) on its router, or use --port-mapping.");
+  } else if (own.relays.size() == 1 && network.members.size() > 2) {
+    check.warn(
+        fmt::format("This node is behind NAT and depends on one relay, {}. Make a second node reachable by "
+                    "forwarding its RPC port.",
+                    name_of(network, own.relays.front())));
+  } else {
+    check.ok("This node is behind NAT and is connected to reachable members.");
+  }
+}
+
+}  // namespace
+
+std::vector<Finding> diagnose(const NodeFacts& facts) {
+  std::vector<Finding> all;
+  if (facts.cluster) {
+    check_reachability(facts.cluster->network, {all, "reachability"});
+    check_paths(*facts.cluster, {all, "path"});
+    check_membership(facts, {all, "membership"});
+    check_versions(facts, {all, "version"});
+    check_issuers(*facts.cluster, {all, "issuer"});
+    check_replication(facts.cluster->network, {all, "replication"});
+  }
+  check_certificates(facts, {all, "certificate"});
+  check_clock(facts, {all, "clock"});
+  check_host(facts, all);
+  std::ranges::stable_sort(all, {}, &Finding::severity);
+  return all;
+}
+
+}  // namespace kadenza::app

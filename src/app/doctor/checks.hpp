@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/clock.hpp"
+#include "core/ids.hpp"
+#include "core/network.hpp"
+#include "distributed/cluster/warnings.hpp"
+
+namespace kadenza::app {
+
+struct DiskFacts {
+  std::filesystem::path folder;
+  std::uint64_t available = 0;  ///< bytes
+  std::uint64_t size = 0;
+};
+
+struct ClusterFacts {
+  core::NetworkSnapshot network;
+  std::map<core::NodeId, std::string> versions;  ///< of the members that answered just now, this one included
+  std::vector<core::NodeId> issuers;
+  std::vector<distributed::cluster::Warning> warnings;
+  std::optional<core::WallTime> certificate_end;
+};
+
+/// What the checks look at.
+struct NodeFacts {
+  core::WallTime now;
+  std::vector<DiskFacts> disks;
+  std::uint64_t stored_bytes = 0;
+  std::optional<std::uint64_t> capacity;
+  std::optional<std::string> file_system_problem;
+  std::optional<std::string> sandbox_problem;
+  std::optional<core::WallTime> https_end;  ///< none: no HTTPS
+  std::optional<ClusterFacts> cluster;      ///< none: --standalone
+};
+
+struct Finding {
+  enum class Severity : std::uint8_t { kError, kWarning, kOk };
+
+  std::string_view check;  ///< stable; points to a literal
+  Severity severity = Severity::kOk;
+  std::string detail;  ///< what was found and, unless all is well, what to do
+};
+
+/// At least one finding for each check that applies, the worst first. Pure.
+std::vector<Finding> diagnose(const NodeFacts& facts);
+
+}  // namespace kadenza::app

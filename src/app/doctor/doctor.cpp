@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "app/doctor/doctor.hpp"
+
+#include <array>
+#include <chrono>
+#include <cstddef>
+#include <fstream>
+#include <functional>
+#include <iterator>
+#include <string>
+#include <string_view>
+#include <system_error>
+
+#include <boost/asio/strand.hpp>
+
+#include "app/data_folder.hpp"
+#include "core/await_on.hpp"
+#include "core/blocking.hpp"
+#include "distributed/peers/node_methods.hpp"
+#include "distributed/repair/lanes.hpp"
+#include "services/library/song_store.hpp"
+#include "services/media/media_service.hpp"
+
+namespace kadenza::app {
+namespace {
+
+constexpr std::chrono::seconds kProbeTimeout{4};
+
+std::optional<core::WallTime> expiry_of(const std::filesystem::path& chain) {
+  std::ifstream file(chain);
+  const auto certificates =
+      distributed::identity::certificates_from_pem(std::string(std::istreambuf_iterator<char>(file), {}));
+  return certificates ? std::optional(certificates->front().not_after()) : std::nullopt;
+}
+
+}  // namespace
+
+core::Task<boost::json::value> Doctor::examine() {
+  auto on_strand = [this] { return gather(); };
+  const NodeFacts facts = co_await core::await_on(boost::asio::make_strand(parts_.io), std::move(on_strand));
+  constexpr std::array<std::string_view, 3> kSeverities{"error", "warning", "ok"};
+  boost::json::array findings;
+  for (const Finding& finding : diagnose(facts)) {
+    boost::json::object shown;
+    shown["check"] = finding.check;
+    shown["severity"] = kSeverities.at(static_cast<std::size_t>(finding.severity));
+    shown["detail"] = finding.detail;
+    findings.push_back(std::move(shown));
+  }
+  boost::json::object answer;
+  answer["findings"] = std::move(findings);
+  co_return answer;
+}
+
+core::Task<NodeFacts> Doctor::gather() {
+  NodeFacts facts;
+  if (parts_.cluster != nullptr) facts.cluster = co_await gather_cluster();
+  facts.now = parts_.clock.wall_now();
+  facts.capacity = parts_.capacity;
+  facts.stored_bytes = parts_.library.songs().used_bytes();
+  auto read = [this, &facts] { read_files(facts); };
+  co_await core::run_on(parts_.blocking, std::move(read));
+
+  // A new process, because the running one may have been started before the host changed.
+  services::media::MediaOptions options;
+  options.program = parts_.media_program;
+  services::media::MediaService media(parts_.clock, std::move(options));
+  const auto sandbox = co_await media.self_test();
+  if (!sandbox) facts.sandbox_problem = sandbox.error().detail;
+  co_return facts;
+}
+
+void Doctor::read_files(NodeFacts& facts) const {
+  std::error_code error;
+  const auto audio = parts_.data / "blobs";
+  std::vector folders{parts_.data};
+  if (is_symlink(audio, error)) folders.push_back(read_symlink(audio, error));
+  for (const auto& folder : folders) {
+    const auto space = std::filesystem::space(folder, error);
+    if (!error) facts.disks.push_back({folder, space.available, space.capacity});
+  }
+  facts.file_system_problem = file_system_problem(parts_.data);
+  if (const auto tls = parts_.https.files()) facts.https_end = expiry_of(tls->certificate);
+  if (!facts.cluster) return;
+  const distributed::enrolment::IdentityFiles files(parts_.data);
+  const auto identity = distributed::identity::NodeIdentity::load(files.membership);
+  if (identity && *identity) facts.cluster->certificate_end = (*identity)->certificate.not_after();
+}
+
+core::Task<ClusterFacts> Doctor::gather_cluster() {
+  ClusterFacts facts;
+  co_await probe_members(facts);
+  auto network = co_await parts_.network->snapshot(core::Deadline::max());
+  if (network) facts.network = std::move(*network);
+  auto& document = parts_.cluster->document();
+  facts.network.self = document.self();
+  facts.versions[document.self()] = KADENZA_VERSION;
+  const auto view = document.view();
+  for (const auto& member : view->members) {
+    if (!member.authority.empty()) facts.issuers.push_back(member.id);
+  }
+  facts.warnings = member_warnings(*view, parts_.cluster->exchange().monitor());
+  co_return facts;
+}
+
+core::Task<void> Doctor::probe_members(ClusterFacts& facts) {
+  Cluster& cluster = *parts_.cluster;
+  const auto view = cluster.document().view();
+  std::size_t next = 0;
+  const std::function<core::Task<bool>()> probe_next = [&]() -> core::Task<bool> {
+    if (next == view->members.size()) co_return false;
+    const core::NodeId id = view->members[next++].id;
+    if (id == cluster.document().self()) co_return true;
+    const core::Deadline deadline = parts_.clock.now() + kProbeTimeout;
+    const auto contact = co_await cluster.find_contact(id, deadline);
+    if (!contact) co_return true;
+    v1::DescribeRequest request;
+    const auto reply =
+        co_await distributed::peers::call(cluster.peers(), *contact, std::move(request), deadline);
+    if (reply) facts.versions[id] = reply->version();
+    co_return true;
+  };
+  co_await distributed::repair::in_lanes(probe_next);
+}
+
+}  // namespace kadenza::app

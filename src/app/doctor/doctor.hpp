@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <optional>
+#include <utility>
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/json/value.hpp>
+
+#include "app/cluster.hpp"
+#include "app/doctor/checks.hpp"
+#include "app/https.hpp"
+#include "core/clock.hpp"
+#include "core/network.hpp"
+#include "core/task.hpp"
+#include "services/library/local_library.hpp"
+
+namespace kadenza::app {
+
+/// Gathers the facts for `kadenza doctor`: it calls every member and tries the sandbox. Thread-safe. What the
+/// parts refer to outlives it.
+class Doctor {
+ public:
+  struct Parts {
+    std::filesystem::path data;
+    std::optional<std::uint64_t> capacity;
+    std::filesystem::path media_program;
+    services::library::LocalLibrary& library;
+    const Https& https;
+    Cluster* cluster;        ///< null: --standalone
+    core::Network* network;  ///< likewise
+    const core::Clock& clock;
+    boost::asio::any_io_executor io;
+    boost::asio::any_io_executor blocking;
+  };
+
+  explicit Doctor(Parts parts) : parts_(std::move(parts)) {}
+
+  /// `{"findings": [{"check", "severity", "detail"}]}`. Never fails: what cannot be examined is a finding.
+  core::Task<boost::json::value> examine();
+
+ private:
+  core::Task<NodeFacts> gather();
+  core::Task<ClusterFacts> gather_cluster();
+  core::Task<void> probe_members(ClusterFacts& facts);
+  void read_files(NodeFacts& facts) const;
+
+  Parts parts_;
+};
+
+}  // namespace kadenza::app

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <string_view>
+
+namespace kadenza::core {
+
+struct FileSystem {
+  std::string type;  ///< as the kernel names it, such as "ext4"; empty: unknown
+
+  bool is_remote() const;          ///< SQLite's write-ahead log is unsafe there
+  bool lacks_permissions() const;  ///< chmod has no effect there
+};
+
+/// The file system that holds the absolute `path`, by the text of /proc/self/mounts. Pure.
+FileSystem find_file_system(std::string_view mounts, const std::filesystem::path& path);
+/// The same for any path on this machine. Blocking.
+FileSystem file_system_of(const std::filesystem::path& path);
+
+}  // namespace kadenza::core

@@ -1,0 +1,74 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""`kadenza doctor` on healthy and broken nodes."""
+import json
+import subprocess
+
+import requests
+from cluster import Cluster, at_node
+from kadenza import wait_until
+from machines import PASSWORD, form_cluster, operate
+
+
+def findings(node, check=None, severity=None):
+    ask = node.cli("doctor", "--json", "--data", node.data)
+    found = json.loads(ask.stdout)["findings"]
+    assert ask.returncode == any(one["severity"] == "error" for one in found)
+    return [one["detail"] for one in found if check in (None, one["check"]) and severity in (None, one["severity"])]
+
+
+def test_a_healthy_node_has_no_errors_and_only_admins_may_ask(new_node):
+    node = new_node()
+    assert not findings(node, severity="error")
+    assert {one["check"] for one in node.json("/doctor")["findings"]} == {"clock", "disk", "file_system", "sandbox"}
+    assert "OK       The media sandbox works." in at_node(node, "doctor").stdout
+    assert "funciona" in node.cli("doctor", "--data", node.data, env={"LANGUAGE": "es"}).stdout
+
+    node.cli("account", "add", "ana", "--role", "uploader", "--data", node.data)
+    code = json.loads(at_node(node, "account", "link", "ana", "--json").stdout)["code"]
+    token = requests.post(f"{node.url}/api/v1/session", json={"code": code}, timeout=60).json()["token"]
+    assert node.get("/doctor", headers={"Authorization": f"Bearer {token}"}).status_code == 403
+
+
+def test_a_single_issuer_and_a_dead_one(new_node, next_tune):
+    cluster = Cluster(new_node)
+    first, second, third = cluster.grow(3)
+    assert len(findings(second, "path", "ok")) == 2
+    assert "kadenza cluster issuer add" in findings(second, "issuer", "warning")[0]
+    assert findings(second, "certificate", "ok") and findings(second, "version", "ok")
+
+    song = cluster.upload(second, [next_tune()])[0][0]
+    first.kill()
+    assert "Start node0" in findings(second, "issuer", "error")[0]
+    assert [detail.split(".")[0] for detail in findings(second, "path", "warning")] == ["node0 does not respond"]
+    assert second.audio(song["id"]).ok
+
+    first.start()
+    cluster.wait_complete()
+    assert at_node(first, "cluster", "issuer", "add", "node1").returncode == 0
+    wait_until(lambda: findings(third, "issuer", "ok"), "two issuers are online")
+
+
+def test_an_expiring_certificate_and_a_nearly_used_capacity(new_node, next_tune, tmp_path):
+    key, certificate = tmp_path / "key.pem", tmp_path / "cert.pem"
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
+                    "-days", "4", "-subj", "/CN=localhost", "-keyout", key, "-out", certificate],
+                   check=True, capture_output=True)
+    tune = next_tune()
+    node = new_node("--tls-cert", certificate, "--tls-key", key, "--capacity", len(tune) + 100)
+    node.stored(tune)
+    assert "expires in 3 days" in findings(node, "certificate", "warning")[0]
+    assert any("--capacity" in detail for detail in findings(node, "disk", "warning"))
+
+
+def test_clock_skew_and_a_certificate_that_no_issuer_renews(hosts):
+    lan = hosts.lan()
+    machines = [hosts.host(lan), hosts.host(lan)]
+    machines[1].set_clock(0)
+    first, second = form_cluster(machines)
+    second.host.set_clock(600)
+    operate(second, "account", "add", "ana", "--password-stdin", input=PASSWORD)
+    assert "NTP" in wait_until(lambda: findings(first, "clock", "warning"), "the skew is found")[0]
+
+    first.stop()
+    second.host.set_clock(300 * 86400)
+    assert any("was not renewed" in detail for detail in findings(second, "certificate", "error"))
