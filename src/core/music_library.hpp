@@ -13,9 +13,15 @@
 #include "core/error.hpp"
 #include "core/ids.hpp"
 #include "core/song.hpp"
+#include "core/tag_fields.hpp"
 #include "core/task.hpp"
 
 namespace kadenza::core {
+
+struct Image {
+  std::string content_type;
+  std::vector<std::uint8_t> bytes;
+};
 
 // ---- upload
 
@@ -24,6 +30,19 @@ struct TagOverrides {
   std::optional<std::string> title, artist, album, album_artist;
   std::optional<std::uint16_t> track, disc, year;
   std::optional<std::vector<std::string>> genres;
+  TagValues fields;    ///< any tag by name, such as "compilation" or "album_qualifier"
+  TagValues defaults;  ///< used only where file and overrides give nothing, such as a disc folder's number
+
+  // For the tag reader.
+  std::string encoding;               ///< of legacy tags; empty = detect
+  std::optional<Image> cover;         ///< the folder's cover
+  std::optional<std::string> lyrics;  ///< of an .lrc file, UTF-8
+
+  // If the song exists. Each needs its owner or an admin (Errc::kForbidden).
+  bool update = false;            ///< apply the tags, cover and lyrics of a file with the same audio
+  bool restore = false;           ///< bring it back if it was removed
+  std::optional<SongId> replace;  ///< the file becomes this song's audio, whatever its tags say
+  bool by_admin = false;
 
   Tags apply_to(Tags tags) const;
   /// Whether the file of this song, uploaded once more with these overrides, would be this song again.
@@ -35,6 +54,10 @@ struct UploadOutcome {
   bool added = false;      ///< false: title, artist and album were there already
   bool same_audio = true;  ///< false: they were there with other audio, which stays
   bool searchable = true;  ///< false: stored durably, but search will find it only later
+  /// If the song was there with the same audio: the tag fields, "cover" and "lyrics" in which the upload
+  /// differs from it. They were applied if `updated`. A removed song has `song.removed` set.
+  std::vector<std::string> differences;
+  bool updated = false;  ///< the song was updated, restored or replaced as the overrides asked
 };
 
 /// An upload under way. Destroying it before finish() leaves nothing behind. One owner, one call at a time.
@@ -53,6 +76,8 @@ class Upload {
 struct PageRequest {
   std::uint32_t limit = 50;  ///< 1 … kPageLimitMax
   std::string cursor;        ///< empty: from the start; otherwise `next` of the page before
+  /// Without a cursor: items to skip. Reading a list by ascending offsets costs the same for each page.
+  std::uint64_t offset = 0;
 };
 inline constexpr std::uint32_t kPageLimitMax = 500;
 
@@ -114,7 +139,8 @@ struct AlbumListRequest {
 };
 
 struct SongListRequest {
-  enum class Order : std::uint8_t { kNewest, kRandom, kTitle };
+  /// kStable: arbitrary but fixed, with new songs last; the cheapest order for reading all songs by offset.
+  enum class Order : std::uint8_t { kNewest, kRandom, kTitle, kStable };
   Order order = Order::kNewest;
   std::uint64_t seed = 0;
   std::optional<std::string> genre;
@@ -141,12 +167,23 @@ struct LibraryTotals {
   std::uint64_t songs = 0, albums = 0, artists = 0, genres = 0;
   std::uint64_t bytes = 0;  ///< of audio
   std::chrono::milliseconds duration{0};
+  std::uint64_t version = 0;  ///< grows with every change of this node's catalogue
 };
 
-struct Image {
-  std::string content_type;
-  std::vector<std::uint8_t> bytes;
+struct LookupRequest {
+  std::vector<SongId> songs;
+  std::vector<AlbumId> albums;
+  std::vector<ArtistId> artists;
 };
+/// One entry for each requested id, in order; empty for an unknown id or a removed song. A retired album or
+/// artist id gives its successor.
+struct LookupResult {
+  std::vector<std::optional<Song>> songs;
+  std::vector<std::optional<Album>> albums;
+  std::vector<std::optional<Artist>> artists;
+};
+
+class SongEditor;  // core/song_editor.hpp
 
 /// What the Views call, and all that they know: the whole network's music, or one node's when the
 /// Distributed layer is left out. Thread-safe, as long as each caller awaits on a strand of its own (or on a
@@ -172,6 +209,8 @@ class MusicLibrary {
                                                           Deadline deadline) = 0;
   /// The song's cover, at most `pixels` wide and high (0 = as stored). kNotFound when it has none.
   virtual Task<Result<Image>> cover(SongId id, std::uint32_t pixels, Deadline deadline) = 0;
+  /// LRC or plain UTF-8 text, for parse_lyrics(). kNotFound when the song has none.
+  virtual Task<Result<std::string>> lyrics(SongId id, Deadline deadline) = 0;
   /// kUnavailable while they are not computed yet.
   virtual Task<Result<DerivedFacts>> derived_facts(SongId id, Deadline deadline) = 0;
 
@@ -184,6 +223,11 @@ class MusicLibrary {
   virtual Task<Result<ArtistDetail>> artist(ArtistId id, Deadline deadline) = 0;
   virtual Task<Result<Page<Genre>>> genres(PageRequest page, Deadline deadline) = 0;  ///< by name
   virtual Task<Result<LibraryTotals>> totals(Deadline deadline) = 0;
+  /// Any number of ids, from this node's catalogue alone.
+  virtual Task<Result<LookupResult>> lookup(LookupRequest request, Deadline deadline) = 0;
+
+  /// Null if the library is read-only. Lives as long as the library.
+  virtual SongEditor* editor() { return nullptr; }
 };
 
 }  // namespace kadenza::core

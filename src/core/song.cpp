@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <cmath>
 
 #include <boost/beast/core/string.hpp>
 #include <unicode/uchar.h>
@@ -109,6 +110,22 @@ std::string_view without_guests(std::string_view artist) {
   return artist;
 }
 
+/// "Anna" and "Ben" for "Anna (feat. Ben)"; empty without guests. "Ben & Co" may be one band and stays whole.
+std::vector<std::string> split_guests(std::string_view artist) {
+  const auto leader = without_guests(artist);
+  if (leader == artist) return {};
+  auto guest = artist.substr(leader.size());
+  const auto word = guest.find_first_not_of(" ([");
+  const bool bracketed = guest.find_first_of("([") < word;
+  guest.remove_prefix(guest.find(' ', word));
+  if (bracketed && (guest.ends_with(')') || guest.ends_with(']'))) guest.remove_suffix(1);
+  return {std::string(leader), std::string(guest)};
+}
+
+std::string qualified(const std::string& name, const std::string& qualifier) {
+  return qualifier.empty() ? name : name + " (" + qualifier + ")";
+}
+
 }  // namespace
 
 std::string_view to_string(AudioFormat format) noexcept {
@@ -127,30 +144,57 @@ std::optional<AudioFormat> parse_audio_format(std::string_view name) noexcept {
   return found->format;
 }
 
+std::string Tags::qualified_title() const {
+  return qualified(title, title_qualifier);
+}
+std::string Tags::qualified_album() const {
+  return qualified(album, album_qualifier);
+}
+SongId Tags::song_id() const {
+  return core::song_id(qualified_title(), artist, qualified_album());
+}
+
+std::vector<std::string> Tags::credited_artists() const {
+  return artists.empty() ? std::vector{artist} : artists;
+}
+std::string_view Tags::main_artist() const noexcept {
+  return artists.empty() ? artist : artists.front();
+}
+
 std::string_view Tags::listed_artist() const noexcept {
   if (!album_artist.empty()) return album_artist;
-  return compilation && !album.empty() ? kVariousArtists : std::string_view(artist);
+  return compilation && !album.empty() ? kVariousArtists : main_artist();
 }
 
 std::optional<AlbumId> Song::album_id() const {
   if (tags.album.empty()) return std::nullopt;
-  return core::album_id(tags.listed_artist(), tags.album);
+  return core::album_id(tags.listed_artist(), tags.qualified_album());
 }
 
 ArtistId Song::artist_id() const {
-  return core::artist_id(tags.artist);
+  return core::artist_id(tags.main_artist());
 }
 ArtistId Song::listed_artist_id() const {
   return core::artist_id(tags.listed_artist());
 }
 
 Result<Tags> checked_tags(Tags tags) {
-  for (auto* text : {&tags.title, &tags.artist, &tags.album, &tags.album_artist, &tags.isrc,
-                     &tags.musicbrainz_recording}) {
+  for (auto* text :
+       {&tags.title, &tags.artist, &tags.album, &tags.album_artist, &tags.isrc, &tags.musicbrainz_recording,
+        &tags.title_sort, &tags.artist_sort, &tags.album_sort, &tags.album_artist_sort, &tags.disc_subtitle,
+        &tags.musicbrainz_release, &tags.musicbrainz_artist, &tags.musicbrainz_album_artist,
+        &tags.title_qualifier, &tags.album_qualifier}) {
     *text = clean_text(*text);
   }
   tags.genres = clean_list(tags.genres);
   tags.composers = clean_list(tags.composers);
+  tags.artists = clean_list(tags.artists.empty() ? split_guests(tags.artist) : tags.artists);
+  std::erase_if(tags.artists, [](const std::string& name) { return normalise(name).empty(); });
+  if (tags.artists.size() == 1 && tags.artists.front() == tags.artist) tags.artists.clear();
+  auto& gain = tags.replay_gain;
+  for (auto* value : {&gain.track_gain, &gain.track_peak, &gain.album_gain, &gain.album_peak}) {
+    if (*value && !std::isfinite(**value)) value->reset();
+  }
 
   // A name of only invisible characters normalises to nothing and would name no song.
   const bool no_title = normalise(tags.title).empty();
@@ -160,9 +204,9 @@ Result<Tags> checked_tags(Tags tags) {
   if (no_artist) return fail(Errc::kMissingTags, "artist is missing");
   if (normalise(tags.album).empty()) tags.album.clear();
   if (normalise(tags.album_artist).empty()) tags.album_artist.clear();
-  if (tags.album_artist.empty() && !tags.album.empty() && !tags.compilation) {
-    const auto leader = without_guests(tags.artist);
-    if (leader != tags.artist) tags.album_artist = leader;
+  if (tags.album.empty()) tags.album_qualifier.clear();
+  if (tags.album_artist.empty() && !tags.album.empty() && !tags.compilation && !tags.artists.empty()) {
+    tags.album_artist = tags.artists.front();
   }
   return tags;
 }

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -42,6 +43,13 @@ std::optional<AudioFormat> parse_audio_format(std::string_view name) noexcept;
 std::string_view content_type(AudioFormat format) noexcept;    ///< "audio/mpeg", …
 std::string_view file_extension(AudioFormat format) noexcept;  ///< "mp3", "flac", "ogg", "opus", "m4a", …
 
+/// ReplayGain tags: gains in dB, peaks linear (1.0 = full scale).
+struct ReplayGain {
+  std::optional<double> track_gain, track_peak, album_gain, album_peak;
+
+  friend bool operator==(const ReplayGain&, const ReplayGain&) = default;
+};
+
 /// What a file's tags say. Strings are UTF-8; zero and empty mean "not given".
 struct Tags {
   std::string title;
@@ -60,8 +68,24 @@ struct Tags {
   std::string musicbrainz_recording;
   bool compilation = false;
 
+  // These need feature level 2.
+  std::vector<std::string> artists;  ///< each credited artist, main one first; empty if `artist` names one
+  std::string title_sort, artist_sort, album_sort, album_artist_sort;
+  std::string disc_subtitle;
+  std::string musicbrainz_release, musicbrainz_artist, musicbrainz_album_artist;
+  ReplayGain replay_gain;
+  /// Tell apart equal names, such as "track 3" or "2008". Part of the ids, not of the shown names.
+  std::string title_qualifier, album_qualifier;
+
+  std::string qualified_title() const;  ///< "Allegro (track 3)"
+  std::string qualified_album() const;
+  /// The id of a new song with these tags.
+  SongId song_id() const;
+  /// `artists`, or `artist` alone.
+  std::vector<std::string> credited_artists() const;
+  std::string_view main_artist() const noexcept;
   /// The artist under whom the album is listed: the album artist, "Various Artists" for a compilation
-  /// without one, else the song's artist.
+  /// without one, else the song's main artist.
   std::string_view listed_artist() const noexcept;
 
   friend bool operator==(const Tags&, const Tags&) = default;
@@ -79,19 +103,41 @@ struct AudioProperties {
   friend bool operator==(const AudioProperties&, const AudioProperties&) = default;
 };
 
-/// A song as everyone sees it. Immutable once stored.
+/// Version of the tag reader. Songs that an older one has read are read again in the background.
+inline constexpr std::uint32_t kParserVersion = 2;
+
+struct Overlay;  // core/amendments.hpp
+
+/// A shared, immutable Overlay that compares by value. Null if the song was never amended.
+struct SharedOverlay : std::shared_ptr<const Overlay> {
+  friend bool operator==(const SharedOverlay& a, const SharedOverlay& b);
+};
+
+/// A song as everyone sees it: its immutable record with all amendments applied (core/amendments.hpp).
 struct Song {
   SongId id;
   Tags tags;
   AudioProperties properties;
   std::uint64_t size = 0;       ///< of the audio file, bytes
   Digest audio;                 ///< SHA-256 of the audio file
-  std::optional<Digest> cover;  ///< SHA-256 of the embedded picture
+  std::optional<Digest> cover;  ///< SHA-256 of the picture
   WallTime first_stored{};      ///< stamped by the first holder, never by a client
   std::string unknown_fields;   ///< protobuf fields of a newer version, verbatim
 
+  // These need feature level 2.
+  std::string owner;                 ///< the first uploader; empty for songs stored before level 2
+  std::optional<Digest> lyrics;      ///< SHA-256 of the text
+  std::optional<Digest> stream;      ///< SHA-256 of the audio packets: retagging a file leaves it unchanged
+  std::uint32_t generation = 0;      ///< how often the audio was replaced
+  std::uint32_t parser_version = 0;  ///< 0 for songs stored before level 2
+  bool attachment = false;           ///< not a song: `audio` is a cover or lyrics that songs refer to
+  std::optional<WallTime> removed;
+  SharedOverlay overlay;
+
+  /// Whether it stays out of lists, search and lookups.
+  bool hidden() const noexcept { return attachment || removed.has_value(); }
   std::optional<AlbumId> album_id() const;  ///< none when the song has no album
-  ArtistId artist_id() const;               ///< of tags.artist
+  ArtistId artist_id() const;               ///< of tags.main_artist()
   ArtistId listed_artist_id() const;        ///< of tags.listed_artist()
 
   friend bool operator==(const Song&, const Song&) = default;
@@ -145,6 +191,9 @@ struct Album {
   std::chrono::milliseconds duration{0};
   std::optional<SongId> cover_song;  ///< a song of the album that carries a cover
   WallTime newest{};                 ///< when its newest song was first stored
+  std::string sort_title;            ///< from the tags; may be empty
+  std::string musicbrainz_release;
+  bool compilation = false;
 
   friend bool operator==(const Album&, const Album&) = default;
 };
@@ -155,6 +204,8 @@ struct Artist {
   std::uint32_t album_count = 0;  ///< albums listed under the artist
   std::uint32_t song_count = 0;   ///< songs by, or on albums of, the artist
   std::optional<SongId> cover_song;
+  std::string
+      sort_name;  ///< the list of artists is ordered by it: "Birch, Zora", or "Anvils" for "The Anvils"
 
   friend bool operator==(const Artist&, const Artist&) = default;
 };
@@ -168,11 +219,11 @@ struct Genre {
 };
 
 /// Checks and completes what an uploaded file's tags must have: trims, bounds lengths and counts, and says
-/// what is missing (Errc::kMissingTags). A song with guests ("Anna feat. Ben") and no album artist gets its
-/// leader as such, so that the album stays one.
+/// what is missing (Errc::kMissingTags). A song with guests ("Anna feat. Ben") credits each of them; without
+/// an album artist it gets its main artist as such, so that the album stays one.
 Result<Tags> checked_tags(Tags tags);
 
 inline constexpr std::size_t kTagTextBytesMax = 1024;  ///< longer tag texts are cut at a character boundary
-inline constexpr std::size_t kTagListMax = 16;         ///< genres, composers
+inline constexpr std::size_t kTagListMax = 16;         ///< genres, composers, artists
 
 }  // namespace kadenza::core

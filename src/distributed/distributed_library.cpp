@@ -108,6 +108,15 @@ Task<Result<core::Page<core::Genre>>> DistributedLibrary::genres(core::PageReque
                                                                  core::Deadline deadline) {
   return local_.genres(std::move(page), deadline);
 }
+Task<Result<core::LookupResult>> DistributedLibrary::lookup(core::LookupRequest request,
+                                                            core::Deadline deadline) {
+  return local_.lookup(std::move(request), deadline);
+}
+
+Task<Result<std::string>> DistributedLibrary::lyrics(core::SongId id, core::Deadline deadline) {
+  return local_.lyrics(id, deadline);
+}
+
 Task<Result<core::LibraryTotals>> DistributedLibrary::totals(core::Deadline deadline) {
   return local_.totals(deadline);
 }

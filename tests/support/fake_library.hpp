@@ -66,6 +66,7 @@ class FakeLibrary final : public core::MusicLibrary {
   core::SearchRequest last_search;
   core::SongListRequest last_song_list;
   core::DerivedFacts facts;
+  std::string lyrics_text;
   core::Image image{"image/png", {1, 2, 3}};
 
   Answer<std::unique_ptr<core::Upload>> start_upload(std::optional<std::uint64_t> size, std::string,
@@ -154,6 +155,17 @@ class FakeLibrary final : public core::MusicLibrary {
     totals.songs = 7;
     return say("totals", totals);
   }
+  Answer<core::LookupResult> lookup(core::LookupRequest request, core::Deadline) override {
+    core::LookupResult found;
+    const std::lock_guard lock(mutex_);
+    for (const auto& id : request.songs) {
+      found.songs.push_back(songs_.contains(id) ? std::optional(songs_.at(id).song) : std::nullopt);
+    }
+    found.albums.resize(request.albums.size());
+    found.artists.resize(request.artists.size());
+    return say("lookup", found);
+  }
+  Answer<std::string> lyrics(core::SongId, core::Deadline) override { return say("lyrics", lyrics_text); }
 
  private:
   struct Stored {

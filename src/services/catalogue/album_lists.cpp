@@ -164,6 +164,13 @@ Result<Page<Album>> shuffled(Connection& connection, const List& list, const Alb
 Result<Page<Album>> Catalogue::albums(const AlbumListRequest& request) const {
   KADENZA_TRY_VOID(check_limit(request.page));
   const auto name = describe(request);
+  if (has_offset(request.page)) {
+    return at_offset<Album>(name, request.page,
+                            [this, part = request](const core::PageRequest& page) mutable {
+                              part.page = page;
+                              return albums(part);
+                            });
+  }
   return database_.read([&](Connection& connection) -> Result<Page<Album>> {
     Page<Album> page;
     KADENZA_TRY(const auto list, find_list(connection, request));

@@ -117,6 +117,24 @@ Result<core::Song> Catalogue::song_of(core::Digest audio, const core::TagOverrid
   return core::fail(Errc::kNotFound, "no song has this audio");
 }
 
+Result<core::LookupResult> Catalogue::lookup(const core::LookupRequest& request) const {
+  return database_.read([&](Connection& connection) -> Result<core::LookupResult> {
+    core::LookupResult found;
+    for (const auto& id : request.songs) {
+      KADENZA_TRY(found.songs.emplace_back(), find_song(connection, id));
+    }
+    for (const auto& id : request.albums) {
+      KADENZA_TRY(auto row, find_album(connection, id));
+      found.albums.push_back(row ? std::optional(std::move(row->item)) : std::nullopt);
+    }
+    for (const auto& id : request.artists) {
+      KADENZA_TRY(auto row, find_artist(connection, id));
+      found.artists.push_back(row ? std::optional(std::move(row->item)) : std::nullopt);
+    }
+    return found;
+  });
+}
+
 Result<core::AlbumDetail> Catalogue::album(core::AlbumId id) const {
   return database_.read([&](Connection& connection) -> Result<core::AlbumDetail> {
     core::AlbumDetail detail;
@@ -139,6 +157,8 @@ Result<core::AlbumDetail> Catalogue::album(core::AlbumId id) const {
 Result<Page<core::Artist>> Catalogue::artists(const core::PageRequest& request) const {
   KADENZA_TRY_VOID(check_limit(request));
   constexpr std::string_view kList = "artists";
+  if (has_offset(request))
+    return at_offset<core::Artist>("artists", request, [this](const auto& page) { return artists(page); });
   return database_.read([&](Connection& connection) -> Result<Page<core::Artist>> {
     Page<core::Artist> page;
     std::vector<std::uint8_t> key;
@@ -198,6 +218,8 @@ Result<core::ArtistDetail> Catalogue::artist(core::ArtistId id) const {
 Result<Page<core::Genre>> Catalogue::genres(const core::PageRequest& request) const {
   KADENZA_TRY_VOID(check_limit(request));
   constexpr std::string_view kList = "genres";
+  if (has_offset(request))
+    return at_offset<core::Genre>("genres", request, [this](const auto& page) { return genres(page); });
   return database_.read([&](Connection& connection) -> Result<Page<core::Genre>> {
     Page<core::Genre> page;
     std::vector<std::uint8_t> key;
@@ -243,6 +265,7 @@ Result<core::LibraryTotals> Catalogue::totals() const {
       if (name == "albums") totals.albums = value;
       if (name == "artists") totals.artists = value;
       if (name == "genres") totals.genres = value;
+      if (name == "changes") totals.version = value;
       if (name == "bytes") totals.bytes = value;
       if (name == "duration_ms") totals.duration = std::chrono::milliseconds(value);
     }

@@ -11,6 +11,7 @@
 #include "core/ids.hpp"
 #include "core/music_library.hpp"
 #include "core/song.hpp"
+#include "services/catalogue/bookmarks.hpp"
 #include "services/catalogue/database.hpp"
 
 namespace kadenza::services::catalogue {
@@ -69,6 +70,7 @@ class Catalogue {
   core::Result<core::Page<core::Genre>> genres(const core::PageRequest& page) const;
   core::Result<core::Genre> genre(std::string_view name) const;  ///< kNotFound
   core::Result<core::LibraryTotals> totals() const;
+  core::Result<core::LookupResult> lookup(const core::LookupRequest& request) const;
 
   // ---- for search
 
@@ -91,7 +93,16 @@ class Catalogue {
   const Database& database() const noexcept { return database_; }
 
  private:
+  static bool has_offset(const core::PageRequest& page) { return page.offset > 0 && page.cursor.empty(); }
+  template <class T, class Read>
+  core::Result<core::Page<T>> at_offset(const std::string& list, const core::PageRequest& page,
+                                        Read read) const {
+    KADENZA_TRY(const auto version, last_change());
+    return bookmarks_.page<T>(list, version, page, std::move(read));
+  }
+
   Database& database_;
+  mutable Bookmarks bookmarks_;
 };
 
 }  // namespace kadenza::services::catalogue

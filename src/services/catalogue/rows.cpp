@@ -32,6 +32,18 @@ core::Result<std::optional<core::Song>> find_song(Connection& connection, const 
   return std::move(row.item);
 }
 
+core::Result<std::optional<Row<core::Album>>> find_album(Connection& connection, const core::AlbumId& id) {
+  Query query(connection, "SELECT " KADENZA_ALBUM_COLUMNS " FROM albums WHERE id = ?1", id);
+  if (query.step()) return read_album(query);
+  return std::nullopt;
+}
+
+core::Result<std::optional<Row<core::Artist>>> find_artist(Connection& connection, const core::ArtistId& id) {
+  Query query(connection, "SELECT " KADENZA_ARTIST_COLUMNS " FROM artists WHERE id = ?1", id);
+  if (query.step()) return read_artist(query);
+  return std::nullopt;
+}
+
 std::uint64_t change_number(Connection& connection) {
   Query query(connection, "SELECT value FROM totals WHERE name = 'changes'");
   return query.step() ? static_cast<std::uint64_t>(query.integer(0)) : 0;

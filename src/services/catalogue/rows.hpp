@@ -31,6 +31,9 @@ core::Genre read_genre(const Query& query);
 /// Nothing when no song has this id.
 core::Result<std::optional<core::Song>> find_song(Connection& connection, const core::SongId& id);
 
+/// A retired id gives its successor.
+core::Result<std::optional<Row<core::Album>>> find_album(Connection& connection, const core::AlbumId& id);
+core::Result<std::optional<Row<core::Artist>>> find_artist(Connection& connection, const core::ArtistId& id);
 /// The number of the last change.
 std::uint64_t change_number(Connection& connection);
 

@@ -50,6 +50,7 @@ class Filter {
     years_ = request.year_from != 0 || request.year_to != 0;
     if (request.artist && request.genre) genre_ = genre_key(*request.genre);
   }
+  bool accepts_all() const { return !years_ && !genre_; }
   bool accepts(const Song& song) const {
     const auto year = song.tags.year;
     if (years_ && (year == 0 || year < from_ || year > to_)) return false;
@@ -129,14 +130,17 @@ Result<Page<Song>> ordered(Connection& connection, const SongList& list, const S
   return fill(query, std::move(filler), filter);
 }
 
-Result<Page<Song>> shuffled(Connection& connection, const SongList& list, const SongListRequest& request,
-                            const std::string& name) {
+Result<Page<Song>> by_ordinal(Connection& connection, const SongList& list, const SongListRequest& request,
+                              const std::string& name) {
   KADENZA_TRY(auto next, RandomPlace::of(request.page, name, list.size));
+  if (request.page.cursor.empty()) next.place = std::min(request.page.offset, next.size);
+  const bool random = request.order == SongListRequest::Order::kRandom;
   const Permutation order(request.seed, next.size);
   PageFiller<Song> filler(name, request.page.limit);
   const Filter filter(request);
   while (next.place < next.size && !filler.full()) {
-    Query query(connection, kSongByOrdinalSql, list.number, order.at(next.place++));
+    const auto place = next.place++;
+    Query query(connection, kSongByOrdinalSql, list.number, random ? order.at(place) : place);
     if (!query.step()) continue;  // the list has become shorter since its first page
     KADENZA_TRY(auto row, read_song(query));
     offer(filler, filter, std::move(row.item), next.cursor());
@@ -149,13 +153,21 @@ Result<Page<Song>> shuffled(Connection& connection, const SongList& list, const 
 Result<Page<Song>> Catalogue::songs(const SongListRequest& request) const {
   KADENZA_TRY_VOID(check_limit(request.page));
   const auto name = describe(request);
+  if (has_offset(request.page) &&
+      !(request.order == SongListRequest::Order::kStable && Filter(request).accepts_all())) {
+    return at_offset<Song>(name, request.page, [this, part = request](const core::PageRequest& page) mutable {
+      part.page = page;
+      return songs(part);
+    });
+  }
   return database_.read([&](Connection& connection) -> Result<Page<Song>> {
     Page<Song> page;
     KADENZA_TRY(const auto list, find_list(connection, request));
     if (!list) return {};
     const bool random = request.order == SongListRequest::Order::kRandom;
-    KADENZA_TRY(page, random ? shuffled(connection, *list, request, name)
-                             : ordered(connection, *list, request, name));
+    KADENZA_TRY(page, random || request.order == SongListRequest::Order::kStable
+                          ? by_ordinal(connection, *list, request, name)
+                          : ordered(connection, *list, request, name));
     return page;
   });
 }

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/formats/song_proto.hpp"
 
+#include <algorithm>
+#include <array>
+#include <cmath>
 #include <cstring>
 #include <limits>
 #include <string_view>
 #include <utility>
 
+#include "core/amendments.hpp"
 #include "core/check.hpp"
 #include "song.pb.h"
 
@@ -68,9 +72,88 @@ bool read_properties(const v1::Song& message, core::AudioProperties& properties)
          narrow(message.bits_per_sample(), properties.bits_per_sample);
 }
 
+bool read_digest(const std::string& bytes, std::optional<core::Digest>& digest) {
+  return bytes.empty() || read_id(bytes, digest.emplace());
+}
+
+bool read_extensions(const v1::Song& message, core::Song& song) {
+  auto& tags = song.tags;
+  tags.artists.assign(message.artists().begin(), message.artists().end());
+  tags.title_sort = message.title_sort();
+  tags.artist_sort = message.artist_sort();
+  tags.album_sort = message.album_sort();
+  tags.album_artist_sort = message.album_artist_sort();
+  tags.disc_subtitle = message.disc_subtitle();
+  tags.musicbrainz_release = message.musicbrainz_release();
+  tags.musicbrainz_artist = message.musicbrainz_artist();
+  tags.musicbrainz_album_artist = message.musicbrainz_album_artist();
+  tags.title_qualifier = message.title_qualifier();
+  tags.album_qualifier = message.album_qualifier();
+  if (message.has_track_gain()) tags.replay_gain.track_gain = message.track_gain();
+  if (message.has_track_peak()) tags.replay_gain.track_peak = message.track_peak();
+  if (message.has_album_gain()) tags.replay_gain.album_gain = message.album_gain();
+  if (message.has_album_peak()) tags.replay_gain.album_peak = message.album_peak();
+  song.owner = message.owner();
+  song.generation = message.generation();
+  song.parser_version = message.parser_version();
+  song.attachment = message.attachment();
+  const auto is_number = [](const std::optional<double>& value) { return std::isfinite(value.value_or(0)); };
+  const auto& gain = tags.replay_gain;
+  return std::ranges::all_of(std::array{gain.track_gain, gain.track_peak, gain.album_gain, gain.album_peak},
+                             is_number) &&
+         read_digest(message.lyrics(), song.lyrics) && read_digest(message.stream(), song.stream);
+}
+
+void write_extensions(const core::Song& song, v1::Song& message) {
+  const auto& tags = song.tags;
+  message.mutable_artists()->Assign(tags.artists.begin(), tags.artists.end());
+  message.set_title_sort(tags.title_sort);
+  message.set_artist_sort(tags.artist_sort);
+  message.set_album_sort(tags.album_sort);
+  message.set_album_artist_sort(tags.album_artist_sort);
+  message.set_disc_subtitle(tags.disc_subtitle);
+  message.set_musicbrainz_release(tags.musicbrainz_release);
+  message.set_musicbrainz_artist(tags.musicbrainz_artist);
+  message.set_musicbrainz_album_artist(tags.musicbrainz_album_artist);
+  message.set_title_qualifier(tags.title_qualifier);
+  message.set_album_qualifier(tags.album_qualifier);
+  if (tags.replay_gain.track_gain) message.set_track_gain(*tags.replay_gain.track_gain);
+  if (tags.replay_gain.track_peak) message.set_track_peak(*tags.replay_gain.track_peak);
+  if (tags.replay_gain.album_gain) message.set_album_gain(*tags.replay_gain.album_gain);
+  if (tags.replay_gain.album_peak) message.set_album_peak(*tags.replay_gain.album_peak);
+  message.set_owner(song.owner);
+  message.set_generation(song.generation);
+  message.set_parser_version(song.parser_version);
+  message.set_attachment(song.attachment);
+  if (song.lyrics) message.set_lyrics(bytes_of(*song.lyrics));
+  if (song.stream) message.set_stream(bytes_of(*song.stream));
+}
+
+std::optional<core::Song> with_amendments(core::Song song, const v1::Song& message) {
+  if (message.amendments().empty()) return song;
+  std::vector<core::Amendment> amendments;
+  for (const auto& entry : message.amendments()) {
+    auto& amendment =
+        amendments.emplace_back(core::Amendment{entry.field(), {}, entry.stamp(), entry.value()});
+    if (!narrow(entry.disc(), amendment.recording.disc) || !narrow(entry.track(), amendment.recording.track))
+      return std::nullopt;
+  }
+  return core::amended(song, amendments);
+}
+
 }  // namespace
 
-void to_proto(const core::Song& song, v1::Song& message) {
+void to_proto(const core::Song& row, v1::Song& message) {
+  for (const auto& amendment : core::amendments_of(row)) {
+    auto& entry = *message.add_amendments();
+    entry.set_field(amendment.field);
+    entry.set_disc(amendment.recording.disc);
+    entry.set_track(amendment.recording.track);
+    entry.set_stamp(amendment.stamp);
+    entry.set_value(amendment.value);
+  }
+  const auto& song = core::as_stored(row);
+  write_extensions(song, message);
   const auto& tags = song.tags;
   message.set_id(bytes_of(song.id));
   message.set_title(tags.title);
@@ -121,7 +204,8 @@ std::optional<core::Song> from_proto(const v1::Song& message) {
   song.first_stored =
       core::WallTime(std::chrono::milliseconds(static_cast<std::int64_t>(message.first_stored_ms())));
   song.unknown_fields = unknown_fields_of(message);
-  return song;
+  if (!read_extensions(message, song)) return std::nullopt;
+  return with_amendments(std::move(song), message);
 }
 
 std::optional<core::SongRecord> from_proto(const v1::SongRecord& message) {
@@ -142,7 +226,34 @@ std::string serialize(const core::Song& song) {
 }
 
 bool is_extended(const core::Song& song) {
-  return !song.unknown_fields.empty() || song.properties.format > core::AudioFormat::kAiff;
+  if (song.overlay || song.parser_version != 0 || song.properties.format > core::AudioFormat::kAiff)
+    return true;
+  return song != without_extensions(song);
+}
+
+core::Song without_extensions(const core::Song& song) {
+  const auto& tags = song.tags;
+  return {.id = song.id,
+          .tags = {.title = tags.qualified_title(),
+                   .artist = tags.artist,
+                   .album = tags.qualified_album(),
+                   .album_artist = tags.album_artist,
+                   .track = tags.track,
+                   .track_total = tags.track_total,
+                   .disc = tags.disc,
+                   .disc_total = tags.disc_total,
+                   .year = tags.year,
+                   .genres = tags.genres,
+                   .composers = tags.composers,
+                   .bpm = tags.bpm,
+                   .isrc = tags.isrc,
+                   .musicbrainz_recording = tags.musicbrainz_recording,
+                   .compilation = tags.compilation},
+          .properties = song.properties,
+          .size = song.size,
+          .audio = song.audio,
+          .cover = song.cover,
+          .first_stored = song.first_stored};
 }
 
 bool has_all_chunks(const core::SongRecord& record) {

@@ -26,6 +26,8 @@ std::string serialize(const core::Song& song);
 
 /// Whether the song has anything that a node of feature level 1 would drop or refuse.
 bool is_extended(const core::Song& song);
+/// The fields of feature level 1 alone. Qualifiers become part of the names, so that these give the same id.
+core::Song without_extensions(const core::Song& song);
 
 /// Whether the record has one hash for each chunk of its audio.
 bool has_all_chunks(const core::SongRecord& record);

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "core/amendments.hpp"
 #include "core/blocking.hpp"
 #include "core/log.hpp"
 #include "services/library/local_audio_stream.hpp"
@@ -336,6 +337,25 @@ core::Task<Result<core::Page<core::Genre>>> LocalLibrary::genres(core::PageReque
                                                                  core::Deadline deadline) {
   auto work = [this, page = std::move(page)] { return parts_->catalogue.genres(page); };
   co_return co_await in_turn(*parts_, parts_->lists, deadline, std::move(work));
+}
+
+core::Task<Result<core::LookupResult>> LocalLibrary::lookup(core::LookupRequest request,
+                                                            core::Deadline deadline) {
+  auto work = [this, request = std::move(request), deadline]() -> Result<core::LookupResult> {
+    KADENZA_TRY_VOID(parts_->in_time(deadline));
+    return parts_->catalogue.lookup(request);
+  };
+  co_return co_await core::run_on(parts_->options.blocking, std::move(work));
+}
+
+core::Task<Result<std::string>> LocalLibrary::lyrics(core::SongId id, core::Deadline deadline) {
+  KADENZA_CO_TRY(const auto found, co_await song(id, deadline));
+  if (!found.lyrics) co_return core::fail(Errc::kNotFound, "this song has no lyrics");
+  const auto attachment = core::attachment_id(*found.lyrics);
+  KADENZA_CO_TRY(const auto record, co_await parts_->song_store.record(attachment));
+  const core::ByteRange all{0, record->song.size};
+  KADENZA_CO_TRY(const auto bytes, co_await parts_->song_store.read(attachment, all));
+  co_return std::string(bytes.begin(), bytes.end());
 }
 
 core::Task<Result<core::LibraryTotals>> LocalLibrary::totals(core::Deadline deadline) {

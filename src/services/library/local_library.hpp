@@ -94,6 +94,9 @@ class LocalLibrary final : public core::MusicLibrary {
   core::Task<core::Result<core::Page<core::Genre>>> genres(core::PageRequest page,
                                                            core::Deadline deadline) override;
   core::Task<core::Result<core::LibraryTotals>> totals(core::Deadline deadline) override;
+  core::Task<core::Result<core::LookupResult>> lookup(core::LookupRequest request,
+                                                      core::Deadline deadline) override;
+  core::Task<core::Result<std::string>> lyrics(core::SongId id, core::Deadline deadline) override;
 
  private:
   friend class LocalSongStore;

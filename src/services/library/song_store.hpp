@@ -26,6 +26,7 @@ namespace kadenza::services::library {
 struct ExaminedSong {
   core::SongRecord record;
   std::optional<core::Image> cover;
+  std::optional<std::string> lyrics;  ///< UTF-8, at most core::kLyricsBytesMax
 };
 
 /// What is of a song after a node was asked to store it.
