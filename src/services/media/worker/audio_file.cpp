@@ -130,7 +130,12 @@ core::Result<void> AudioFile::open_container() {
 bool AudioFile::is_encrypted() const {
   const auto tag = stream_->codecpar->codec_tag;
   if (tag == MKTAG('e', 'n', 'c', 'a') || tag == MKTAG('d', 'r', 'm', 's')) return true;
+#if LIBAVCODEC_VERSION_MAJOR >= 61
+  return av_packet_side_data_get(stream_->codecpar->coded_side_data, stream_->codecpar->nb_coded_side_data,
+                                 AV_PKT_DATA_ENCRYPTION_INIT_INFO) != nullptr;
+#else
   return av_stream_get_side_data(stream_, AV_PKT_DATA_ENCRYPTION_INIT_INFO, nullptr) != nullptr;
+#endif
 }
 
 core::Result<void> AudioFile::choose_stream() {

@@ -10,6 +10,12 @@ namespace kadenza::services::media {
 /// A FileSource as TagLib reads it; cannot be written.
 class TagStream final : public TagLib::IOStream {
  public:
+#if TAGLIB_MAJOR_VERSION >= 2
+  using Offset = TagLib::offset_t;
+#else
+  using Offset = unsigned long;
+#endif
+
   explicit TagStream(FileSource& source) : source_(source) {}
 
   TagLib::FileName name() const override { return ""; }
@@ -21,8 +27,8 @@ class TagStream final : public TagLib::IOStream {
   bool isOpen() const override { return true; }
 
   void writeBlock(const TagLib::ByteVector&) override {}
-  void insert(const TagLib::ByteVector&, unsigned long, unsigned long) override {}
-  void removeBlock(unsigned long, unsigned long) override {}
+  void insert(const TagLib::ByteVector&, Offset, unsigned long) override {}
+  void removeBlock(Offset, unsigned long) override {}
   void truncate(long) override {}
 
  private:
