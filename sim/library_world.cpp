@@ -8,7 +8,7 @@
 #include "core/check.hpp"
 #include "core/sha256.hpp"
 #include "core/spawn.hpp"
-#include "distributed/documents/codec.hpp"
+#include "distributed/documents/document.hpp"
 #include "distributed/kademlia/distance.hpp"
 #include "distributed/placement/order.hpp"
 #include "distributed/placement/partition.hpp"

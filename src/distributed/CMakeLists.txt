@@ -1,6 +1,5 @@
 add_subdirectory(catalogue)
 add_subdirectory(cluster)
-add_subdirectory(crdt)
 add_subdirectory(documents)
 add_subdirectory(control)
 add_subdirectory(enrolment)

@@ -1,6 +1,7 @@
 add_subdirectory(accounts)
 add_subdirectory(blobs)
 add_subdirectory(catalogue)
+add_subdirectory(crdt)
 add_subdirectory(documents)
 add_subdirectory(formats)
 add_subdirectory(library)

@@ -41,10 +41,10 @@ def documents():
     members = part("AddWinsSet", f'elements {{ name: "ana" times: 65536 writers: 5 }} {seen}')
     counter = part("Counter", "sums { writer: 5 up: 3 down: 1 }")
     items = part("OrderedList", f'items {{ {stamp} value: "song" position: "\\200" moved_time: 65536 moved_writer: 5 }} {seen}')
-    yield message("kadenza.v1.Document", "documents.proto", f"""
+    yield message("kadenza.v1.Document", "document.proto", f"""
         version: 1 fields: "{fields}" members: "{members}" counters {{ name: "plays" counter: "{counter}" }} items: "{items}"
         writers: 5 written: 65536""")
-    yield message("kadenza.v1.Document", "documents.proto", "version: 1 removed_time: 65536 removed_writer: 5")
+    yield message("kadenza.v1.Document", "document.proto", "version: 1 removed_time: 65536 removed_writer: 5")
 
 
 def forms():

@@ -10,7 +10,7 @@
 #include <gtest/gtest.h>
 
 #include "core/random.hpp"
-#include "distributed/crdt/stamp.hpp"
+#include "services/crdt/stamp.hpp"
 
 /// What every replicated state must keep, over random histories. A failure prints its seed; seeds count up
 /// from 1 and histories are short, so the smallest failing one is easily read. `write(state, random, stamp)`
@@ -23,7 +23,7 @@ inline constexpr std::size_t kReplicas = 3;
 /// are.
 template <class State, class Write>
 std::array<State, kReplicas> history(std::uint64_t seed, Write write) {
-  using distributed::crdt::HybridClock;
+  using services::crdt::HybridClock;
   core::SeededRandom random(seed);
   std::array<State, kReplicas> replicas;
   std::array<HybridClock, kReplicas> clocks{HybridClock(1), HybridClock(2), HybridClock(3)};

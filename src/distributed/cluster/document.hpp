@@ -18,7 +18,7 @@
 #include "core/ids.hpp"
 #include "distributed/cluster/settings.hpp"
 #include "distributed/cluster/state.hpp"
-#include "distributed/crdt/stamp.hpp"
+#include "distributed/crdt.hpp"
 
 namespace kadenza::distributed::cluster {
 

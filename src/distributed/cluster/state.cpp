@@ -13,8 +13,8 @@
 #include <google/protobuf/unknown_field_set.h>
 
 #include "cluster.pb.h"
-#include "distributed/crdt/codec.hpp"
 #include "services/accounts/sessions.hpp"
+#include "services/crdt/codec.hpp"
 
 namespace kadenza::distributed::cluster {
 namespace {

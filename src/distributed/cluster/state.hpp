@@ -14,8 +14,9 @@
 #include "core/feature_level.hpp"
 #include "core/ids.hpp"
 #include "distributed/cluster/settings.hpp"
-#include "distributed/crdt/final_map.hpp"
-#include "distributed/crdt/lww_map.hpp"
+#include "distributed/crdt.hpp"
+#include "services/crdt/final_map.hpp"
+#include "services/crdt/lww_map.hpp"
 
 namespace kadenza::distributed::cluster {
 

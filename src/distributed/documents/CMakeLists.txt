@@ -1,9 +1,9 @@
 kadenza_proto(kadenza_proto_documents documents.proto LINK kadenza_proto_repair)
 
-# What a document is, how two states merge and their bytes: pure, and apart so that its fuzzer needs no network to be built.
+# Steps and views of the RPCs: pure, and apart so that their fuzzer needs no network to be built.
 kadenza_library(kadenza_distributed_document
-  SOURCES codec.cpp document.cpp steps.cpp view.cpp
-  LINK kadenza_distributed_crdt kadenza_proto_documents kadenza_core fmt)
+  SOURCES steps.cpp view.cpp
+  LINK kadenza_services_document kadenza_proto_documents kadenza_core fmt)
 
 kadenza_library(kadenza_distributed_documents
   SOURCES copies.cpp document_repair.cpp documents.cpp

@@ -7,7 +7,7 @@
 
 #include "core/planted_bugs.hpp"
 #include "core/sha256.hpp"
-#include "distributed/documents/codec.hpp"
+#include "distributed/documents/document.hpp"
 #include "distributed/messages/packed.hpp"
 
 namespace kadenza::distributed::documents {
@@ -102,9 +102,9 @@ Result<Copies::State> Copies::merged(const core::DocumentId& id, const State& be
   if (document.is_forgotten(moment)) return State();
   document.forget_removals(moment);
   auto state = encode(document);
-  if (state.size() <= kDocumentBytesMax) return State(std::move(state));
+  if (state.size() <= kMergedBytesMax) return State(std::move(state));
   return core::fail(Errc::kTooLarge, fmt::format("document {} would have {} bytes, and may have {}",
-                                                 id.text(), state.size(), kDocumentBytesMax));
+                                                 id.text(), state.size(), kMergedBytesMax));
 }
 
 core::Task<Result<bool>> Copies::drop(core::DocumentId id, std::uint64_t version) {

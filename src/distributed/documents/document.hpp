@@ -1,61 +1,22 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
-#include <chrono>
-#include <cstddef>
-#include <map>
-#include <optional>
-#include <set>
-#include <string>
-#include <string_view>
+#include "distributed/crdt.hpp"
+#include "services/documents/codec.hpp"
+#include "services/documents/document.hpp"
 
-#include "core/clock.hpp"
-#include "core/ids.hpp"
-#include "distributed/crdt/add_wins_set.hpp"
-#include "distributed/crdt/causal_context.hpp"
-#include "distributed/crdt/counter.hpp"
-#include "distributed/crdt/lww_map.hpp"
-#include "distributed/crdt/ordered_list.hpp"
-#include "distributed/crdt/stamp.hpp"
-
+/// Documents are defined in the Services layer, because a standalone node has them too.
 namespace kadenza::distributed::documents {
 
-/// Encoded. A document travels in one message.
-inline constexpr std::size_t kDocumentBytesMax = 1u << 20;
-/// How long a removal is remembered, and how long a node may be away and still merge what it holds.
-inline constexpr std::chrono::hours kRemovalsKept{24 * 90};
-
-/// SHA-256 of "kadenza document " and the name: where it is placed.
-core::DocumentId document_id(std::string_view name);
-
-/// Something that listeners change: a playlist, a user's favourites, his plays of a month. It has one part of
-/// each kind of replicated data; a playlist uses fields and items, favourites are members, plays are
-/// counters. Merging is commutative, associative and idempotent, since that of every part is. Whole states
-/// are merged, never parts of them. Pure; one owner.
-struct Document {
-  using Counters = std::map<std::string, crdt::Counter, std::less<>>;
-
-  crdt::LwwMap fields;
-  crdt::AddWinsSet members;
-  Counters counters;
-  crdt::OrderedList items;
-  /// Of each writer, its last write: a writer whose last write is not here must not write on top of it.
-  crdt::CausalContext writes;
-  /// Final: it wins over every other change, and nothing of the parts is kept.
-  std::optional<crdt::Stamp> removed;
-  /// Protobuf fields of a newer version, one encoded occurrence each. They merge as a grow-only set.
-  std::set<std::string> unknown_fields;
-
-  /// True when it brought anything.
-  bool merge(const Document& other);
-  void remove(crdt::Stamp stamp);
-  crdt::Stamp newest() const;
-  /// Drops what is remembered of removals before `moment`.
-  void forget_removals(core::WallTime moment);
-  /// It was removed before `moment`: nothing of it needs to be remembered.
-  bool is_forgotten(core::WallTime moment) const { return removed && removed->wall() < moment; }
-
-  friend bool operator==(const Document&, const Document&) = default;
-};
+// NOLINTBEGIN(misc-unused-using-decls)
+using services::documents::decode;
+using services::documents::Document;
+using services::documents::document_id;
+using services::documents::encode;
+using services::documents::kDocumentBytesMax;
+using services::documents::kMergedBytesMax;
+using services::documents::kRemovalsKept;
+using services::documents::NextStamp;
+// NOLINTEND(misc-unused-using-decls)
 
 }  // namespace kadenza::distributed::documents

@@ -10,7 +10,7 @@
 
 #include "core/log.hpp"
 #include "core/planted_bugs.hpp"
-#include "distributed/documents/codec.hpp"
+#include "distributed/documents/document.hpp"
 #include "distributed/documents/methods.hpp"
 #include "distributed/messages/song_message.hpp"
 #include "distributed/repair/repair_messages.hpp"

@@ -10,11 +10,11 @@
 #include "core/await_on.hpp"
 #include "core/planted_bugs.hpp"
 #include "core/spawn.hpp"
-#include "distributed/crdt/codec.hpp"
-#include "distributed/documents/codec.hpp"
+#include "distributed/documents/document.hpp"
 #include "distributed/documents/methods.hpp"
 #include "distributed/documents/view.hpp"
 #include "distributed/messages/song_message.hpp"
+#include "services/crdt/codec.hpp"
 
 namespace kadenza::distributed::documents {
 namespace {
@@ -26,6 +26,7 @@ using placement::Candidate;
 
 /// Until another node is asked in the place of one that does not answer.
 constexpr auto kPatience = std::chrono::seconds(2);
+constexpr std::size_t kSlowLinkBytesPerSecond = 64 << 10;
 constexpr int kStepsMax = 1000;
 
 std::unexpected<core::Error> was_removed() {
@@ -54,6 +55,11 @@ core::Task<Result<Documents::Seen>> Documents::get(core::DocumentId id, core::De
                         [self = shared_from_this(), id, deadline] { return self->get_here(id, deadline); });
 }
 
+core::Task<Result<Documents::Seen>> Documents::get_available(core::DocumentId id, core::Deadline deadline) {
+  return core::await_on(
+      strand_, [self = shared_from_this(), id, deadline] { return self->get_here(id, deadline, true); });
+}
+
 core::Task<Result<Documents::Seen>> Documents::edit(core::DocumentId id, Change change,
                                                     core::Deadline deadline) {
   return core::await_on(strand_, [self = shared_from_this(), id, change = std::move(change), deadline] {
@@ -70,7 +76,8 @@ std::shared_ptr<const Documents::Outgoing> Documents::outgoing(Document document
   return std::make_shared<const Outgoing>(Outgoing{std::move(document), std::move(state)});
 }
 
-core::Task<Result<Documents::Seen>> Documents::get_here(core::DocumentId id, core::Deadline deadline) {
+core::Task<Result<Documents::Seen>> Documents::get_here(core::DocumentId id, core::Deadline deadline,
+                                                        bool below_quorum) {
   auto order = placement::by_liveness(co_await order_of(id, deadline));
   const auto wanted = parts_.settings.read_quorum_of(parts_.enrolled());
   const std::function<bool(const Held&)> has_one = [](const Held& held) { return held.has_value(); };
@@ -80,12 +87,18 @@ core::Task<Result<Documents::Seen>> Documents::get_here(core::DocumentId id, cor
   };
   auto gathered =
       co_await gather<Held>(strand_, std::move(order), parts_.settings.replicas, wanted, has_one, read);
-  if (gathered.answers.size() < wanted) {
+  const bool quorum = gathered.answers.size() >= wanted;
+  // "No copy" says something only when it comes from a replica, as every member of a small cluster is.
+  const bool informative = std::ranges::any_of(gathered.answers, [this](const auto& answer) {
+    return answer.value || parts_.enrolled() <= parts_.settings.replicas;
+  });
+  if (!quorum && !(below_quorum && informative)) {
     co_return core::fail(Errc::kUnavailable,
                          fmt::format("a document must be read from {} nodes, and {} answer now ({})", wanted,
                                      gathered.answers.size(), gathered.last_error.detail));
   }
   Seen seen;
+  seen.quorum = quorum;
   for (const auto& answer : gathered.answers) {
     if (!answer.value) continue;
     seen.document.merge(*answer.value);
@@ -128,12 +141,10 @@ core::Task<Result<Documents::Seen>> Documents::edit_locked(core::DocumentId id, 
   KADENZA_CO_TRY(auto seen, co_await get_here(id, deadline));
   if (seen.document.removed) co_return was_removed();
   KADENZA_CO_TRY_VOID(clock_.observe(seen.document.newest(), parts_.clock.wall_now()));
+  const auto size_before = encode(seen.document).size();
   KADENZA_CO_TRY(const auto last, apply_change(id, change, seen.document));
   auto changed = outgoing(seen.document);
-  if (changed->state.size() > kDocumentBytesMax) {
-    co_return core::fail(Errc::kTooLarge, fmt::format("a document has at most {} bytes, and would have more",
-                                                      kDocumentBytesMax));
-  }
+  KADENZA_CO_TRY_VOID(services::documents::check_growth(size_before, changed->state.size()));
   if (last_writes_.size() >= kWritersMax) last_writes_.clear();
   last_writes_[id] = last;
   KADENZA_CO_TRY(seen.copies, co_await write(id, std::move(changed), deadline));
@@ -205,7 +216,8 @@ core::Task<Result<bool>> Documents::merge_copy(Candidate to, core::DocumentId id
   v1::MergeDocumentRequest request;
   request.set_id(messages::bytes_of(id));
   request.set_state(document->state);
-  const auto by = std::min<core::Deadline>(deadline, parts_.clock.now() + kPatience);
+  const auto transfer = std::chrono::seconds(document->state.size() / kSlowLinkBytesPerSecond);
+  const auto by = std::min<core::Deadline>(deadline, parts_.clock.now() + kPatience + transfer);
   KADENZA_CO_TRY_VOID(co_await peers::call(parts_.peers, to.contact, std::move(request), by));
   co_return true;
 }

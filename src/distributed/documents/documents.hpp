@@ -19,7 +19,6 @@
 #include "core/random.hpp"
 #include "core/task.hpp"
 #include "distributed/cluster/settings.hpp"
-#include "distributed/crdt/stamp.hpp"
 #include "distributed/documents/copies.hpp"
 #include "distributed/documents/document.hpp"
 #include "distributed/documents/gather.hpp"
@@ -27,6 +26,7 @@
 #include "distributed/peers/handlers.hpp"
 #include "distributed/peers/peers.hpp"
 #include "distributed/placement/directory.hpp"
+#include "services/crdt/stamp.hpp"
 
 namespace kadenza::distributed::documents {
 
@@ -55,9 +55,12 @@ class Documents : public std::enable_shared_from_this<Documents> {
   struct Seen {
     Document document;
     std::size_t copies = 0;  ///< read, or written durably
+    bool quorum = true;      ///< false: acknowledged changes may be missing
   };
   /// An empty document when nobody has one. kNotFound: it was removed. kUnavailable: too few nodes answer.
   core::Task<core::Result<Seen>> get(core::DocumentId id, core::Deadline deadline);
+  /// The same, but one replica is enough when there is no read quorum.
+  core::Task<core::Result<Seen>> get_available(core::DocumentId id, core::Deadline deadline);
 
   /// All of `change` or nothing. Errors as of get(), those of `change`, kTooLarge. After kUnavailable and
   /// kDeadlineExceeded the change may have been stored by some, and then comes to be: it says so.
@@ -82,7 +85,8 @@ class Documents : public std::enable_shared_from_this<Documents> {
 
   explicit Documents(Parts parts);
 
-  core::Task<core::Result<Seen>> get_here(core::DocumentId id, core::Deadline deadline);
+  core::Task<core::Result<Seen>> get_here(core::DocumentId id, core::Deadline deadline,
+                                          bool below_quorum = false);
   core::Task<core::Result<Seen>> edit_here(core::DocumentId id, Change change, core::Deadline deadline);
   core::Task<core::Result<Seen>> edit_locked(core::DocumentId id, Change change, core::Deadline deadline);
   core::Task<placement::Order> order_of(core::DocumentId id, core::Deadline deadline);

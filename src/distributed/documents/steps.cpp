@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "distributed/crdt/codec.hpp"
 #include "documents.pb.h"
+#include "services/crdt/codec.hpp"
 
 namespace kadenza::distributed::documents {
 namespace {

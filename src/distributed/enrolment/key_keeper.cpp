@@ -12,7 +12,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "core/blocking.hpp"
-#include "distributed/crdt/stamp.hpp"
+#include "distributed/crdt.hpp"
 #include "distributed/enrolment/methods.hpp"
 
 namespace kadenza::distributed::enrolment {

@@ -11,7 +11,7 @@
 #include "core/base32.hpp"
 #include "core/check.hpp"
 #include "core/replace_file.hpp"
-#include "distributed/crdt/stamp.hpp"
+#include "distributed/crdt.hpp"
 #include "distributed/identity/secret_file.hpp"
 
 namespace kadenza::distributed::identity {

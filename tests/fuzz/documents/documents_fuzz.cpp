@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "core/check.hpp"
-#include "distributed/documents/codec.hpp"
+#include "distributed/documents/document.hpp"
 
 using namespace kadenza::distributed::documents;
 

@@ -8,7 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "core/spawn.hpp"
-#include "distributed/documents/codec.hpp"
+#include "distributed/documents/document.hpp"
 #include "sim/memory_document_store.hpp"
 
 namespace kadenza::distributed::documents {

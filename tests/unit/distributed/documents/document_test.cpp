@@ -9,7 +9,7 @@
 #include <gtest/gtest.h>
 
 #include "core/random.hpp"
-#include "distributed/documents/codec.hpp"
+#include "distributed/documents/document.hpp"
 #include "support/merge_laws.hpp"
 
 namespace kadenza::distributed::documents {
@@ -84,7 +84,7 @@ TEST(Document, FieldsOfANewerVersionSurviveAMergeInEitherOrder) {
 }
 
 TEST(Document, WhatIsTooLargeIsRefused) {
-  const auto refused = decode(std::string(kDocumentBytesMax + 1, '\0'));
+  const auto refused = decode(std::string(kMergedBytesMax + 1, '\0'));
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, core::Errc::kCorrupted);
 }

@@ -9,7 +9,7 @@
 
 #include <gtest/gtest.h>
 
-#include "distributed/documents/codec.hpp"
+#include "distributed/documents/document.hpp"
 #include "sim/library_world.hpp"
 
 namespace kadenza::distributed::documents {

@@ -5,9 +5,9 @@
 
 #include <gtest/gtest.h>
 
-#include "distributed/crdt/codec.hpp"
 #include "distributed/documents/view.hpp"
 #include "documents.pb.h"
+#include "services/crdt/codec.hpp"
 
 namespace kadenza::distributed::documents {
 namespace {

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 
-#include "distributed/crdt/stamp.hpp"
+#include "distributed/crdt.hpp"
 #include "support/temporary_folder.hpp"
 
 namespace kadenza::distributed::identity {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-#include "distributed/crdt/position.hpp"
+#include "services/crdt/position.hpp"
 
 #include <algorithm>
 #include <cstdint>
 
-namespace kadenza::distributed::crdt {
+namespace kadenza::services::crdt {
 namespace {
 
 /// The first digits count steps, so that appending does not halve what is left of the line each time.
@@ -64,4 +64,4 @@ bool is_position(std::string_view bytes) noexcept {
   return !bytes.empty() && bytes.size() <= kPositionBytesMax && bytes.back() != '\0';
 }
 
-}  // namespace kadenza::distributed::crdt
+}  // namespace kadenza::services::crdt

@@ -7,10 +7,10 @@
 
 #include "core/random.hpp"
 #include "crdt.pb.h"
-#include "distributed/crdt/codec.hpp"
-#include "distributed/crdt/position.hpp"
+#include "services/crdt/codec.hpp"
+#include "services/crdt/position.hpp"
 
-namespace kadenza::distributed::crdt {
+namespace kadenza::services::crdt {
 namespace {
 
 using namespace std::chrono_literals;
@@ -246,4 +246,4 @@ TEST(Codec, Limits) {
 }
 
 }  // namespace
-}  // namespace kadenza::distributed::crdt
+}  // namespace kadenza::services::crdt

@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
-#include "distributed/crdt/stamp.hpp"
+#include "services/crdt/stamp.hpp"
 
-namespace kadenza::distributed::crdt {
+namespace kadenza::services::crdt {
 
 /// Keys and values of which the last write wins (Shapiro et al. 2011). A removal is a write, too, and leaves
 /// a tombstone. Merging is commutative, associative and idempotent; a map with some of the entries is a
@@ -56,4 +56,4 @@ class LwwMap {
   Entries entries_;
 };
 
-}  // namespace kadenza::distributed::crdt
+}  // namespace kadenza::services::crdt

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace kadenza::distributed::crdt {
+namespace kadenza::services::crdt {
 
 /// Where an item of an OrderedList stands: a fraction between 0 and 1, its bytes being the digits after the
 /// point, so that bytes compare as fractions do. Never empty, never ends in a zero byte.
@@ -22,4 +22,4 @@ std::string position_at(std::size_t index);
 
 bool is_position(std::string_view bytes) noexcept;
 
-}  // namespace kadenza::distributed::crdt
+}  // namespace kadenza::services::crdt

@@ -5,9 +5,9 @@
 #include <cstdint>
 #include <map>
 
-#include "distributed/crdt/stamp.hpp"
+#include "services/crdt/stamp.hpp"
 
-namespace kadenza::distributed::crdt {
+namespace kadenza::services::crdt {
 
 /// Counts up and down, each writer on its own, so that nothing is counted twice (the PN-counter of Shapiro et
 /// al. 2011). Merging is commutative, associative and idempotent; a counter with some of the writers is a
@@ -59,4 +59,4 @@ class Counter {
   ByWriter sums_;
 };
 
-}  // namespace kadenza::distributed::crdt
+}  // namespace kadenza::services::crdt

@@ -5,10 +5,10 @@
 #include <string>
 #include <string_view>
 
-#include "distributed/crdt/lww_map.hpp"
-#include "distributed/crdt/stamp.hpp"
+#include "services/crdt/lww_map.hpp"
+#include "services/crdt/stamp.hpp"
 
-namespace kadenza::distributed::crdt {
+namespace kadenza::services::crdt {
 
 /// A map whose removals are final: what was removed anywhere is gone for ever, whatever was written before,
 /// meanwhile or afterwards, and its key is never used again. Among writes the last wins. Merging is
@@ -53,4 +53,4 @@ class FinalMap {
   Removals removals_;
 };
 
-}  // namespace kadenza::distributed::crdt
+}  // namespace kadenza::services::crdt

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-#include "distributed/crdt/codec.hpp"
+#include "services/crdt/codec.hpp"
 
 #include <utility>
 
 #include "crdt.pb.h"
-#include "distributed/crdt/position.hpp"
+#include "services/crdt/position.hpp"
 
-namespace kadenza::distributed::crdt {
+namespace kadenza::services::crdt {
 namespace {
 
 namespace proto = kadenza::crdt::v1;
@@ -220,4 +220,4 @@ Result<OrderedList> decode(std::string_view bytes) {
   return OrderedList(std::move(items), std::move(context));
 }
 
-}  // namespace kadenza::distributed::crdt
+}  // namespace kadenza::services::crdt

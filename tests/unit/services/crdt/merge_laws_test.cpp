@@ -9,9 +9,9 @@
 #include <gtest/gtest.h>
 
 #include "core/random.hpp"
-#include "distributed/crdt/codec.hpp"
+#include "services/crdt/codec.hpp"
 
-namespace kadenza::distributed::crdt {
+namespace kadenza::services::crdt {
 namespace {
 
 constexpr std::uint64_t kSeeds = 3000;
@@ -142,4 +142,4 @@ TEST(MergeMeaning, TheCounterLosesAndRepeatsNothing) {
 }
 
 }  // namespace
-}  // namespace kadenza::distributed::crdt
+}  // namespace kadenza::services::crdt

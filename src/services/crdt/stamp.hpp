@@ -9,7 +9,7 @@
 #include "core/error.hpp"
 #include "core/ids.hpp"
 
-namespace kadenza::distributed::crdt {
+namespace kadenza::services::crdt {
 
 /// Who writes: the first 8 bytes of its NodeId, big-endian.
 using Writer = std::uint64_t;
@@ -58,4 +58,4 @@ class HybridClock {
   std::uint64_t last_ = 0;
 };
 
-}  // namespace kadenza::distributed::crdt
+}  // namespace kadenza::services::crdt

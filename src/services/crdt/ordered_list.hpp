@@ -2,14 +2,16 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
-#include "distributed/crdt/causal_context.hpp"
-#include "distributed/crdt/stamp.hpp"
+#include "services/crdt/causal_context.hpp"
+#include "services/crdt/stamp.hpp"
 
-namespace kadenza::distributed::crdt {
+namespace kadenza::services::crdt {
 
 /// A list that several may edit at the same time. An item is named by the stamp of its insertion, keeps its
 /// value, and stands where it was moved last; a removal wins over moves. Items are ordered by position, then
@@ -41,6 +43,15 @@ class OrderedList {
   bool move(Stamp id, std::size_t index, Stamp stamp);
   bool remove(Stamp id);
 
+  /// An item of the list, or without `id` a new one.
+  struct Wanted {
+    std::optional<Stamp> id;
+    std::string value;
+  };
+  /// Makes the list equal to `wanted` in O(n log n), moving as few items as possible so that concurrent edits
+  /// of the others survive. Each id must be in the list and appear once. `next` gives this writer's stamps.
+  void arrange(const std::vector<Wanted>& wanted, const std::function<Stamp()>& next);
+
   /// In order. The values are valid until the next change.
   std::vector<Place> in_order() const;
   std::size_t size() const noexcept { return items_.size(); }
@@ -62,4 +73,4 @@ class OrderedList {
   CausalContext context_;
 };
 
-}  // namespace kadenza::distributed::crdt
+}  // namespace kadenza::services::crdt

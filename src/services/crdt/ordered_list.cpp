@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-#include "distributed/crdt/ordered_list.hpp"
+#include "services/crdt/ordered_list.hpp"
 
 #include <algorithm>
+#include <span>
 #include <tuple>
 
-#include "distributed/crdt/position.hpp"
+#include "services/crdt/position.hpp"
 
-namespace kadenza::distributed::crdt {
+namespace kadenza::services::crdt {
 namespace {
 
 bool before(const OrderedList::Items::value_type& a, const OrderedList::Items::value_type& b) {
@@ -20,6 +21,62 @@ bool take_move(OrderedList::Item& mine, const OrderedList::Item& theirs) {
   }
   mine = theirs;
   return true;
+}
+
+/// Keeps a longest strictly increasing subsequence of the non-empty positions, and clears the others.
+void keep_longest_increasing(std::vector<std::string>& positions) {
+  constexpr std::size_t kNone = SIZE_MAX;
+  std::vector<std::size_t> tails, previous(positions.size(), kNone);
+  for (std::size_t i = 0; i < positions.size(); ++i) {
+    if (positions[i].empty()) continue;
+    const auto tail =
+        std::ranges::partition_point(tails, [&](auto t) { return positions[t] < positions[i]; });
+    if (tail != tails.begin()) previous[i] = *(tail - 1);
+    if (tail == tails.end()) {
+      tails.push_back(i);
+    } else {
+      *tail = i;
+    }
+  }
+  std::size_t kept = tails.empty() ? kNone : tails.back();
+  for (std::size_t i = positions.size(); i-- > 0;) {
+    if (i == kept) {
+      kept = previous[i];
+    } else {
+      positions[i].clear();
+    }
+  }
+}
+
+/// Fills `gap` with increasing positions; false if they do not fit. Bisects to keep them short.
+bool fill_gap(std::span<std::string> gap, std::string_view left, std::string_view right) {
+  while (!gap.empty()) {
+    const std::size_t at = right.empty() ? 0 : left.empty() ? gap.size() - 1 : gap.size() / 2;
+    auto position = position_between(left, right);
+    if (!position) return false;
+    gap[at] = std::move(*position);
+    if (at + 1 == gap.size()) {
+      right = gap[at];
+      gap = gap.first(at);
+    } else {
+      if (!fill_gap(gap.first(at), left, gap[at])) return false;
+      left = gap[at];
+      gap = gap.subspan(at + 1);
+    }
+  }
+  return true;
+}
+
+bool fill_gaps(std::span<std::string> positions) {
+  std::string_view left;
+  std::size_t begin = 0;
+  for (std::size_t end = 0; end < positions.size(); ++end) {
+    if (positions[end].empty()) continue;
+    if (!fill_gap(positions.subspan(begin, end - begin), left, positions[end])) return false;
+    left = positions[end];
+    begin = end + 1;
+  }
+  return fill_gap(positions.subspan(begin), left, {});
 }
 
 }  // namespace
@@ -70,6 +127,31 @@ bool OrderedList::remove(Stamp id) {
   return items_.erase(id) > 0;
 }
 
+void OrderedList::arrange(const std::vector<Wanted>& wanted, const std::function<Stamp()>& next) {
+  std::vector<std::string> positions;
+  positions.reserve(wanted.size());
+  for (const auto& one : wanted) positions.push_back(one.id ? items_.at(*one.id).position : std::string());
+  keep_longest_increasing(positions);
+  if (!fill_gaps(positions)) {
+    for (std::size_t i = 0; i < positions.size(); ++i) positions[i] = position_at(i);
+  }
+  const Stamp moved = next();
+  Items arranged;
+  for (std::size_t i = 0; i < wanted.size(); ++i) {
+    if (const auto& id = wanted[i].id) {
+      auto& item = arranged.insert(items_.extract(*id)).position->second;
+      if (item.position == positions[i]) continue;
+      item.position = std::move(positions[i]);
+      item.moved = moved;
+    } else {
+      const Stamp inserted = next();
+      context_.add(inserted);
+      arranged.emplace(inserted, Item{wanted[i].value, std::move(positions[i]), inserted});
+    }
+  }
+  items_ = std::move(arranged);
+}
+
 std::vector<OrderedList::Place> OrderedList::in_order() const {
   std::vector<const Items::value_type*> order;
   order.reserve(items_.size());
@@ -110,4 +192,4 @@ void OrderedList::forget_removals(core::WallTime moment) {
   context_.forget(moment, needed);
 }
 
-}  // namespace kadenza::distributed::crdt
+}  // namespace kadenza::services::crdt

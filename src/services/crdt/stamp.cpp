@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-#include "distributed/crdt/stamp.hpp"
+#include "services/crdt/stamp.hpp"
 
 #include <algorithm>
 
-namespace kadenza::distributed::crdt {
+namespace kadenza::services::crdt {
 namespace {
 
 constexpr unsigned kCounterBits = 16;
@@ -45,4 +45,4 @@ core::Result<void> HybridClock::observe(Stamp seen, core::WallTime now) {
   return {};
 }
 
-}  // namespace kadenza::distributed::crdt
+}  // namespace kadenza::services::crdt

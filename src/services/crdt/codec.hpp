@@ -6,15 +6,15 @@
 #include <string_view>
 
 #include "core/error.hpp"
-#include "distributed/crdt/add_wins_set.hpp"
-#include "distributed/crdt/counter.hpp"
-#include "distributed/crdt/final_map.hpp"
-#include "distributed/crdt/lww_map.hpp"
-#include "distributed/crdt/ordered_list.hpp"
+#include "services/crdt/add_wins_set.hpp"
+#include "services/crdt/counter.hpp"
+#include "services/crdt/final_map.hpp"
+#include "services/crdt/lww_map.hpp"
+#include "services/crdt/ordered_list.hpp"
 
 /// States as bytes (proto/crdt.proto): equal states have equal bytes, and bytes are accepted in this one form
 /// only.
-namespace kadenza::distributed::crdt {
+namespace kadenza::services::crdt {
 
 /// What decode() accepts; whoever writes keeps within these.
 inline constexpr std::size_t kKeyBytesMax = 256;
@@ -43,4 +43,4 @@ core::Result<Counter> decode(std::string_view bytes);
 template <>
 core::Result<OrderedList> decode(std::string_view bytes);
 
-}  // namespace kadenza::distributed::crdt
+}  // namespace kadenza::services::crdt

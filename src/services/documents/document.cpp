@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-#include "distributed/documents/document.hpp"
+#include "services/documents/document.hpp"
 
 #include <algorithm>
 
 #include "core/sha256.hpp"
 
-namespace kadenza::distributed::documents {
+namespace kadenza::services::documents {
 
 core::DocumentId document_id(std::string_view name) {
   core::Sha256 hash;
@@ -52,4 +52,4 @@ void Document::forget_removals(core::WallTime moment) {
   writes.forget(moment, {});
 }
 
-}  // namespace kadenza::distributed::documents
+}  // namespace kadenza::services::documents

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-#include "distributed/documents/codec.hpp"
+#include "services/documents/codec.hpp"
 
+#include <algorithm>
 #include <utility>
 
-#include "distributed/crdt/codec.hpp"
-#include "documents.pb.h"
+#include <fmt/format.h>
 
-namespace kadenza::distributed::documents {
+#include "document.pb.h"
+#include "services/crdt/codec.hpp"
+
+namespace kadenza::services::documents {
 namespace {
 
 using core::Result;
@@ -83,9 +86,15 @@ std::string encode(const Document& document) {
   return bytes;
 }
 
+Result<void> check_growth(std::size_t before, std::size_t after) {
+  if (after <= std::max(before, kDocumentBytesMax)) return {};
+  return core::fail(core::Errc::kTooLarge,
+                    fmt::format("a document has at most {} bytes, and would have more", kDocumentBytesMax));
+}
+
 Result<Document> decode(std::string_view bytes) {
   v1::Document message;
-  if (bytes.size() > kDocumentBytesMax) return corrupted("it is too large");
+  if (bytes.size() > kMergedBytesMax) return corrupted("it is too large");
   if (!message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return corrupted("broken bytes");
   if (message.version() != kVersion) return corrupted("its version is unknown");
   Document document;
@@ -102,4 +111,4 @@ Result<Document> decode(std::string_view bytes) {
   return document;
 }
 
-}  // namespace kadenza::distributed::documents
+}  // namespace kadenza::services::documents

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-#include "distributed/crdt/add_wins_set.hpp"
+#include "services/crdt/add_wins_set.hpp"
 
 #include <algorithm>
 
-namespace kadenza::distributed::crdt {
+namespace kadenza::services::crdt {
 namespace {
 
 /// Of one element's dots: those that both have, and those that the other one has not seen yet.
@@ -74,4 +74,4 @@ void AddWinsSet::forget_removals(core::WallTime moment) {
   context_.forget(moment, needed);
 }
 
-}  // namespace kadenza::distributed::crdt
+}  // namespace kadenza::services::crdt

@@ -6,10 +6,10 @@
 #include <string>
 #include <string_view>
 
-#include "distributed/crdt/causal_context.hpp"
-#include "distributed/crdt/stamp.hpp"
+#include "services/crdt/causal_context.hpp"
+#include "services/crdt/stamp.hpp"
 
-namespace kadenza::distributed::crdt {
+namespace kadenza::services::crdt {
 
 /// A set from which a removal takes what it has seen: an addition elsewhere at the same time stays (the
 /// optimised observed-remove set of Bieniusa et al. 2012; an addition's dot is its stamp). Without
@@ -45,4 +45,4 @@ class AddWinsSet {
   CausalContext context_;
 };
 
-}  // namespace kadenza::distributed::crdt
+}  // namespace kadenza::services::crdt

@@ -4,9 +4,9 @@
 #include <map>
 #include <set>
 
-#include "distributed/crdt/stamp.hpp"
+#include "services/crdt/stamp.hpp"
 
-namespace kadenza::distributed::crdt {
+namespace kadenza::services::crdt {
 
 /// Which additions a replica has seen: of each writer, all up to a time. With it an addition that is missing
 /// there is known to have been removed, and needs no tombstone (Bieniusa et al. 2012). It holds because
@@ -48,4 +48,4 @@ class CausalContext {
   Times times_;
 };
 
-}  // namespace kadenza::distributed::crdt
+}  // namespace kadenza::services::crdt

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-#include "distributed/crdt/final_map.hpp"
+#include "services/crdt/final_map.hpp"
 
 #include <algorithm>
 #include <functional>
 #include <vector>
 
-namespace kadenza::distributed::crdt {
+namespace kadenza::services::crdt {
 
 FinalMap::FinalMap(LwwMap live, Removals removals) : live_(std::move(live)), removals_(std::move(removals)) {
   for (const auto& [key, stamp] : removals_) live_.drop(key);
@@ -59,4 +59,4 @@ void FinalMap::drop_after(core::WallTime moment) {
   std::erase_if(removals_, [&](const auto& removal) { return removal.second.wall() > moment; });
 }
 
-}  // namespace kadenza::distributed::crdt
+}  // namespace kadenza::services::crdt

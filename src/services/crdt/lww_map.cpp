@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-#include "distributed/crdt/lww_map.hpp"
+#include "services/crdt/lww_map.hpp"
 
 #include <algorithm>
 
-namespace kadenza::distributed::crdt {
+namespace kadenza::services::crdt {
 
 bool LwwMap::take(std::string_view key, Entry entry) {
   const auto found = entries_.find(key);
@@ -64,4 +64,4 @@ void LwwMap::drop_after(core::WallTime moment) {
   std::erase_if(entries_, [&](const auto& entry) { return entry.second.stamp.wall() > moment; });
 }
 
-}  // namespace kadenza::distributed::crdt
+}  // namespace kadenza::services::crdt
