@@ -234,6 +234,10 @@ core::MusicLibrary& Music::library() {
   return *parts_->library;
 }
 
+distributed::documents::Documents& Music::documents() {
+  return parts_->member->documents();
+}
+
 core::Network& Music::network() {
   return *parts_->view;
 }

@@ -19,6 +19,9 @@
 #include "core/task.hpp"
 #include "distributed/kademlia/contact.hpp"
 
+namespace kadenza::distributed::documents {
+class Documents;
+}
 namespace kadenza::distributed::rpc {
 class KademliaDriver;
 }
@@ -65,6 +68,7 @@ class Music {
 
   core::MusicLibrary& library();
   core::Network& network();
+  distributed::documents::Documents& documents();
   services::accounts::PasswordAccounts& accounts();
   /// The founder's first user's, on its very first start only.
   std::optional<std::string> take_generated_password();

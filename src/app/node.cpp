@@ -26,6 +26,7 @@
 #include "app/https.hpp"
 #include "app/music.hpp"
 #include "app/network.hpp"
+#include "app/personal_data.hpp"
 #include "app/public_urls.hpp"
 #include "app/standing.hpp"
 #include "core/clock.hpp"
@@ -163,6 +164,7 @@ struct Node::Parts {
   std::unique_ptr<Cluster> cluster;                                 ///< likewise
   std::unique_ptr<Music> music;                                     ///< likewise
   bool began_cluster = false;
+  std::unique_ptr<PersonalData> personal_data;
   std::unique_ptr<Https> https;
   std::unique_ptr<Doctor> doctor;
   std::unique_ptr<views::HttpServer> http;
@@ -323,6 +325,9 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
     const auto findings = co_await doctor->examine();
     co_return boost::json::serialize(findings);
   };
+  personal_data = std::make_unique<PersonalData>(music ? &music->documents() : nullptr, library->documents(),
+                                                 everything, accounts(), clock);
+  dependencies.listeners = &personal_data->listeners();
   auto http_settings = http_options(options, https->files());
   http_settings.ready = false;
   std::vector<asio::any_io_executor> loops;

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <memory>
+#include <string_view>
+
+#include "core/accounts.hpp"
+#include "distributed/documents/replicated_store.hpp"
+#include "distributed/rpc/secure_random.hpp"
+#include "services/listeners/local_store.hpp"
+#include "services/listeners/stored_listeners.hpp"
+
+namespace kadenza::app {
+
+/// core::Listeners on the cluster's documents, or on this node's own if `replicated` is null. All arguments
+/// outlive it.
+class PersonalData {
+ public:
+  PersonalData(distributed::documents::Documents* replicated, services::documents::DocumentStore& local,
+               core::MusicLibrary& library, const core::Accounts& accounts, const core::Clock& clock)
+      : store_(open_store(replicated, local, clock)),
+        listeners_({*store_, library, clock, random_,
+                    [&accounts](std::string_view user) { return accounts.principal_of(user); }}) {}
+
+  core::Listeners& listeners() { return listeners_; }
+
+ private:
+  std::unique_ptr<services::listeners::Store> open_store(distributed::documents::Documents* replicated,
+                                                         services::documents::DocumentStore& local,
+                                                         const core::Clock& clock) {
+    if (replicated != nullptr) return std::make_unique<distributed::documents::ReplicatedStore>(*replicated);
+    return std::make_unique<services::listeners::LocalStore>(local, clock, random_.next());
+  }
+
+  distributed::rpc::SecureRandom random_;
+  std::unique_ptr<services::listeners::Store> store_;
+  services::listeners::StoredListeners listeners_;
+};
+
+}  // namespace kadenza::app

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <string>
+#include <utility>
+
+#include "distributed/documents/documents.hpp"
+#include "services/listeners/store.hpp"
+
+namespace kadenza::distributed::documents {
+
+/// The cluster's documents as the store of personal data. `documents` outlives it.
+class ReplicatedStore final : public services::listeners::Store {
+ public:
+  explicit ReplicatedStore(Documents& documents) : documents_(documents) {}
+
+  core::Task<core::Result<Read>> read(std::string name, core::Deadline deadline) override {
+    KADENZA_CO_TRY(auto seen, co_await documents_.get_available(document_id(name), deadline));
+    Read read{std::move(seen.document), seen.quorum};
+    co_return read;
+  }
+
+  core::Task<core::Result<Document>> edit(std::string name, Change change, core::Deadline deadline) override {
+    KADENZA_CO_TRY(auto seen, co_await documents_.edit(document_id(name), std::move(change), deadline));
+    co_return std::move(seen.document);
+  }
+
+ private:
+  Documents& documents_;
+};
+
+}  // namespace kadenza::distributed::documents

@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/listeners/local_store.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "services/documents/codec.hpp"
+
+namespace kadenza::services::listeners {
+
+using core::Result;
+using core::Task;
+
+Task<Result<Store::Read>> LocalStore::read(std::string name, core::Deadline /*deadline*/) {
+  KADENZA_CO_TRY(const auto state, co_await documents_.find(documents::document_id(name)));
+  Read read;
+  if (state) {
+    KADENZA_CO_TRY(read.document, documents::decode(*state));
+  }
+  co_return read;
+}
+
+Task<Result<Document>> LocalStore::edit(std::string name, Change change, core::Deadline /*deadline*/) {
+  using State = documents::DocumentStore::State;
+  Document document;
+  documents::DocumentStore::Change update = [&](const State& before) -> Result<State> {
+    if (before) {
+      KADENZA_TRY(document, documents::decode(*before));
+    }
+    if (document.removed) return core::fail(core::Errc::kNotFound, "the document was removed");
+    const auto now = clock_.wall_now();
+    auto time = std::max(document.newest().time, crdt::hybrid_time(now));
+    const NextStamp next = [&] { return crdt::Stamp{++time, writer_}; };
+    KADENZA_TRY_VOID(change(document, next));
+    if (!document.removed) document.writes.add(next());
+    document.forget_removals(now - documents::kRemovalsKept);
+    auto after = documents::encode(document);
+    KADENZA_TRY_VOID(documents::check_growth(before ? before->size() : 0, after.size()));
+    return State(std::move(after));
+  };
+  KADENZA_CO_TRY_VOID(co_await documents_.update(documents::document_id(name), std::move(update)));
+  co_return document;
+}
+
+}  // namespace kadenza::services::listeners

@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/listeners/playlist_document.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "services/listeners/fields.hpp"
+
+namespace kadenza::services::listeners {
+namespace {
+
+using core::PlaylistEdit;
+using core::Result;
+using Wanted = crdt::OrderedList::Wanted;
+
+std::string entry_id(const crdt::Stamp& stamp) {
+  return fmt::format("{:016x}{:016x}", stamp.time, stamp.writer);
+}
+
+std::string field_or_empty(const Document& document, std::string_view name) {
+  const auto* value = document.fields.find(name);
+  return value != nullptr ? *value : std::string();
+}
+
+/// Keeps the entries of songs that stay, so that a client that reorders by sending the whole list does not
+/// duplicate them against a concurrent edit.
+std::vector<Wanted> replaced(const std::vector<Wanted>& old, const std::vector<core::SongId>& ids,
+                             const SongTable& songs) {
+  std::multimap<std::string_view, const Wanted*> unused;
+  for (const auto& entry : old) unused.emplace(entry.value, &entry);
+  std::vector<Wanted> entries;
+  for (const auto& id : ids) {
+    auto value = raw(songs.find(id)->id);
+    const auto found = unused.lower_bound(value);
+    if (found != unused.end() && found->first == value) {
+      entries.push_back(*found->second);
+      unused.erase(found);
+    } else {
+      entries.push_back({std::nullopt, std::move(value)});
+    }
+  }
+  return entries;
+}
+
+Result<void> remove_entries(std::vector<Wanted>& entries, const PlaylistEdit& edit) {
+  for (const auto index : edit.remove_indexes) {
+    if (index >= entries.size()) {
+      return core::fail(core::Errc::kInvalidArgument,
+                        fmt::format("The playlist has no song at index {}. Reload it and try again.", index));
+    }
+    entries[index].value.clear();
+  }
+  const std::set<std::string> named(edit.remove_entries.begin(), edit.remove_entries.end());
+  std::erase_if(entries, [&](const Wanted& entry) {
+    return entry.value.empty() || (!named.empty() && entry.id && named.contains(entry_id(*entry.id)));
+  });
+  return {};
+}
+
+void move_entries(std::vector<Wanted>& entries, const std::vector<PlaylistEdit::Move>& moves) {
+  if (moves.empty()) return;
+  std::map<std::string, const Wanted*> by_id;
+  std::vector<const Wanted*> order;
+  for (const auto& entry : entries) {
+    if (entry.id) by_id.emplace(entry_id(*entry.id), &entry);
+    order.push_back(&entry);
+  }
+  for (const auto& move : moves) {
+    const auto found = by_id.find(move.entry);
+    if (found == by_id.end()) continue;
+    order.erase(std::ranges::find(order, found->second));
+    order.insert(order.begin() + static_cast<std::ptrdiff_t>(std::min(move.index, order.size())),
+                 found->second);
+  }
+  std::vector<Wanted> moved;
+  moved.reserve(order.size());
+  for (const auto* entry : order) moved.push_back(*entry);
+  entries = std::move(moved);
+}
+
+Result<void> edit_entries(const PlaylistEdit& edit, const SongTable& songs,
+                          const std::vector<core::SongId>& hidden, Document& document,
+                          const NextStamp& next) {
+  std::vector<Wanted> entries;
+  std::vector<std::pair<std::size_t, Wanted>> set_aside;  // with the number of visible entries before each
+  for (const auto& place : document.items.in_order()) {
+    Wanted entry{place.id, *place.value};
+    const auto song = id_from<core::SongId>(entry.value);
+    if (song && !std::ranges::binary_search(hidden, *song)) {
+      entries.push_back(std::move(entry));
+    } else {
+      set_aside.emplace_back(entries.size(), std::move(entry));
+    }
+  }
+  if (edit.replace) {
+    entries = replaced(entries, *edit.replace, songs);
+    if (entries.empty()) set_aside.clear();
+  }
+  KADENZA_TRY_VOID(remove_entries(entries, edit));
+  move_entries(entries, edit.moves);
+  const auto added = replaced({}, edit.add, songs);
+  const auto at = std::min(edit.add_at.value_or(entries.size()), entries.size());
+  entries.insert(entries.begin() + static_cast<std::ptrdiff_t>(at), added.begin(), added.end());
+
+  std::vector<Wanted> all;
+  auto aside = set_aside.begin();
+  for (std::size_t i = 0; i <= entries.size(); ++i) {
+    for (; aside != set_aside.end() && (aside->first <= i || i == entries.size()); ++aside) {
+      all.push_back(std::move(aside->second));
+    }
+    if (i < entries.size()) all.push_back(std::move(entries[i]));
+  }
+  if (all.size() > std::max(core::kPlaylistSongsMax, document.items.size()))
+    return over_limit(core::kPlaylistSongsMax, "songs in a playlist");
+  document.items.arrange(all, next);
+  return {};
+}
+
+}  // namespace
+
+std::string playlist_document(const core::PlaylistId& id) {
+  return "playlist/" + id.text();
+}
+
+void set_playlist_owner(Document& document, const core::Principal& who, core::WallTime now,
+                        const NextStamp& next) {
+  v1::Owner owner;
+  owner.set_user(who.user);
+  owner.set_account_id(who.account_id);
+  owner.set_created(milliseconds_of(now));
+  document.fields.put("owner", owner.SerializeAsString(), next());
+}
+
+std::optional<v1::PlaylistSummary> playlist_header(const Document& document) {
+  auto owner = parsed<v1::Owner>(document, "owner");
+  if (!owner) return std::nullopt;
+  v1::PlaylistSummary summary;
+  *summary.mutable_owner() = std::move(*owner);
+  summary.set_name(field_or_empty(document, "name"));
+  summary.set_comment(field_or_empty(document, "comment"));
+  const auto visibility = field_or_empty(document, "visibility");
+  summary.set_visibility(visibility.empty() ? std::to_underlying(core::Visibility::kPrivate)
+                                            : static_cast<std::uint8_t>(visibility[0]));
+  summary.set_changed(milliseconds_of(document.newest().wall()));
+  return summary;
+}
+
+std::vector<core::SongId> playlist_songs(const Document& document) {
+  std::vector<core::SongId> ids;
+  for (const auto& [stamp, item] : document.items.items()) {
+    if (const auto id = id_from<core::SongId>(item.value)) ids.push_back(*id);
+  }
+  return ids;
+}
+
+std::vector<core::PlaylistEntry> playlist_entries(const Document& document, const SongTable& songs,
+                                                  v1::PlaylistSummary& summary) {
+  std::vector<core::PlaylistEntry> entries;
+  entries.reserve(document.items.size());
+  for (const auto& place : document.items.in_order()) {
+    const auto id = id_from<core::SongId>(*place.value);
+    const auto* song = id ? songs.find(*id) : nullptr;
+    if (song == nullptr) continue;
+    entries.push_back({entry_id(place.id), *song});
+    summary.set_duration_ms(summary.duration_ms() + song->properties.duration.count());
+    if (song->cover && summary.cover_song().empty()) summary.set_cover_song(raw(song->id));
+  }
+  summary.set_song_count(static_cast<std::uint32_t>(entries.size()));
+  return entries;
+}
+
+core::PlaylistInfo playlist_info(const core::PlaylistId& id, const v1::PlaylistSummary& summary,
+                                 const core::Principal& who) {
+  using enum core::Visibility;
+  core::PlaylistInfo info;
+  info.id = id;
+  info.name = summary.name();
+  info.comment = summary.comment();
+  info.owner = summary.owner().user();
+  for (const auto known : {kShared, kCollaborative}) {
+    if (summary.visibility() == std::to_underlying(known)) info.visibility = known;
+  }
+  info.owned = info.owner == who.user && summary.owner().account_id() == who.account_id;
+  info.editable = info.owned || info.visibility == kCollaborative;
+  info.song_count = summary.song_count();
+  info.duration = std::chrono::milliseconds(summary.duration_ms());
+  info.cover_song = id_from<core::SongId>(summary.cover_song());
+  info.created = time_of(summary.owner().created());
+  info.changed = time_of(summary.changed());
+  return info;
+}
+
+bool edits_songs(const PlaylistEdit& edit) {
+  return edit.replace || !edit.remove_indexes.empty() || !edit.remove_entries.empty() ||
+         !edit.moves.empty() || !edit.add.empty();
+}
+
+Result<void> apply_playlist_edit(const PlaylistEdit& edit, const SongTable& songs,
+                                 const std::vector<core::SongId>& hidden, Document& document,
+                                 const NextStamp& next) {
+  if (edit.name) document.fields.put("name", *edit.name, next());
+  if (edit.comment) document.fields.put("comment", *edit.comment, next());
+  if (edit.visibility) document.fields.put("visibility", {static_cast<char>(*edit.visibility)}, next());
+  return edits_songs(edit) ? edit_entries(edit, songs, hidden, document, next) : Result<void>();
+}
+
+}  // namespace kadenza::services::listeners

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/listeners.hpp"
+#include "listeners.pb.h"
+#include "services/listeners/song_table.hpp"
+#include "services/listeners/store.hpp"
+
+/// A playlist as a document. Pure.
+namespace kadenza::services::listeners {
+
+namespace v1 = kadenza::listeners::v1;
+
+std::string playlist_document(const core::PlaylistId& id);
+void set_playlist_owner(Document& document, const core::Principal& who, core::WallTime now,
+                        const NextStamp& next);
+
+/// Without what depends on the songs. None if the playlist does not exist.
+std::optional<v1::PlaylistSummary> playlist_header(const Document& document);
+std::vector<core::SongId> playlist_songs(const Document& document);
+/// The entries whose songs are in `songs`; adds their totals to `summary`.
+std::vector<core::PlaylistEntry> playlist_entries(const Document& document, const SongTable& songs,
+                                                  v1::PlaylistSummary& summary);
+core::PlaylistInfo playlist_info(const core::PlaylistId& id, const v1::PlaylistSummary& summary,
+                                 const core::Principal& who);
+
+bool edits_songs(const core::PlaylistEdit& edit);
+/// Checks no permission. `songs` holds those of `edit`. Entries of the `hidden` songs (sorted) count for no
+/// index and keep their places.
+core::Result<void> apply_playlist_edit(const core::PlaylistEdit& edit, const SongTable& songs,
+                                       const std::vector<core::SongId>& hidden, Document& document,
+                                       const NextStamp& next);
+
+}  // namespace kadenza::services::listeners

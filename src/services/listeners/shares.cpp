@@ -1,0 +1,263 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include <algorithm>
+#include <chrono>
+#include <iterator>
+#include <utility>
+
+#include "core/sha256.hpp"
+#include "listeners.pb.h"
+#include "services/listeners/fields.hpp"
+#include "services/listeners/song_table.hpp"
+#include "services/listeners/stored_listeners.hpp"
+
+// A user's shares are in one document. Each link has another, named by its token, that points to the owner;
+// removing that one is final, so no concurrent edit revives a revoked link.
+namespace kadenza::services::listeners {
+namespace {
+
+namespace v1 = kadenza::listeners::v1;
+using core::Errc;
+using core::OpenedShare;
+using core::Result;
+using core::Share;
+using core::Task;
+
+constexpr std::size_t kTokenLength = 26;  // 130 bits
+constexpr std::size_t kShareIdLength = 16;
+constexpr std::string_view kShareField = "s/";
+constexpr std::string_view kVisitsField = "v/";
+constexpr auto kShareFreshFor = std::chrono::seconds(1);
+/// Visitors are anonymous, so they cause at most one write per link in this time.
+constexpr auto kVisitInterval = std::chrono::minutes(1);
+constexpr auto kVisitTimeout = std::chrono::seconds(1);
+
+/// Ids appear in paths and logs, so they must not reveal the token.
+std::string share_id(const std::string& token) {
+  return core::sha256(token).text().substr(0, kShareIdLength);
+}
+
+std::string share_field(const std::string& id) {
+  return std::string(kShareField) + id;
+}
+
+std::string visits_field(const std::string& id) {
+  return std::string(kVisitsField) + id;
+}
+
+std::string link_document(const std::string& token) {
+  return "share/" + token;
+}
+
+std::unexpected<core::Error> no_such_share() {
+  return core::fail(Errc::kNotFound, "There is no share with this id.");
+}
+
+std::unexpected<core::Error> dead_link() {
+  return core::fail(Errc::kNotFound,
+                    "This link does not exist or has expired. Ask its sender for a new one.");
+}
+
+Result<Share> read_share(const Document& document, const std::string& id, const core::Principal& owner) {
+  const auto saved = parsed<v1::Share>(document, share_field(id));
+  if (!saved) return no_such_share();
+  Share share;
+  share.id = id;
+  share.token = saved->token();
+  share.owner = owner.user;
+  share.description = saved->description();
+  for (const auto& bytes : saved->items()) {
+    if (const auto item = item_from(bytes)) share.items.push_back(*item);
+  }
+  share.created = time_of(saved->created());
+  if (saved->expires() != 0) share.expires = time_of(saved->expires());
+  if (const auto visits = parsed<v1::ShareVisits>(document, visits_field(id))) {
+    share.visits = visits->count();
+    share.last_visited = document.fields.entries().at(visits_field(id)).stamp.wall();
+  }
+  return share;
+}
+
+Result<void> apply_share_edit(const core::ShareEdit& edit, v1::Share& share) {
+  if (edit.description) {
+    KADENZA_TRY_VOID(check_text("The description", *edit.description, core::kCommentBytesMax));
+    share.set_description(*edit.description);
+  }
+  if (edit.expires) {
+    const bool never = *edit.expires == core::WallTime::max();
+    share.set_expires(never ? 0 : std::max<std::int64_t>(milliseconds_of(*edit.expires), 1));
+  }
+  return {};
+}
+
+bool has_expired(const Share& share, core::WallTime now) {
+  return share.expires && *share.expires <= now;
+}
+
+bool counts_visit(const Share& share, core::WallTime now) {
+  return !share.last_visited || now - *share.last_visited >= kVisitInterval;
+}
+
+}  // namespace
+
+Task<Result<std::vector<Share>>> StoredListeners::shares(Principal who, Deadline deadline) {
+  KADENZA_CO_TRY(const auto document, co_await documents_.read(user_document("shares", who), deadline));
+  std::vector<Share> list;
+  for (const auto& [key, entry] : document->fields.entries()) {
+    if (!key.starts_with(kShareField)) continue;
+    if (auto share = read_share(*document, key.substr(kShareField.size()), who))
+      list.push_back(std::move(*share));
+  }
+  std::ranges::stable_sort(list, std::greater<>(), &Share::created);
+  co_return list;
+}
+
+Task<Result<Share>> StoredListeners::create_share(Principal who, std::vector<core::ItemRef> items,
+                                                  core::ShareEdit settings, Deadline deadline) {
+  if (items.empty()) co_return core::fail(Errc::kInvalidArgument, "Name a song, album or playlist to share.");
+  if (items.size() > core::kShareItemsMax)
+    co_return over_limit(core::kShareItemsMax, "items in a share; share a playlist instead");
+  v1::Share saved;
+  saved.set_token(random_id().text().substr(0, kTokenLength));
+  saved.set_created(milliseconds_of(clock_.wall_now()));
+  saved.set_expires(milliseconds_of(clock_.wall_now() + core::kShareLifetime));
+  KADENZA_CO_TRY_VOID(apply_share_edit(settings, saved));
+  for (const auto& item : items) {
+    KADENZA_CO_TRY_VOID(co_await shared_item(who, item, deadline));
+    saved.add_items(raw(item));
+  }
+
+  const auto id = share_id(saved.token());
+  Store::Change add = [&](Document& document, const NextStamp& next) -> Result<void> {
+    if (count_fields(document, kShareField) >= core::kSharesMax)
+      return over_limit(core::kSharesMax, "shares per user");
+    document.fields.put(share_field(id), saved.SerializeAsString(), next());
+    return {};
+  };
+  KADENZA_CO_TRY(const auto document,
+                 co_await documents_.edit(user_document("shares", who), std::move(add), deadline));
+  Store::Change link = [&](Document& pointer, const NextStamp& next) {
+    v1::Owner owner;
+    owner.set_user(who.user);
+    owner.set_account_id(who.account_id);
+    pointer.fields.put("owner", owner.SerializeAsString(), next());
+    return Result<void>();
+  };
+  KADENZA_CO_TRY_VOID(co_await documents_.edit(link_document(saved.token()), std::move(link), deadline));
+  co_return read_share(*document, id, who);
+}
+
+Task<Result<Share>> StoredListeners::edit_share(Principal who, std::string id, core::ShareEdit edit,
+                                                Deadline deadline) {
+  Store::Change change = [&](Document& document, const NextStamp& next) -> Result<void> {
+    auto saved = parsed<v1::Share>(document, share_field(id));
+    if (!saved) return no_such_share();
+    KADENZA_TRY_VOID(apply_share_edit(edit, *saved));
+    document.fields.put(share_field(id), saved->SerializeAsString(), next());
+    return {};
+  };
+  KADENZA_CO_TRY(const auto document,
+                 co_await documents_.edit(user_document("shares", who), std::move(change), deadline));
+  KADENZA_CO_TRY(auto share, read_share(*document, id, who));
+  opened_shares_.erase(share.token);
+  co_return share;
+}
+
+Task<Result<void>> StoredListeners::remove_share(Principal who, std::string id, Deadline deadline) {
+  KADENZA_CO_TRY(const auto list, co_await documents_.read(user_document("shares", who), deadline));
+  KADENZA_CO_TRY(const auto share, read_share(*list, id, who));
+  Store::Change revoke = [](Document& pointer, const NextStamp& next) {
+    pointer.remove(next());
+    return Result<void>();
+  };
+  const auto revoked = co_await documents_.edit(link_document(share.token), std::move(revoke), deadline);
+  opened_shares_.erase(share.token);
+  if (!revoked && revoked.error().code != Errc::kNotFound) co_return std::unexpected(revoked.error());
+  Store::Change drop = [&](Document& document, const NextStamp& next) {
+    remove_field(document, share_field(id), next);
+    remove_field(document, visits_field(id), next);
+    return Result<void>();
+  };
+  KADENZA_CO_TRY_VOID(co_await documents_.edit(user_document("shares", who), std::move(drop), deadline));
+  co_return Result<void>();
+}
+
+Task<Result<OpenedShare>> StoredListeners::shared_item(Principal who, core::ItemRef item, Deadline deadline) {
+  OpenedShare content;
+  if (item.kind == core::ItemKind::kSong) {
+    const core::SongId id{item.id.bytes};
+    SongTable songs(library_);
+    std::vector<core::SongId> ids(1, id);
+    KADENZA_CO_TRY_VOID(co_await songs.require(std::move(ids), deadline));
+    content.songs.push_back(*songs.find(id));
+    content.title = content.songs.front().tags.title;
+  } else if (item.kind == core::ItemKind::kAlbum) {
+    const core::AlbumId id{item.id.bytes};
+    KADENZA_CO_TRY(auto detail, co_await library_.album(id, deadline));
+    content.title = std::move(detail.album.title);
+    content.songs = std::move(detail.songs);
+  } else if (item.kind == core::ItemKind::kPlaylist) {
+    const core::PlaylistId id{item.id.bytes};
+    KADENZA_CO_TRY(auto list, co_await playlist(std::move(who), id, deadline));
+    content.title = std::move(list.info.name);
+    for (auto& entry : list.entries) content.songs.push_back(std::move(entry.song));
+  } else {
+    co_return core::fail(Errc::kInvalidArgument, "Only songs, albums and playlists can be shared.");
+  }
+  co_return content;
+}
+
+Task<Result<OpenedShare>> StoredListeners::share_content(Principal who, Share share, Deadline deadline) {
+  OpenedShare opened;
+  for (const auto& item : share.items) {
+    if (opened.songs.size() >= core::kPlaylistSongsMax) break;
+    auto content = co_await shared_item(who, item, deadline);
+    if (!content && content.error().code == Errc::kNotFound) continue;
+    if (!content) co_return std::unexpected(std::move(content).error());
+    if (share.items.size() == 1) opened.title = std::move(content->title);
+    std::ranges::move(content->songs, std::back_inserter(opened.songs));
+  }
+  if (opened.songs.size() > core::kPlaylistSongsMax) opened.songs.resize(core::kPlaylistSongsMax);
+  opened.share = std::move(share);
+  co_return opened;
+}
+
+Task<Result<OpenedShare>> StoredListeners::resolve_share(std::string token, bool visit, Deadline deadline) {
+  KADENZA_CO_TRY(const auto pointer, co_await documents_.read(link_document(token), deadline));
+  const auto owner = parsed<v1::Owner>(*pointer, "owner");
+  if (!owner) co_return dead_link();
+  const auto who = principal_of_(owner->user());
+  if (!who || who->account_id != owner->account_id()) co_return dead_link();
+  KADENZA_CO_TRY(auto list, co_await documents_.read(user_document("shares", *who), deadline));
+  const auto id = share_id(token);
+  auto share = read_share(*list, id, *who);
+  if (!share || share->token != token || has_expired(*share, clock_.wall_now())) co_return dead_link();
+  if (visit && counts_visit(*share, clock_.wall_now())) {
+    Store::Change count = [&](Document& document, const NextStamp& next) {
+      v1::ShareVisits visits;
+      visits.set_count(share->visits + 1);
+      document.fields.put(visits_field(id), visits.SerializeAsString(), next());
+      return Result<void>();
+    };
+    const auto by = std::min<Deadline>(deadline, clock_.now() + kVisitTimeout);
+    (void)co_await documents_.edit(user_document("shares", *who), std::move(count), by);
+  }
+  co_return co_await share_content(*who, std::move(*share), deadline);
+}
+
+Task<Result<std::shared_ptr<const OpenedShare>>> StoredListeners::open_share(std::string token, bool visit,
+                                                                             Deadline deadline) {
+  if (token.size() != kTokenLength) co_return dead_link();
+  const auto cached = opened_shares_.get(token);
+  if (cached && clock_.now() - cached->read < kShareFreshFor) {
+    const auto& share = cached->opened->share;
+    if (has_expired(share, clock_.wall_now()) || !principal_of_(share.owner)) co_return dead_link();
+    if (!visit || !counts_visit(share, clock_.wall_now())) co_return cached->opened;
+  }
+  const auto began = clock_.now();
+  KADENZA_CO_TRY(auto resolved, co_await resolve_share(token, visit, deadline));
+  const auto opened = std::make_shared<const OpenedShare>(std::move(resolved));
+  opened_shares_.put(token, {opened, began}, opened->songs.size() + 1);
+  co_return opened;
+}
+
+}  // namespace kadenza::services::listeners

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <optional>
+#include <unordered_map>
+#include <vector>
+
+#include "core/music_library.hpp"
+
+namespace kadenza::services::listeners {
+
+/// The songs that one operation needs, each looked up once. One owner; `library` outlives it.
+class SongTable {
+ public:
+  explicit SongTable(core::MusicLibrary& library) : library_(library) {}
+
+  core::Task<core::Result<void>> load(std::vector<core::SongId> ids, core::Deadline deadline);
+  /// The same, but kNotFound names the first song that the library lacks.
+  core::Task<core::Result<void>> require(std::vector<core::SongId> ids, core::Deadline deadline);
+  /// Null if it is not loaded or the library lacks it.
+  const core::Song* find(const core::SongId& id) const;
+
+ private:
+  core::MusicLibrary& library_;
+  std::unordered_map<core::SongId, std::optional<core::Song>> songs_;
+};
+
+}  // namespace kadenza::services::listeners

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/listeners.hpp"
+#include "core/lru_cache.hpp"
+#include "core/music_library.hpp"
+#include "core/random.hpp"
+#include "services/listeners/annotation_cache.hpp"
+#include "services/listeners/last_known_store.hpp"
+#include "services/listeners/store.hpp"
+
+namespace kadenza::services::listeners {
+
+/// Personal data on a document store (docs/formats/personal-data.md). Each subject is implemented in its own
+/// file. It runs on its callers' strands and has no background work.
+class StoredListeners final : public core::Listeners {
+ public:
+  template <class T = void>
+  using Async = core::Task<core::Result<T>>;
+  using Principal = core::Principal;
+  using Deadline = core::Deadline;
+
+  /// All outlive it.
+  struct Dependencies {
+    Store& store;
+    core::MusicLibrary& library;
+    const core::Clock& clock;
+    core::Random& random;  ///< used by nobody else; unpredictable in production, since it makes share links
+    std::function<core::Result<Principal>(std::string_view user)> principal_of;  ///< of an enabled account
+  };
+  explicit StoredListeners(Dependencies dependencies)
+      : library_(dependencies.library),
+        clock_(dependencies.clock),
+        principal_of_(std::move(dependencies.principal_of)),
+        documents_(dependencies.store),
+        annotations_(dependencies.store, library_, clock_),
+        random_(dependencies.random) {}
+
+  // annotations.cpp
+  core::Task<std::shared_ptr<const core::Annotations>> annotations(Principal who, Deadline deadline) override;
+  Async<std::shared_ptr<const core::Annotations>> current_annotations(Principal who, bool complete,
+                                                                      Deadline deadline) override;
+  Async<> mark(Principal who, std::vector<core::Mark> marks, Deadline deadline) override;
+  Async<> add_plays(Principal who, std::vector<core::Play> plays, Deadline deadline) override;
+  Async<core::Selection> select(Principal who, core::SelectionRequest request, Deadline deadline) override;
+
+  // now_playing.cpp
+  Async<> report_playing(Principal who, core::NowPlaying playing, Deadline deadline) override;
+  Async<> report_stopped(Principal who, std::string client, Deadline deadline) override;
+  Async<std::vector<core::NowPlaying>> now_playing(Deadline deadline) override;
+
+  // playlists.cpp
+  Async<std::vector<core::PlaylistInfo>> playlists(Principal who, Deadline deadline) override;
+  Async<core::Playlist> playlist(Principal who, core::PlaylistId id, Deadline deadline) override;
+  Async<core::Playlist> create_playlist(Principal who, core::PlaylistEdit content,
+                                        Deadline deadline) override;
+  Async<core::Playlist> edit_playlist(Principal who, core::PlaylistId id, core::PlaylistEdit edit,
+                                      Deadline deadline) override;
+  Async<> remove_playlist(Principal who, core::PlaylistId id, Deadline deadline) override;
+
+  // resume.cpp
+  Async<core::PlayQueue> queue(Principal who, Deadline deadline) override;
+  Async<> save_queue(Principal who, core::PlayQueue queue, Deadline deadline) override;
+  Async<std::vector<core::Bookmark>> bookmarks(Principal who, Deadline deadline) override;
+  Async<> save_bookmarks(Principal who, std::vector<core::Bookmark> bookmarks, Deadline deadline) override;
+  Async<> remove_bookmark(Principal who, core::SongId song, Deadline deadline) override;
+
+  // shares.cpp
+  Async<std::vector<core::Share>> shares(Principal who, Deadline deadline) override;
+  Async<core::Share> create_share(Principal who, std::vector<core::ItemRef> items, core::ShareEdit settings,
+                                  Deadline deadline) override;
+  Async<core::Share> edit_share(Principal who, std::string id, core::ShareEdit edit,
+                                Deadline deadline) override;
+  Async<> remove_share(Principal who, std::string id, Deadline deadline) override;
+  Async<core::OpenedShare> share_content(Principal who, core::Share share, Deadline deadline) override;
+  Async<std::shared_ptr<const core::OpenedShare>> open_share(std::string token, bool visit,
+                                                             Deadline deadline) override;
+
+  // radio.cpp
+  Async<std::vector<core::RadioStation>> radio_stations(Deadline deadline) override;
+  Async<core::RadioStation> save_radio_station(Principal who, core::RadioStation station,
+                                               Deadline deadline) override;
+  Async<> remove_radio_station(Principal who, std::string id, Deadline deadline) override;
+
+  // recommendations.cpp
+  Async<std::vector<core::Song>> similar_songs(Principal who, core::ItemRef seed, std::size_t limit,
+                                               Deadline deadline) override;
+  Async<std::vector<core::Song>> top_songs(Principal who, core::ArtistId artist, std::size_t limit,
+                                           Deadline deadline) override;
+
+ private:
+  struct CachedShare {
+    std::shared_ptr<const core::OpenedShare> opened;
+    core::Instant read;
+  };
+  static constexpr std::size_t kCachedSharedSongs = 20'000;
+
+  Async<> follow_successors(Principal who, std::vector<core::AnnotatedItem> retired,
+                            std::vector<core::ItemRef> successors, Deadline deadline);
+  /// kNotFound if the item is missing or `who` may not read it.
+  Async<core::OpenedShare> shared_item(Principal who, core::ItemRef item, Deadline deadline);
+  Async<core::OpenedShare> resolve_share(std::string token, bool visit, Deadline deadline);
+
+  core::Digest random_id() {
+    const std::lock_guard lock(random_mutex_);
+    core::Digest id;
+    for (auto& byte : id.bytes) byte = static_cast<std::uint8_t>(random_.next());
+    return id;
+  }
+
+  core::MusicLibrary& library_;
+  const core::Clock& clock_;
+  const std::function<core::Result<Principal>(std::string_view)> principal_of_;
+  LastKnownStore documents_;
+  AnnotationCache annotations_;
+  core::LruCache<std::string, CachedShare> opened_shares_{kCachedSharedSongs};
+  std::mutex random_mutex_;
+  core::Random& random_;
+};
+
+}  // namespace kadenza::services::listeners
