@@ -12,8 +12,10 @@
 #include "core/blocking.hpp"
 #include "core/log.hpp"
 #include "core/spawn.hpp"
+#include "distributed/cluster/document_book.hpp"
 #include "distributed/enrolment/commands.hpp"
 #include "distributed/rpc/json_call.hpp"
+#include "services/accounts/session_journal.hpp"
 
 namespace kadenza::app {
 namespace {
@@ -64,6 +66,9 @@ Result<void> Cluster::open_document() {
   const std::string file = document_file(options_.data).string();
   cluster::ClusterDocument::Options document{
       .self = self_, .clock = options_.clock, .save = cluster::save_to(file)};
+  document.append = [file](std::string_view delta) {
+    return services::accounts::append_to_journal(file, delta);
+  };
   KADENZA_TRY(const auto bytes, cluster::load_document(file));
   if (bytes) {
     KADENZA_TRY(document_, cluster::ClusterDocument::open(std::move(document), *bytes));
@@ -97,6 +102,7 @@ bool Cluster::founder() const {
 }
 
 Result<void> Cluster::build() {
+  use_account_keys(options_.standing.keys.account);
   KADENZA_TRY(identity_,
               rpc::tls::TlsIdentity::create(*options_.standing.key, credentials(options_.standing.identity),
                                             member_check()));
@@ -213,6 +219,16 @@ void Cluster::identity_changed(const identity::NodeIdentity& own) {
 
 void Cluster::keys_changed(const identity::ClusterKeys& keys) {
   core::spawn(options_.io, options_.kademlia->set_keys(keys.cluster));
+  use_account_keys(keys.account);
+}
+
+void Cluster::use_account_keys(const identity::KeyRing& ring) {
+  std::vector<services::accounts::AccountKeys::Key> keys;
+  for (const identity::ClusterKey& key : ring.keys) keys.push_back(key.secret);
+  account_keys_->set(std::move(keys));
+  if (auto resealed = document_->write(cluster::reseal_app_passwords(account_keys_)); !resealed) {
+    core::log::warn("cannot seal the app passwords with the new key: {}", resealed.error().detail);
+  }
 }
 
 Task<void> Cluster::keep_up() {

@@ -33,6 +33,7 @@
 #include "distributed/rpc/secure_random.hpp"
 #include "distributed/rpc/tls/tls_identity.hpp"
 #include "interface/serve_options.hpp"
+#include "services/accounts/account_keys.hpp"
 
 namespace kadenza::app {
 
@@ -63,6 +64,7 @@ class Cluster {
   distributed::cluster::ClusterDocument& document() noexcept { return *document_; }
   distributed::cluster::ClusterExchange& exchange() noexcept { return *exchange_; }
   distributed::control::ControlServer& control() noexcept { return *options_.control; }
+  std::shared_ptr<const services::accounts::AccountKeys> account_keys() const { return account_keys_; }
   ClusterStatus& status() noexcept { return *status_; }
   const std::string& name() const noexcept { return options_.standing.identity.name; }
   /// Who certifies nodes to browsers.
@@ -91,6 +93,7 @@ class Cluster {
   void identity_changed(const distributed::identity::NodeIdentity& own);
   bool believes_removed_issuers() const;
   void keys_changed(const distributed::identity::ClusterKeys& keys);
+  void use_account_keys(const distributed::identity::KeyRing& ring);
   core::Task<void> keep_up();
   core::Task<void> look_after_membership();
   core::Task<void> look_after_keys();
@@ -116,6 +119,8 @@ class Cluster {
   std::unique_ptr<distributed::rpc::PeerConnections> peers_;
   std::unique_ptr<distributed::cluster::ClusterExchange> exchange_;
   std::unique_ptr<ClusterStatus> status_;
+  std::shared_ptr<services::accounts::AccountKeys> account_keys_ =
+      std::make_shared<services::accounts::AccountKeys>();
   std::unique_ptr<distributed::enrolment::DocumentMembership> membership_;
   std::unique_ptr<distributed::enrolment::KeyKeeper> keys_;
   std::unique_ptr<distributed::enrolment::Enrolment> enrolment_;

@@ -126,6 +126,7 @@ Result<void> Music::Parts::open_accounts() {
   config.exchange = &options.cluster.exchange();
   config.accounts.blocking = options.blocking;
   config.accounts.clock = &clock;
+  config.keys = options.cluster.account_keys();
   if (options.cluster.founder()) config.created_in = options.data;
   KADENZA_TRY(accounts, cluster::ClusterAccounts::open(std::move(config)));
   return {};

@@ -37,6 +37,7 @@
 #include "distributed/control/account_commands.hpp"
 #include "middleware/token_store.hpp"
 #include "services/accounts/local_accounts.hpp"
+#include "services/accounts/user_manager.hpp"
 #include "services/library/local_library.hpp"
 #include "views/http_server.hpp"
 #include "web/site.hpp"
@@ -163,6 +164,7 @@ struct Node::Parts {
   std::unique_ptr<NodeNetwork> network;                             ///< none: --standalone
   std::unique_ptr<Cluster> cluster;                                 ///< likewise
   std::unique_ptr<Music> music;                                     ///< likewise
+  std::unique_ptr<services::accounts::UserManager> users;
   bool began_cluster = false;
   std::unique_ptr<PersonalData> personal_data;
   std::unique_ptr<Https> https;
@@ -281,10 +283,11 @@ Result<void> Node::Parts::start_control(const interface::ServeOptions& options) 
   control.add("doctor", [this](boost::json::object) -> core::Task<Result<boost::json::value>> {
     co_return co_await doctor->examine();
   });
+  const auto known_urls = [this] { return listening ? public_urls : std::vector<std::string>(); };
+  users = std::make_unique<services::accounts::UserManager>(
+      accounts(), services::accounts::UserManager::Config{options.data, known_urls});
   distributed::control::AccountParts account_parts{
-      .accounts = accounts(), .blocking = blocking.get_executor(), .urls = [this] {
-        return listening ? public_urls : std::vector<std::string>();
-      }};
+      .accounts = accounts(), .users = *users, .urls = known_urls};
   if (cluster) account_parts.unreached = [this] { return cluster->status().unreached(); };
   distributed::control::add_account_commands(control, std::move(account_parts));
   return control.start(options.data);
@@ -328,6 +331,15 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
   personal_data = std::make_unique<PersonalData>(music ? &music->documents() : nullptr, library->documents(),
                                                  everything, accounts(), clock);
   dependencies.listeners = &personal_data->listeners();
+  dependencies.users = users.get();
+  if (cluster) {
+    dependencies.invite_node = [this](std::string name,
+                                      std::chrono::seconds lifetime) -> core::Task<Result<std::string>> {
+      boost::json::object params{{"name", name}, {"expires_seconds", lifetime.count()}};
+      KADENZA_CO_TRY(const auto invitation, co_await control.call("invite", std::move(params)));
+      co_return boost::json::serialize(invitation);
+    };
+  }
   auto http_settings = http_options(options, https->files());
   http_settings.ready = false;
   std::vector<asio::any_io_executor> loops;

@@ -58,12 +58,6 @@ struct LoginOptions {
   bool password_from_stdin = false;
 };
 
-struct AccountOptions {
-  std::string user = "admin";
-  std::string role = "listener";
-  bool password_from_stdin = false;
-};
-
 struct InviteOptions {
   std::string expires = "24h";
   std::string name;
@@ -133,11 +127,6 @@ class CommandLine {
   CLI::App* lookup = nullptr;
   CLI::App* login = nullptr;
   CLI::App* account = nullptr;
-  CLI::App* account_list = nullptr;
-  CLI::App* account_add = nullptr;
-  CLI::App* account_password = nullptr;
-  CLI::App* account_link = nullptr;
-  CLI::App* account_remove = nullptr;
   CLI::App* cluster = nullptr;
   CLI::App* invite = nullptr;
   CLI::App* members = nullptr;
@@ -159,7 +148,6 @@ class CommandLine {
   LibraryExportOptions library_export_options;
   LookupOptions lookup_options;
   LoginOptions login_options;
-  AccountOptions account_options;
   InviteOptions invite_options;
   AuthorityOptions authority_options;
   ExportOptions export_options;

@@ -9,7 +9,6 @@
 #include <poll.h>
 #include <unistd.h>
 
-#include "interface/account_command.hpp"
 #include "interface/client_command.hpp"
 #include "interface/command_line.hpp"
 #include "interface/completion.hpp"
@@ -103,7 +102,6 @@ int run(std::vector<std::string> arguments, Console& console, const Commands& co
   }
   if (line.serve->parsed()) return run_serve(line, console, commands);
   if (line.proxy->parsed()) return run_proxy(line, console, commands);
-  if (line.account->parsed()) return static_cast<int>(run_account(line, console));
   if (line.cluster->parsed()) return static_cast<int>(run_cluster_command(line, console, commands));
   if (line.drain->parsed()) return static_cast<int>(run_drain(line, console));
   if (line.rpc->parsed()) return static_cast<int>(run_rpc(line, console));

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <string>
@@ -40,6 +41,8 @@ struct Environment {
   core::Users* users;                               ///< likewise
   core::Listeners* listeners;                       ///< likewise
   core::Transcoder* transcoder;                     ///< likewise
+  /// As in HttpDependencies.
+  std::function<core::Task<core::Result<std::string>>(std::string name, std::chrono::seconds)> invite_node;
   const core::Clock& clock;
   std::shared_ptr<spdlog::logger> access_log;
   HttpOptions options;

@@ -75,6 +75,7 @@ struct HttpServer::State : std::enable_shared_from_this<State> {
                     .users = dependencies.users,
                     .listeners = dependencies.listeners,
                     .transcoder = dependencies.transcoder,
+                    .invite_node = std::move(dependencies.invite_node),
                     .clock = dependencies.clock,
                     .access_log = std::move(dependencies.access_log),
                     .options = options,

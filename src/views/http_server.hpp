@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -50,6 +51,8 @@ struct HttpDependencies {
   core::Users* users = nullptr;            ///< null = no user management
   core::Listeners* listeners = nullptr;    ///< null = no personal data
   core::Transcoder* transcoder = nullptr;  ///< null = no transcoding
+  /// Creates a join token and returns the JSON of POST /api/v1/network/invitations; null = standalone.
+  std::function<core::Task<core::Result<std::string>>(std::string name, std::chrono::seconds)> invite_node;
 };
 
 /// An address that really is listened on (`port` is never 0), and its URL without a path.

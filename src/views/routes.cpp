@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // The API's operations.
+#include "views/accounts/account_routes.hpp"
 #include "views/handlers.hpp"
 #include "views/problem.hpp"
 #include "views/router.hpp"
@@ -80,6 +81,8 @@ std::span<const Route> routes() {
     };
     add(library_routes());
     add(transcoding_routes());
+    add(user_routes());
+    add(invitation_routes());
     return all;
   }();
   return table;

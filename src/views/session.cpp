@@ -2,9 +2,9 @@
 // Log-in, log-out, one-time codes.
 #include <utility>
 
+#include "views/accounts/common.hpp"
 #include "views/answer.hpp"
 #include "views/handlers.hpp"
-#include "views/http_date.hpp"
 
 namespace kadenza::views {
 
@@ -41,11 +41,15 @@ core::Task<core::Result<core::Session>> log_in(Environment& environment, Request
   if (!object) co_return std::unexpected(std::move(object).error());
   auto credentials = credentials_of(std::exchange(*object, {}));  // not kept while the password is hashed
   if (!credentials) co_return std::unexpected(std::move(credentials).error());
-  if (credentials->code)
-    co_return co_await environment.accounts.redeem(std::move(*credentials->code), request.deadline);
+  auto client = accounts::user_agent(request);
+  if (credentials->code) {
+    co_return co_await environment.accounts.redeem(std::move(*credentials->code), request.deadline,
+                                                   std::move(client));
+  }
   auto source = request.source();
-  co_return co_await environment.accounts.log_in(
-      std::move(*credentials->user), std::move(*credentials->password), std::move(source), request.deadline);
+  co_return co_await environment.accounts.log_in(std::move(*credentials->user),
+                                                 std::move(*credentials->password), std::move(source),
+                                                 request.deadline, std::move(client));
 }
 
 }  // namespace
@@ -56,14 +60,7 @@ core::Task<Response> post_session(Environment& environment, Request& request) {
     if (session.error().code == Errc::kUnauthenticated) environment.metrics.log_in_failed();
     co_return problem(session.error());
   }
-  JsonWriter json;
-  json.begin_object().member("token", session->token).member("user", session->principal.user);
-  json.member("role", core::to_string(session->principal.role))
-      .member("expires", rfc3339(session->expires))
-      .end_object();
-  auto response = text_response(http::status::created, "application/json", json.take());
-  response.add("Cache-Control", "no-store");
-  co_return response;
+  co_return accounts::session_response(*session, http::status::created);
 }
 
 core::Task<Response> get_session(Environment&, Request& request) {
@@ -85,9 +82,7 @@ core::Task<Response> post_session_code(Environment& environment, Request& reques
   JsonWriter json;
   json.begin_object().member("code", *code);
   json.member("expires_in_s", std::chrono::seconds(core::kOneTimeCodeLifetime).count()).end_object();
-  auto response = text_response(http::status::created, "application/json", json.take());
-  response.add("Cache-Control", "no-store");
-  co_return response;
+  co_return accounts::secret_response(json.take(), http::status::created);
 }
 
 }  // namespace kadenza::views

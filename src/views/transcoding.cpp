@@ -74,6 +74,8 @@ core::Result<core::TranscodeRequest> transcode_request_of(const Request& request
   return wanted;
 }
 
+}  // namespace
+
 core::Task<Response> get_transcode(Environment& environment, Request& request) {
   const auto id = id_argument<core::SongId>(request, "song");
   if (!id) co_return problem(id.error());
@@ -85,8 +87,6 @@ core::Task<Response> get_transcode(Environment& environment, Request& request) {
   if (!response) co_return problem(response.error());
   co_return std::move(*response);
 }
-
-}  // namespace
 
 core::Task<core::Result<Response>> transcoded_response(Environment& environment, Request& request,
                                                        const core::Song& song,

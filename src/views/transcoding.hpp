@@ -15,6 +15,9 @@ namespace kadenza::views {
 core::Task<core::Result<Response>> transcoded_response(Environment& environment, Request& request,
                                                        const core::Song& song, core::TranscodeRequest wanted);
 
+/// For the song whose id is `request.argument`, with the parameters format, bitrate and offset_ms.
+core::Task<Response> get_transcode(Environment& environment, Request& request);
+
 std::vector<Route> transcoding_routes();
 
 }  // namespace kadenza::views

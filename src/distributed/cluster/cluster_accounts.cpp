@@ -11,7 +11,7 @@ namespace kadenza::distributed::cluster {
 using core::Result;
 
 Result<std::unique_ptr<ClusterAccounts>> ClusterAccounts::open(Config config) {
-  auto book = std::make_shared<DocumentBook>(*config.document, *config.exchange);
+  auto book = std::make_shared<DocumentBook>(*config.document, *config.exchange, config.keys);
   std::unique_ptr<ClusterAccounts> accounts(new ClusterAccounts(book, std::move(config.accounts)));
   if (!config.created_in || !book->users().empty()) return accounts;
   KADENZA_TRY(const auto alone, services::accounts::load_accounts(*config.created_in / "accounts"));

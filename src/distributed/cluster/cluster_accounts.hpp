@@ -8,6 +8,7 @@
 
 #include "distributed/cluster/document.hpp"
 #include "distributed/cluster/exchange.hpp"
+#include "services/accounts/account_keys.hpp"
 #include "services/accounts/password_accounts.hpp"
 
 namespace kadenza::distributed::cluster {
@@ -24,6 +25,9 @@ class ClusterAccounts final : public services::accounts::PasswordAccounts {
     /// In a cluster's first node: where the users and sessions of its time alone are (the file `accounts`),
     /// to be taken along. None in nodes that join.
     std::optional<std::filesystem::path> created_in;
+    /// The same on every node, and kept current by their owner.
+    std::shared_ptr<const services::accounts::AccountKeys> keys =
+        std::make_shared<services::accounts::AccountKeys>();
   };
 
   /// Blocking. In a cluster's first node, while the document knows no user: takes along those of

@@ -11,6 +11,7 @@
 #include "core/plausible_time.hpp"
 #include "core/replace_file.hpp"
 #include "core/sha256.hpp"
+#include "services/accounts/session_journal.hpp"
 
 namespace kadenza::distributed::cluster {
 
@@ -102,6 +103,7 @@ void ClusterDocument::show(std::shared_ptr<const View> next) {
 
 std::shared_ptr<const View> ClusterDocument::arranged() const {
   auto view = std::make_shared<View>();
+  view->state = state_;
   view->bytes = state_.encode();
   view->digest = core::sha256(view->bytes);
   view->settings = state_.agreed_settings();
@@ -135,6 +137,17 @@ Result<void> ClusterDocument::save_locked(const View& view) {
   return {};
 }
 
+/// Spares saving `next` when it differs from the saved document only by the sessions in `delta`.
+void ClusterDocument::journal_locked(const ClusterState& delta, const View& next) {
+  const auto shown = view();
+  if (!options_.append || saved_ != shown->digest) return;
+  ClusterState sessions = delta.nothing();
+  sessions.sessions = delta.sessions;
+  ClusterState rest = next.state;
+  rest.sessions = shown->state.sessions;
+  if (rest == shown->state && options_.append(sessions.encode())) saved_ = next.digest;
+}
+
 /// Follows the newest stamp unless that is from the future: one wrong clock must not drag later writes along.
 crdt::Stamp ClusterDocument::next_stamp(core::WallTime now) const {
   const crdt::Stamp newest = view()->newest;
@@ -155,6 +168,7 @@ Result<void> ClusterDocument::write(const Write& write) {
   auto next = arranged();
   const std::lock_guard saving(saving_);  // until it is shown: save() must not put an older one in its place
   const bool fits = state_.fits(next->bytes);
+  if (fits) journal_locked(delta, *next);
   auto kept = fits ? save_locked(*next) : core::Result<void>(full());
   if (!kept) {
     state_ = std::move(before);
@@ -191,6 +205,8 @@ Result<bool> ClusterDocument::merge(std::string_view bytes) {
     std::swap(state_, merged);
     return full();
   }
+  const std::lock_guard saving(saving_);
+  journal_locked(other, *next);
   show(std::move(next));
   return true;
 }
@@ -205,13 +221,23 @@ Result<std::optional<std::string>> load_document(const std::string& file) {
   if (!in) return std::nullopt;
   std::string bytes{std::istreambuf_iterator<char>(in), {}};
   if (in.bad()) return core::fail(Errc::kInternal, fmt::format("Cannot read {}.", file));
-  return bytes;
+  const auto journal = services::accounts::read_journal(file);
+  if (journal.empty()) return bytes;
+  auto state = ClusterState::decode(bytes);
+  if (!state) return bytes;
+  for (const std::string& record : journal) {
+    if (const auto delta = ClusterState::decode(record)) (void)state->merge(*delta);
+  }
+  const std::string replayed = state->encode();
+  return state->fits(replayed) ? replayed : bytes;
 }
 
 std::function<Result<void>(std::string_view)> save_to(std::string file) {
   constexpr mode_t kOwnerOnly = 0600;
   return [file = std::move(file)](std::string_view bytes) {
-    return core::replace_file(file, bytes, kOwnerOnly);
+    auto saved = core::replace_file(file, bytes, kOwnerOnly);
+    if (saved) services::accounts::clear_journal(file);
+    return saved;
   };
 }
 

@@ -58,6 +58,7 @@ struct View {
   std::unordered_set<core::NodeId> removed;
   std::unordered_map<std::string, User> users;
   std::unordered_map<core::Digest, Session> sessions;
+  ClusterState state;  ///< what the members above were derived from
 
   /// The members that count towards quorums: `self`, and the others that are not pending.
   std::size_t active_members(const core::NodeId& self) const;
@@ -77,6 +78,8 @@ class ClusterDocument {
     const core::Clock* clock = nullptr;  ///< must outlive this object
     /// Keeps the bytes durably; blocking, one call at a time.
     std::function<core::Result<void>(std::string_view)> save;
+    /// Keeps a delta of sessions durably, in place of `save`; false if it did not. May be null.
+    std::function<bool(std::string_view)> append = nullptr;
   };
 
   /// The document of a new cluster. kInvalidArgument for settings that do not fit together.
@@ -111,6 +114,7 @@ class ClusterDocument {
   ClusterDocument(Options options, ClusterState state);
 
   core::Result<void> save_locked(const View& view);
+  void journal_locked(const ClusterState& delta, const View& next);
   std::shared_ptr<const View> arranged() const;
   crdt::Stamp next_stamp(core::WallTime now) const;
   void show(std::shared_ptr<const View> next);

@@ -1,43 +1,62 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "distributed/cluster/document.hpp"
 #include "distributed/cluster/exchange.hpp"
 #include "services/accounts/account_book.hpp"
+#include "services/accounts/account_keys.hpp"
 #include "services/accounts/accounts_file.hpp"
 
 namespace kadenza::distributed::cluster {
 
-/// Users and log-ins in the cluster document. Thread-safe; both must outlive it.
+/// Users, log-ins and app passwords in the cluster document. Thread-safe; `document` and `exchange` must
+/// outlive it.
 class DocumentBook final : public services::accounts::AccountBook {
  public:
-  DocumentBook(ClusterDocument& document, ClusterExchange& exchange)
-      : document_(document), exchange_(exchange) {}
+  DocumentBook(ClusterDocument& document, ClusterExchange& exchange,
+               std::shared_ptr<const services::accounts::AccountKeys> keys)
+      : document_(document), exchange_(exchange), keys_(std::move(keys)) {}
 
   std::vector<services::accounts::StoredUser> users() const override;
   std::optional<services::accounts::StoredUser> user(std::string_view name) const override;
-  std::optional<services::accounts::Sessions::Check> check(const core::Digest& token,
-                                                           core::WallTime now) const override;
-
   core::Result<void> add_user(services::accounts::StoredUser user) override;
-  core::Result<void> set_password(std::string_view name, std::string hash) override;
+  core::Result<void> update_user(std::string_view name,
+                                 const services::accounts::UserChange& wanted) override;
   core::Result<void> remove_user(std::string_view name) override;
-  core::Result<void> add_session(services::accounts::StoredSession session) override;
-  core::Result<bool> remove_session(const core::Digest& token) override;
+
+  std::optional<services::accounts::Sessions::Check> check(std::string_view token, const core::Digest& hash,
+                                                           core::WallTime now) const override;
+  std::vector<services::accounts::StoredSession> sessions(std::string_view user,
+                                                          core::WallTime now) const override;
+  core::Result<std::string> add_session(const services::accounts::StoredUser& checked, std::string client,
+                                        core::WallTime now) override;
+  core::Result<void> remove_sessions(const std::vector<core::Digest>& tokens) override;
   core::Result<void> renew_session(const core::Digest& token) override;
+
+  std::vector<core::AppPassword> app_passwords(std::string_view user) const override;
+  std::optional<std::string> app_password_owner(std::string_view id) const override;
+  core::Result<void> add_app_password(std::string_view user, core::AppPassword password) override;
+  core::Result<void> remove_app_password(std::string_view user, std::string_view id) override;
+
   core::Task<void> spread() override;
 
-  /// The users and sessions of a node that was alone.
+  /// The accounts of a node that was alone.
   core::Result<void> take_along(const services::accounts::AccountsData& alone);
 
  private:
   ClusterDocument& document_;
   ClusterExchange& exchange_;
+  const std::shared_ptr<const services::accounts::AccountKeys> keys_;
 };
+
+/// Seals app passwords again before their key is rotated out. To be written whenever the keys change.
+ClusterDocument::Write reseal_app_passwords(std::shared_ptr<const services::accounts::AccountKeys> keys);
 
 }  // namespace kadenza::distributed::cluster

@@ -115,6 +115,8 @@ std::string SessionRecord::encode() const {
   message.set_expires_ms(milliseconds(expires));
   message.set_password_time(password.time);
   message.set_password_writer(password.writer);
+  message.set_created_ms(milliseconds(created));
+  message.set_client(client);
   return message.SerializeAsString() + unknown;
 }
 
@@ -124,6 +126,8 @@ Result<SessionRecord> SessionRecord::decode(std::string_view bytes) {
   return SessionRecord{message.user(),
                        wall(message.expires_ms()),
                        {message.password_time(), message.password_writer()},
+                       wall(message.created_ms()),
+                       message.client(),
                        unknown_fields(message)};
 }
 
@@ -234,14 +238,8 @@ void ClusterState::prune(core::WallTime now) {
   }
   std::ranges::sort(valid, std::greater());
   std::map<std::string, std::size_t> kept_of;
-  std::size_t kept = 0;
   for (auto& [expires, token, user] : valid) {
-    if (kept < Sessions::kMax && kept_of[user] < Sessions::kPerUserMax) {
-      ++kept;
-      ++kept_of[user];
-    } else {
-      ended.push_back(std::move(token));
-    }
+    if (++kept_of[user] > Sessions::kPerUserMax) ended.push_back(std::move(token));
   }
   for (const std::string& token : ended) sessions.drop(token);
 

@@ -47,7 +47,9 @@ struct SessionRecord {
   std::string user;
   core::WallTime expires{};
   crdt::Stamp password;  ///< of the password with which it was opened: it ends when that changes
-  std::string unknown;   ///< encoded fields of later releases
+  core::WallTime created{};
+  std::string client = {};
+  std::string unknown;  ///< encoded fields of later releases
 
   std::string encode() const;
   static core::Result<SessionRecord> decode(std::string_view bytes);
@@ -87,7 +89,7 @@ struct ClusterState {
   void supersede(const ClusterState& current);
   void drop_after(core::WallTime moment);
   /// Drops what has ended by itself, alike on every node: expired sessions, those of removed users or changed
-  /// passwords, those beyond services::accounts::Sessions' limits, and removals older than kMemory (by whole
+  /// passwords, those beyond a user's limit, and removals older than kMemory (by whole
   /// days, so that nodes do it at the same moment). Removals of members and users are never forgotten.
   void prune(core::WallTime now);
 

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "distributed/control/account_commands.hpp"
 
-#include <algorithm>
 #include <utility>
 
+#include <fmt/chrono.h>
 #include <fmt/format.h>
-
-#include "core/blocking.hpp"
 
 namespace kadenza::distributed::control {
 namespace {
@@ -16,32 +14,53 @@ using core::Errc;
 using core::fail;
 using core::Result;
 using core::Task;
+using Reply = Task<Result<json::value>>;
 
-json::object in_json(const core::Principal& user) {
-  return {{"user", user.user}, {"role", core::to_string(user.role)}};
+std::string utc(core::WallTime time) {
+  return fmt::format("{:%FT%TZ}", fmt::gmtime(std::chrono::system_clock::to_time_t(time)));
 }
 
-json::value list(const AccountParts& parts) {
-  json::array users;
-  for (const core::Principal& user : parts.accounts.users()) users.push_back(in_json(user));
-  return {{"users", std::move(users)}};
+json::object in_json(const core::UserInfo& user) {
+  json::object object{{"user", user.name}, {"role", core::to_string(user.role)}};
+  if (user.disabled) object["disabled"] = true;
+  return object;
 }
 
-Result<core::Principal> user_param(const AccountParts& parts, const json::object& params) {
+json::object in_json(const core::SessionInfo& session) {
+  return {{"id", session.id}, {"client", session.client}, {"last_used", utc(session.last_used)}};
+}
+
+json::object in_json(const core::AppPassword& password) {
+  return {{"id", password.id}, {"label", password.label}, {"created", utc(password.created)}};
+}
+
+json::object in_json(const core::Invitation& invitation) {
+  return {{"id", invitation.id},
+          {"role", core::to_string(invitation.role)},
+          {"label", invitation.label},
+          {"expires", utc(invitation.expires)}};
+}
+
+template <class T>
+json::value listed(std::string_view name, const std::vector<T>& items) {
+  json::array all;
+  for (const T& item : items) all.push_back(in_json(item));
+  return json::object{{name, std::move(all)}};
+}
+
+Result<core::UserInfo> user_param(const AccountParts& parts, const json::object& params) {
   KADENZA_TRY(const std::string name, text_param(params, "user"));
-  const auto users = parts.accounts.users();
-  const auto found = std::ranges::find(users, name, &core::Principal::user);
-  if (found == users.end()) return fail(Errc::kNotFound, fmt::format("There is no user called {}.", name));
-  return *found;
+  return parts.users.find(name);
 }
 
-/// Writes on the pool that may block, and tells the other nodes.
-Task<Result<json::value>> change(const AccountParts& parts, core::Principal user,
-                                 std::function<Result<void>()> write) {
-  auto written = co_await core::run_on(parts.blocking, std::move(write));
-  if (!written) co_return std::unexpected(std::move(written).error());
-  co_await parts.accounts.spread();
-  json::object answer = in_json(user);
+Result<core::Role> role_param(const json::object& params) {
+  KADENZA_TRY(const std::string name, text_param(params, "role"));
+  if (const auto role = core::parse_role(name)) return *role;
+  return fail(Errc::kInvalidArgument, "a role is listener, uploader or admin");
+}
+
+/// Adds the members that a change has not reached.
+Reply changed(const AccountParts& parts, json::object answer) {
   if (parts.unreached) {
     json::array behind = co_await parts.unreached();
     if (!behind.empty()) answer["unreached"] = std::move(behind);
@@ -49,41 +68,55 @@ Task<Result<json::value>> change(const AccountParts& parts, core::Principal user
   co_return answer;
 }
 
-Task<Result<json::value>> add(const AccountParts& parts, json::object params) {
+Reply list(const AccountParts& parts, json::object) {
+  co_return listed("users", parts.users.list());
+}
+
+Reply add(const AccountParts& parts, json::object params) {
   KADENZA_CO_TRY(const std::string name, text_param(params, "user"));
   KADENZA_CO_TRY(const std::string password, text_param(params, "password"));
-  KADENZA_CO_TRY(const std::string role_name, text_param(params, "role"));
-  const auto role = core::parse_role(role_name);
-  if (!role) co_return fail(Errc::kInvalidArgument, "a role is listener, uploader or admin");
-  std::function<Result<void>()> write = [&accounts = parts.accounts, name, password, role = *role] {
-    return accounts.create_user(name, password, role);
-  };
-  core::Principal user{name, *role};
-  co_return co_await change(parts, std::move(user), std::move(write));
+  KADENZA_CO_TRY(const core::Role role, role_param(params));
+  KADENZA_CO_TRY(const auto user, co_await parts.users.add(name, password, role));
+  co_return co_await changed(parts, in_json(user));
 }
 
-Task<Result<json::value>> set_password(const AccountParts& parts, json::object params) {
-  KADENZA_CO_TRY(const core::Principal user, user_param(parts, params));
-  KADENZA_CO_TRY(const std::string password, text_param(params, "password"));
-  std::function<Result<void>()> write = [&accounts = parts.accounts, name = user.user, password] {
-    return accounts.set_password(name, password);
-  };
-  co_return co_await change(parts, user, std::move(write));
+Reply update(const AccountParts& parts, json::object params, core::UserUpdate wanted) {
+  KADENZA_CO_TRY(const auto before, user_param(parts, params));
+  KADENZA_CO_TRY(const auto user, co_await parts.users.update(before.name, std::move(wanted)));
+  co_return co_await changed(parts, in_json(user));
 }
 
-Task<Result<json::value>> remove(const AccountParts& parts, json::object params) {
-  KADENZA_CO_TRY(const core::Principal user, user_param(parts, params));
-  std::function<Result<void>()> write = [&accounts = parts.accounts, name = user.user] {
-    return accounts.remove_user(name);
-  };
-  co_return co_await change(parts, user, std::move(write));
+Reply set_password(const AccountParts& parts, json::object params) {
+  core::UserUpdate wanted;
+  KADENZA_CO_TRY(wanted.password, text_param(params, "password"));
+  co_return co_await update(parts, std::move(params), std::move(wanted));
 }
 
-Task<Result<json::value>> link(const AccountParts& parts, json::object params) {
-  KADENZA_CO_TRY(const core::Principal user, user_param(parts, params));
+Reply set_role(const AccountParts& parts, json::object params) {
+  core::UserUpdate wanted;
+  KADENZA_CO_TRY(wanted.role, role_param(params));
+  co_return co_await update(parts, std::move(params), std::move(wanted));
+}
+
+template <bool disabled>
+Reply set_disabled(const AccountParts& parts, json::object params) {
+  return update(parts, std::move(params), {.disabled = disabled});
+}
+
+Reply remove_user(const AccountParts& parts, json::object params) {
+  KADENZA_CO_TRY(const auto user, user_param(parts, params));
+  KADENZA_CO_TRY_VOID(co_await parts.users.remove(user.name));
+  co_return co_await changed(parts, in_json(user));
+}
+
+Reply sign_in_link(const AccountParts& parts, json::object params) {
+  KADENZA_CO_TRY(const auto user, user_param(parts, params));
+  if (user.disabled) co_return fail(Errc::kConflict, "This account is disabled. Enable it first.");
   const std::vector<std::string> urls = parts.urls();
   if (urls.empty()) co_return fail(Errc::kUnavailable, "The node is still starting; try again in a moment.");
-  KADENZA_CO_TRY(const std::string code, co_await parts.accounts.one_time_code(user, core::Deadline::max()));
+  KADENZA_CO_TRY(const auto principal, parts.accounts.principal_of(user.name));
+  KADENZA_CO_TRY(const std::string code,
+                 co_await parts.accounts.one_time_code(principal, core::Deadline::max()));
   json::object answer = in_json(user);
   answer["server"] = urls.front();
   answer["code"] = code;
@@ -92,15 +125,94 @@ Task<Result<json::value>> link(const AccountParts& parts, json::object params) {
   co_return answer;
 }
 
+Reply list_sessions(const AccountParts& parts, json::object params) {
+  KADENZA_CO_TRY(const auto user, user_param(parts, params));
+  KADENZA_CO_TRY(const auto sessions, parts.users.sessions(user.name, ""));
+  co_return listed("sessions", sessions);
+}
+
+Reply end_sessions(const AccountParts& parts, json::object params) {
+  KADENZA_CO_TRY(const auto user, user_param(parts, params));
+  std::vector<std::string> ids;
+  if (params.contains("id")) {
+    KADENZA_CO_TRY(ids.emplace_back(), text_param(params, "id"));
+  } else {
+    KADENZA_CO_TRY(const auto sessions, parts.users.sessions(user.name, ""));
+    for (const auto& session : sessions) ids.push_back(session.id);
+  }
+  KADENZA_CO_TRY_VOID(co_await parts.users.end_sessions(user.name, ids));
+  json::object answer{{"user", user.name}, {"ended", ids.size()}};
+  co_return co_await changed(parts, std::move(answer));
+}
+
+Reply list_app_passwords(const AccountParts& parts, json::object params) {
+  KADENZA_CO_TRY(const auto user, user_param(parts, params));
+  KADENZA_CO_TRY(const auto passwords, parts.users.app_passwords(user.name));
+  co_return listed("app_passwords", passwords);
+}
+
+Reply add_app_password(const AccountParts& parts, json::object params) {
+  KADENZA_CO_TRY(const auto user, user_param(parts, params));
+  KADENZA_CO_TRY(const std::string label, text_param(params, "label"));
+  KADENZA_CO_TRY(const auto created, co_await parts.users.add_app_password(user.name, label));
+  json::object answer = in_json(created);
+  answer["user"] = user.name;
+  answer["password"] = created.password;
+  co_return co_await changed(parts, std::move(answer));
+}
+
+Reply remove_app_password(const AccountParts& parts, json::object params) {
+  KADENZA_CO_TRY(const auto user, user_param(parts, params));
+  KADENZA_CO_TRY(const std::string id, text_param(params, "id"));
+  KADENZA_CO_TRY_VOID(co_await parts.users.remove_app_password(user.name, id));
+  co_return co_await changed(parts, in_json(user));
+}
+
+Reply invite(const AccountParts& parts, json::object params) {
+  KADENZA_CO_TRY(const core::Role role, role_param(params));
+  KADENZA_CO_TRY(const std::string label, text_param(params, "label"));
+  const auto* seconds = params["expires_seconds"].if_int64();
+  if (seconds == nullptr) co_return fail(Errc::kInvalidArgument, "the number “expires_seconds” is missing");
+  auto inviting = parts.users.invite(role, label, "", std::chrono::seconds(*seconds));
+  KADENZA_CO_TRY(const auto invitation, co_await std::move(inviting));
+  json::object answer = in_json(invitation);
+  answer["code"] = invitation.code;
+  answer["url"] = invitation.url;
+  co_return answer;
+}
+
+Reply list_invitations(const AccountParts& parts, json::object) {
+  co_return listed("invitations", parts.users.invitations());
+}
+
+Reply revoke_invitation(const AccountParts& parts, json::object params) {
+  KADENZA_CO_TRY(const std::string id, text_param(params, "id"));
+  KADENZA_CO_TRY_VOID(co_await parts.users.revoke_invitation(id));
+  co_return json::object{{"id", id}};
+}
+
 }  // namespace
 
 void add_account_commands(ControlServer& control, AccountParts parts) {
-  control.add("account.list", [parts](json::object) -> Task<Result<json::value>> { co_return list(parts); });
-  control.add("account.add", [parts](json::object params) { return add(parts, std::move(params)); });
-  control.add("account.password",
-              [parts](json::object params) { return set_password(parts, std::move(params)); });
-  control.add("account.remove", [parts](json::object params) { return remove(parts, std::move(params)); });
-  control.add("account.link", [parts](json::object params) { return link(parts, std::move(params)); });
+  const auto offer = [&](const char* method, Reply (*handler)(const AccountParts&, json::object)) {
+    control.add(method, [parts, handler](json::object params) { return handler(parts, std::move(params)); });
+  };
+  offer("account.list", list);
+  offer("account.add", add);
+  offer("account.password", set_password);
+  offer("account.role", set_role);
+  offer("account.disable", set_disabled<true>);
+  offer("account.enable", set_disabled<false>);
+  offer("account.remove", remove_user);
+  offer("account.link", sign_in_link);
+  offer("account.session.list", list_sessions);
+  offer("account.session.end", end_sessions);
+  offer("account.app-password.list", list_app_passwords);
+  offer("account.app-password.add", add_app_password);
+  offer("account.app-password.remove", remove_app_password);
+  offer("account.invite", invite);
+  offer("account.invitation.list", list_invitations);
+  offer("account.invitation.revoke", revoke_invitation);
 }
 
 }  // namespace kadenza::distributed::control

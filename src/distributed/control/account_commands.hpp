@@ -5,24 +5,22 @@
 #include <string>
 #include <vector>
 
-#include <boost/asio/any_io_executor.hpp>
-
+#include "core/accounts.hpp"
+#include "core/users.hpp"
 #include "distributed/control/control_server.hpp"
-#include "services/accounts/password_accounts.hpp"
 
 namespace kadenza::distributed::control {
 
-/// What the commands below stand on; `accounts` outlives the server.
+/// What the commands below stand on; `accounts` and `users` outlive the server.
 struct AccountParts {
-  services::accounts::PasswordAccounts& accounts;
-  boost::asio::any_io_executor blocking;           ///< a pool that may block
+  core::Accounts& accounts;
+  core::Users& users;
   std::function<std::vector<std::string>()> urls;  ///< where listeners reach the node; none while it starts
   /// The members that lack a change, as `[{id, name}]`; null on a standalone node.
   std::function<core::Task<boost::json::array>()> unreached;
 };
 
-/// Adds what `kadenza account` asks for: account.list, .add, .password, .remove and .link
-/// (docs/control-socket.md).
+/// Adds what `kadenza account` asks for (docs/control-socket.md).
 void add_account_commands(ControlServer& control, AccountParts parts);
 
 }  // namespace kadenza::distributed::control

@@ -103,6 +103,7 @@ struct ControlServer::State : std::enable_shared_from_this<State> {
   Task<void> accept();
   Task<void> converse(stream_protocol::socket accepted);
   Task<Result<json::value>> answer(std::string_view line);
+  Task<Result<json::value>> call(std::string method, json::object params);
   Task<void> stop();
 
   asio::strand<asio::any_io_executor> strand;
@@ -180,6 +181,10 @@ Task<Result<json::value>> ControlServer::State::answer(std::string_view line) {
   std::string method;
   json::object params;
   KADENZA_CO_TRY(json::value request, to_request(line, method, params));
+  co_return co_await call(std::move(method), std::move(params));
+}
+
+Task<Result<json::value>> ControlServer::State::call(std::string method, json::object params) {
   const auto found = handlers.find(method);
   if (found == handlers.end()) {
     co_return fail(Errc::kNotFound, fmt::format("This node does not know the request “{}”: it runs alone "
@@ -210,6 +215,11 @@ ControlServer::~ControlServer() = default;
 
 void ControlServer::add(std::string method, Handler handler) {
   state_->handlers[std::move(method)] = std::move(handler);
+}
+
+Task<Result<json::value>> ControlServer::call(std::string method, json::object params) {
+  auto calling = [state = state_, &method, &params] { return state->call(method, params); };
+  co_return co_await core::await_on(state_->strand, std::move(calling));
 }
 
 Result<void> ControlServer::start(const std::filesystem::path& folder) {

@@ -37,6 +37,9 @@ class ControlServer {
   /// Before start(). An exception of a handler becomes kInternal.
   void add(std::string method, Handler handler);
 
+  /// Runs a method for a caller inside the node. After start(); thread-safe.
+  core::Task<core::Result<boost::json::value>> call(std::string method, boost::json::object params);
+
   /// Listens at `folder`/control.sock, however long that path is. Blocking. kConflict: another node runs with
   /// this folder; kInternal.
   core::Result<void> start(const std::filesystem::path& folder);

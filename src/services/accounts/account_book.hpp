@@ -10,6 +10,7 @@
 #include "core/error.hpp"
 #include "core/ids.hpp"
 #include "core/task.hpp"
+#include "core/users.hpp"
 #include "services/accounts/sessions.hpp"
 
 namespace kadenza::services::accounts {
@@ -18,34 +19,57 @@ struct StoredUser {
   std::string name;
   std::string password_hash;
   core::Role role = core::Role::kListener;
+  bool disabled = false;
+  std::string account_id = {};  ///< as in core::Principal
 
+  core::Principal principal() const { return {name, role, account_id}; }
   friend bool operator==(const StoredUser&, const StoredUser&) = default;
 };
 
-/// Where users and log-ins are written down: a file, or what many nodes share. Thread-safe. Questions are
-/// answered from memory; writes block, and are durable on this node when they return.
+/// Absent members stay as they are.
+struct UserChange {
+  std::optional<std::string> password_hash = {};
+  std::optional<core::Role> role = {};
+  std::optional<bool> disabled = {};
+};
+
+core::Error unknown_user(std::string_view name);
+/// For a login whose user was changed while the password was being checked.
+core::Error user_changed();
+
+/// Where users, log-ins and app passwords are written down: a file, or what many nodes share. Thread-safe.
+/// Questions are answered from memory; writes block, and are durable on this node when they return.
 class AccountBook {
  public:
   virtual ~AccountBook() = default;
 
   virtual std::vector<StoredUser> users() const = 0;
   virtual std::optional<StoredUser> user(std::string_view name) const = 0;
-  /// None for an unknown or expired token.
-  virtual std::optional<Sessions::Check> check(const core::Digest& token, core::WallTime now) const = 0;
-
   /// kConflict when the name is taken, or was taken by somebody who was removed.
   virtual core::Result<void> add_user(StoredUser user) = 0;
-  /// This ends the user's sessions. kNotFound.
-  virtual core::Result<void> set_password(std::string_view name, std::string hash) = 0;
-  /// And so does this. kNotFound.
+  /// A new password, or disabling, ends the user's sessions. kNotFound.
+  virtual core::Result<void> update_user(std::string_view name, const UserChange& change) = 0;
+  /// With the user's sessions and app passwords. kNotFound.
   virtual core::Result<void> remove_user(std::string_view name) = 0;
 
-  /// kNotFound when there is no such user (any more).
-  virtual core::Result<void> add_session(StoredSession session) = 0;
-  /// False when there is no such session.
-  virtual core::Result<bool> remove_session(const core::Digest& token) = 0;
+  /// None for an unknown or expired token. `hash` is its SHA-256.
+  virtual std::optional<Sessions::Check> check(std::string_view token, const core::Digest& hash,
+                                               core::WallTime now) const = 0;
+  virtual std::vector<StoredSession> sessions(std::string_view user, core::WallTime now) const = 0;
+  /// Returns the token. user_changed() unless the user is enabled and still has that password; kNoSpace as
+  /// for Sessions::add().
+  virtual core::Result<std::string> add_session(const StoredUser& user, std::string client,
+                                                core::WallTime now) = 0;
+  virtual core::Result<void> remove_sessions(const std::vector<core::Digest>& tokens) = 0;
   /// Writes down that the session was used; check() said that this is worth it.
   virtual core::Result<void> renew_session(const core::Digest& token) = 0;
+
+  /// With their secrets. One that this node cannot unseal has an empty secret.
+  virtual std::vector<core::AppPassword> app_passwords(std::string_view user) const = 0;
+  virtual std::optional<std::string> app_password_owner(std::string_view id) const = 0;
+  /// kNotFound for an unknown user, kNoSpace.
+  virtual core::Result<void> add_app_password(std::string_view user, core::AppPassword password) = 0;
+  virtual core::Result<void> remove_app_password(std::string_view user, std::string_view id) = 0;
 
   /// Waits until whoever else can be reached knows what was written here; not for long.
   virtual core::Task<void> spread() = 0;

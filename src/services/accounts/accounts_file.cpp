@@ -17,7 +17,7 @@ namespace {
 namespace json = boost::json;
 
 constexpr int kVersion = 1;
-constexpr std::size_t kFileBytesMax = 8u << 20;
+constexpr std::size_t kFileBytesMax = 64u << 20;
 
 core::Role role_of(const json::value& value) {
   const auto number = value.to_number<int>();
@@ -31,9 +31,20 @@ std::string text_of(const json::value& value) {
   return std::string(value.as_string());
 }
 
+/// For members that older files lack.
+json::value member_or(const json::object& object, std::string_view key, json::value otherwise) {
+  const auto* found = object.if_contains(key);
+  return found != nullptr ? *found : std::move(otherwise);
+}
+
+core::WallTime time_of(const json::value& value) {
+  return core::WallTime(std::chrono::milliseconds(value.to_number<std::int64_t>()));
+}
+
 StoredUser user_of(const json::value& value) {
   const json::object& object = value.as_object();
-  return {text_of(object.at("name")), text_of(object.at("password_hash")), role_of(object.at("role"))};
+  return {text_of(object.at("name")), text_of(object.at("password_hash")), role_of(object.at("role")),
+          member_or(object, "disabled", false).as_bool(), text_of(member_or(object, "account_id", ""))};
 }
 
 /// None of an unknown user: whoever is created while the file is written may have only a session in it.
@@ -44,8 +55,8 @@ std::optional<StoredSession> session_of(const json::value& value, const std::vec
   const std::string name = text_of(object.at("user"));
   const auto user = std::ranges::find(users, name, &StoredUser::name);
   if (user == users.end()) return std::nullopt;
-  const std::chrono::milliseconds expires(object.at("expires_ms").to_number<std::int64_t>());
-  return StoredSession{*token, {name, user->role}, core::WallTime(expires)};
+  return StoredSession{*token, user->principal(), time_of(object.at("expires_ms")),
+                       time_of(member_or(object, "created_ms", 0)), text_of(member_or(object, "client", ""))};
 }
 
 AccountsData data_of(const json::value& value) {
@@ -56,6 +67,14 @@ AccountsData data_of(const json::value& value) {
   for (const json::value& session : object.at("sessions").as_array()) {
     if (auto known = session_of(session, data.users)) data.sessions.push_back(std::move(*known));
   }
+  const json::value app_passwords = member_or(object, "app_passwords", json::array());
+  for (const json::value& one : app_passwords.as_array()) {
+    data.app_passwords[text_of(one.at("user"))].push_back({text_of(one.at("id")), text_of(one.at("label")),
+                                                           time_of(one.at("created_ms")),
+                                                           text_of(one.at("password"))});
+  }
+  const json::value removed = member_or(object, "removed", json::array());
+  for (const json::value& name : removed.as_array()) data.removed.insert(text_of(name));
   return data;
 }
 
@@ -75,17 +94,35 @@ core::Result<AccountsData> parse_accounts(std::string_view text) {
 std::string serialise_accounts(const AccountsData& data) {
   json::array users;
   for (const StoredUser& user : data.users) {
-    users.push_back(json::object{
-        {"name", user.name}, {"password_hash", user.password_hash}, {"role", static_cast<int>(user.role)}});
+    users.push_back(json::object{{"name", user.name},
+                                 {"password_hash", user.password_hash},
+                                 {"role", static_cast<int>(user.role)},
+                                 {"disabled", user.disabled},
+                                 {"account_id", user.account_id}});
   }
   json::array sessions;
   for (const StoredSession& session : data.sessions) {
     sessions.push_back(json::object{{"token_sha256", session.token.text()},
                                     {"user", session.principal.user},
-                                    {"expires_ms", session.expires.time_since_epoch().count()}});
+                                    {"expires_ms", session.expires.time_since_epoch().count()},
+                                    {"created_ms", session.created.time_since_epoch().count()},
+                                    {"client", session.client}});
   }
-  return json::serialize(
-      json::object{{"version", kVersion}, {"users", std::move(users)}, {"sessions", std::move(sessions)}});
+  json::array app_passwords;
+  for (const auto& [user, passwords] : data.app_passwords) {
+    for (const core::AppPassword& one : passwords) {
+      app_passwords.push_back(json::object{{"user", user},
+                                           {"id", one.id},
+                                           {"label", one.label},
+                                           {"created_ms", one.created.time_since_epoch().count()},
+                                           {"password", one.password}});
+    }
+  }
+  return json::serialize(json::object{{"version", kVersion},
+                                      {"users", std::move(users)},
+                                      {"sessions", std::move(sessions)},
+                                      {"app_passwords", std::move(app_passwords)},
+                                      {"removed", json::value_from(data.removed)}});
 }
 
 core::Result<std::optional<AccountsData>> load_accounts(const std::filesystem::path& file) {

@@ -2,7 +2,10 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,6 +20,8 @@ namespace kadenza::services::accounts {
 struct AccountsData {
   std::vector<StoredUser> users;
   std::vector<StoredSession> sessions;
+  std::map<std::string, std::vector<core::AppPassword>, std::less<>> app_passwords = {};  ///< by user
+  std::set<std::string, std::less<>> removed = {};  ///< names that a removed user had
 };
 
 /// The file's JSON, version 1. kCorrupted says what is wrong with it.

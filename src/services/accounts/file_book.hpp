@@ -2,15 +2,18 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <shared_mutex>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/clock.hpp"
 #include "services/accounts/account_book.hpp"
+#include "services/accounts/accounts_file.hpp"
 #include "services/accounts/sessions.hpp"
 
 namespace kadenza::services::accounts {
@@ -27,14 +30,23 @@ class FileBook final : public AccountBook {
 
   std::vector<StoredUser> users() const override;
   std::optional<StoredUser> user(std::string_view name) const override;
-  std::optional<Sessions::Check> check(const core::Digest& token, core::WallTime now) const override;
-
   core::Result<void> add_user(StoredUser user) override;
-  core::Result<void> set_password(std::string_view name, std::string hash) override;
+  core::Result<void> update_user(std::string_view name, const UserChange& wanted) override;
   core::Result<void> remove_user(std::string_view name) override;
-  core::Result<void> add_session(StoredSession session) override;
-  core::Result<bool> remove_session(const core::Digest& token) override;
+
+  std::optional<Sessions::Check> check(std::string_view token, const core::Digest& hash,
+                                       core::WallTime now) const override;
+  std::vector<StoredSession> sessions(std::string_view user, core::WallTime now) const override;
+  core::Result<std::string> add_session(const StoredUser& checked, std::string client,
+                                        core::WallTime now) override;
+  core::Result<void> remove_sessions(const std::vector<core::Digest>& tokens) override;
   core::Result<void> renew_session(const core::Digest& token) override;
+
+  std::vector<core::AppPassword> app_passwords(std::string_view user) const override;
+  std::optional<std::string> app_password_owner(std::string_view id) const override;
+  core::Result<void> add_app_password(std::string_view user, core::AppPassword password) override;
+  core::Result<void> remove_app_password(std::string_view user, std::string_view id) override;
+
   core::Task<void> spread() override;
 
   core::Result<void> save();
@@ -42,12 +54,15 @@ class FileBook final : public AccountBook {
  private:
   FileBook(std::filesystem::path file, const core::Clock& clock) : file_(std::move(file)), clock_(clock) {}
 
+  /// Edits a copy, which takes effect once it is saved.
+  core::Result<void> change(const std::function<core::Result<void>(AccountsData&)>& edit);
+
   const std::filesystem::path file_;
   const core::Clock& clock_;
   Sessions sessions_;
 
-  mutable std::mutex mutex_;  ///< guards users_; never held while writing
-  std::vector<StoredUser> users_;
+  mutable std::shared_mutex mutex_;  ///< guards data_; never held while writing
+  AccountsData data_;                ///< without the sessions
 
   std::mutex file_mutex_;  ///< one writer; taken before `mutex_`
 };

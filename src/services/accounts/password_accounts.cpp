@@ -15,15 +15,15 @@
 #include "core/quota.hpp"
 #include "core/sha256.hpp"
 #include "services/accounts/backoff.hpp"
+#include "services/accounts/names.hpp"
 #include "services/accounts/sessions.hpp"
 
 namespace kadenza::services::accounts {
 namespace {
 
-constexpr std::size_t kTokenBytes = 32;
+constexpr std::size_t kLocalTokenBytes = 32;
 constexpr std::size_t kCodeBytes = 20;
 constexpr std::size_t kGeneratedPasswordBytes = 10;
-constexpr std::size_t kNameBytesMax = 64;
 constexpr std::size_t kTokenTextMax = 128;
 constexpr std::size_t kCodesPerUserMax = 8;
 constexpr std::size_t kWaitingLogInsMax = 20;
@@ -33,14 +33,13 @@ core::Error wrong_credentials() {
   return {core::Errc::kUnauthenticated, "The name or the password is wrong."};
 }
 
-core::Result<void> check_name(std::string_view name) {
-  const bool plain = std::ranges::all_of(name, [](unsigned char c) { return c > 0x20 && c != 0x7f; });
-  if (name.empty() || name.size() > kNameBytesMax || !plain) {
-    return core::fail(
-        core::Errc::kInvalidArgument,
-        fmt::format("A user's name must have 1 to {} bytes and no white space.", kNameBytesMax));
-  }
-  return {};
+/// kConflict when `name` is the only enabled administrator.
+core::Result<void> check_other_administrator(const AccountBook& book, std::string_view name) {
+  auto users = book.users();
+  std::erase_if(users,
+                [](const StoredUser& user) { return user.role != core::Role::kAdmin || user.disabled; });
+  if (users.size() != 1 || users.front().name != name) return {};
+  return core::fail(core::Errc::kConflict, "There must be another administrator before this one can go.");
 }
 
 struct OneTimeCode {
@@ -51,19 +50,26 @@ struct OneTimeCode {
 
 }  // namespace
 
+core::Error account_disabled() {
+  return {core::Errc::kForbidden, "This account is disabled. Ask an administrator to enable it."};
+}
+
 struct PasswordAccounts::State : std::enable_shared_from_this<State> {
   State(std::shared_ptr<AccountBook> kept_in, Config given)
       : book(std::move(kept_in)),
         config(std::move(given)),
         hashing(boost::asio::make_strand(config.blocking)),
-        local_token(random_secret(kTokenBytes)),
+        local_token(random_secret(kLocalTokenBytes)),
         local_token_hash(core::sha256(local_token)) {}
 
   void renew_later(const core::Digest& token);
-  core::Result<core::Session> open_session(core::Principal principal);
-  core::Result<core::Session> log_in(const std::string& user, std::string_view password,
-                                     const std::string& source);
+  core::Result<StoredUser> verify(const std::string& name, const std::optional<std::string>& password,
+                                  const std::string& source);
   std::string any_hash() const;
+  void drop_codes(std::string_view user) {
+    const std::lock_guard lock(mutex);
+    std::erase_if(codes, [&](const OneTimeCode& code) { return code.principal.user == user; });
+  }
 
   const std::shared_ptr<AccountBook> book;
   const Config config;
@@ -88,16 +94,9 @@ std::string PasswordAccounts::State::any_hash() const {
   return users.empty() ? std::string() : users.front().password_hash;
 }
 
-core::Result<core::Session> PasswordAccounts::State::open_session(core::Principal principal) {
-  core::Session session{random_secret(kTokenBytes), std::move(principal), {}};
-  session.expires = config.clock->wall_now() + Sessions::kLifetime;
-  KADENZA_TRY_VOID(book->add_session({core::sha256(session.token), session.principal, session.expires}));
-  return session;
-}
-
-core::Result<core::Session> PasswordAccounts::State::log_in(const std::string& name,
-                                                            std::string_view password,
-                                                            const std::string& source) {
+core::Result<StoredUser> PasswordAccounts::State::verify(const std::string& name,
+                                                         const std::optional<std::string>& password,
+                                                         const std::string& source) {
   {
     const std::lock_guard lock(mutex);
     const core::Duration wait = backoff.wait(name, source, config.clock->now());
@@ -109,7 +108,7 @@ core::Result<core::Session> PasswordAccounts::State::log_in(const std::string& n
   }
   const std::optional<StoredUser> user = book->user(name);
   // An unknown name takes as long as a known one: its password is compared with somebody's all the same.
-  const bool right = password_matches(password, user ? user->password_hash : any_hash());
+  const bool right = password && password_matches(*password, user ? user->password_hash : any_hash());
   {
     const std::lock_guard lock(mutex);
     if (!user || !right) {
@@ -118,7 +117,8 @@ core::Result<core::Session> PasswordAccounts::State::log_in(const std::string& n
     }
     backoff.succeeded(name, source);
   }
-  return open_session({user->name, user->role});
+  if (user->disabled) return std::unexpected(account_disabled());
+  return *user;
 }
 
 PasswordAccounts::PasswordAccounts(std::shared_ptr<AccountBook> book, Config config)
@@ -134,10 +134,12 @@ std::string PasswordAccounts::local_token() const {
   return state_->local_token;
 }
 
-std::vector<core::Principal> PasswordAccounts::users() const {
-  std::vector<core::Principal> found;
-  for (StoredUser& user : state_->book->users()) found.push_back({std::move(user.name), user.role});
-  return found;
+AccountBook& PasswordAccounts::book() const {
+  return *state_->book;
+}
+
+const PasswordAccounts::Config& PasswordAccounts::config() const {
+  return state_->config;
 }
 
 core::Result<void> PasswordAccounts::create_user(std::string_view name, std::string_view password,
@@ -148,53 +150,85 @@ core::Result<void> PasswordAccounts::create_user(std::string_view name, std::str
 }
 
 core::Result<void> PasswordAccounts::set_password(std::string_view name, std::string_view password) {
-  KADENZA_TRY(std::string hash, hash_password(password, state_->config.cost));
-  KADENZA_TRY_VOID(state_->book->set_password(name, std::move(hash)));
+  return update_user(name, {.password = std::string(password)});
+}
+
+core::Result<void> PasswordAccounts::update_user(std::string_view name, const core::UserUpdate& update) {
+  if (update.disabled.value_or(false) || update.role.value_or(core::Role::kAdmin) != core::Role::kAdmin) {
+    KADENZA_TRY_VOID(check_other_administrator(*state_->book, name));
+  }
+  UserChange change{.role = update.role, .disabled = update.disabled};
+  if (update.password) {
+    KADENZA_TRY(change.password_hash, hash_password(*update.password, state_->config.cost));
+  }
+  KADENZA_TRY_VOID(state_->book->update_user(name, change));
+  if (update.password || update.disabled.value_or(false)) state_->drop_codes(name);
   const std::lock_guard lock(state_->mutex);
-  state_->backoff.forget(std::string(name));
+  if (update.password) state_->backoff.forget(std::string(name));
   return {};
 }
 
 core::Result<void> PasswordAccounts::remove_user(std::string_view name) {
-  const auto other_administrator = [&](const StoredUser& user) {
-    return user.role == core::Role::kAdmin && user.name != name;
-  };
-  if (!std::ranges::any_of(state_->book->users(), other_administrator)) {
-    return core::fail(core::Errc::kConflict, "There must be another administrator before this one can go.");
-  }
+  KADENZA_TRY_VOID(check_other_administrator(*state_->book, name));
+  state_->drop_codes(name);
   return state_->book->remove_user(name);
 }
 
 core::Result<core::Principal> PasswordAccounts::principal_of(std::string_view name) const {
   const auto user = state_->book->user(name);
-  if (!user) return core::fail(core::Errc::kNotFound, fmt::format("There is no user called {}.", name));
-  return core::Principal{user->name, user->role};
+  if (!user || user->disabled) return std::unexpected(unknown_user(name));
+  return user->principal();
 }
 
 core::Task<void> PasswordAccounts::spread() {
   return state_->book->spread();
 }
 
-core::Task<core::Result<core::Session>> PasswordAccounts::log_in(std::string user, std::string password,
-                                                                 std::string source, core::Deadline,
-                                                                 std::string) {
+core::Task<core::Result<StoredUser>> PasswordAccounts::verify(std::string name,
+                                                              std::optional<std::string> password,
+                                                              std::string source) {
   std::shared_ptr<State> state = state_;
-  if (user.size() > kNameBytesMax || password.size() > kPasswordBytesMax) {
+  if (name.size() > kNameBytesMax || (password && password->size() > kPasswordBytesMax)) {
     co_return core::fail(core::Errc::kInvalidArgument, "The name or the password is too long.");
   }
+  if (!password) co_return state->verify(name, password, source);
   const auto place = state->waiting_log_ins.take(source);
   if (!place) {
     co_return core::fail(core::Errc::kTooManyRequests,
                          "Too many people are logging in at this moment. Try again in a few seconds.");
   }
-  auto work = [state, place, user, password, source] { return state->log_in(user, password, source); };
-  auto session = co_await core::run_on(state->hashing, std::move(work));
-  if (session) co_await state->book->spread();
-  co_return session;
+  auto work = [state, place, name, password, source] { return state->verify(name, password, source); };
+  co_return co_await core::run_on(state->hashing, std::move(work));
+}
+
+core::Task<core::Result<core::Session>> PasswordAccounts::open_session_of(StoredUser user,
+                                                                          std::string client) {
+  std::shared_ptr<State> state = state_;
+  const core::WallTime now = state->config.clock->wall_now();
+  auto work = [state, user, label = client_label(client), now] {
+    return state->book->add_session(user, label, now);
+  };
+  KADENZA_CO_TRY(std::string token, co_await core::run_on(state->config.blocking, std::move(work)));
+  co_await state->book->spread();
+  co_return core::Session{std::move(token), user.principal(), now + Sessions::kLifetime};
+}
+
+core::Task<core::Result<core::Session>> PasswordAccounts::open_session(std::string name, std::string client) {
+  auto user = state_->book->user(name);
+  if (!user) co_return std::unexpected(unknown_user(name));
+  if (user->disabled) co_return std::unexpected(account_disabled());
+  co_return co_await open_session_of(std::move(*user), std::move(client));
+}
+
+core::Task<core::Result<core::Session>> PasswordAccounts::log_in(std::string user, std::string password,
+                                                                 std::string source, core::Deadline,
+                                                                 std::string client) {
+  KADENZA_CO_TRY(StoredUser known, co_await verify(std::move(user), std::move(password), std::move(source)));
+  co_return co_await open_session_of(std::move(known), std::move(client));
 }
 
 core::Task<core::Result<core::Session>> PasswordAccounts::redeem(std::string code, core::Deadline,
-                                                                 std::string) {
+                                                                 std::string client) {
   std::shared_ptr<State> state = state_;
   std::optional<core::Principal> principal;
   if (code.size() <= kTokenTextMax) {
@@ -210,10 +244,7 @@ core::Task<core::Result<core::Session>> PasswordAccounts::redeem(std::string cod
     co_return core::fail(core::Errc::kUnauthenticated,
                          "This sign-in code is wrong, was used already, or is older than 5 minutes.");
   }
-  auto work = [state, who = *principal] { return state->open_session(who); };
-  auto session = co_await core::run_on(state->config.blocking, std::move(work));
-  if (session) co_await state->book->spread();
-  co_return session;
+  co_return co_await open_session(principal->user, std::move(client));
 }
 
 core::Task<core::Result<std::string>> PasswordAccounts::one_time_code(core::Principal principal,
@@ -233,13 +264,11 @@ core::Task<core::Result<std::string>> PasswordAccounts::one_time_code(core::Prin
 
 core::Task<core::Result<void>> PasswordAccounts::log_out(std::string token, core::Deadline) {
   std::shared_ptr<State> state = state_;
-  core::Result<bool> removed = false;
-  if (token.size() <= kTokenTextMax) {
-    auto work = [state, hash = core::sha256(token)] { return state->book->remove_session(hash); };
-    removed = co_await core::run_on(state->config.blocking, std::move(work));
-  }
-  if (!removed) co_return std::unexpected(std::move(removed).error());
-  if (!*removed) co_return core::fail(core::Errc::kUnauthenticated, "This log-in is not valid (any more).");
+  const core::Digest hash = core::sha256(token);
+  if (!state->book->check(token, hash, state->config.clock->wall_now()))
+    co_return core::fail(core::Errc::kUnauthenticated, "This log-in is not valid (any more).");
+  auto work = [state, hash] { return state->book->remove_sessions({hash}); };
+  KADENZA_CO_TRY_VOID(co_await core::run_on(state->config.blocking, std::move(work)));
   co_await state->book->spread();
   co_return core::Result<void>();
 }
@@ -249,8 +278,11 @@ core::Result<core::Principal> PasswordAccounts::authenticate(std::string_view to
     return core::fail(core::Errc::kUnauthenticated, "A log-in is needed.");
   }
   const core::Digest hash = core::sha256(token);
-  if (hash == state_->local_token_hash) return core::Principal{std::string(kFirstUser), core::Role::kAdmin};
-  auto session = state_->book->check(hash, state_->config.clock->wall_now());
+  if (hash == state_->local_token_hash) {
+    const auto first = state_->book->user(kFirstUser);
+    return core::Principal{std::string(kFirstUser), core::Role::kAdmin, first ? first->account_id : ""};
+  }
+  auto session = state_->book->check(token, hash, state_->config.clock->wall_now());
   if (!session) {
     return core::fail(core::Errc::kUnauthenticated, "This log-in is not valid (any more). Log in again.");
   }

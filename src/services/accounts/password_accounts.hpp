@@ -18,11 +18,13 @@ namespace kadenza::services::accounts {
 /// The user that the first start creates, and whom the local token stands for.
 inline constexpr std::string_view kFirstUser = "admin";
 
+core::Error account_disabled();
+
 /// Log-ins by name and password, over a book of users and sessions.
 ///
 /// Thread-safe. Passwords are hashed on `blocking`, one at a time (so guessing them costs a stranger's time,
-/// not the node's memory); authenticate() reads memory only and takes about a microsecond. Tokens are 256
-/// random bits, kept as their SHA-256; they expire 90 days after their last use. One-time codes, and how long
+/// not the node's memory); authenticate() reads memory only and takes about a microsecond. Tokens are
+/// random, kept as their SHA-256; they expire 90 days after their last use. One-time codes, and how long
 /// a name must wait after failures, are this node's own.
 class PasswordAccounts : public core::Accounts {
  public:
@@ -42,16 +44,25 @@ class PasswordAccounts : public core::Accounts {
   /// never stored by this object.
   std::string local_token() const;
 
-  std::vector<core::Principal> users() const;
   /// Blocking, for the operator's commands. kConflict when the name is taken, kInvalidArgument for a name or
   /// password that cannot be accepted.
   core::Result<void> create_user(std::string_view name, std::string_view password, core::Role role);
   /// Blocking. Ends the user's sessions, and the wait after wrong passwords. kNotFound for an unknown name.
   core::Result<void> set_password(std::string_view name, std::string_view password);
+  /// Blocking. kNotFound; kConflict when no enabled administrator would be left.
+  core::Result<void> update_user(std::string_view name, const core::UserUpdate& update);
   /// Blocking. Ends the user's sessions. kNotFound for an unknown name, kConflict for the last administrator.
   core::Result<void> remove_user(std::string_view name);
   /// Waits until the nodes that can be reached know what the calls above have written; not for long.
   core::Task<void> spread();
+
+  AccountBook& book() const;
+  const Config& config() const;
+  /// Checks a password under the rate limits, with the errors of log_in(). Without one, it counts a failure.
+  core::Task<core::Result<StoredUser>> verify(std::string name, std::optional<std::string> password,
+                                              std::string source);
+  /// For a user whom the caller has authenticated.
+  core::Task<core::Result<core::Session>> open_session(std::string name, std::string client);
 
   core::Task<core::Result<core::Session>> log_in(std::string user, std::string password, std::string source,
                                                  core::Deadline deadline, std::string client = {}) override;
@@ -65,6 +76,8 @@ class PasswordAccounts : public core::Accounts {
 
  private:
   struct State;
+
+  core::Task<core::Result<core::Session>> open_session_of(StoredUser user, std::string client);
 
   std::shared_ptr<State> state_;  ///< shared with what waits on the pool
 };

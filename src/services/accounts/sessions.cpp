@@ -5,26 +5,37 @@
 #include <mutex>
 #include <utility>
 
+#include <fmt/format.h>
+
 namespace kadenza::services::accounts {
 
-void Sessions::add(StoredSession session) {
-  const std::unique_lock lock(mutex_);
-  make_room_for(session.principal.user);
-  Entry& entry = entries_[session.token];
-  entry.principal = std::move(session.principal);
-  entry.expires = session.expires;
-  entry.saved = session.expires;
+core::Error Sessions::full() {
+  return {core::Errc::kNoSpace,
+          fmt::format("The limit of {} sessions is reached. Ask an administrator to end unused ones.", kMax)};
 }
 
-void Sessions::make_room_for(std::string_view user) {
+core::Result<void> Sessions::add(StoredSession session) {
+  const std::unique_lock lock(mutex_);
+  if (!make_room_for(session.principal.user)) return std::unexpected(full());
+  Entry& entry = entries_[session.token];
+  entry.principal = std::move(session.principal);
+  entry.created = session.created;
+  entry.client = std::move(session.client);
+  entry.expires = session.expires;
+  entry.saved = session.expires;
+  return {};
+}
+
+bool Sessions::make_room_for(std::string_view user) {
   const auto is_theirs = [user](const auto& entry) { return entry.second.principal.user == user; };
-  const bool theirs_only = std::cmp_greater_equal(std::ranges::count_if(entries_, is_theirs), kPerUserMax);
-  if (!theirs_only && entries_.size() < kMax) return;
+  const auto theirs = static_cast<std::size_t>(std::ranges::count_if(entries_, is_theirs));
+  if (theirs < kPerUserMax && entries_.size() < kMax) return true;
+  if (theirs == 0) return false;
   const auto end_of = [&](const auto& entry) {
-    return theirs_only && !is_theirs(entry) ? core::WallTime::max()
-                                            : entry.second.expires.load(std::memory_order_relaxed);
+    return is_theirs(entry) ? entry.second.expires.load(std::memory_order_relaxed) : core::WallTime::max();
   };
   entries_.erase(std::ranges::min_element(entries_, {}, end_of));
+  return true;
 }
 
 std::optional<Sessions::Check> Sessions::check(const core::Digest& token, core::WallTime now) const {
@@ -49,9 +60,9 @@ bool Sessions::remove(const core::Digest& token) {
   return entries_.erase(token) > 0;
 }
 
-void Sessions::remove_user(std::string_view user) {
+void Sessions::remove_expired(core::WallTime now) {
   const std::unique_lock lock(mutex_);
-  std::erase_if(entries_, [&](const auto& entry) { return entry.second.principal.user == user; });
+  std::erase_if(entries_, [&](const auto& entry) { return entry.second.expires.load() <= now; });
 }
 
 std::vector<StoredSession> Sessions::all(core::WallTime now) const {
@@ -60,7 +71,7 @@ std::vector<StoredSession> Sessions::all(core::WallTime now) const {
   sessions.reserve(entries_.size());
   for (const auto& [token, entry] : entries_) {
     const core::WallTime expires = entry.expires.load(std::memory_order_relaxed);
-    if (expires > now) sessions.push_back({token, entry.principal, expires});
+    if (expires > now) sessions.push_back({token, entry.principal, expires, entry.created, entry.client});
   }
   return sessions;
 }

@@ -20,10 +20,13 @@ struct StoredSession {
   core::Digest token;
   core::Principal principal;
   core::WallTime expires{};
+  core::WallTime created{};
+  std::string client = {};
 
   friend bool operator==(const StoredSession& a, const StoredSession& b) {
     return a.token == b.token && a.principal.user == b.principal.user &&
-           a.principal.role == b.principal.role && a.expires == b.expires;
+           a.principal.role == b.principal.role && a.expires == b.expires && a.created == b.created &&
+           a.client == b.client;
   }
 };
 
@@ -34,29 +37,35 @@ class Sessions {
   static constexpr std::chrono::days kWorthSaving{1};
   /// The one that expires first makes room: of the same user, so that nobody can log others out.
   static constexpr std::size_t kPerUserMax = 64;
-  static constexpr std::size_t kMax = 4096;  ///< of all users; likewise
+  static constexpr std::size_t kMax = 8192;  ///< of all users; likewise
 
   struct Check {
     core::Principal principal;
     bool worth_saving = false;  ///< its expiry moved far enough beyond what add() or all() last told
   };
 
-  void add(StoredSession session);
+  /// The error for a user who has no session to give up when there are kMax.
+  static core::Error full();
+
+  /// Never ends another user's session; fails with full() instead.
+  core::Result<void> add(StoredSession session);
   /// None for an unknown or expired token; otherwise its expiry moves to kLifetime from now.
   std::optional<Check> check(const core::Digest& token, core::WallTime now) const;
   /// False when there is no such session.
   bool remove(const core::Digest& token);
-  void remove_user(std::string_view user);
+  void remove_expired(core::WallTime now);
   /// Those that are valid now, for the file.
   std::vector<StoredSession> all(core::WallTime now) const;
 
  private:
   struct Entry {
     core::Principal principal;
+    core::WallTime created;
+    std::string client;
     std::atomic<core::WallTime> expires;
     std::atomic<core::WallTime> saved;
   };
-  void make_room_for(std::string_view user);
+  bool make_room_for(std::string_view user);
 
   mutable std::shared_mutex mutex_;  ///< guards the map; the entries' times are moved under the shared lock
   mutable std::unordered_map<core::Digest, Entry> entries_;

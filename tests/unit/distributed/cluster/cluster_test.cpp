@@ -468,7 +468,7 @@ TEST(Settings, WhatDoesNotFitTogetherIsRefusedWithItsNumbers) {
     EXPECT_FALSE(Settings::bits_for(count)) << count;
 }
 
-TEST(ClusterState, ManySessionsMakeRoomAndStayWithinTheLimit) {
+TEST(ClusterState, NoSessionIsDroppedForAnotherUsers) {
   ClusterState state;
   state.cluster = kCluster;
   const core::WallTime now{std::chrono::days(20000)};
@@ -476,15 +476,15 @@ TEST(ClusterState, ManySessionsMakeRoomAndStayWithinTheLimit) {
   const crdt::Stamp stamp = clock.tick(now);
   state.users.put("ana", std::string(100, 'h'), stamp);
   for (std::size_t i = 0; i < Sessions::kMax + 100; ++i) {
-    const SessionRecord record{"user " + std::to_string(i % 100), now + std::chrono::minutes(i), stamp};
+    const SessionRecord record{"user " + std::to_string(i % 1000), now + std::chrono::minutes(i), stamp};
     state.sessions.put(key_of(core::sha256(std::to_string(i))), record.encode(), clock.tick(now));
   }
   for (std::size_t i = 0; i < kEndedSessionsMax + 100; ++i) {
     state.sessions.remove(key_of(core::sha256("ended " + std::to_string(i))), clock.tick(now));
   }
   state.prune(now);
-  EXPECT_EQ(state.sessions.entries().size(), Sessions::kMax);
-  EXPECT_FALSE(state.sessions.find(key_of(core::sha256("0"))));
+  EXPECT_EQ(state.sessions.entries().size(), Sessions::kMax + 100);
+  EXPECT_TRUE(state.sessions.find(key_of(core::sha256("0"))));
   EXPECT_EQ(state.sessions.removals().size(), kEndedSessionsMax);
   EXPECT_LT(state.encode().size(), kDocumentBytesMax / 2);
 

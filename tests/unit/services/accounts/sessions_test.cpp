@@ -56,14 +56,17 @@ TEST(Sessions, TheFileGetsOnlyValidOnes) {
   EXPECT_EQ(all.front(), session("new", kLoggedInAt + 1h));
 }
 
-TEST(Sessions, TheirNumberIsBounded) {
+TEST(Sessions, AtTheLimitOnlyTheUsersOwnSessionMakesRoom) {
   Sessions sessions;
   sessions.add(session("first to expire", kLoggedInAt + 1s));
-  for (std::size_t i = 0; i < Sessions::kMax; ++i) {
-    sessions.add(session(std::to_string(i), kLoggedInAt + 1h, "user " + std::to_string(i % 100)));
+  for (std::size_t i = 0; i + 1 < Sessions::kMax; ++i) {
+    sessions.add(session(std::to_string(i), kLoggedInAt + 1h, "user " + std::to_string(i % 1000)));
   }
   EXPECT_EQ(sessions.all(kLoggedInAt).size(), Sessions::kMax);
-  EXPECT_FALSE(sessions.check(core::sha256("first to expire"), kLoggedInAt));
+  EXPECT_EQ(sessions.add(session("refused", kLoggedInAt + 1h, "newcomer")).error(), Sessions::full());
+  EXPECT_TRUE(sessions.add(session("another", kLoggedInAt + 2h, "user 7")));
+  EXPECT_EQ(sessions.all(kLoggedInAt).size(), Sessions::kMax);
+  EXPECT_TRUE(sessions.check(core::sha256("first to expire"), kLoggedInAt));
   EXPECT_TRUE(sessions.check(core::sha256("0"), kLoggedInAt));
 }
 

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/accounts/account_book.hpp"
+
+#include <fmt/format.h>
+
+namespace kadenza::services::accounts {
+
+core::Error unknown_user(std::string_view name) {
+  return {core::Errc::kNotFound, fmt::format("There is no user called {}.", name)};
+}
+
+core::Error user_changed() {
+  return {core::Errc::kUnauthenticated, "This account was changed a moment ago. Log in again."};
+}
+
+}  // namespace kadenza::services::accounts

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/accounts/names.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+namespace kadenza::services::accounts {
+
+core::Result<void> check_name(std::string_view name) {
+  const bool plain = std::ranges::all_of(name, [](unsigned char c) { return c > 0x20 && c != 0x7f; });
+  if (name.empty() || name.size() > kNameBytesMax || !plain) {
+    return core::fail(
+        core::Errc::kInvalidArgument,
+        fmt::format("A user's name must have 1 to {} bytes and no white space.", kNameBytesMax));
+  }
+  // Clients resolve these in a URL's path, so nobody could manage such a user.
+  if (name == "." || name == "..")
+    return core::fail(core::Errc::kInvalidArgument, "A user's name cannot be one or two dots.");
+  return {};
+}
+
+core::Result<void> check_label(std::string_view label) {
+  const bool plain = std::ranges::all_of(label, [](unsigned char c) { return c >= 0x20 && c != 0x7f; });
+  if (plain && label.size() <= kLabelBytesMax) return {};
+  return core::fail(
+      core::Errc::kInvalidArgument,
+      fmt::format("A label can have at most {} bytes and no control characters.", kLabelBytesMax));
+}
+
+std::string client_label(std::string_view user_agent) {
+  constexpr std::size_t kClientBytesMax = 160;
+  std::string label(user_agent.substr(0, kClientBytesMax));
+  std::erase_if(label, [](unsigned char c) { return c < 0x20 || c >= 0x7f; });
+  return label;
+}
+
+std::string short_id(const core::Digest& hash) {
+  constexpr std::size_t kIdLength = 16;
+  return hash.text().substr(0, kIdLength);
+}
+
+}  // namespace kadenza::services::accounts

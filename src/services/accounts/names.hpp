@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+#include "core/error.hpp"
+#include "core/ids.hpp"
+
+namespace kadenza::services::accounts {
+
+inline constexpr std::size_t kNameBytesMax = 64;
+inline constexpr std::size_t kLabelBytesMax = 64;
+
+/// For new users. kInvalidArgument.
+core::Result<void> check_name(std::string_view name);
+/// A label may be empty. kInvalidArgument.
+core::Result<void> check_label(std::string_view label);
+/// The printable ASCII of a User-Agent, cut to what is stored with a session.
+std::string client_label(std::string_view user_agent);
+/// The public id of a secret, from its hash.
+std::string short_id(const core::Digest& hash);
+
+}  // namespace kadenza::services::accounts

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/accounts/user_manager.hpp"
+
+#include <atomic>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <boost/asio/thread_pool.hpp>
+#include <gtest/gtest.h>
+
+#include "core/spawn.hpp"
+#include "services/accounts/backoff.hpp"
+#include "services/accounts/local_accounts.hpp"
+#include "support/temporary_folder.hpp"
+
+namespace kadenza::services::accounts {
+namespace {
+
+class UserManagerTest : public ::testing::Test {
+ protected:
+  struct StoppedClock final : core::Clock {
+    core::Instant now() const noexcept override { return core::Instant(days.load()); }
+    core::WallTime wall_now() const noexcept override { return core::WallTime(days.load()); }
+    std::atomic<std::chrono::days> days{std::chrono::days(20000)};
+  };
+
+  void SetUp() override {
+    accounts = LocalAccounts::open({folder.path(), pool.get_executor(), &clock, {1, 8U << 10}}).value();
+    users = std::make_unique<UserManager>(
+        *accounts,
+        UserManager::Config{folder.path(), [] { return std::vector<std::string>{"http://node"}; }});
+    ASSERT_TRUE(run(users->add("ana", "account password", core::Role::kAdmin)));
+  }
+  void TearDown() override { pool.join(); }
+
+  template <class T>
+  T run(core::Task<T> task) {
+    return core::spawn_future(pool.get_executor(), std::move(task)).get();
+  }
+  core::Result<core::Principal> from_app(core::AppCredentials credentials) {
+    return run(users->authenticate_app(std::move(credentials), "home"));
+  }
+
+  kadenza::testing::TemporaryFolder folder;
+  StoppedClock clock;
+  boost::asio::thread_pool pool{2};
+  std::unique_ptr<LocalAccounts> accounts;
+  std::unique_ptr<UserManager> users;
+};
+
+TEST_F(UserManagerTest, AnAppPasswordIsItsOwnersAndNeverGrantsAdministration) {
+  const std::string secret = run(users->add_app_password("ana", "phone"))->password;
+  EXPECT_EQ(from_app({.user = "ana", .password = secret})->role, core::Role::kUploader);
+  EXPECT_EQ(from_app({.api_key = secret})->user, "ana");
+  EXPECT_FALSE(from_app({.user = "admin", .password = secret}));
+  EXPECT_FALSE(from_app({.user = "ana"}));
+  EXPECT_FALSE(accounts->authenticate(secret));
+  EXPECT_FALSE(run(accounts->log_in("ana", secret, "home", core::Deadline::max())));
+}
+
+TEST_F(UserManagerTest, TheAccountPasswordInAnAppIsExplained) {
+  const auto refused = from_app({.user = "ana", .password = "account password"});
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.error().code, core::Errc::kForbidden);
+  EXPECT_TRUE(refused.error().detail.contains("app-password add"));
+}
+
+TEST_F(UserManagerTest, AFailingAppIsRateLimitedWithoutLockingItsOwnerOut) {
+  const std::string secret = run(users->add_app_password("ana", "phone"))->password;
+  for (unsigned i = 0; i < Backoff::kFreeFailures; ++i) {
+    EXPECT_EQ(from_app({.user = "ana", .token = "00", .salt = "salt"}).error().code,
+              core::Errc::kUnauthenticated);
+  }
+  EXPECT_EQ(from_app({.user = "ana", .password = "account password"}).error().code,
+            core::Errc::kTooManyRequests);
+  EXPECT_TRUE(from_app({.user = "ana", .password = secret}));
+  EXPECT_TRUE(run(accounts->log_in("ana", "account password", "home", core::Deadline::max())));
+}
+
+TEST_F(UserManagerTest, AnInvitationExpires) {
+  const auto invitation = run(users->invite(core::Role::kListener, "", "ana", std::chrono::days(3)));
+  clock.days = std::chrono::days(20002);
+  EXPECT_TRUE(users->find_invitation(invitation->code));
+  clock.days = std::chrono::days(20003);
+  EXPECT_EQ(run(users->accept_invitation(invitation->code, "bea", "long enough", "")).error().code,
+            core::Errc::kNotFound);
+}
+
+TEST_F(UserManagerTest, AReusedNameIsAnotherAccount) {
+  const std::string secret = run(users->add_app_password("ana", "phone"))->password;
+  const std::string first = accounts->principal_of("ana")->account_id;
+  ASSERT_TRUE(run(users->remove("ana")));
+  ASSERT_TRUE(run(users->add("ana", "another password", core::Role::kListener)));
+  EXPECT_NE(accounts->principal_of("ana")->account_id, first);
+  EXPECT_FALSE(from_app({.api_key = secret}));
+}
+
+}  // namespace
+}  // namespace kadenza::services::accounts
