@@ -16,14 +16,16 @@ kadenza_library(kadenza_sim
   LINK kadenza_sim_engine kadenza_distributed_cluster kadenza_distributed_kademlia kadenza_distributed_placement
     fmt::fmt)
 
+kadenza_library(kadenza_sim_lookups SOURCES swarm_lookups.cpp LINK kadenza_sim PRECOMPILED_ASIO)
+
 kadenza_library(kadenza_sim_library
-  SOURCES enrolled.cpp idle.cpp library_checks.cpp library_documents.cpp library_faults.cpp library_options.cpp library_run.cpp library_work.cpp library_world.cpp
+  SOURCES enrolled.cpp idle.cpp lease_ledger.cpp library_checks.cpp library_documents.cpp library_faults.cpp library_options.cpp library_run.cpp library_work.cpp library_world.cpp
           member_process.cpp
-  LINK kadenza_sim_stores kadenza_distributed_member kadenza_distributed_membership PRECOMPILED_ASIO)
+  LINK kadenza_sim_lookups kadenza_sim_stores kadenza_distributed_member kadenza_distributed_membership PRECOMPILED_ASIO)
 
 kadenza_library(kadenza_sim_listening
-  SOURCES listening.cpp listening_world.cpp player.cpp streaming_process.cpp swarm_lookups.cpp
-  LINK kadenza_sim kadenza_sim_stores kadenza_distributed_member PRECOMPILED_ASIO)
+  SOURCES listening.cpp listening_world.cpp player.cpp streaming_process.cpp
+  LINK kadenza_sim_lookups kadenza_sim_stores kadenza_distributed_member PRECOMPILED_ASIO)
 
 add_executable(kadenza-sim library_command.cpp main.cpp)
 target_link_libraries(kadenza-sim PRIVATE kadenza_sim kadenza_sim_library kadenza_sim_listening CLI11::CLI11)

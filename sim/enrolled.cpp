@@ -22,26 +22,38 @@ T sound(core::Result<T> result) {
   return std::move(*result);
 }
 
+/// Of a member that has finished joining.
+cluster::MemberRecord record_of(const distributed::kademlia::Contact& member, const core::Clock& clock) {
+  return {.name = member.id.text().substr(0, 8),
+          .http_urls = {"http://" + member.endpoint.text()},
+          .since = clock.wall_now(),
+          .feature_level = core::kFeatureLevel,
+          .no_replicas = member.capacity_class == 0};
+}
+
 }  // namespace
 
-std::string found_cluster(std::span<const core::NodeId> members, const cluster::Settings& settings,
-                          const core::Clock& clock) {
+std::string found_cluster(std::span<const distributed::kademlia::Contact> members,
+                          const cluster::Settings& settings, const core::Clock& clock) {
   const auto nowhere = [](std::string_view) { return core::Result<void>(); };
   const auto document =
-      sound(cluster::ClusterDocument::create({.self = members.front(), .clock = &clock, .save = nowhere},
+      sound(cluster::ClusterDocument::create({.self = members.front().id, .clock = &clock, .save = nowhere},
                                              core::sha256("a simulated cluster"), settings));
-  for (const auto& id : members) {
-    const auto written =
-        document->write(cluster::put_member(id, {.name = id.text().substr(0, 8), .since = clock.wall_now()}));
-    KADENZA_CHECK(written.has_value());
-  }
+  const auto enrol_all = [&](const cluster::ClusterState& now, distributed::crdt::Stamp stamp,
+                             cluster::ClusterState& delta) -> core::Result<void> {
+    for (const auto& member : members) {
+      KADENZA_TRY_VOID(cluster::put_member(member.id, record_of(member, clock))(now, stamp, delta));
+    }
+    return {};
+  };
+  KADENZA_CHECK(document->write(enrol_all).has_value());
   return document->view()->bytes;
 }
 
 Enrolled::Enrolled(Parts parts)
     : parts_(std::move(parts)),
       document_(sound(
-          cluster::ClusterDocument::open({.self = parts_.self,
+          cluster::ClusterDocument::open({.self = parts_.self.id,
                                           .clock = &parts_.clock,
                                           .save = [this](std::string_view bytes) { return save(bytes); }},
                                          parts_.saved))),
@@ -56,6 +68,11 @@ Enrolled::Enrolled(Parts parts)
       loop_(boost::asio::make_strand(parts_.executor)) {}
 
 void Enrolled::start() {
+  const auto view = document_->view();
+  if (const auto* own = view->find(parts_.self.id); own != nullptr && own->pending()) {
+    auto write = cluster::put_member(parts_.self.id, record_of(parts_.self, parts_.clock));
+    KADENZA_CHECK(document_->write(write).has_value());
+  }
   loop_.spawn([this] { return exchange_.run(); });
 }
 

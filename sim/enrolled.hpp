@@ -25,7 +25,7 @@
 namespace kadenza::sim {
 
 /// The cluster document with which a simulated cluster of these members begins.
-std::string found_cluster(std::span<const core::NodeId> members,
+std::string found_cluster(std::span<const distributed::kademlia::Contact> members,
                           const distributed::cluster::Settings& settings, const core::Clock& clock);
 
 /// Who belongs to the cluster, as one simulated process knows it: production's cluster document and its
@@ -34,7 +34,7 @@ std::string found_cluster(std::span<const core::NodeId> members,
 class Enrolled {
  public:
   struct Parts {
-    core::NodeId self;
+    distributed::kademlia::Contact self;
     std::string& saved;  ///< the document as it is on the machine's disk
     const bool& alive;   ///< afterwards nothing is saved
     distributed::peers::Peers& peers;
@@ -52,7 +52,9 @@ class Enrolled {
 
   bool is_member(const core::NodeId& id) const { return document_->is_member(id); }
   std::vector<core::NodeId> members() const;
-  std::size_t count() const { return document_->view()->members.size(); }
+  std::size_t count() const { return document_->view()->active_members(parts_.self.id); }
+  distributed::cluster::ClusterDocument& document() { return *document_; }
+  distributed::cluster::ClusterExchange& exchange() { return exchange_; }
   /// What an issuer does, here without the papers.
   distributed::enrolment::Membership& membership() { return membership_; }
   /// Whether this process knows all that is in another's document.

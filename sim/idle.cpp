@@ -19,7 +19,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr core::Duration kSettling = 5min;
+constexpr core::Duration kSettling = 4min;
 
 LibraryOptions production(const IdleOptions& options) {
   LibraryOptions library;
@@ -27,6 +27,7 @@ LibraryOptions production(const IdleOptions& options) {
   library.settings = {};
   library.grace = 15min;
   library.compare = 60s;
+  library.promise = 1h;
   return library;
 }
 
@@ -38,7 +39,7 @@ void fill(LibraryWorld& world, std::uint32_t songs) {
   const auto settings = world.options().settings;
   std::vector<distributed::kademlia::Contact> members;
   for (const auto& host : world.hosts()) {
-    members.push_back(world.peer_network().contact(host.id, host.capacity_class));
+    members.push_back(host.contact);
   }
   for (std::uint32_t index = 0; index < songs; ++index) {
     auto record = std::make_shared<core::SongRecord>();
@@ -67,12 +68,20 @@ void fill(LibraryWorld& world, std::uint32_t songs) {
 Idle measure_idle(const IdleOptions& options) {
   LibraryWorld world(options.seed, production(options));
   fill(world, options.songs);
-  for (auto& host : world.hosts()) world.start(host);
+  world.form();
   world.run_for(kSettling);
   const auto before = world.peer_network().traffic();
-  world.run_for(options.lasting);
+  const auto datagram_bytes = world.swarm().traffic().bytes;
+  world.peer_network().forget_callees();
+  world.run_for(1min);
+  std::size_t callees = 0;
+  for (const auto& host : world.hosts()) callees += world.peer_network().callees(host.address).size();
+  world.run_for(options.lasting - 1min);
   Idle idle{.options = options};
   const double node_seconds = options.nodes * in_seconds(options.lasting);
+  idle.datagram_bytes_per_second =
+      static_cast<double>(world.swarm().traffic().bytes - datagram_bytes) / node_seconds;
+  idle.callees = static_cast<double>(callees) / options.nodes;
   for (const auto& [path, now] : world.peer_network().traffic()) {
     const auto then = before.find(path);
     const auto since = then == before.end() ? PeerNetwork::Traffic{} : then->second;
@@ -92,9 +101,10 @@ std::string as_json(const Idle& idle) {
         fmt::format(R"({}"{}":{{"calls_per_second":{:.3f},"bytes_per_second":{:.1f}}})",
                     methods.empty() ? "" : ",", path, method.calls_per_second, method.bytes_per_second);
   }
-  return fmt::format(R"({{"seed":{},"nodes":{},"songs":{},"bytes_per_second":{:.1f},"methods":{{{}}}}})",
+  return fmt::format(R"({{"seed":{},"nodes":{},"songs":{},"bytes_per_second":{:.1f},)"
+                     R"("datagram_bytes_per_second":{:.1f},"callees":{:.1f},"methods":{{{}}}}})",
                      idle.options.seed, idle.options.nodes, idle.options.songs, idle.all.bytes_per_second,
-                     methods);
+                     idle.datagram_bytes_per_second, idle.callees, methods);
 }
 
 std::string as_text(const Idle& idle) {
@@ -106,6 +116,8 @@ std::string as_text(const Idle& idle) {
   };
   for (const auto& [path, method] : idle.methods) row(path, method);
   row("all", idle.all);
+  out += fmt::format("Kademlia: {:.0f} bytes/s with headers. Nodes called in a minute: {:.1f}.\n",
+                     idle.datagram_bytes_per_second, idle.callees);
   return out;
 }
 

@@ -25,6 +25,8 @@ struct Idle {
   IdleOptions options;
   std::map<std::string, Method> methods;
   Method all;
+  double datagram_bytes_per_second = 0;  ///< sent by one node, with headers
+  double callees = 0;                    ///< different nodes that one node calls in a minute
 };
 
 Idle measure_idle(const IdleOptions& options);

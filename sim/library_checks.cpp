@@ -80,6 +80,7 @@ std::optional<std::string> copies_are_missing(LibraryWorld& world, const Rows& r
     const auto order = world.order_of(id);
     for (std::size_t rank = 0; rank < order.size(); ++rank) {
       const bool holds = order[rank]->disk.holds(id);
+      if (holds && world.may_retain(*order[rank], id)) continue;
       if (holds != (rank < wanted)) {
         return fmt::format("song {} is {} on rank {} of its partition", id.text(),
                            holds ? "still" : "not yet", rank + 1);

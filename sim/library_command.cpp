@@ -6,6 +6,7 @@
 #include <ctime>
 #include <map>
 #include <string>
+#include <vector>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
@@ -33,13 +34,13 @@ bool report(std::uint64_t seed, const LibraryOptions& options, const LibraryRepo
   return false;
 }
 
-bool run_one(std::uint64_t seed) {
-  const auto options = LibraryOptions::draw(seed);
+bool run_one(std::uint64_t seed, const LibraryOptions& options) {
   fmt::print("seed {}: {}\n", seed, options.text());
   const auto result = run_library(seed, options);
   fmt::print("trace {:016x}, {} events, whole {:.0f} s after the last answers\n{}\n", result.trace_hash,
              result.events, std::chrono::duration<double>(result.healed).count(), text_of(result.happened));
-  return report(seed, options, result);
+  for (const auto& violation : result.violations) fmt::print("violation: {}\n", violation);
+  return result.violations.empty();
 }
 
 double processor_minutes() {
@@ -74,6 +75,12 @@ LibraryCommand::LibraryCommand(CLI::App& app) {
   one_ = app.add_subcommand("library",
                             "One run of whole members: upload, placement, repair, streaming, catalogue");
   one_->add_option("--seed", seed_, "Decides everything")->required();
+  const std::vector<std::string> scenarios(LibraryOptions::kScenarios.begin(),
+                                           LibraryOptions::kScenarios.end());
+  auto* scenario =
+      one_->add_option("--scenario", scenario_, "Fixed options instead of those that the seed draws")
+          ->check(CLI::IsMember(scenarios));
+  one_->add_option("--nodes", nodes_, "The scenario's hosts")->check(CLI::Range(6, 1024))->needs(scenario);
   many_ = app.add_subcommand("libraries", "Many such runs, one after the other");
   many_->add_option("--from", from_, "The first seed")->capture_default_str();
   many_->add_option("--count", count_, "The range of seeds")->capture_default_str();
@@ -88,7 +95,9 @@ bool LibraryCommand::chosen() const {
 
 bool LibraryCommand::run() const {
   spdlog::set_level(spdlog::level::off);  // what a node logs of faults is no news here
-  return one_->parsed() ? run_one(seed_) : run_many(from_, count_, step_);
+  if (many_->parsed()) return run_many(from_, count_, step_);
+  return run_one(
+      seed_, scenario_.empty() ? LibraryOptions::draw(seed_) : LibraryOptions::scenario(scenario_, nodes_));
 }
 
 }  // namespace kadenza::sim

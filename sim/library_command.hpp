@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 
 namespace CLI {
 class App;
@@ -20,6 +21,8 @@ class LibraryCommand {
  private:
   CLI::App* one_ = nullptr;
   CLI::App* many_ = nullptr;
+  std::string scenario_;
+  std::uint32_t nodes_ = 0;
   std::uint64_t seed_ = 1;
   std::uint64_t from_ = 1;
   std::uint64_t count_ = 100;

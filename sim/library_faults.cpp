@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "sim/library_faults.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -28,7 +29,9 @@ void LibraryFaults::begin(core::Instant until) {
   now_and_then(options.stalls, [this] { return stall(); });
   now_and_then(options.partitions, [this] { return partition(); });
   now_and_then(options.slow_disks, [this] { return slow_down(); });
-  now_and_then(options.departures, [this] { return depart(); });
+  now_and_then(options.departures, [this] { return depart(false); });
+  now_and_then(options.cancelled_drains, [this] { return depart(true); });
+  if (options.new_replicas > 0) world_.spawn([this] { return change_replication(); });
   for (auto i = world_.hosts().size() - options.late_hosts; i < world_.hosts().size(); ++i) {
     world_.spawn([this, i] { return join_late(i); });
   }
@@ -134,9 +137,13 @@ Task<void> LibraryFaults::slow_down() {
 }
 
 /// Empties itself first, and stays when that takes too long.
-Task<void> LibraryFaults::depart() {
+Task<void> LibraryFaults::depart(bool cancelled) {
   auto* host = some_host();
-  if (!host || world_.members() <= world_.options().settings.replicas + 1) co_return;
+  if (!host ||
+      world_.members() <= std::max(world_.options().settings.replicas, world_.options().new_replicas) + 1)
+    co_return;
+  if (host->capacity_class == 0 || (host == &world_.hosts().front() && world_.options().unreachable > 0))
+    co_return;
   auto* process = host->running();
   process->member().leave();
   world_.happened("departures begun");
@@ -144,6 +151,10 @@ Task<void> LibraryFaults::depart() {
     co_await rest(1, 1);
     if (over_ || !process->alive()) co_return;
     const auto state = process->member().repair_state();
+    if (state.departure && state.departure->done && cancelled) {
+      world_.happened("drains cancelled");
+      break;
+    }
     if (state.departure && state.departure->done && world_.is_known_elsewhere(*host)) {
       world_.happened("departures");
       world_.depart(*host);
@@ -151,6 +162,14 @@ Task<void> LibraryFaults::depart() {
     }
   }
   process->member().stay();
+}
+
+Task<void> LibraryFaults::change_replication() {
+  co_await rest(20, 120);
+  const auto& options = world_.options();
+  if (!over_ && world_.change_replication(options.new_replicas, options.new_write_quorum)) {
+    world_.happened("changes of R and W");
+  }
 }
 
 Task<void> LibraryFaults::join_late(std::size_t host) {

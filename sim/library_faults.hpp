@@ -31,7 +31,8 @@ class LibraryFaults {
   core::Task<void> stall();
   core::Task<void> partition();
   core::Task<void> slow_down();
-  core::Task<void> depart();
+  core::Task<void> depart(bool cancelled);
+  core::Task<void> change_replication();
   core::Task<void> join_late(std::size_t host);
   core::Task<void> rest(std::int64_t seconds_min, std::int64_t seconds_max);
   LibraryHost* some_host();

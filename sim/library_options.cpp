@@ -8,6 +8,8 @@
 namespace kadenza::sim {
 namespace {
 
+constexpr std::uint32_t kSmallCluster = 40;
+
 double sometimes(Random& random, double most) {
   return random.chance(0.5) ? random.uniform() * most : 0;
 }
@@ -39,6 +41,46 @@ LibraryOptions LibraryOptions::draw(std::uint64_t seed) {
   options.departures = random.chance(0.3) ? 0.5 : 0;
   options.wrong_clocks = sometimes(random, 1);
   options.edits = 10 + random.uniform() * 40;
+  options.unreachable = sometimes(random, 0.7);
+  options.slow_links = sometimes(random, 0.7);
+  options.retain_surplus = random.chance(0.5);
+  if (spare > options.late_hosts + options.small_disks && random.chance(0.3)) options.laptops = 1;
+  if (random.chance(0.2)) {
+    options.new_replicas =
+        static_cast<std::uint32_t>(random.between(2, std::min(4U, options.hosts - options.laptops)));
+    options.new_write_quorum = static_cast<std::uint32_t>(random.between(2, options.new_replicas));
+  }
+  return options;
+}
+
+LibraryOptions LibraryOptions::scenario(std::string_view name, std::uint32_t hosts) {
+  LibraryOptions options;
+  options.hosts = hosts == 0 ? 8 : hosts;
+  if (name == "cancelled-drain") {
+    // The nodes that took the songs over have surplus copies again while their leases still run.
+    options.cancelled_drains = 2;
+  } else if (name == "replication") {
+    options.new_replicas = 4;
+    options.new_write_quorum = 3;
+    options.crashes = 1;
+    options.partitions = 0.5;
+  } else {
+    options.laptops = options.hosts / 8;
+    options.unreachable = 0.5;
+    options.slow_links = 0.3;
+    options.loss = 0.01;
+    options.crashes = 3;
+    options.stalls = 1;
+    options.rot = 1;
+  }
+  if (options.hosts > kSmallCluster) {
+    // Nearer to production's periods: with the short ones, a large cluster does little but look itself up.
+    options.settings.partition_bits = 16;
+    options.grace = std::chrono::minutes(5);
+    options.compare = std::chrono::minutes(1);
+    options.promise = std::chrono::minutes(5);
+    options.healing = std::chrono::minutes(20);
+  }
   return options;
 }
 
@@ -47,9 +89,12 @@ std::string LibraryOptions::text() const {
       "{} hosts ({} late, {} with small disks), {}; uploads {:.1f}/min ({:.0f} % of known songs), plays "
       "{:.1f}/min, edits {:.1f}/min, loss {:.3f}; per minute: crashes {:.1f}, lost disks {:.1f}, rot {:.1f}, "
       "stalls {:.1f}, "
-      "partitions {:.1f}, slow disks {:.1f}, departures {:.1f}; wrong clocks {:.0f} %",
+      "partitions {:.1f}, slow disks {:.1f}, departures {:.1f}; wrong clocks {:.0f} %; {} of class 0, "
+      "{:.0f} % unreachable, {:.0f} % slow links; surplus {}; new R {}, W {}",
       hosts, late_hosts, small_disks, settings.text(), uploads, conflicts * 100, plays, edits, loss, crashes,
-      lost_disks, rot, stalls, partitions, slow_disks, departures, wrong_clocks * 100);
+      lost_disks, rot, stalls, partitions, slow_disks, departures, wrong_clocks * 100, laptops,
+      unreachable * 100, slow_links * 100, retain_surplus ? "retained" : "dropped", new_replicas,
+      new_write_quorum);
 }
 
 }  // namespace kadenza::sim

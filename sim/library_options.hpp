@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <string>
+#include <string_view>
 
 #include "core/clock.hpp"
 #include "distributed/cluster/settings.hpp"
@@ -20,8 +22,15 @@ struct LibraryOptions {
   double uploads = 12;
   double conflicts = 0.2;  ///< share of the uploads: the title, artist and album of an earlier one
   double plays = 20;
-  double edits = 30;              ///< of documents
-  std::uint32_t small_disks = 0;  ///< hosts whose disk holds a few songs only
+  double edits = 30;               ///< of documents
+  std::uint32_t small_disks = 0;   ///< hosts whose disk holds a few songs only
+  std::uint32_t laptops = 0;       ///< hosts of class 0
+  double unreachable = 0;          ///< share of the hosts: they are reached through a relay
+  double slow_links = 0;           ///< share of the hosts: 0.5 to 5 Mbit/s up
+  bool retain_surplus = true;      ///< as in production; without it, every surplus copy must go
+  std::uint32_t new_replicas = 0;  ///< an admin changes R and W to these during the faults; 0: nobody does
+  std::uint32_t new_write_quorum = 0;
+  double cancelled_drains = 0;  ///< once everything is handed over
   double loss = 0;
 
   double crashes = 0;
@@ -40,6 +49,9 @@ struct LibraryOptions {
   core::Duration healing = std::chrono::minutes(8);  ///< until everything must be whole again, at most
 
   static LibraryOptions draw(std::uint64_t seed);
+  /// One of kScenarios; `hosts` 0 is its own size.
+  static LibraryOptions scenario(std::string_view name, std::uint32_t hosts);
+  static constexpr std::array kScenarios{"homes", "cancelled-drain", "replication"};
   std::string text() const;
 };
 

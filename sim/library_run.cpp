@@ -16,14 +16,16 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr core::Duration kForming = 10s;
 constexpr core::Duration kLastAnswers = 2min;  // the deadlines of uploads and reads under way
 constexpr core::Duration kFinalPlays = 5min;
 
-void form(LibraryWorld& world) {
-  const auto first = world.options().hosts - world.options().late_hosts;
-  for (std::uint32_t i = 0; i < first; ++i) world.start(world.hosts()[i]);
-  world.run_for(kForming);
+std::optional<std::string> change_is_unfinished(LibraryWorld& world) {
+  for (const auto* host : world.running()) {
+    if (host->running()->member().settings() != world.options().settings) {
+      return fmt::format("{} has not finished the change of R and W", host->id.text());
+    }
+  }
+  return std::nullopt;
 }
 
 void safety_phase(LibraryWorld& world, LibraryFaults& faults, LibraryWork& work,
@@ -44,6 +46,7 @@ core::Duration wait_until_whole(LibraryWorld& world, LibraryDocuments& documents
   const auto begun = world.now();
   const auto look = [&] {
     auto missing = what_is_missing(world);
+    if (!missing) missing = change_is_unfinished(world);
     return missing ? missing : documents.what_is_missing();
   };
   auto missing = look();
@@ -74,7 +77,7 @@ LibraryReport run_phases(LibraryWorld& world, LibraryFaults& faults, LibraryWork
                          LibraryDocuments& documents) {
   LibraryReport report;
   try {
-    form(world);
+    world.form();
     safety_phase(world, faults, work, documents);
     faults.end();
     world.run_for(kLastAnswers);

@@ -8,10 +8,12 @@
 #include "core/check.hpp"
 #include "core/sha256.hpp"
 #include "core/spawn.hpp"
+#include "distributed/cluster/quorum_change.hpp"
 #include "distributed/documents/document.hpp"
 #include "distributed/kademlia/distance.hpp"
 #include "distributed/placement/order.hpp"
 #include "distributed/placement/partition.hpp"
+#include "distributed/repair/methods.hpp"
 
 namespace kadenza::sim {
 namespace {
@@ -25,6 +27,10 @@ constexpr Duration kAhead = 60s;                 // what a node may be ahead of 
 constexpr std::uint64_t kSmallDisk = 1'500'000;  // a dozen songs
 constexpr Duration kLeaveToEnd = 3min;           // for what runs when the world ends
 constexpr std::size_t kViolationsKept = 10;
+constexpr std::uint32_t kStartsPerSecond = 20;
+constexpr Duration kFormingTime = 10s;
+constexpr std::size_t kSeedHosts = 3;
+constexpr double kSlowUplinkMin = 62'500;  // bytes per second: 0.5 Mbit/s
 
 /// Said here anew, not asked from the code under test.
 bool stored_before(const core::Song& a, const core::Song& b) {
@@ -42,15 +48,21 @@ distributed::repair::SongRepair::Options repair_of(const LibraryOptions& options
 
 LibraryWorld::LibraryWorld(std::uint64_t seed, const LibraryOptions& options)
     : options_(options),
+      lowest_(options.settings),
       engine_(seed),
       network_(engine_.random().fork()),
       peer_network_(engine_, coroutines_, network_),
       random_(engine_.random().fork()) {
+  kademlia_.rate_sources = KademliaSwarm::kRateSources;
+  peer_network_.observe(distributed::peers::MethodOf<v1::KeepRequest>::kPath,
+                        [this](HostId host, const std::string& request, const std::string& reply) {
+                          leases_.note_reply(host, request, reply, now());
+                        });
   for (std::uint32_t i = 0; i < options_.hosts; ++i) add_host(i);
-  std::vector<core::NodeId> founders;
+  std::vector<distributed::kademlia::Contact> founders;
   for (std::uint32_t i = 0; i < options_.hosts - options_.late_hosts; ++i) {
     hosts_[i].member = true;
-    founders.push_back(hosts_[i].id);
+    founders.push_back(hosts_[i].contact);
   }
   const auto document = found_cluster(founders, options_.settings, SimClock(engine_));
   for (auto& host : hosts_) {
@@ -68,10 +80,20 @@ LibraryWorld::~LibraryWorld() {
 void LibraryWorld::add_host(std::uint32_t index) {
   auto& host = hosts_.emplace_back();
   const auto name = fmt::format("host {} {}", index, random_.next());
-  host.id = {core::sha256(name).bytes};
-  host.address = peer_network_.add(host.id);
+  // The first host is an ordinary one, so that there is somebody to join.
+  const bool laptop = index > 0 && index <= options_.laptops;
+  host.capacity_class = laptop ? 0 : static_cast<std::uint8_t>(random_.between(7, 9));
+  host.address = swarm_.add_host({.capacity_class = host.capacity_class, .clock = {}});
+  host.contact = swarm_.contact(host.address);
+  host.id = host.contact.id;
+  network_.set_up(host.address, true);
+  peer_network_.add(host.id, host.address);
   host.peers = peer_network_.peers_of(host.address);
-  host.capacity_class = static_cast<std::uint8_t>(random_.between(7, 9));
+  if (index > 0 && random_.chance(options_.unreachable)) network_.set_unreachable(host.address);
+  if (random_.chance(options_.slow_links)) {
+    const double up = kSlowUplinkMin * (1 + 9 * random_.uniform());
+    network_.set_line(host.address, {.up = up, .down = 10 * up});
+  }
   if (index < options_.small_disks) host.disk.capacity = kSmallDisk;
   host.rows.lose_all(name);
   host.disk.landed = [this] {
@@ -100,7 +122,8 @@ std::vector<LibraryHost*> LibraryWorld::running() {
 }
 
 std::size_t LibraryWorld::members() const {
-  return static_cast<std::size_t>(std::ranges::count(hosts_, true, &LibraryHost::member));
+  return static_cast<std::size_t>(std::ranges::count_if(
+      hosts_, [](const LibraryHost& host) { return host.member && host.capacity_class != 0; }));
 }
 
 LibraryHost* LibraryWorld::some_issuer() {
@@ -145,30 +168,78 @@ void LibraryWorld::start(LibraryHost& host) {
   host.wrong_clock = !clocks_are_right_ && &host == &hosts_.front() && random_.chance(options_.wrong_clocks);
   const auto most = host.wrong_clock ? kWrongClockError : kClockError;
   const auto calendar_error = std::chrono::milliseconds(random_.between(-most / 1ms, most / 1ms));
-  auto& process = host.processes.emplace_back(std::make_unique<MemberProcess>(MemberProcess::Parts{
-      .self = peer_network_.contact(host.id, host.capacity_class),
-      .disk = host.disk,
-      .rows = host.rows,
-      .documents = host.documents,
-      .cluster_document = host.cluster_document,
-      .peers = *host.peers,
-      .reachable = [this, &host](distributed::kademlia::Key key) { return reachable(host, key); },
-      .engine = engine_,
-      .coroutines = coroutines_,
-      .timers = timers_,
-      .settings = options_.settings,
-      .grace = options_.grace,
-      .repair = repair_of(options_),
-      .calendar_error = calendar_error,
-      .random = random_.fork()}));
+  const auto seeds = seeds_for(host);
+  std::vector<distributed::kademlia::Contact> seed_contacts;
+  for (const HostId seed : seeds) seed_contacts.push_back(swarm_.contact(seed));
+  const bool link_up = network_.up(host.address);
+  swarm_.start(host.address, seeds);
+  network_.set_up(host.address, link_up);
+  auto& process = host.processes.emplace_back(
+      std::make_unique<MemberProcess>(MemberProcess::Parts{.self = host.contact,
+                                                           .disk = host.disk,
+                                                           .rows = host.rows,
+                                                           .documents = host.documents,
+                                                           .cluster_document = host.cluster_document,
+                                                           .peers = *host.peers,
+                                                           .swarm = swarm_,
+                                                           .lookups = lookups_,
+                                                           .host = host.address,
+                                                           .seeds = std::move(seed_contacts),
+                                                           .engine = engine_,
+                                                           .coroutines = coroutines_,
+                                                           .timers = timers_,
+                                                           .grace = options_.grace,
+                                                           .repair = repair_of(options_),
+                                                           .calendar_error = calendar_error,
+                                                           .retains_surplus = options_.retain_surplus,
+                                                           .random = random_.fork()}));
   peer_network_.start(host.address, process->handlers());
   process->start();
+  choose_relays();
+}
+
+void LibraryWorld::form() {
+  for (std::uint32_t i = 0; i < options_.hosts - options_.late_hosts; ++i) {
+    start(hosts_[i]);
+    if (i % kStartsPerSecond == kStartsPerSecond - 1) run_for(1s);
+  }
+  run_for(kFormingTime);
 }
 
 void LibraryWorld::crash(LibraryHost& host) {
   host.running()->kill();
   host.disk.crash();
   peer_network_.crash(host.address);
+  const bool link_up = network_.up(host.address);  // the machine goes on refusing connections
+  swarm_.crash(host.address, KademliaSwarm::Table::kSaved);
+  network_.set_up(host.address, link_up);
+  lookups_.crash(host.address);
+  leases_.forget(host.address);
+  choose_relays();
+}
+
+bool LibraryWorld::change_replication(std::uint32_t replicas, std::uint32_t write_quorum) {
+  auto* admin = some_issuer();
+  if (!admin) return false;
+  const auto change = distributed::cluster::change_quorums({replicas, write_quorum, /*confirmed=*/true});
+  KADENZA_CHECK(admin->running()->enrolled().document().write(change).has_value());
+  options_.settings.replicas = replicas;
+  options_.settings.write_quorum = write_quorum;
+  lowest_.replicas = std::min(lowest_.replicas, replicas);
+  lowest_.write_quorum = std::min(lowest_.write_quorum, write_quorum);
+  return true;
+}
+
+bool LibraryWorld::may_retain(const LibraryHost& host, const core::SongId& id) {
+  if (!options_.retain_surplus || !host.running()) return false;
+  const auto view = host.running()->enrolled().document().view();
+  std::size_t steady_ahead = 0;
+  for (const auto* other : order_of(id)) {
+    if (other == &host) break;
+    const auto* member = view->find(other->id);
+    if (member != nullptr && !member->last_absence) ++steady_ahead;
+  }
+  return steady_ahead < options_.settings.replicas;
 }
 
 void LibraryWorld::set_clocks_right() {
@@ -220,23 +291,37 @@ void LibraryWorld::depart(LibraryHost& host) {
   spawn([this, id = host.id] { return remove_member(id); });
 }
 
-std::vector<distributed::kademlia::Contact> LibraryWorld::reachable(
-    const LibraryHost& from, const distributed::kademlia::Key& key) const {
-  std::vector<distributed::kademlia::Contact> found;
-  for (const auto& host : hosts_) {
-    if (&host != &from && host.running() && network_.connected(from.address, host.address)) {
-      found.push_back(peer_network_.contact(host.id, host.capacity_class));
-    }
+/// Some members that store replicas, running ones first.
+std::vector<HostId> LibraryWorld::seeds_for(const LibraryHost& host) {
+  std::vector<HostId> seeds;
+  for (const auto& other : hosts_) {
+    if (&other != &host && other.member && other.capacity_class != 0) seeds.push_back(other.address);
   }
-  std::ranges::sort(found, [&](const auto& a, const auto& b) {
-    return distributed::kademlia::distance(a.id, key) < distributed::kademlia::distance(b.id, key);
-  });
-  return found;
+  std::ranges::stable_partition(seeds, [this](HostId seed) { return swarm_.running(seed); });
+  seeds.resize(std::min(seeds.size(), kSeedHosts));
+  return seeds;
+}
+
+void LibraryWorld::choose_relays() {
+  for (const auto& host : hosts_) {
+    if (!network_.unreachable(host.address)) continue;
+    const auto works = [&](HostId relay) {
+      network_.set_relay(host.address, relay);
+      return swarm_.running(relay) && !network_.unreachable(relay) && network_.connected(relay, host.address);
+    };
+    const auto current = network_.relay(host.address);
+    bool found = current && works(*current);
+    for (HostId step = 1; !found && step < hosts_.size(); ++step) {
+      found = works(static_cast<HostId>((host.address + step) % hosts_.size()));
+    }
+    if (!found) network_.set_relay(host.address, std::nullopt);
+  }
 }
 
 void LibraryWorld::run_for(Duration time) {
   for (const auto end = now() + time; now() < end;) {
     engine_.run_until(std::min(end, now() + 1s));
+    choose_relays();
     check_nothing_lost();
     check_capacities();
   }
@@ -276,7 +361,7 @@ std::vector<const LibraryHost*> LibraryWorld::order_of(const core::SongId& id) {
   std::vector<distributed::kademlia::Contact> members;
   for (const auto* host : running()) {
     by_id[host->id] = host;
-    members.push_back(peer_network_.contact(host->id, host->capacity_class));
+    members.push_back(host->contact);
   }
   const auto& settings = options_.settings;
   std::vector<const LibraryHost*> order;
@@ -304,7 +389,7 @@ void LibraryWorld::acknowledged(const core::Song& song) {
   if (song.first_stored > SimClock(engine_).wall_now() + kClockError + kAhead) {
     violation("song {} was acknowledged with a time that is to come", song.id.text());
   }
-  const auto wanted = std::min<std::size_t>(options_.settings.write_quorum, members());
+  const auto wanted = std::min<std::size_t>(lowest_.write_quorum, members());
   const auto there = intact_copies(song) + lost_lately();
   if (there < wanted) {
     violation("the upload of song {} was acknowledged when {} of {} disks had it", song.id.text(), there,
@@ -315,7 +400,10 @@ void LibraryWorld::acknowledged(const core::Song& song) {
 void LibraryWorld::check_removal(const LibraryHost& host, const core::Song& song) {
   happened("copies let go");
   const auto others = intact_copies(song, &host) + lost_lately();
-  if (others < options_.settings.replicas) {
+  if (leases_.binds(host.address, song, now())) {
+    violation("{} dropped song {} during its retention lease", host.id.text(), song.id.text());
+  }
+  if (others < lowest_.replicas) {
     violation("{} let go of song {} when {} others had it", host.id.text(), song.id.text(), others);
   }
 }

@@ -16,6 +16,7 @@
 #include "distributed/documents/document.hpp"
 #include "sim/coroutines.hpp"
 #include "sim/engine.hpp"
+#include "sim/lease_ledger.hpp"
 #include "sim/library_options.hpp"
 #include "sim/member_process.hpp"
 #include "sim/memory_document_store.hpp"
@@ -31,6 +32,7 @@ struct LibraryHost {
   core::NodeId id;
   HostId address = 0;
   std::uint8_t capacity_class = 8;
+  distributed::kademlia::Contact contact;
   MemoryDisk disk;
   MemoryRowStore rows{""};
   MemoryDocumentStore documents;
@@ -60,19 +62,28 @@ class LibraryWorld {
   core::Instant now() const { return engine_.now(); }
   SimTimers& timers() { return timers_; }
   Network& network() { return network_; }
-  const PeerNetwork& peer_network() const { return peer_network_; }
+  PeerNetwork& peer_network() { return peer_network_; }
+  const KademliaSwarm& swarm() const { return swarm_; }
   /// Runs beside all else. What it refers to must live as long as the world runs.
   void spawn(std::function<core::Task<void>()> body);
 
   std::deque<LibraryHost>& hosts() { return hosts_; }
   const std::deque<LibraryHost>& hosts() const { return hosts_; }
   std::vector<LibraryHost*> running();
+  /// Those that store replicas.
   std::size_t members() const;
 
   /// A member invites the host, which can start then. False when none can be asked now.
   core::Task<bool> enrol(LibraryHost& host);
   void start(LibraryHost& host);
+  /// Starts the first members, a few at a time, and lets them find each other.
+  void form();
   void crash(LibraryHost& host);
+  /// An admin changes R and W; options() has the new ones from then on. False when no node can be asked now.
+  bool change_replication(std::uint32_t replicas, std::uint32_t write_quorum);
+  /// Whether the host may retain a copy of the song although it is no replica: it is one without the members
+  /// that have been away beyond the grace period.
+  bool may_retain(const LibraryHost& host, const core::SongId& id);
   /// Somebody looks after the clocks from now on: whoever had a wrong one starts again.
   void set_clocks_right();
   /// The host, which must not run, gets an empty disk. False, and nothing happens, when the old one has the
@@ -117,8 +128,9 @@ class LibraryWorld {
  private:
   void note_violation(std::string text);
   void add_host(std::uint32_t index);
-  std::vector<distributed::kademlia::Contact> reachable(const LibraryHost& from,
-                                                        const distributed::kademlia::Key& key) const;
+  std::vector<HostId> seeds_for(const LibraryHost& host);
+  /// Gives each unreachable host a relay that runs and that it reaches, if there is one.
+  void choose_relays();
   bool has_a_last_copy(const LibraryHost& host) const;
   bool has_a_last_change(const LibraryHost& host) const;
   void wipe(LibraryHost& host);
@@ -129,7 +141,9 @@ class LibraryWorld {
   void check_nothing_lost();
   void check_capacities();
 
-  const LibraryOptions options_;
+  LibraryOptions options_;
+  distributed::cluster::Settings lowest_;  ///< the smallest R and W so far
+  distributed::kademlia::Config kademlia_;
   // In this order: coroutines that are still suspended when the network and the timers go refer to processes,
   // and these to the io_context.
   Engine engine_;
@@ -137,7 +151,11 @@ class LibraryWorld {
   std::deque<LibraryHost> hosts_;
   SimTimers timers_{engine_};
   Network network_;
+  Actions actions_{engine_};
+  KademliaSwarm swarm_{engine_, network_, kademlia_};
+  SwarmLookups lookups_{actions_, swarm_};
   PeerNetwork peer_network_;
+  LeaseLedger leases_;
   Random random_;
   bool clocks_are_right_ = false;
 

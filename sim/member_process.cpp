@@ -20,7 +20,6 @@ namespace {
 
 constexpr std::size_t kUploadPiece = 16 << 10;
 constexpr auto kPieceTime = std::chrono::milliseconds(20);
-constexpr auto kLookupTime = std::chrono::milliseconds(200);
 
 /// A song from the disk of the process itself.
 class DiskStream final : public core::AudioStream {
@@ -118,11 +117,21 @@ class MemberProcess::Lookups final : public distributed::placement::Routing {
                                                                    std::size_t count,
                                                                    core::Deadline deadline) override {
     const auto& parts = process_.parts_;
-    co_await parts.timers.sleep_until(std::min<core::Instant>(deadline, parts.engine.now() + kLookupTime));
     if (!process_.alive_) co_return process_ended();
-    auto found = parts.reachable(key);
-    if (found.size() > count) found.resize(count);
-    co_return std::vector<distributed::placement::Found>(found.begin(), found.end());
+    co_return co_await parts.lookups.nearest(parts.host, key, count, deadline);
+  }
+
+  Task<std::vector<Contact>> table() override { co_return live_contacts(); }
+
+  std::vector<Contact> live_contacts() const {
+    std::vector<Contact> live;
+    if (!process_.alive_) return live;
+    for (const auto& bucket : process_.parts_.swarm.node(process_.parts_.host).table().buckets()) {
+      for (const auto& entry : bucket.live) {
+        if (!entry.excluded()) live.push_back(entry.contact);
+      }
+    }
+    return live;
   }
 
  private:
@@ -138,7 +147,7 @@ MemberProcess::MemberProcess(Parts parts)
       calls_(parts_.peers, alive_),
       lookups_(std::make_unique<Lookups>(*this)),
       random_(parts_.random),
-      enrolled_({.self = parts_.self.id,
+      enrolled_({.self = parts_.self,
                  .saved = parts_.cluster_document,
                  .alive = alive_,
                  .peers = calls_,
@@ -146,7 +155,7 @@ MemberProcess::MemberProcess(Parts parts)
                  .timers = parts_.timers,
                  .random = random_,
                  .executor = parts_.coroutines.context().get_executor(),
-                 .contacts = [this] { return parts_.reachable(parts_.self.id); }}),
+                 .contacts = [this] { return known_contacts(); }}),
       member_({.self = parts_.self,
                .peers = calls_,
                .routing = *lookups_,
@@ -159,17 +168,39 @@ MemberProcess::MemberProcess(Parts parts)
                .random = random_,
                .executor = parts_.coroutines.context().get_executor(),
                .blocking = parts_.coroutines.context().get_executor(),
-               .settings = parts_.settings,
+               .settings = enrolled_.document().view()->settings,
                .grace = parts_.grace,
-               .repair = parts_.repair,
+               .repair = repair_options(),
                .is_member = [this](const core::NodeId& id) { return enrolled_.is_member(id); },
                .enrolled = [this] { return enrolled_.count(); },
-               .on_round = {}}) {
+               .on_round = [this](unsigned) { return upkeep_.round(); }}),
+      upkeep_({member_, enrolled_.document(), enrolled_.exchange(), clock_,
+               parts_.coroutines.context().get_executor()}) {
+  for (const auto& seed : parts_.seeds) contacts_[seed.id] = seed;
   enrolled_.serve(handlers_);
   member_.serve(handlers_);
 }
 
 MemberProcess::~MemberProcess() = default;
+
+std::vector<Contact> MemberProcess::known_contacts() {
+  for (const auto& contact : lookups_->live_contacts()) contacts_[contact.id] = contact;
+  std::vector<Contact> contacts;
+  for (const auto& [id, contact] : contacts_) {
+    if (!enrolled_.document().is_removed(id)) contacts.push_back(contact);
+  }
+  return contacts;
+}
+
+distributed::repair::SongRepair::Options MemberProcess::repair_options() {
+  auto options = parts_.repair;
+  if (parts_.retains_surplus) {
+    options.retention.intermittent = [this] {
+      return distributed::intermittent_members(*enrolled_.document().view(), clock_.wall_now());
+    };
+  }
+  return options;
+}
 
 void MemberProcess::start() {
   enrolled_.start();

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -10,6 +11,7 @@
 #include "core/audio_stream.hpp"
 #include "core/music_library.hpp"
 #include "distributed/member.hpp"
+#include "distributed/member_upkeep.hpp"
 #include "distributed/peers/handlers.hpp"
 #include "distributed/peers/peers.hpp"
 #include "distributed/placement/routing.hpp"
@@ -21,6 +23,7 @@
 #include "sim/memory_song_store.hpp"
 #include "sim/mortal_peers.hpp"
 #include "sim/random.hpp"
+#include "sim/swarm_lookups.hpp"
 
 namespace kadenza::sim {
 
@@ -36,15 +39,17 @@ class MemberProcess {
     MemoryDocumentStore& documents;
     std::string& cluster_document;
     distributed::peers::Peers& peers;
-    /// The live nodes that this one reaches, nearest to the key first; what a lookup would find.
-    std::function<std::vector<distributed::kademlia::Contact>(distributed::kademlia::Key)> reachable;
+    const KademliaSwarm& swarm;  ///< its node on `host` runs as long as this process
+    SwarmLookups& lookups;
+    HostId host = 0;
+    std::vector<distributed::kademlia::Contact> seeds;
     Engine& engine;
     Coroutines& coroutines;
     SimTimers& timers;
-    distributed::cluster::Settings settings;
     core::Duration grace;
     distributed::repair::SongRepair::Options repair;
     core::Duration calendar_error;  ///< of its wall clock
+    bool retains_surplus = false;
     Random random;
   };
   explicit MemberProcess(Parts parts);
@@ -74,6 +79,9 @@ class MemberProcess {
   class Lookups;
 
   core::Task<void> stop();
+  /// As in production: the seeds, and whoever has been in the routing table.
+  std::vector<distributed::kademlia::Contact> known_contacts();
+  distributed::repair::SongRepair::Options repair_options();
 
   const Parts parts_;
   bool alive_ = true;
@@ -84,9 +92,11 @@ class MemberProcess {
   MortalPeers calls_;
   const std::unique_ptr<Lookups> lookups_;
   Random random_;
+  std::map<core::NodeId, distributed::kademlia::Contact> contacts_;
   distributed::peers::Handlers handlers_;
   Enrolled enrolled_;
   distributed::Member member_;
+  distributed::MemberUpkeep upkeep_;
 };
 
 }  // namespace kadenza::sim

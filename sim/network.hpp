@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "core/clock.hpp"
@@ -52,6 +53,12 @@ class Network {
   void set_behind_nat(HostId host, bool nat) { hosts_[host].nat = nat; }
   bool behind_nat(HostId host) const { return hosts_[host].nat; }
 
+  /// An unreachable member: everything for it passes its relay, and nothing arrives while it has none.
+  void set_unreachable(HostId host) { hosts_[host].unreachable = true; }
+  bool unreachable(HostId host) const { return hosts_[host].unreachable; }
+  void set_relay(HostId host, std::optional<HostId> relay) { hosts_[host].relay = relay; }
+  std::optional<HostId> relay(HostId host) const { return hosts_[host].relay; }
+
   /// Partitions: hosts are in groups (0 at first); packets from one group to another can be cut, in one
   /// direction only if asked so.
   void set_group(HostId host, std::uint8_t group) { hosts_[host].group = group; }
@@ -94,11 +101,15 @@ class Network {
     Place place;
     bool up = true;
     bool nat = false;
+    bool unreachable = false;
+    std::optional<HostId> relay = {};
     std::uint8_t group = 0;
     Line line;
     Traffic leaving, coming;
   };
 
+  bool passes_relay(HostId from, HostId to) const;
+  core::Duration one_way(HostId from, HostId to);
   bool passes_nat(HostId from, HostId to, core::Instant now) const;
   bool cut_between(HostId from, HostId to) const { return cut_[hosts_[from].group][hosts_[to].group]; }
 

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -64,6 +65,14 @@ class PeerNetwork {
     std::uint64_t bytes = 0;
   };
   const std::map<std::string, Traffic, std::less<>>& traffic() const { return traffic_; }
+  /// The nodes that the host has called since forget_callees().
+  const std::set<HostId>& callees(HostId host) { return callees_[host]; }
+  void forget_callees() { callees_.clear(); }
+  /// Sees every request of one method that was answered, with the serving host and the reply.
+  using Observer = std::function<void(HostId, const std::string& request, const std::string& reply)>;
+  void observe(std::string_view path, Observer observer) {
+    observers_[std::string(path)] = std::move(observer);
+  }
   /// Bytes of the replies that the host has sent, whether they arrived or not.
   std::uint64_t served_bytes(HostId host) { return served_[host]; }
 
@@ -92,6 +101,7 @@ class PeerNetwork {
       Message message{std::string(path), std::move(request), deadline};
       auto& traffic = all_.traffic_[message.path];
       ++traffic.calls;
+      all_.callees_[host_].insert(host->second);
       traffic.bytes += message.path.size() + message.body.size();
       auto said = co_await all_.calls_.call(host_, host->second, std::move(message), deadline);
       if (!said) co_return std::unexpected(std::move(said).error());
@@ -114,9 +124,12 @@ class PeerNetwork {
     if (!handler) {
       co_return Said{core::fail(core::Errc::kInvalidArgument, "no such method: " + message.path)};
     }
+    const auto observer = observers_.find(message.path);
+    const std::string observed = observer == observers_.end() ? std::string() : message.body;
     auto serving = (*handler)({ids_.at(from), message.deadline}, std::move(message.body));
     auto answer = co_await std::move(serving);
     if (answer) served_[host] += answer->size();
+    if (answer && observer != observers_.end()) observer->second(host, observed, *answer);
     co_return Said{std::move(answer)};
   }
 
@@ -126,6 +139,8 @@ class PeerNetwork {
   std::map<HostId, core::NodeId> ids_;
   std::map<std::string, Traffic, std::less<>> traffic_;
   std::map<HostId, std::uint64_t> served_;
+  std::map<HostId, std::set<HostId>> callees_;
+  std::map<std::string, Observer> observers_;
 };
 
 }  // namespace kadenza::sim

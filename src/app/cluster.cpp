@@ -301,7 +301,7 @@ Task<Result<identity::Certificate>> Cluster::rotate_web_authority() {
 }
 
 Task<void> Cluster::look_after_keys() {
-  auto contacts = known_contacts();
+  auto contacts = exchange_->neighbours();
   if (!contacts.empty()) {
     const kademlia::Contact with = contacts[next_key_partner_++ % contacts.size()];
     (void)co_await keys_->exchange(with);  // whoever does not answer is followed by another

@@ -3,7 +3,10 @@
 
 #include <algorithm>
 #include <mutex>
+#include <system_error>
 #include <utility>
+
+#include <boost/asio/strand.hpp>
 
 #include "app/cluster.hpp"
 #include "core/blocking.hpp"
@@ -15,8 +18,10 @@
 #include "distributed/kademlia_routing.hpp"
 #include "distributed/member.hpp"
 #include "distributed/member_book.hpp"
+#include "distributed/member_upkeep.hpp"
 #include "distributed/network_view.hpp"
 #include "distributed/peers/node_methods.hpp"
+#include "distributed/replication_command.hpp"
 #include "distributed/rpc/secure_random.hpp"
 #include "distributed/song_holders.hpp"
 #include "distributed/streaming/song_cache.hpp"
@@ -30,8 +35,8 @@ using namespace distributed;
 using core::Result;
 using core::Task;
 
-/// Of the member's looks at the others: so seldom they are asked how they are.
-constexpr unsigned kRoundsBetweenQuestions = 5;
+/// Surplus copies are retained while at least this part of the disk is free.
+constexpr std::uintmax_t kSpareDiskPart = 10;
 /// For so many times the grace period a song is promised to whoever drops it.
 constexpr int kPromisedGraces = 4;
 /// So long a node that is empty waits: whoever emptied it asks every second, and shall hear of it.
@@ -50,7 +55,9 @@ struct Music::Parts {
   void serve_describe();
   bool keep_own_record(bool met_others);
   Task<void> publish_own_record();
-  Task<void> keep_books(unsigned round);
+  Task<void> keep_books();
+  bool has_spare_space() const;
+  bool stores_nothing() const { return options.self.capacity_class == 0; }
   void end_when_drained();
 
   const Options options;
@@ -62,6 +69,7 @@ struct Music::Parts {
   std::unique_ptr<streaming::SongCache> cache;
   std::unique_ptr<KademliaRouting> routing;
   std::unique_ptr<Member> member;
+  std::unique_ptr<MemberUpkeep> upkeep;
   std::unique_ptr<DistributedLibrary> library;
   std::unique_ptr<cluster::ClusterAccounts> accounts;
   std::unique_ptr<MemberBook> members;
@@ -88,6 +96,8 @@ Result<void> Music::Parts::open() {
                                                  .clock = clock,
                                                  .timers = timers,
                                                  .others_can_invite = std::move(others_can_invite)});
+  add_replication_command(options.cluster.control(), {*member, options.cluster.document(),
+                                                      options.cluster.exchange(), options.blocking});
   return {};
 }
 
@@ -95,6 +105,18 @@ Result<void> Music::Parts::open_member() {
   KADENZA_TRY(cache, streaming::SongCache::open({.folder = options.data / "cache"}));
   routing = std::make_unique<KademliaRouting>(options.kademlia);
   auto& document = options.cluster.document();
+  const auto other_stores = [this](const cluster::Member& other) {
+    return other.id != options.self.id && other.stores();
+  };
+  if (const auto listed = document.view();
+      stores_nothing() && std::ranges::none_of(listed->members, other_stores)) {
+    return core::fail(
+        core::Errc::kInvalidArgument,
+        "--no-replicas needs another node that stores the songs. Join a cluster, or leave the option out.");
+  }
+  const repair::Retention::Options retention{
+      .intermittent = [this, &document] { return intermittent_members(*document.view(), clock.wall_now()); },
+      .has_spare_space = [this] { return has_spare_space(); }};
   member = std::make_unique<Member>(Member::Parts{
       .self = options.self,
       .peers = options.cluster.peers(),
@@ -112,10 +134,14 @@ Result<void> Music::Parts::open_member() {
       .grace = options.grace,
       .repair = {.schedule = {.promise = kPromisedGraces * options.grace},
                  .bytes_per_second = options.repair_rate,
-                 .scrub_every = options.scrub_every},
+                 .scrub_every = options.scrub_every,
+                 .retention = retention},
       .is_member = [&document](const core::NodeId& id) { return !document.is_removed(id); },
       .enrolled = [&document, self = options.self.id] { return document.view()->active_members(self); },
-      .on_round = [this](unsigned round) { return keep_books(round); }});
+      .quorum_advice = [this, &document] { return quorum_advice(*document.view(), member->directory()); },
+      .on_round = [this](unsigned) { return keep_books(); }});
+  upkeep = std::make_unique<MemberUpkeep>(
+      MemberUpkeep::Parts{*member, document, options.cluster.exchange(), clock, options.blocking});
   library = std::make_unique<DistributedLibrary>(options.local, member->replicator(), member->remote_songs());
   return {};
 }
@@ -133,8 +159,8 @@ Result<void> Music::Parts::open_accounts() {
 }
 
 void Music::Parts::open_view() {
-  members =
-      std::make_unique<MemberBook>(options.cluster.document(), member->directory(), member->peers(), clock);
+  members = std::make_unique<MemberBook>(options.cluster.document(), member->directory(), member->peers(),
+                                         clock, timers, boost::asio::make_strand(options.io));
   NetworkView::Above above;
   above.members = [this] { return members->members(options.local.songs().used_bytes()); };
   above.holders = [this](core::SongId id, core::Deadline deadline) {
@@ -143,8 +169,12 @@ void Music::Parts::open_view() {
   };
   above.repair = [this] { return member->repair_state(); };
   above.refusals = [this] { return options.cluster.refusals(); };
-  const auto& settings = member->settings();
-  above.settings = {settings.replicas, settings.write_quorum, settings.candidates, settings.partitions()};
+  above.refresh = [this] { return members->refresh(); };
+  above.settings = [this] {
+    const auto settings = member->settings();
+    return core::NetworkSettings{settings.replicas, settings.write_quorum, settings.candidates,
+                                 settings.partitions()};
+  };
   view = std::make_unique<NetworkView>(options.kademlia, std::move(above));
 }
 
@@ -158,7 +188,7 @@ void Music::Parts::serve_describe() {
           for (const auto& url : http_urls) reply.add_http_urls(url);
         }
         reply.set_name(options.cluster.name());
-        reply.set_capacity_bytes(options.capacity);
+        reply.set_capacity_bytes(stores_nothing() ? 0 : options.capacity);
         reply.set_used_bytes(options.local.songs().used_bytes());
         reply.set_uptime_ms(static_cast<std::uint64_t>(
             std::chrono::duration_cast<std::chrono::milliseconds>(clock.now() - started).count()));
@@ -177,7 +207,8 @@ bool Music::Parts::keep_own_record(bool met_others) {
     const std::lock_guard lock(urls_mutex);
     record.http_urls = http_urls;
   }
-  record.capacity_bytes = options.capacity;
+  record.capacity_bytes = stores_nothing() ? 0 : options.capacity;
+  record.no_replicas = stores_nothing();
   record.feature_level = core::kFeatureLevel;
   if (record == listed->record || record.http_urls.empty()) return false;
   if (const auto written = document.write(cluster::put_member(options.self.id, record)); !written) {
@@ -194,12 +225,18 @@ Task<void> Music::Parts::publish_own_record() {
   if (changed) co_await options.cluster.exchange().spread();
 }
 
-Task<void> Music::Parts::keep_books(unsigned round) {
-  if (options.cluster.document().view()->active_members(options.self.id) == 1)
+bool Music::Parts::has_spare_space() const {
+  std::error_code error;
+  const auto space = std::filesystem::space(options.data, error);
+  return !error && space.available >= space.capacity / kSpareDiskPart;
+}
+
+Task<void> Music::Parts::keep_books() {
+  if (!stores_nothing() && options.cluster.document().view()->active_members(options.self.id) == 1)
     options.local.songs().note_alone();
   co_await publish_own_record();
   end_when_drained();
-  if (round % kRoundsBetweenQuestions == 0) co_await members->ask_all();
+  co_await upkeep->round();
 }
 
 void Music::Parts::end_when_drained() {
@@ -225,10 +262,12 @@ Result<std::unique_ptr<Music>> Music::open(Options options) {
 
 void Music::start() {
   parts_->member->start();
+  parts_->members->start();
 }
 
 Task<void> Music::stop() {
-  return parts_->member->stop();
+  co_await parts_->members->stop();
+  co_await parts_->member->stop();
 }
 
 core::MusicLibrary& Music::library() {

@@ -94,7 +94,8 @@ Result<std::unique_ptr<NodeNetwork>> NodeNetwork::start(Options options) {
   for (const auto& seed : options.seeds) {
     if (seed.endpoint.usable()) driver.seeds.push_back(seed.endpoint);
   }
-  driver.capacity_class = distributed::kademlia::capacity_class(options.capacity);
+  driver.capacity_class =
+      options.network.no_replicas ? 0 : distributed::kademlia::capacity_class(options.capacity);
   const bool expects_others = knows_others || !driver.seeds.empty() || !options.seeds.empty();
 
   distributed::kademlia::Contact self{options.id, {}, driver.capacity_class};

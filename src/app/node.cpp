@@ -243,7 +243,11 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
                                       .kademlia = network->kademlia(),
                                       .control = &control,
                                       .web_domains = std::move(domains)}));
-  KADENZA_TRY_VOID(check_confirmed(choice, cluster->document().view()->settings));
+  const auto agreed = cluster->document().view();
+  auto expected = choice;
+  // The founder's configuration file may still have the numbers from before `kadenza cluster replication`.
+  if (!agreed->quorum_change.empty()) expected.replicas = expected.write_quorum = std::nullopt;
+  KADENZA_TRY_VOID(check_confirmed(expected, agreed->settings));
   KADENZA_TRY_VOID(open_https(options));
   KADENZA_TRY(music, Music::open({.cluster = *cluster,
                                   .local = *library,

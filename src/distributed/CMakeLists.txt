@@ -15,12 +15,12 @@ add_subdirectory(streaming)
 
 # What a node does for the others, whatever carries the calls: the simulator runs it.
 kadenza_library(kadenza_distributed_member
-  SOURCES member.cpp member_book.cpp song_holders.cpp
+  SOURCES member.cpp member_book.cpp member_upkeep.cpp song_holders.cpp
   LINK kadenza_distributed_catalogue kadenza_distributed_cluster kadenza_distributed_documents kadenza_distributed_repair
        kadenza_distributed_replication kadenza_distributed_streaming kadenza_proto_node kadenza_core
   PRECOMPILED_ASIO)
 
 kadenza_library(kadenza_distributed
-  SOURCES distributed_library.cpp drain_command.cpp kademlia_routing.cpp network_view.cpp
+  SOURCES distributed_library.cpp drain_command.cpp kademlia_routing.cpp network_view.cpp replication_command.cpp
   LINK kadenza_distributed_member kadenza_distributed_control kadenza_distributed_rpc kadenza_services_library kadenza_core
   PRECOMPILED_ASIO)

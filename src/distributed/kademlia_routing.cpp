@@ -12,4 +12,15 @@ core::Task<core::Result<std::vector<placement::Found>>> KademliaRouting::nearest
   co_return placement::found(*result);
 }
 
+core::Task<std::vector<kademlia::Contact>> KademliaRouting::table() {
+  const auto seen = co_await driver_->snapshot();
+  std::vector<kademlia::Contact> live;
+  for (const auto& bucket : seen.buckets) {
+    for (const auto& entry : bucket.contacts) {
+      if (entry.state != rpc::NetworkSnapshot::ContactState::kDead) live.push_back(entry.contact);
+    }
+  }
+  co_return live;
+}
+
 }  // namespace kadenza::distributed

@@ -16,6 +16,7 @@ class KademliaRouting final : public placement::Routing {
 
   core::Task<core::Result<std::vector<placement::Found>>> nearest(kademlia::Key key, std::size_t count,
                                                                   core::Deadline deadline) override;
+  core::Task<std::vector<kademlia::Contact>> table() override;
 
  private:
   const std::shared_ptr<rpc::KademliaDriver> driver_;

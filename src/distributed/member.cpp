@@ -32,10 +32,11 @@ placement::Directory::Options places(const Member::Parts& parts) {
 
 Member::Member(Parts parts)
     : parts_(std::move(parts)),
+      settings_(parts_.settings),
       directory_(placement::Directory::create(places(parts_), parts_.executor, parts_.clock, parts_.routing)),
       peers_(parts_.peers, *directory_, parts_.clock),
       replicas_(peers_),
-      demand_(parts_.clock, parts_.settings),
+      demand_(parts_.clock, settings_),
       holder_({parts_.songs, offers_, replicas_, parts_.clock, parts_.timers, parts_.blocking, parts_.cache,
                directory_.get(), &demand_}),
       catalogue_(catalogue::SharedCatalogue::create(
@@ -46,7 +47,7 @@ Member::Member(Parts parts)
            .clock = parts_.clock,
            .timers = parts_.timers,
            .random = parts_.random,
-           .settings = parts_.settings,
+           .settings = settings_,
            .on_superseded = [this](const core::Song& loser,
                                    const core::Song& winner) { give_way(loser, winner); },
            .options = {}})),
@@ -61,15 +62,15 @@ Member::Member(Parts parts)
                                          .clock = parts_.clock,
                                          .timers = parts_.timers,
                                          .executor = parts_.executor,
-                                         .settings = parts_.settings,
+                                         .settings = settings_,
                                          .enrolled = parts_.enrolled,
                                          .announce =
                                              [this](core::Song song, core::Deadline deadline) {
                                                return catalogue_->announce(std::move(song), deadline);
-                                             }})),
-      remote_songs_(std::make_shared<streaming::RemoteSongs>(
-          streaming::RemoteSongs::Parts{*directory_, replicas_, parts_.clock, parts_.timers, parts_.cache,
-                                        parts_.blocking, parts_.settings})),
+                                             },
+                                         .quorum_advice = parts_.quorum_advice})),
+      remote_songs_(std::make_shared<streaming::RemoteSongs>(streaming::RemoteSongs::Parts{
+          *directory_, replicas_, parts_.clock, parts_.timers, parts_.cache, parts_.blocking, settings_})),
       further_copies_({.directory = *directory_,
                        .peers = peers_,
                        .songs = parts_.songs,
@@ -78,7 +79,7 @@ Member::Member(Parts parts)
                        .clock = parts_.clock,
                        .timers = parts_.timers,
                        .strand = boost::asio::make_strand(parts_.executor),
-                       .settings = parts_.settings},
+                       .settings = settings_},
                       remote_songs_),
       repair_random_(parts_.random.next()),
       repair_({.directory = *directory_,
@@ -89,7 +90,7 @@ Member::Member(Parts parts)
                .timers = parts_.timers,
                .random = repair_random_,
                .executor = parts_.executor,
-               .settings = parts_.settings,
+               .settings = settings_,
                .options = parts_.repair}),
       copies_({parts_.documents, parts_.clock, parts_.settings.partition_bits}),
       document_random_(parts_.random.next()),
@@ -101,7 +102,7 @@ Member::Member(Parts parts)
                         .timers = parts_.timers,
                         .random = document_random_,
                         .executor = parts_.executor,
-                        .settings = parts_.settings,
+                        .settings = settings_,
                         .schedule = parts_.repair.schedule,
                         .enrolled = parts_.enrolled}),
       documents_(documents::Documents::create({.directory = *directory_,
@@ -110,7 +111,7 @@ Member::Member(Parts parts)
                                                .clock = parts_.clock,
                                                .seed = parts_.random.next(),
                                                .executor = parts_.executor,
-                                               .settings = parts_.settings,
+                                               .settings = settings_,
                                                .enrolled = parts_.enrolled})),
       acquaintance_(boost::asio::make_strand(parts_.executor)) {}
 
@@ -127,6 +128,15 @@ core::RepairState Member::repair_state() const {
     state.departure->done &= state.documents.unsafe == 0;
   }
   return state;
+}
+
+Member::RepairRequest Member::request_repair() {
+  return {repair_.occasions().request_round(), document_repair_.occasions().request_round()};
+}
+
+bool Member::is_complete(const RepairRequest& request) {
+  return repair_.occasions().is_complete(request.songs) &&
+         document_repair_.occasions().is_complete(request.documents);
 }
 
 void Member::serve(peers::Handlers& handlers) {
@@ -160,8 +170,10 @@ Task<void> Member::stop() {
 }
 
 Task<void> Member::keep_acquainted() {
+  std::size_t enrolled = 0;
   for (unsigned round = 0;; ++round) {
-    (void)co_await directory_->order(placement::Partition{}, parts_.clock.now() + kLookupTimeout);
+    if (const auto now = parts_.enrolled(); std::exchange(enrolled, now) != now) directory_->note_change();
+    co_await directory_->maintain(parts_.clock.now() + kLookupTimeout);
     if (parts_.on_round) co_await parts_.on_round(round);
     co_await parts_.timers.sleep_until(parts_.clock.now() + kAcquaintance);
   }

@@ -3,8 +3,10 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
+#include <string>
 
 #include <boost/asio/any_io_executor.hpp>
 
@@ -59,11 +61,13 @@ class Member {
     core::Random& random;
     boost::asio::any_io_executor executor;
     boost::asio::any_io_executor blocking;
-    cluster::Settings settings;
+    cluster::Settings settings;                       ///< at the start
     core::Duration grace = std::chrono::minutes(15);  ///< until a silent node's copies are made again
     repair::SongRepair::Options repair = {};
     std::function<bool(const core::NodeId&)> is_member;
-    std::function<std::size_t()> enrolled;  ///< members of the cluster, this one included
+    std::function<std::size_t()> enrolled;  ///< members that count towards quorums
+    /// What to do about too few online nodes, appended to the error of an upload. May be empty.
+    std::function<std::string()> quorum_advice = {};
     /// Runs after each look at the members, about once a second, counted from 0; none: nothing more is done.
     std::function<core::Task<void>(unsigned round)> on_round;
   };
@@ -84,7 +88,17 @@ class Member {
   streaming::Replicas& replicas() noexcept { return replicas_; }
   const std::shared_ptr<replication::Replicator>& replicator() const noexcept { return replicator_; }
   const std::shared_ptr<streaming::RemoteSongs>& remote_songs() const noexcept { return remote_songs_; }
-  const cluster::Settings& settings() const noexcept { return parts_.settings; }
+  cluster::Settings settings() const noexcept { return settings_.get(); }
+  /// Takes a new R and W.
+  void apply(const cluster::Settings& settings) { settings_.set(settings); }
+
+  struct RepairRequest {
+    std::uint64_t songs = 0;
+    std::uint64_t documents = 0;
+  };
+  /// Compares songs and documents with all nearby members until a round finds nothing left to do.
+  RepairRequest request_repair();
+  bool is_complete(const RepairRequest& request);
   core::RepairState repair_state() const;
   documents::Documents& documents() noexcept { return *documents_; }
   /// This node empties itself before it leaves; repair_state() says how far it is.
@@ -98,6 +112,7 @@ class Member {
 
   // In the order of construction: what is below uses what is above it.
   const Parts parts_;
+  const cluster::LiveSettings settings_;
   const std::shared_ptr<placement::Directory> directory_;
   placement::ObservedPeers peers_;
   replication::RemoteReplicas replicas_;

@@ -2,28 +2,81 @@
 #include "distributed/member_book.hpp"
 
 #include <algorithm>
+#include <functional>
+
+#include <boost/asio/use_awaitable.hpp>
 
 #include "distributed/peers/node_methods.hpp"
+#include "distributed/repair/lanes.hpp"
 
 namespace kadenza::distributed {
 namespace {
 
-constexpr auto kAnswerTimeout = std::chrono::seconds(1);
+constexpr auto kAnswerTimeout = std::chrono::seconds(2);
+constexpr auto kSurveyTimeout = std::chrono::seconds(30);
+/// Between two refreshes: this, or a second for each member that is asked.
+constexpr auto kRefreshIntervalMin = std::chrono::seconds(5);
+constexpr auto kOutdatedAfter = std::chrono::seconds(30);
+constexpr auto kRefreshWait = std::chrono::milliseconds(500);
+constexpr auto kRefreshPoll = std::chrono::milliseconds(10);
 
 }  // namespace
 
-core::Task<void> MemberBook::ask_all() {
-  auto members = directory_.members();
-  if (members.size() > kAskedMax) members.resize(kAskedMax);
-  for (const auto& member : members) {
-    if (member.silent) continue;
-    v1::DescribeRequest request;
-    const auto reply =
-        co_await peers::call(peers_, member.contact, std::move(request), clock_.now() + kAnswerTimeout);
-    if (!reply) continue;
+core::Task<void> MemberBook::refresh() {
+  const auto now = clock_.now();
+  const std::chrono::seconds per_member(std::min(document_.view()->members.size(), kAskedMax));
+  bool outdated = false;
+  {
     const std::lock_guard lock(mutex_);
-    stored_[member.contact.id] = reply->used_bytes();
+    if (asking_ || (asked_at_ && now - *asked_at_ < std::max(kRefreshIntervalMin, per_member))) co_return;
+    outdated = !asked_at_ || now - *asked_at_ > kOutdatedAfter;
+    asked_at_ = now;
+    asking_ = true;
   }
+  wanted_.try_send(boost::system::error_code());
+  while (outdated && asking_ && clock_.now() < now + kRefreshWait) {
+    co_await timers_.sleep_until(clock_.now() + kRefreshPoll);
+  }
+}
+
+core::Task<void> MemberBook::run() {
+  while (true) {
+    co_await wanted_.async_receive(boost::asio::use_awaitable);
+    co_await ask_members();
+    asking_ = false;
+  }
+}
+
+core::Task<void> MemberBook::ask_members() {
+  co_await directory_.survey(clock_.now() + kSurveyTimeout);
+  std::vector<kademlia::Contact> contacts;
+  for (const auto& member : directory_.members()) {
+    if (!member.silent) contacts.push_back(member.contact);
+  }
+  const auto view = document_.view();
+  for (const auto& member : view->members) {
+    if (member.record.no_replicas && member.id != document_.self()) {
+      contacts.push_back({.id = member.id, .endpoint = {}, .capacity_class = 0});
+    }
+  }
+  std::size_t left = std::min(contacts.size(), kAskedMax);
+  const std::function<core::Task<bool>()> step = [this, &contacts, &left]() -> core::Task<bool> {
+    if (left == 0) co_return false;
+    --left;
+    const auto contact = contacts[next_++ % contacts.size()];
+    co_await ask(contact);
+    co_return true;
+  };
+  co_await repair::in_lanes(step);
+}
+
+core::Task<void> MemberBook::ask(kademlia::Contact member) {
+  v1::DescribeRequest request;
+  const auto reply = co_await peers::call(peers_, member, std::move(request), clock_.now() + kAnswerTimeout);
+  const std::lock_guard lock(mutex_);
+  auto& description = described_[member.id];
+  description.answered = reply.has_value();
+  if (reply) description.stored_bytes = reply->used_bytes();
 }
 
 std::vector<core::NetworkMember> MemberBook::members(std::uint64_t self_stored) const {
@@ -46,8 +99,9 @@ std::vector<core::NetworkMember> MemberBook::members(std::uint64_t self_stored) 
       shown.leaving = seen != live.end() && seen->leaving;
       shown.round_trip = directory_.round_trip(member.id);
       const std::lock_guard lock(mutex_);
-      if (const auto stored = stored_.find(member.id); stored != stored_.end()) {
-        shown.stored_bytes = stored->second;
+      if (const auto found = described_.find(member.id); found != described_.end()) {
+        shown.stored_bytes = found->second.stored_bytes;
+        if (member.record.no_replicas) shown.healthy = found->second.answered;
       }
     }
     result.push_back(std::move(shown));

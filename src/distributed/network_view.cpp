@@ -156,10 +156,11 @@ std::vector<std::pair<std::string, std::uint64_t>> in_words_of_core(
 core::Task<core::Result<core::NetworkSnapshot>> NetworkView::snapshot(core::Deadline) {
   const NetworkSnapshot seen = co_await driver_->snapshot();
   auto snapshot = in_words_of_core(seen);
+  co_await above_.refresh();
   snapshot.members = above_.members();
   snapshot.refused = in_words_of_core(above_.refusals());
   snapshot.repair = above_.repair();
-  snapshot.settings = above_.settings;
+  snapshot.settings = above_.settings();
   co_return snapshot;
 }
 

@@ -23,7 +23,8 @@ class NetworkView final : public core::Network {
         holders;
     std::function<rpc::RefusalCounters::Snapshot()> refusals;
     std::function<core::RepairState()> repair;
-    core::NetworkSettings settings;
+    std::function<core::NetworkSettings()> settings;
+    std::function<core::Task<void>()> refresh;  ///< awaited before `members`
   };
   NetworkView(std::shared_ptr<rpc::KademliaDriver> driver, Above above)
       : driver_(std::move(driver)), above_(std::move(above)) {}

@@ -6,6 +6,7 @@
 
 #include "interface/doctor_command.hpp"
 #include "interface/i18n.hpp"
+#include "interface/replication_command.hpp"
 #include "middleware/user_folders.hpp"
 
 namespace kadenza::interface {
@@ -66,6 +67,7 @@ CommandLine::CommandLine(const std::string& version)
   add_account();
   add_cluster();
   add_node_command();
+  add_replication_command(*this);
   add_doctor_command(*this);
   add_rpc();
   add_proxy();
@@ -259,6 +261,11 @@ void CommandLine::add_network_options() {
   serve_setting(
       serve->add_flag("--standalone", serve_.standalone, tr("One node alone, without a network of nodes")),
       nullptr);
+  serve_setting(
+      serve->add_flag("--no-replicas", serve_.no_replicas,
+                      tr("Store no songs for the cluster; for laptops and other nodes that are often off")),
+      nullptr)
+      ->excludes("--standalone");
 }
 
 void CommandLine::add_cluster_choice() {
@@ -549,6 +556,7 @@ core::Result<std::optional<NetworkOptions>> CommandLine::network_options() const
            "--write-quorum, --candidates and --partitions."));
   }
   NetworkOptions options;
+  options.no_replicas = serve_.no_replicas;
   KADENZA_TRY(options.listen, parse_listen_address(serve_.rpc));
   if (!serve_.advertise.empty()) {
     KADENZA_TRY(options.advertise, parse_peer_address(serve_.advertise));

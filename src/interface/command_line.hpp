@@ -199,6 +199,7 @@ class CommandLine {
     std::string audio;
     std::vector<std::string> http{"127.0.0.1:4747"};
     bool standalone = false;
+    bool no_replicas = false;
     std::string rpc = "127.0.0.1:4748";
     std::string advertise;
     std::vector<std::string> bootstrap;

@@ -47,6 +47,7 @@ struct NetworkOptions {
   std::optional<std::string> join;  ///< a join token
   std::string name;                 ///< of the node; empty: the machine's
   ClusterChoice cluster;
+  bool no_replicas = false;  ///< capacity class 0
 
   friend bool operator==(const NetworkOptions&, const NetworkOptions&) = default;
 };

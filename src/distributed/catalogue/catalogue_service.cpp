@@ -8,6 +8,7 @@
 
 #include "catalogue.pb.h"
 #include "distributed/catalogue/limits.hpp"
+#include "distributed/catalogue/reconciler.hpp"
 #include "distributed/catalogue/row_messages.hpp"
 #include "distributed/messages/song_message.hpp"
 
@@ -96,6 +97,7 @@ core::Task<Result<v1::DigestsReply>> CatalogueService::digests(v1::DigestsReques
   v1::DigestsReply reply;
   reply.set_database(text_of(head.database));
   reply.set_last(head.sequence);
+  if (request.summary() == summary_of(digests)) co_return reply;
   for (const auto shard : shards_in(shards)) {
     auto& digest = *reply.add_digests();
     digest.set_shard(shard);

@@ -22,6 +22,9 @@ namespace {
 /// What a waiting call has beyond its wait.
 constexpr auto kAnswerTime = std::chrono::seconds(5);
 
+/// In intervals between comparisons with a neighbour: this one needs a connection of its own.
+constexpr int kRandomComparisonEvery = 10;
+
 constexpr auto kTerminal = boost::asio::cancellation_type::terminal;
 
 /// A cancelled coroutine leaves by an exception; any other one is a fault of this program.
@@ -66,56 +69,37 @@ core::Task<void> Follower::stop() {
 core::Task<void> Follower::run() {
   while (true) {
     const auto seen = review_.count();
-    const auto now_wanted = co_await wanted();
-    apply(now_wanted);
+    apply(parts_.directory.neighbours());
     co_await review_.wait(seen, parts_.clock.now() + parts_.options.review);
   }
 }
 
 /// A followed node may lack rows for long, as with a full disk, and answer all the same.
 core::Task<void> Follower::anti_entropy() {
-  const auto all_shards = ShardSet().set();
   while (true) {
-    co_await parts_.timers.sleep_until(parts_.clock.now() + until_next_comparison());
+    co_await parts_.timers.sleep_until(parts_.clock.now() + kRandomComparisonEvery * until_next_comparison());
     auto live = parts_.directory.members();
     std::erase_if(live, &placement::Candidate::silent);
     if (live.empty()) continue;
     const auto contact = live[parts_.random.below(live.size())].contact;
-    const auto done = co_await parts_.reconciler.reconcile(contact, all_shards);
+    const auto done = co_await parts_.reconciler.reconcile(contact, Reconciler::Direction::kBoth);
     if (!done) core::log::debug("cannot compare rows with a member: {}", done.error().detail);
   }
 }
 
-core::Task<std::map<core::NodeId, Follower::Wanted>> Follower::wanted() {
-  std::map<core::NodeId, Wanted> wanted;
-  const auto deadline = parts_.clock.now() + parts_.options.review;
-  for (std::uint32_t shard = 0; shard < kShards; ++shard) {
-    const auto order = co_await parts_.directory.order(placement::partition_of_shard(shard), deadline);
-    const auto first = std::ranges::find_if(
-        order, [](const auto& candidate) { return !candidate.self && !candidate.silent; });
-    if (first == order.end()) continue;
-    auto& node = wanted[first->contact.id];
-    node.contact = first->contact;
-    node.shards.set(shard);
-  }
-  co_return wanted;
-}
-
-void Follower::apply(const std::map<core::NodeId, Wanted>& wanted) {
+void Follower::apply(const std::vector<kademlia::Contact>& neighbours) {
   std::erase_if(sessions_, [&](const auto& entry) {
     const auto& [id, session] = entry;
-    if (wanted.contains(id)) return false;
+    if (std::ranges::find(neighbours, id, &kademlia::Contact::id) != neighbours.end()) return false;
     ++session->run;
     session->signal->emit(kTerminal);
     return true;
   });
-  for (const auto& [id, node] : wanted) {
-    auto& session = sessions_[id];
+  for (const auto& neighbour : neighbours) {
+    auto& session = sessions_[neighbour.id];
+    if (session && session->contact == neighbour) continue;
     if (!session) session = std::make_shared<Session>();
-    if (session->shards == node.shards && session->contact == node.contact) continue;
-    session->contact = node.contact;
-    session->shards = node.shards;
-    session->compared &= node.shards;
+    session->contact = neighbour;
     restart(session);
   }
 }
@@ -137,16 +121,16 @@ core::Task<void> Follower::follow(std::shared_ptr<Session> session, std::uint64_
 }
 
 core::Task<Result<void>> Follower::follow_once(std::shared_ptr<Session> session, std::uint64_t run) {
-  if (session->compared != session->shards || parts_.clock.now() >= session->compare_at) {
+  if (!session->compared || parts_.clock.now() >= session->compare_at) {
     KADENZA_CO_TRY_VOID(co_await compare(session, run));
-    if (session->run != run || session->compared != session->shards) co_return Result<void>();
+    if (session->run != run) co_return Result<void>();
   }
   const auto until_comparison = session->compare_at - parts_.clock.now();
   const auto wait = std::max(core::Duration::zero(), std::min(parts_.options.wait, until_comparison));
   v1::ChangesRequest request;
   request.set_database(session->database);
   request.set_after(session->last);
-  request.set_shards(pack(session->shards));
+  request.set_shards(pack(ShardSet().set()));
   request.set_wait_ms(
       static_cast<std::uint32_t>(std::chrono::duration_cast<std::chrono::milliseconds>(wait).count()));
   const auto deadline = parts_.clock.now() + wait + kAnswerTime;
@@ -154,30 +138,35 @@ core::Task<Result<void>> Follower::follow_once(std::shared_ptr<Session> session,
   KADENZA_CO_TRY(const auto reply, co_await peers::call(parts_.peers, contact, std::move(request), deadline));
   if (session->run != run) co_return Result<void>();
   if (reply.database() != session->database) {
-    session->compared.reset();
+    session->compared = false;
     co_return Result<void>();
   }
+  const std::uint64_t added_before = parts_.intake.counters().added;
   KADENZA_CO_TRY(auto winners, co_await parts_.intake.take(reply.rows()));
-  if (session->run == run) session->last = reply.last();
+  if (session->run == run) {
+    session->last = reply.last();
+    // A neighbour that is catching up lists a whole catalogue. Comparing digests skips to its end.
+    const bool full_page = std::cmp_greater_equal(reply.rows_size(), kRowsPerMessage);
+    if (full_page && parts_.intake.counters().added == added_before) session->compared = false;
+  }
   if (!winners.empty()) KADENZA_CO_TRY_VOID(co_await parts_.reconciler.put(contact, std::move(winners)));
   co_return Result<void>();
 }
 
 core::Task<Result<void>> Follower::compare(std::shared_ptr<Session> session, std::uint64_t run) {
-  const auto fresh = session->shards & ~session->compared;
-  const auto shards = fresh.any() ? fresh : session->shards;
-  KADENZA_CO_TRY(const auto place, co_await parts_.reconciler.reconcile(session->contact, shards));
+  // At first it only pulls, or all followers of a new node would push the whole catalogue to it. Nobody
+  // follows a node of class 0.
+  const bool push = session->compared || parts_.directory.self().capacity_class == 0;
+  const auto direction = push ? Reconciler::Direction::kBoth : Reconciler::Direction::kPull;
+  KADENZA_CO_TRY(const auto place, co_await parts_.reconciler.reconcile(session->contact, direction));
   if (session->run != run) co_return Result<void>();
-  if (session->database != place.database) {
-    session->database = place.database;
-    session->last = place.last;
-    session->compared.reset();
+  session->database = place.database;
+  session->last = place.last;
+  session->compared = true;
+  session->compare_at = parts_.clock.now() + until_next_comparison();
+  if (std::ranges::all_of(sessions_, [](const auto& other) { return other.second->compared; })) {
+    parts_.intake.note_synchronized();
   }
-  session->compared |= shards;
-  ShardSet compared;
-  for (const auto& [id, other] : sessions_) compared |= other->compared;
-  if (compared.all()) parts_.intake.note_synchronized();
-  if (shards == session->shards) session->compare_at = parts_.clock.now() + until_next_comparison();
   co_return Result<void>();
 }
 

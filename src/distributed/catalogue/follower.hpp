@@ -26,15 +26,14 @@
 
 namespace kadenza::distributed::catalogue {
 
-/// Keeps this node's catalogue equal to that of the network: each shard is followed from the first live
-/// candidate of its order other than this node. Per followed node there is one call that waits for changes,
-/// and a comparison of digests at the beginning and every now and then. As often, all shards are compared
-/// with a random member. On one strand.
+/// Keeps this node's catalogue equal to that of the cluster by following its neighbours: one long poll for
+/// changes to each, and a comparison of digests at the beginning and every now and then. Rows that arrive
+/// are changes here too, so they travel on. Rarely it compares with a random member. On one strand.
 class Follower {
  public:
   struct Options {
-    core::Duration review;   ///< how often the orders are looked at
-    core::Duration compare;  ///< between two comparisons with a followed node, or with random members
+    core::Duration review;   ///< how often the neighbours are chosen
+    core::Duration compare;  ///< between two comparisons with a followed node
     core::Duration wait;     ///< how long a call waits for changes
     core::Duration pause;    ///< after a call that failed
   };
@@ -63,23 +62,17 @@ class Follower {
   /// A followed node. `run` tells the coroutine that follows it from earlier ones.
   struct Session {
     kademlia::Contact contact;
-    ShardSet shards;
-    ShardSet compared;
+    bool compared = false;  ///< `database` and `last` are valid
     core::Instant compare_at{};
     std::string database;
     std::uint64_t last = 0;
     std::uint64_t run = 0;
     std::shared_ptr<boost::asio::cancellation_signal> signal;
   };
-  struct Wanted {
-    kademlia::Contact contact;
-    ShardSet shards;
-  };
 
   core::Task<void> run();
   core::Task<void> anti_entropy();
-  core::Task<std::map<core::NodeId, Wanted>> wanted();
-  void apply(const std::map<core::NodeId, Wanted>& wanted);
+  void apply(const std::vector<kademlia::Contact>& neighbours);
   void restart(const std::shared_ptr<Session>& session);
   core::Task<void> follow(std::shared_ptr<Session> session, std::uint64_t run);
   core::Task<core::Result<void>> follow_once(std::shared_ptr<Session> session, std::uint64_t run);

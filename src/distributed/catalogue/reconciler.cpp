@@ -3,11 +3,13 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <span>
 #include <utility>
 
 #include "core/log.hpp"
 #include "core/planted_bugs.hpp"
+#include "core/sha256.hpp"
 #include "distributed/catalogue/catalogue_methods.hpp"
 #include "distributed/catalogue/limits.hpp"
 #include "distributed/messages/song_message.hpp"
@@ -29,39 +31,58 @@ std::vector<core::SongId> take_front(std::vector<core::SongId>& ids, std::size_t
   return front;
 }
 
-Result<ShardSet> different(const v1::DigestsReply& theirs, const std::vector<RowsDigest>& ours,
-                           const ShardSet& asked) {
-  ShardSet different;
-  for (const auto& digest : theirs.digests()) {
+/// The digests that a reply lists, by shard.
+Result<std::map<std::uint32_t, RowsDigest>> digests_in(const v1::DigestsReply& reply) {
+  std::map<std::uint32_t, RowsDigest> digests;
+  for (const auto& digest : reply.digests()) {
     RowsDigest there{.count = digest.count()};
-    if (digest.shard() >= kShards || !asked[digest.shard()] || digest.sum().size() != there.sum.size())
+    if (digest.shard() >= kShards || digest.sum().size() != there.sum.size())
       return core::fail(Errc::kUnavailable, "the other node answered with digests that cannot be");
     std::ranges::copy(digest.sum(), there.sum.begin());
-    different[digest.shard()] = there != ours.at(digest.shard());
+    digests[digest.shard()] = there;
   }
-  return different;
+  return digests;
 }
 
 }  // namespace
+
+std::string summary_of(const std::vector<RowsDigest>& digests) {
+  std::string bytes;
+  for (const auto& digest : digests) {
+    for (int shift = 0; shift < 64; shift += 8) bytes.push_back(static_cast<char>(digest.count >> shift));
+    bytes.append(digest.sum.begin(), digest.sum.end());
+  }
+  return messages::bytes_of(core::sha256(bytes));
+}
 
 core::Deadline Reconciler::soon() const {
   return clock_.now() + kCallTime;
 }
 
-core::Task<Result<Reconciler::Place>> Reconciler::reconcile(kademlia::Contact with, ShardSet shards) {
+core::Task<Result<Reconciler::Place>> Reconciler::reconcile(kademlia::Contact with, Direction direction) {
+  KADENZA_CO_TRY(auto ours, co_await rows_.digests());
   v1::DigestsRequest request;
-  request.set_shards(pack(shards));
-  KADENZA_CO_TRY(const auto theirs, co_await peers::call(peers_, with, std::move(request), soon()));
-  KADENZA_CO_TRY(const auto ours, co_await rows_.digests());
-  KADENZA_CO_TRY(const auto unequal, different(theirs, ours, shards));
+  request.set_shards(pack(ShardSet().set()));
+  request.set_summary(summary_of(ours));
+  KADENZA_CO_TRY(const auto reply, co_await peers::call(peers_, with, std::move(request), soon()));
+  KADENZA_CO_TRY(const auto theirs, digests_in(reply));
+  const Place place{reply.database(), reply.last()};
   ++intake_.counters().compared;
-  intake_.counters().differences += unequal.count();
-  if (core::planted(core::PlantedBug::kRowsNotCompared)) co_return Place{theirs.database(), theirs.last()};
-  for (const auto shard : shards_in(unequal)) KADENZA_CO_TRY_VOID(co_await make_equal(with, shard));
-  co_return Place{theirs.database(), theirs.last()};
+  if (core::planted(core::PlantedBug::kRowsNotCompared)) co_return place;
+  // Comparisons with several neighbours begin at different shards, and so share the work of catching up.
+  for (std::uint32_t i = 0; i < kShards; ++i) {
+    const auto there = theirs.find((i + with.id.bytes.back()) % kShards);
+    if (there == theirs.end() || there->second == ours.at(there->first)) continue;
+    if (direction == Direction::kPull && there->second.count == 0) continue;
+    ++intake_.counters().differences;
+    KADENZA_CO_TRY_VOID(co_await make_equal(with, there->first, direction));
+    KADENZA_CO_TRY(ours, co_await rows_.digests());
+  }
+  co_return place;
 }
 
-core::Task<Result<void>> Reconciler::make_equal(kademlia::Contact with, std::uint32_t shard) {
+core::Task<Result<void>> Reconciler::make_equal(kademlia::Contact with, std::uint32_t shard,
+                                                Direction direction) {
   core::SongId after;
   bool more = true;
   while (more) {
@@ -78,6 +99,7 @@ core::Task<Result<void>> Reconciler::make_equal(kademlia::Contact with, std::uin
     const auto from = after;
     if (more) after = theirs.back().id;
     KADENZA_CO_TRY(auto differences, co_await compare(shard, from, !more, std::move(theirs)));
+    if (direction == Direction::kPull) differences.bring.clear();
     KADENZA_CO_TRY_VOID(co_await settle(with, std::move(differences)));
   }
   co_return Result<void>();

@@ -17,6 +17,9 @@
 
 namespace kadenza::distributed::catalogue {
 
+/// DigestsRequest.summary: a hash of the digests of all shards.
+std::string summary_of(const std::vector<RowsDigest>& digests);
+
 /// Makes shards equal on two nodes, this one and another (anti-entropy, Demers et al. 1987): compares
 /// digests, then the versions of the rows where these differ; fetches what is missing here or differs, and
 /// brings what is missing there. On one strand.
@@ -31,7 +34,9 @@ class Reconciler {
     std::string database;
     std::uint64_t last = 0;
   };
-  core::Task<core::Result<Place>> reconcile(kademlia::Contact with, ShardSet shards);
+  enum class Direction : std::uint8_t { kPull, kBoth };
+  /// All shards. Equal catalogues take one small call.
+  core::Task<core::Result<Place>> reconcile(kademlia::Contact with, Direction direction);
 
   /// Brings rows to the other node; those of its own that win come back and are taken.
   core::Task<core::Result<void>> put(kademlia::Contact to, std::vector<core::Song> rows,
@@ -43,7 +48,7 @@ class Reconciler {
     std::vector<core::SongId> fetch;  ///< missing here, or different
     std::vector<core::SongId> bring;  ///< missing there
   };
-  core::Task<core::Result<void>> make_equal(kademlia::Contact with, std::uint32_t shard);
+  core::Task<core::Result<void>> make_equal(kademlia::Contact with, std::uint32_t shard, Direction direction);
   core::Task<core::Result<Differences>> compare(std::uint32_t shard, core::SongId after, bool to_the_end,
                                                 std::vector<RowVersion> theirs);
   core::Task<core::Result<void>> settle(kademlia::Contact with, Differences differences);

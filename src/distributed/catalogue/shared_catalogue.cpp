@@ -104,8 +104,8 @@ core::Task<bool> SharedCatalogue::announce_here(core::Song song, core::Deadline 
   const auto shard = services::catalogue::shard_of(song);
   auto holders = co_await parts_.directory.order(placement::partition_of_shard(shard), deadline);
   std::erase_if(holders, [](const auto& candidate) { return candidate.silent; });
-  if (holders.size() > parts_.settings.replicas) holders.resize(parts_.settings.replicas);
-  const auto needed = std::min<std::size_t>(parts_.settings.write_quorum, holders.size());
+  holders.resize(std::min<std::size_t>(holders.size(), parts_.settings.replicas()));
+  const auto needed = std::min<std::size_t>(parts_.settings.write_quorum(), holders.size());
   const bool is_holder = std::erase_if(holders, [](const auto& candidate) { return candidate.self; }) > 0;
 
   using Outcomes = boost::asio::experimental::channel<void(boost::system::error_code, bool)>;

@@ -24,16 +24,16 @@
 namespace kadenza::distributed::catalogue {
 
 /// The catalogue that all nodes share: brings this node's rows to the holders of their shards, follows the
-/// rows of all others, and answers those that follow this node (docs/catalogue.md). Thread-safe; everything
-/// runs on a strand of its own.
+/// rows of its neighbours, and answers those that follow this node (docs/catalogue.md). Thread-safe;
+/// everything runs on a strand of its own.
 class SharedCatalogue : public std::enable_shared_from_this<SharedCatalogue> {
  public:
   struct Options {
-    core::Duration review = std::chrono::seconds(1);         ///< how often the orders of shards are looked at
-    core::Duration compare = std::chrono::seconds(60);       ///< between two comparisons with a followed node
-    core::Duration wait = std::chrono::seconds(20);          ///< how long a call waits for changes
-    core::Duration pause = std::chrono::seconds(1);          ///< after a call that failed
-    core::Duration gather = std::chrono::milliseconds(100);  ///< how long a change waits for others
+    core::Duration review = std::chrono::seconds(1);        ///< how often the neighbours are chosen
+    core::Duration compare = std::chrono::seconds(60);      ///< between two comparisons with a followed node
+    core::Duration wait = std::chrono::seconds(20);         ///< how long a call waits for changes
+    core::Duration pause = std::chrono::seconds(1);         ///< after a call that failed
+    core::Duration gather = std::chrono::milliseconds(50);  ///< how long a change waits for others
   };
   /// What it stands on; all of it must outlive the object.
   struct Parts {
@@ -44,7 +44,7 @@ class SharedCatalogue : public std::enable_shared_from_this<SharedCatalogue> {
     const core::Clock& clock;
     core::Timers& timers;
     core::Random& random;  ///< used on the strand only
-    cluster::Settings settings;
+    cluster::LiveSettings settings;
     /// Hears of every row of this node that lost against another node's; called on the strand.
     OnSuperseded on_superseded;
     Options options;

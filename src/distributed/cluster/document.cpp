@@ -2,6 +2,7 @@
 #include "distributed/cluster/document.hpp"
 
 #include <algorithm>
+#include <array>
 #include <fstream>
 #include <iterator>
 #include <utility>
@@ -24,6 +25,20 @@ std::string web_authority_key(const core::NodeId& issuer) {
   return "web-authority/" + issuer.text();
 }
 
+std::string note_key(const core::NodeId& id, MemberNote note) {
+  constexpr std::array kPrefixes{"quorums-applied/", "quorums-repaired/", "absent/"};
+  return kPrefixes.at(static_cast<std::size_t>(note)) + id.text();
+}
+
+void read_notes(const crdt::LwwMap& settings, Member& member) {
+  if (const auto* applied = settings.find(note_key(member.id, MemberNote::kAppliedChange)))
+    member.applied_change = *applied;
+  if (const auto* repaired = settings.find(note_key(member.id, MemberNote::kRepairedChange)))
+    member.repaired_change = *repaired;
+  const auto absence = settings.entries().find(note_key(member.id, MemberNote::kAbsence));
+  if (absence != settings.entries().end()) member.last_absence = absence->second.stamp.wall();
+}
+
 std::unexpected<core::Error> full() {
   return core::fail(Errc::kNoSpace,
                     fmt::format("The cluster document is full ({} bytes). Remove users or app passwords that "
@@ -34,8 +49,15 @@ std::unexpected<core::Error> full() {
 }  // namespace
 
 std::size_t View::active_members(const core::NodeId& self) const {
-  const auto counts = [&](const Member& member) { return member.id != self && !member.pending(); };
-  return 1 + static_cast<std::size_t>(std::ranges::count_if(members, counts));
+  const auto counts = [&](const Member& member) { return member.id != self && member.stores(); };
+  const Member* own = find(self);
+  const std::size_t itself = own != nullptr && own->record.no_replicas ? 0 : 1;
+  return itself + static_cast<std::size_t>(std::ranges::count_if(members, counts));
+}
+
+const Member* View::find(const core::NodeId& id) const {
+  const auto found = std::ranges::lower_bound(members, id, {}, &Member::id);
+  return found != members.end() && found->id == id ? &*found : nullptr;
 }
 
 core::FeatureLevel View::supported_level() const {
@@ -107,6 +129,7 @@ std::shared_ptr<const View> ClusterDocument::arranged() const {
   view->bytes = state_.encode();
   view->digest = core::sha256(view->bytes);
   view->settings = state_.agreed_settings();
+  view->quorum_change = state_.quorum_change();
   view->feature_level = state_.feature_level();
   view->newest = state_.newest();
   for (const auto& [key, entry] : state_.members.entries()) {
@@ -115,6 +138,7 @@ std::shared_ptr<const View> ClusterDocument::arranged() const {
     const std::string* web = state_.settings.find(web_authority_key(id));
     view->members.push_back({id, *MemberRecord::decode(*entry.value), authority ? *authority : "",
                              web ? id_of<core::Digest>(*web) : std::nullopt});
+    read_notes(state_.settings, view->members.back());
     view->member_ids.insert(id);
   }
   for (const auto& [key, stamp] : state_.members.removals()) view->removed.insert(*id_of<core::NodeId>(key));
@@ -249,9 +273,9 @@ ClusterDocument::Write put_member(core::NodeId id, MemberRecord record) {
       return core::fail(Errc::kForbidden, "This node was removed from the cluster, which is final.");
     }
     const bool known = now.members.find(key_of(id)) != nullptr;
-    if (!known && now.members.entries().size() + now.members.removals().size() >= kMembersMax) {
+    if (!known && now.members.entries().size() >= kMembersMax) {
       return core::fail(Errc::kNoSpace,
-                        fmt::format("A cluster has at most {} nodes, removed ones included.", kMembersMax));
+                        fmt::format("A cluster has at most {} nodes. Remove one first.", kMembersMax));
     }
     delta.members.put(key_of(id), encoded, stamp);
     return {};
@@ -273,6 +297,11 @@ ClusterDocument::Write remove_member(core::NodeId id) {
     if (!now.members.find(key_of(id))) return core::fail(Errc::kNotFound, "This node is not a member.");
     delta.members.remove(key_of(id), stamp);
     delta.authorities.remove(key_of(id), stamp);
+    // Notes, addresses and the like: their keys end with the id.
+    for (const auto& [key, entry] : now.settings.entries()) {
+      if (entry.value && (key.ends_with(key_of(id)) || key.ends_with(id.text())))
+        delta.settings.remove(key, stamp);
+    }
     return {};
   };
 }
@@ -280,6 +309,14 @@ ClusterDocument::Write remove_member(core::NodeId id) {
 ClusterDocument::Write put_web_authority(core::NodeId id, core::Digest fingerprint) {
   return [id, fingerprint](const ClusterState&, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
     delta.settings.put(web_authority_key(id), std::string(key_of(fingerprint)), stamp);
+    return {};
+  };
+}
+
+ClusterDocument::Write put_note(core::NodeId id, MemberNote note, std::string value) {
+  return [id, note, value = std::move(value)](const ClusterState& now, crdt::Stamp stamp,
+                                              ClusterState& delta) -> Result<void> {
+    if (now.members.find(key_of(id)) != nullptr) delta.settings.put(note_key(id, note), value, stamp);
     return {};
   };
 }

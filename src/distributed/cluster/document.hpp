@@ -29,6 +29,12 @@ struct Member {
   std::string authority;                      ///< its authority's certificate; empty: it is no issuer
   std::optional<core::Digest> web_authority;  ///< fingerprint of the root with which it certifies HTTPS
 
+  std::string applied_change;                  ///< the last ClusterState::quorum_change() that it has applied
+  std::string repaired_change;                 ///< the last one for which it has finished repair
+  std::optional<core::WallTime> last_absence;  ///< when it was seen to stay away beyond the grace period
+
+  /// It holds replicas and counts towards quorums.
+  bool stores() const noexcept { return !pending() && !record.no_replicas; }
   /// Enrolled, but its join never completed: a node publishes its URLs once it serves and has met a member.
   bool pending() const noexcept { return record.http_urls.empty() && authority.empty(); }
 };
@@ -51,6 +57,7 @@ struct View {
   core::Digest digest;  ///< SHA-256 of `bytes`
   std::string bytes;
   Settings settings;
+  std::string quorum_change;  ///< as in ClusterState
   core::FeatureLevel feature_level = core::kFirstFeatureLevel;
   crdt::Stamp newest;
   std::vector<Member> members;  ///< in the order of ids
@@ -60,8 +67,10 @@ struct View {
   std::unordered_map<core::Digest, Session> sessions;
   ClusterState state;  ///< what the members above were derived from
 
-  /// The members that count towards quorums: `self`, and the others that are not pending.
+  /// The members that count towards quorums: those that store replicas and, but for `self`, are not pending.
   std::size_t active_members(const core::NodeId& self) const;
+  /// Null for a node that is no member.
+  const Member* find(const core::NodeId& id) const;
   /// The highest level that every member has announced, offline ones included.
   core::FeatureLevel supported_level() const;
   /// kConflict, naming the nodes to upgrade or remove, while the cluster is below `level`.
@@ -142,6 +151,9 @@ ClusterDocument::Write put_member(core::NodeId id, MemberRecord record);
 ClusterDocument::Write put_authority(core::NodeId id, std::string certificate);
 ClusterDocument::Write remove_member(core::NodeId id);
 ClusterDocument::Write put_web_authority(core::NodeId id, core::Digest fingerprint);
+/// Sets one of a member's notes (Member::applied_change and below) in the settings.
+enum class MemberNote : std::uint8_t { kAppliedChange, kRepairedChange, kAbsence };
+ClusterDocument::Write put_note(core::NodeId id, MemberNote note, std::string value = {});
 ClusterDocument::Write raise_feature_level(core::FeatureLevel level);
 
 }  // namespace kadenza::distributed::cluster

@@ -3,12 +3,14 @@
 
 #include <algorithm>
 #include <deque>
+#include <iterator>
 #include <utility>
 
+#include <boost/asio/error.hpp>
 #include <boost/asio/experimental/concurrent_channel.hpp>
 #include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
 
+#include "core/await_tuple.hpp"
 #include "core/blocking.hpp"
 #include "core/planted_bugs.hpp"
 #include "core/spawn.hpp"
@@ -22,6 +24,18 @@ using core::Result;
 using core::Task;
 
 namespace {
+
+/// In a cluster with up to so many other members, all are neighbours.
+constexpr std::size_t kFullMeshMax = 5;
+/// One comparison in so many is with any member, which joins groups that no longer know each other as live.
+constexpr unsigned kRandomPartnerEvery = 60;
+constexpr int kInformedMax = 64;
+constexpr auto kSubscription = std::chrono::minutes(1);
+
+/// A node that stores nothing is in no routing table; the dialer finds it by its id.
+kademlia::Contact unlisted_contact(const core::NodeId& id) {
+  return {.id = id, .endpoint = {}, .capacity_class = 0};
+}
 
 /// Runs the tasks side by side; returns for each whether it succeeded.
 Task<std::vector<bool>> run_all(std::vector<Task<Result<void>>> tasks) {
@@ -38,7 +52,10 @@ Task<std::vector<bool>> run_all(std::vector<Task<Result<void>>> tasks) {
     auto done = [ended, succeeded](std::exception_ptr) { ended->try_send(boost::system::error_code()); };
     core::spawn(executor, record(std::move(tasks[i]), &(*succeeded)[i]), std::move(done));
   }
-  for (std::size_t i = 0; i < tasks.size(); ++i) co_await ended->async_receive(asio::use_awaitable);
+  for (std::size_t i = 0; i < tasks.size(); ++i) {
+    const auto [cancelled] = co_await ended->async_receive(core::kAwaitTuple);
+    if (cancelled) throw boost::system::system_error(asio::error::operation_aborted);
+  }
   co_return std::vector<bool>(succeeded->begin(), succeeded->end());
 }
 
@@ -66,39 +83,81 @@ std::string ClusterExchange::state_for(const View& view, bool sends_status) cons
 }
 
 void ClusterExchange::serve(peers::Handlers& handlers) {
-  auto exchange = [this](peers::Caller caller,
-                         v1::ExchangeRequest request) -> Task<Result<v1::ExchangeReply>> {
-    // A caller that is not known yet was enrolled elsewhere a moment ago, as its certificate proves.
-    if (parts_.document.is_removed(caller.id)) {
-      co_return core::fail(Errc::kForbidden, "This node was removed from the cluster, which is final.");
-    }
-    if (!request.state().empty()) {
-      auto taken = co_await take(std::move(*request.mutable_state()));
-      if (!taken) co_return std::unexpected(std::move(taken).error());
-    }
-    const auto view = parts_.document.view();
-    v1::ExchangeReply reply;
-    reply.set_digest(std::string(key_of(view->digest)));
-    if (!request.digest().empty() && request.digest() != reply.digest()) {
-      reply.set_state(state_for(*view, request.has_status()));
-    }
-    if (request.has_status()) {
-      observe(caller.id, request.status());
-      describe(*reply.mutable_status());
-      reply.set_twin(monitor_.findings(caller.id).twin);
-    }
-    co_return reply;
-  };
-  handlers.add<v1::ExchangeRequest>(std::move(exchange));
+  handlers.add<v1::ExchangeRequest>([this](peers::Caller caller, v1::ExchangeRequest request) {
+    return answer(caller.id, std::move(request));
+  });
+}
+
+Task<Result<v1::ExchangeReply>> ClusterExchange::answer(core::NodeId caller, v1::ExchangeRequest request) {
+  // A caller that is not known yet was enrolled elsewhere a moment ago, as its certificate proves.
+  if (parts_.document.is_removed(caller)) {
+    co_return core::fail(Errc::kForbidden, "This node was removed from the cluster, which is final.");
+  }
+  if (!request.state().empty()) {
+    KADENZA_CO_TRY(const bool brought, co_await take(request.state()));
+    if (brought && !request.informed().empty()) co_await flood(request, parts_.patience);
+  }
+  const auto view = parts_.document.view();
+  v1::ExchangeReply reply;
+  reply.set_digest(std::string(key_of(view->digest)));
+  const bool differs = !request.digest().empty() && request.digest() != reply.digest();
+  if (differs && !request.compare_buckets()) {
+    reply.set_state(state_for(*view, request.has_status()));
+  } else if (differs || !request.wanted_buckets().empty()) {
+    ClusterState::Buckets wanted;
+    for (const std::uint32_t bucket : request.wanted_buckets()) wanted.set(bucket % wanted.size());
+    auto fill = [view, wanted, reply]() mutable -> Result<v1::ExchangeReply> {
+      KADENZA_TRY(const auto state, ClusterState::decode(view->bytes));
+      if (wanted.any()) {
+        reply.set_state(state.select(wanted).encode());
+      } else {
+        for (const std::uint64_t digest : state.bucket_digests()) reply.add_bucket_digests(digest);
+      }
+      return std::move(reply);
+    };
+    KADENZA_CO_TRY(reply, co_await core::run_on(parts_.blocking, std::move(fill)));
+  }
+  if (request.has_status()) {
+    observe(caller, request.status());
+    describe(*reply.mutable_status());
+    reply.set_twin(monitor_.findings(caller).twin);
+  }
+  if (const Member* member = view->find(caller); member != nullptr && member->record.no_replicas) {
+    const std::lock_guard lock(subscribers_mutex_);
+    subscribed_until_[caller] = parts_.clock.now() + kSubscription;
+  }
+  co_return reply;
+}
+
+std::vector<kademlia::Contact> ClusterExchange::neighbours() const {
+  auto contacts = parts_.contacts();
+  auto chosen = choose_neighbours_ ? choose_neighbours_() : std::vector<kademlia::Contact>();
+  if (chosen.empty()) return contacts;
+  if (contacts.size() > kFullMeshMax) return chosen;
+  for (const auto& contact : contacts) {
+    if (std::ranges::find(chosen, contact.id, &kademlia::Contact::id) == chosen.end())
+      chosen.push_back(contact);
+  }
+  return chosen;
+}
+
+std::vector<kademlia::Contact> ClusterExchange::subscribers() {
+  const std::lock_guard lock(subscribers_mutex_);
+  std::erase_if(subscribed_until_,
+                [now = parts_.clock.now()](const auto& entry) { return entry.second < now; });
+  std::vector<kademlia::Contact> contacts;
+  contacts.reserve(subscribed_until_.size());
+  for (const auto& [id, until] : subscribed_until_) contacts.push_back(unlisted_contact(id));
+  return contacts;
 }
 
 Task<void> ClusterExchange::run() {
-  while (true) {
+  for (unsigned round = 1;; ++round) {
     const auto jitter = parts_.random.below(static_cast<std::uint64_t>(parts_.period.count()) * 2 / 5 + 1);
     const core::Duration wait = parts_.period * 4 / 5 + core::Duration(jitter);
     co_await parts_.timers.sleep_until(parts_.clock.now() + wait);
     co_await spread();
-    auto contacts = parts_.contacts();
+    auto contacts = round % kRandomPartnerEvery == 0 ? parts_.contacts() : neighbours();
     if (contacts.empty() || core::planted(core::PlantedBug::kMembersNotCompared)) continue;
     kademlia::Contact chosen = contacts[parts_.random.below(contacts.size())];
     (void)co_await compare_with(std::move(chosen));  // whom this one misses, the next round brings
@@ -108,14 +167,37 @@ Task<void> ClusterExchange::run() {
 Task<void> ClusterExchange::spread() {
   auto delta = parts_.document.take_delta();
   if (!delta) co_return;
-  const auto shared = std::make_shared<const std::string>(std::move(*delta));
+  v1::ExchangeRequest request;
+  request.set_state(std::move(*delta));
+  co_await flood(std::move(request), parts_.push_patience);
+}
+
+Task<void> ClusterExchange::flood(v1::ExchangeRequest request, core::Duration timeout) {
+  // Nodes of level 1 do not forward, so the writer sends to everybody.
+  const bool forwarded = parts_.document.view()->feature_level >= core::kExtensibleFormats;
+  auto targets = forwarded || !request.informed().empty() ? neighbours() : parts_.contacts();
+  std::ranges::copy(subscribers(), std::back_inserter(targets));
+  std::erase_if(targets, [&](const kademlia::Contact& target) {
+    return std::ranges::find(request.informed(), key_of(target.id)) != request.informed().end();
+  });
+  if (request.informed_size() > kInformedMax) request.clear_informed();
+  if (forwarded) {
+    request.add_informed(std::string(key_of(parts_.document.self())));
+    for (const auto& target : targets) request.add_informed(std::string(key_of(target.id)));
+  }
   std::vector<Task<Result<void>>> pushes;
-  for (const auto& member : parts_.contacts()) pushes.push_back(push(member, shared));
+  for (const auto& target : targets) pushes.push_back(push(target, request, timeout));
   (void)co_await run_all(std::move(pushes));
 }
 
 Task<std::vector<Member>> ClusterExchange::unreached() {
-  const auto contacts = parts_.contacts();
+  auto contacts = parts_.contacts();
+  const auto view = parts_.document.view();
+  for (const auto& member : view->members) {
+    const bool listed = std::ranges::find(contacts, member.id, &kademlia::Contact::id) != contacts.end();
+    if (!listed && !member.pending() && member.id != parts_.document.self())
+      contacts.push_back(unlisted_contact(member.id));
+  }
   std::vector<Task<Result<void>>> comparisons;
   for (const auto& member : contacts) comparisons.push_back(compare_with(member));
   const auto equal = co_await run_all(std::move(comparisons));
@@ -128,10 +210,9 @@ Task<std::vector<Member>> ClusterExchange::unreached() {
   co_return members;
 }
 
-Task<Result<void>> ClusterExchange::push(kademlia::Contact member, std::shared_ptr<const std::string> delta) {
-  v1::ExchangeRequest request;
-  request.set_state(*delta);
-  const core::Deadline deadline = parts_.clock.now() + parts_.push_patience;
+Task<Result<void>> ClusterExchange::push(kademlia::Contact member, v1::ExchangeRequest request,
+                                         core::Duration timeout) {
+  const core::Deadline deadline = parts_.clock.now() + timeout;
   auto reply = co_await peers::call(parts_.peers, member, std::move(request), deadline);
   if (!reply) co_return std::unexpected(std::move(reply).error());
   co_return Result<void>();
@@ -141,16 +222,20 @@ Task<Result<void>> ClusterExchange::compare_with(kademlia::Contact member) {
   auto mine = parts_.document.view();
   v1::ExchangeRequest ask;
   ask.set_digest(std::string(key_of(mine->digest)));
+  ask.set_compare_buckets(true);
   describe(*ask.mutable_status());
   auto reply =
       co_await peers::call(parts_.peers, member, std::move(ask), parts_.clock.now() + parts_.patience);
   if (!reply) co_return std::unexpected(std::move(reply).error());
   if (reply->has_status()) observe(member.id, reply->status());
   if (!reply->twin().empty()) monitor_.report_twin(parts_.document.self(), parts_.location, reply->twin());
+  if (!reply->bucket_digests().empty()) {
+    std::vector<std::uint64_t> digests(reply->bucket_digests().begin(), reply->bucket_digests().end());
+    co_return co_await exchange_buckets(member, std::move(digests));
+  }
   if (reply->state().empty()) co_return Result<void>();
   const std::string theirs = reply->digest();
-  auto taken = co_await take(std::move(*reply->mutable_state()));
-  if (!taken) co_return taken;
+  KADENZA_CO_TRY_VOID(co_await take(std::move(*reply->mutable_state())));
   mine = parts_.document.view();
   if (theirs == key_of(mine->digest)) co_return Result<void>();
   v1::ExchangeRequest give;
@@ -163,12 +248,36 @@ Task<Result<void>> ClusterExchange::compare_with(kademlia::Contact member) {
   co_return Result<void>();
 }
 
-Task<Result<void>> ClusterExchange::take(std::string state) {
-  auto work = [document = &parts_.document, state = std::move(state)]() -> Result<void> {
+/// Sends and fetches only the buckets that differ.
+Task<Result<void>> ClusterExchange::exchange_buckets(kademlia::Contact member,
+                                                     std::vector<std::uint64_t> theirs) {
+  if (theirs.size() != ClusterState::kBuckets)
+    co_return core::fail(Errc::kUnavailable, "the node sent invalid digests");
+  auto select = [view = parts_.document.view(), theirs = std::move(theirs)]() -> Result<v1::ExchangeRequest> {
+    KADENZA_TRY(const auto state, ClusterState::decode(view->bytes));
+    const auto ours = state.bucket_digests();
+    v1::ExchangeRequest request;
+    ClusterState::Buckets different;
+    for (std::uint32_t bucket = 0; bucket < ours.size(); ++bucket) {
+      different[bucket] = ours.at(bucket) != theirs.at(bucket);
+      if (different[bucket]) request.add_wanted_buckets(bucket);
+    }
+    request.set_state(state.select(different).encode());
+    return request;
+  };
+  KADENZA_CO_TRY(auto request, co_await core::run_on(parts_.blocking, std::move(select)));
+  const core::Deadline deadline = parts_.clock.now() + parts_.patience;
+  KADENZA_CO_TRY(auto reply, co_await peers::call(parts_.peers, member, std::move(request), deadline));
+  if (!reply.state().empty()) KADENZA_CO_TRY_VOID(co_await take(std::move(*reply.mutable_state())));
+  co_return Result<void>();
+}
+
+Task<Result<bool>> ClusterExchange::take(std::string state) {
+  auto work = [document = &parts_.document, state = std::move(state)]() -> Result<bool> {
     KADENZA_TRY(const bool brought, document->merge(state));
     // A copy that cannot be saved is still the newest that this node knows; the others have theirs.
     if (brought) (void)document->save();
-    return {};
+    return brought;
   };
   co_return co_await core::run_on(parts_.blocking, std::move(work));
 }

@@ -3,7 +3,9 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <vector>
 
@@ -20,14 +22,16 @@
 #include "distributed/peers/peers.hpp"
 
 namespace kadenza::v1 {
+class ExchangeReply;
+class ExchangeRequest;
 class NodeStatus;
 }  // namespace kadenza::v1
 
 namespace kadenza::distributed::cluster {
 
-/// Keeps the members' documents equal: what is written here goes to all of them at once, and every few
-/// seconds this node compares digests with a random one (anti-entropy; Demers et al. 1987), which brings what
-/// got lost. Coroutines may run on any thread; run() is one.
+/// Keeps the members' documents equal. A delta is flooded through the neighbours, and every few seconds this
+/// node compares digests with one of them (anti-entropy; Demers et al. 1987), which brings what got lost.
+/// Coroutines may run on any thread; run() is one.
 class ClusterExchange {
  public:
   struct Parts {
@@ -53,11 +57,18 @@ class ClusterExchange {
   /// Offers the method Exchange; to all but removed nodes.
   void serve(peers::Handlers& handlers);
 
+  /// Before anything runs. `choose` must be thread-safe. Without it, all contacts are neighbours.
+  void set_neighbours(std::function<std::vector<kademlia::Contact>()> choose) {
+    choose_neighbours_ = std::move(choose);
+  }
+  /// Whom to call periodically: connections to them are open anyway.
+  std::vector<kademlia::Contact> neighbours() const;
+
   /// Compares for ever; ends when it is cancelled.
   core::Task<void> run();
 
-  /// Sends what was written here to all members, and waits until each has answered or `push_patience` is
-  /// over: then whoever can be reached knows it.
+  /// Sends what was written here to the neighbours, and waits until they have forwarded it or `push_patience`
+  /// is over.
   core::Task<void> spread();
 
   /// Compares with one member, both ways. kUnavailable and whatever else the call may answer.
@@ -68,14 +79,27 @@ class ClusterExchange {
   const PeerMonitor& monitor() const noexcept { return monitor_; }
 
  private:
-  core::Task<core::Result<void>> push(kademlia::Contact member, std::shared_ptr<const std::string> delta);
-  core::Task<core::Result<void>> take(std::string state);
+  core::Task<core::Result<v1::ExchangeReply>> answer(core::NodeId caller, v1::ExchangeRequest request);
+  /// Sends the delta in `request` to the neighbours that it does not list as informed.
+  core::Task<void> flood(v1::ExchangeRequest request, core::Duration timeout);
+  core::Task<core::Result<void>> push(kademlia::Contact member, v1::ExchangeRequest request,
+                                      core::Duration timeout);
+  core::Task<core::Result<void>> exchange_buckets(kademlia::Contact member,
+                                                  std::vector<std::uint64_t> theirs);
+  /// True when it brought anything.
+  core::Task<core::Result<bool>> take(std::string state);
+  std::vector<kademlia::Contact> subscribers();
   void describe(v1::NodeStatus& status) const;
   void observe(const core::NodeId& member, const v1::NodeStatus& status);
   std::string state_for(const View& view, bool sends_status) const;
 
   const Parts parts_;
   PeerMonitor monitor_;
+  std::function<std::vector<kademlia::Contact>()> choose_neighbours_;
+
+  std::mutex subscribers_mutex_;  ///< guards the one below
+  /// Nodes of class 0 are nobody's neighbours. They get deltas from whoever they compared with lately.
+  std::map<core::NodeId, core::Instant> subscribed_until_;
 };
 
 }  // namespace kadenza::distributed::cluster

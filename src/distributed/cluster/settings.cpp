@@ -32,8 +32,14 @@ std::size_t Settings::write_quorum_of(std::size_t members) const noexcept {
 }
 
 std::size_t Settings::read_quorum_of(std::size_t members) const noexcept {
-  const auto holders = std::max<std::size_t>(1, std::min<std::size_t>(replicas, members));
-  return holders - std::min(holders, write_quorum_of(members)) + 1;
+  const auto holders = std::max<std::size_t>(1, std::min<std::size_t>(replicas_in_use(), members));
+  auto written = write_quorum_of(members);
+  if (changing()) written = std::clamp<std::size_t>(previous_write_quorum, 1, written);
+  return holders - std::min(holders, written) + 1;
+}
+
+std::uint32_t Settings::replicas_in_use() const noexcept {
+  return std::max(replicas, previous_replicas);
 }
 
 std::string Settings::text() const {
@@ -61,6 +67,26 @@ core::Result<void> Settings::check() const {
                                                     partition_bits, kPartitionBitsMax));
   }
   return {};
+}
+
+LiveSettings::LiveSettings(const Settings& initial)
+    : candidates(initial.candidates),
+      partition_bits(initial.partition_bits),
+      quorums_(std::make_shared<std::atomic<std::uint64_t>>()) {
+  set(initial);
+}
+
+Settings LiveSettings::get() const noexcept {
+  const auto now = std::bit_cast<Quorums>(quorums_->load());
+  return {now.replicas,   now.write_quorum,      candidates,
+          partition_bits, now.previous_replicas, now.previous_write_quorum};
+}
+
+void LiveSettings::set(const Settings& settings) const noexcept {
+  const auto narrow = [](std::uint32_t value) { return static_cast<std::uint16_t>(value); };
+  quorums_->store(std::bit_cast<std::uint64_t>(
+      Quorums{narrow(settings.replicas), narrow(settings.write_quorum), narrow(settings.previous_replicas),
+              narrow(settings.previous_write_quorum)}));
 }
 
 }  // namespace kadenza::distributed::cluster

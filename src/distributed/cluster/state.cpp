@@ -13,6 +13,8 @@
 #include <google/protobuf/unknown_field_set.h>
 
 #include "cluster.pb.h"
+#include "core/sha256.hpp"
+#include "distributed/kademlia/distance.hpp"
 #include "services/accounts/sessions.hpp"
 #include "services/crdt/codec.hpp"
 
@@ -25,6 +27,7 @@ using services::accounts::Sessions;
 
 constexpr std::uint32_t kVersion = 1;
 constexpr std::string_view kQuorums = "quorums";
+constexpr std::string_view kQuorumsDone = "quorums-done";
 constexpr std::string_view kLevelPrefix = "level/";
 constexpr std::array kLwwParts{&ClusterState::settings, &ClusterState::authorities, &ClusterState::roles,
                                &ClusterState::app_passwords, &ClusterState::withheld};
@@ -65,6 +68,15 @@ std::string unknown_fields(const google::protobuf::Message& message) {
   return bytes;
 }
 
+std::size_t bucket_of(std::string_view key) {
+  return core::sha256(key).bytes[0];
+}
+
+crdt::LwwMap entries_in(const ClusterState::Buckets& buckets, crdt::LwwMap::Entries entries) {
+  std::erase_if(entries, [&](const auto& entry) { return !buckets[bucket_of(entry.first)]; });
+  return crdt::LwwMap(std::move(entries));
+}
+
 /// What every part's keys and values must look like; whoever reads them relies on it.
 Result<void> check(const ClusterState& state) {
   const auto ids = [](const auto& entries) {
@@ -91,6 +103,7 @@ std::string MemberRecord::encode() const {
   message.set_since_ms(milliseconds(since));
   message.set_capacity_bytes(capacity_bytes);
   if (feature_level > core::kFirstFeatureLevel) message.set_feature_level(feature_level);
+  message.set_no_replicas(no_replicas);
   return message.SerializeAsString() + unknown;
 }
 
@@ -106,6 +119,7 @@ Result<MemberRecord> MemberRecord::decode(std::string_view bytes) {
                       wall(message.since_ms()),
                       message.capacity_bytes(),
                       std::max(message.feature_level(), core::kFirstFeatureLevel),
+                      message.no_replicas(),
                       unknown_fields(message)};
 }
 
@@ -151,7 +165,25 @@ Settings ClusterState::agreed_settings() const {
   const std::string* stored = settings.find(kQuorums);
   if (!stored || !parse(message, *stored)) return agreed;
   Settings chosen{message.replicas(), message.write_quorum(), message.candidates(), partition_bits};
-  return chosen.check() ? chosen : agreed;
+  if (!chosen.check()) return agreed;
+  const std::string* done = settings.find(kQuorumsDone);
+  if (done == nullptr || *done != quorum_change()) {
+    chosen.previous_replicas = std::min(message.previous_replicas(), chosen.candidates);
+    chosen.previous_write_quorum = std::min(message.previous_write_quorum(), chosen.previous_replicas);
+  }
+  return chosen;
+}
+
+std::string ClusterState::quorum_change() const {
+  v1::QuorumRecord message;
+  const std::string* stored = settings.find(kQuorums);
+  if (stored == nullptr || !parse(message, *stored) || message.previous_replicas() == 0) return {};
+  const crdt::Stamp stamp = settings.entries().find(kQuorums)->second.stamp;
+  return fmt::format("{:x}.{:x}", stamp.time, stamp.writer);
+}
+
+void ClusterState::finish_quorum_change(std::string change, crdt::Stamp stamp) {
+  settings.put(kQuorumsDone, std::move(change), stamp);
 }
 
 void ClusterState::set_quorums(const Settings& chosen, crdt::Stamp stamp) {
@@ -159,6 +191,8 @@ void ClusterState::set_quorums(const Settings& chosen, crdt::Stamp stamp) {
   message.set_replicas(chosen.replicas);
   message.set_write_quorum(chosen.write_quorum);
   message.set_candidates(chosen.candidates);
+  message.set_previous_replicas(chosen.previous_replicas);
+  message.set_previous_write_quorum(chosen.previous_write_quorum);
   settings.put(kQuorums, message.SerializeAsString(), stamp);
 }
 
@@ -247,6 +281,40 @@ void ClusterState::prune(core::WallTime now) {
   sessions.forget_removals(forgotten);
   sessions.forget_removals_beyond(kEndedSessionsMax);
   for (const auto part : kLwwParts) (this->*part).forget_removals(forgotten);
+}
+
+std::array<std::uint64_t, ClusterState::kBuckets> ClusterState::bucket_digests() const {
+  std::array<std::uint64_t, kBuckets> digests{};
+  const auto add = [&](std::string_view key, crdt::Stamp stamp, std::string_view value) {
+    const auto hash =
+        core::sha256(fmt::format("{} {} {} {}{}", stamp.time, stamp.writer, key.size(), key, value));
+    digests.at(bucket_of(key)) += kademlia::big_endian_word(hash.bytes.data());
+  };
+  const auto add_all = [&](const crdt::LwwMap::Entries& entries) {
+    for (const auto& [key, entry] : entries) add(key, entry.stamp, entry.value ? "=" + *entry.value : "");
+  };
+  for (const auto part : kLwwParts) add_all((this->*part).entries());
+  for (const auto& [number, part] : unknown) add_all(part.entries());
+  for (const auto part : kFinalParts) {
+    add_all((this->*part).entries());
+    for (const auto& [key, stamp] : (this->*part).removals()) add(key, stamp, "");
+  }
+  return digests;
+}
+
+ClusterState ClusterState::select(const Buckets& buckets) const {
+  ClusterState delta = nothing();
+  for (const auto part : kLwwParts) delta.*part = entries_in(buckets, (this->*part).entries());
+  for (const auto& [number, part] : unknown) {
+    if (auto some = entries_in(buckets, part.entries()); !some.entries().empty())
+      delta.unknown[number] = std::move(some);
+  }
+  for (const auto part : kFinalParts) {
+    auto removals = (this->*part).removals();
+    std::erase_if(removals, [&](const auto& removal) { return !buckets[bucket_of(removal.first)]; });
+    delta.*part = crdt::FinalMap(entries_in(buckets, (this->*part).entries()), std::move(removals));
+  }
+  return delta;
 }
 
 std::string ClusterState::encode() const {

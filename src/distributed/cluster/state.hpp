@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <array>
+#include <bitset>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -22,7 +24,7 @@ namespace kadenza::distributed::cluster {
 
 /// A document longer than this is refused: it fits one message between nodes with room to spare.
 inline constexpr std::size_t kDocumentBytesMax = 3'500'000;
-inline constexpr std::size_t kMembersMax = 1024;        ///< enrolled and removed ones together
+inline constexpr std::size_t kMembersMax = 1024;        ///< removed ones do not count
 inline constexpr std::size_t kUsersMax = 2048;          ///< those that were removed included
 inline constexpr std::size_t kEndedSessionsMax = 8192;  ///< log-outs that are remembered
 /// How long removals that can be forgotten are remembered, and how long a node may be away.
@@ -35,7 +37,8 @@ struct MemberRecord {
   core::WallTime since{};
   std::uint64_t capacity_bytes = 0;
   core::FeatureLevel feature_level = core::kFirstFeatureLevel;
-  std::string unknown;  ///< encoded fields of later releases
+  bool no_replicas = false;  ///< capacity class 0
+  std::string unknown;       ///< encoded fields of later releases
 
   std::string encode() const;
   static core::Result<MemberRecord> decode(std::string_view bytes);
@@ -75,7 +78,11 @@ struct ClusterState {
   /// Nothing of the same cluster, to write a delta into.
   ClusterState nothing() const;
 
+  /// With the previous R and W until finish_quorum_change().
   Settings agreed_settings() const;
+  /// Names the last change of R and W; empty if there was none.
+  std::string quorum_change() const;
+  void finish_quorum_change(std::string change, crdt::Stamp stamp);
   void set_quorums(const Settings& settings, crdt::Stamp stamp);
   core::Role role_of(std::string_view user) const;
   /// The highest level that was ever set; it cannot go down.
@@ -92,6 +99,13 @@ struct ClusterState {
   /// passwords, those beyond a user's limit, and removals older than kMemory (by whole
   /// days, so that nodes do it at the same moment). Removals of members and users are never forgotten.
   void prune(core::WallTime now);
+
+  /// For anti-entropy, entries fall into buckets by a hash of their key.
+  static constexpr std::size_t kBuckets = 256;
+  using Buckets = std::bitset<kBuckets>;
+  std::array<std::uint64_t, kBuckets> bucket_digests() const;
+  /// A delta with the entries of these buckets.
+  ClusterState select(const Buckets& buckets) const;
 
   /// Equal states have equal bytes.
   std::string encode() const;

@@ -29,7 +29,7 @@ constexpr auto kLook = std::chrono::seconds(1);
 /// Merged from one node before the others are compared with.
 constexpr std::size_t kDocumentsPerRound = 500;
 /// How often it is written down that this node takes part.
-constexpr auto kPresenceEvery = std::chrono::hours(1);
+constexpr auto kPresenceEvery = std::chrono::hours(24);
 
 Result<core::DocumentId> id_from(const std::string& bytes) {
   return messages::id_from<core::DocumentId>(bytes);
@@ -229,6 +229,7 @@ core::Task<bool> DocumentRepair::compare_with(kademlia::Contact other) {
   auto found = co_await comparison.with(other);
   if (!found) {
     core::log::debug("cannot compare documents with node {}: {}", other.id.text(), found.error().detail);
+    occasions_.note_failure(other.id);
     co_return false;
   }
   bool merged = false;
@@ -304,8 +305,8 @@ core::Task<bool> DocumentRepair::hand_over_one(Held held) {
     promised_until =
         std::min<core::Instant>(promised_until, asked + std::chrono::milliseconds(reply->promise_ms()));
   }
-  if (kept < parts_.settings.replicas) co_return false;
-  if (parts_.directory.is_leaving()) co_return true;
+  if (kept < parts_.settings.replicas()) co_return false;
+  if (parts_.directory.is_leaving() || parts_.settings.changing()) co_return true;
   const auto now = co_await duty_for(id, parts_.clock.now() + kOrderTime);
   const bool bound = parts_.clock.now() + promises_.time() / 60 < promised_until;
   if (!bound || now.keeps(parts_.directory.self().id) || !promises_.let_go(held.version.id)) co_return true;

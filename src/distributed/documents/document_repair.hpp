@@ -57,7 +57,7 @@ class DocumentRepair {
     core::Timers& timers;
     core::Random& random;  ///< used on the strand only
     boost::asio::any_io_executor executor;
-    cluster::Settings settings;
+    cluster::LiveSettings settings;
     repair::Schedule schedule;
     std::function<std::size_t()> enrolled;  ///< members of the cluster, this one included
   };
@@ -70,6 +70,8 @@ class DocumentRepair {
   core::Task<void> stop() { return background_.stop(); }
 
   core::DocumentsState state() const;
+  /// For request_round() and is_complete().
+  repair::Occasions& occasions() noexcept { return occasions_; }
 
  private:
   using Held = repair::HeldCopy;

@@ -79,22 +79,26 @@ std::shared_ptr<const Documents::Outgoing> Documents::outgoing(Document document
 core::Task<Result<Documents::Seen>> Documents::get_here(core::DocumentId id, core::Deadline deadline,
                                                         bool below_quorum) {
   auto order = placement::by_liveness(co_await order_of(id, deadline));
-  const auto wanted = parts_.settings.read_quorum_of(parts_.enrolled());
+  auto wanted = parts_.settings.read_quorum_of(parts_.enrolled());
+  // A write quorum of 1 is chosen to keep working with one node, so reads take what is online.
+  const std::size_t needed = parts_.settings.write_quorum() == 1 ? 1 : wanted;
+  const auto online = static_cast<std::size_t>(std::ranges::count(order, false, &Candidate::silent));
+  wanted = std::clamp(online, needed, wanted);
   const std::function<bool(const Held&)> has_one = [](const Held& held) { return held.has_value(); };
   const std::function<core::Task<Result<Held>>(Candidate)> read = [self = shared_from_this(), id,
                                                                    deadline](Candidate from) {
     return self->read_copy(std::move(from), id, deadline);
   };
   auto gathered =
-      co_await gather<Held>(strand_, std::move(order), parts_.settings.replicas, wanted, has_one, read);
-  const bool quorum = gathered.answers.size() >= wanted;
+      co_await gather<Held>(strand_, std::move(order), parts_.settings.replicas(), wanted, has_one, read);
+  const bool quorum = gathered.answers.size() >= needed;
   // "No copy" says something only when it comes from a replica, as every member of a small cluster is.
   const bool informative = std::ranges::any_of(gathered.answers, [this](const auto& answer) {
-    return answer.value || parts_.enrolled() <= parts_.settings.replicas;
+    return answer.value || parts_.enrolled() <= parts_.settings.replicas();
   });
   if (!quorum && !(below_quorum && informative)) {
     co_return core::fail(Errc::kUnavailable,
-                         fmt::format("a document must be read from {} nodes, and {} answer now ({})", wanted,
+                         fmt::format("a document must be read from {} nodes, and {} answer now ({})", needed,
                                      gathered.answers.size(), gathered.last_error.detail));
   }
   Seen seen;
@@ -185,7 +189,7 @@ core::Task<Result<std::size_t>> Documents::write(core::DocumentId id,
     return self->merge_copy(std::move(to), id, document, deadline);
   };
   const auto gathered =
-      co_await gather<bool>(strand_, std::move(order), parts_.settings.replicas, wanted, each, merge);
+      co_await gather<bool>(strand_, std::move(order), parts_.settings.replicas(), wanted, each, merge);
   if (gathered.answers.size() >= wanted) co_return gathered.answers.size();
   co_return core::fail(Errc::kUnavailable,
                        fmt::format("a change must be stored by {} nodes, and {} could store it now ({}); {}",

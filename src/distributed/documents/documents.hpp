@@ -43,7 +43,7 @@ class Documents : public std::enable_shared_from_this<Documents> {
     const core::Clock& clock;
     std::uint64_t seed;  ///< unpredictable in production: writers are named by it
     boost::asio::any_io_executor executor;
-    cluster::Settings settings;
+    cluster::LiveSettings settings;
     std::function<std::size_t()> enrolled;  ///< members of the cluster, this one included
   };
   /// All it is given must outlive the executor's work: calls go on after their caller has his answer.

@@ -2,10 +2,12 @@
 #include "distributed/placement/directory.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "core/spawn.hpp"
 #include "distributed/kademlia/distance.hpp"
+#include "distributed/placement/neighbours.hpp"
 #include "distributed/placement/order.hpp"
 
 namespace kadenza::distributed::placement {
@@ -16,6 +18,18 @@ namespace asio = boost::asio;
 constexpr std::size_t kLookedAtMax = 16'384;
 constexpr std::size_t kRankingsMax = 1024;  // about 3 MB
 constexpr auto kLookupPatience = std::chrono::seconds(3);
+constexpr std::size_t kVicinityNodes = 2 * kademlia::kLookupNodesMax;
+constexpr int kVicinityBitsMax = 24;
+constexpr std::size_t kExpiredMax = 1024;
+/// What background lookups may send while nothing changes, in bytes per second.
+constexpr std::size_t kLookupBudget = 250;
+
+/// Requests and replies of a lookup that finds so many nodes, with their IP and UDP headers.
+std::size_t lookup_bytes(std::size_t nodes) {
+  constexpr std::size_t kExchangeBytes = 400;
+  return nodes *
+         (kExchangeBytes + kademlia::Contact::kWireBytes * std::min(nodes, kademlia::kAnswerContactsMax));
+}
 
 /// All nodes whose distance from the key can matter to its order: those that share as many bits with it as
 /// the farthest of its candidates. With fewer than `candidates`, everybody matters.
@@ -81,13 +95,112 @@ core::Task<void> Directory::renew(Partition partition, core::Deadline deadline) 
   co_await look_up(partition.key, deadline);
 }
 
+core::Task<void> Directory::maintain(core::Deadline deadline) {
+  const Partition own{options_.self.id};
+  (void)co_await order(own, deadline);
+  bool read_table = false;
+  std::optional<kademlia::Key> stale;
+  {
+    const std::lock_guard lock(mutex_);
+    const auto now = clock_.now();
+    forget_expired();
+    const auto region = find_vicinity();
+    const auto part = regions_.stalest_in(region);
+    if (part.seen) vicinity_ = region;
+    regions_.note_use(region, now);
+    stale = due(part, now);
+    read_table = now >= next_table_;
+    if (read_table) next_table_ = now + options_.fresh;
+  }
+  if (stale) renew_in_background(*stale);
+  if (!read_table) co_return;
+  auto table = co_await routing_.table();
+  note_table(std::move(table));
+}
+
+Region Directory::find_vicinity() const {
+  std::array<std::size_t, kVicinityBitsMax + 1>
+      sharing{};  // members by the bits that they share with this one
+  for (const auto& [id, member] : members_) {
+    const int bits = std::min(kademlia::distance(id, options_.self.id).leading_zeros(), kVicinityBitsMax);
+    ++sharing.at(static_cast<std::size_t>(bits));
+  }
+  std::size_t inside = 0;
+  for (int bits = kVicinityBitsMax; bits > 0; --bits) {
+    const auto region = Region::around(options_.self.id, bits);
+    inside += sharing.at(static_cast<std::size_t>(bits));
+    if (inside >= kVicinityNodes || !regions_.stalest_in(region).seen) return region;
+  }
+  return {};
+}
+
+/// Kademlia pings its contacts anyway, so the table tells of failures and returns at no cost.
+void Directory::note_table(std::vector<kademlia::Contact> table) {
+  std::ranges::sort(table, {}, &kademlia::Contact::id);
+  const std::lock_guard lock(mutex_);
+  const auto now = clock_.now();
+  const auto lacks = [this](const auto& contacts, const kademlia::Contact& contact) {
+    return vicinity_.contains({contact.id, kademlia::kIdBits}) &&
+           !std::ranges::binary_search(contacts, contact.id, {}, &kademlia::Contact::id);
+  };
+  const auto is_live = [this](const kademlia::Contact& contact) {
+    const auto found = members_.find(contact.id);
+    return found != members_.end() && !found->second.failing_since;
+  };
+  const auto appeared = [&](const kademlia::Contact& contact) {
+    return lacks(table_, contact) && !is_live(contact);
+  };
+  const auto vanished = [&](const kademlia::Contact& contact) {
+    return lacks(table, contact) && is_live(contact);
+  };
+  if (std::ranges::any_of(table, appeared) || std::ranges::any_of(table_, vanished)) changed_at_ = now;
+  table_ = std::move(table);
+  std::erase_if(avoided_, [now](const auto& entry) { return entry.second <= now; });
+}
+
+void Directory::note_change() {
+  const std::lock_guard lock(mutex_);
+  changed_at_ = clock_.now();
+}
+
+void Directory::note_caller(const core::NodeId& id) {
+  const std::lock_guard lock(mutex_);
+  const auto found = members_.find(id);
+  const bool live = found != members_.end() && !found->second.failing_since;
+  if (!live && vicinity_.contains({id, kademlia::kIdBits})) changed_at_ = clock_.now();
+}
+
+core::Task<void> Directory::survey(core::Deadline deadline) {
+  std::optional<Region> last;
+  while (clock_.now() < deadline) {
+    std::optional<Region> next;
+    {
+      const std::lock_guard lock(mutex_);
+      const auto part = regions_.stalest_in(Region{});
+      if (!part.seen || clock_.now() - *part.seen > options_.grace / 2) next = part.region;
+    }
+    if (!next || next == last) co_return;
+    last = next;
+    co_await look_up(next->prefix, deadline);
+  }
+}
+
+core::Instant Directory::in_use_since() const {
+  return clock_.now() - std::max(options_.usable, options_.grace / 2);
+}
+
+core::Duration::rep Directory::regions_in_use() const {
+  return std::max<core::Duration::rep>(1, static_cast<core::Duration::rep>(regions_.used(in_use_since())));
+}
+
 core::Duration Directory::usable() const {
-  return std::max(options_.usable, 2 * pace() * static_cast<core::Duration::rep>(regions_.size()));
+  return std::max(options_.usable, 2 * pace() * regions_in_use());
 }
 
 core::Duration Directory::pace() const {
-  const auto regions = std::max<core::Duration::rep>(1, static_cast<core::Duration::rep>(regions_.size()));
-  return std::min(options_.fresh, options_.grace / (2 * regions));
+  const core::Duration affordable = std::chrono::seconds(lookup_bytes(last_found_) / kLookupBudget);
+  const auto wanted = last_found_ <= kNeighboursMin ? options_.fresh : std::max(options_.fresh, affordable);
+  return std::min(wanted, options_.grace / (2 * regions_in_use()));
 }
 
 core::Task<void> Directory::look_up(kademlia::Key key, core::Deadline deadline) {
@@ -99,7 +212,22 @@ core::Task<void> Directory::look_up(kademlia::Key key, core::Deadline deadline) 
   note_live(*found, now);
   note_missing(key, *found, now);
   note_seen(key, *found, now);
-  std::erase_if(members_, [this](const auto& entry) { return !in_grace(entry.second); });
+  last_found_ = found->size();
+  forget_expired();
+}
+
+void Directory::forget_expired() {
+  std::erase_if(members_, [this](const auto& entry) {
+    const auto& [id, member] = entry;
+    if (in_grace(member)) return false;
+    if (member.missing_since && expired_.size() < kExpiredMax) expired_.push_back(id);
+    return true;
+  });
+}
+
+std::vector<core::NodeId> Directory::take_expired() {
+  const std::lock_guard lock(mutex_);
+  return std::exchange(expired_, {});
 }
 
 Directory::Member& Directory::heard(const kademlia::Contact& contact, core::Instant now) {
@@ -107,12 +235,14 @@ Directory::Member& Directory::heard(const kademlia::Contact& contact, core::Inst
   if (member.contact != contact) rankings_.clear();
   member.contact = contact;
   member.heard = now;
+  member.missing_since.reset();
   return member;
 }
 
 void Directory::set_silent(Member& member) {
   if (member.failing_since) return;
-  member.failing_since = clock_.now();
+  member.failing_since = changed_at_ = clock_.now();
+  if (!member.missing_since) member.missing_since = member.failing_since;
   rankings_.clear();
 }
 
@@ -160,8 +290,12 @@ std::optional<kademlia::Key> Directory::due(const KnownRegions::Part& stalest, c
   if (renewing_) return std::nullopt;
   auto next = stalest;
   if (stalest.seen) {
-    if (now - *stalest.seen <= pace() || now - last_look_ <= pace()) return std::nullopt;
-    next = regions_.stalest_used(now - usable()).value_or(stalest);
+    const auto shortest = std::min(options_.fresh, pace());
+    if (now - last_look_ <= shortest) return std::nullopt;
+    next = regions_.stalest_used(in_use_since()).value_or(stalest);
+    const bool settling = *next.seen < changed_at_ + 2 * options_.fresh;
+    const auto wait = settling ? shortest : pace();
+    if (now - *next.seen <= wait || now - last_look_ <= wait) return std::nullopt;
   }
   renewing_ = true;
   last_look_ = now;
@@ -177,8 +311,13 @@ void Directory::renew_in_background(const kademlia::Key& key) {
   core::spawn(executor_, std::move(renewal));
 }
 
+/// Lookups can be minutes apart, which must not shorten the grace period.
+core::Instant Directory::grace_end(const Member& member) const {
+  return member.missing_since.value_or(member.heard) + options_.grace;
+}
+
 bool Directory::in_grace(const Member& member) const {
-  return clock_.now() - member.heard <= options_.grace && options_.is_member(member.contact.id);
+  return clock_.now() <= grace_end(member) && options_.is_member(member.contact.id);
 }
 
 const Directory::Ranking& Directory::ranking(const Partition& partition) {
@@ -203,7 +342,7 @@ Directory::Ranking Directory::rank(const Partition& partition) const {
     const bool counts = in_grace(member);
     if (counts) known.push_back(member.contact);
     // Who is not a member yet may be one the next moment.
-    result.valid_until = std::min(result.valid_until, counts ? member.heard + options_.grace : clock_.now());
+    result.valid_until = std::min(result.valid_until, counts ? grace_end(member) : clock_.now());
   }
   known.push_back(options_.self);
   for (const auto& contact : placement::order(partition, known, options_.candidates)) {
@@ -224,9 +363,31 @@ Directory::Ranking Directory::rank(const Partition& partition) const {
 
 std::vector<Candidate> Directory::members() const {
   const std::lock_guard lock(mutex_);
+  return members_in(Region{});
+}
+
+std::vector<Candidate> Directory::nearby() const {
+  const std::lock_guard lock(mutex_);
+  return members_in(vicinity_);
+}
+
+std::vector<kademlia::Contact> Directory::neighbours() const {
+  const std::lock_guard lock(mutex_);
+  std::vector<kademlia::Contact> live;
+  for (const auto& [id, member] : members_) {
+    if (!member.failing_since && in_grace(member)) live.push_back(member.contact);
+  }
+  for (const auto& contact : table_) {
+    const auto& id = contact.id;
+    if (!members_.contains(id) && !avoided_.contains(id) && options_.is_member(id)) live.push_back(contact);
+  }
+  return choose_neighbours(options_.self.id, std::move(live));
+}
+
+std::vector<Candidate> Directory::members_in(const Region& region) const {
   std::vector<Candidate> result;
   for (const auto& [id, member] : members_) {
-    if (!in_grace(member)) continue;
+    if (!region.contains({id, kademlia::kIdBits}) || !in_grace(member)) continue;
     result.push_back({member.contact, false, member.failing_since.has_value(), member.leaving});
   }
   return result;
@@ -239,6 +400,7 @@ std::optional<kademlia::Contact> Directory::contact(const core::NodeId& id) cons
 }
 
 void Directory::answered(const kademlia::Contact& contact) {
+  if (contact.capacity_class == 0) return;
   const std::lock_guard lock(mutex_);
   auto& member = heard(contact, clock_.now());
   member.answered = member.heard;
@@ -248,13 +410,20 @@ void Directory::answered(const kademlia::Contact& contact) {
 void Directory::timed_out(const core::NodeId& id, core::Instant began) {
   const std::lock_guard lock(mutex_);
   const auto found = members_.find(id);
-  if (found != members_.end() && found->second.answered <= began) set_silent(found->second);
+  if (found == members_.end() || found->second.answered <= began) note_failure(id);
 }
 
 void Directory::failed(const core::NodeId& id) {
   const std::lock_guard lock(mutex_);
-  const auto found = members_.find(id);
-  if (found != members_.end()) set_silent(found->second);
+  note_failure(id);
+}
+
+void Directory::note_failure(const core::NodeId& id) {
+  if (const auto found = members_.find(id); found != members_.end()) {
+    set_silent(found->second);
+  } else if (std::ranges::binary_search(table_, id, {}, &kademlia::Contact::id)) {
+    avoided_[id] = clock_.now() + options_.usable;
+  }
 }
 
 void Directory::note_leaving(const core::NodeId& id, bool leaving) {

@@ -44,9 +44,9 @@ Order for_writing(Order order);
 
 /// What this node knows of the other members and who holds what. Lookups bring members in, and so does every
 /// call's outcome; the order of a partition is computed from the members that were heard within the grace
-/// period. Answers come from memory while the part of the id space that they depend on is known; what is used
-/// is looked at again in the background, one region after the other, so that the cost does not grow with the
-/// network.
+/// period. Answers come from memory while the part of the id space that they depend on is known. The regions
+/// in use and this node's vicinity are looked up again in the background: soon after a change, otherwise
+/// within a fixed traffic budget (docs/scaling.md).
 ///
 /// Thread-safe: one lock, never held across a suspension, because every read of a song passes here on its way
 /// and a strand would cost two hops.
@@ -56,7 +56,7 @@ class Directory : public std::enable_shared_from_this<Directory> {
     kademlia::Contact self;
     std::size_t candidates = 40;                       ///< C
     core::Duration grace = std::chrono::minutes(15);   ///< how long a silent member keeps its place
-    core::Duration fresh = std::chrono::seconds(5);    ///< between two looks in the background
+    core::Duration fresh = std::chrono::seconds(5);    ///< between background lookups, at least
     core::Duration usable = std::chrono::seconds(60);  ///< what was seen longer ago is looked at before it is
                                                        ///< used, if it would have been renewed meanwhile
     /// Answers whether a node is a member; asked at every use, so that a removed one is out at once.
@@ -74,7 +74,24 @@ class Directory : public std::enable_shared_from_this<Directory> {
   /// Looks for the partition's members now, however fresh what is known may be.
   core::Task<void> renew(Partition partition, core::Deadline deadline);
 
-  /// Every member heard within the grace period, without this one, in no order.
+  /// Keeps the vicinity known and follows the routing table. To be called about once a second.
+  core::Task<void> maintain(core::Deadline deadline);
+  /// Looks up every region that is not known, until members() has the whole cluster or the time is over.
+  core::Task<void> survey(core::Deadline deadline);
+  /// A member may have joined, failed or returned: the regions in use are looked up again soon.
+  void note_change();
+  /// A storing member has called this node, which may not know that it is online.
+  void note_caller(const core::NodeId& member);
+
+  /// The live members to gossip with; see choose_neighbours().
+  std::vector<kademlia::Contact> neighbours() const;
+  /// The part of members() that can share a partition with this node: the smallest region around it with
+  /// twice the largest C. That is everybody in a cluster of up to about 160 nodes.
+  std::vector<Candidate> nearby() const;
+  /// The members whose grace period has run out since the last call.
+  std::vector<core::NodeId> take_expired();
+
+  /// Every storing member heard within the grace period, without this one, in no order.
   std::vector<Candidate> members() const;
   /// Nothing for a node that was never heard of.
   std::optional<kademlia::Contact> contact(const core::NodeId& id) const;
@@ -105,6 +122,7 @@ class Directory : public std::enable_shared_from_this<Directory> {
     core::Instant heard{};
     core::Instant answered = core::Instant::min();  ///< a call, not a lookup
     std::optional<core::Instant> failing_since;
+    std::optional<core::Instant> missing_since;  ///< its first failure after `heard`
     std::optional<core::Duration> round_trip;
     bool leaving = false;
   };
@@ -126,9 +144,18 @@ class Directory : public std::enable_shared_from_this<Directory> {
   std::optional<kademlia::Key> due(const KnownRegions::Part& stalest, core::Instant now);
   /// Without the lock: the coroutine begins at once.
   void renew_in_background(const kademlia::Key& key);
-  /// Between two looks in the background: in a very large network, so often that all are heard in their
-  /// grace.
+  /// Between two background lookups while nothing changes; short enough to hear all within their grace.
   core::Duration pace() const;
+  /// A region counts as in use if it was used after this.
+  core::Instant in_use_since() const;
+  core::Duration::rep regions_in_use() const;
+  /// Complete, or else the smallest region around this node that has an unknown part.
+  Region find_vicinity() const;
+  void note_table(std::vector<kademlia::Contact> table);
+  void note_failure(const core::NodeId& id);
+  void forget_expired();
+  std::vector<Candidate> members_in(const Region& region) const;
+  core::Instant grace_end(const Member& member) const;
   /// How old what is known may be: all that is used takes one look for each region.
   core::Duration usable() const;
   /// As of now; valid until the next call.
@@ -148,11 +175,19 @@ class Directory : public std::enable_shared_from_this<Directory> {
   mutable std::mutex mutex_;  // guards all below
   std::unordered_map<core::NodeId, Member> members_;
   /// Cleared by every change of the members: few partitions are asked for so often that computing it each
-  /// time would count, as the catalogue's are every second.
+  /// time would count.
   std::unordered_map<kademlia::Key, Ranking> rankings_;
   KnownRegions regions_;
   /// When a key's own C nearest were looked for: enough for its partition before all around it is known.
   std::unordered_map<kademlia::Key, core::Instant> looked_at_;
+  Region vicinity_;
+  std::vector<kademlia::Contact> table_;  ///< Routing::table(), by id
+  core::Instant next_table_{};
+  /// Contacts of the table that are not in `members_` and failed: no neighbours until then.
+  std::unordered_map<core::NodeId, core::Instant> avoided_;
+  std::vector<core::NodeId> expired_;
+  std::size_t last_found_ = 0;  ///< by the last lookup
+  core::Instant changed_at_{};
   bool renewing_ = false;
   core::Instant last_look_{};
   bool leaving_ = false;

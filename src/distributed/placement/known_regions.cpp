@@ -80,6 +80,11 @@ void KnownRegions::note_use(const Region& region, core::Instant now) {
   for (; inner != regions_.end() && region.contains(region_of(*inner)); ++inner) inner->second.used = now;
 }
 
+std::size_t KnownRegions::used(core::Instant since) const {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(regions_, [since](const auto& entry) { return entry.second.used >= since; }));
+}
+
 auto KnownRegions::stalest_used(core::Instant since) const -> std::optional<Part> {
   std::optional<Part> stalest;
   for (const auto& entry : regions_) {

@@ -45,6 +45,8 @@ class KnownRegions {
   /// Of all that somebody relied on since `since`, the one seen longest ago.
   std::optional<Part> stalest_used(core::Instant since) const;
 
+  /// How many regions somebody relied on since `since`.
+  std::size_t used(core::Instant since) const;
   std::size_t size() const noexcept { return regions_.size(); }
 
  private:

@@ -41,6 +41,9 @@ class Routing {
   /// no more.
   virtual core::Task<core::Result<std::vector<Found>>> nearest(kademlia::Key key, std::size_t count,
                                                                core::Deadline deadline) = 0;
+
+  /// The live contacts of the routing table. Sends nothing.
+  virtual core::Task<std::vector<kademlia::Contact>> table() { co_return std::vector<kademlia::Contact>(); }
 };
 
 }  // namespace kadenza::distributed::placement

@@ -41,7 +41,7 @@ class Custody {
     Pace& pace;
     const core::Clock& clock;
     core::Timers& timers;
-    cluster::Settings settings;
+    cluster::LiveSettings settings;
     /// Copies the song from there; called on run()'s executor.
     std::function<core::Task<void>(kademlia::Contact, HeldCopy)> copy;
   };

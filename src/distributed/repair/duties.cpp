@@ -24,15 +24,16 @@ bool Duty::pairs(const core::NodeId& a, const core::NodeId& b) const {
   return (driver == a || driver == b) && keeps(a) && keeps(b);
 }
 
-Duty duty_of(const placement::Order& order, const cluster::Settings& settings,
+Duty duty_of(const placement::Order& order, const cluster::LiveSettings& settings,
              const std::vector<core::NodeId>& without) {
+  const auto now = settings.get();
   Duty duty;
   std::size_t live = 0;
   std::size_t rank = 0;
   for (const auto& candidate : order) {
     if (candidate.leaving || std::ranges::find(without, candidate.contact.id) != without.end()) continue;
-    const bool holder = rank++ < settings.replicas;
-    if (!holder && (candidate.silent || live >= settings.write_quorum)) continue;
+    const bool holder = rank++ < now.replicas_in_use();
+    if (!holder && (candidate.silent || live >= now.write_quorum)) continue;
     duty.keepers.push_back(candidate.contact.id);
     if (candidate.silent) {
       ++duty.silent;

@@ -32,7 +32,7 @@ struct Duty {
 };
 
 /// Pure. Whoever leaves is passed over, and so are those in `without`: they have no room.
-Duty duty_of(const placement::Order& order, const cluster::Settings& settings,
+Duty duty_of(const placement::Order& order, const cluster::LiveSettings& settings,
              const std::vector<core::NodeId>& without = {});
 
 /// The duties of all partitions that this node has songs of, computed from the directory every now and then.
@@ -43,8 +43,8 @@ class Duties {
   using Partitions = std::vector<placement::Partition>;
 
   /// Both outlive it.
-  Duties(placement::Directory& directory, cluster::Settings settings)
-      : directory_(directory), settings_(settings) {}
+  Duties(placement::Directory& directory, cluster::LiveSettings settings)
+      : directory_(directory), settings_(std::move(settings)) {}
 
   /// Computes them anew for these partitions, in ascending order. Takes about 5 µs for each in a network of
   /// 20, and lets others run in between.
@@ -65,7 +65,7 @@ class Duties {
   std::shared_ptr<const View> view() const;
 
   placement::Directory& directory_;
-  const cluster::Settings settings_;
+  const cluster::LiveSettings settings_;
   mutable std::mutex mutex_;  // guards the one below
   std::shared_ptr<const View> view_ = std::make_shared<const View>();
 };

@@ -28,7 +28,7 @@ class Fetcher {
     replication::RemoteReplicas& records;   ///< small as they are, they do not wait for the pace
     replication::RemoteReplicas& replicas;  ///< over calls that keep to it
     const core::Clock& clock;
-    cluster::Settings settings;
+    cluster::LiveSettings settings;
   };
   explicit Fetcher(Parts parts) : parts_(std::move(parts)) {}
 

@@ -42,7 +42,7 @@ std::size_t HandOver::promises_for(const core::SongId& id) const {
 }
 
 bool HandOver::is_safe(const core::SongId& id) const {
-  const auto wanted = core::planted(core::PlantedBug::kDropsBeforePromises) ? 1 : parts_.settings.replicas;
+  const auto wanted = core::planted(core::PlantedBug::kDropsBeforePromises) ? 1 : parts_.settings.replicas();
   return promises_for(id) >= wanted;
 }
 
@@ -99,7 +99,7 @@ std::vector<HandOver::Recipient> HandOver::recipients(const Offer& offer, const 
   const auto without = without_room(offer);
   const auto duty = duty_of(order, parts_.settings, without);
   const auto others = duty.keepers.size() - (duty.keeps(parts_.directory.self().id) ? 1 : 0);
-  answers.homeless = others < parts_.settings.replicas;
+  answers.homeless = others < parts_.settings.replicas();
   std::vector<Recipient> found;
   for (const auto& candidate : order) {
     const auto& id = candidate.contact.id;
@@ -181,7 +181,7 @@ core::Task<void> HandOver::drop(Offer offer) {
   // All that the removal rests on is looked at now, with nothing awaited until it is begun.
   forget_silent(id, order);
   const bool holder = duty_of(order, parts_.settings, without_room(offer)).keeps(parts_.directory.self().id);
-  if (holder || !is_safe(id) || !parts_.promises.let_go(id)) co_return;
+  if (holder || parts_.settings.changing() || !is_safe(id) || !parts_.promises.let_go(id)) co_return;
   parts_.held.erase(offer.song.version);  // before: what is stored again meanwhile is noted after it
   const auto removed = co_await parts_.songs.remove(id, (*record)->song.audio);
   if (removed) {
@@ -195,8 +195,8 @@ core::Task<void> HandOver::drop(Offer offer) {
 }
 
 core::Task<void> HandOver::announce_leaving() {
-  for (const auto& other : parts_.directory.members()) {
-    if (other.silent || other.contact.capacity_class == 0) continue;
+  for (const auto& other : parts_.directory.nearby()) {
+    if (other.silent) continue;
     v1::KeepRequest request;
     request.set_leaving(true);
     (void)co_await peers::call(parts_.peers, other.contact, std::move(request),

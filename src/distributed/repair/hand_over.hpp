@@ -41,7 +41,7 @@ class HandOver {
     Promises& promises;
     RepairBook& book;
     const core::Clock& clock;
-    cluster::Settings settings;
+    cluster::LiveSettings settings;
   };
   explicit HandOver(Parts parts) : parts_(std::move(parts)) {}
 

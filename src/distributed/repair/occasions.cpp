@@ -10,33 +10,70 @@ namespace {
 
 /// How often the members are looked at while nothing is to be done.
 constexpr auto kOccasionsLook = std::chrono::seconds(1);
+/// Up to so many others are compared with in every round.
+constexpr std::size_t kAlwaysCompared = 10;
+/// Beyond that, one is in every third routine round: each takes a new connection.
+constexpr unsigned kRoundsPerTurn = 3;
 
 }  // namespace
 
 std::vector<kademlia::Contact> Occasions::begin() {
-  writes_seen_ = writes_;
+  const std::uint64_t writes = writes_;
+  const bool written = std::exchange(writes_seen_, writes) != writes;
   auto now = members();
   members_changed_ = now != members_seen_;
   members_seen_ = std::move(now);
-  auto all = parts_.directory.members();
-  for (std::size_t i = all.size(); i > 1; --i) std::swap(all[i - 1], all[parts_.random.below(i)]);
+  const std::uint64_t requested = requested_;
+  if (std::exchange(request_seen_, requested) != requested) members_changed_ = true;
+  failed_ = std::ranges::any_of(members_seen_, &Member::silent);
+
   std::vector<kademlia::Contact> others;
+  if (parts_.directory.self().capacity_class == 0) return others;
+  auto all = parts_.directory.nearby();
+  for (std::size_t i = all.size(); i > 1; --i) std::swap(all[i - 1], all[parts_.random.below(i)]);
   for (const auto& other : all) {
-    if (!other.silent && other.contact.capacity_class != 0) others.push_back(other.contact);
+    if (!other.silent) others.push_back(other.contact);
   }
+  const bool awaited = !is_complete(requested) && !failed_;
+  const bool routine = !written && !members_changed_ && !awaited && pause_ >= longest_pause();
+  if (routine && others.size() > kAlwaysCompared) take_turns(others);
+  revisit_.clear();
   return others;
 }
 
+void Occasions::take_turns(std::vector<kademlia::Contact>& others) {
+  if (++routine_rounds_ % kRoundsPerTurn == 0) {
+    // In the order of distance, which differs from node to node, and round again.
+    const auto& self = parts_.directory.self().id;
+    const auto place = [&, last = kademlia::distance(self, last_turn_)](const kademlia::Contact& other) {
+      const auto distance = kademlia::distance(self, other.id);
+      return std::pair(distance <= last, distance);
+    };
+    last_turn_ = std::ranges::min(others, {}, place).id;
+    revisit_.insert(last_turn_);
+  }
+  std::erase_if(others, [this](const kademlia::Contact& other) { return !revisit_.contains(other.id); });
+}
+
+void Occasions::note_failure(const core::NodeId& other) {
+  failed_ = true;
+  note_difference(other);
+}
+
+core::Duration Occasions::longest_pause() const {
+  return std::min(parts_.schedule.interval, parts_.schedule.promise / 4);
+}
+
 core::Task<void> Occasions::wait(bool more) {
+  if (!more && !failed_) completed_ = request_seen_;
   const auto& schedule = parts_.schedule;
-  const auto longest = std::min(schedule.interval, schedule.promise / 4);
-  pause_ = members_changed_ || more ? schedule.soon : std::min(2 * pause_, longest);
+  pause_ = members_changed_ || more ? schedule.soon : std::min(2 * pause_, longest_pause());
   const auto spread = static_cast<std::uint64_t>(pause_.count()) / 2 + 1;
   auto until = parts_.clock.now() + pause_ - pause_ / 4 +
                core::Duration(static_cast<std::int64_t>(parts_.random.below(spread)));
   const auto after_writes = parts_.clock.now() + schedule.after_writes;
   while (parts_.clock.now() < until) {
-    if (members() != members_seen_) co_return;
+    if (requested_ != request_seen_ || members() != members_seen_) co_return;
     if (writes_ != writes_seen_) until = std::min(until, after_writes);
     co_await parts_.timers.sleep_until(std::min(until, parts_.clock.now() + kOccasionsLook));
   }
@@ -46,7 +83,7 @@ std::vector<Occasions::Member> Occasions::members() const {
   std::vector<Member> members;
   const auto& self = parts_.directory.self();
   members.push_back({self.id, self.capacity_class, false, parts_.directory.is_leaving()});
-  for (const auto& other : parts_.directory.members()) {
+  for (const auto& other : parts_.directory.nearby()) {
     members.push_back({other.contact.id, other.contact.capacity_class, other.silent, other.leaving});
   }
   std::ranges::sort(members);

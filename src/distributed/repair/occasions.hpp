@@ -4,6 +4,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <set>
 #include <vector>
 
 #include "core/clock.hpp"
@@ -24,8 +25,9 @@ struct Schedule {
 };
 
 /// When a node compares what it holds with others, and with whom: on a schedule, when the members are others
-/// than before, and some time after something was written here. note_write() on any thread, all else on one
-/// coroutine.
+/// than before, and some time after something was written here. A round that only the schedule calls for
+/// takes the members in turn, so that its cost does not grow with the cluster. note_write(), request_round()
+/// and is_complete() on any thread, all else on one coroutine.
 class Occasions {
  public:
   /// All outlive it.
@@ -39,6 +41,16 @@ class Occasions {
   explicit Occasions(Parts parts) : parts_(parts), pause_(parts_.schedule.soon) {}
 
   void note_write() noexcept { ++writes_; }
+
+  /// Starts rounds with all nearby members. is_complete() of the result becomes true after one in which all
+  /// of them answered and nothing was left to do.
+  std::uint64_t request_round() noexcept { return ++requested_; }
+  bool is_complete(std::uint64_t request) const noexcept { return completed_ >= request; }
+
+  /// The two nodes still differ: the next round includes the other one.
+  void note_difference(const core::NodeId& other) { revisit_.insert(other); }
+  /// The comparison with the other one failed.
+  void note_failure(const core::NodeId& other);
 
   /// A round begins, with these others, in any order: also those that leave, although they share nothing, so
   /// that they hear that this node stays.
@@ -58,6 +70,9 @@ class Occasions {
     friend auto operator<=>(const Member&, const Member&) = default;
   };
   std::vector<Member> members() const;
+  core::Duration longest_pause() const;
+  /// Leaves those of `others` whose turn it is.
+  void take_turns(std::vector<kademlia::Contact>& others);
 
   const Parts parts_;
   std::atomic<std::uint64_t> writes_{0};
@@ -65,6 +80,13 @@ class Occasions {
   core::Duration pause_;
   bool members_changed_ = false;
   std::vector<Member> members_seen_;
+  std::atomic<std::uint64_t> requested_{0};
+  std::atomic<std::uint64_t> completed_{0};
+  std::uint64_t request_seen_ = 0;
+  bool failed_ = false;  ///< in this round
+  std::set<core::NodeId> revisit_;
+  core::NodeId last_turn_;
+  unsigned routine_rounds_ = 0;
 };
 
 }  // namespace kadenza::distributed::repair

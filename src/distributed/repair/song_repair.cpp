@@ -25,6 +25,8 @@ constexpr std::size_t kSongsPerRound = 500;
 constexpr auto kOrderTime = std::chrono::seconds(5);
 /// Until a song that could not be copied is tried again.
 constexpr auto kPostponed = std::chrono::seconds(30);
+/// Of the capacity.
+constexpr std::uint64_t kRetainUpToPercent = 80;
 constexpr std::size_t kPostponedMax = 10'000;
 
 std::function<core::Duration()> served_by(const replication::Holder& holder) {
@@ -56,12 +58,14 @@ SongRepair::SongRepair(Parts parts)
                 }}),
       hand_over_({parts_.directory, parts_.peers, parts_.songs, held_, promises_, book_, parts_.clock,
                   parts_.settings}),
+      retention_(parts_.options.retention, parts_.settings, parts_.clock, parts_.options.scrub_every),
       occasions_({parts_.directory, parts_.clock, parts_.timers, parts_.random, parts_.options.schedule}),
       background_(asio::make_strand(parts_.executor)) {}
 
 void SongRepair::add_methods(peers::Handlers& handlers) {
   handlers.add<v1::CompareRequest>(
       [this](peers::Caller caller, v1::CompareRequest request) -> core::Task<Result<v1::CompareReply>> {
+        parts_.directory.note_caller(caller.id);
         parts_.directory.note_leaving(caller.id, false);
         co_return answer_comparison(request, held_, *duties_.shared_with(caller.id));
       });
@@ -165,8 +169,10 @@ core::Task<void> SongRepair::compare_with(kademlia::Contact other, Round& round)
   auto found = co_await comparison.with(other);
   if (!found) {
     core::log::debug("cannot compare songs with node {}: {}", other.id.text(), found.error().detail);
+    occasions_.note_failure(other.id);
     co_return;
   }
+  if (!found->lacking.empty() || found->bytes > 0) occasions_.note_difference(other.id);
   for (const auto& id : found->lacking) round.lacking[id].insert(other.id);
   round.bytes += found->bytes;
   auto wanted = co_await own(std::move(found->missing));
@@ -235,14 +241,47 @@ core::Task<std::uint64_t> SongRepair::copy(kademlia::Contact source, HeldCopy wa
 core::Task<bool> SongRepair::hand_over(const Round& round) {
   const bool leaving = parts_.directory.is_leaving();
   if (leaving) co_await hand_over_.announce_leaving();
-  const auto here_too_many = surplus();
+  auto here_too_many = surplus();
+  const auto surplus_songs = here_too_many.size();
+  const auto unconfirmed = co_await take_retained(here_too_many);
   auto offers = lacking(round);
+  offers.insert(offers.end(), unconfirmed.begin(), unconfirmed.end());
   offers.insert(offers.end(), here_too_many.begin(), here_too_many.end());
   std::ranges::sort(offers, {}, [](const Offer& offer) { return offer.song.version.id; });
   const bool moves = co_await hand_over_.offer(offers);
   if (!leaving) co_await hand_over_.let_go(here_too_many);
-  note_handed_over(here_too_many);
+  const auto duties = duties_.current();
+  for (const auto& offer : unconfirmed) {
+    const auto& id = offer.song.version.id;
+    if (hand_over_.is_safe(id)) retention_.note_confirmed(id, duty_in(*duties, id));
+  }
+  note_handed_over(here_too_many, surplus_songs - here_too_many.size());
   co_return moves;
+}
+
+const Duty& SongRepair::duty_in(const Duties::Map& duties, const core::SongId& id) const {
+  return duties.at(placement::partition_of(id, parts_.settings.partition_bits).key);
+}
+
+core::Task<std::vector<Offer>> SongRepair::take_retained(std::vector<Offer>& surplus) {
+  std::vector<Offer> unconfirmed;
+  const bool within_share =
+      parts_.songs.used_bytes() <= parts_.songs.capacity_bytes() / 100 * kRetainUpToPercent;
+  if (!retention_.begin_round(within_share && !parts_.directory.is_leaving())) co_return unconfirmed;
+  const auto duties = duties_.current();
+  std::vector<Offer> going;
+  for (auto& offer : surplus) {
+    const auto id = offer.song.version.id;
+    const auto partition = placement::partition_of(id, parts_.settings.partition_bits);
+    const auto order = co_await parts_.directory.order(partition, parts_.clock.now() + kOrderTime);
+    if (!retention_.retains(order, parts_.directory.self().id)) {
+      going.push_back(std::move(offer));
+    } else if (!retention_.is_confirmed(id, duty_in(*duties, id))) {
+      unconfirmed.push_back(std::move(offer));
+    }
+  }
+  surplus = std::move(going);
+  co_return unconfirmed;
 }
 
 /// Held here, though this node is no holder, or has less room than it holds.
@@ -280,7 +319,7 @@ std::vector<Offer> SongRepair::lacking(const Round& round) const {
   return found;
 }
 
-void SongRepair::note_handed_over(const std::vector<Offer>& surplus) {
+void SongRepair::note_handed_over(const std::vector<Offer>& surplus, std::size_t retained) {
   core::Departure departure;
   for (const auto& offer : surplus) {
     const auto& song = offer.song;
@@ -297,7 +336,7 @@ void SongRepair::note_handed_over(const std::vector<Offer>& surplus) {
   departure.done = departure.songs == held_.total().songs.count && departure.safe_songs == departure.songs &&
                    parts_.holder.stores_under_way() == 0;
   book_.write([&](auto& state) {
-    state.surplus = departure.songs;
+    state.surplus = departure.songs + retained;
     if (state.departure) state.departure = departure;
   });
 }
@@ -308,10 +347,10 @@ void SongRepair::note(Round round) {
   std::uint64_t under_replicated = 0;
   for (const auto& [key, duty] : *duties) {
     if (duty.driver != self) continue;
-    const bool all = duty.keepers.size() - duty.silent < parts_.settings.replicas;
+    const bool all = duty.keepers.size() - duty.silent < parts_.settings.replicas();
     for (const auto& song : held_.songs(placement::Partition{key})) {
       const bool lacking = round.lacking.contains(song.version.id) &&
-                           hand_over_.promises_for(song.version.id) + 1 < parts_.settings.replicas;
+                           hand_over_.promises_for(song.version.id) + 1 < parts_.settings.replicas();
       if (all || lacking) ++under_replicated;
     }
   }

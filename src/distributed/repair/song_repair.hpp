@@ -32,6 +32,7 @@
 #include "distributed/repair/pace.hpp"
 #include "distributed/repair/promises.hpp"
 #include "distributed/repair/repair_book.hpp"
+#include "distributed/repair/retention.hpp"
 #include "distributed/repair/scrubber.hpp"
 #include "distributed/replication/holder.hpp"
 #include "services/library/song_store.hpp"
@@ -51,6 +52,7 @@ class SongRepair {
     std::uint64_t bytes_per_second = 20'000'000;  ///< of copying
     std::uint64_t scrubbed_per_second = 4'000'000;
     core::Duration scrub_every = std::chrono::hours(24 * 7);
+    Retention::Options retention = {};
   };
   struct Parts {
     placement::Directory& directory;
@@ -61,7 +63,7 @@ class SongRepair {
     core::Timers& timers;
     core::Random& random;  ///< used on the strand only
     boost::asio::any_io_executor executor;
-    cluster::Settings settings;
+    cluster::LiveSettings settings;
     Options options;
   };
   explicit SongRepair(Parts parts);
@@ -74,6 +76,8 @@ class SongRepair {
   core::Task<void> stop();
 
   core::RepairState state() const;
+  /// For request_round() and is_complete().
+  Occasions& occasions() noexcept { return occasions_; }
 
   /// Empties this node before it leaves: from now on nothing is placed on it, and the holders of what it
   /// holds are asked to keep it; state() says how far that is. Its own copies stay. On any thread.
@@ -99,8 +103,11 @@ class SongRepair {
   core::Task<std::uint64_t> copy(kademlia::Contact source, HeldCopy wanted);
   core::Task<bool> hand_over(const Round& round);
   std::vector<Offer> surplus() const;
+  /// Moves the copies that stay out of `surplus`; returns those that the replicas have yet to confirm.
+  core::Task<std::vector<Offer>> take_retained(std::vector<Offer>& surplus);
+  const Duty& duty_in(const Duties::Map& duties, const core::SongId& id) const;
   std::vector<Offer> lacking(const Round& round) const;
-  void note_handed_over(const std::vector<Offer>& surplus);
+  void note_handed_over(const std::vector<Offer>& surplus, std::size_t retained);
   void note(Round round);
   bool is_postponed(const core::SongId& id);
 
@@ -117,6 +124,7 @@ class SongRepair {
   Promises promises_;
   Custody custody_;
   HandOver hand_over_;
+  Retention retention_;
   Occasions occasions_;
   core::Background background_;
 

@@ -49,8 +49,8 @@ Task<std::size_t> FurtherCopies::have_copied(core::SongId id, std::size_t copies
   const auto partition = placement::partition_of(id, parts_.settings.partition_bits);
   const auto order = co_await parts_.directory.order(partition, parts_.clock.now() + kAskTimeout);
   const std::size_t last = std::min(copies, order.size());
-  std::size_t in_a_row = parts_.settings.replicas;
-  for (std::size_t rank = parts_.settings.replicas; rank < last; ++rank) {
+  std::size_t in_a_row = parts_.settings.replicas();
+  for (std::size_t rank = parts_.settings.replicas(); rank < last; ++rank) {
     const auto& candidate = order[rank];
     if (candidate.silent) continue;
     v1::CopyRequest request;

@@ -53,7 +53,7 @@ class FurtherCopies {
     const core::Clock& clock;
     core::Timers& timers;
     boost::asio::any_io_executor strand;
-    cluster::Settings settings;
+    cluster::LiveSettings settings;
   };
   FurtherCopies(Parts parts, std::shared_ptr<streaming::RemoteSongs> remote)
       : parts_(std::move(parts)), remote_(std::move(remote)), background_(parts_.strand) {}

@@ -51,7 +51,7 @@ class ReplicaWriter : public std::enable_shared_from_this<ReplicaWriter> {
   void plan() {
     const auto order = placement::for_writing(write_.order);
     candidates_.assign(order.begin(), order.end());
-    const auto replicas = std::min<std::size_t>(order.size(), parts_->settings.replicas);
+    const auto replicas = std::min<std::size_t>(order.size(), parts_->settings.replicas());
     const auto fallbacks = candidates_.begin() + static_cast<std::ptrdiff_t>(replicas);
     // Replicas that have just granted the claim are known to be up.
     std::stable_partition(candidates_.begin(), fallbacks, [this](const Candidate& candidate) {
@@ -62,7 +62,7 @@ class ReplicaWriter : public std::enable_shared_from_this<ReplicaWriter> {
     const auto& self = parts_->directory.self();
     if (self.capacity_class == 0 || parts_->directory.is_leaving()) return;
     const bool is_replica = std::ranges::any_of(candidates_.begin(), fallbacks, &Candidate::self);
-    surplus_ = !is_replica && write_.keep_surplus && replicas == parts_->settings.replicas;
+    surplus_ = !is_replica && write_.keep_surplus && replicas == parts_->settings.replicas();
     if (!is_replica && !surplus_) return;
     std::erase_if(candidates_, [](const Candidate& candidate) { return candidate.self; });
     candidates_.push_front({.contact = self, .self = true});
@@ -78,7 +78,7 @@ class ReplicaWriter : public std::enable_shared_from_this<ReplicaWriter> {
     }
     answer_.try_send(boost::system::error_code(), outcome());
     if (copies_ < write_.quorum) co_return;
-    const std::size_t wanted = parts_->settings.replicas + (surplus_ ? 1U : 0U);
+    const std::size_t wanted = parts_->settings.replicas() + (surplus_ ? 1U : 0U);
     for (auto copy = copies_; copy < wanted; ++copy) {
       auto body = [self = shared_from_this()]() -> core::Task<void> {
         (void)co_await self->add_copy(core::Deadline::max());
@@ -157,7 +157,9 @@ class ReplicaWriter : public std::enable_shared_from_this<ReplicaWriter> {
                               write_.quorum, copies_);
     if (!last_error_.detail.empty()) detail += fmt::format(" (another one: {})", last_error_.detail);
     if (copies_ == 0) detail += "; nothing was added";
-    return core::fail(Errc::kUnavailable, detail + "; try again when more nodes are up");
+    detail += "; try again when more nodes are up";
+    if (parts_->quorum_advice) detail += parts_->quorum_advice();
+    return core::fail(Errc::kUnavailable, std::move(detail));
   }
 
   const std::shared_ptr<const Replicator::Parts> parts_;

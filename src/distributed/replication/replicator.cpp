@@ -72,7 +72,8 @@ core::Task<Result<void>> Replicator::check_quorum(core::Deadline deadline) {
       Errc::kUnavailable,
       fmt::format("an upload must be stored by {} nodes, and {} can be reached now; try again "
                   "when more nodes are up",
-                  quorum(), live));
+                  quorum(), live) +
+          (parts_.quorum_advice ? parts_.quorum_advice() : ""));
 }
 
 core::Task<Result<core::UploadOutcome>> Replicator::place(std::shared_ptr<const Offer> offer,
@@ -125,7 +126,7 @@ core::Task<bool> Replicator::is_stored(core::Song song, core::Deadline deadline)
   const auto partition = placement::partition_of(song.id, parts_.settings.partition_bits);
   auto order = co_await parts_.directory.order(partition, deadline);
   auto holders = placement::for_writing(std::move(order));
-  holders.resize(std::min<std::size_t>(holders.size(), parts_.settings.replicas));
+  holders.resize(std::min<std::size_t>(holders.size(), parts_.settings.replicas()));
   // What was uploaded through this node stays here until all of them have it.
   if (std::ranges::none_of(holders, &Candidate::self)) {
     holders.push_back({.contact = parts_.directory.self(), .self = true});

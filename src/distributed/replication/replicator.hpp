@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include <boost/asio/any_io_executor.hpp>
@@ -40,10 +41,12 @@ class Replicator : public std::enable_shared_from_this<Replicator> {
     const core::Clock& clock;
     core::Timers& timers;
     boost::asio::any_io_executor executor;  ///< an io_context's, for what goes on after the answer
-    cluster::Settings settings;
+    cluster::LiveSettings settings;
     std::function<std::size_t()> enrolled;  ///< M: members of the cluster, this one included
     /// Tells the catalogue of a song that was stored; true when its row is durable there.
     std::function<core::Task<bool>(core::Song, core::Deadline)> announce;
+    /// Appended to the error of an upload that lacks its quorum. May be empty.
+    std::function<std::string()> quorum_advice = {};
   };
   explicit Replicator(Parts parts) : parts_(std::move(parts)) {}
 

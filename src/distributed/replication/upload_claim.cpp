@@ -59,6 +59,7 @@ core::Task<Result<Claimed>> claim_song(const Replicator::Parts& parts, core::Son
 core::Task<bool> is_lost(const Replicator::Parts& parts, core::Song row, core::Song upload,
                          core::Deadline deadline) {
   const auto partition = placement::partition_of(row.id, parts.settings.partition_bits);
+  co_await parts.directory.survey(deadline);
   co_await parts.directory.renew(partition, deadline);
   const auto candidates = co_await parts.directory.order(partition, deadline);
   auto members = parts.directory.members();

@@ -321,14 +321,16 @@ void KademliaDriver::save_later() {
 }
 
 Task<void> KademliaDriver::save() {
-  const std::vector<Contact> contacts = contacts_to_save();
+  std::vector<Contact> contacts = contacts_to_save();
+  std::ranges::sort(contacts, {}, &Contact::id);
   // An empty table is no better than the last one that was not.
-  if (contacts.empty() || options_.saved_table.empty()) co_return;
+  if (contacts.empty() || options_.saved_table.empty() || contacts == saved_) co_return;
   auto write = [file = options_.saved_table, bytes = kademlia::encode_saved_table(contacts)] {
     return core::replace_file(
         file, std::string_view(reinterpret_cast<const char*>(bytes.data()), bytes.size()), 0600);
   };
   const Result<void> written = co_await core::run_on(blocking_, std::move(write));
+  if (written) saved_ = std::move(contacts);
   if (!written) core::log::warn("The routing table was not saved: {}", written.error().detail);
 }
 

@@ -37,7 +37,7 @@ std::vector<Demand::Popular> Demand::popular() {
       continue;
     }
     const auto copies = wanted(reads);
-    if (copies > settings_.replicas || reads.copies > 0) result.push_back({id, copies});
+    if (copies > settings_.replicas() || reads.copies > 0) result.push_back({id, copies});
     ++entry;
   }
   return result;
@@ -46,7 +46,7 @@ std::vector<Demand::Popular> Demand::popular() {
 void Demand::set_copies(const core::SongId& id, std::size_t copies) {
   const std::lock_guard lock(mutex_);
   if (const auto found = songs_.find(id); found != songs_.end()) {
-    found->second.copies = copies > settings_.replicas ? copies : 0;
+    found->second.copies = copies > settings_.replicas() ? copies : 0;
   }
 }
 
@@ -62,12 +62,12 @@ void Demand::fade(Reads& reads, core::Instant now) const {
 }
 
 std::size_t Demand::wanted(const Reads& reads) const {
-  const auto sharing = std::max<std::size_t>(reads.copies, settings_.replicas);
+  const auto sharing = std::max<std::size_t>(reads.copies, settings_.replicas());
   const double all_per_minute = reads.plays / minutes(kMemory) * static_cast<double>(sharing);
   const auto copies = static_cast<std::size_t>(std::ceil(all_per_minute / kPlaysPerMinute));
   // At most twice as many at once: making them is work for those that have the song.
-  return std::clamp<std::size_t>(std::min(copies, 2 * sharing), settings_.replicas,
-                                 std::max(settings_.candidates, settings_.replicas));
+  return std::clamp<std::size_t>(std::min(copies, 2 * sharing), settings_.replicas(),
+                                 std::max(settings_.candidates, settings_.replicas()));
 }
 
 void Demand::forget_the_least(core::Instant now) {

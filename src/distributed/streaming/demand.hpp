@@ -25,7 +25,8 @@ class Demand {
   static constexpr auto kMemory = std::chrono::minutes(2);
   static constexpr std::size_t kSongsMax = 4096;
 
-  Demand(const core::Clock& clock, cluster::Settings settings) : clock_(clock), settings_(settings) {}
+  Demand(const core::Clock& clock, const cluster::LiveSettings& settings)
+      : clock_(clock), settings_(settings) {}
 
   /// Somebody was sent so many bytes of a song of that size.
   void served(const core::SongId& id, std::uint64_t bytes, std::uint64_t size);
@@ -53,7 +54,7 @@ class Demand {
   void forget_the_least(core::Instant now);
 
   const core::Clock& clock_;
-  const cluster::Settings settings_;
+  const cluster::LiveSettings settings_;
   mutable std::mutex mutex_;  // guards the one below
   std::unordered_map<core::SongId, Reads> songs_;
 };

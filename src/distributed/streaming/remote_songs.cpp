@@ -116,7 +116,7 @@ core::Task<std::vector<Source>> RemoteSongs::ranked_sources(core::SongId id, cor
   auto order = co_await parts_.directory.order(partition, deadline);
   // Those that should have it by speed, then everybody who may stand in for one, in the order in which they
   // would.
-  const auto copies = std::max<std::size_t>(parts_.settings.replicas, copies_.of(id));
+  const auto copies = std::max<std::size_t>(parts_.settings.replicas(), copies_.of(id));
   const std::vector<placement::Candidate> first(
       order.begin(), order.begin() + static_cast<std::ptrdiff_t>(std::min(copies, order.size())));
   auto result = sources_.ranked(first, parts_.directory);

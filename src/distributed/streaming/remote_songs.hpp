@@ -48,7 +48,7 @@ class RemoteSongs : public std::enable_shared_from_this<RemoteSongs> {
     core::Timers& timers;
     SongCache* cache = nullptr;  ///< none: nothing is kept
     boost::asio::any_io_executor blocking;
-    cluster::Settings settings;
+    cluster::LiveSettings settings;
   };
   explicit RemoteSongs(Parts parts)
       : parts_(std::move(parts)), sources_(parts_.clock), copies_(parts_.clock) {}

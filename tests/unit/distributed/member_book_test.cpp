@@ -8,6 +8,7 @@
 #include <gtest/gtest.h>
 
 #include "core/sha256.hpp"
+#include "core/system_timers.hpp"
 
 namespace kadenza::distributed {
 namespace {
@@ -34,7 +35,8 @@ TEST(MemberBook, AnswersWhileMembersComeAndChange) {
   ASSERT_TRUE(created) << created.error().detail;
   auto& document = **created;
   const auto directory = placement::Directory::create({.self = self}, io.get_executor(), clock, nobody);
-  const MemberBook book(document, *directory, nobody, clock);
+  core::SystemTimers timers;
+  const MemberBook book(document, *directory, nobody, clock, timers, io.get_executor());
 
   std::jthread writer([&document] {
     for (int i = 0; i < kChanges; ++i) {

@@ -4,3 +4,6 @@ kadenza_test(sim_engine_test
 kadenza_test(sim_listening_test
   SOURCES listening_test.cpp player_test.cpp swarm_lookups_test.cpp
   LINK kadenza_sim_listening PRECOMPILED_ASIO)
+kadenza_test(sim_cluster_test
+  SOURCES whole_cluster_test.cpp
+  LINK kadenza_sim_library TIMEOUT 600 PRECOMPILED_ASIO)

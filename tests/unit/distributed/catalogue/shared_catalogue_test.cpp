@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "core/background.hpp"
 #include "core/random.hpp"
 #include "core/sha256.hpp"
 #include "core/spawn.hpp"
@@ -68,9 +69,18 @@ class World {
   explicit World(std::size_t count, std::uint64_t seed = 1)
       : engine(seed), network(engine.random().fork()), random(seed) {
     for (std::size_t i = 0; i < count; ++i) add(i);
-    for (auto& node : nodes) node->catalogue->start();
+    for (auto& node : nodes) {
+      upkeep.spawn([this, directory = node->directory]() -> core::Task<void> {
+        while (true) {
+          co_await directory->maintain(engine.now() + 1s);
+          co_await timers.sleep_until(engine.now() + 1s);
+        }
+      });
+      node->catalogue->start();
+    }
   }
   ~World() {
+    wait(upkeep.stop());
     for (auto& node : nodes) {
       network.set_up(node->host, false);
       wait(node->catalogue->stop());
@@ -210,6 +220,7 @@ class World {
   sim::PeerNetwork peers{engine, coroutines, network};
   core::SeededRandom random;
   std::vector<std::unique_ptr<Node>> nodes;
+  core::Background upkeep{coroutines.context().get_executor()};
 };
 
 TEST(SharedCatalogue, ARowIsOnEveryNodeWithinTwoSeconds) {
@@ -231,13 +242,26 @@ TEST(SharedCatalogue, IdleItIsOneWaitingCallForEachFollowedNode) {
   world.engine.run_for(200s);
   for (const auto& node : world.nodes) {
     EXPECT_EQ(node->catalogue->followed(), 4);
-    // Each call waits 20 s, less before a comparison, which comes every 45 to 75 s. As often there is one
-    // with a random member.
+    // Each call waits 20 s, less before a comparison, which comes every 45 to 75 s.
     EXPECT_LE(node->calls.counts["Changes"], 4 * 200 / 20 + 4 * 5);
     EXPECT_LE(node->calls.counts["Digests"], 5 * 5);
-    EXPECT_GE(node->calls.counts["Digests"], 5 * 2);
+    EXPECT_GE(node->calls.counts["Digests"], 4 * 2);
     EXPECT_EQ(node->calls.counts["Versions"], 0);
   }
+}
+
+TEST(SharedCatalogue, ANewNodeFetchesEachRowAboutOnce) {
+  constexpr int kRows = 3000;
+  World world(6);
+  for (int i = 0; i < kRows; ++i) {
+    const auto song = song_number(i, i);
+    for (std::size_t node = 1; node < 6; ++node) world.nodes[node]->rows.take({song});
+  }
+  world.engine.run_for(40s);
+  ASSERT_TRUE(world.all_equal());
+  EXPECT_LT(world.nodes[0]->calls.counts["Rows"], 2 * static_cast<int>(kShards))
+      << "one call for each shard would do";
+  EXPECT_EQ(world.nodes[1]->calls.counts["PutRows"], 0);
 }
 
 TEST(SharedCatalogue, ABurstOfRowsMakesFewCalls) {

@@ -16,6 +16,7 @@
 #include "distributed/cluster/cluster_methods.hpp"
 #include "distributed/cluster/document.hpp"
 #include "distributed/cluster/exchange.hpp"
+#include "distributed/cluster/quorum_change.hpp"
 #include "services/accounts/local_accounts.hpp"
 #include "services/accounts/sessions.hpp"
 #include "sim/peer_network.hpp"
@@ -192,6 +193,57 @@ TEST(Cluster, ARemovalIsFinalAndKnownInSecondsThoughPacketsAreLost) {
     const auto again = cluster.node(9).document->write(put_member(node_id(5), {"back", {}, {}, 1}));
     EXPECT_EQ(again.error().code, Errc::kForbidden);
   }
+}
+
+TEST(Cluster, RemovedMembersDoNotCountAgainstTheLimit) {
+  Cluster cluster(1);
+  cluster.write(0, [](const ClusterState&, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
+    for (std::size_t i = 0; i < kMembersMax; ++i)
+      delta.members.put(key_of(node_id(i)), MemberRecord{}.encode(), stamp);
+    return {};
+  });
+  auto& document = *cluster.node(0).document;
+  const auto one_more = put_member(node_id(kMembersMax), {});
+  EXPECT_EQ(document.write(one_more).error().code, Errc::kNoSpace);
+  cluster.write(0, remove_member(node_id(5)));
+  EXPECT_TRUE(document.write(one_more));
+  EXPECT_EQ(document.write(put_member(node_id(5), {})).error().code, Errc::kForbidden);
+}
+
+TEST(Cluster, AMissedDeltaDoesNotCostTheWholeDocument) {
+  Cluster cluster(2);
+  cluster.write(0, [](const ClusterState&, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
+    const auto record = MemberRecord{.http_urls = {std::string(200, 'u')}}.encode();
+    for (std::size_t i = 0; i < 500; ++i) delta.members.put(key_of(node_id(i)), record, stamp);
+    return {};
+  });
+  ASSERT_TRUE(cluster.time_to_converge());
+  const auto sent = [&] { return cluster.world.peers.traffic().at("/kadenza.v1.Cluster/Exchange").bytes; };
+  const auto before = sent();
+  cluster.write(0, remove_member(node_id(7)));
+  cluster.write(1, put_member(node_id(600), {}));
+  for (const auto& node : cluster.nodes) (void)node->document->take_delta();
+  ASSERT_TRUE(cluster.time_to_converge());
+  EXPECT_LT(sent() - before, cluster.view(0)->bytes.size() / 5);
+}
+
+TEST(QuorumChange, ReadsCoverOldAndNewReplicasUntilItIsDone) {
+  Cluster cluster(1);
+  const auto settings = [&] { return cluster.view(0)->settings; };
+  cluster.write(0, change_quorums({.replicas = 5, .write_quorum = 4}));
+  const auto first = cluster.view(0)->quorum_change;
+  EXPECT_EQ(settings().write_quorum_of(9), 4U);
+  EXPECT_EQ(settings().read_quorum_of(9), 4U) << "old writes are on any 2 of the 5";
+
+  EXPECT_EQ(cluster.node(0).document->write(change_quorums({.replicas = 4})).error().code, Errc::kConflict);
+  cluster.write(0, change_quorums({.replicas = 4, .confirmed = true}));
+  cluster.write(0, finish_quorum_change(first));
+  EXPECT_EQ(settings().replicas_in_use(), 5U);
+  EXPECT_EQ(settings().read_quorum_of(9), 4U);
+
+  cluster.write(0, finish_quorum_change(cluster.view(0)->quorum_change));
+  EXPECT_EQ(settings(), (Settings{.replicas = 4, .write_quorum = 4}));
+  EXPECT_EQ(settings().read_quorum_of(9), 1U);
 }
 
 TEST(Cluster, HalvesWriteApartAndConvergeAfterwards) {

@@ -1,0 +1,92 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""What idle nodes cost in clusters of growing size, each node in a network namespace of its own."""
+import contextlib
+import os
+import tempfile
+import time
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+from typing import NamedTuple
+
+from cluster import invite
+from fixtures import mp3
+from hosts import HTTP_PORT, RPC_PORT, HostNode, Hosts, why_unavailable
+from kadenza import wait_until
+from measure.table import Row
+
+SIZES = (5, 20, 60)
+SETTLING_SECONDS = 240  # joins are followed by lookups and repair rounds, which back off
+MEASURED_SECONDS = 60
+BYTES_TARGET = 1000
+CONNECTIONS_TARGET = 24
+CPU_TARGET = 0.3
+SEARCHABLE_TARGET = 2
+
+
+class Counters(NamedTuple):
+    at: float
+    sent_bytes: int
+    cpu_seconds: float
+    files: dict[Path, int]
+
+
+def counters(node: HostNode) -> Counters:
+    stat = Path(f"/proc/{node.process.pid}/stat").read_text().rpartition(")")[2].split()
+    files = {path: path.stat().st_mtime_ns for path in node.data.rglob("*") if path.is_file()}
+    cpu_seconds = (int(stat[11]) + int(stat[12])) / os.sysconf("SC_CLK_TCK")
+    return Counters(time.monotonic(), node.host.sent_bytes(), cpu_seconds, files)
+
+
+def connections(node: HostNode) -> int:
+    """Established TCP connections with other nodes, in either direction."""
+    tables = (Path(f"/proc/{node.process.pid}/net/{name}").read_text().splitlines()[1:] for name in ("tcp", "tcp6"))
+    sockets = [line.split() for table in tables for line in table]
+    port = f":{RPC_PORT:04X}"
+    return sum(state == "01" and port in (local[-5:], remote[-5:]) for _, local, remote, state, *_ in sockets)
+
+
+def idle_rows(nodes: Sequence[HostNode]) -> Iterator[Row]:
+    before = [counters(node) for node in nodes]
+    time.sleep(MEASURED_SECONDS)
+    pairs = [(first, counters(node)) for first, node in zip(before, nodes)]
+    sent = [(last.sent_bytes - first.sent_bytes) / (last.at - first.at) for first, last in pairs]
+    cpu = [100 * (last.cpu_seconds - first.cpu_seconds) / (last.at - first.at) for first, last in pairs]
+    written = [len(last.files.items() - first.files.items()) for first, last in pairs]
+    figures: list[tuple[str, str, Sequence[float], float]] = [
+        ("sent", "B/s", sent, BYTES_TARGET), ("TCP connections", "", list(map(connections, nodes)), CONNECTIONS_TARGET),
+        ("CPU", "% of a core", cpu, CPU_TARGET), ("files written", "", written, 0)]
+    for what, unit, samples, target in figures:
+        mean = sum(samples) / len(samples)
+        yield Row(f"idle cluster of {len(nodes)}: {what} per node", unit, list(samples), peer=f"mean {mean:.2f}",
+                  target=f"mean ≤ {target}", reached=mean <= target)
+
+
+def searchable_row(nodes: Sequence[HostNode]) -> Row:
+    """From the upload's answer until the last node finds the song; includes asking them one after the other."""
+    for node in nodes:
+        node.search("log in first")
+    song = nodes[-1].stored(mp3.tune(1, title="Everywhere", artist="Idle", album="Bench"))
+    began = time.monotonic()
+    for node in nodes:
+        wait_until(lambda: node.finds(song, "Everywhere"), f"{node.name} finds the song")  # noqa: B023
+    seconds = time.monotonic() - began
+    return Row(f"cluster of {len(nodes)}: a new song is searchable everywhere", "s", [seconds],
+               target=f"≤ {SEARCHABLE_TARGET}", reached=seconds <= SEARCHABLE_TARGET)
+
+
+def rows(_bench: object) -> Iterator[Row]:
+    if reason := why_unavailable():
+        yield Row("idle cluster", "", [], note=f"not measured: no network namespaces ({reason})")
+        return
+    with tempfile.TemporaryDirectory() as scratch, contextlib.closing(Hosts(scratch, [])) as hosts:
+        lan = hosts.lan()
+        nodes: list[HostNode] = []
+        for size in SIZES:
+            while len(nodes) < size:
+                host = hosts.host(lan)
+                join = ["--join", invite(nodes[0])] if nodes else []
+                nodes.append(host.node("--rpc", f"{host.addresses[0]}:{RPC_PORT}", "--name", host.name,
+                                       "--http", f"127.0.0.1:{HTTP_PORT}", *join).start())
+            time.sleep(SETTLING_SECONDS)
+            yield from idle_rows(nodes)
+        yield searchable_row(nodes)

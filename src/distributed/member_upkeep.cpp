@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "distributed/member_upkeep.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/blocking.hpp"
+#include "core/log.hpp"
+#include "distributed/cluster/quorum_change.hpp"
+
+namespace kadenza::distributed {
+namespace {
+
+constexpr std::size_t kNamesListedMax = 10;
+/// An absence is recorded again only when the record is this old.
+constexpr std::chrono::days kAbsenceRenewal{7};
+
+}  // namespace
+
+std::vector<core::NodeId> intermittent_members(const cluster::View& view, core::WallTime now) {
+  std::vector<core::NodeId> ids;
+  for (const auto& member : view.members) {
+    if (member.last_absence && now - *member.last_absence < kAbsenceMemory) ids.push_back(member.id);
+  }
+  return ids;
+}
+
+std::string quorum_advice(const cluster::View& view, const placement::Directory& directory) {
+  const auto known = directory.members();
+  std::vector<std::string> offline;
+  std::size_t online = 0;
+  for (const auto& member : view.members) {
+    if (!member.stores()) continue;
+    const auto found =
+        std::ranges::find(known, member.id, [](const auto& other) { return other.contact.id; });
+    if (member.id == directory.self().id || (found != known.end() && !found->silent)) {
+      ++online;
+    } else if (offline.size() < kNamesListedMax) {
+      offline.push_back(member.record.name);
+    }
+  }
+  if (offline.empty()) return {};
+  auto advice =
+      fmt::format(". Offline: {}. Start {}", fmt::join(offline, ", "), offline.size() == 1 ? "it" : "them");
+  if (online > 0 && online < view.settings.write_quorum) {
+    advice += fmt::format(
+        ", or accept uploads with fewer copies: kadenza cluster replication --write-quorum {}", online);
+  }
+  return advice;
+}
+
+MemberUpkeep::MemberUpkeep(Parts parts) : parts_(std::move(parts)) {
+  parts_.exchange.set_neighbours(
+      [directory = parts_.member.directory().shared_from_this()] { return directory->neighbours(); });
+}
+
+core::Task<void> MemberUpkeep::round() {
+  co_await advance_quorum_change();
+  co_await record_absences();
+}
+
+core::Task<void> MemberUpkeep::advance_quorum_change() {
+  const auto view = parts_.document.view();
+  parts_.member.apply(view->settings);
+  const cluster::Member* own = view->find(parts_.document.self());
+  if (!view->settings.changing() || own == nullptr || !own->stores()) co_return;
+  const std::string& change = view->quorum_change;
+
+  cluster::ClusterDocument::Write step;
+  if (own->applied_change != change) {
+    core::log::info("applying new settings: {}", view->settings.text());
+    step = cluster::put_note(own->id, cluster::MemberNote::kAppliedChange, change);
+  } else if (cluster::not_repaired(*view).empty()) {
+    step = cluster::finish_quorum_change(change);
+  } else if (own->repaired_change != change && cluster::not_applied(*view).empty()) {
+    // Only from now on does nobody write by the old settings.
+    if (std::exchange(repairing_for_, change) != change) repair_ = parts_.member.request_repair();
+    if (parts_.member.is_complete(repair_))
+      step = cluster::put_note(own->id, cluster::MemberNote::kRepairedChange, change);
+  }
+  if (step) co_await write(std::move(step));
+}
+
+core::Task<void> MemberUpkeep::record_absences() {
+  auto& directory = parts_.member.directory();
+  const auto expired = directory.take_expired();
+  // A node that reaches nobody is probably the absent one.
+  if (expired.empty() || directory.neighbours().empty()) co_return;
+  for (const auto& id : expired) {
+    const auto view = parts_.document.view();
+    const cluster::Member* member = view->find(id);
+    if (member == nullptr) continue;
+    if (member->last_absence && parts_.clock.wall_now() - *member->last_absence < kAbsenceRenewal) continue;
+    auto note = cluster::put_note(id, cluster::MemberNote::kAbsence);
+    co_await write(std::move(note));
+  }
+}
+
+core::Task<void> MemberUpkeep::write(cluster::ClusterDocument::Write change) {
+  auto work = [document = &parts_.document, change = std::move(change)] { return document->write(change); };
+  const auto written = co_await core::run_on(parts_.blocking, std::move(work));
+  if (!written) core::log::warn("the cluster document cannot be updated: {}", written.error().detail);
+  co_await parts_.exchange.spread();
+}
+
+}  // namespace kadenza::distributed

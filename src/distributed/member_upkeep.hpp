@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <boost/asio/any_io_executor.hpp>
+
+#include "core/clock.hpp"
+#include "core/ids.hpp"
+#include "core/task.hpp"
+#include "distributed/cluster/document.hpp"
+#include "distributed/cluster/exchange.hpp"
+#include "distributed/member.hpp"
+
+namespace kadenza::distributed {
+
+/// How long a member counts as intermittent after it was away beyond the grace period.
+inline constexpr std::chrono::days kAbsenceMemory{30};
+
+/// For repair::Retention.
+std::vector<core::NodeId> intermittent_members(const cluster::View& view, core::WallTime now);
+
+/// For Member::Parts::quorum_advice: names the storing members that are offline, and says what can be done.
+std::string quorum_advice(const cluster::View& view, const placement::Directory& directory);
+
+/// Connects a Member with the cluster document: applies changes of R and W, reports this node's progress with
+/// them, and records long absences of others. Its parts must outlive it.
+class MemberUpkeep {
+ public:
+  struct Parts {
+    Member& member;
+    cluster::ClusterDocument& document;
+    cluster::ClusterExchange& exchange;
+    const core::Clock& clock;
+    boost::asio::any_io_executor blocking;
+  };
+  /// Gives the exchange the member's neighbours, so neither may run yet.
+  explicit MemberUpkeep(Parts parts);
+
+  /// About once a second, one call at a time. Writes only when something has changed.
+  core::Task<void> round();
+
+ private:
+  core::Task<void> advance_quorum_change();
+  core::Task<void> record_absences();
+  core::Task<void> write(cluster::ClusterDocument::Write change);
+
+  const Parts parts_;
+  std::string repairing_for_;  ///< the change for which `repair_` was requested
+  Member::RepairRequest repair_;
+};
+
+}  // namespace kadenza::distributed
