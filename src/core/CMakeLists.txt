@@ -15,3 +15,5 @@ kadenza_library(kadenza_core
 # Apart, so that the media process, which logs nothing, links no spdlog: it unmaps the libraries it does not need, and others of
 # its libraries would have taken some templates from there.
 set_source_files_properties(log.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
+add_subdirectory(ingest)

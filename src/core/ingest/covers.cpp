@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "core/ingest/covers.hpp"
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+#include <fmt/format.h>
+
+#include "core/identity.hpp"
+#include "core/ingest/file_roles.hpp"
+#include "core/ingest/pattern.hpp"
+#include "core/ingest/text.hpp"
+
+namespace kadenza::core::ingest {
+namespace {
+
+/// Better ones first.
+enum class CoverRank : std::uint8_t { kSong, kUsual, kFront, kAlbum, kThumbnail, kUnnamed, kNoCover };
+
+struct Picture {
+  std::size_t file;
+  std::string_view folder, album_folder;
+  std::string stem;
+  CoverRank rank;
+};
+
+CoverRank rank_of(const std::string& stem) {
+  static const NamePattern kUsual(
+      u"cover|folder|front|album|albumart|artwork|portada|car[aá]tula|capa|pochette");
+  static const NamePattern kOtherSide(
+      u"(?:.*\\P{L})?(?:back(?:cover)?|rear|inlay|inside|inner|tray|booklet|spine|obi|artist|band|logo|"
+      u"fanart|"
+      u"banner|backdrop|trasera|contraportada|spectrum|spectrogram)(?:\\P{L}.*)?|(?:cd|dis[ck])(?:art)?\\P{L}"
+      u"*");
+  static const NamePattern kFront(
+      u"(?:.*\\P{L})?(?:front(?:al|cover)?|cover(?:art)?|folder|portada)(?:\\P{L}.*)?|albumart.*large");
+  static const NamePattern kThumbnail(u"albumart.*|thumb(?:nail)?");
+  if (kUsual.match(stem)) return CoverRank::kUsual;
+  if (kOtherSide.match(stem)) return CoverRank::kNoCover;
+  if (kFront.match(stem)) return CoverRank::kFront;
+  return kThumbnail.match(stem) ? CoverRank::kThumbnail : CoverRank::kUnnamed;
+}
+
+class CoverChooser {
+ public:
+  CoverChooser(const Folder& folder, FolderPlan& plan) : folder_(folder), plan_(plan) {
+    for (std::size_t i = 0; i < folder.files.size(); ++i) add_picture(i);
+    for (const PlannedSong& song : plan.songs) {
+      const auto place = folder_of(folder.files[song.file].path);
+      song_folders_[place] += 1;
+      album_songs_[{place, normalise(song.tags.album)}] += 1;
+    }
+  }
+
+  std::optional<std::size_t> choose(const PlannedSong& song) const {
+    if (pictures_.empty()) return std::nullopt;
+    const std::string& path = folder_.files[song.file].path;
+    const auto place = folder_of(path), album_folder = album_folder_of(path);
+    const auto album = normalise(song.tags.album), stem = normalise(stem_of(path));
+    // In a folder of many albums, a picture without an album's name belongs to none of them.
+    const bool owns_folder = album_songs_.at({place, album}) * 2 >= song_folders_.at(place);
+    std::optional<std::tuple<CoverRank, bool, bool, std::string_view, std::size_t>> best;
+    for (const Picture& picture : pictures_) {
+      const bool beside = picture.folder == place;
+      const bool shared = picture.album_folder == album_folder &&
+                          (picture.folder == album_folder || !song_folders_.contains(picture.folder));
+      if (!beside && !shared) continue;
+      auto rank = owns_folder ? picture.rank : CoverRank::kNoCover;
+      const bool names_album =
+          !album.empty() && (picture.stem == album || picture.stem.ends_with(" - " + album));
+      if (names_album) rank = std::min(rank, CoverRank::kAlbum);
+      if (beside && picture.stem == stem) rank = CoverRank::kSong;
+      if (rank == CoverRank::kUnnamed && (folder_.partial || album.empty() || unnamed_ > 1)) continue;
+      if (rank == CoverRank::kNoCover) continue;
+      const std::tuple candidate(rank, !beside, picture.folder != album_folder,
+                                 std::string_view(picture.stem), picture.file);
+      if (!best || candidate < *best) best = candidate;
+    }
+    return best ? std::optional(std::get<std::size_t>(*best)) : std::nullopt;
+  }
+
+ private:
+  void add_picture(std::size_t index) {
+    const FolderFile& file = folder_.files[index];
+    if (role_of(file.path) != FileRole::kPicture || file.size == 0) return;
+    auto stem = normalise(stem_of(file.path));
+    const auto rank = rank_of(stem);
+    if (file.size > kFolderCoverBytesMax) {
+      plan_.warnings.emplace_back(index,
+                                  fmt::format("the picture has more than {} MiB and is not used as a cover",
+                                              kFolderCoverBytesMax >> 20U));
+      return;
+    }
+    unnamed_ += rank == CoverRank::kUnnamed ? 1U : 0U;
+    pictures_.push_back({index, folder_of(file.path), album_folder_of(file.path), std::move(stem), rank});
+  }
+
+  const Folder& folder_;
+  FolderPlan& plan_;
+  std::vector<Picture> pictures_;
+  std::size_t unnamed_ = 0;
+  std::map<std::string_view, std::size_t> song_folders_;
+  std::map<std::pair<std::string_view, std::string>, std::size_t> album_songs_;
+};
+
+}  // namespace
+
+void choose_covers(const Folder& folder, FolderPlan& plan) {
+  const CoverChooser chooser(folder, plan);
+  for (PlannedSong& song : plan.songs) {
+    if (song.from_manifest || (folder.files[song.file].facts.has_cover && !song.cut)) continue;
+    song.cover = chooser.choose(song);
+    if (song.cover) plan.used.insert(*song.cover);
+  }
+}
+
+}  // namespace kadenza::core::ingest

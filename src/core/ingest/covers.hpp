@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include "core/ingest/folder_plan.hpp"
+
+namespace kadenza::core::ingest {
+
+/// Gives each song without an embedded cover the best picture of its folder, by name. Pure.
+void choose_covers(const Folder& folder, FolderPlan& plan);
+
+}  // namespace kadenza::core::ingest

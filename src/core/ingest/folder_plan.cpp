@@ -1,0 +1,322 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "core/ingest/folder_plan.hpp"
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+#include <fmt/format.h>
+
+#include "core/identity.hpp"
+#include "core/ingest/albums.hpp"
+#include "core/ingest/covers.hpp"
+#include "core/ingest/file_roles.hpp"
+#include "core/ingest/tag_rules.hpp"
+#include "core/ingest/text.hpp"
+#include "core/lyrics.hpp"
+#include "core/path_tags.hpp"
+
+namespace kadenza::core::ingest {
+namespace {
+
+/// Fills the fields that `tags` lacks.
+Tags completed(Tags tags, const Tags& from) {
+  for (const TagField& field : tag_fields()) {
+    if (field.get(tags).empty()) field.set(tags, field.get(from));
+  }
+  return tags;
+}
+
+/// What the tags of an image say of all its tracks.
+Tags album_tags(const Tags& image) {
+  Tags tags;
+  for (const std::string_view name :
+       {"artist", "album", "album_artist", "disc", "disc_total", "year", "genres", "compilation",
+        "album_sort", "disc_subtitle", "musicbrainz_release"}) {
+    const TagField* field = find_tag_field(name);
+    field->set(tags, field->get(image));
+  }
+  return tags;
+}
+
+std::string sibling(std::string_view path, std::string_view name) {
+  return normalise(fmt::format("{}/{}", folder_of(path), name));
+}
+
+class Planner {
+ public:
+  explicit Planner(const Folder& folder) : folder_(folder), files_(folder.files) {}
+
+  FolderPlan run() {
+    index_files();
+    detect_encodings();
+    read_cue_sheets();
+    for (std::size_t i = 0; i < files_.size(); ++i) {
+      if (roles_[i] == FileRole::kAudio) add_songs(i);
+    }
+    for (PlannedSong& song : plan_.songs) name_song(song);
+    number_songs(folder_, plan_.songs);
+    unify_album_artists(folder_, plan_.songs);
+    choose_covers(folder_, plan_);
+    order_songs();
+    return std::move(plan_);
+  }
+
+ private:
+  struct Sheet {
+    std::size_t file;
+    std::vector<CueTrack> tracks;
+  };
+
+  void index_files() {
+    for (std::size_t i = 0; i < files_.size(); ++i) {
+      const std::string& path = files_[i].path;
+      const FileRole role = roles_.emplace_back(role_of(path));
+      by_name_.emplace(sibling(path, name_of(path)), i);
+      if (role == FileRole::kAudio) audio_by_stem_.emplace(sibling(path, stem_of(path)), i);
+      if (role == FileRole::kAudio) audio_by_folder_.emplace(folder_of(path), i);
+      if (role == FileRole::kManifest && !files_[i].facts.error) plan_.used.insert(i);
+      if (role != FileRole::kAudio && files_[i].facts.error)
+        plan_.warnings.emplace_back(i, files_[i].facts.error->detail);
+    }
+    for (const ManifestEntry& entry : folder_.manifest)
+      manifest_.emplace(sibling(entry.file, name_of(entry.file)), &entry);
+  }
+
+  std::optional<std::size_t> find(std::string_view beside, std::string_view name) const {
+    const auto found = by_name_.find(sibling(beside, name));
+    return found == by_name_.end() ? std::nullopt : std::optional(found->second);
+  }
+
+  void detect_encodings() {
+    EncodingDetector detector;
+    std::vector<std::vector<std::string>> texts;
+    for (std::size_t i = 0; i < files_.size(); ++i) {
+      const FileFacts& facts = files_[i].facts;
+      const bool is_audio = roles_[i] == FileRole::kAudio;
+      texts.push_back(is_audio ? legacy_texts(facts.tags)
+                               : legacy_lines(facts.legacy_text ? facts.text : ""));
+      detector.add(texts.back());
+    }
+    for (std::size_t i = 0; i < files_.size(); ++i) {
+      const bool legacy = files_[i].facts.legacy_text;
+      if (texts[i].empty()) {
+        encodings_.emplace_back();
+      } else if (legacy && !folder_.overrides.encoding.empty()) {
+        encodings_.push_back({folder_.overrides.encoding, {}});
+      } else {
+        encodings_.push_back(detector.detect(texts[i], files_[i].path, !legacy));
+      }
+    }
+  }
+
+  std::string text_of(std::size_t file) const {
+    const std::string& text = files_[file].facts.text;
+    return encodings_[file].name.empty() ? text : recoded(text, encodings_[file].name);
+  }
+
+  /// Sheets often name a WAV file that was compressed or renamed later.
+  std::optional<std::size_t> image_of(std::size_t sheet, std::string name, bool is_only_file) const {
+    const std::string& path = files_[sheet].path;
+    std::ranges::replace(name, '\\', '/');
+    if (const auto named = find(path, name_of(name)); named && roles_[*named] == FileRole::kAudio)
+      return named;
+    std::vector<std::string_view> stems{stem_of(name)};
+    if (is_only_file) stems.insert(stems.end(), {stem_of(path), stem_of(stem_of(path))});
+    for (const auto stem : stems) {
+      if (const auto found = audio_by_stem_.find(sibling(path, stem)); found != audio_by_stem_.end())
+        return found->second;
+    }
+    if (is_only_file && !folder_.partial && audio_by_folder_.count(folder_of(path)) == 1)
+      return audio_by_folder_.find(folder_of(path))->second;
+    return std::nullopt;
+  }
+
+  void read_cue_sheet(std::size_t file) {
+    const bool embedded = roles_[file] == FileRole::kAudio;
+    auto parsed = parse_cue_sheet(text_of(file));
+    if (!parsed) {
+      auto detail = fmt::format("the CUE sheet is not used: {}", parsed.error().detail);
+      const auto image = embedded ? std::nullopt : image_of(file, "", true);
+      if (image)
+        broken_sheets_.emplace(*image,
+                               fmt::format("{}: {}", name_of(files_[file].path), parsed.error().detail));
+      if (!image) plan_.warnings.emplace_back(file, std::move(detail));
+      return;
+    }
+    for (CueFile& listed : *parsed) {
+      const auto image = embedded ? file : image_of(file, listed.name, parsed->size() == 1);
+      if (image) {
+        sheets_.try_emplace(*image, Sheet{file, std::move(listed.tracks)});
+        if (!embedded) plan_.used.insert(file);
+      } else if (!folder_.partial &&
+                 audio_by_folder_.count(folder_of(files_[file].path)) < listed.tracks.size()) {
+        plan_.warnings.emplace_back(
+            file, fmt::format("the CUE sheet names “{}”, which is not in its folder", listed.name));
+      }
+    }
+  }
+
+  void read_cue_sheets() {
+    for (const FileRole role : {FileRole::kCueSheet, FileRole::kAudio}) {
+      for (std::size_t i = 0; i < files_.size(); ++i) {
+        const FileFacts& facts = files_[i].facts;
+        // A track that was split from an image may have inherited the image's sheet.
+        const bool embeds = !facts.text.empty() && facts.tags.track == 0 && !sheets_.contains(i);
+        const bool has_sheet = role == FileRole::kCueSheet || embeds;
+        if (roles_[i] == role && has_sheet && !facts.error) read_cue_sheet(i);
+      }
+    }
+  }
+
+  void note_doubt(PlannedSong& song, std::size_t file) const {
+    if (encodings_[file].candidates.empty()) return;
+    song.error = Error{Errc::kInvalidArgument, describe_doubt(encodings_[file])};
+    song.encodings = encodings_[file].candidates;
+  }
+
+  void add_songs(std::size_t file) {
+    const FileFacts& facts = files_[file].facts;
+    PlannedSong song;
+    song.file = file;
+    song.encoding = encodings_[file].name;
+    song.read = without_placeholders(song.encoding.empty() ? facts.tags : recoded(facts.tags, song.encoding));
+    if (!facts.legacy_text && song.encoding == kWesternEncoding) song.encoding.clear();
+    song.tags = song.read;
+    song.expected_error = facts.error;
+    if (!apply_manifest(song)) {
+      note_doubt(song, file);
+      if (const auto sheet = sheets_.find(file); sheet != sheets_.end() && !facts.error) {
+        if (apply_sheet(song, sheet->second)) return;
+      } else if (const auto broken = broken_sheets_.find(file); broken != broken_sheets_.end()) {
+        song.error = Error{Errc::kInvalidArgument,
+                           fmt::format("its CUE sheet is invalid; fix or remove {}", broken->second)};
+      }
+      const std::string& path = files_[file].path;
+      const auto lyrics = find(path, fmt::format("{}.lrc", stem_of(path)));
+      attach_lyrics(song, lyrics ? lyrics : find(path, fmt::format("{}.lrc", name_of(path))));
+    }
+    plan_.songs.push_back(std::move(song));
+  }
+
+  bool apply_manifest(PlannedSong& song) {
+    const FolderFile& file = files_[song.file];
+    const auto found = manifest_.find(sibling(file.path, name_of(file.path)));
+    if (found == manifest_.end() || found->second->size != file.size) return false;
+    const ManifestEntry& entry = *found->second;
+    song.tags = entry.tags;
+    song.from_manifest = true;
+    for (const std::string& name : {entry.cover, entry.lyrics}) {
+      if (name.empty() || find(file.path, name)) continue;
+      song.warnings.push_back(fmt::format("“{}” is missing from its folder", name));
+      song.from_manifest = false;
+    }
+    song.cover = find(file.path, entry.cover);
+    if (song.cover) plan_.used.insert(*song.cover);
+    attach_lyrics(song, find(file.path, entry.lyrics));
+    return true;
+  }
+
+  /// True if the sheet splits the file.
+  bool apply_sheet(PlannedSong& whole, const Sheet& sheet) {
+    const bool single = sheet.tracks.size() == 1;
+    if (single && !whole.tags.title.empty() && !whole.tags.artist.empty()) return false;
+    note_doubt(whole, sheet.file);
+    const Tags first = without_placeholders(sheet.tracks.front().tags);
+    if (single) {
+      whole.tags = completed(whole.tags, first);
+      return false;
+    }
+    if (!files_[whole.file].facts.lossless) {
+      Tags names = album_tags(first);
+      names.title = first.album;
+      if (!first.album_artist.empty()) names.artist = first.album_artist;
+      whole.tags = completed(whole.tags, names);
+      whole.warnings.emplace_back("the file is lossy, so it is stored whole and not split by its CUE sheet");
+      return false;
+    }
+    for (const CueTrack& track : sheet.tracks) {
+      PlannedSong& song = plan_.songs.emplace_back(whole);
+      song.read = {};
+      song.encoding.clear();
+      song.tags = completed(without_placeholders(track.tags), album_tags(whole.tags));
+      if (song.tags.title.empty()) song.tags.title = fmt::format("Track {:02}", song.tags.track);
+      song.cut = track.range;
+    }
+    return true;
+  }
+
+  void attach_lyrics(PlannedSong& song, std::optional<std::size_t> file) {
+    if (!file || files_[*file].facts.error) return;
+    plan_.used.insert(*file);
+    auto text = text_of(*file);
+    if (!encodings_[*file].candidates.empty()) {
+      plan_.warnings.emplace_back(*file, describe_doubt(encodings_[*file]));
+    } else if (text.size() > kLyricsBytesMax) {
+      plan_.warnings.emplace_back(*file,
+                                  fmt::format("the lyrics have more than {} KiB", kLyricsBytesMax / 1024));
+    } else if (!trim(text).empty()) {
+      song.lyrics = std::move(text);
+    }
+  }
+
+  void name_song(PlannedSong& song) const {
+    song.tags = folder_.overrides.apply_to(std::move(song.tags));
+    Tags& tags = song.tags;
+    const auto checked = checked_tags(tags);
+    if (checked || song.expected_error) return;
+    if (folder_.guess) {
+      std::string_view path = files_[song.file].path;
+      for (std::size_t i = 0; i < folder_.skip && path.contains('/'); ++i)
+        path.remove_prefix(path.find('/') + 1);
+      const Tags guess = tags_from_path(path);
+      // A file that has one of the two names was tagged, and may lack an album on purpose.
+      if (song.cut || (trim(tags.title).empty() && trim(tags.artist).empty())) tags = completed(tags, guess);
+      if (trim(tags.title).empty()) tags.title = guess.title;
+      if (trim(tags.artist).empty()) tags.artist = guess.artist;
+      song.guessed = checked_tags(tags).has_value();
+    }
+    if (!song.guessed) (song.cut ? song.error : song.expected_error) = checked.error();
+  }
+
+  /// The first of equal names gets the plain id, and of two formats the lossless one is kept.
+  void order_songs() {
+    std::ranges::stable_sort(plan_.songs, {}, [this](const PlannedSong& song) {
+      return std::tuple(song.tags.disc, song.cut ? song.file + 1 : 0, song.tags.track,
+                        !files_[song.file].facts.lossless);
+    });
+    std::map<SongId, std::size_t> last;
+    for (std::size_t i = 0; i < plan_.songs.size(); ++i) {
+      PlannedSong& song = plan_.songs[i];
+      if (song.error || song.expected_error) continue;
+      const auto [previous, is_first] = last.try_emplace(song.tags.song_id(), i);
+      if (!is_first) song.after = std::exchange(previous->second, i);
+    }
+  }
+
+  const Folder& folder_;
+  const std::vector<FolderFile>& files_;
+  std::vector<FileRole> roles_;
+  std::vector<DetectedEncoding> encodings_;  ///< without a name for ASCII and Unicode
+  std::map<std::string, std::size_t> by_name_, audio_by_stem_;
+  std::multimap<std::string_view, std::size_t> audio_by_folder_;
+  std::map<std::string, const ManifestEntry*> manifest_;
+  std::map<std::size_t, Sheet> sheets_;               ///< by audio file
+  std::map<std::size_t, std::string> broken_sheets_;  ///< by audio file
+  FolderPlan plan_;
+};
+
+}  // namespace
+
+FolderPlan plan_folder(const Folder& folder) {
+  return Planner(folder).run();
+}
+
+TagValues planned_values(const PlannedSong& song) {
+  auto values = changed_tags(song.read, song.tags);
+  // A new name clears the fields that depend on it.
+  values.merge(changed_tags(with_values(song.read, values), song.tags));
+  return values;
+}
+
+}  // namespace kadenza::core::ingest

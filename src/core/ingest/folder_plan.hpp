@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/ingest/cue_sheet.hpp"
+#include "core/ingest/encoding.hpp"
+#include "core/music_library.hpp"
+#include "core/tag_fields.hpp"
+
+// Decides how the files of one folder and its disc folders are uploaded (docs/music-files.md). Pure.
+namespace kadenza::core::ingest {
+
+inline constexpr std::uint64_t kFolderCoverBytesMax = 64U << 20U;
+
+/// What inspection found in an audio or text file.
+struct FileFacts {
+  Tags tags;
+  std::string text;  ///< of a text file, or an embedded CUE sheet
+  bool legacy_text = false;
+  bool lossless = false;
+  bool has_cover = false;
+  std::optional<Error> error;
+};
+
+struct FolderFile {
+  std::string path;
+  std::uint64_t size = 0;
+  FileFacts facts;
+};
+
+/// A song in the manifest of an export. Its values replace those of the file.
+struct ManifestEntry {
+  std::string file;
+  std::uint64_t size = 0;
+  Tags tags;
+  std::string cover, lyrics;  ///< file names; empty: the song has none
+};
+
+struct Folder {
+  std::vector<FolderFile> files;
+  std::vector<ManifestEntry> manifest;  ///< with paths like those of `files`
+  TagOverrides overrides;               ///< the uploader's title, artist, album and encoding
+  bool guess = false;
+  std::size_t skip = 0;  ///< leading path components that are not used for guessing
+  bool partial = false;  ///< only some of the folder's audio files were chosen
+};
+
+struct PlannedSong {
+  std::size_t file = 0;
+  Tags read;  ///< as the upload will read them from the file
+  Tags tags;  ///< as they shall be stored
+  std::string encoding;
+  std::optional<CueRange> cut;
+  std::optional<std::size_t> cover;  ///< index of a file
+  std::optional<std::string> lyrics;
+  bool from_manifest = false;  ///< cover and lyrics replace the embedded ones, also if there are none
+  bool guessed = false;
+  std::optional<std::size_t> after;  ///< index of a song with the same names that must be stored first
+  std::vector<std::string> warnings;
+  std::optional<Error> error;  ///< do not upload
+  std::vector<EncodingCandidate> encodings;
+  std::optional<Error> expected_error;  ///< what the upload will probably answer
+};
+
+struct FolderPlan {
+  std::vector<PlannedSong> songs;                             ///< in upload order
+  std::set<std::size_t> used;                                 ///< texts and pictures
+  std::vector<std::pair<std::size_t, std::string>> warnings;  ///< about other files than songs
+};
+
+FolderPlan plan_folder(const Folder& folder);
+
+/// The values that turn the file's own tags into the planned ones, for TagOverrides::fields.
+TagValues planned_values(const PlannedSong& song);
+
+}  // namespace kadenza::core::ingest

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "core/ingest/cue_sheet.hpp"
+#include "core/music_library.hpp"
+
+namespace kadenza::core::ingest {
+
+/// The parts of a file that a client has sent so that its tags can be read.
+struct Excerpts {
+  struct Part {
+    std::uint64_t offset = 0;
+    std::vector<std::uint8_t> bytes;
+  };
+  std::uint64_t file_size = 0;
+  std::vector<Part> parts;
+};
+
+inline constexpr std::size_t kExcerptsMax = 16;
+inline constexpr std::size_t kExcerptBytesMax = 32U << 20U;  ///< of one file
+
+struct Inspection {
+  std::optional<ByteRange>
+      missing;               ///< the first part that was needed and absent; then the rest is incomplete
+  Tags tags;                 ///< legacy text is read as Latin-1
+  bool legacy_text = false;  ///< some text is not declared as Unicode
+  bool lossless = false;
+  bool has_cover = false;
+  std::string cue_sheet;  ///< embedded
+};
+
+/// An album image that is being received. Destroying it before finish() leaves nothing. One owner.
+class ImageUpload {
+ public:
+  virtual ~ImageUpload() = default;
+  virtual Task<Result<void>> write(std::span<const std::uint8_t> bytes) = 0;
+  /// The image's id, valid on this node for this uploader until it is released or evicted.
+  virtual std::string finish() = 0;
+};
+
+/// What a folder upload needs of this node's media sandbox and disk. Thread-safe. Errors are those of an
+/// upload.
+class MediaReader {
+ public:
+  virtual ~MediaReader() = default;
+
+  virtual Task<Result<Inspection>> inspect(Excerpts excerpts, std::string uploader, Deadline deadline) = 0;
+
+  /// Checks a folder's picture, and scales it if it is too large to be stored.
+  virtual Task<Result<Image>> prepare_cover(std::vector<std::uint8_t> picture, std::string uploader,
+                                            Deadline deadline) = 0;
+
+  virtual Task<Result<std::unique_ptr<ImageUpload>>> receive_image(std::string uploader) = 0;
+  /// Writes exactly the samples of the track into `upload` as a tagged FLAC file, and returns its size.
+  /// kNotFound for an unknown image.
+  virtual Task<Result<std::uint64_t>> cut(std::string image, std::string uploader, CueTrack track,
+                                          Upload& upload, Deadline deadline) = 0;
+  virtual void release_image(const std::string& image, const std::string& uploader) = 0;
+
+  /// For each hash, whether this node stores such a file. Reads none of them.
+  virtual Task<std::vector<bool>> stores(std::vector<Digest> files) = 0;
+};
+
+}  // namespace kadenza::core::ingest

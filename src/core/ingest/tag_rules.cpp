@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "core/ingest/tag_rules.hpp"
+
+#include <fmt/format.h>
+
+#include "core/ingest/pattern.hpp"
+#include "core/ingest/text.hpp"
+
+namespace kadenza::core::ingest {
+namespace {
+
+template <class MaybeConstTags, class Visit>
+void for_each_name(MaybeConstTags& tags, Visit visit) {
+  for (auto* text : {&tags.title, &tags.artist, &tags.album, &tags.album_artist, &tags.title_sort,
+                     &tags.artist_sort, &tags.album_sort, &tags.album_artist_sort, &tags.disc_subtitle}) {
+    visit(*text);
+  }
+  for (auto* list : {&tags.artists, &tags.genres, &tags.composers}) {
+    for (auto& text : *list) visit(text);
+  }
+}
+
+// "Untitled" and "Unknown" are also real titles of songs and albums, so they stay there.
+bool is_placeholder_title(std::string_view title) {
+  static const NamePattern kTitle(
+      u"[<\\[(]?(?:(?:\\d{1,3}[ ._-]*)?(?:audio ?)?(?:track|pista(?: de audio)?|piste(?: "
+      u"audio)?|titel|traccia|faixa|"
+      u"spår|spor|raita|ścieżka|дорожка|трек|トラック|曲目|音轨|트랙)[ ._#-]*(?:no\\.? ?)?\\d{1,3}|"
+      u"unknown (?:title|track)|no title|título desconocido)[>\\])]?|<unknown>");
+  return kTitle.match(trim(title)).has_value();
+}
+
+bool is_placeholder_artist(std::string_view artist) {
+  static const NamePattern kArtist(
+      u"[<\\[(]?(?:unknown(?: artist)?|no artist|new artist|artist|(?:artista|intérprete) "
+      u"(?:desconocido|desconhecido|sconosciuto)|desconocido|(?:artiste|interprète) inconnu|unbekannter "
+      u"(?:künstler|interpret)|onbekende artiest|okänd artist|nieznany wykonawca|неизвестный исполнитель|"
+      u"неизвестен|未知艺术家|未知的演出者|不明なアーティスト|アーティスト情報なし|알 수 없는 "
+      u"(?:음악가|아티스트))[>\\])]?");
+  return kArtist.match(trim(artist)).has_value();
+}
+
+/// Windows Media Player appends the time of the rip.
+bool is_placeholder_album(std::string_view album) {
+  static const NamePattern kAlbum(
+      u"[<\\[(]?(?:unknown (?:album|title|disc)|no (?:album|title)|new title|[áa]lbum "
+      u"(?:desconocido|desconhecido|sconosciuto|inconnu)|unbekanntes album|onbekend album|okänt album|"
+      u"nieznany album|неизвестный альбом|未知专辑|未知唱片集|不明なアルバム|アルバム情報なし|알 수 없는 "
+      u"앨범)[>\\])]?"
+      u"(?: \\(\\d[^)]*\\))?|[<\\[]unknown[>\\]]");
+  return kAlbum.match(trim(album)).has_value();
+}
+
+}  // namespace
+
+std::vector<std::string> legacy_texts(const Tags& tags) {
+  std::vector<std::string> texts;
+  for_each_name(tags, [&texts](const std::string& text) {
+    if (auto bytes = legacy_bytes(text)) texts.push_back(std::move(*bytes));
+  });
+  return texts;
+}
+
+std::vector<std::string> legacy_lines(std::string_view text) {
+  constexpr std::size_t kLinesMax = 30;
+  std::vector<std::string> lines;
+  while (!text.empty() && lines.size() < kLinesMax) {
+    if (auto bytes = legacy_bytes(trim(take_line(text)))) lines.push_back(std::move(*bytes));
+  }
+  return lines;
+}
+
+std::string recoded(std::string_view text, const std::string& encoding) {
+  const auto bytes = legacy_bytes(text);
+  return bytes ? decode_legacy(*bytes, encoding) : std::string(text);
+}
+
+Tags recoded(Tags tags, const std::string& encoding) {
+  for_each_name(tags, [&encoding](std::string& text) { text = recoded(text, encoding); });
+  return tags;
+}
+
+Tags without_placeholders(Tags tags) {
+  if (is_placeholder_title(tags.title)) tags.title = tags.title_sort = "";
+  if (is_placeholder_album(tags.album)) tags.album = tags.album_sort = "";
+  if (is_placeholder_artist(tags.album_artist)) tags.album_artist = tags.album_artist_sort = "";
+  if (is_placeholder_artist(tags.artist)) {
+    tags.artist = tags.album_artist;
+    tags.artist_sort.clear();
+    tags.artists.clear();
+  }
+  std::erase_if(tags.genres, [](const std::string& genre) {
+    const auto name = lower_ascii(genre);
+    return name == "unknown" || name == "<unknown>" || name == "unknown genre" || name == "genre";
+  });
+  return tags;
+}
+
+std::string describe_doubt(const DetectedEncoding& detected) {
+  std::vector<std::string> readings;
+  readings.reserve(detected.candidates.size());
+  for (const auto& [name, sample] : detected.candidates)
+    readings.push_back(fmt::format("{} “{}”", name, sample));
+  return fmt::format("the text encoding is unclear: {}; choose one with --encoding",
+                     fmt::join(readings, ", "));
+}
+
+}  // namespace kadenza::core::ingest

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/ingest/encoding.hpp"
+#include "core/song.hpp"
+
+// Rules for the tags of one file. Pure.
+namespace kadenza::core::ingest {
+
+/// The bytes of every text that may be in a legacy encoding, the title first.
+std::vector<std::string> legacy_texts(const Tags& tags);
+/// The same for the first lines of a longer text.
+std::vector<std::string> legacy_lines(std::string_view text);
+
+/// Text that was read as Latin-1, read again in `encoding`. Other text stays.
+std::string recoded(std::string_view text, const std::string& encoding);
+Tags recoded(Tags tags, const std::string& encoding);
+
+/// Clears what rippers write when they know nothing: "Track 01", "Unknown Artist", "Álbum desconocido".
+Tags without_placeholders(Tags tags);
+
+/// Names the candidates and the remedy.
+std::string describe_doubt(const DetectedEncoding& detected);
+
+}  // namespace kadenza::core::ingest
