@@ -160,6 +160,7 @@ paths:
         - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
         - { $ref: "#/components/parameters/access_token" }
         - { name: download, in: query, description: 1 = to be saved under a file name., schema: { type: string, enum: ["0", "1"] } }
+        - { name: v, in: query, description: The song's audio_hash. With it the response may be cached for a year., schema: { type: string } }
       responses:
         "200": { description: The whole file., content: { "audio/*": { schema: { type: string, contentEncoding: binary } } } }
         "206": { description: The range., content: { "audio/*": { schema: { type: string, contentEncoding: binary } } } }
@@ -174,6 +175,7 @@ paths:
         - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
         - { $ref: "#/components/parameters/access_token" }
         - { name: size, in: query, description: Pixels at most in width and height; 0 = as stored., schema: { type: integer, minimum: 0, maximum: 4096, default: 0 } }
+        - { name: v, in: query, description: The song's cover_hash. With it the response may be cached for a year., schema: { type: string } }
       responses:
         "200": { description: A picture., content: { "image/*": { schema: { type: string, contentEncoding: binary } } } }
         "304": { description: Unchanged. }
@@ -555,6 +557,9 @@ components:
         added: { type: boolean, description: "false: it was there already." }
         same_audio: { type: boolean, description: "false: it was there with other audio, which stays." }
         searchable: { type: boolean, description: "false: search will find it only later." }
+        differences: { type: array, items: { type: string }, description: "The fields in which a file with the same audio differs from the song." }
+        updated: { type: boolean, description: "true: the song was updated, restored or replaced." }
+        removed: { type: boolean, description: "true: the song was removed and stays so." }
         guessed: { type: boolean, description: "true: its title or artist was taken from `path`." }
     Found:
       type: object
@@ -592,6 +597,26 @@ components:
         size: { type: integer }
         audio_hash: { $ref: "#/components/schemas/Id" }
         cover_hash: { anyOf: [{ $ref: "#/components/schemas/Id" }, { type: "null" }] }
+        artists: { type: array, items: { type: object, properties: { id: { $ref: "#/components/schemas/Id" }, name: { type: string } } } }
+        title_sort: { type: string }
+        artist_sort: { type: string }
+        album_sort: { type: string }
+        album_artist_sort: { type: string }
+        disc_subtitle: { type: string }
+        musicbrainz_release: { type: string }
+        musicbrainz_artist: { type: string }
+        musicbrainz_album_artist: { type: string }
+        title_qualifier: { type: string }
+        album_qualifier: { type: string }
+        track_gain_db: { type: [number, "null"] }
+        track_peak: { type: [number, "null"] }
+        album_gain_db: { type: [number, "null"] }
+        album_peak: { type: [number, "null"] }
+        lyrics_hash: { anyOf: [{ $ref: "#/components/schemas/Id" }, { type: "null" }] }
+        owner: { type: string, description: "The first uploader; empty if only admins may change the song." }
+        generation: { type: integer, description: How often the audio was replaced. }
+        removed: { type: [string, "null"], format: date-time }
+        corrected: { type: array, items: { type: string }, description: "The fields that users have changed." }
         first_stored: { type: string, format: date-time }
     Album:
       type: object
@@ -607,6 +632,10 @@ components:
         duration_ms: { type: integer }
         cover_song: { anyOf: [{ $ref: "#/components/schemas/Id" }, { type: "null" }] }
         newest: { type: string, format: date-time }
+        compilation: { type: boolean }
+        sort_title: { type: string }
+        musicbrainz_release: { type: string }
+        cover_hash: { anyOf: [{ $ref: "#/components/schemas/Id" }, { type: "null" }] }
     Artist:
       type: object
       required: [id, name, album_count, song_count, cover_song]
@@ -614,6 +643,7 @@ components:
         id: { $ref: "#/components/schemas/Id" }
         name: { type: string }
         album_count: { type: integer }
+        sort_name: { type: string }
         song_count: { type: integer }
         cover_song: { anyOf: [{ $ref: "#/components/schemas/Id" }, { type: "null" }] }
     Genre:

@@ -23,6 +23,8 @@ kadenza_library(kadenza_sim_library
           member_process.cpp
   LINK kadenza_sim_lookups kadenza_sim_stores kadenza_distributed_member kadenza_distributed_membership PRECOMPILED_ASIO)
 
+target_sources(kadenza_sim_library PRIVATE library_corrections.cpp)
+
 kadenza_library(kadenza_sim_listening
   SOURCES listening.cpp listening_world.cpp player.cpp streaming_process.cpp
   LINK kadenza_sim_lookups kadenza_sim_stores kadenza_distributed_member PRECOMPILED_ASIO)

@@ -66,6 +66,12 @@ class MemberProcess::Rows final : public services::library::RowStore {
                                 std::size_t limit) override {
     return rows().changes(after, std::move(shards), limit);
   }
+  Task<Result<std::vector<core::Song>>> find(services::catalogue::RowQuery query) override {
+    return rows().find(std::move(query));
+  }
+  Task<Result<std::vector<core::Song>>> age_removals(core::Duration elapsed, core::Duration age) override {
+    return rows().age_removals(elapsed, age);
+  }
   Task<Result<Head>> head() override { return rows().head(); }
   void on_change(std::function<void()> listener) override {
     if (process_.alive_) rows().on_change(std::move(listener));

@@ -34,16 +34,19 @@ class MemoryRowStore final : public services::library::RowStore {
       if (there == rows_.end()) {
         place(std::make_shared<const core::Song>(row));
         ++merged.added;
-      } else if (services::catalogue::wins_over(row, *there->second.song)) {
-        const auto loser = there->second;
-        by_sequence_.erase(loser.sequence);
-        digests_[services::catalogue::shard_of(*loser.song)].remove(
-            services::catalogue::version_of(*loser.song));
-        place(std::make_shared<const core::Song>(row));
-        merged.superseded.push_back(*loser.song);
-      } else if (services::catalogue::wins_over(*there->second.song, row)) {
-        merged.stale.push_back(*there->second.song);
+        continue;
       }
+      const auto before = there->second;
+      auto after = services::catalogue::merged_row(*before.song, row);
+      if (after != *before.song) {
+        by_sequence_.erase(before.sequence);
+        digests_[services::catalogue::shard_of(*before.song)].remove(
+            services::catalogue::version_of(*before.song));
+        place(std::make_shared<const core::Song>(after));
+        if (after.removed == before.song->removed) there->second.since = before.since;
+        merged.superseded.push_back(*before.song);
+      }
+      if (after != row) merged.stale.push_back(std::move(after));
     }
     if (merged.changed() && listener_) listener_();
     return merged;
@@ -54,7 +57,7 @@ class MemoryRowStore final : public services::library::RowStore {
     const auto shard = services::catalogue::shard_of(*song);
     digests_[shard].add(services::catalogue::version_of(*song));
     by_sequence_[++head_.sequence] = song;
-    rows_[song->id] = {song, head_.sequence};
+    rows_[song->id] = {song, head_.sequence, uptime_};
   }
 
   core::Task<core::Result<std::vector<services::catalogue::RowsDigest>>> digests() override {
@@ -87,6 +90,27 @@ class MemoryRowStore final : public services::library::RowStore {
     if (row == by_sequence_.end()) changes.last = std::max(after, head_.sequence);
     co_return changes;
   }
+  /// Names are searched only among amended rows: the simulator's names are their own aliases.
+  core::Task<core::Result<std::vector<core::Song>>> find(services::catalogue::RowQuery query) override {
+    const bool by_alias = query.by == services::catalogue::RowQuery::By::kAlias;
+    std::vector<core::Song> found;
+    for (const auto& [id, row] : rows_) {
+      if (by_alias && !row.song->overlay && id.bytes != query.key) continue;
+      if (found.size() < query.limit && query.matches(*row.song)) found.push_back(*row.song);
+    }
+    co_return found;
+  }
+
+  core::Task<core::Result<std::vector<core::Song>>> age_removals(core::Duration elapsed,
+                                                                 core::Duration age) override {
+    uptime_ += elapsed;
+    std::vector<core::Song> due;
+    for (const auto& [id, row] : rows_) {
+      if (row.song->removed && row.since + age <= uptime_) due.push_back(*row.song);
+    }
+    co_return due;
+  }
+
   core::Task<core::Result<Head>> head() override { co_return head_; }
   void on_change(std::function<void()> listener) override { listener_ = std::move(listener); }
   void note_synchronized() override { synchronized_ = true; }
@@ -118,12 +142,14 @@ class MemoryRowStore final : public services::library::RowStore {
   struct Row {
     std::shared_ptr<const core::Song> song;
     std::uint64_t sequence = 0;
+    core::Duration since{};
   };
 
   std::map<core::SongId, Row> rows_;
   std::map<std::uint64_t, std::shared_ptr<const core::Song>> by_sequence_;
   std::vector<services::catalogue::RowsDigest> digests_;
   Head head_;
+  core::Duration uptime_{};
   std::function<void()> listener_;
   bool synchronized_ = false;
 };

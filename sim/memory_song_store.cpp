@@ -8,6 +8,7 @@
 
 #include <boost/asio/this_coro.hpp>
 
+#include "core/amendments.hpp"
 #include "core/check.hpp"
 #include "core/identity.hpp"
 #include "core/planted_bugs.hpp"
@@ -242,8 +243,8 @@ class MemoryIncomingSong final : public IncomingSong {
     }
     const auto row = disk().row_of ? disk().row_of(song.id) : std::nullopt;
     if (row && services::library::wins_over(*row, song)) {
-      if (row->audio != song.audio) return HeldSong{*row, false};
-      record.song = *row;
+      if (row->audio != song.audio) return HeldSong{core::as_stored(*row), false};
+      record.song = core::as_stored(*row);
     }
     if (there != disk().held_.end() && there->second.record->song.audio != song.audio) {
       disk().gave_way_[{song.id, there->second.record->song.audio}] = there->second.audio;
@@ -346,6 +347,7 @@ core::Task<Result<void>> MemorySongStore::remove(core::SongId id, core::Digest a
   const core::Song song = found->second.record->song;
   disk_.drop(id);
   if (disk_.on_removed) disk_.on_removed(song);
+  if (watcher_.removed) watcher_.removed(song);
   co_return Result<void>();
 }
 

@@ -5,6 +5,7 @@
 #include <map>
 #include <tuple>
 
+#include "core/identity.hpp"
 #include "core/sha256.hpp"
 #include "core/tag_fields.hpp"
 
@@ -91,8 +92,17 @@ Amendment next_amendment(const Song& song, std::string_view field, std::string v
   return {std::string(field), TrackPosition::of(as_stored(song).tags), stamp, std::move(value)};
 }
 
+bool have_same_audio(const Song& a, const Song& b) {
+  return a.audio == b.audio || (a.stream && a.stream == b.stream);
+}
+
+SongId alias_of(const Tags& tags) {
+  return song_id(fold_apostrophes(tags.qualified_title()), fold_apostrophes(tags.artist),
+                 fold_apostrophes(tags.qualified_album()));
+}
+
 bool are_distinct_tracks(const Song& a, const Song& b) {
-  return a.audio != b.audio &&
+  return !have_same_audio(a, b) &&
          TrackPosition::of(as_stored(a).tags).differs_from(TrackPosition::of(as_stored(b).tags));
 }
 

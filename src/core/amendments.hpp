@@ -64,6 +64,12 @@ Song amended(const Song& song, std::span<const Amendment> more);
 /// An amendment that overrides all that `song` has, even if `now` is behind their stamps.
 Amendment next_amendment(const Song& song, std::string_view field, std::string value, WallTime now);
 
+/// Whether the files are equal, or differ in their tags alone.
+bool have_same_audio(const Song& a, const Song& b);
+
+/// The hash by which an upload with these names finds the song that has them now.
+SongId alias_of(const Tags& tags);
+
 /// Whether two records with one id are different tracks of an album, rather than two files of one song.
 bool are_distinct_tracks(const Song& a, const Song& b);
 

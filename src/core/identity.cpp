@@ -90,11 +90,30 @@ SongId song_id(std::string_view title, std::string_view artist, std::string_view
   return SongId{hash_parts({normalise(title), normalise(artist), normalise(album)}).bytes};
 }
 
+std::string fold_apostrophes(std::string_view name) {
+  constexpr std::array<std::string_view, 6> kApostrophes{"’", "‘", "ʼ", "′", "´", "`"};
+  std::string folded(name);
+  for (const auto apostrophe : kApostrophes) {
+    for (auto at = folded.find(apostrophe); at != std::string::npos; at = folded.find(apostrophe, at)) {
+      folded.replace(at, apostrophe.size(), 1, '\'');
+    }
+  }
+  return folded;
+}
+
 ArtistId artist_id(std::string_view name) {
-  return ArtistId{hash_parts({normalise(name)}).bytes};
+  return unfolded_artist_id(fold_apostrophes(name));
 }
 
 AlbumId album_id(std::string_view album_artist, std::string_view album) {
+  return unfolded_album_id(fold_apostrophes(album_artist), fold_apostrophes(album));
+}
+
+ArtistId unfolded_artist_id(std::string_view name) {
+  return ArtistId{hash_parts({normalise(name)}).bytes};
+}
+
+AlbumId unfolded_album_id(std::string_view album_artist, std::string_view album) {
   static const std::string various_artists = normalise(kVariousArtists);
   const auto artist = normalise(album_artist);
   AlbumId id{hash_parts({artist, normalise(album)}).bytes};

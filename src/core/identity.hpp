@@ -23,6 +23,12 @@ SongId song_id(std::string_view title, std::string_view artist, std::string_view
 ArtistId artist_id(std::string_view name);
 AlbumId album_id(std::string_view album_artist, std::string_view album);
 
+/// Replaces typographic apostrophes with "'". Artists and albums are grouped by names in this form.
+std::string fold_apostrophes(std::string_view name);
+/// The same ids without that folding, as feature level 1 has them. They still decide a row's shard.
+ArtistId unfolded_artist_id(std::string_view name);
+AlbumId unfolded_album_id(std::string_view album_artist, std::string_view album);
+
 /// The name that stands for "no single artist"; its albums are spread over all shards by album.
 inline constexpr std::string_view kVariousArtists = "Various Artists";
 

@@ -194,6 +194,7 @@ struct Album {
   std::string sort_title;            ///< from the tags; may be empty
   std::string musicbrainz_release;
   bool compilation = false;
+  std::optional<Digest> cover;  ///< that of `cover_song`
 
   friend bool operator==(const Album&, const Album&) = default;
 };

@@ -5,6 +5,7 @@
 #include "distributed/replication/replicator.hpp"
 #include "distributed/streaming/failover_stream.hpp"
 #include "distributed/streaming/remote_songs.hpp"
+#include "services/library/image_type.hpp"
 #include "services/library/local_library.hpp"
 #include "services/library/song_store.hpp"
 
@@ -14,19 +15,30 @@ using core::Errc;
 using core::Result;
 using core::Task;
 
+constexpr std::uint64_t kAttachmentBytesMax = 32 << 20;
+
+DistributedLibrary::DistributedLibrary(services::library::LocalLibrary& local,
+                                       std::shared_ptr<replication::Replicator> replicator,
+                                       std::shared_ptr<streaming::RemoteSongs> remote)
+    : local_(local),
+      replicator_(std::move(replicator)),
+      remote_(std::move(remote)),
+      editor_(replicator_->editing()) {}
+
 Task<Result<std::unique_ptr<core::Upload>>> DistributedLibrary::start_upload(
     std::optional<std::uint64_t> expected_size, std::string uploader, core::Deadline deadline) {
   KADENZA_CO_TRY_VOID(co_await replicator_->check_quorum(deadline));
-  auto purpose = services::library::SongStore::Purpose::upload(std::move(uploader));
+  auto purpose = services::library::SongStore::Purpose::upload(uploader);
   auto incoming = co_await local_.songs().receive(expected_size, std::move(purpose), deadline);
   if (!incoming) co_return std::unexpected(std::move(incoming).error());
-  co_return std::make_unique<replication::ReplicatedUpload>(replicator_, std::move(*incoming));
+  co_return std::make_unique<replication::ReplicatedUpload>(replicator_, std::move(*incoming),
+                                                            std::move(uploader));
 }
 
 Task<Result<core::Song>> DistributedLibrary::find_uploaded(core::Digest audio, core::TagOverrides overrides,
                                                            core::Deadline deadline) {
   auto song = co_await local_.known_upload(audio, std::move(overrides), deadline);
-  if (!song) co_return song;
+  if (!song || song->removed) co_return song;
   const bool stored = co_await replicator_->is_stored(*song, deadline);
   if (!stored) co_return core::fail(Errc::kNotFound, "too few nodes have this song now");
   co_return song;
@@ -35,8 +47,12 @@ Task<Result<core::Song>> DistributedLibrary::find_uploaded(core::Digest audio, c
 Task<Result<core::Song>> DistributedLibrary::song(core::SongId id, core::Deadline deadline) {
   auto row = co_await local_.song(id, deadline);
   if (row || row.error().code != Errc::kNotFound) co_return row;
+  const auto editing = replicator_->editing();
+  KADENZA_CO_TRY(const auto known, co_await services::library::find_row(*editing, id));
+  if (known && known->hidden()) co_return row;
   const auto record = co_await remote_->record(id, deadline);
   if (!record) co_return std::unexpected(record.error());
+  if ((*record)->song.attachment) co_return row;
   co_return (*record)->song;
 }
 
@@ -70,8 +86,8 @@ Task<Result<core::Image>> DistributedLibrary::cover(core::SongId id, std::uint32
   const auto known = co_await song(id, deadline);
   if (!known) co_return std::unexpected(known.error());
   if (!known->cover) co_return core::fail(Errc::kNotFound, "this song has no cover");
-  auto original = [remote = remote_, id, picture = *known->cover, deadline] {
-    return remote->cover(id, picture, deadline);
+  auto original = [this, song = *known, picture = *known->cover, deadline] {
+    return read_cover(song, picture, deadline);
   };
   co_return co_await local_.scaled_cover(*known->cover, pixels, deadline, std::move(original));
 }
@@ -114,7 +130,36 @@ Task<Result<core::LookupResult>> DistributedLibrary::lookup(core::LookupRequest 
 }
 
 Task<Result<std::string>> DistributedLibrary::lyrics(core::SongId id, core::Deadline deadline) {
-  return local_.lyrics(id, deadline);
+  auto local = co_await local_.lyrics(id, deadline);
+  if (local) co_return local;
+  KADENZA_CO_TRY(const auto known, co_await song(id, deadline));
+  if (!known.lyrics) co_return core::fail(Errc::kNotFound, "this song has no lyrics");
+  KADENZA_CO_TRY(const auto bytes, co_await read_attachment(*known.lyrics, deadline));
+  co_return std::string(bytes.begin(), bytes.end());
+}
+
+Task<Result<core::Image>> DistributedLibrary::read_cover(core::Song song, core::Digest cover,
+                                                         core::Deadline deadline) {
+  if (core::as_stored(song).cover == cover) co_return co_await remote_->cover(song.id, cover, deadline);
+  KADENZA_CO_TRY(auto bytes, co_await read_attachment(cover, deadline));
+  co_return core::Image{std::string(services::library::image_content_type(bytes)), std::move(bytes)};
+}
+
+Task<Result<std::vector<std::uint8_t>>> DistributedLibrary::read_attachment(core::Digest content,
+                                                                            core::Deadline deadline) {
+  const auto id = core::attachment_id(content);
+  KADENZA_CO_TRY(const auto record, co_await remote_->record(id, deadline));
+  if (record->song.size > kAttachmentBytesMax)
+    co_return core::fail(Errc::kCorrupted, "a cover or lyrics file is too large");
+  const core::ByteRange all{0, record->song.size};
+  KADENZA_CO_TRY(const auto stream, co_await remote_->open(id, content, all, deadline));
+  std::vector<std::uint8_t> bytes(all.length);
+  for (std::span rest(bytes); !rest.empty();) {
+    KADENZA_CO_TRY(const auto got, co_await stream->read(rest, deadline));
+    if (got == 0) co_return core::fail(Errc::kCorrupted, "a cover or lyrics file is too short");
+    rest = rest.subspan(got);
+  }
+  co_return bytes;
 }
 
 Task<Result<core::LibraryTotals>> DistributedLibrary::totals(core::Deadline deadline) {

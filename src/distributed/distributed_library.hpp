@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/music_library.hpp"
+#include "services/library/editing/editor.hpp"
 
 namespace kadenza::services::library {
 class LocalLibrary;
@@ -26,8 +27,7 @@ class DistributedLibrary final : public core::MusicLibrary {
   /// `local` outlives the library.
   DistributedLibrary(services::library::LocalLibrary& local,
                      std::shared_ptr<replication::Replicator> replicator,
-                     std::shared_ptr<streaming::RemoteSongs> remote)
-      : local_(local), replicator_(std::move(replicator)), remote_(std::move(remote)) {}
+                     std::shared_ptr<streaming::RemoteSongs> remote);
 
   core::Task<core::Result<std::unique_ptr<core::Upload>>> start_upload(
       std::optional<std::uint64_t> expected_size, std::string uploader, core::Deadline deadline) override;
@@ -58,10 +58,18 @@ class DistributedLibrary final : public core::MusicLibrary {
                                                       core::Deadline deadline) override;
   core::Task<core::Result<std::string>> lyrics(core::SongId id, core::Deadline deadline) override;
 
+  core::SongEditor* editor() override { return &editor_; }
+
  private:
+  core::Task<core::Result<std::vector<std::uint8_t>>> read_attachment(core::Digest content,
+                                                                      core::Deadline deadline);
+  core::Task<core::Result<core::Image>> read_cover(core::Song song, core::Digest cover,
+                                                   core::Deadline deadline);
+
   services::library::LocalLibrary& local_;
   const std::shared_ptr<replication::Replicator> replicator_;
   const std::shared_ptr<streaming::RemoteSongs> remote_;
+  services::library::Editor editor_;
 };
 
 }  // namespace kadenza::distributed

@@ -13,7 +13,7 @@ kadenza_library(kadenza_views_requests
 kadenza_library(kadenza_views PRECOMPILED_ASIO
   SOURCES
     accounts/common.cpp accounts/invitations.cpp accounts/users.cpp
-    admission/cover_loader.cpp admission/descriptors.cpp
+    admission/cover_loader.cpp admission/descriptors.cpp corrections.cpp
     browse.cpp connection.cpp connection_io.cpp dispatch.cpp http_server.cpp json.cpp
     json_writer.cpp metrics.cpp network.cpp network_json.cpp network_metrics.cpp problem.cpp response.cpp routes.cpp
     session.cpp site.cpp songs.cpp status.cpp tls_context.cpp transcoding.cpp transport.cpp upload.cpp

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "views/json.hpp"
 
+#include "core/amendments.hpp"
+#include "core/identity.hpp"
 #include "views/http_date.hpp"
 #include "views/url.hpp"
 
@@ -17,6 +19,11 @@ template <class Tag>
 void id_or_null(JsonWriter& json, std::string_view name, const std::optional<core::Id<Tag>>& id) {
   json.key(name);
   id ? json.value(id->text()) : json.null();
+}
+
+void real_or_null(JsonWriter& json, std::string_view name, const std::optional<double>& real) {
+  json.key(name);
+  real ? json.value(*real) : json.null();
 }
 
 void texts(JsonWriter& json, std::string_view name, const std::vector<std::string>& values) {
@@ -41,6 +48,38 @@ void write_tags(JsonWriter& json, const core::Song& song) {
   number_or_null(json, "bpm", tags.bpm);
   json.member("isrc", tags.isrc).member("musicbrainz_recording", tags.musicbrainz_recording);
   json.member("compilation", tags.compilation);
+  json.key("artists").begin_array();
+  for (const auto& name : tags.credited_artists()) {
+    json.begin_object().member("id", core::artist_id(name).text()).member("name", name).end_object();
+  }
+  json.end_array();
+  json.member("title_sort", tags.title_sort);
+  json.member("artist_sort", tags.artist_sort);
+  json.member("album_sort", tags.album_sort);
+  json.member("album_artist_sort", tags.album_artist_sort);
+  json.member("disc_subtitle", tags.disc_subtitle);
+  json.member("musicbrainz_release", tags.musicbrainz_release);
+  json.member("musicbrainz_artist", tags.musicbrainz_artist);
+  json.member("musicbrainz_album_artist", tags.musicbrainz_album_artist);
+  json.member("title_qualifier", tags.title_qualifier);
+  json.member("album_qualifier", tags.album_qualifier);
+  real_or_null(json, "track_gain_db", tags.replay_gain.track_gain);
+  real_or_null(json, "track_peak", tags.replay_gain.track_peak);
+  real_or_null(json, "album_gain_db", tags.replay_gain.album_gain);
+  real_or_null(json, "album_peak", tags.replay_gain.album_peak);
+}
+
+void write_corrections(JsonWriter& json, const core::Song& song) {
+  json.member("owner", song.owner).member("generation", song.generation).key("removed");
+  song.removed ? json.value(rfc3339(*song.removed)) : json.null();
+  json.key("corrected").begin_array();
+  for (const auto& amendment : core::amendments_of(song)) {
+    const auto& field = amendment.field;
+    const bool shown =
+        core::find_tag_field(field) != nullptr || field == core::kCoverField || field == core::kLyricsField;
+    if (shown && amendment.from_user() && core::find_amendment(song, field) == &amendment) json.value(field);
+  }
+  json.end_array();
 }
 
 void write_properties(JsonWriter& json, const core::AudioProperties& properties) {
@@ -60,6 +99,8 @@ void write_members(JsonWriter& json, const core::Song& song) {
   json.member("size", song.size).member("audio_hash", song.audio.text());
   id_or_null(json, "cover_hash", song.cover);
   json.member("first_stored", rfc3339(song.first_stored));
+  id_or_null(json, "lyrics_hash", song.lyrics);
+  write_corrections(json, song);
 }
 
 void write_members(JsonWriter& json, const core::Album& album) {
@@ -70,12 +111,16 @@ void write_members(JsonWriter& json, const core::Album& album) {
   json.member("song_count", album.song_count).member("duration_ms", album.duration.count());
   id_or_null(json, "cover_song", album.cover_song);
   json.member("newest", rfc3339(album.newest));
+  json.member("compilation", album.compilation).member("sort_title", album.sort_title);
+  json.member("musicbrainz_release", album.musicbrainz_release);
+  id_or_null(json, "cover_hash", album.cover);
 }
 
 void write_members(JsonWriter& json, const core::Artist& artist) {
   json.member("id", artist.id.text()).member("name", artist.name);
   json.member("album_count", artist.album_count).member("song_count", artist.song_count);
   id_or_null(json, "cover_song", artist.cover_song);
+  json.member("sort_name", artist.sort_name);
 }
 
 using Field = core::Highlight::Field;
@@ -208,6 +253,9 @@ std::string to_json(const core::UploadOutcome& outcome, bool guessed) {
   json.begin_object().key("song");
   write(json, outcome.song);
   json.member("added", outcome.added).member("same_audio", outcome.same_audio);
+  texts(json, "differences", outcome.differences);
+  texts(json, "warnings", outcome.warnings);
+  json.member("updated", outcome.updated).member("removed", outcome.song.removed.has_value());
   json.member("searchable", outcome.searchable).member("guessed", guessed).end_object();
   return json.take();
 }

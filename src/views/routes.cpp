@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // The API's operations.
 #include "views/accounts/account_routes.hpp"
+#include "views/corrections.hpp"
 #include "views/handlers.hpp"
 #include "views/problem.hpp"
 #include "views/router.hpp"
@@ -43,8 +44,8 @@ std::vector<Route> library_routes() {
        {"title", "artist", "album", "album_artist", "track", "disc", "year", "genre", "path", "guess"}},
       {verb::get, "/api/v1/audio/{hash}", kUploader, get_uploaded, {"title", "artist", "album"}},
       {verb::get, "/api/v1/songs/{id}", kLogIn, get_song, {}},
-      {verb::get, "/api/v1/songs/{id}/audio", kLogIn, get_audio, {"access_token", "download"}},
-      {verb::get, "/api/v1/songs/{id}/cover", kLogIn, get_cover, {"access_token", "size"}},
+      {verb::get, "/api/v1/songs/{id}/audio", kLogIn, get_audio, {"access_token", "download", "v"}},
+      {verb::get, "/api/v1/songs/{id}/cover", kLogIn, get_cover, {"access_token", "size", "v"}},
       {verb::get, "/api/v1/songs/{id}/waveform", kLogIn, get_waveform, {}},
 
       {verb::get,
@@ -80,6 +81,7 @@ std::span<const Route> routes() {
       all.insert(all.end(), some.begin(), some.end());
     };
     add(library_routes());
+    add(correction_routes());
     add(transcoding_routes());
     add(user_routes());
     add(invitation_routes());

@@ -3,6 +3,7 @@
 #include <fmt/compile.h>
 #include <fmt/format.h>
 
+#include "core/amendments.hpp"
 #include "views/answer.hpp"
 #include "views/handlers.hpp"
 #include "views/http_date.hpp"
@@ -12,8 +13,6 @@ namespace kadenza::views {
 
 namespace {
 
-/// Songs never change, and an answer belongs to one listener.
-constexpr std::string_view kImmutable = "private, max-age=31536000, immutable";
 constexpr std::uint64_t kCoverPixelsMax = 4096;
 
 Conditions conditions_of(const Request& request) {
@@ -24,20 +23,33 @@ Conditions conditions_of(const Request& request) {
           .if_range = request.field(http::field::if_range)};
 }
 
-void add_validators(Response& response, const Validators& validators) {
+/// Audio and covers can be replaced, so only a URL that names their hash in `v` is immutable.
+void add_validators(Response& response, const Request& request, const Validators& validators) {
+  const auto hash = std::string_view(validators.etag).substr(1, core::Digest::kTextLength);
+  const bool immutable = request.parameter("v") == hash;
   response.add("ETag", validators.etag).add("Last-Modified", http_date(validators.last_modified));
-  response.add("Cache-Control", kImmutable);
+  response.add("Cache-Control", immutable ? "private, max-age=31536000, immutable" : "private, no-cache");
+}
+
+/// An old copy must not pass for current after a correction.
+core::WallTime last_modified(const core::Song& song) {
+  auto time = song.first_stored;
+  for (const auto& amendment : core::amendments_of(song)) {
+    time =
+        std::max(time, core::WallTime(std::chrono::milliseconds(static_cast<std::int64_t>(amendment.stamp))));
+  }
+  return time;
 }
 
 /// The answer when the request's conditions settle it: 304 or 412.
-std::optional<Response> settled(const Conditions& conditions, const Validators& validators) {
-  const auto outcome = evaluate(conditions, validators);
+std::optional<Response> settled(const Request& request, const Validators& validators) {
+  const auto outcome = evaluate(conditions_of(request), validators);
   if (outcome == Precondition::kProceed) return std::nullopt;
   auto response = outcome == Precondition::kNotModified
                       ? empty_response(http::status::not_modified)
                       : problem(http::status::precondition_failed, "precondition_failed",
                                 "The song's audio is not the one that the request's conditions name.");
-  if (outcome == Precondition::kNotModified) add_validators(response, validators);
+  if (outcome == Precondition::kNotModified) add_validators(response, request, validators);
   return response;
 }
 
@@ -66,7 +78,7 @@ std::string content_disposition(const core::Song& song) {
 Response audio_head(const Request& request, const core::Song& song, const Validators& validators) {
   Response response;
   response.add("Content-Type", core::content_type(song.properties.format)).add("Accept-Ranges", "bytes");
-  add_validators(response, validators);
+  add_validators(response, request, validators);
   if (request.parameter("download").value_or("0") == "1")
     response.add("Content-Disposition", content_disposition(song));
   return response;
@@ -87,8 +99,8 @@ struct AudioAnswer {
 
 AudioAnswer without_audio(const Request& request, const core::Song& song) {
   const auto conditions = conditions_of(request);
-  const Validators validators{'"' + song.audio.text() + '"', song.first_stored};
-  if (auto response = settled(conditions, validators)) return {std::move(*response), {}};
+  const Validators validators{'"' + song.audio.text() + '"', last_modified(song)};
+  if (auto response = settled(request, validators)) return {std::move(*response), {}};
 
   RangeAnswer wanted;
   const auto range_field = request.field(http::field::range);
@@ -142,8 +154,8 @@ core::Task<Response> get_cover(Environment& environment, Request& request) {
   if (!song) co_return problem(song.error());
   if (!song->cover) co_return problem({core::Errc::kNotFound, "The song has no cover."});
 
-  const Validators validators{fmt::format("\"{}-{}\"", song->cover->text(), *pixels), song->first_stored};
-  if (auto response = settled(conditions_of(request), validators)) co_return std::move(*response);
+  const Validators validators{fmt::format("\"{}-{}\"", song->cover->text(), *pixels), last_modified(*song)};
+  if (auto response = settled(request, validators)) co_return std::move(*response);
   const auto loaded = co_await environment.covers.load(*id, *song->cover, static_cast<std::uint32_t>(*pixels),
                                                        request.deadline);
   if (!loaded) co_return problem(loaded.error());
@@ -152,7 +164,7 @@ core::Task<Response> get_cover(Environment& environment, Request& request) {
   response.add("Content-Type", image.content_type);
   response.body = std::string_view(reinterpret_cast<const char*>(image.bytes.data()), image.bytes.size());
   response.held = *loaded;
-  add_validators(response, validators);
+  add_validators(response, request, validators);
   co_return response;
 }
 

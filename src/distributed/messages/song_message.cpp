@@ -5,7 +5,9 @@
 #include <limits>
 #include <utility>
 
+#include "core/amendments.hpp"
 #include "core/identity.hpp"
+#include "core/tag_fields.hpp"
 #include "services/formats/song_proto.hpp"
 #include "song.pb.h"
 
@@ -21,6 +23,8 @@ constexpr std::uint64_t kSongBytesMax = std::uint64_t{4} << 30;
 /// Keeps a full message of rows below the RPC size limit.
 constexpr std::size_t kUnknownBytesMax = 2048;
 
+constexpr std::uint64_t kStampMax = std::numeric_limits<std::int64_t>::max() / 2;
+
 bool fits(const std::string& text) {
   return text.size() <= core::kTagTextBytesMax;
 }
@@ -35,6 +39,16 @@ bool tags_fit(const core::Tags& tags) {
          list_fits(tags.genres) && list_fits(tags.composers);
 }
 
+bool extensions_fit(const core::Song& song) {
+  const auto field_fits = [&](const core::TagField& field) {
+    return field.type != core::TagField::Type::kText || fits(field.get(song.tags));
+  };
+  const auto stamp_fits = [](const core::Amendment& amendment) { return amendment.stamp <= kStampMax; };
+  return fits(song.owner) && list_fits(song.tags.artists) &&
+         std::ranges::all_of(core::tag_fields(), field_fits) &&
+         std::ranges::all_of(core::amendments_of(song), stamp_fits);
+}
+
 bool is_ascii(const std::string& text) {
   return std::ranges::all_of(text, [](unsigned char c) { return c < 0x80; });
 }
@@ -47,7 +61,8 @@ bool has_wrong_id(const core::Song& song) {
 }
 
 Result<void> check_limits(const core::Song& song, const v1::Song& message) {
-  if (!tags_fit(song.tags) || song.unknown_fields.size() > kUnknownBytesMax) {
+  if (!tags_fit(song.tags) || !tags_fit(core::as_stored(song).tags) || !extensions_fit(song) ||
+      !extensions_fit(core::as_stored(song)) || song.unknown_fields.size() > kUnknownBytesMax) {
     return core::fail(Errc::kInvalidArgument, "a song's tags in a message are missing or over their limits");
   }
   if (message.duration_ms() > std::numeric_limits<std::uint32_t>::max()) {
@@ -92,6 +107,7 @@ Result<core::SongRecord> record_from(const v1::SongRecord& message) {
   auto record = services::formats::from_proto(message);
   if (!record) return malformed_song();
   KADENZA_TRY_VOID(check_limits(record->song, message.song()));
+  if (record->song.overlay) return core::fail(Errc::kInvalidArgument, "a record in a message has amendments");
   if (!services::formats::has_all_chunks(*record)) {
     return core::fail(Errc::kInvalidArgument, "a record's chunk hashes do not cover the song");
   }

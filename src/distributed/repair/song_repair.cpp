@@ -85,7 +85,8 @@ void SongRepair::start() {
                           [this](core::SongId id) {
                             promises_.doubted(id);
                             mender_.note(id);
-                          }});
+                          },
+                      .removed = [this](const core::Song& song) { held_.erase(held_song(song).version); }});
   background_.spawn([this] { return run(); });
   background_.spawn([this] { return mender_.run(); });
   background_.spawn([this] { return custody_.run(); });

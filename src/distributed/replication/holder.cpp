@@ -191,6 +191,7 @@ core::Task<Result<HeldSong>> Holder::store(core::SongRecord record, std::vector<
     if (transfers_.received(song.audio)) give_up = deadline;
     KADENZA_CO_TRY_VOID(co_await wait_for_another(std::min(deadline, give_up)));
   }
+  if (admit_) KADENZA_CO_TRY_VOID(co_await admit_(song, on_conflict));
   auto stored = co_await copy(record, std::move(sources), on_conflict, deadline, through);
   if (stored) claims_.release(song.id, upload_of(song));
   co_return stored;
@@ -203,6 +204,7 @@ core::Task<Result<HeldSong>> Holder::store(const Offer& offer, core::SongRecord 
   while (storing.begin(SIZE_MAX) != Storing::Begin::kMine) {
     KADENZA_CO_TRY_VOID(co_await wait_for_another(deadline));
   }
+  if (admit_) KADENZA_CO_TRY_VOID(co_await admit_(record.song, OnConflict::kKeep));
   auto stored = co_await offer.bytes->commit(record, offer.cover, OnConflict::kKeep, deadline);
   if (stored) claims_.release(record.song.id, upload_of(record.song));
   co_return stored;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <mutex>
 #include <set>
 #include <variant>
@@ -79,6 +80,11 @@ class Holder {
         served_(parts_.clock),
         transfers_(parts_.clock, parts_.timers) {}
 
+  /// Decides whether a record may be stored, and saves what it would displace.
+  using Admission = std::function<core::Task<core::Result<void>>(core::Song, services::library::OnConflict)>;
+  /// Before anything is served.
+  void set_admission(Admission admission) { admit_ = std::move(admission); }
+
   void add_methods(peers::Handlers& handlers);
 
   /// As one of the first live nodes of the song's order, which decide among uploads of it.
@@ -136,6 +142,7 @@ class Holder {
                                                                   const core::SongRecord& record);
 
   const Parts parts_;
+  Admission admit_;
   Claims claims_;
   ServedTime served_;
   Transfers transfers_;

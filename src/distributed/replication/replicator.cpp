@@ -17,6 +17,8 @@
 #include "distributed/replication/methods.hpp"
 #include "distributed/replication/replica_writer.hpp"
 #include "distributed/replication/upload_claim.hpp"
+#include "services/library/editing/filed_upload.hpp"
+#include "services/library/editing/maintenance.hpp"
 #include "services/library/whole_copy.hpp"
 
 namespace kadenza::distributed::replication {
@@ -34,11 +36,37 @@ constexpr auto kProbeTimeout = std::chrono::seconds(2);
 constexpr auto kWinnerTimeout = std::chrono::seconds(60);
 /// Between two attempts to copy a record that won.
 constexpr auto kTakePause = std::chrono::seconds(5);
+constexpr auto kFileAgainTimeout = std::chrono::hours(6);
 constexpr auto kAnnounceTimeout = std::chrono::seconds(1);
-/// By so much an upload that takes a lost song's place was stored before it, so that it wins everywhere.
+/// At feature level 1, by so much an upload that takes a lost song's place was stored before it, so that it
+/// wins everywhere.
 constexpr auto kJustBefore = std::chrono::milliseconds(1);
 
 }  // namespace
+
+Replicator::Replicator(Parts parts) : parts_(std::move(parts)) {
+  parts_.holder.set_admission(
+      [this](core::Song song, OnConflict on_conflict) { return admit(std::move(song), on_conflict); });
+}
+
+core::Task<void> Replicator::maintain() {
+  return services::library::maintain_songs(editing_, parts_.clock, parts_.timers);
+}
+
+core::Task<Result<void>> Replicator::admit(core::Song song, OnConflict on_conflict) {
+  const auto held = co_await parts_.songs.record(song.id);
+  if (held && !services::library::stays((*held)->song, song, on_conflict) &&
+      core::are_distinct_tracks((*held)->song, song)) {
+    auto filed =
+        co_await services::library::file_again(editing_, **held, parts_.clock.now() + kFileAgainTimeout);
+    if (!filed && filed.error().code != Errc::kCorrupted) co_return filed;
+  }
+  if (on_conflict == OnConflict::kKeep) co_return Result<void>();
+  const auto row = co_await row_of(song.id);
+  if (row && core::is_expired(*row) && !wins_over(song, *row))
+    co_return core::fail(Errc::kConflict, "the song was removed");
+  co_return Result<void>();
+}
 
 std::size_t Replicator::quorum() const {
   const auto quorum = parts_.settings.write_quorum_of(parts_.enrolled());
@@ -79,7 +107,10 @@ core::Task<Result<void>> Replicator::check_quorum(core::Deadline deadline) {
 core::Task<Result<core::UploadOutcome>> Replicator::place(std::shared_ptr<const Offer> offer,
                                                           core::Deadline deadline) {
   auto record = offer->record;
-  auto claimed = co_await claim_song(parts_, record.song, quorum(), deadline);
+  // A later generation takes the place of whatever is there, so it needs no claim.
+  const bool replaces = record.song.generation > 0 && record.song.first_stored != core::WallTime{};
+  Result<Claimed> claimed = Claimed{record.song.first_stored, {}};
+  if (!replaces) claimed = co_await claim_song(parts_, record.song, quorum(), deadline);
   if (!claimed) co_return std::unexpected(std::move(claimed).error());
   auto* held = std::get_if<core::Song>(&claimed->outcome);
   if (held && held->audio != record.song.audio) {
@@ -91,10 +122,17 @@ core::Task<Result<core::UploadOutcome>> Replicator::place(std::shared_ptr<const 
     record.song.first_stored = std::get<core::WallTime>(claimed->outcome);
   }
   const auto row = co_await row_of(record.song.id);
-  if (row && row->audio != record.song.audio && (!held || wins_over(*row, record.song))) {
-    const bool lost = co_await is_lost(parts_, *row, record.song, deadline);
+  if (row && row->audio != record.song.audio && ((!held && !replaces) || wins_over(*row, record.song))) {
+    bool lost = false;
+    if (!row->removed && !core::are_distinct_tracks(*row, record.song))
+      lost = co_await is_lost(parts_, *row, record.song, deadline);
     if (!lost) co_return core::UploadOutcome{*row, false, false, true};
-    record.song.first_stored = std::min(record.song.first_stored, row->first_stored - kJustBefore);
+    if (parts_.songs.check_extended()) {
+      record.song.generation = row->generation + 1;
+      record.song.owner = row->owner;
+    } else {
+      record.song.first_stored = std::min(record.song.first_stored, row->first_stored - kJustBefore);
+    }
   }
 
   const auto audio = record.song.audio;
@@ -151,7 +189,8 @@ core::Task<bool> Replicator::has(Candidate candidate, core::Song song, core::Dea
 }
 
 void Replicator::take_winner(core::Song winner) {
-  auto take = [self = shared_from_this(), winner = std::move(winner)]() -> core::Task<void> {
+  auto take = [self = shared_from_this(), winner = core::as_stored(winner)]() -> core::Task<void> {
+    (void)co_await services::library::forward_amendments(self->editing_, winner.id);
     while (!co_await self->try_to_take(winner)) {
       co_await self->parts_.timers.sleep_until(self->parts_.clock.now() + kTakePause);
     }

@@ -22,13 +22,15 @@
 #include "distributed/placement/directory.hpp"
 #include "distributed/replication/holder.hpp"
 #include "distributed/replication/offers.hpp"
+#include "services/library/editing/editing.hpp"
 #include "services/library/row_store.hpp"
 
 namespace kadenza::distributed::replication {
 
 /// Makes songs that this node received durable on the nodes that shall hold them (docs/replication.md).
 /// Thread-safe; lives until stop() has answered.
-class Replicator : public std::enable_shared_from_this<Replicator> {
+class Replicator final : public services::library::Replication,
+                         public std::enable_shared_from_this<Replicator> {
  public:
   struct Parts {
     placement::Directory& directory;
@@ -48,7 +50,23 @@ class Replicator : public std::enable_shared_from_this<Replicator> {
     /// Appended to the error of an upload that lacks its quorum. May be empty.
     std::function<std::string()> quorum_advice = {};
   };
-  explicit Replicator(Parts parts) : parts_(std::move(parts)) {}
+  explicit Replicator(Parts parts);
+
+  /// For uploads and corrections through this node. Keeps the replicator alive.
+  std::shared_ptr<const services::library::Editing> editing() { return {shared_from_this(), &editing_}; }
+  /// Expires removals and reads old files again, until it is cancelled.
+  core::Task<void> maintain();
+
+  core::Task<core::Result<core::UploadOutcome>> store(std::shared_ptr<services::library::IncomingSong> bytes,
+                                                      services::library::ExaminedSong song,
+                                                      core::Deadline deadline) override;
+  core::Task<void> spread(std::vector<core::Song> rows) override;
+  core::Task<core::Result<void>> synchronize(core::Song row, core::Deadline deadline) override;
+  core::Task<bool> confirm(core::Song row, core::Deadline deadline) override;
+  core::Task<core::Result<std::vector<std::uint8_t>>> read(core::SongId id, core::Digest audio,
+                                                           core::ByteRange range,
+                                                           core::Deadline deadline) override;
+  core::Task<core::Result<core::Image>> stored_cover(core::Song song, core::Deadline deadline) override;
 
   /// How many durable copies an upload waits for.
   std::size_t quorum() const;
@@ -72,6 +90,10 @@ class Replicator : public std::enable_shared_from_this<Replicator> {
 
  private:
   std::size_t live_nodes() const;
+  /// Holder::Admission.
+  core::Task<core::Result<void>> admit(core::Song song, services::library::OnConflict on_conflict);
+  core::Task<core::Result<void>> exchange_row(kademlia::Contact with, core::Song row,
+                                              core::Deadline deadline);
   core::Task<bool> try_to_take(core::Song winner);
   core::Task<placement::Order> order_of(core::SongId id, core::Deadline deadline);
   /// For a copy that need not be here.
@@ -82,6 +104,7 @@ class Replicator : public std::enable_shared_from_this<Replicator> {
   core::Task<bool> announced(core::Song song);
 
   const Parts parts_;
+  const services::library::Editing editing_{parts_.songs, parts_.rows, *this, parts_.clock};
 };
 
 }  // namespace kadenza::distributed::replication

@@ -52,40 +52,54 @@ struct AlbumRows::Facts {
       duration_ms += song.properties.duration.count();
       year = std::max(year, std::int32_t{song.tags.year});
       if (song.cover && !cover_song) cover_song = song.id;
+      if (!cover) cover = song.cover;
       unite(genres, song.tags.genres);
+      if (sort_title.empty()) sort_title = song.tags.album_sort;
+      if (release.empty()) release = song.tags.musicbrainz_release;
+      compilation |= song.tags.compilation;
     }
   }
 
   std::int64_t count;
-  std::string title, artist_name;
+  std::string title, artist_name, sort_title, release;
+  bool compilation = false;
   std::int64_t newest = 0, duration_ms = 0;
   std::int32_t year = 0;
   std::optional<core::SongId> cover_song;
+  std::optional<core::Digest> cover;
   std::vector<std::string> genres;
 };
 
-Result<std::int64_t> AlbumRows::add_song(const StoredSong& song, std::int64_t artist, std::int64_t listed) {
+Result<std::int64_t> AlbumRows::add_song(const StoredSong& song, std::int64_t listed,
+                                         const std::vector<std::int64_t>& guests) {
   const auto id = *song.song.album_id();
   std::int64_t album = 0, newest = 0;
   std::vector<std::string> genres;
+  bool adds_facts = false;
   {
-    Query known(writing_.connection, "SELECT position, newest, genres FROM albums WHERE id = ?1", id);
+    Query known(
+        writing_.connection,
+        "SELECT position, newest, genres, sort_title, release_id, compilation FROM albums WHERE id = ?1", id);
     if (known.step()) {
       auto decoded = decode_texts(known.blob(2));
       if (!decoded) return core::fail(Errc::kCorrupted, "an album's row in library.db is damaged");
       album = known.integer(0);
       newest = known.integer(1);
       genres = std::move(*decoded);
+      const auto& tags = song.song.tags;
+      adds_facts = (!tags.album_sort.empty() && known.text(3).empty()) ||
+                   (!tags.musicbrainz_release.empty() && known.text(4).empty()) ||
+                   (tags.compilation && known.integer(5) == 0);
     }
   }
   if (album == 0) album = create(song, id, listed);
-  if (song.stored_ms() > newest) {
+  if (song.stored_ms() > newest && !adds_facts) {
     KADENZA_TRY_VOID(append(song, album, std::move(genres)));
   } else {
     unsettled_.emplace(album, Unsettled::kSums);
   }
-  if (listed != artist)
-    Query(writing_.connection, "INSERT OR IGNORE INTO appearances VALUES (?1, ?2)", artist, album).run();
+  for (const auto guest : guests)
+    Query(writing_.connection, "INSERT OR IGNORE INTO appearances VALUES (?1, ?2)", guest, album).run();
   return album;
 }
 
@@ -98,12 +112,14 @@ std::int64_t AlbumRows::create(const StoredSong& song, const core::AlbumId& id, 
   while (find_integer(writing_.connection, "SELECT 1 FROM albums WHERE position = ?1", position)) ++position;
   const auto& tags = song.song.tags;
   const std::string artist(tags.listed_artist());
-  const auto key = sort_key(tags.album);
+  const auto key = sort_key(sort_name(tags.album, tags.album_sort));
   const auto no_genres = encode_texts({});
   Query(writing_.connection,
-        "INSERT INTO albums VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, 0, ?10, 0, 0, NULL, 0)", position,
-        writing_.change, id, std::int32_t{core::shard_of(id)}, tags.album, artist, listed,
-        core::artist_id(artist), std::span(key), std::span(no_genres))
+        "INSERT INTO albums VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, 0, ?10, 0, 0, NULL, 0, ?11, ?12, "
+        "?13, NULL)",
+        position, writing_.change, id, std::int32_t{core::shard_of(id)}, tags.album, artist, listed,
+        core::artist_id(artist), std::span(key), std::span(no_genres), tags.album_sort,
+        tags.musicbrainz_release, std::int32_t{tags.compilation})
       .run();
   writing_.note_written(RowKind::kAlbum, position);
   artists_.count_album(listed, 1);
@@ -117,8 +133,10 @@ Result<void> AlbumRows::append(const StoredSong& song, std::int64_t album,
   const std::int32_t year = song.song.tags.year;
   Query(writing_.connection,
         "UPDATE albums SET song_count = song_count + 1, duration_ms = duration_ms + ?2, "
-        "year = max(year, ?3), newest = ?4, cover_song = coalesce(cover_song, ?5) WHERE position = ?1",
-        album, std::int64_t{song.song.properties.duration.count()}, year, song.stored_ms(), song.cover_song())
+        "year = max(year, ?3), newest = ?4, cover_song = coalesce(cover_song, ?5), cover = coalesce(cover, "
+        "?6) WHERE position = ?1",
+        album, std::int64_t{song.song.properties.duration.count()}, year, song.stored_ms(), song.cover_song(),
+        song.song.cover)
       .run();
   Query(writing_.connection, "UPDATE album_lists SET newest = ?2, year = max(year, ?3) WHERE album = ?1",
         album, song.stored_ms(), year)
@@ -151,11 +169,13 @@ Result<void> AlbumRows::make_anew(std::int64_t album, Unsettled what) {
   if (what == Unsettled::kAppearances) {
     Query(writing_.connection, "DELETE FROM appearances WHERE album = ?1", album).run();
     for (const auto& song : songs) {
-      if (song.artist_id() == song.listed_artist_id()) continue;
-      Query(writing_.connection,
-            "INSERT OR IGNORE INTO appearances SELECT position, ?2 FROM artists WHERE id = ?1",
-            song.artist_id(), album)
-          .run();
+      for (const auto& credit : credits_of(song)) {
+        if (credit.listed) continue;
+        Query(writing_.connection,
+              "INSERT OR IGNORE INTO appearances SELECT position, ?2 FROM artists WHERE id = ?1", credit.id,
+              album)
+            .run();
+      }
     }
   }
   KADENZA_TRY(const auto genres, genres_of(writing_.connection, album));
@@ -172,7 +192,7 @@ Result<void> AlbumRows::make_anew(std::int64_t album, Unsettled what) {
 }
 
 void AlbumRows::save(std::int64_t album, const Facts& facts) {
-  const auto key = sort_key(facts.title);
+  const auto key = sort_key(sort_name(facts.title, facts.sort_title));
   const auto genres = encode_texts(facts.genres);
   Query(writing_.connection,
         "UPDATE albums SET seq = ?2 WHERE position = ?1 AND (title, artist_name) <> (?3, ?4)", album,
@@ -180,9 +200,11 @@ void AlbumRows::save(std::int64_t album, const Facts& facts) {
       .run();
   Query(writing_.connection,
         "UPDATE albums SET title = ?2, artist_name = ?3, title_key = ?4, year = ?5, genres = ?6, "
-        "song_count = ?7, duration_ms = ?8, cover_song = ?9, newest = ?10 WHERE position = ?1",
+        "song_count = ?7, duration_ms = ?8, cover_song = ?9, newest = ?10, sort_title = ?11, release_id = "
+        "?12, compilation = ?13, cover = ?14 WHERE position = ?1",
         album, facts.title, facts.artist_name, std::span(key), facts.year, std::span(genres), facts.count,
-        facts.duration_ms, facts.cover_song, facts.newest)
+        facts.duration_ms, facts.cover_song, facts.newest, facts.sort_title, facts.release,
+        std::int32_t{facts.compilation}, facts.cover)
       .run();
   Query(writing_.connection, "UPDATE album_lists SET newest = ?2, year = ?3, title_key = ?4 WHERE album = ?1",
         album, facts.newest, facts.year, std::span(key))

@@ -22,7 +22,8 @@ class AlbumRows {
       : writing_(writing), artists_(artists), genres_(genres) {}
 
   /// The position of the song's album; a new one gets a row. The song's genres must have theirs.
-  core::Result<std::int64_t> add_song(const StoredSong& song, std::int64_t artist, std::int64_t listed);
+  core::Result<std::int64_t> add_song(const StoredSong& song, std::int64_t listed,
+                                      const std::vector<std::int64_t>& guests);
   void remove_song(std::int64_t album);
 
   core::Result<void> settle();

@@ -12,46 +12,75 @@
 
 namespace kadenza::services::catalogue {
 
-std::int64_t ArtistRows::ensure(const StoredSong& song, std::string_view name, bool listed) {
-  const auto id = core::artist_id(name);
+namespace {
+
+/// Of several tagged sort names the smallest counts, so that the order of arrival does not matter.
+std::string preferred_sort_name(const std::string& a, const std::string& b) {
+  return a.empty() || (!b.empty() && b < a) ? b : a;
+}
+
+}  // namespace
+
+std::vector<Credit> credits_of(const core::Song& song) {
+  std::vector<Credit> credits;
+  const auto add = [&](std::string_view name, const std::string& sort) -> Credit& {
+    const auto id = core::artist_id(name);
+    const auto known = std::ranges::find(credits, id, &Credit::id);
+    auto& credit = known != credits.end() ? *known : credits.emplace_back(Credit{id, std::string(name)});
+    credit.sort_name = preferred_sort_name(credit.sort_name, sort);
+    return credit;
+  };
+  const auto& tags = song.tags;
+  // With several artists, the sort name is that of their joined names.
+  for (const auto& name : tags.credited_artists()) add(name, tags.artists.size() > 1 ? "" : tags.artist_sort);
+  add(tags.listed_artist(), tags.album_artist.empty() ? "" : tags.album_artist_sort).listed = true;
+  return credits;
+}
+
+std::int64_t ArtistRows::ensure(const StoredSong& song, const Credit& credit) {
   std::int64_t artist = 0;
-  bool names_it = false, spelt_otherwise = false;
+  bool names_it = false;
+  std::string name, sort;
   {
-    Query known(writing_.connection, "SELECT position, name, lead_time, lead FROM artists WHERE id = ?1", id);
-    if (!known.step()) return create(song, id, name, listed);
+    Query known(writing_.connection,
+                "SELECT position, name, lead_time, lead, sort_name FROM artists WHERE id = ?1", credit.id);
+    if (!known.step()) return create(song, credit);
     artist = known.integer(0);
     names_it =
         std::tuple(song.stored_ms(), song.song.id) < std::tuple(known.integer(2), known.id<core::SongId>(3));
-    spelt_otherwise = known.text(1) != name;
+    name = known.text(1);
+    sort = known.text(4);
   }
   if (names_it) {
     Query(writing_.connection, "UPDATE artists SET lead_time = ?2, lead = ?3 WHERE position = ?1", artist,
           song.stored_ms(), song.song.id)
         .run();
-    if (spelt_otherwise) rename(artist, name);
   }
+  const auto& new_name = names_it ? credit.name : name;
+  const auto new_sort = preferred_sort_name(sort, credit.sort_name);
+  if (new_name != name || new_sort != sort) rename(artist, new_name, new_sort);
   return artist;
 }
 
-std::int64_t ArtistRows::create(const StoredSong& song, const core::ArtistId& id, std::string_view name,
-                                bool listed) {
-  auto position = 2 * song.position + (listed ? 1 : 0);
+std::int64_t ArtistRows::create(const StoredSong& song, const Credit& credit) {
+  auto position = 2 * song.position + (credit.id != song.song.artist_id() ? 1 : 0);
   while (find_integer(writing_.connection, "SELECT 1 FROM artists WHERE position = ?1", position)) ++position;
-  const auto key = sort_key(name);
+  const auto key = sort_key(sort_name(credit.name, credit.sort_name));
   Query(writing_.connection,
-        "INSERT INTO artists VALUES (?1, ?2, ?3, ?4, ?5, ?6, 0, 0, 0, NULL, ?7, ?8, NULL)", position,
-        writing_.change, id, std::int32_t{core::shard_of(id)}, std::string(name), std::span(key),
-        song.stored_ms(), song.song.id)
+        "INSERT INTO artists VALUES (?1, ?2, ?3, ?4, ?5, ?6, 0, 0, 0, NULL, ?7, ?8, NULL, ?9)", position,
+        writing_.change, credit.id, std::int32_t{core::shard_of(credit.id)}, credit.name, std::span(key),
+        song.stored_ms(), song.song.id, credit.sort_name)
       .run();
   writing_.note_written(RowKind::kArtist, position);
   ++writing_.artists;
   return position;
 }
 
-void ArtistRows::rename(std::int64_t artist, std::string_view name) {
-  const auto key = sort_key(name);
-  Query(writing_.connection, "UPDATE artists SET name = ?2, name_key = ?3, seq = ?4 WHERE position = ?1",
-        artist, std::string(name), std::span(key), writing_.change)
+void ArtistRows::rename(std::int64_t artist, const std::string& name, const std::string& sort) {
+  const auto key = sort_key(sort_name(name, sort));
+  Query(writing_.connection,
+        "UPDATE artists SET name = ?2, name_key = ?3, seq = ?4, sort_name = ?5 WHERE position = ?1", artist,
+        name, std::span(key), writing_.change, sort)
       .run();
   Query(
       writing_.connection,
@@ -81,7 +110,7 @@ void ArtistRows::add_song(const StoredSong& song, std::int64_t artist) {
   add_to_song_list(writing_.connection, songs_of_artist(artist), song, count - 1);
 }
 
-void ArtistRows::remove_song(const StoredSong& song, std::int64_t artist) {
+void ArtistRows::remove_song(const StoredSong& song, const Credit& credit, std::int64_t artist) {
   std::int64_t count = 0;
   {
     Query counted(writing_.connection,
@@ -90,7 +119,7 @@ void ArtistRows::remove_song(const StoredSong& song, std::int64_t artist) {
                   artist, song.stored_ms(), song.song.id);
     counted.step();
     count = counted.integer(0);
-    if (counted.integer(1) != 0) unsettled_.insert(artist);
+    if (counted.integer(1) != 0 || !credit.sort_name.empty()) unsettled_.insert(artist);
   }
   remove_from_song_list(writing_.connection, songs_of_artist(artist), song.position, count + 1);
 }
@@ -117,6 +146,15 @@ core::Result<void> ArtistRows::settle() {
 core::Result<void> ArtistRows::look_again(std::int64_t artist) {
   std::optional<core::Song> lead, cover;
   std::int64_t newest = 0;
+  core::ArtistId id;
+  std::string shown, shown_sort, name, sort;
+  {
+    Query known(writing_.connection, "SELECT id, name, sort_name FROM artists WHERE position = ?1", artist);
+    known.step();
+    id = known.id<core::ArtistId>(0);
+    shown = name = known.text(1);
+    shown_sort = known.text(2);
+  }
   {
     Query songs(writing_.connection,
                 "SELECT " KADENZA_SONG_COLUMNS
@@ -127,7 +165,13 @@ core::Result<void> ArtistRows::look_again(std::int64_t artist) {
       KADENZA_TRY(auto row, read_song(songs));
       newest = std::max(newest, std::int64_t{row.newest.time_since_epoch().count()});
       if (row.item.cover && (!cover || is_older(row.item, *cover))) cover = row.item;
-      if (!lead || is_older(row.item, *lead)) lead = std::move(row.item);
+      const bool leads = !lead || is_older(row.item, *lead);
+      for (const auto& credit : credits_of(row.item)) {
+        if (credit.id != id) continue;
+        sort = preferred_sort_name(sort, credit.sort_name);
+        if (leads) name = credit.name;
+      }
+      if (leads) lead = std::move(row.item);
     }
   }
   if (!lead) return core::fail(core::Errc::kCorrupted, "an artist's row in library.db has no songs");
@@ -141,11 +185,7 @@ core::Result<void> ArtistRows::look_again(std::int64_t artist) {
         cover_song)
       .run();
 
-  Query shown(writing_.connection, "SELECT id, name FROM artists WHERE position = ?1", artist);
-  shown.step();
-  const bool by_artist = lead->artist_id() == shown.id<core::ArtistId>(0);
-  const std::string name(by_artist ? lead->tags.artist : lead->tags.listed_artist());
-  if (shown.text(1) != name) rename(artist, name);
+  if (name != shown || sort != shown_sort) rename(artist, name, sort);
   return {};
 }
 

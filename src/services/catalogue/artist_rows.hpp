@@ -3,12 +3,24 @@
 
 #include <cstdint>
 #include <set>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/error.hpp"
 #include "services/catalogue/writing.hpp"
 
 namespace kadenza::services::catalogue {
+
+/// An artist whose page lists a song.
+struct Credit {
+  core::ArtistId id;
+  std::string name;
+  std::string sort_name;  ///< as this song's tags give it
+  bool listed = false;    ///< the song's album is listed under the artist
+};
+/// The credited artists and the listed one, each once.
+std::vector<Credit> credits_of(const core::Song& song);
 
 /// Keeps the table of artists and the lists of their songs. A song that goes may have been the one that named
 /// the artist: settle() then looks at all of the artist's songs, once for all changes of a transaction.
@@ -16,18 +28,18 @@ class ArtistRows {
  public:
   explicit ArtistRows(Writing& writing) : writing_(writing) {}
 
-  /// The artist's position; a new one gets a row. `listed`: named as an album's artist.
-  std::int64_t ensure(const StoredSong& song, std::string_view name, bool listed);
+  /// The artist's position; a new one gets a row.
+  std::int64_t ensure(const StoredSong& song, const Credit& credit);
   void add_song(const StoredSong& song, std::int64_t artist);
-  void remove_song(const StoredSong& song, std::int64_t artist);
+  void remove_song(const StoredSong& song, const Credit& credit, std::int64_t artist);
   void count_album(std::int64_t artist, std::int64_t difference);
 
   /// After the albums are settled.
   core::Result<void> settle();
 
  private:
-  std::int64_t create(const StoredSong& song, const core::ArtistId& id, std::string_view name, bool listed);
-  void rename(std::int64_t artist, std::string_view name);
+  std::int64_t create(const StoredSong& song, const Credit& credit);
+  void rename(std::int64_t artist, const std::string& name, const std::string& sort);
   core::Result<void> look_again(std::int64_t artist);
   void erase(std::int64_t artist);
 

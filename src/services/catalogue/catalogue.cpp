@@ -10,6 +10,7 @@
 #include "services/catalogue/row_version.hpp"
 #include "services/catalogue/row_writer.hpp"
 #include "services/catalogue/rows.hpp"
+#include "services/catalogue/song_keys.hpp"
 #include "services/catalogue/writing.hpp"
 
 namespace kadenza::services::catalogue {
@@ -58,7 +59,7 @@ Result<Catalogue::Merged> Catalogue::merge(Transaction& transaction, std::span<c
   Merged merged;
   bool repaired = false;
   for (const auto& song : songs) {
-    auto found = find_song(connection, song.id);
+    auto found = find_row(connection, song.id);
     if (!found) {
       KADENZA_TRY(repaired, writer.repair(song));
       if (!repaired) return std::unexpected(std::move(found).error());
@@ -68,13 +69,14 @@ Result<Catalogue::Merged> Catalogue::merge(Transaction& transaction, std::span<c
     if (!there) {
       KADENZA_TRY_VOID(writer.add(song));
       ++merged.added;
-    } else if (wins_over(song, *there)) {
-      KADENZA_TRY_VOID(writer.remove(*there));
-      KADENZA_TRY_VOID(writer.add(song));
-      merged.superseded.push_back(std::move(*there));
-    } else if (wins_over(*there, song)) {
-      merged.stale.push_back(std::move(*there));
+      continue;
     }
+    auto row = merged_row(*there, song);
+    if (row != *there) {
+      KADENZA_TRY_VOID(writer.replace(*there, row));
+      merged.superseded.push_back(std::move(*there));
+    }
+    if (row != song) merged.stale.push_back(std::move(row));
   }
   if (merged.changed() || repaired) KADENZA_TRY_VOID(writer.finish());
   return merged;
@@ -97,16 +99,45 @@ Result<core::Song> Catalogue::song(core::SongId id) const {
   });
 }
 
-Result<std::vector<core::Song>> Catalogue::songs_with_audio(core::Digest audio) const {
-  return database_.read([&](Connection& connection) -> Result<std::vector<core::Song>> {
-    std::vector<core::Song> found;
-    Query query(connection, "SELECT " KADENZA_SONG_COLUMNS " FROM songs WHERE audio = ?1", short_hash(audio));
-    while (query.step()) {
-      KADENZA_TRY(auto row, read_song(query));
-      if (row.item.audio == audio) found.push_back(std::move(row.item));
-    }
-    return found;
+Result<core::Song> Catalogue::row(core::SongId id) const {
+  return database_.read([&](Connection& connection) -> Result<core::Song> {
+    KADENZA_TRY(auto song, find_row(connection, id));
+    if (!song) return core::fail(Errc::kNotFound, fmt::format("there is no song {}", id.text()));
+    return std::move(*song);
   });
+}
+
+Result<std::vector<core::Song>> Catalogue::find(const RowQuery& query) const {
+  return database_.read([&](Connection& connection) { return find_rows(connection, query); });
+}
+
+Result<std::vector<core::Song>> Catalogue::songs_with_audio(core::Digest audio) const {
+  return find(RowQuery::of(RowQuery::By::kAudio, audio, UINT32_MAX));
+}
+
+Result<std::vector<core::Song>> Catalogue::age_removals(core::Duration elapsed, core::Duration age) {
+  const auto ms = [](core::Duration time) -> std::int64_t { return time / std::chrono::milliseconds(1); };
+  std::vector<core::Song> due;
+  KADENZA_TRY(const bool any, database_.read([](Connection& connection) -> Result<bool> {
+    return Query(connection, "SELECT 1 FROM hidden_songs JOIN records USING (id) WHERE removed IS NOT NULL")
+        .step();
+  }));
+  if (!any) return due;  // an idle node's disk may sleep
+  KADENZA_TRY_VOID(database_.write([&](Transaction& transaction) -> Result<void> {
+    auto& connection = transaction.connection();
+    Query(connection, "UPDATE totals SET value = value + ?1 WHERE name = 'uptime_ms'", ms(elapsed)).run();
+    Query rows(
+        connection,
+        "SELECT 0, hidden_songs.song FROM hidden_songs JOIN records USING (id) WHERE removed IS NOT NULL "
+        "AND since + ?1 <= (SELECT value FROM totals WHERE name = 'uptime_ms')",
+        ms(age));
+    while (rows.step()) {
+      KADENZA_TRY(auto row, read_song(rows));
+      due.push_back(std::move(row.item));
+    }
+    return {};
+  }));
+  return due;
 }
 
 Result<core::Song> Catalogue::song_of(core::Digest audio, const core::TagOverrides& overrides) const {
@@ -138,11 +169,10 @@ Result<core::LookupResult> Catalogue::lookup(const core::LookupRequest& request)
 Result<core::AlbumDetail> Catalogue::album(core::AlbumId id) const {
   return database_.read([&](Connection& connection) -> Result<core::AlbumDetail> {
     core::AlbumDetail detail;
-    Query album(connection, "SELECT " KADENZA_ALBUM_COLUMNS " FROM albums WHERE id = ?1", id);
-    if (!album.step()) return core::fail(Errc::kNotFound, "no album has this id");
-    KADENZA_TRY(auto row, read_album(album));
+    KADENZA_TRY(auto found, find_album(connection, id));
+    if (!found) return core::fail(Errc::kNotFound, "no album has this id");
+    auto& row = *found;
     detail.album = std::move(row.item);
-
     Query query(connection,
                 "SELECT " KADENZA_SONG_COLUMNS
                 " FROM songs WHERE album = ?1 ORDER BY disc, track, title_key LIMIT ?2",
@@ -191,9 +221,9 @@ Result<Page<core::Artist>> Catalogue::artists(const core::PageRequest& request) 
 Result<core::ArtistDetail> Catalogue::artist(core::ArtistId id) const {
   return database_.read([&](Connection& connection) -> Result<core::ArtistDetail> {
     core::ArtistDetail detail;
-    Query artist(connection, "SELECT " KADENZA_ARTIST_COLUMNS " FROM artists WHERE id = ?1", id);
-    if (!artist.step()) return core::fail(Errc::kNotFound, "no artist has this id");
-    KADENZA_TRY(auto row, read_artist(artist));
+    KADENZA_TRY(auto found, find_artist(connection, id));
+    if (!found) return core::fail(Errc::kNotFound, "no artist has this id");
+    auto& row = *found;
     detail.artist = std::move(row.item);
 
     std::vector<Row<core::Album>> own, others;

@@ -13,6 +13,7 @@
 #include "core/song.hpp"
 #include "services/catalogue/bookmarks.hpp"
 #include "services/catalogue/database.hpp"
+#include "services/catalogue/row_query.hpp"
 
 namespace kadenza::services::catalogue {
 
@@ -49,16 +50,23 @@ class Catalogue {
 
   struct Merged {
     std::size_t added = 0;               ///< rows of songs that had none
-    std::vector<core::Song> superseded;  ///< rows that lost against a given one, as they were
-    std::vector<core::Song> stale;       ///< rows that stay because they win over a given one
+    std::vector<core::Song> superseded;  ///< rows that a given one changed, as they were
+    std::vector<core::Song> stale;       ///< rows that have more than a given one, as they are now
     bool changed() const { return added > 0 || !superseded.empty(); }
   };
-  /// Of all rows that a song ever had, the one that wins stays (wins_over), whatever the order.
+  /// Of all rows that a song ever had, the merged_row() stays, whatever the order.
   core::Result<Merged> merge(Transaction& transaction, std::span<const core::Song> songs);
   /// The same in a transaction of its own.
   core::Result<Merged> merge(std::span<const core::Song> songs);
 
   core::Result<core::Song> song(core::SongId id) const;  ///< kNotFound
+  /// Also that of a removed song or an attachment. kNotFound.
+  core::Result<core::Song> row(core::SongId id) const;
+  core::Result<std::vector<core::Song>> find(const RowQuery& query) const;
+  /// Adds `elapsed` to the time for which this node has run. Returns the removed songs that it holds and has
+  /// known as removed for at least `age` of that time.
+  core::Result<std::vector<core::Song>> age_removals(core::Duration elapsed, core::Duration age);
+  /// Hidden rows included.
   core::Result<std::vector<core::Song>> songs_with_audio(core::Digest audio) const;
   /// The song with this audio to which an upload with these overrides would lead. kNotFound.
   core::Result<core::Song> song_of(core::Digest audio, const core::TagOverrides& overrides) const;

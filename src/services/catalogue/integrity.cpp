@@ -50,12 +50,16 @@ core::Result<void> check_pages(Connection& connection) {
 core::Result<void> check_sums(Connection& connection) {
   for (const auto* rule :
        {"SELECT count(*) = 256 FROM shards WHERE length(sum) = 16",
-        "SELECT sum(row_count) = (SELECT count(*) FROM songs) FROM shards",
+        "SELECT sum(row_count) = (SELECT count(*) FROM songs) + (SELECT count(*) FROM hidden_songs) FROM "
+        "shards",
         "SELECT value = (SELECT count(*) FROM songs) FROM totals WHERE name = 'songs'",
         "SELECT value = (SELECT count(*) FROM albums) FROM totals WHERE name = 'albums'",
         "SELECT value = (SELECT count(*) FROM artists) FROM totals WHERE name = 'artists'"}) {
     if (find_integer(connection, rule) != 1)
       return core::fail(core::Errc::kCorrupted, "the totals in library.db do not match its rows");
+  }
+  for (Query hidden(connection, "SELECT 0, song FROM hidden_songs"); hidden.step();) {
+    KADENZA_TRY_VOID(read_song(hidden));
   }
   for (Query albums(connection, "SELECT " KADENZA_ALBUM_COLUMNS " FROM albums"); albums.step();) {
     KADENZA_TRY_VOID(read_album(albums));
@@ -98,8 +102,12 @@ core::Result<RowRepairs> repair_rows(Database& database, const SongSource& backu
     for (const auto& id : corrupt) {
       if (find_song(transaction.connection(), id)) continue;  // a merge has repaired it meanwhile
       const auto record = RecordStore(database).get(transaction, id);
-      const auto song = record && *record ? std::optional((*record)->song) : backup(id);
-      KADENZA_TRY(const bool repaired, song ? writer.repair(*song) : core::Result<bool>(false));
+      bool repaired = false;
+      for (const auto& song :
+           {record && *record ? std::optional((*record)->song) : std::nullopt, backup(id)}) {
+        if (repaired || !song) continue;
+        KADENZA_TRY(repaired, writer.repair(*song));
+      }
       if (!repaired) KADENZA_TRY_VOID(writer.invalidate(id));
       ++(repaired ? repairs.repaired : repairs.unrepaired);
     }

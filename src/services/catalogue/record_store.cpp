@@ -122,7 +122,9 @@ Result<std::optional<core::SongRecord>> RecordStore::put_if_absent(Transaction& 
         record.song.audio, record.song.cover, std::span(song), std::span(chunks), std::span(unknown),
         checksum(unknown, checksum(chunks)))
       .run();
-  Query(connection, "INSERT INTO unanalysed SELECT record FROM records WHERE id = ?1", record.song.id).run();
+  if (!record.song.attachment)
+    Query(connection, "INSERT INTO unanalysed SELECT record FROM records WHERE id = ?1", record.song.id)
+        .run();
   Query(connection, "UPDATE totals SET value = value + 1 WHERE name = 'records'").run();
   Query(connection, "UPDATE totals SET value = value + ?1 WHERE name = 'record_bytes'", record.song.size)
       .run();

@@ -4,6 +4,7 @@
 #include <span>
 #include <tuple>
 
+#include "core/amendments.hpp"
 #include "core/identity.hpp"
 #include "core/planted_bugs.hpp"
 #include "core/sha256.hpp"
@@ -23,11 +24,19 @@ std::array<std::uint8_t, 8> big_endian(std::uint64_t value) {
 }  // namespace
 
 std::uint8_t shard_of(const core::Song& song) {
-  if (const auto album = song.album_id()) return core::shard_of(*album);
-  return core::shard_of(song.listed_artist_id());
+  const auto& tags = core::as_stored(song).tags;
+  if (tags.album.empty()) return core::shard_of(core::unfolded_artist_id(tags.listed_artist()));
+  return core::shard_of(core::unfolded_album_id(tags.listed_artist(), tags.qualified_album()));
+}
+
+core::Song merged_row(const core::Song& a, const core::Song& b) {
+  const bool b_wins = wins_over(b, a);
+  return core::amended(b_wins ? b : a, core::amendments_of(b_wins ? a : b));
 }
 
 bool wins_over(const core::Song& a, const core::Song& b) {
+  if (a.overlay || b.overlay) return wins_over(core::as_stored(a), core::as_stored(b));
+  if (a.generation != b.generation) return a.generation > b.generation;
   if (core::planted(core::PlantedBug::kLastWriterWins)) return a.first_stored > b.first_stored;
   const auto order = std::tie(a.first_stored, a.audio) <=> std::tie(b.first_stored, b.audio);
   if (order != 0 || a == b) return order < 0;

@@ -12,13 +12,15 @@ namespace kadenza::services::catalogue {
 /// How many shards the catalogue has; core/identity.hpp says which of them is an artist's or an album's.
 inline constexpr std::uint32_t kShards = 256;
 
-/// The shard of a song's row: its album's, which is its listed artist's.
+/// The shard of a song's row: that of its album or listed artist as stored. Amendments never change it.
 std::uint8_t shard_of(const core::Song& song);
 
-/// Which of two rows, or records, of one song everybody keeps: the one stored first, the smaller audio hash
-/// when both were stored in the same millisecond. With the same audio too, an extended row wins over one
-/// that an old node stripped, and then the smaller comparison_key().
+/// Which of two rows, or records, of one song everybody keeps: the higher generation, then the one stored
+/// first, the smaller audio hash when both were stored in the same millisecond. With the same audio too, an
+/// extended row wins over one that an old node stripped, and then the smaller comparison_key().
 bool wins_over(const core::Song& a, const core::Song& b);
+/// The record that wins, with the amendments of both rows. Commutative, associative and idempotent.
+core::Song merged_row(const core::Song& a, const core::Song& b);
 
 /// The first 64 bits of a hash, as a number.
 std::uint64_t short_hash(const core::Digest& hash);

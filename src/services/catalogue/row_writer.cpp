@@ -6,6 +6,7 @@
 
 #include "services/catalogue/lists.hpp"
 #include "services/catalogue/song_codec.hpp"
+#include "services/catalogue/song_keys.hpp"
 
 namespace kadenza::services::catalogue {
 namespace {
@@ -28,6 +29,11 @@ Result<RowsDigest> read_digest(Connection& connection, std::int32_t shard) {
   return digest;
 }
 
+/// Unlike songs.version, it survives invalidate(). 0 for a row without amendments.
+std::int64_t amended_version(const core::Song& song) {
+  return song.overlay ? static_cast<std::int64_t>(version_of(song).version) : 0;
+}
+
 }  // namespace
 
 RowWriter::RowWriter(Connection& connection)
@@ -38,7 +44,46 @@ RowWriter::RowWriter(Connection& connection)
       albums_(writing_, artists_, genres_) {}
 
 Result<void> RowWriter::add(const core::Song& song) {
+  index_song_keys(connection_, song, nullptr);
+  if (song.hidden()) return add_hidden(song);
   KADENZA_TRY(const auto position, free_position(song));
+  return add_at(song, position);
+}
+
+Result<void> RowWriter::replace(const core::Song& before, const core::Song& after) {
+  const auto position = find_integer(connection_, "SELECT position FROM songs WHERE id = ?1", before.id);
+  const auto ordinal = find_integer(
+      connection_, "SELECT ordinal FROM song_lists WHERE list = ?1 AND position = ?2", kAllSongs, position);
+  const auto since = find_integer(connection_, "SELECT since FROM hidden_songs WHERE id = ?1", before.id);
+  KADENZA_TRY_VOID(remove(before));
+  index_song_keys(connection_, after, &before);
+  if (after.hidden()) return add_hidden(after, before.removed == after.removed ? since : std::nullopt);
+  if (!position || before.first_stored != after.first_stored) return add(after);
+  KADENZA_TRY_VOID(add_at(after, *position));
+  Query(connection_,
+        "UPDATE song_lists SET ordinal = ?2 + ?3 - ordinal WHERE list = ?1 AND ordinal IN (?2, ?3)",
+        kAllSongs, ordinal, writing_.songs - 1)
+      .run();
+  return {};
+}
+
+Result<void> RowWriter::add_hidden(const core::Song& song, std::optional<std::int64_t> since) {
+  const auto shard = shard_of(song);
+  const auto version = version_of(song);
+  KADENZA_TRY(auto* const digest, digest_of(shard));
+  digest->add(version);
+  const auto encoded = encode_song(song);
+  const auto removed = song.removed ? std::optional(milliseconds(*song.removed)) : std::nullopt;
+  Query(connection_,
+        "INSERT INTO hidden_songs SELECT ?1, ?2, ?3, ?4, ?5, coalesce(?6, value), ?7, ?8 FROM totals WHERE "
+        "name = 'uptime_ms'",
+        song.id, ++writing_.change, std::int32_t{shard}, version.version, removed, since, song.owner,
+        std::span(encoded))
+      .run();
+  return {};
+}
+
+Result<void> RowWriter::add_at(const core::Song& song, std::int64_t position) {
   const StoredSong row(song, position);
   const auto shard = shard_of(song);
   const auto version = version_of(song);
@@ -48,21 +93,24 @@ Result<void> RowWriter::add(const core::Song& song) {
   ++writing_.change;
   writing_.bytes += static_cast<std::int64_t>(song.size);
   writing_.duration_ms += song.properties.duration.count();
-  const auto artist = artists_.ensure(row, song.tags.artist, false);
-  artists_.add_song(row, artist);
-  const auto listed = artists_.ensure(row, song.tags.listed_artist(), true);
-  if (listed != artist) artists_.add_song(row, listed);
+  std::int64_t listed = 0;
+  std::vector<std::int64_t> guests;
+  for (const auto& credit : credits_of(song)) {
+    const auto artist = artists_.ensure(row, credit);
+    artists_.add_song(row, artist);
+    (credit.listed ? listed : guests.emplace_back()) = artist;
+  }
   genres_.add_song(row);
   std::optional<std::int64_t> album;
   if (song.album_id()) {
-    KADENZA_TRY(album, albums_.add_song(row, artist, listed));
+    KADENZA_TRY(album, albums_.add_song(row, listed, guests));
   }
 
   const auto encoded = encode_song(song);
-  Query(connection_, "INSERT INTO songs VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12)", position,
-        writing_.change, song.id, std::int32_t{shard}, milliseconds(song.first_stored), album,
+  Query(connection_, "INSERT INTO songs VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13)",
+        position, writing_.change, song.id, std::int32_t{shard}, milliseconds(song.first_stored), album,
         std::int32_t{song.tags.disc}, std::int32_t{song.tags.track}, std::span(row.title_key),
-        std::span(encoded), version.version, short_hash(song.audio))
+        std::span(encoded), version.version, short_hash(song.audio), amended_version(song))
       .run();
   writing_.note_written(RowKind::kSong, position);
   add_to_song_list(connection_, kAllSongs, row, writing_.songs);
@@ -71,24 +119,27 @@ Result<void> RowWriter::add(const core::Song& song) {
 }
 
 Result<void> RowWriter::remove(const core::Song& song) {
-  const auto position = find_integer(connection_, "SELECT position FROM songs WHERE id = ?1", song.id);
-  const auto artist =
-      find_integer(connection_, "SELECT position FROM artists WHERE id = ?1", song.artist_id());
-  const auto listed =
-      find_integer(connection_, "SELECT position FROM artists WHERE id = ?1", song.listed_artist_id());
-  if (!position || !artist || !listed)
+  KADENZA_TRY(auto* const digest, digest_of(shard_of(song)));
+  digest->remove(version_of(song));
+  ++writing_.change;
+  if (song.hidden()) {
+    Query(connection_, "DELETE FROM hidden_songs WHERE id = ?1", song.id).run();
+    return {};
+  }
+  const auto inconsistent = [] {
     return core::fail(Errc::kCorrupted, "a song's rows in library.db do not belong together");
+  };
+  const auto position = find_integer(connection_, "SELECT position FROM songs WHERE id = ?1", song.id);
+  if (!position) return inconsistent();
   const auto album = find_integer(connection_, "SELECT album FROM songs WHERE id = ?1", song.id);
   const StoredSong row(song, *position);
-  const auto shard = shard_of(song);
-  KADENZA_TRY(auto* const digest, digest_of(shard));
-  digest->remove(version_of(song));
-
-  ++writing_.change;
   writing_.bytes -= static_cast<std::int64_t>(song.size);
   writing_.duration_ms -= song.properties.duration.count();
-  artists_.remove_song(row, *artist);
-  if (listed != artist) artists_.remove_song(row, *listed);
+  for (const auto& credit : credits_of(song)) {
+    const auto artist = find_integer(connection_, "SELECT position FROM artists WHERE id = ?1", credit.id);
+    if (!artist) return inconsistent();
+    artists_.remove_song(row, credit, *artist);
+  }
   genres_.remove_song(row);
   if (album) albums_.remove_song(*album);
   remove_from_song_list(connection_, kAllSongs, *position, writing_.songs);
@@ -100,6 +151,9 @@ Result<void> RowWriter::remove(const core::Song& song) {
 }
 
 Result<bool> RowWriter::repair(const core::Song& song) {
+  // The other tables follow an amended row's current tags, which only the very same row has.
+  const auto amended = find_integer(connection_, "SELECT amended FROM songs WHERE id = ?1", song.id);
+  if (amended != amended_version(song)) return false;
   const auto encoded = encode_song(song);
   Query(connection_, "UPDATE songs SET song = ?4 WHERE id = ?1 AND first_stored = ?2 AND audio = ?3", song.id,
         milliseconds(song.first_stored), short_hash(song.audio), std::span(encoded))

@@ -25,9 +25,11 @@ class RowWriter {
 
   /// No song with this id may be there.
   core::Result<void> add(const core::Song& song);
+  /// `before` must be there as given. A song that stays visible and as old keeps its place in the lists.
+  core::Result<void> replace(const core::Song& before, const core::Song& after);
   /// `song` must be there as given.
   core::Result<void> remove(const core::Song& song);
-  /// Overwrites the corrupt row of `song`. False if the row was that of another time or audio.
+  /// Overwrites the corrupt row of `song`. False if the row had another time, audio or amendments.
   core::Result<bool> repair(const core::Song& song);
   /// Gives a corrupt row version 0, so that anti-entropy fetches it from another node.
   core::Result<void> invalidate(const core::SongId& id);
@@ -39,6 +41,8 @@ class RowWriter {
     std::int64_t begin = 0, end = 0;
   };
 
+  core::Result<void> add_at(const core::Song& song, std::int64_t position);
+  core::Result<void> add_hidden(const core::Song& song, std::optional<std::int64_t> since = std::nullopt);
   core::Result<void> set_version(const RowVersion& row);
   core::Result<Position> free_position(const core::Song& song);
   core::Result<RowsDigest*> digest_of(std::uint8_t shard);

@@ -3,6 +3,8 @@
 
 #include "core/identity.hpp"
 #include "services/catalogue/song_codec.hpp"
+#include "services/catalogue/song_keys.hpp"
+#include "services/catalogue/sort_key.hpp"
 
 namespace kadenza::services::catalogue {
 namespace {
@@ -14,6 +16,16 @@ core::WallTime wall_time(std::int64_t ms) {
 std::optional<core::SongId> cover_song(const Query& query, int column) {
   if (query.is_null(column)) return std::nullopt;
   return query.id<core::SongId>(column);
+}
+
+template <class T, class Id>
+core::Result<std::optional<Row<T>>> find_or_successor(Connection& connection, std::string_view sql,
+                                                      const Id& id,
+                                                      core::Result<Row<T>> (*reader)(const Query&)) {
+  if (Query query(connection, sql, id); query.step()) return reader(query);
+  KADENZA_TRY(const auto successor, successor_of(connection, id));
+  if (Query query(connection, sql, successor); query.step()) return reader(query);
+  return std::nullopt;
 }
 
 }  // namespace
@@ -32,16 +44,23 @@ core::Result<std::optional<core::Song>> find_song(Connection& connection, const 
   return std::move(row.item);
 }
 
+core::Result<std::optional<core::Song>> find_row(Connection& connection, const core::SongId& id) {
+  KADENZA_TRY(auto song, find_song(connection, id));
+  if (song) return song;
+  Query query(connection, "SELECT 0, song FROM hidden_songs WHERE id = ?1", id);
+  if (!query.step()) return std::nullopt;
+  KADENZA_TRY(auto row, read_song(query));
+  return std::move(row.item);
+}
+
 core::Result<std::optional<Row<core::Album>>> find_album(Connection& connection, const core::AlbumId& id) {
-  Query query(connection, "SELECT " KADENZA_ALBUM_COLUMNS " FROM albums WHERE id = ?1", id);
-  if (query.step()) return read_album(query);
-  return std::nullopt;
+  return find_or_successor(connection, "SELECT " KADENZA_ALBUM_COLUMNS " FROM albums WHERE id = ?1", id,
+                           read_album);
 }
 
 core::Result<std::optional<Row<core::Artist>>> find_artist(Connection& connection, const core::ArtistId& id) {
-  Query query(connection, "SELECT " KADENZA_ARTIST_COLUMNS " FROM artists WHERE id = ?1", id);
-  if (query.step()) return read_artist(query);
-  return std::nullopt;
+  return find_or_successor(connection, "SELECT " KADENZA_ARTIST_COLUMNS " FROM artists WHERE id = ?1", id,
+                           read_artist);
 }
 
 std::uint64_t change_number(Connection& connection) {
@@ -64,6 +83,10 @@ core::Result<Row<core::Album>> read_album(const Query& query) {
   album.duration = std::chrono::milliseconds(query.integer(8));
   album.cover_song = cover_song(query, 9);
   album.newest = row.newest;
+  album.sort_title = query.text(11);
+  album.musicbrainz_release = query.text(12);
+  album.compilation = query.integer(13) != 0;
+  if (!query.is_null(14)) album.cover = query.id<core::Digest>(14);
   return row;
 }
 
@@ -75,6 +98,7 @@ core::Result<Row<core::Artist>> read_artist(const Query& query) {
   artist.album_count = static_cast<std::uint32_t>(query.integer(3));
   artist.song_count = static_cast<std::uint32_t>(query.integer(4));
   artist.cover_song = cover_song(query, 5);
+  artist.sort_name = sort_name(artist.name, query.text(7));
   return row;
 }
 

@@ -15,11 +15,12 @@ namespace kadenza::services::catalogue {
 #define KADENZA_SONG_COLUMNS "songs.position, songs.song"
 #define KADENZA_ALBUM_COLUMNS                                                                     \
   "albums.position, albums.id, albums.title, albums.artist_name, albums.artist_id, albums.year, " \
-  "albums.genres, albums.song_count, albums.duration_ms, albums.cover_song, albums.newest"
+  "albums.genres, albums.song_count, albums.duration_ms, albums.cover_song, albums.newest, "      \
+  "albums.sort_title, albums.release_id, albums.compilation, albums.cover"
 #define KADENZA_ARTIST_COLUMNS                                                            \
   "artists.position, artists.id, artists.name, artists.album_count, artists.song_count, " \
   "artists.cover_song, "                                                                  \
-  "artists.newest"
+  "artists.newest, artists.sort_name"
 
 // Each reads the row a query stands on; kCorrupted when it is not what this program writes.
 core::Result<Row<core::Song>> read_song(const Query& query);
@@ -31,6 +32,8 @@ core::Genre read_genre(const Query& query);
 /// Nothing when no song has this id.
 core::Result<std::optional<core::Song>> find_song(Connection& connection, const core::SongId& id);
 
+/// The same, including the rows of removed songs and attachments.
+core::Result<std::optional<core::Song>> find_row(Connection& connection, const core::SongId& id);
 /// A retired id gives its successor.
 core::Result<std::optional<Row<core::Album>>> find_album(Connection& connection, const core::AlbumId& id);
 core::Result<std::optional<Row<core::Artist>>> find_artist(Connection& connection, const core::ArtistId& id);

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "services/catalogue/legacy_song.hpp"
+#include "services/catalogue/regroup.hpp"
 #include "services/catalogue/row_version.hpp"
 #include "services/catalogue/song_codec.hpp"
 
@@ -178,16 +179,35 @@ core::Result<void> convert_to_protobuf(Connection& connection) {
   return {};
 }
 
+constexpr const char* kAmendments = R"sql(
+CREATE TABLE hidden_songs(
+  id BLOB PRIMARY KEY, seq INTEGER NOT NULL UNIQUE, shard INTEGER NOT NULL, version INTEGER NOT NULL, removed INTEGER,
+  since INTEGER NOT NULL, owner TEXT NOT NULL, song BLOB NOT NULL);
+CREATE INDEX hidden_songs_of_shard ON hidden_songs(shard, id, version);
+CREATE INDEX hidden_songs_by_removal ON hidden_songs(removed DESC, id) WHERE removed IS NOT NULL;
+CREATE TABLE song_keys(key INTEGER, kind INTEGER, song BLOB, PRIMARY KEY(key, kind, song)) WITHOUT ROWID;
+INSERT INTO totals VALUES ('uptime_ms', 0);
+ALTER TABLE songs ADD COLUMN amended INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE artists ADD COLUMN sort_name TEXT NOT NULL DEFAULT '';
+ALTER TABLE albums ADD COLUMN sort_title TEXT NOT NULL DEFAULT '';
+ALTER TABLE albums ADD COLUMN release_id TEXT NOT NULL DEFAULT '';
+ALTER TABLE albums ADD COLUMN compilation INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE albums ADD COLUMN cover BLOB;
+CREATE INDEX songs_without_album ON songs(position) WHERE album IS NULL;
+)sql";
+
 struct Step {
   const char* sql;
   core::Result<void> (*then)(Connection&) = nullptr;
 };
-constexpr std::array<Step, 6> kSteps{{{kTables},
+// regroup() needs the current schema: move it to a later step that changes the tables it writes.
+constexpr std::array<Step, 7> kSteps{{{kTables},
                                       {kSuperseded},
                                       {kShardsAndReplacement, fill_shards},
                                       {kDocuments},
                                       {kAudioHashes, fill_audio_hashes},
-                                      {kProtobufRows, convert_to_protobuf}}};
+                                      {kProtobufRows, convert_to_protobuf},
+                                      {kAmendments, regroup}}};
 
 int version_of(Connection& connection) {
   return connection.raw().execAndGet("PRAGMA user_version").getInt();

@@ -34,7 +34,9 @@ Result<std::vector<RowVersion>> ShardReader::versions(std::uint32_t shard, core:
                                                       std::size_t limit) const {
   return database_.read([&](Connection& connection) -> Result<std::vector<RowVersion>> {
     std::vector<RowVersion> versions;
-    Query query(connection, "SELECT id, version FROM songs WHERE shard = ?1 AND id > ?2 ORDER BY id LIMIT ?3",
+    Query query(connection,
+                "SELECT id, version FROM songs WHERE shard = ?1 AND id > ?2 UNION ALL "
+                "SELECT id, version FROM hidden_songs WHERE shard = ?1 AND id > ?2 ORDER BY id LIMIT ?3",
                 shard, after, std::uint64_t{limit});
     while (query.step())
       versions.push_back({query.id<core::SongId>(0), static_cast<std::uint64_t>(query.integer(1))});
@@ -46,7 +48,7 @@ Result<std::vector<core::Song>> ShardReader::find(std::span<const core::SongId> 
   return database_.read([&](Connection& connection) -> Result<std::vector<core::Song>> {
     std::vector<core::Song> songs;
     for (const auto& id : ids) {
-      auto song = find_song(connection, id);
+      auto song = find_row(connection, id);
       if (!song) database_.report_corruption();
       if (song && *song) songs.push_back(std::move(**song));
     }
@@ -62,7 +64,10 @@ Result<ShardReader::Changes> ShardReader::changes(std::uint64_t after, std::span
   return database_.read([&](Connection& connection) -> Result<Changes> {
     Changes changes{.songs = {}, .last = after};
     std::size_t scanned = 0;
-    Query query(connection, "SELECT seq, shard, song FROM songs WHERE seq > ?1 ORDER BY seq", after);
+    Query query(connection,
+                "SELECT seq, shard, song FROM songs WHERE seq > ?1 UNION ALL "
+                "SELECT seq, shard, song FROM hidden_songs WHERE seq > ?1 ORDER BY seq",
+                after);
     while (changes.songs.size() < limit && scanned < kScannedMax && query.step()) {
       ++scanned;
       changes.last = static_cast<std::uint64_t>(query.integer(0));

@@ -25,6 +25,9 @@ constexpr std::string_view kNewestSongsSql =
     "SELECT " KADENZA_SONG_COLUMNS
     " FROM song_lists CROSS JOIN songs ON songs.position = song_lists.position "
     "WHERE song_lists.list = ?1 AND song_lists.position < ?2 ORDER BY song_lists.position DESC";
+constexpr std::string_view kSongsWithoutAlbumSql =
+    "SELECT " KADENZA_SONG_COLUMNS
+    " FROM songs INDEXED BY songs_without_album WHERE album IS NULL AND position < ?1 ORDER BY position DESC";
 constexpr std::string_view kSongsByTitleSql =
     "SELECT " KADENZA_SONG_COLUMNS
     " FROM song_lists CROSS JOIN songs ON songs.position = song_lists.position "
@@ -45,13 +48,16 @@ struct SongList {
 class Filter {
  public:
   explicit Filter(const SongListRequest& request)
-      : from_(request.year_from), to_(request.year_to == 0 ? UINT16_MAX : request.year_to) {
+      : from_(request.year_from),
+        to_(request.year_to == 0 ? UINT16_MAX : request.year_to),
+        without_album_(request.without_album) {
     if (from_ > to_) std::swap(from_, to_);
     years_ = request.year_from != 0 || request.year_to != 0;
     if (request.artist && request.genre) genre_ = genre_key(*request.genre);
   }
-  bool accepts_all() const { return !years_ && !genre_; }
+  bool accepts_all() const { return !years_ && !genre_ && !without_album_; }
   bool accepts(const Song& song) const {
+    if (without_album_ && !song.tags.album.empty()) return false;
     const auto year = song.tags.year;
     if (years_ && (year == 0 || year < from_ || year > to_)) return false;
     return !genre_ || std::ranges::any_of(song.tags.genres,
@@ -60,22 +66,24 @@ class Filter {
 
  private:
   std::uint16_t from_, to_;
+  bool without_album_;
   bool years_ = false;
   std::optional<std::string> genre_;
 };
 
 std::string describe(const SongListRequest& request) {
-  return fmt::format("songs {} {} {} {} {} {}", static_cast<int>(request.order), request.seed,
-                     request.year_from, request.year_to, request.artist ? request.artist->text() : "-",
+  return fmt::format("songs{} {} {} {} {} {} {}", request.without_album ? " without album" : "",
+                     static_cast<int>(request.order), request.seed, request.year_from, request.year_to,
+                     request.artist ? request.artist->text() : "-",
                      request.genre ? genre_key(*request.genre) : "");
 }
 
 /// None when there are no such songs.
 Result<std::optional<SongList>> find_list(Connection& connection, const SongListRequest& request) {
   if (request.artist) {
-    Query query(connection, "SELECT position, song_count FROM artists WHERE id = ?1", *request.artist);
-    if (!query.step()) return core::fail(Errc::kNotFound, "no artist has this id");
-    return SongList{songs_of_artist(query.integer(0)), static_cast<std::uint64_t>(query.integer(1))};
+    KADENZA_TRY(const auto artist, find_artist(connection, *request.artist));
+    if (!artist) return core::fail(Errc::kNotFound, "no artist has this id");
+    return SongList{songs_of_artist(artist->position), artist->item.song_count};
   }
   if (request.genre) {
     const auto key = genre_key(*request.genre);
@@ -122,6 +130,10 @@ Result<Page<Song>> ordered(Connection& connection, const SongList& list, const S
   }
   PageFiller<Song> filler(name, request.page.limit);
   const Filter filter(request);
+  if (newest && request.without_album && list.number == kAllSongs) {
+    Query query(connection, kSongsWithoutAlbumSql, position);
+    return fill(query, std::move(filler), filter);
+  }
   if (newest) {
     Query query(connection, kNewestSongsSql, list.number, position);
     return fill(query, std::move(filler), filter);

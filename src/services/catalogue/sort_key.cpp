@@ -24,6 +24,18 @@ std::unique_ptr<icu::Collator> root_collator() {
 
 }  // namespace
 
+std::string_view sort_name(std::string_view name, std::string_view tagged) {
+  if (!tagged.empty()) return tagged;
+  for (const std::string_view article : {"the ", "el ", "la ", "los ", "las ", "le ", "les "}) {
+    const auto lower = [](unsigned char c) { return static_cast<char>(c >= 'A' && c <= 'Z' ? c + 32 : c); };
+    if (name.size() > article.size() &&
+        std::ranges::equal(name.substr(0, article.size()), article, {}, lower)) {
+      return name.substr(article.size());
+    }
+  }
+  return name;
+}
+
 std::vector<std::uint8_t> sort_key(std::string_view name) {
   static const auto collator = root_collator();
   // A name cut inside a character ends in U+FFFD, which orders as well as anything.

@@ -12,6 +12,9 @@ namespace kadenza::services::catalogue {
 /// names that are equal that far have equal keys. Thread-safe.
 std::vector<std::uint8_t> sort_key(std::string_view name);
 
+/// What an artist or album is sorted by: `tagged` if the tags give one, else the name without a leading
+/// article.
+std::string_view sort_name(std::string_view name, std::string_view tagged);
 inline constexpr std::size_t kSortKeyBytesMax = 96;
 
 }  // namespace kadenza::services::catalogue

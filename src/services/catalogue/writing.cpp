@@ -49,7 +49,9 @@ void Writing::note_written(RowKind kind, std::int64_t position) {
 }
 
 StoredSong::StoredSong(const core::Song& given, std::int64_t at)
-    : song(given), position(at), title_key(sort_key(given.tags.title)) {}
+    : song(given),
+      position(at),
+      title_key(sort_key(given.tags.title_sort.empty() ? given.tags.title : given.tags.title_sort)) {}
 
 std::optional<core::SongId> StoredSong::cover_song() const {
   return song.cover ? std::optional(song.id) : std::nullopt;

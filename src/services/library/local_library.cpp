@@ -5,11 +5,15 @@
 #include <array>
 #include <chrono>
 
+#include <boost/asio/strand.hpp>
 #include <fmt/format.h>
 
 #include "core/amendments.hpp"
 #include "core/blocking.hpp"
 #include "core/log.hpp"
+#include "services/library/editing/filed_upload.hpp"
+#include "services/library/editing/maintenance.hpp"
+#include "services/library/image_type.hpp"
 #include "services/library/local_audio_stream.hpp"
 #include "services/library/local_song_store.hpp"
 #include "services/library/local_upload.hpp"
@@ -49,7 +53,7 @@ LocalLibrary::Parts::Parts(Options given, blobs::BlobStore store, std::unique_pt
       database(&file->database()),
       records(*database),
       catalogue(*database),
-      rows(catalogue, options.blocking, [this] { recovery.note_catalogue_complete(); }),
+      rows(catalogue, options.data, options.blocking, [this] { recovery.note_catalogue_complete(); }),
       documents(*database, options.data / "documents", options.blocking),
       references(blobs, records),
       sidecars(options.data),
@@ -63,7 +67,12 @@ LocalLibrary::Parts::Parts(Options given, blobs::BlobStore store, std::unique_pt
       open_blobs(kOpenBlobs),
       verified(kVerifiedBlobs),
       song_store(*this),
+      replication(song_store, *options.clock),
+      editing(std::make_shared<const Editing>(Editing{song_store, rows, replication, *options.clock})),
+      editor(editing),
+      maintenance(boost::asio::make_strand(options.io)),
       recovery({options.data, *file, records, sidecars, blobs, references, writer, orphans, documents,
+                [this](const std::stop_token& stop) { return rows.reconcile_sidecars(stop); },
                 [this] { expire_superseded(); }}) {}
 
 /// The two threads call each other's owners, so both end before any member does.
@@ -88,12 +97,15 @@ Result<void> LocalLibrary::Parts::start() {
   analyser.start();
   if (!options.clustered) recovery.note_catalogue_complete();
   recovery.start();
+  if (!options.clustered)
+    maintenance.spawn([this] { return maintain_songs(*editing, system_clock, timers); });
   return {};
 }
 
 void LocalLibrary::Parts::note_stored(const core::Song& song) {
   if (!index_updater) return;  // restored during start(), before anything listens
   record_cache.erase(song.id);
+  rows.forget(song.id);
   song_store.note_stored(song);
   rows.changed();
   analyser.notify();
@@ -165,7 +177,16 @@ documents::DocumentStore& LocalLibrary::documents() {
 core::Task<void> LocalLibrary::stop() {
   auto stop_recovery = [this] { parts_->recovery.stop(); };
   co_await core::run_on(parts_->options.blocking, std::move(stop_recovery));
+  co_await parts_->maintenance.stop();
   co_await parts_->analyser.stop();
+}
+
+media::MediaService& LocalLibrary::media() {
+  return parts_->media;
+}
+
+core::SongEditor* LocalLibrary::editor() {
+  return &parts_->editor;
 }
 
 namespace {
@@ -185,18 +206,32 @@ core::Task<std::invoke_result_t<Work>> in_turn(Parts& parts, ShortCalls& calls, 
 }
 
 /// A coroutine of its own, because the frame of in_turn() is larger than what malloc has at hand.
-core::Task<Result<core::Song>> song_of(std::shared_ptr<const core::SongRecord> record) {
-  co_return record->song;
+core::Task<Result<core::Song>> song_of(std::shared_ptr<const core::Song> song) {
+  co_return *song;
+}
+
+core::Task<Result<Bytes>> read_attachment(SongStore& songs, core::Digest content) {
+  const auto id = core::attachment_id(content);
+  KADENZA_CO_TRY(const auto record, co_await songs.record(id));
+  const core::ByteRange all{0, record->song.size};
+  co_return co_await songs.read(id, all);
+}
+
+core::Task<Result<core::Image>> read_cover(SongStore& songs, core::Song song, core::Digest cover) {
+  const auto record = co_await songs.record(song.id);
+  if (record && (*record)->song.cover == cover) co_return co_await songs.cover_of(song.id);
+  KADENZA_CO_TRY(auto bytes, co_await read_attachment(songs, cover));
+  co_return core::Image{std::string(image_content_type(bytes)), std::move(bytes)};
 }
 
 }  // namespace
 
 core::Task<Result<std::unique_ptr<core::Upload>>> LocalLibrary::start_upload(
     std::optional<std::uint64_t> expected_size, std::string uploader, core::Deadline deadline) {
-  auto purpose = SongStore::Purpose::upload(std::move(uploader));
+  auto purpose = SongStore::Purpose::upload(uploader);
   auto upload = co_await parts_->song_store.start(expected_size, std::move(purpose), deadline);
   if (!upload) co_return std::unexpected(std::move(upload).error());
-  co_return std::move(*upload);
+  co_return std::make_unique<FiledUpload>(parts_->editing, std::move(*upload), std::move(uploader));
 }
 
 core::Task<Result<core::Song>> LocalLibrary::known_upload(core::Digest audio, core::TagOverrides overrides,
@@ -210,16 +245,16 @@ core::Task<Result<core::Song>> LocalLibrary::known_upload(core::Digest audio, co
 core::Task<Result<core::Song>> LocalLibrary::find_uploaded(core::Digest audio, core::TagOverrides overrides,
                                                            core::Deadline deadline) {
   auto song = co_await known_upload(audio, std::move(overrides), deadline);
-  if (!song) co_return song;
+  if (!song || song->removed) co_return song;
   const bool whole = co_await has_whole_copy(parts_->song_store, *song, *parts_->options.clock, deadline);
   if (!whole) co_return core::fail(Errc::kNotFound, "the stored copy of this song is not whole");
   co_return song;
 }
 
 core::Task<Result<core::Song>> LocalLibrary::song(core::SongId id, core::Deadline deadline) {
-  auto cached = parts_->in_time(deadline) ? parts_->cached_record(id) : nullptr;
+  auto cached = parts_->in_time(deadline) ? parts_->rows.cached_song(id) : nullptr;
   if (cached) return song_of(std::move(cached));
-  return in_turn(*parts_, parts_->lookups, deadline, [this, id] { return parts_->catalogue.song(id); });
+  return in_turn(*parts_, parts_->lookups, deadline, [this, id] { return parts_->rows.song(id); });
 }
 
 core::Task<Result<std::unique_ptr<core::AudioStream>>> LocalLibrary::Parts::open(
@@ -256,11 +291,10 @@ core::Task<Result<std::unique_ptr<core::AudioStream>>> LocalLibrary::open(core::
 
 core::Task<Result<core::Image>> LocalLibrary::cover(core::SongId id, std::uint32_t pixels,
                                                     core::Deadline deadline) {
-  const auto record = co_await parts_->song_store.record(id);
-  if (!record) co_return std::unexpected(record.error());
-  const auto stored = (*record)->song.cover;
+  KADENZA_CO_TRY(const auto found, co_await song(id, deadline));
+  const auto stored = found.cover;
   if (!stored) co_return core::fail(Errc::kNotFound, "this song has no cover");
-  auto original = [this, id] { return parts_->song_store.cover_of(id); };
+  auto original = [this, found, picture = *stored] { return read_cover(parts_->song_store, found, picture); };
   co_return co_await scaled_cover(*stored, pixels, deadline, std::move(original));
 }
 
@@ -351,10 +385,7 @@ core::Task<Result<core::LookupResult>> LocalLibrary::lookup(core::LookupRequest 
 core::Task<Result<std::string>> LocalLibrary::lyrics(core::SongId id, core::Deadline deadline) {
   KADENZA_CO_TRY(const auto found, co_await song(id, deadline));
   if (!found.lyrics) co_return core::fail(Errc::kNotFound, "this song has no lyrics");
-  const auto attachment = core::attachment_id(*found.lyrics);
-  KADENZA_CO_TRY(const auto record, co_await parts_->song_store.record(attachment));
-  const core::ByteRange all{0, record->song.size};
-  KADENZA_CO_TRY(const auto bytes, co_await parts_->song_store.read(attachment, all));
+  KADENZA_CO_TRY(const auto bytes, co_await read_attachment(parts_->song_store, *found.lyrics));
   co_return std::string(bytes.begin(), bytes.end());
 }
 

@@ -15,6 +15,10 @@ namespace kadenza::services::documents {
 class DocumentStore;
 }
 
+namespace kadenza::services::media {
+class MediaService;
+}
+
 namespace kadenza::services::library {
 
 class SongStore;
@@ -37,7 +41,7 @@ class LocalLibrary final : public core::MusicLibrary {
     /// Other nodes may know the songs of files that have no record here. Such files then wait for
     /// RowStore::note_synchronized() or SongStore::note_alone() before their own tags are used.
     bool clustered = false;
-    /// Refuses the upload of a song that older nodes could not store (docs/formats/song.md). Null: none is.
+    /// Fails while the cluster lacks feature level 2 (docs/formats/song.md). Null: it never does.
     std::function<core::Result<void>()> check_extended;
   };
 
@@ -65,6 +69,9 @@ class LocalLibrary final : public core::MusicLibrary {
 
   /// Listeners' documents that this node keeps. Lives as long as the library.
   documents::DocumentStore& documents();
+
+  /// The sandbox in which untrusted media is parsed. Lives as long as the library.
+  media::MediaService& media();
 
   /// Ends the background work; calls under way must have ended before.
   core::Task<void> stop();
@@ -97,6 +104,8 @@ class LocalLibrary final : public core::MusicLibrary {
   core::Task<core::Result<core::LookupResult>> lookup(core::LookupRequest request,
                                                       core::Deadline deadline) override;
   core::Task<core::Result<std::string>> lyrics(core::SongId id, core::Deadline deadline) override;
+
+  core::SongEditor* editor() override;
 
  private:
   friend class LocalSongStore;

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/blocking.hpp"
+#include "core/log.hpp"
 
 namespace kadenza::services::library {
 
@@ -16,7 +17,7 @@ core::Task<Result<RowStore::Merged>> LocalRows::merge(std::vector<core::Song> ro
     co_return core::fail(core::Errc::kTooLarge,
                          fmt::format("at most {} rows can be merged at once", kMergedMax));
   }
-  auto work = [this, rows = std::move(rows)] { return catalogue_.merge(rows); };
+  auto work = [this, rows = std::move(rows)] { return merge_now(rows); };
   auto merged = co_await core::run_on(blocking_, std::move(work));
   if (merged && merged->changed()) {
     changed();
@@ -49,6 +50,36 @@ core::Task<Result<RowStore::Changes>> LocalRows::changes(std::uint64_t after,
   auto work = [this, after, shards = std::move(shards), limit] {
     return reader_.changes(after, shards, limit);
   };
+  co_return co_await core::run_on(blocking_, std::move(work));
+}
+
+Result<RowStore::Merged> LocalRows::merge_now(const std::vector<core::Song>& rows) {
+  KADENZA_TRY(auto merged, catalogue_.merge(rows));
+  for (const auto& row : rows) {
+    forget(row.id);
+    if (const auto written = sidecars_.merge(row); !written) {
+      core::log::warn("the corrections of song {} have no sidecar: {}", row.id.text(),
+                      written.error().detail);
+    }
+  }
+  return merged;
+}
+
+Result<core::Song> LocalRows::song(const core::SongId& id) {
+  const auto erasures = cache_.erasures();
+  KADENZA_TRY(auto song, catalogue_.song(id));
+  cache_.put_if_current(erasures, id, std::make_shared<const core::Song>(song));
+  return song;
+}
+
+core::Task<Result<std::vector<core::Song>>> LocalRows::find(catalogue::RowQuery query) {
+  auto work = [this, query = std::move(query)] { return catalogue_.find(query); };
+  co_return co_await core::run_on(blocking_, std::move(work));
+}
+
+core::Task<Result<std::vector<core::Song>>> LocalRows::age_removals(core::Duration elapsed,
+                                                                    core::Duration age) {
+  auto work = [this, elapsed, age] { return catalogue_.age_removals(elapsed, age); };
   co_return co_await core::run_on(blocking_, std::move(work));
 }
 

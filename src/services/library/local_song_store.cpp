@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 
+#include "core/amendments.hpp"
 #include "core/blocking.hpp"
 #include "core/log.hpp"
 #include "services/library/image_type.hpp"
@@ -176,9 +177,12 @@ core::Task<Result<void>> LocalSongStore::remove(core::SongId id, core::Digest au
 }
 
 Result<void> LocalSongStore::remove_now(const core::SongId& id, const core::Digest& audio) {
+  KADENZA_TRY(const auto record, library_.record(id));
   KADENZA_TRY_VOID(library_.writer.remove(id, audio));
   library_.record_cache.erase(id);
   library_.open_blobs.erase(audio);
+  const std::lock_guard lock(mutex_);
+  if (watcher_.removed) watcher_.removed(record->song);
   return {};
 }
 
@@ -186,10 +190,40 @@ core::Task<bool> LocalSongStore::adopt(core::SongRecord record) {
   auto work = [this, record = std::move(record)] {
     const auto& song = record.song;
     if (!library_.blobs.contains(song.audio) || library_.references.is_arriving(song.audio)) return false;
+    // Another track with this id must be filed again first.
+    if (const auto held = library_.record(song.id); held && core::are_distinct_tracks((*held)->song, song))
+      return false;
     if (song.cover && !library_.blobs.read_all(*song.cover, kCoverBytesMax)) return false;
     return library_.orphans.adopt(record).value_or(false);
   };
   co_return co_await core::run_on(library_.options.blocking, std::move(work));
+}
+
+core::Task<Result<ExaminedSong>> LocalSongStore::reread(core::SongId id, core::Deadline deadline) {
+  auto open = [this, id]() -> Result<core::UniqueFd> {
+    KADENZA_TRY(const auto record, library_.record(id));
+    return library_.blobs.open_blob(record->song.audio);
+  };
+  KADENZA_CO_TRY(const auto file, co_await core::run_on(library_.options.blocking, std::move(open)));
+  const std::string no_uploader;
+  KADENZA_CO_TRY(auto probe, co_await library_.media.probe(file.get(), no_uploader, deadline));
+  ExaminedSong read{.cover = std::move(probe.cover)};
+  read.record.song.tags = std::move(probe.tags);
+  co_return read;
+}
+
+core::Task<Result<void>> LocalSongStore::check_cover(std::vector<std::uint8_t> image,
+                                                     core::Deadline deadline) {
+  constexpr std::uint32_t kTrialPixels = 16;
+  if (!image_content_type(image).starts_with("image/")) {
+    co_return core::fail(Errc::kUnsupportedMedia, "a cover must be a JPEG, PNG, GIF, BMP or WebP image");
+  }
+  KADENZA_CO_TRY_VOID(co_await library_.media.resize(std::move(image), kTrialPixels, deadline));
+  co_return Result<void>();
+}
+
+Result<void> LocalSongStore::check_extended() const {
+  return library_.options.check_extended ? library_.options.check_extended() : Result<void>();
 }
 
 void LocalSongStore::note_alone() {

@@ -32,6 +32,10 @@ class LocalSongStore final : public SongStore {
   core::Task<core::Result<void>> verify(core::SongId id, std::uint64_t first, std::uint64_t count) override;
   core::Task<core::Result<void>> remove(core::SongId id, core::Digest audio) override;
   core::Task<bool> adopt(core::SongRecord record) override;
+  core::Task<core::Result<ExaminedSong>> reread(core::SongId id, core::Deadline deadline) override;
+  core::Task<core::Result<void>> check_cover(std::vector<std::uint8_t> image,
+                                             core::Deadline deadline) override;
+  core::Result<void> check_extended() const override;
   void note_alone() override;
   void watch(Watcher watcher) override;
   std::uint64_t used_bytes() const override;

@@ -147,6 +147,7 @@ core::Task<Result<std::vector<std::uint8_t>>> LocalUpload::read(core::ByteRange 
 core::Task<Result<void>> LocalUpload::prepare(core::Deadline deadline) {
   co_return co_await core::run_on(library_.options.blocking, [this, deadline]() -> Result<void> {
     KADENZA_TRY_VOID(library_.in_time(deadline));
+    KADENZA_TRY_VOID(share());
     return make_durable();
   });
 }

@@ -5,8 +5,10 @@
 #include <memory>
 #include <optional>
 
+#include "core/background.hpp"
 #include "core/clock.hpp"
 #include "core/lru_cache.hpp"
+#include "core/system_timers.hpp"
 #include "services/blobs/blob_store.hpp"
 #include "services/catalogue/catalogue.hpp"
 #include "services/catalogue/database.hpp"
@@ -14,7 +16,9 @@
 #include "services/documents/local_documents.hpp"
 #include "services/library/analyser.hpp"
 #include "services/library/blob_references.hpp"
+#include "services/library/editing/editor.hpp"
 #include "services/library/local_library.hpp"
+#include "services/library/local_replication.hpp"
 #include "services/library/local_rows.hpp"
 #include "services/library/local_song_store.hpp"
 #include "services/library/recovery/recovery.hpp"
@@ -77,6 +81,12 @@ struct LocalLibrary::Parts {
   core::LruCache<core::Digest, std::shared_ptr<const core::UniqueFd>> open_blobs;
   VerifiedChunks verified;
   LocalSongStore song_store;
+  LocalReplication replication;
+  const std::shared_ptr<const Editing> editing;
+  Editor editor;
+  core::SystemClock system_clock;
+  core::SystemTimers timers;
+  core::Background maintenance;
   ShortCalls searches, lists, lookups;  ///< what reads of each kind have taken lately
   Recovery recovery;
 };

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/library/record_writer.hpp"
 
+#include "core/amendments.hpp"
 #include "core/log.hpp"
+#include "core/song_editor.hpp"
 #include "services/formats/song_proto.hpp"
 
 namespace kadenza::services::library {
@@ -32,14 +34,16 @@ Result<HeldSong> RecordWriter::put(catalogue::Transaction& transaction, const co
   KADENZA_TRY(auto rows, parts_.catalogue.merge(transaction, std::span(&song, 1)));
   auto stored = record;
   if (!rows.stale.empty()) {
-    stored.song = std::move(rows.stale.front());
+    stored.song = core::as_stored(rows.stale.front());
     if (stored.song.audio != song.audio) return HeldSong{std::move(stored.song), false};
   }
   if (there && there->song.audio == song.audio) {
     KADENZA_TRY_VOID(parts_.records.remove(transaction, song.id, song.audio));
   } else if (there) {
+    // Superseded audio is kept for a day from this time; replaced audio must stay restorable.
+    const auto extra = song.generation > there->song.generation ? core::kRetention : std::chrono::days(0);
     KADENZA_TRY_VOID(parts_.records.supersede(transaction, song.id, there->song.audio, song.audio,
-                                              parts_.clock.wall_now()));
+                                              parts_.clock.wall_now() + extra));
   }
   KADENZA_TRY_VOID(parts_.records.put_if_absent(transaction, stored));
   return HeldSong{std::move(stored.song), true};
@@ -74,7 +78,7 @@ Result<std::optional<core::Song>> RecordWriter::restore(catalogue::Transaction& 
   if (formats::has_all_chunks(record) && parts_.blobs.contains(record.song.audio)) {
     KADENZA_TRY(auto held, put(transaction, record, OnConflict::kMerge));
     if (held.added) return std::move(held.song);
-  } else if (!parts_.catalogue.song(record.song.id)) {
+  } else if (!parts_.catalogue.row(record.song.id)) {
     // The row alone keeps id and tags, and lets the file be adopted whenever it is there.
     KADENZA_TRY_VOID(parts_.catalogue.merge(transaction, std::span(&record.song, 1)));
   }

@@ -17,7 +17,7 @@
 namespace kadenza::services::library {
 
 /// The catalogue's rows as the distributed layer moves them between nodes. Each shard is a map from SongId to
-/// the row that wins (row_version.hpp, wins_over), so rows may arrive in any order, any number of times, from
+/// the merged row (row_version.hpp), so rows may arrive in any order, any number of times, from
 /// anywhere: all nodes end with the same (a state-based CRDT, Shapiro et al. 2011). Thread-safe; calls
 /// resume on their caller's executor.
 class RowStore {
@@ -41,6 +41,11 @@ class RowStore {
 
   /// Ids without a row are left out.
   virtual core::Task<core::Result<std::vector<core::Song>>> rows(std::vector<core::SongId> ids) = 0;
+
+  virtual core::Task<core::Result<std::vector<core::Song>>> find(catalogue::RowQuery query) = 0;
+  /// As catalogue::Catalogue::age_removals().
+  virtual core::Task<core::Result<std::vector<core::Song>>> age_removals(core::Duration elapsed,
+                                                                         core::Duration age) = 0;
 
   /// Rows of the given shards in the order in which this node got them, after change `after`. It may come
   /// back empty before the end: go on at its `last`.

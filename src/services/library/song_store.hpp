@@ -27,6 +27,7 @@ struct ExaminedSong {
   core::SongRecord record;
   std::optional<core::Image> cover;
   std::optional<std::string> lyrics;  ///< UTF-8, at most core::kLyricsBytesMax
+  std::vector<std::string> warnings;
 };
 
 /// What is of a song after a node was asked to store it.
@@ -38,12 +39,13 @@ struct HeldSong {
 
 /// What to do with a record of the same song, but of other audio, that is there already.
 enum class OnConflict : std::uint8_t {
-  kKeep,   ///< it stays: a write never replaces a record
+  kKeep,   ///< it stays: a write replaces only a record of an older generation
   kMerge,  ///< the one that wins_over() stays: after a partition, all nodes must end with the same
 };
 
 /// Whether the record that is there stays when `other` is to be stored.
 inline bool stays(const core::Song& there, const core::Song& other, OnConflict on_conflict) {
+  if (other.generation > there.generation) return false;
   const bool keeps = on_conflict == OnConflict::kKeep || core::planted(core::PlantedBug::kLoserKept);
   return keeps || !catalogue::wins_over(other, there);
 }
@@ -141,14 +143,27 @@ class SongStore {
   /// False if they have to be fetched.
   virtual core::Task<bool> adopt(core::SongRecord /*record*/) { co_return false; }
 
+  /// Reads a held song's file with the current tag reader. Only tags (not checked), stream, cover and lyrics
+  /// are set.
+  virtual core::Task<core::Result<ExaminedSong>> reread(core::SongId /*id*/, core::Deadline /*deadline*/) {
+    co_return core::fail(core::Errc::kUnavailable, "this store has no tag reader");
+  }
+  /// Fails unless covers of all sizes can be made from the image.
+  virtual core::Task<core::Result<void>> check_cover(std::vector<std::uint8_t> /*image*/,
+                                                     core::Deadline /*deadline*/) {
+    co_return core::Result<void>();
+  }
+  /// Fails while older nodes would damage what needs feature level 2 (docs/formats/song.md). Never blocks.
+  virtual core::Result<void> check_extended() const { return {}; }
   /// The cluster has no other member, so recovery need not wait for its rows. Never blocks.
   virtual void note_alone() {}
 
   /// Who wants to know what happens to the songs held; any of them may be empty. Called on any thread; must
   /// not block, nor call back.
   struct Watcher {
-    std::function<void(const core::Song&)> stored;  ///< a record was added, or took another one's place
-    std::function<void(core::SongId)> rotten;       ///< reading found that the disk lost bytes of the song
+    std::function<void(const core::Song&)> stored;   ///< a record was added, or took another one's place
+    std::function<void(core::SongId)> rotten;        ///< reading found that the disk lost bytes of the song
+    std::function<void(const core::Song&)> removed;  ///< remove() has deleted this record
   };
   /// One at a time; an empty one ends the watching, and is not called any more afterwards.
   virtual void watch(Watcher watcher) = 0;

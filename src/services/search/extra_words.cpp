@@ -88,7 +88,7 @@ struct Speller {
 std::vector<ExtraWord> extra_words(const SearchedRow& row) {
   std::vector<ExtraWord> words;
   const auto add_hidden = [&](std::string_view tag) {
-    if (words.size() >= kExtraWordsMax) return;
+    if (tag.empty() || words.size() >= kExtraWordsMax) return;
     const auto tokens = tokenize(tag);
     for (std::size_t i = 0; i < std::min(tokens.size(), kTagTokensMax); ++i)
       words.push_back({tokens[i], std::nullopt});
@@ -100,9 +100,14 @@ std::vector<ExtraWord> extra_words(const SearchedRow& row) {
     Speller{tags->listed_artist(), std::nullopt, words}.add(row.fields[1].unshown);
     // To make another tag searchable, add it here and raise the version of the index.
     if (tags->year != 0) add_hidden(std::to_string(tags->year));
+    for (const auto* sort :
+         {&tags->artist_sort, &tags->album_artist_sort, &tags->title_sort, &tags->album_sort})
+      add_hidden(*sort);
+    std::ranges::for_each(tags->artists, add_hidden);
     std::ranges::for_each(tags->composers, add_hidden);
     std::ranges::for_each(tags->genres, add_hidden);
   }
+  add_hidden(row.sort_name);
   if (words.size() > kExtraWordsMax) words.resize(kExtraWordsMax);
   return words;
 }

@@ -115,6 +115,7 @@ SearchedRow searched(const core::Album& album) {
 
 SearchedRow searched(const core::Artist& artist, core::WallTime newest) {
   SearchedRow row{.fields = {}, .newest = newest};
+  if (!artist.name.ends_with(artist.sort_name)) row.sort_name = artist.sort_name;
   row.fields.push_back({Field::kTitle, artist.name, tokenize(artist.name), {}});
   return row;
 }

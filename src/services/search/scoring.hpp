@@ -28,6 +28,7 @@ struct SearchedRow {
   std::vector<Field> fields;
   core::WallTime newest{};
   const core::Tags* tags = nullptr;  ///< of a song
+  std::string_view sort_name;        ///< of an artist
 };
 SearchedRow searched(const core::Song& song);
 SearchedRow searched(const core::Album& album);

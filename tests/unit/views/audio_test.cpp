@@ -36,7 +36,9 @@ TEST_P(Audio, IsServedWhole) {
   EXPECT_EQ(response["Accept-Ranges"], "bytes");
   EXPECT_EQ(response["ETag"], '"' + core::sha256(bytes).text() + '"');
   EXPECT_EQ(response["Last-Modified"], "Sun, 09 Sep 2001 01:46:40 GMT");
-  EXPECT_EQ(response["Cache-Control"], "private, max-age=31536000, immutable");
+  EXPECT_EQ(response["Cache-Control"], "private, no-cache");
+  EXPECT_EQ(get(path + "?v=" + core::sha256(bytes).text())["Cache-Control"],
+            "private, max-age=31536000, immutable");
   EXPECT_EQ(response.count("Content-Disposition"), 0U);
   EXPECT_EQ(get(path + "?download=1")["Content-Disposition"],
             "attachment; filename=\"Artist - Se__al _ 1.flac\"; "

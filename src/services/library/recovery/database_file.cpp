@@ -14,6 +14,7 @@
 #include "services/catalogue/legacy_song.hpp"
 #include "services/catalogue/record_store.hpp"
 #include "services/catalogue/row_version.hpp"
+#include "services/library/amendment_sidecars.hpp"
 
 namespace kadenza::services::library {
 namespace {
@@ -84,6 +85,7 @@ core::Result<void> DatabaseFile::try_open() {
 core::Result<std::size_t> DatabaseFile::check(const std::stop_token& stop) {
   KADENZA_TRY_VOID(catalogue::check_structure(*database_, stop));
   const auto from_sidecar = [this](const core::SongId& id) {
+    if (auto amended = AmendmentSidecars(data_).read(id)) return amended;
     const auto record = sidecars_.read(id);
     return record ? std::optional(record->song) : std::nullopt;
   };

@@ -8,12 +8,14 @@
 
 #include <sys/stat.h>
 
+#include "core/amendments.hpp"
 #include "core/identity.hpp"
 #include "core/log.hpp"
 #include "core/plausible_time.hpp"
 #include "core/sha256.hpp"
 #include "core/spawn.hpp"
 #include "services/blobs/chunk_hasher.hpp"
+#include "services/formats/song_proto.hpp"
 #include "services/library/image_type.hpp"
 
 namespace kadenza::services::library {
@@ -76,7 +78,7 @@ core::Result<bool> Orphans::adopt_by_row(const core::Digest& digest) {
   KADENZA_TRY(auto rows, parts_.catalogue.songs_with_audio(digest));
   bool any = false;
   for (auto& row : rows) {
-    KADENZA_TRY(const bool adopted, adopt({.song = std::move(row)}));
+    KADENZA_TRY(const bool adopted, adopt({.song = core::as_stored(row)}));
     any |= adopted;
   }
   return any;
@@ -114,7 +116,8 @@ core::Result<bool> Orphans::adopt_by_tags(const core::Digest& digest, core::Wall
   song.audio = digest;
   song.first_stored =
       !core::is_plausible(modified) ? now : std::min<core::WallTime>(now, modified + kStampMargin);
-  const auto row = parts_.catalogue.song(song.id);
+  song = formats::without_extensions(song);  // a re-read adds them when the feature level allows
+  const auto row = parts_.catalogue.row(song.id);
   if (row && row->audio == digest) return adopt_by_row(digest);
   if (row) return quarantine(digest, extension, "a different recording has its title, artist and album");
   if (row.error().code != core::Errc::kNotFound) return std::unexpected(row.error());

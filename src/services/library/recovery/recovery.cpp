@@ -119,8 +119,9 @@ core::Result<void> Recovery::restore() {
   if (parts_.file.trusted()) return {};
   // Serving without this would let an old document overwrite its newer snapshot.
   KADENZA_TRY_VOID(compare_documents({}));
+  const bool amendments = succeeded(parts_.reconcile_amendments({}), {});
   // On a full disk the node still plays what it knows, and the thread tries again.
-  restored_ = succeeded(forget_handed_off(), {}) && succeeded(compare_files({}), {});
+  restored_ = amendments && succeeded(forget_handed_off(), {}) && succeeded(compare_files({}), {});
   parts_.file.set_trusted(restored_);
   return {};
 }

@@ -31,6 +31,7 @@ class Recovery {
     RecordWriter& writer;
     Orphans& orphans;
     documents::LocalDocuments& documents;
+    std::function<core::Result<void>(const std::stop_token&)> reconcile_amendments;
     std::function<void()> expire;  ///< deletes superseded audio; called only while the database is trusted
   };
   explicit Recovery(Parts parts);

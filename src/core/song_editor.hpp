@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "core/accounts.hpp"
+#include "core/music_library.hpp"
+
+namespace kadenza::core {
+
+/// How long a removed song, or replaced audio, can be restored.
+inline constexpr std::chrono::days kRetention{30};
+inline constexpr std::size_t kCoverUploadBytesMax = std::size_t{16} << 20;
+
+/// One change to a song or to all songs of an album.
+struct Correction {
+  struct SetTags {
+    TagValues values;
+  };
+  struct SetCover {
+    std::vector<std::uint8_t> image;  ///< empty = no cover
+  };
+  struct SetLyrics {
+    std::string text;  ///< empty = no lyrics
+  };
+  struct Remove {};
+  struct Restore {};
+  /// Goes back to the audio from before the last replacement.
+  struct RevertAudio {};
+
+  std::variant<SongId, AlbumId> target;
+  std::variant<SetTags, SetCover, SetLyrics, Remove, Restore, RevertAudio> change;
+  Principal by;
+};
+
+/// Corrects, removes and restores songs (docs/corrections.md). Threading as for MusicLibrary.
+class SongEditor {
+ public:
+  virtual ~SongEditor() = default;
+
+  /// Returns the songs that it applied to, as they are now; at least one. The change is durable on this node
+  /// and spreads to the others. Nothing changes on these errors: kForbidden unless an admin or the owner of
+  /// all the songs asks; kConflict for the names of another song, or for audio that is no longer stored;
+  /// kNotFound; kInvalidArgument; and the error of a feature level that is too low.
+  virtual Task<Result<std::vector<Song>>> correct(Correction correction, Deadline deadline) = 0;
+
+  /// The removed songs that `by` may restore, the latest removal first.
+  virtual Task<Result<Page<Song>>> removed(Principal by, PageRequest page, Deadline deadline) = 0;
+};
+
+}  // namespace kadenza::core

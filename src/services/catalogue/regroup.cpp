@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/catalogue/regroup.hpp"
+
+#include "services/catalogue/row_writer.hpp"
+#include "services/catalogue/song_codec.hpp"
+
+namespace kadenza::services::catalogue {
+
+core::Result<void> regroup(Connection& connection) {
+  connection.raw().exec(R"sql(
+CREATE TABLE regrouped AS
+  SELECT id, song FROM (SELECT id, song, position FROM songs UNION ALL SELECT id, song, 0 FROM hidden_songs) ORDER BY position;
+UPDATE totals SET value = value + 1 WHERE name = 'changes' AND value > 0;
+INSERT OR REPLACE INTO removed_rows
+  SELECT kind, position, value FROM totals, (SELECT 0 AS kind, position FROM songs UNION ALL SELECT 1, position FROM albums
+                                             UNION ALL SELECT 2, position FROM artists) WHERE name = 'changes';
+DELETE FROM songs; DELETE FROM hidden_songs; DELETE FROM albums; DELETE FROM artists; DELETE FROM genres;
+DELETE FROM song_lists; DELETE FROM album_lists; DELETE FROM appearances;
+UPDATE shards SET row_count = 0, sum = zeroblob(16);
+UPDATE totals SET value = 0 WHERE name IN ('songs', 'albums', 'artists', 'genres', 'bytes', 'duration_ms');
+)sql");
+  RowWriter writer(connection);
+  bool any = false;
+  for (Query rows(connection,
+                  "SELECT regrouped.song, records.song FROM regrouped LEFT JOIN records USING (id) "
+                  "ORDER BY regrouped.rowid");
+       rows.step();) {
+    auto song = decode_song(rows.blob(0));
+    if (!song) song = decode_song(rows.blob(1));
+    if (song) KADENZA_TRY_VOID(writer.add(*song));
+    any = true;
+  }
+  if (any) KADENZA_TRY_VOID(writer.finish());
+  connection.raw().exec("DROP TABLE regrouped");
+  return {};
+}
+
+}  // namespace kadenza::services::catalogue

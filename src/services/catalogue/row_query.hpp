@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+
+#include "core/song.hpp"
+
+namespace kadenza::services::catalogue {
+
+/// Selects rows, those of removed songs included, by something other than their id.
+struct RowQuery {
+  enum class By : std::uint8_t {
+    kAudio,    ///< `key` is the hash of the file
+    kStream,   ///< the hash of its audio packets
+    kAlias,    ///< core::alias_of() the current tags
+    kAlbum,    ///< the current album id
+    kRemoved,  ///< removed songs, the latest removal first; only those of `owner` unless that is empty
+  };
+
+  template <class Tag>
+  static RowQuery of(By by, const core::Id<Tag>& id, std::uint32_t limit = 64) {
+    return {by, id.bytes, limit};
+  }
+
+  bool matches(const core::Song& row) const;
+
+  By by = By::kAudio;
+  std::array<std::uint8_t, 32> key{};
+  std::uint32_t limit = 0;
+  std::uint64_t offset = 0;  ///< for kRemoved
+  std::string owner;
+};
+
+}  // namespace kadenza::services::catalogue

@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/catalogue/song_keys.hpp"
+
+#include <algorithm>
+
+#include "core/amendments.hpp"
+#include "core/identity.hpp"
+#include "services/catalogue/row_version.hpp"
+#include "services/catalogue/rows.hpp"
+
+namespace kadenza::services::catalogue {
+namespace {
+
+// Values of song_keys.kind; stored, so never renumber. The n-th credited artist is kCreditKey + n.
+constexpr std::int32_t kAudioKey = 0, kStreamKey = 1, kAliasKey = 2, kAlbumKey = 3, kListedArtistKey = 4,
+                       kCreditKey = 5;
+
+template <class Tag>
+void put_key(Connection& connection, std::int32_t kind, const core::Id<Tag>& key, const core::Song& row) {
+  Query(connection, "INSERT OR IGNORE INTO song_keys VALUES (?1, ?2, ?3)", short_hash({key.bytes}), kind,
+        row.id)
+      .run();
+}
+
+void put_retired_ids(Connection& connection, const core::Tags& former, const core::Song& row) {
+  const auto put_artist = [&](std::int32_t kind, std::string_view name, std::string_view current) {
+    if (name == current && core::fold_apostrophes(name) == name) return;
+    for (const auto& id : {core::artist_id(name), core::unfolded_artist_id(name)}) {
+      if (id != core::artist_id(current)) put_key(connection, kind, id, row);
+    }
+  };
+  const auto credits = former.credited_artists(), current = row.tags.credited_artists();
+  for (std::size_t i = 0; i < std::min(credits.size(), current.size()); ++i) {
+    put_artist(kCreditKey + static_cast<std::int32_t>(i), credits[i], current[i]);
+  }
+  put_artist(kListedArtistKey, former.listed_artist(), row.tags.listed_artist());
+  if (former.album.empty()) return;
+  const auto album = row.album_id();
+  for (const auto& id : {core::album_id(former.listed_artist(), former.qualified_album()),
+                         core::unfolded_album_id(former.listed_artist(), former.qualified_album())}) {
+    if (id != album) put_key(connection, kAlbumKey, id, row);
+  }
+}
+
+/// Adds the rows that match from a query whose first column is a song id, each once.
+core::Result<void> collect_rows(Connection& connection, Query&& ids, const RowQuery& wanted,
+                                std::vector<core::Song>& rows) {
+  while (rows.size() < wanted.limit && ids.step()) {
+    KADENZA_TRY(auto row, find_row(connection, ids.id<core::SongId>(0)));
+    if (row && wanted.matches(*row)) rows.push_back(std::move(*row));
+  }
+  return {};
+}
+
+#define KADENZA_KEYED "SELECT song FROM song_keys WHERE key = ?1 AND kind = ?2"
+
+}  // namespace
+
+bool RowQuery::matches(const core::Song& row) const {
+  switch (by) {
+    case By::kAudio:
+      return row.audio.bytes == key;
+    case By::kStream:
+      return row.stream && row.stream->bytes == key;
+    case By::kAlias:
+      return core::alias_of(row.tags).bytes == key;
+    case By::kAlbum:
+      return row.album_id() == core::AlbumId{key};
+    case By::kRemoved:
+      return row.removed && (owner.empty() || row.owner == owner);
+  }
+  return false;
+}
+
+void index_song_keys(Connection& connection, const core::Song& row, const core::Song* before) {
+  if (row.hidden()) put_key(connection, kAudioKey, row.audio, row);
+  if (row.attachment) return;
+  if (row.stream) put_key(connection, kStreamKey, *row.stream, row);
+  if (const auto alias = core::alias_of(row.tags); alias != row.id)
+    put_key(connection, kAliasKey, alias, row);
+  if (const auto album = row.album_id(); album && row.hidden()) put_key(connection, kAlbumKey, *album, row);
+  put_retired_ids(connection, core::as_stored(row).tags, row);
+  if (before != nullptr) put_retired_ids(connection, before->tags, row);
+}
+
+core::Result<std::vector<core::Song>> find_rows(Connection& connection, const RowQuery& query) {
+  std::vector<core::Song> rows;
+  const core::Digest key{query.key};
+  const auto collect = [&](std::string_view sql, const auto&... values) {
+    return collect_rows(connection, Query(connection, sql, values...), query, rows);
+  };
+  core::Result<void> done;
+  switch (query.by) {
+    case RowQuery::By::kAudio:
+      done =
+          collect(KADENZA_KEYED " UNION SELECT id FROM songs WHERE audio = ?1", short_hash(key), kAudioKey);
+      break;
+    case RowQuery::By::kStream:
+      done = collect(KADENZA_KEYED, short_hash(key), kStreamKey);
+      break;
+    case RowQuery::By::kAlias:
+      done = collect(KADENZA_KEYED " UNION SELECT ?3", short_hash(key), kAliasKey, key);
+      break;
+    case RowQuery::By::kAlbum:
+      done = collect(
+          "SELECT songs.id FROM albums JOIN songs ON songs.album = albums.position WHERE albums.id = ?3 "
+          "UNION ALL SELECT id FROM hidden_songs WHERE id IN (" KADENZA_KEYED ")",
+          short_hash(key), kAlbumKey, key);
+      break;
+    case RowQuery::By::kRemoved:
+      done = collect(
+          "SELECT id FROM hidden_songs WHERE removed IS NOT NULL AND (?1 = '' OR owner = ?1) "
+          "ORDER BY removed DESC, id LIMIT -1 OFFSET ?2",
+          query.owner, query.offset);
+      break;
+  }
+  if (!done) return std::unexpected(done.error());
+  return rows;
+}
+
+core::Result<std::optional<core::AlbumId>> successor_of(Connection& connection, const core::AlbumId& id) {
+  for (Query songs(connection, KADENZA_KEYED, short_hash({id.bytes}), kAlbumKey); songs.step();) {
+    KADENZA_TRY(const auto song, find_song(connection, songs.id<core::SongId>(0)));
+    if (song && song->album_id()) return song->album_id();
+  }
+  return std::nullopt;
+}
+
+core::Result<std::optional<core::ArtistId>> successor_of(Connection& connection, const core::ArtistId& id) {
+  Query songs(connection, "SELECT song, kind FROM song_keys WHERE key = ?1 AND kind >= ?2",
+              short_hash({id.bytes}), kListedArtistKey);
+  while (songs.step()) {
+    KADENZA_TRY(const auto song, find_song(connection, songs.id<core::SongId>(0)));
+    if (!song) continue;
+    if (songs.integer(1) == kListedArtistKey) return song->listed_artist_id();
+    const auto credits = song->tags.credited_artists();
+    const auto index = static_cast<std::size_t>(songs.integer(1) - kCreditKey);
+    if (index < credits.size()) return core::artist_id(credits[index]);
+  }
+  return std::nullopt;
+}
+
+#undef KADENZA_KEYED
+
+}  // namespace kadenza::services::catalogue

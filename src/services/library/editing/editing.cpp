@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/library/editing/editing.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "core/sha256.hpp"
+#include "services/formats/song_proto.hpp"
+
+namespace kadenza::services::library {
+
+using core::Errc;
+using core::Result;
+using core::Song;
+using core::Task;
+
+Task<Result<std::optional<Song>>> find_row(const Editing& editing, core::SongId id) {
+  std::vector<core::SongId> ids{id};
+  KADENZA_CO_TRY(auto rows, co_await editing.rows.rows(std::move(ids)));
+  if (rows.empty()) co_return std::nullopt;
+  co_return std::move(rows.front());
+}
+
+Result<void> check_permission(const Song& song, const core::Principal& by) {
+  if (by.role == core::Role::kAdmin) return {};
+  if (by.role == core::Role::kUploader && !song.owner.empty() && song.owner == by.user) return {};
+  return core::fail(
+      Errc::kForbidden,
+      fmt::format("only an admin or the user who uploaded it can change \"{}\"", song.tags.title));
+}
+
+Result<void> check_row_size(const Song& row) {
+  constexpr std::size_t kRowBytesMax = 40'000;
+  if (formats::serialize(row).size() <= kRowBytesMax) return {};
+  return core::fail(Errc::kTooLarge,
+                    fmt::format("the tags of a song may have at most {} bytes; shorten them", kRowBytesMax));
+}
+
+Song with_amendments(const Editing& editing, const Song& song, const core::TagValues& values) {
+  const auto now = editing.clock.wall_now();
+  std::vector<core::Amendment> amendments;
+  for (const auto& [field, value] : values)
+    amendments.push_back(core::next_amendment(song, field, value, now));
+  return core::amended(song, amendments);
+}
+
+Task<Result<void>> publish(const Editing& editing, std::vector<Song> rows) {
+  for (std::span rest(rows); !rest.empty();) {
+    const auto some = rest.first(std::min(rest.size(), kMergedMax));
+    std::vector<Song> batch(some.begin(), some.end());
+    KADENZA_CO_TRY_VOID(co_await editing.rows.merge(std::move(batch)));
+    rest = rest.subspan(some.size());
+  }
+  co_await editing.replication.spread(std::move(rows));
+  co_return Result<void>();
+}
+
+Task<Result<core::TagValues>> tag_amendments(const Editing& editing, Song song, core::TagValues values) {
+  for (const auto& [name, value] : values) {
+    const auto* field = core::find_tag_field(name);
+    core::Tags scratch;
+    if (field == nullptr || !field->set(scratch, value)) {
+      co_return core::fail(Errc::kInvalidArgument,
+                           fmt::format("{} is not a tag, or cannot have this value", name));
+    }
+  }
+  const auto tags = core::checked_tags(core::with_values(song.tags, values));
+  if (!tags) co_return core::fail(Errc::kInvalidArgument, "a song needs a title and an artist");
+
+  if (const auto alias = core::alias_of(*tags); alias != core::alias_of(song.tags)) {
+    const auto query = RowQuery::of(RowQuery::By::kAlias, alias);
+    KADENZA_CO_TRY(const auto others, co_await editing.rows.find(query));
+    for (const auto& other : others) {
+      if (other.id == song.id || other.hidden()) continue;
+      co_return core::fail(
+          Errc::kConflict,
+          fmt::format("song {} is already \"{}\" by {} on this album; remove it or choose another name",
+                      other.id.text(), other.tags.title, other.tags.artist));
+    }
+  }
+  // A value that is given but unchanged still overrides later re-reads and concurrent older edits.
+  auto amendments = core::changed_tags(song.tags, *tags);
+  for (const auto& [name, value] : values) amendments[name] = core::find_tag_field(name)->get(*tags);
+  co_return amendments;
+}
+
+Task<Result<core::Digest>> store_attachment(const Editing& editing, Bytes content, core::Deadline deadline) {
+  ExaminedSong examined;
+  auto& song = examined.record.song;
+  song.audio = core::sha256(content);
+  song.id = core::attachment_id(song.audio);
+  song.size = content.size();
+  song.attachment = true;
+  song.tags.title = "attachment";
+  song.tags.artist = song.audio.text();  // spreads the rows over the shards
+  for (std::span<const std::uint8_t> rest(content); !rest.empty();) {
+    const auto chunk = rest.first(std::min<std::size_t>(rest.size(), core::kChunkBytes));
+    examined.record.chunks.push_back(core::sha256(chunk));
+    rest = rest.subspan(chunk.size());
+  }
+  auto purpose = SongStore::Purpose::replica();
+  KADENZA_CO_TRY(std::shared_ptr<IncomingSong> incoming,
+                 co_await editing.songs.receive(song.size, std::move(purpose), deadline));
+  KADENZA_CO_TRY_VOID(co_await incoming->write(content, deadline));
+  KADENZA_CO_TRY_VOID(co_await incoming->prepare(deadline));
+  KADENZA_CO_TRY(const auto stored,
+                 co_await editing.replication.store(std::move(incoming), std::move(examined), deadline));
+  co_return stored.song.audio;
+}
+
+Task<Result<std::shared_ptr<IncomingSong>>> receive_copy(const Editing& editing, SongStore::Purpose purpose,
+                                                         std::uint64_t size, RangeReader read,
+                                                         core::Deadline deadline) {
+  constexpr std::uint64_t kPiece = std::uint64_t{4} * core::kChunkBytes;
+  const bool to_examine = purpose.uploader.has_value();
+  KADENZA_CO_TRY(std::shared_ptr<IncomingSong> incoming,
+                 co_await editing.songs.receive(size, std::move(purpose), deadline));
+  for (std::uint64_t offset = 0; offset < size; offset += kPiece) {
+    const core::ByteRange range{offset, std::min(kPiece, size - offset)};
+    KADENZA_CO_TRY(const auto bytes, co_await read(range));
+    KADENZA_CO_TRY_VOID(co_await incoming->write(bytes, deadline));
+  }
+  if (!to_examine) KADENZA_CO_TRY_VOID(co_await incoming->prepare(deadline));
+  co_return incoming;
+}
+
+}  // namespace kadenza::services::library

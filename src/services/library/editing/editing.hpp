@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "core/amendments.hpp"
+#include "core/song_editor.hpp"
+#include "services/library/row_store.hpp"
+#include "services/library/song_store.hpp"
+
+/// Uploads and corrections, the same for a standalone node, a cluster and the simulator. All functions are
+/// thread-safe; the Editing that they are given must outlive the call.
+namespace kadenza::services::library {
+
+using Bytes = std::vector<std::uint8_t>;
+using catalogue::RowQuery;
+
+/// The nodes that store songs: this one alone, or each song's replicas.
+class Replication {
+ public:
+  virtual ~Replication() = default;
+
+  /// Stores the song durably, or finds its id taken. Stamps it unless its generation is above 0.
+  virtual core::Task<core::Result<core::UploadOutcome>> store(std::shared_ptr<IncomingSong> bytes,
+                                                              ExaminedSong song, core::Deadline deadline) = 0;
+  /// Sends rows that are merged here to other nodes, as far as they answer at once.
+  virtual core::Task<void> spread(std::vector<core::Song> rows) = 0;
+  /// Exchanges the row with every replica of its song; fails if one does not answer.
+  virtual core::Task<core::Result<void>> synchronize(core::Song row, core::Deadline deadline) = 0;
+  /// Gives the row to one replica that has its audio. False if there is none.
+  virtual core::Task<bool> confirm(core::Song row, core::Deadline deadline) = 0;
+  /// Part of a file that the song has, or had until it was replaced. Not verified.
+  virtual core::Task<core::Result<Bytes>> read(core::SongId id, core::Digest audio, core::ByteRange range,
+                                               core::Deadline deadline) = 0;
+  /// The cover of the song's record.
+  virtual core::Task<core::Result<core::Image>> stored_cover(core::Song song, core::Deadline deadline) = 0;
+};
+
+struct Editing {
+  SongStore& songs;
+  RowStore& rows;
+  Replication& replication;
+  const core::Clock& clock;
+};
+
+core::Task<core::Result<std::optional<core::Song>>> find_row(const Editing& editing, core::SongId id);
+
+/// kForbidden unless `by` is an admin or the uploader who owns the song.
+core::Result<void> check_permission(const core::Song& song, const core::Principal& by);
+/// kTooLarge if a full message of such rows would exceed the RPC size limit.
+core::Result<void> check_row_size(const core::Song& row);
+
+/// The song with these fields set by a user now. Values are as in core::Amendment.
+core::Song with_amendments(const Editing& editing, const core::Song& song, const core::TagValues& values);
+/// Merges the rows into this node's catalogue and spreads them.
+core::Task<core::Result<void>> publish(const Editing& editing, std::vector<core::Song> rows);
+
+/// The amendments that give `song` these tags. kInvalidArgument for an unknown field or an unusable value;
+/// kConflict if another song has the resulting names.
+core::Task<core::Result<core::TagValues>> tag_amendments(const Editing& editing, core::Song song,
+                                                         core::TagValues values);
+
+/// Stores a cover or lyrics on its own replicas, unless it is there. Returns its hash.
+core::Task<core::Result<core::Digest>> store_attachment(const Editing& editing, Bytes content,
+                                                        core::Deadline deadline);
+
+using RangeReader = std::function<core::Task<core::Result<Bytes>>(core::ByteRange)>;
+/// Receives `size` bytes from `read`, for Replication::store().
+core::Task<core::Result<std::shared_ptr<IncomingSong>>> receive_copy(const Editing& editing,
+                                                                     SongStore::Purpose purpose,
+                                                                     std::uint64_t size, RangeReader read,
+                                                                     core::Deadline deadline);
+
+}  // namespace kadenza::services::library

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <memory>
+
+#include "services/library/editing/editing.hpp"
+
+namespace kadenza::services::library {
+
+/// Turns corrections into amendments of catalogue rows.
+class Editor final : public core::SongEditor {
+ public:
+  explicit Editor(std::shared_ptr<const Editing> editing) : editing_(std::move(editing)) {}
+
+  core::Task<core::Result<std::vector<core::Song>>> correct(core::Correction correction,
+                                                            core::Deadline deadline) override;
+  core::Task<core::Result<core::Page<core::Song>>> removed(core::Principal by, core::PageRequest page,
+                                                           core::Deadline deadline) override;
+
+ private:
+  using Songs = core::Task<core::Result<std::vector<core::Song>>>;
+
+  Songs targets(const core::Correction& correction);
+  Songs set_tags(std::vector<core::Song> songs, core::TagValues values, bool of_album);
+  Songs set_blob(std::vector<core::Song> songs, std::string_view field, Bytes content,
+                 core::Deadline deadline);
+  Songs set_field(std::vector<core::Song> songs, std::string_view field, std::string value);
+  Songs restore(std::vector<core::Song> songs, core::Deadline deadline);
+  Songs revert_audio(std::vector<core::Song> songs, core::Principal by, core::Deadline deadline);
+
+  const std::shared_ptr<const Editing> editing_;
+};
+
+}  // namespace kadenza::services::library

@@ -1,0 +1,272 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/library/editing/filed_upload.hpp"
+
+#include <map>
+
+#include <fmt/format.h>
+
+#include "core/sha256.hpp"
+#include "services/formats/song_proto.hpp"
+#include "services/library/editing/matching.hpp"
+
+namespace kadenza::services::library {
+namespace {
+
+using core::Errc;
+using core::Result;
+using core::Song;
+using core::Task;
+using core::UploadOutcome;
+
+/// What an update would change. The file that is stored cannot undo corrections that were made to it.
+core::TagValues differences_of(const Song& existing, const Song& upload) {
+  auto differences = core::changed_tags(existing.tags, upload.tags);
+  differences.erase("title_qualifier");
+  differences.erase("album_qualifier");
+  const auto& stored = core::as_stored(existing);
+  const bool same_file = existing.audio == upload.audio;
+  std::erase_if(differences, [&](const auto& entry) {
+    return same_file &&
+           (entry.second.empty() || entry.second == core::find_tag_field(entry.first)->get(stored.tags));
+  });
+  const auto compare_blob = [&](std::string_view field, std::optional<core::Digest> Song::*blob) {
+    const auto& given = upload.*blob;
+    if (given && given != existing.*blob && !(same_file && given == stored.*blob))
+      differences.emplace(field, given->text());
+  };
+  compare_blob(core::kCoverField, &Song::cover);
+  compare_blob(core::kLyricsField, &Song::lyrics);
+  return differences;
+}
+
+}  // namespace
+
+core::Principal FiledUpload::principal() const {
+  return {uploader_, overrides_.by_admin ? core::Role::kAdmin : core::Role::kUploader};
+}
+
+FiledUpload::Outcome FiledUpload::finish(core::TagOverrides overrides, core::Deadline deadline) {
+  overrides_ = std::move(overrides);
+  deadline_ = deadline;
+  const auto level = editing_->songs.check_extended();
+  extended_ = level.has_value();
+  if (overrides_.update || overrides_.replace) KADENZA_CO_TRY_VOID(level);
+
+  std::optional<Song> target;
+  if (overrides_.replace) {
+    KADENZA_CO_TRY(target, co_await find_row(*editing_, *overrides_.replace));
+    if (!target || target->hidden())
+      co_return core::fail(Errc::kNotFound, "there is no song with the id to replace");
+    KADENZA_CO_TRY_VOID(check_permission(*target, principal()));
+    overrides_.title = target->tags.title;  // the new file needs no tags
+    overrides_.artist = target->tags.artist;
+  }
+  KADENZA_CO_TRY(examined_, co_await incoming_->examine(overrides_, deadline));
+  auto& song = examined_.record.song;
+  if (expected_ && song.audio != *expected_)
+    co_return core::fail(Errc::kCorrupted, "the stored file does not match its hash");
+  song.owner = uploader_;
+  song.parser_version = core::kParserVersion;
+  if (examined_.lyrics && !examined_.lyrics->empty()) song.lyrics = core::sha256(*examined_.lyrics);
+  KADENZA_CO_TRY_VOID(check_row_size(song));
+  if (formats::is_extended(formats::without_extensions(song))) KADENZA_CO_TRY_VOID(level);
+
+  auto filing = target ? replace(std::move(*target)) : file();
+  KADENZA_CO_TRY(auto outcome, co_await std::move(filing));
+  outcome.warnings = std::move(examined_.warnings);
+  co_return outcome;
+}
+
+FiledUpload::Outcome FiledUpload::file() {
+  KADENZA_CO_TRY(auto filing, co_await match_upload(*editing_, examined_.record.song, overrides_));
+  examined_.record.song = std::move(filing.song);
+  if (filing.existing) co_return co_await meet(std::move(*filing.existing));
+  co_return co_await add();
+}
+
+/// The replicas may know of a song with this id that this node's catalogue does not have yet.
+FiledUpload::Outcome FiledUpload::add() {
+  auto& song = examined_.record.song;
+  if (song.lyrics && extended_) KADENZA_CO_TRY_VOID(co_await store_lyrics());
+  while (true) {
+    auto stored = extended_ ? song : formats::without_extensions(song);
+    KADENZA_CO_TRY(auto outcome, co_await store_as(std::move(stored)));
+    if (outcome.added) co_return outcome;
+    if (!is_another_song(outcome.song, song)) co_return co_await compare(std::move(outcome.song), false);
+    song = with_next_qualifier(std::move(song));
+  }
+}
+
+FiledUpload::Outcome FiledUpload::meet(Song existing) {
+  const auto& song = examined_.record.song;
+  const bool restoring = existing.removed && overrides_.restore;
+  if (existing.removed && !restoring) {
+    const bool same_audio = core::have_same_audio(existing, song);
+    co_return UploadOutcome{.song = std::move(existing), .same_audio = same_audio, .searchable = false};
+  }
+  if (restoring) {
+    KADENZA_CO_TRY_VOID(check_permission(existing, principal()));
+    const core::TagValues values{{std::string(core::kRemovedField), ""}};
+    auto restored = with_amendments(*editing_, existing, values);
+    bool whole = false;
+    if (!core::is_expired(existing)) whole = co_await editing_->replication.confirm(restored, deadline_);
+    if (!whole) {
+      KADENZA_CO_TRY(auto replaced, co_await replace(std::move(existing)));
+      restored = with_amendments(*editing_, replaced.song, values);
+    }
+    std::vector rows{restored};
+    KADENZA_CO_TRY_VOID(co_await publish(*editing_, std::move(rows)));
+    co_return co_await compare(std::move(restored), true);
+  }
+  // The same file completes and repairs the song's copies; another file takes the place of a lost one.
+  if (existing.audio != song.audio && existing.id == song.id) co_return co_await add();
+  if (existing.audio == song.audio) {
+    KADENZA_CO_TRY(auto outcome, co_await store_as(core::as_stored(existing)));
+    if (outcome.added) co_return outcome;
+  }
+  co_return co_await compare(std::move(existing), false);
+}
+
+FiledUpload::Outcome FiledUpload::compare(Song existing, bool updated) {
+  const auto& song = examined_.record.song;
+  UploadOutcome outcome{.same_audio = core::have_same_audio(existing, song),
+                        .searchable = !existing.removed,
+                        .updated = updated};
+  if (outcome.same_audio && extended_ && !existing.removed) {
+    auto differences = differences_of(existing, song);
+    for (const auto& [field, value] : differences) outcome.differences.push_back(field);
+    if (overrides_.update && !differences.empty()) {
+      KADENZA_CO_TRY(existing, co_await update(std::move(existing), std::move(differences)));
+      outcome.updated = true;
+    }
+  }
+  outcome.song = std::move(existing);
+  co_return outcome;
+}
+
+Task<Result<Song>> FiledUpload::update(Song existing, core::TagValues differences) {
+  KADENZA_CO_TRY_VOID(check_permission(existing, principal()));
+  auto cover = differences.extract(std::string(core::kCoverField));
+  auto lyrics = differences.extract(std::string(core::kLyricsField));
+  KADENZA_CO_TRY(auto values, co_await tag_amendments(*editing_, existing, std::move(differences)));
+  if (cover && examined_.cover) {
+    KADENZA_CO_TRY_VOID(co_await store_attachment(*editing_, examined_.cover->bytes, deadline_));
+    values.insert(std::move(cover));
+  }
+  if (lyrics) {
+    KADENZA_CO_TRY_VOID(co_await store_lyrics());
+    values.insert(std::move(lyrics));
+  }
+  std::vector rows{with_amendments(*editing_, existing, values)};
+  KADENZA_CO_TRY_VOID(check_row_size(rows.front()));
+  KADENZA_CO_TRY_VOID(co_await publish(*editing_, rows));
+  co_return std::move(rows.front());
+}
+
+Task<Result<core::Digest>> FiledUpload::store_lyrics() {
+  const auto text = examined_.lyrics.value_or("");
+  return store_attachment(*editing_, Bytes(text.begin(), text.end()), deadline_);
+}
+
+/// The record keeps its names, so that the row stays in its shard and its amendments apply.
+FiledUpload::Outcome FiledUpload::replace(Song existing) {
+  const auto& file = examined_.record.song;
+  auto song = core::as_stored(existing);
+  if (song.audio == file.audio && !existing.removed) co_return co_await store_as(std::move(song));
+  std::optional<core::Image> cover;
+  if (song.cover && song.cover != file.cover) {
+    auto kept = co_await editing_->replication.stored_cover(song, deadline_);
+    if (kept) cover = std::move(*kept);
+    if (!kept && kept.error().code != Errc::kNotFound) co_return std::unexpected(kept.error());
+  }
+  if (cover) {
+    examined_.cover = std::move(cover);
+    examined_.record.song.cover = song.cover;
+  }
+  song.cover = file.cover;
+  song.audio = file.audio;
+  song.size = file.size;
+  song.stream = file.stream;
+  song.properties = file.properties;
+  ++song.generation;
+  KADENZA_CO_TRY(auto outcome, co_await store_as(song));
+  if (!outcome.same_audio)
+    co_return core::fail(Errc::kConflict,
+                         "the song's audio was replaced by someone else just now; check it and try again");
+
+  // Gains that were tagged for the old file do not fit the new one.
+  auto tags = existing.tags;
+  tags.replay_gain = file.tags.replay_gain;
+  auto values = core::changed_tags(existing.tags, tags);
+  if (existing.audio != song.audio)
+    values.emplace(core::kPreviousAudioField, fmt::format("{} {}", existing.audio.text(), existing.size));
+  std::vector rows{with_amendments(*editing_, catalogue::merged_row(outcome.song, existing), values)};
+  KADENZA_CO_TRY_VOID(co_await publish(*editing_, rows));
+  co_return UploadOutcome{.song = std::move(rows.front()), .updated = true};
+}
+
+FiledUpload::Outcome FiledUpload::store_as(Song song) {
+  ExaminedSong stored{.record = examined_.record, .cover = examined_.cover};
+  if (song.cover != examined_.record.song.cover) {
+    stored.cover.reset();
+    if (song.cover) {
+      auto cover = co_await editing_->replication.stored_cover(song, deadline_);
+      if (!cover) co_return UploadOutcome{.song = std::move(song)};
+      stored.cover = std::move(*cover);
+    }
+  }
+  stored.record.song = std::move(song);
+  auto bytes = incoming_;
+  if (std::exchange(offered_, true)) {
+    RangeReader read = [this](core::ByteRange range) { return incoming_->read(range); };
+    KADENZA_CO_TRY(bytes, co_await receive_copy(*editing_, SongStore::Purpose::replica(),
+                                                stored.record.song.size, std::move(read), deadline_));
+  }
+  KADENZA_CO_TRY(auto outcome,
+                 co_await editing_->replication.store(std::move(bytes), std::move(stored), deadline_));
+  KADENZA_CO_TRY(const auto row, co_await find_row(*editing_, outcome.song.id));
+  if (row) outcome.song = core::amended(outcome.song, core::amendments_of(*row));
+  co_return outcome;
+}
+
+Task<Result<void>> file_again(const Editing& editing, core::SongRecord loser, core::Deadline deadline) {
+  const auto id = loser.song.id;
+  ExaminedSong copy{.record = loser};
+  if (loser.song.cover) {
+    KADENZA_CO_TRY(copy.cover, co_await editing.songs.cover_of(id));
+  }
+  auto song = loser.song;
+  while (true) {
+    song = with_next_qualifier(std::move(song));
+    copy.record.song = editing.songs.check_extended() ? song : formats::without_extensions(song);
+    RangeReader read = [&editing, id](core::ByteRange range) { return editing.songs.read(id, range); };
+    KADENZA_CO_TRY(auto bytes, co_await receive_copy(editing, SongStore::Purpose::replica(), song.size,
+                                                     std::move(read), deadline));
+    KADENZA_CO_TRY(const auto outcome, co_await editing.replication.store(std::move(bytes), copy, deadline));
+    if (!core::are_distinct_tracks(outcome.song, song)) co_return co_await forward_amendments(editing, id);
+  }
+}
+
+Task<Result<void>> forward_amendments(const Editing& editing, core::SongId id) {
+  KADENZA_CO_TRY(const auto row, co_await find_row(editing, id));
+  if (!row) co_return Result<void>();
+  const auto& winner = core::as_stored(*row);
+  std::map<core::TrackPosition, std::vector<core::Amendment>> losers;
+  for (const auto& amendment : core::amendments_of(*row)) {
+    if (amendment.recording.differs_from(core::TrackPosition::of(winner.tags)))
+      losers[amendment.recording].push_back(amendment);
+  }
+  for (const auto& [position, amendments] : losers) {
+    auto loser = winner;
+    loser.tags.disc = position.disc;
+    loser.tags.track = position.track;
+    const auto new_id = with_next_qualifier(std::move(loser)).id;
+    KADENZA_CO_TRY(const auto filed, co_await find_row(editing, new_id));
+    if (!filed) continue;  // whoever files it forwards them
+    std::vector rows{core::amended(*filed, amendments)};
+    if (rows.front() != *filed) KADENZA_CO_TRY_VOID(co_await publish(editing, std::move(rows)));
+  }
+  co_return Result<void>();
+}
+
+}  // namespace kadenza::services::library

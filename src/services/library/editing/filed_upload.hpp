@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "services/library/editing/editing.hpp"
+
+namespace kadenza::services::library {
+
+/// An upload that is matched against the catalogue, and then added, found, or applied to an existing song.
+class FiledUpload : public core::Upload {
+ public:
+  FiledUpload(std::shared_ptr<const Editing> editing, std::shared_ptr<IncomingSong> incoming,
+              std::string uploader)
+      : editing_(std::move(editing)), incoming_(std::move(incoming)), uploader_(std::move(uploader)) {}
+
+  core::Task<core::Result<void>> write(std::span<const std::uint8_t> bytes,
+                                       core::Deadline deadline) override {
+    return incoming_->write(bytes, deadline);
+  }
+  core::Task<core::Result<core::UploadOutcome>> finish(core::TagOverrides overrides,
+                                                       core::Deadline deadline) override;
+
+  /// Makes finish() fail with kCorrupted unless the file has this hash.
+  void expect(const core::Digest& audio) { expected_ = audio; }
+
+ private:
+  using Outcome = core::Task<core::Result<core::UploadOutcome>>;
+
+  Outcome file();
+  Outcome add();
+  Outcome meet(core::Song existing);
+  Outcome compare(core::Song existing, bool updated);
+  core::Task<core::Result<core::Song>> update(core::Song existing, core::TagValues differences);
+  core::Task<core::Result<core::Digest>> store_lyrics();
+  Outcome replace(core::Song existing);
+  /// Stores the received file under `song`, with the cover that this names.
+  Outcome store_as(core::Song song);
+  core::Principal principal() const;
+
+  const std::shared_ptr<const Editing> editing_;
+  std::shared_ptr<IncomingSong> incoming_;
+  const std::string uploader_;
+  std::optional<core::Digest> expected_;
+  // Of the finish() under way.
+  core::TagOverrides overrides_;
+  core::Deadline deadline_;
+  ExaminedSong examined_;
+  bool extended_ = false;  ///< the cluster has feature level 2
+  bool offered_ = false;   ///< `incoming_` may have been committed
+};
+
+/// Gives a record that lost its id to another track a qualified id of its own, with a write quorum.
+core::Task<core::Result<void>> file_again(const Editing& editing, core::SongRecord loser,
+                                          core::Deadline deadline);
+
+/// Copies the amendments in this song's row that were made for such losers to their new rows.
+core::Task<core::Result<void>> forward_amendments(const Editing& editing, core::SongId id);
+
+}  // namespace kadenza::services::library

@@ -1,0 +1,179 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/library/editing/maintenance.hpp"
+
+#include <algorithm>
+
+#include "core/log.hpp"
+
+namespace kadenza::services::library {
+namespace {
+
+using core::Errc;
+using core::Result;
+using core::Song;
+using core::Task;
+
+constexpr auto kLevelCheckInterval = std::chrono::seconds(2);
+constexpr auto kExpiryInterval = std::chrono::minutes(20);
+constexpr auto kStepTimeout = std::chrono::minutes(2);
+/// Leaves the disk and the media workers to listeners and uploads.
+constexpr auto kRereadPause = std::chrono::milliseconds(20);
+constexpr std::size_t kRereadPage = 500;
+
+Task<Result<void>> expire_removal(const Editing& editing, Song row) {
+  const bool marked = core::is_expired(row);
+  if (!marked)
+    KADENZA_CO_TRY_VOID(co_await editing.replication.synchronize(row, editing.clock.now() + kStepTimeout));
+  KADENZA_CO_TRY(const auto record, co_await editing.songs.record(row.id));
+  KADENZA_CO_TRY(const auto current, co_await find_row(editing, row.id));
+  if (!current || !current->removed || current->removed != row.removed) co_return Result<void>();
+  // A record that lost its id to another track is not the one that was removed.
+  if (core::are_distinct_tracks(record->song, *current) || wins_over(record->song, *current))
+    co_return Result<void>();
+  if (marked) co_return co_await editing.songs.remove(row.id, record->song.audio);
+  const core::TagValues values{
+      {std::string(core::kExpiredField), std::to_string(current->removed->time_since_epoch().count())}};
+  std::vector rows{with_amendments(editing, *current, values)};
+  co_return co_await publish(editing, std::move(rows));
+}
+
+/// Whether `stored` is `read` with its bytes taken for Latin-1.
+bool is_misdecoded(std::string_view stored, std::string_view read) {
+  const auto is_lead = [](unsigned char c) { return c >= 0xC0; };
+  const auto beyond_latin1 = [](unsigned char c) { return c > 0xC3; };
+  const auto foreign = std::ranges::count_if(read, is_lead);
+  if (foreign == 0 || std::ranges::any_of(stored, beyond_latin1)) return false;
+  // Double-byte encodings have at most one ASCII byte for each character.
+  const auto is_letter = [](unsigned char c) { return c > ' ' && c < 0x80; };
+  if (std::ranges::count_if(stored, is_letter) > std::ranges::count_if(read, is_letter) + foreign)
+    return false;
+  // The old reader turned the bytes 0x80 to 0x9F into spaces, so those count as foreign too.
+  const auto spare = std::ranges::count_if(stored, is_lead) + std::ranges::count(stored, ' ') -
+                     std::ranges::count(read, ' ');
+  for (const char c : read) {
+    if (static_cast<unsigned char>(c) >= 0x80 || c == ' ') continue;
+    const auto at = stored.find(c);
+    if (at == std::string_view::npos) return false;
+    stored.remove_prefix(at + 1);
+  }
+  return spare >= foreign;
+}
+
+bool is_repeated(const std::string& stored, const std::string& read) {
+  std::string repeated = read;
+  while (repeated.size() < stored.size()) repeated += "; " + read;
+  return repeated == stored;
+}
+
+Task<Result<void>> reread_song(const Editing& editing, Song song) {
+  const auto deadline = editing.clock.now() + kStepTimeout;
+  auto read = co_await editing.songs.reread(song.id, deadline);
+  core::TagValues values{{std::string(core::kParserField), ""}};
+  if (read) {
+    const auto& file = read->record.song;
+    // Files that needed the uploader's title or artist have other tags all the same.
+    auto tags = file.tags;
+    if (tags.title.empty()) tags.title = song.tags.title;
+    if (tags.artist.empty()) tags.artist = song.tags.artist;
+    if (const auto checked = core::checked_tags(std::move(tags)))
+      values.merge(reread_values(song.tags, *checked));
+    if (file.stream && song.generation == 0) values.emplace(core::kStreamField, file.stream->text());
+    if (read->cover && !song.cover) {
+      KADENZA_CO_TRY(const auto cover,
+                     co_await store_attachment(editing, std::move(read->cover->bytes), deadline));
+      values.emplace(core::kCoverField, cover.text());
+    }
+    if (read->lyrics && !read->lyrics->empty()) {
+      Bytes text(read->lyrics->begin(), read->lyrics->end());
+      KADENZA_CO_TRY(const auto lyrics, co_await store_attachment(editing, std::move(text), deadline));
+      values.emplace(core::kLyricsField, lyrics.text());
+    }
+  } else if (read.error().code != Errc::kDamagedMedia && read.error().code != Errc::kUnsupportedMedia) {
+    co_return std::unexpected(read.error());
+  }
+  std::vector<core::Amendment> amendments;
+  for (const auto& [field, value] : values)
+    amendments.push_back({field, core::TrackPosition::of(song.tags), core::kParserVersion, value});
+  std::vector rows{core::amended(song, amendments)};
+  if (!check_row_size(rows.front())) co_return Result<void>();
+  KADENZA_CO_TRY_VOID(co_await editing.rows.merge(std::move(rows)));
+  co_return Result<void>();
+}
+
+}  // namespace
+
+Task<Result<void>> expire_removals(const Editing& editing, core::Duration elapsed) {
+  KADENZA_CO_TRY(const auto due, co_await editing.rows.age_removals(elapsed, core::kRetention));
+  for (const auto& row : due) {
+    const auto done = co_await expire_removal(editing, row);
+    if (!done)
+      core::log::debug("removed song {} cannot be freed yet: {}", row.id.text(), done.error().detail);
+  }
+  co_return Result<void>();
+}
+
+core::TagValues reread_values(const core::Tags& stored, const core::Tags& read) {
+  constexpr std::uint16_t kYearMin = 1000;
+  const auto garbled = [](const std::string& old, const std::string& now) {
+    return !now.empty() && (is_repeated(old, now) || is_misdecoded(old, now));
+  };
+  const auto is_files = [&](std::string core::Tags::*name) {
+    return stored.*name == read.*name || garbled(stored.*name, read.*name);
+  };
+  auto values = core::changed_tags(stored, read);
+  std::erase_if(values, [&](const auto& entry) {
+    const auto& [name, value] = entry;
+    const auto old = core::find_tag_field(name)->get(stored);
+    // What describes a name applies only if the uploader did not give another one.
+    if (name == "artists" || name == "artist_sort" || name == "musicbrainz_artist")
+      return !is_files(&core::Tags::artist);
+    if (name == "title_sort") return !is_files(&core::Tags::title);
+    if (name == "album_sort") return !is_files(&core::Tags::album);
+    if (name == "album_artist" && old.empty()) return !is_files(&core::Tags::artist);
+    if (name == "album_artist_sort")
+      return !old.empty() || (!stored.album_artist.empty() && !is_files(&core::Tags::album_artist));
+    if (name == "year" && stored.year < kYearMin) return false;
+    return !old.empty() && !garbled(old, value);
+  });
+  return values;
+}
+
+Task<bool> reread_songs(const Editing& editing, const core::Clock& clock, core::Timers& timers) {
+  bool complete = true;
+  std::optional<core::SongId> after;
+  while (true) {
+    const auto page = co_await editing.songs.held(after, kRereadPage);
+    if (!page) co_return false;
+    for (const auto& song : *page) {
+      if (song.attachment || song.parser_version >= core::kParserVersion) continue;
+      const auto found = co_await find_row(editing, song.id);
+      const auto row = found.value_or(std::nullopt);
+      if (!row || row->audio != song.audio || row->removed) continue;
+      const auto* last = core::find_amendment(*row, core::kParserField);
+      if (last != nullptr && last->stamp >= core::kParserVersion) continue;
+      const auto done = co_await reread_song(editing, song);
+      if (!done)
+        core::log::debug("song {} cannot be read again yet: {}", song.id.text(), done.error().detail);
+      complete = complete && done.has_value();
+      co_await timers.sleep_until(clock.now() + kRereadPause);
+    }
+    if (page->size() < kRereadPage) co_return complete;
+    after = page->back().id;
+  }
+}
+
+Task<void> maintain_songs(const Editing& editing, const core::Clock& clock, core::Timers& timers) {
+  while (!editing.songs.check_extended()) co_await timers.sleep_until(clock.now() + kLevelCheckInterval);
+  bool reread = false;
+  auto counted = clock.now();
+  while (true) {
+    if (!reread) reread = co_await reread_songs(editing, clock, timers);
+    co_await timers.sleep_until(clock.now() + kExpiryInterval);
+    const auto now = clock.now();
+    const auto expired = co_await expire_removals(editing, now - counted);
+    counted = now;
+    if (!expired) core::log::warn("cannot free removed songs: {}", expired.error().detail);
+  }
+}
+
+}  // namespace kadenza::services::library

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include "core/timers.hpp"
+#include "services/library/editing/editing.hpp"
+
+namespace kadenza::services::library {
+
+/// Counts `elapsed` towards the retention of the removed songs that this node holds. One that is due is
+/// synchronized with its replicas and marked as expired; a later call, on each replica, frees its bytes.
+core::Task<core::Result<void>> expire_removals(const Editing& editing, core::Duration elapsed);
+
+/// Reads the files again that an older tag reader has read. False if some must be tried again.
+core::Task<bool> reread_songs(const Editing& editing, const core::Clock& clock, core::Timers& timers);
+
+/// What a new reading of its file adds to a stored song. Fills gaps and corrects values that an older reader
+/// is known to have garbled; any other value may have come from the uploader and stays. Pure.
+core::TagValues reread_values(const core::Tags& stored, const core::Tags& read);
+
+/// Does both of the above for as long as the node runs, once it has feature level 2. Ends by cancellation.
+/// `clock` is the one that `timers` follow.
+core::Task<void> maintain_songs(const Editing& editing, const core::Clock& clock, core::Timers& timers);
+
+}  // namespace kadenza::services::library

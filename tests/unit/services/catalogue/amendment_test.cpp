@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include <algorithm>
+
+#include "core/amendments.hpp"
+#include "core/identity.hpp"
+#include "services/catalogue/regroup.hpp"
+#include "services/catalogue/row_version.hpp"
+#include "services/catalogue/shard_reader.hpp"
+#include "services/formats/song_proto.hpp"
+#include "unit/services/catalogue/catalogue_fixture.hpp"
+#include "unit/services/catalogue/everything.hpp"
+
+namespace kadenza::services {
+namespace {
+
+using Amendments = CatalogueTest;
+
+core::Song with_amendment(const core::Song& song, std::string field, std::string value,
+                          std::uint64_t stamp = 100'000) {
+  const core::Amendment amendment{std::move(field), core::TrackPosition::of(core::as_stored(song).tags),
+                                  stamp, std::move(value)};
+  return core::amended(song, std::span(&amendment, 1));
+}
+
+TEST_F(Amendments, GiveTheSameCatalogueInAnyOrder) {
+  const auto songs = many_songs(40, 1);
+  std::mt19937 random(2);
+  auto versions = songs;
+  const std::vector<std::pair<std::string, std::string>> edits{
+      {"removed", "1"},        {"removed", ""},      {"artist", "The Band"}, {"artists", "Ana\nBen"},
+      {"artist_sort", "Zeta"}, {"album", "Album 1"}, {"album", ""},          {"album_artist", "Artist 1"},
+      {"genres", "Ska"},       {"unknown", "kept"}};
+  for (int i = 0; i < 200; ++i) {
+    const auto& [field, value] = edits[random() % edits.size()];
+    versions.push_back(with_amendment(songs[random() % songs.size()], field, value, 100'000 + random() % 5));
+  }
+  std::map<core::SongId, core::Song> merged;
+  for (const auto& row : versions) {
+    auto& known = merged.try_emplace(row.id, row).first->second;
+    known = catalogue::merged_row(known, row);
+  }
+  for (const auto& [id, row] : merged) add({row});
+
+  for (int attempt = 0; attempt < 2; ++attempt) {
+    const kadenza::testing::TemporaryFolder other_folder;
+    const auto other_database = catalogue::Database::open(other_folder.path()).value();
+    catalogue::Catalogue other(*other_database);
+    std::ranges::shuffle(versions, random);
+    for (std::size_t at = 0; at < versions.size(); at += 10)
+      ASSERT_TRUE(other.merge(std::span(versions).subspan(at, 10)));
+    if (attempt == 1) {
+      ASSERT_TRUE(other_database->write(
+          [](catalogue::Transaction& transaction) { return catalogue::regroup(transaction.connection()); }));
+    }
+    EXPECT_EQ(everything(other), everything(rows));
+    EXPECT_EQ(catalogue::ShardReader(*other_database).digests(), catalogue::ShardReader(*database).digests());
+    for (const auto& [id, row] : merged) EXPECT_EQ(other.row(id), row);
+  }
+}
+
+TEST_F(Amendments, ChangeTheVersionButNeitherShardNorPlace) {
+  const auto songs = many_songs(20, 3);
+  add(songs);
+  const auto ids = [&] {
+    std::vector<core::SongId> found;
+    const auto page = rows.songs({.order = core::SongListRequest::Order::kStable}).value();
+    for (const auto& song : page.items) found.push_back(song.id);
+    return found;
+  };
+  const auto before = ids();
+  const auto moved = with_amendment(songs[4], "album_artist", "Somebody Else");
+  EXPECT_EQ(catalogue::shard_of(moved), catalogue::shard_of(songs[4]));
+  EXPECT_NE(catalogue::version_of(moved), catalogue::version_of(songs[4]));
+  ASSERT_TRUE(rows.merge(std::span(&moved, 1)));
+  EXPECT_EQ(ids(), before);
+}
+
+TEST_F(Amendments, OfUsersOverrideRereadsAndSpareAnotherTrack) {
+  const auto song = sample_song({.title = "Allegro", .artist = "Quartet", .track = 1});
+  EXPECT_EQ(
+      with_amendment(with_amendment(song, "year", "1790"), "year", "1999", core::kParserVersion).tags.year,
+      1790);
+  auto loser = song;
+  loser.tags.track = 3;
+  loser.first_stored += std::chrono::seconds(1);
+  EXPECT_FALSE(catalogue::merged_row(song, with_amendment(loser, "removed", "1")).removed);
+  loser.tags.track = 0;  // another file of the same track
+  EXPECT_TRUE(catalogue::merged_row(song, with_amendment(loser, "removed", "1")).removed);
+}
+
+TEST_F(Amendments, LeaveQualifiedSongsReadableAtFeatureLevelOne) {
+  const core::Song song{.tags = {.title = "Allegro",
+                                 .artist = "Quartet",
+                                 .album = "Live",
+                                 .title_qualifier = "track 3",
+                                 .album_qualifier = "2008"}};
+  const auto plain = formats::without_extensions(song);
+  EXPECT_TRUE(formats::is_extended(song));
+  EXPECT_FALSE(formats::is_extended(plain));
+  EXPECT_EQ(core::song_id(plain.tags.title, plain.tags.artist, plain.tags.album), song.tags.song_id());
+  EXPECT_EQ(plain.album_id(), song.album_id());
+}
+
+TEST_F(Amendments, PagesByOffsetEqualPagesByCursor) {
+  add(many_songs(700, 4));
+  using Order = core::SongListRequest::Order;
+  for (const auto order : {Order::kNewest, Order::kTitle, Order::kRandom, Order::kStable}) {
+    const auto first = rows.songs({.order = order, .page = {.limit = 500}}).value();
+    const auto second =
+        rows.songs({.order = order, .page = {.limit = 500, .cursor = first.next}}).value().items;
+    for (const std::ptrdiff_t skip : {100, 110, 0}) {
+      const auto page = rows.songs(
+          {.order = order, .page = {.limit = 10, .offset = static_cast<std::uint64_t>(500 + skip)}});
+      EXPECT_EQ(page.value().items, std::vector(second.begin() + skip, second.begin() + skip + 10));
+    }
+    EXPECT_TRUE(rows.songs({.order = order, .page = {.offset = 700}}).value().items.empty());
+  }
+  EXPECT_EQ(rows.albums({.page = {.limit = 1, .offset = 7}}).value().items.at(0),
+            rows.albums({}).value().items.at(7));
+  EXPECT_EQ(rows.artists({.limit = 1, .offset = 7}).value().items.at(0),
+            rows.artists({}).value().items.at(7));
+}
+
+TEST_F(Amendments, HideASongFromLookups) {
+  const auto songs = many_songs(2, 5);
+  add({songs[0], with_amendment(songs[1], "removed", "1")});
+  const auto found =
+      rows.lookup({.songs = {songs[1].id, songs[0].id, core::SongId()}, .artists = {songs[0].artist_id()}})
+          .value();
+  EXPECT_EQ(found.songs, (std::vector<std::optional<core::Song>>{std::nullopt, songs[0], std::nullopt}));
+  EXPECT_TRUE(found.artists.at(0));
+}
+
+}  // namespace
+}  // namespace kadenza::services
