@@ -9,6 +9,9 @@ from cluster import Cluster
 from compatibility import differences
 
 RECORD = json.loads(compatibility.RECORD.read_text())
+# Artists are no longer ordered by their leading articles.
+ARTISTS = RECORD["library"]["/artists"]["items"]
+ARTISTS[:2] = ARTISTS[1::-1]
 
 
 @pytest.fixture(params=["standalone", "cluster"])
