@@ -39,6 +39,7 @@
 #include "services/accounts/local_accounts.hpp"
 #include "services/accounts/user_manager.hpp"
 #include "services/library/local_library.hpp"
+#include "services/transcoding/sandbox_transcoder.hpp"
 #include "views/http_server.hpp"
 #include "web/site.hpp"
 
@@ -167,6 +168,7 @@ struct Node::Parts {
   std::unique_ptr<services::accounts::UserManager> users;
   bool began_cluster = false;
   std::unique_ptr<PersonalData> personal_data;
+  std::unique_ptr<services::transcoding::SandboxTranscoder> transcoder;
   std::unique_ptr<Https> https;
   std::unique_ptr<Doctor> doctor;
   std::unique_ptr<views::HttpServer> http;
@@ -335,6 +337,15 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
   personal_data = std::make_unique<PersonalData>(music ? &music->documents() : nullptr, library->documents(),
                                                  everything, accounts(), clock);
   dependencies.listeners = &personal_data->listeners();
+  transcoder = std::make_unique<services::transcoding::SandboxTranscoder>(
+      services::transcoding::SandboxTranscoder::Options{.library = everything,
+                                                        .media = library->media(),
+                                                        .clock = clock,
+                                                        .blocking = blocking.get_executor(),
+                                                        .cache_folder = options.data / "transcodes",
+                                                        .cache_bytes = options.transcode_cache,
+                                                        .slots = options.transcodes});
+  dependencies.transcoder = transcoder.get();
   dependencies.users = users.get();
   if (cluster) {
     dependencies.invite_node = [this](std::string name,

@@ -169,6 +169,15 @@ void CommandLine::add_serve() {
           tr("SIZE"));
   setting(serve->add_option("--upload-limit", serve_.upload_limit, tr("Refuse larger uploads")), tr("SIZE"))
       ->capture_default_str();
+  setting(
+      serve->add_option("--transcodes", serve_.transcodes, tr("Transcode at most this many songs at once")),
+      tr("N"))
+      ->check(CLI::Range(1U, 256U))
+      ->capture_default_str();
+  setting(
+      serve->add_option("--transcode-cache", serve_.transcode_cache, tr("Disk space for transcoded songs")),
+      tr("SIZE"))
+      ->capture_default_str();
   add_repair_options();
   add_https_options();
   setting(serve->add_option("--threads", serve_.threads,
@@ -618,6 +627,8 @@ core::Result<ServeOptions> CommandLine::serve_options() const {
     KADENZA_TRY(options.capacity, parse_size(serve_.capacity));
   }
   KADENZA_TRY(options.upload_limit, parse_size(serve_.upload_limit));
+  options.transcodes = serve_.transcodes;
+  KADENZA_TRY(options.transcode_cache, parse_size(serve_.transcode_cache));
   KADENZA_TRY(options.grace, parse_duration(serve_.grace));
   KADENZA_TRY(options.repair_rate, parse_size(serve_.repair_rate));
   KADENZA_TRY(options.scrub_every, parse_duration(serve_.scrub_every));

@@ -220,6 +220,8 @@ class CommandLine {
     std::string tls_certificate;
     std::string tls_key;
     unsigned threads = 0;
+    unsigned transcodes = 16;
+    std::string transcode_cache = "1GB";
   } serve_;
   struct {
     std::string listen = "127.0.0.1:4740";

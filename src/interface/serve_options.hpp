@@ -71,8 +71,10 @@ struct ServeOptions {
   std::optional<NetworkOptions> network;  ///< none: --standalone
   std::optional<std::uint64_t> capacity;  ///< none: as much as the disk holds
   std::uint64_t upload_limit = 0;
-  std::chrono::seconds grace{};   ///< until a silent node's copies are made again
-  std::uint64_t repair_rate = 0;  ///< bytes per second
+  unsigned transcodes = 0;            ///< at once
+  std::uint64_t transcode_cache = 0;  ///< bytes
+  std::chrono::seconds grace{};       ///< until a silent node's copies are made again
+  std::uint64_t repair_rate = 0;      ///< bytes per second
   std::chrono::seconds scrub_every{};
   std::optional<std::filesystem::path> tls_certificate;  ///< PEM chain; set together with tls_key
   std::optional<std::filesystem::path> tls_key;

@@ -24,7 +24,9 @@ def is_valid(node, token):
 
 
 def subsonic_ping(node, **credentials):
-    answer = requests.get(f"{node.url}/rest/ping", params={"v": "1.16.1", "c": "test", "f": "json", **credentials}, timeout=60)
+    answer = requests.get(
+        f"{node.url}/rest/ping", params={"v": "1.16.1", "c": "test", "f": "json", **credentials}, timeout=60
+    )
     return answer.json()["subsonic-response"]
 
 
@@ -33,7 +35,9 @@ def app_works(node, secret):
 
 
 def sign_up(node, code, user, password=PASSWORD):
-    return requests.post(f"{node.url}/api/v1/signup", json={"code": code, "user": user, "password": password}, timeout=60)
+    return requests.post(
+        f"{node.url}/api/v1/signup", json={"code": code, "user": user, "password": password}, timeout=60
+    )
 
 
 @pytest.fixture(scope="module", params=["standalone", "cluster"])
@@ -99,8 +103,15 @@ def test_changing_ones_own_password(nodes):
 def test_listing_and_ending_sessions(nodes):
     one, two = nodes
     token, other = new_user(one, "sam"), new_user(one, "sue")
-    phone, tablet = [requests.post(f"{one.url}/api/v1/session", json={"user": "sam", "password": PASSWORD}, timeout=60,
-                                   headers={"User-Agent": agent}).json()["token"] for agent in ("Phone \xff<b>", "Tablet")]
+    phone, tablet = [
+        requests.post(
+            f"{one.url}/api/v1/session",
+            json={"user": "sam", "password": PASSWORD},
+            timeout=60,
+            headers={"User-Agent": agent},
+        ).json()["token"]
+        for agent in ("Phone \xff<b>", "Tablet")
+    ]
     sessions = as_user(one, token, "GET", "/sessions").json()["items"]
     assert sorted(session["current"] for session in sessions) == [False, False, True]
     phone_id = next(session["id"] for session in sessions if session["client"] == "Phone <b>")
@@ -165,9 +176,14 @@ def test_an_invitation_creates_one_account(nodes):
     assert_problem(sign_up(one, code, "Admin"), 409, "conflict")
     assert_problem(sign_up(one, code, "ivy", "short"), 400, "invalid_argument")
     with ThreadPoolExecutor(4) as pool:
-        answers = sorted(pool.map(lambda i: sign_up(one, code, f"ivy{i}"), range(4)), key=lambda answer: answer.status_code)
+        answers = sorted(
+            pool.map(lambda i: sign_up(one, code, f"ivy{i}"), range(4)), key=lambda answer: answer.status_code
+        )
     assert [answer.status_code for answer in answers] == [201, 404, 404, 404]
-    wait_until(lambda: as_user(two, answers[0].json()["token"], "GET", "/session").json().get("role") == "uploader", "the user arrives")
+    wait_until(
+        lambda: as_user(two, answers[0].json()["token"], "GET", "/session").json().get("role") == "uploader",
+        "the user arrives",
+    )
     assert_problem(one.request("POST", "/invitations", json={"days": 31}), 400, "invalid_argument")
 
 
@@ -232,7 +248,9 @@ def test_a_login_does_not_rewrite_the_cluster_document(new_node):
     def login_leaves_documents():  # a new cluster still writes other things now and then
         before = documents()
         tokens.append(log_in(one, "ana", PASSWORD).json()["token"])
-        wait_until(lambda: len(account(two, "session", "list", "ana")["sessions"]) == len(tokens), "the session arrives")
+        wait_until(
+            lambda: len(account(two, "session", "list", "ana")["sessions"]) == len(tokens), "the session arrives"
+        )
         return documents() == before
 
     assert any(login_leaves_documents() for _ in range(10))

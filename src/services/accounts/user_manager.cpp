@@ -164,12 +164,12 @@ Task<Result<core::Principal>> UserManager::authenticate_app(core::AppCredentials
   if (user) {
     co_return fail(Errc::kForbidden,
                    "This is your account password, but apps need an app password. Create one in the web "
-                   "player under Settings, or with: kadenza account app-password add USER --label NAME");
+                   "player under Account, or with: kadenza account app-password add USER --label NAME");
   }
   if (user.error().code == Errc::kTooManyRequests) co_return std::unexpected(user.error());
   co_return fail(Errc::kUnauthenticated,
                  "Wrong user name or password. Apps need an app password, not your account password. Create "
-                 "one in the web player under Settings, or with: kadenza account app-password add USER "
+                 "one in the web player under Account, or with: kadenza account app-password add USER "
                  "--label NAME");
 }
 

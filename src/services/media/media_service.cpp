@@ -125,6 +125,17 @@ class MediaService::Impl {
     return std::make_unique<EarlyProbe>(std::move(*place), std::move(*socket), clock_, give_up_at);
   }
 
+  core::Result<core::UniqueFd> start_transcode(const TranscodeJob& transcode, std::uint64_t file_bytes) {
+    const std::chrono::milliseconds duration(transcode.duration_ms);
+    auto job = job_of(JobKind::kTranscode,
+                      options_.foreground_limit + std::min<std::chrono::milliseconds>(duration, kLongest));
+    job.transcode = transcode;
+    job.file_bytes = file_bytes;
+    job.arrival_ms = std::chrono::milliseconds(kLongest).count();  // the listener sets the pace
+    KADENZA_TRY(const auto no_file, in_memory_file({}));
+    return process_.submit(job, no_file.get());
+  }
+
   /// Runs the reference file through a fresh worker. `kind` is kProbe or kAnalyse.
   core::Task<core::Result<void>> self_test(JobKind kind, core::Deadline deadline) {
     KADENZA_CO_TRY(const auto file, in_memory_file(reference_file()));
@@ -191,6 +202,11 @@ core::Task<core::Result<Probe>> MediaService::probe(int file, std::string upload
 std::unique_ptr<EarlyProbe> MediaService::probe_early(int file, std::uint64_t size,
                                                       std::string_view uploader) {
   return impl_->probe_early(file, size, uploader);
+}
+
+core::Result<core::UniqueFd> MediaService::start_transcode(const TranscodeJob& job,
+                                                           std::uint64_t file_bytes) {
+  return impl_->start_transcode(job, file_bytes);
 }
 
 core::Task<core::Result<core::DerivedFacts>> MediaService::analyse(int file, core::Deadline deadline) {

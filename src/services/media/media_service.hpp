@@ -15,6 +15,8 @@
 #include "core/music_library.hpp"
 #include "core/song.hpp"
 #include "core/task.hpp"
+#include "core/unique_fd.hpp"
+#include "services/media/transcode_messages.hpp"
 
 namespace kadenza::services::media {
 
@@ -70,6 +72,10 @@ class MediaService {
   /// own, so that whoever is slow to send keeps nobody else's file waiting. None when they are taken or the
   /// media process does not take the file: then probe() it when it is whole. Blocks for milliseconds at most.
   std::unique_ptr<EarlyProbe> probe_early(int file, std::uint64_t size, std::string_view uploader);
+
+  /// Starts a worker and returns the socket to it (transcode_messages.hpp); closing that ends the worker. The
+  /// caller limits how many run. Blocks for milliseconds at most.
+  core::Result<core::UniqueFd> start_transcode(const TranscodeJob& job, std::uint64_t file_bytes);
 
   /// Decodes a stored file whole, at the lowest priority: loudness, waveform, and whether it is damaged
   /// (which is a fact, not an error).

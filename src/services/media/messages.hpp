@@ -17,7 +17,7 @@
 /// worker that a file may have taken over: it is read as anything a stranger sends.
 namespace kadenza::services::media {
 
-enum class JobKind : std::uint8_t { kProbe = 1, kAnalyse = 2, kResize = 3 };
+enum class JobKind : std::uint8_t { kProbe = 1, kAnalyse = 2, kResize = 3, kTranscode = 7 };
 
 /// Sent by the trusted side only, as it lies in memory.
 struct Job {
@@ -25,6 +25,7 @@ struct Job {
   /// Whose file it is. Files of one uploader may be parsed by one worker, one after the other; 0: the worker
   /// gets no other file.
   std::uint64_t uploader = 0;
+  TranscodeJob transcode{};      ///< kTranscode
   std::uint32_t pixels = 0;      ///< kResize
   std::uint32_t limit_ms = 0;    ///< wall-clock time; CPU time is limited to the same, rounded up
   std::uint32_t arrival_ms = 0;  ///< wall-clock time more, which the rest of the file may take to arrive

@@ -30,6 +30,12 @@ class AudioFile {
   /// The next audio packet, or false at the end. kDamagedMedia when the container is broken there.
   core::Result<bool> next(AVPacket& packet);
 
+  /// Moves to a packet at or before `timestamp`, in the stream's time base. Afterwards only next() is
+  /// reliable.
+  bool seek(std::int64_t timestamp) {
+    return av_seek_frame(context_.get(), stream_->index, timestamp, AVSEEK_FLAG_BACKWARD) >= 0;
+  }
+
   /// Seconds of audio up to the end of the last packet.
   double seconds_read() const noexcept;
 

@@ -43,6 +43,10 @@ std::size_t FileSource::read_file(std::uint64_t offset, std::span<std::uint8_t> 
 std::size_t FileSource::read(std::uint64_t offset, std::span<std::uint8_t> out) {
   if (offset >= size_) return 0;
   out = out.first(std::min<std::uint64_t>(out.size(), size_ - offset));
+  if (fetch_) {
+    fetch_(offset, out);
+    return out.size();
+  }
   const bool in_window = offset >= window_offset_ && offset + out.size() <= window_offset_ + window_.size();
   if (!in_window) {
     if (out.size() >= kWindowBytes / 2) return read_file(offset, out);

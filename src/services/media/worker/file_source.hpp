@@ -2,7 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <span>
+#include <utility>
 #include <vector>
 
 namespace kadenza::services::media {
@@ -17,6 +19,11 @@ class FileSource {
       : descriptor_(descriptor), size_(size), news_(news) {}
 
   std::uint64_t size() const noexcept { return size_; }
+
+  /// Fills a range that lies inside the file.
+  using Fetch = std::function<void(std::uint64_t offset, std::span<std::uint8_t> out)>;
+  FileSource(std::uint64_t size, Fetch fetch) : descriptor_(-1), size_(size), fetch_(std::move(fetch)) {}
+
   /// The errno of a failed read, or 0. To a parser, such a failure looks like a truncated file.
   int read_error() const noexcept { return read_error_; }
 
@@ -34,6 +41,7 @@ class FileSource {
   int read_error_ = 0;
   std::vector<std::uint8_t> window_;
   std::uint64_t window_offset_ = 0;
+  Fetch fetch_;  ///< if set, replaces the descriptor
 };
 
 }  // namespace kadenza::services::media

@@ -20,10 +20,10 @@ namespace kadenza::services::media {
 namespace {
 
 /// libgme and libopenmpt take part when FFmpeg makes sure that a WAV holds plain PCM.
-constexpr std::array<std::string_view, 18> kNeeded{
-    "linux-vdso",  "ld-linux",   "libc.",     "libm.",         "libgcc_s",   "libstdc++",
-    "libavformat", "libavcodec", "libavutil", "libswresample", "libswscale", "libtag",
-    "libz.",       "libebur128", "libfmt",    "libmvec",       "libgme",     "libopenmpt"};
+constexpr std::array<std::string_view, 20> kNeeded{
+    "linux-vdso", "ld-linux",  "libc.",         "libm.",      "libgcc_s", "libstdc++", "libavformat",
+    "libavcodec", "libavutil", "libswresample", "libswscale", "libtag",   "libz.",     "libebur128",
+    "libfmt",     "libmvec",   "libgme",        "libopenmpt", "libopus.", "libmp3lame"};
 
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 constexpr bool kCanShed = false;  // the sanitizers walk over all libraries

@@ -17,6 +17,7 @@
 
 #include "services/media/job_socket.hpp"
 #include "services/media/worker/jobs.hpp"
+#include "services/media/worker/transcode.hpp"
 
 namespace kadenza::services::media {
 namespace {
@@ -33,6 +34,11 @@ void send_reply(std::span<const std::uint8_t> bytes) {
     if (put <= 0) ::_exit(1);
     bytes = bytes.subspan(static_cast<std::size_t>(put));
   }
+}
+
+void send_message(std::span<const std::uint8_t> body) {
+  send_reply(encode_header(body.size()));
+  send_reply(body);
 }
 
 struct Done {
@@ -53,6 +59,11 @@ Done parse(const Job& job, FileSource& source) try {
   switch (job.kind) {
     case JobKind::kProbe:
       return done(probe(source));
+    case JobKind::kTranscode: {
+      const auto ended = transcode(job.transcode, job.file_bytes, kReplyDescriptor, send_message);
+      if (!ended) return {false, encode_failure(ended.error())};
+      return {true, {std::to_underlying(TranscodeMessage::kEnd)}};
+    }
     case JobKind::kAnalyse:
       return done(analyse(source));
     case JobKind::kResize:
@@ -116,8 +127,7 @@ void work(const Sandbox& sandbox) {
     if (!done.succeeded && !is_fresh) ::_exit(0);
     const bool stays = done.succeeded && job.uploader != 0 && time_used() < kTimeForNext;
     if (stays && ::write(kJobsDescriptor, "", 1) != 1) ::_exit(1);
-    send_reply(encode_header(done.body.size()));
-    send_reply(done.body);
+    send_message(done.body);
     if (!stays) ::_exit(0);
   }
 }

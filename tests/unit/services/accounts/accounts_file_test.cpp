@@ -49,7 +49,7 @@ TEST(AccountsFile, WhatCannotBeUnderstoodIsRefused) {
 }
 
 TEST(AccountsFile, IsReplacedAsAWholeAndPrivate) {
-  const std::filesystem::path folder = std::filesystem::path(testing::TempDir()) / "accounts_file_test";
+  const std::filesystem::path folder = std::filesystem::path(::testing::TempDir()) / "accounts_file_test";
   std::filesystem::create_directories(folder);
   const auto file = folder / "accounts";
   std::ofstream(file) << "older content that is longer than nothing";

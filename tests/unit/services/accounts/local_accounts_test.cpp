@@ -37,7 +37,7 @@ class ManualClock final : public core::Clock {
 class LocalAccountsTest : public ::testing::Test {
  protected:
   void SetUp() override {
-    std::string pattern = testing::TempDir() + "local_accounts_XXXXXX";
+    std::string pattern = ::testing::TempDir() + "local_accounts_XXXXXX";
     ASSERT_NE(::mkdtemp(pattern.data()), nullptr);
     folder_ = pattern;
     open();
