@@ -1,6 +1,10 @@
 cmake_minimum_required(VERSION 3.25)
 project(kadenza VERSION 0.1.0 LANGUAGES C CXX)
 
+if(POLICY CMP0167)
+  cmake_policy(SET CMP0167 NEW)  # Boost's own package files
+endif()
+
 list(APPEND CMAKE_MODULE_PATH ${CMAKE_CURRENT_SOURCE_DIR}/cmake)
 include(kadenza_options)
 include(kadenza_proto)
