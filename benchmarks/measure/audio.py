@@ -2,21 +2,22 @@
 """Bytes of songs, beside nginx with the same file in the same run."""
 import statistics
 
+from measure import wrk
 from measure.load import in_turn, load, median_ratio
 from measure.table import Row, number
 
 
-def compare(bench, tls, **how):
+def compare(bench, tls, client=load, **how):
     """Reports of the node and of nginx for the same requests, taken in turn."""
     (url, path), login = bench.ours(f"/api/v1/songs/{bench.large_song['id']}/audio", tls)
     theirs = bench.nginx(tls)
     extra = how.pop("extra", [])
-    return in_turn(lambda: load(url, path, headers=login + extra, **how),
-                   lambda: load(*theirs, headers=login + extra, **how), bench.rounds)
+    return in_turn(lambda: client(url, path, headers=login + extra, **how),
+                   lambda: client(*theirs, headers=login + extra, **how), bench.rounds)
 
 
 def throughput(name, bench, tls, **how):
-    mine, peers = ([report["mb_per_s"] for report in reports] for reports in compare(bench, tls, **how))
+    mine, peers = ([report["mb_per_s"] for report in reports] for reports in compare(bench, tls, wrk.load, **how))
     ratio = median_ratio(mine, peers)
     return Row(f"{name}, {'TLS 1.3' if tls else 'plain'}", "MB/s", mine, p99=min(mine),
                peer=f"nginx {number(statistics.median(peers))}; ratio {ratio:.2f}", target="≥ 0.9 × nginx",

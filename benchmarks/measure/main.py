@@ -145,7 +145,7 @@ the ratio is the median of the ratios of neighbouring measurements. For rates, t
 
 {machine_lines}
 
-{table.markdown(rows)}
+{table.markdown(rows, targets=False)}
 """)
 
 

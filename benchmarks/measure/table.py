@@ -50,9 +50,9 @@ def cells(row):
             row.target, reached)
 
 
-def markdown(rows):
-    lines = [HEADINGS, *map(cells, rows)]
-    widths = [max(len(line[column]) for line in lines) for column in range(len(HEADINGS))]
+def markdown(rows, targets=True):
+    lines = [line if targets else line[:-2] for line in (HEADINGS, *map(cells, rows))]
+    widths = [max(map(len, column)) for column in zip(*lines)]
     text = ["| " + " | ".join(cell.ljust(width) for cell, width in zip(line, widths)) + " |" for line in lines]
     text.insert(1, "|" + "|".join("-" * (width + 2) for width in widths) + "|")
     notes = [f"- {row.name}: {row.note}" for row in rows if row.note]
