@@ -42,6 +42,12 @@ constexpr int kPromisedGraces = 4;
 /// So long a node that is empty waits: whoever emptied it asks every second, and shall hear of it.
 constexpr auto kFarewell = std::chrono::seconds(3);
 
+/// Also a node that has just been enrolled, and that this one does not list yet.
+bool may_store(const cluster::View& view, const core::NodeId& id) {
+  const cluster::Member* listed = view.find(id);
+  return listed != nullptr ? !listed->record.no_replicas : !view.removed.contains(id);
+}
+
 }  // namespace
 
 /// In the order of construction; what is below uses what is above it.
@@ -136,7 +142,7 @@ Result<void> Music::Parts::open_member() {
                  .bytes_per_second = options.repair_rate,
                  .scrub_every = options.scrub_every,
                  .retention = retention},
-      .is_member = [&document](const core::NodeId& id) { return !document.is_removed(id); },
+      .is_member = [&document](const core::NodeId& id) { return may_store(*document.view(), id); },
       .enrolled = [&document, self = options.self.id] { return document.view()->active_members(self); },
       .quorum_advice = [this, &document] { return quorum_advice(*document.view(), member->directory()); },
       .on_round = [this](unsigned) { return keep_books(); }});

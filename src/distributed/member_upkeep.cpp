@@ -42,8 +42,7 @@ std::string quorum_advice(const cluster::View& view, const placement::Directory&
     }
   }
   if (offline.empty()) return {};
-  auto advice =
-      fmt::format(". Offline: {}. Start {}", fmt::join(offline, ", "), offline.size() == 1 ? "it" : "them");
+  auto advice = fmt::format(". Offline: {}. Start the missing nodes", fmt::join(offline, ", "));
   if (online > 0 && online < view.settings.write_quorum) {
     advice += fmt::format(
         ", or accept uploads with fewer copies: kadenza cluster replication --write-quorum {}", online);

@@ -44,6 +44,17 @@ def test_a_node_without_replicas_uploads_plays_and_is_not_missed(cluster, next_t
     assert server.upload(next_tune()).status_code == 201
 
 
+def test_a_storing_node_that_restarts_without_replicas_hands_its_songs_over(cluster, next_tune):
+    nodes = [cluster.add("--replicas", "1", "--grace", "2s"), cluster.add("--grace", "2s")]
+    cluster.wait_complete()
+    song = nodes[1].stored(next_tune(), **cluster.tags_placed_on(nodes[1]))
+    nodes[1].stop()
+    nodes[1].options = [*nodes[1].options, "--no-replicas"]
+    nodes[1].start()
+    wait_until(lambda: cluster.holders(song) == [nodes[0]], "the only copy has moved", 120)
+    assert replication(nodes[0])["storing_nodes"] == 1
+
+
 def test_a_cluster_cannot_begin_with_a_node_without_replicas(cluster):
     node = cluster.add("--no-replicas", start=False)
     node.launch()
