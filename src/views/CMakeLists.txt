@@ -18,3 +18,5 @@ kadenza_library(kadenza_views PRECOMPILED_ASIO
     json_writer.cpp metrics.cpp network.cpp network_json.cpp network_metrics.cpp problem.cpp response.cpp routes.cpp
     session.cpp site.cpp songs.cpp status.cpp tls_context.cpp transcoding.cpp transport.cpp upload.cpp
   LINK kadenza_views_requests kadenza_core OpenSSL::SSL Boost::json Boost::url fmt::fmt spdlog::spdlog PkgConfig::PROMETHEUS)
+
+add_subdirectory(subsonic)

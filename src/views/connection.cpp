@@ -142,6 +142,7 @@ core::Task<bool> Connection::answer_one() {
   request.deadline = began + environment_.options.timeouts.call;
   request.peer = peer_.address();
   request.from_loopback = from_loopback();
+  request.over_tls = transport_.is_tls();
   Dispatched done{{}, "none"};
   auto target = parse_target(message.target());
   if (unencrypted_) {
@@ -184,6 +185,7 @@ core::Task<std::size_t> Connection::receive(std::size_t bytes, TimePoint deadlin
 core::Task<Connection::Head> Connection::read_head(Response& refusal) {
   const auto& timeouts = environment_.options.timeouts;
   parser_.emplace();
+  long_head_.reset();
   parser_->header_limit(static_cast<std::uint32_t>(environment_.options.limits.header_bytes));
   parser_->body_limit(boost::none);
   body_bytes_ = 0;
@@ -207,13 +209,14 @@ core::Task<Connection::Head> Connection::read_head(Response& refusal) {
     while (!parser_->got_some() && buffer_.size() > 0 &&
            strchr("\r\n", *static_cast<const char*>(buffer_.data().data())))
       buffer_.consume(1);  // empty lines between requests (RFC 9112, section 2.2)
+    if (head_bytes == 0) admit_long_head();
     Transport::ErrorCode error;
     const auto used = parser_->put(buffer_.data(), error);
     buffer_.consume(used);
     // Beast limits only what one call sees, and allocates for each field however short it is.
     head_bytes += used;
     auto& fields = parser_->get().base();
-    if (head_bytes > limits.header_bytes ||
+    if (head_bytes > (long_head_ ? kSubsonicRequestBytesMax : limits.header_bytes) ||
         static_cast<std::size_t>(std::distance(fields.begin(), fields.end())) > limits.header_fields) {
       fields.clear();
       refusal = problem(http::status::request_header_fields_too_large, "header_too_large",
@@ -245,6 +248,15 @@ core::Task<Connection::Head> Connection::read_head(Response& refusal) {
   co_return Head::kRequest;
 }
 
+/// Subsonic apps put whole playlists into the URL. Such a head takes the permit of a large body.
+void Connection::admit_long_head() {
+  if (long_head_ || buffer_.size() <= kUnbudgetedBytes) return;
+  const std::string_view start(static_cast<const char*>(buffer_.data().data()), buffer_.size());
+  if (!start.starts_with("GET /rest/") && !start.starts_with("POST /rest/")) return;
+  long_head_ = environment_.budgets.large_json_bodies.try_acquire();
+  if (long_head_) parser_->header_limit(kSubsonicRequestBytesMax);
+}
+
 std::optional<Response> Connection::refusal_of(Transport::ErrorCode parse_error) const {
   if (parse_error == http::error::bad_version)
     return problem(http::status::http_version_not_supported, "version_not_supported",
@@ -269,7 +281,7 @@ std::optional<Response> Connection::refusal_of(const Parser::value_type& head) c
   };
   if (head.method() == http::verb::unknown)
     return problem(http::status::not_implemented, "method_unknown", "This method is not known here.");
-  if (head.target().size() > environment_.options.limits.target_bytes)
+  if (head.target().size() > environment_.options.limits.target_bytes && !head.target().starts_with("/rest/"))
     return problem(http::status::uri_too_long, "uri_too_long", "The address of the request is too long.");
   const auto hosts = head.count(http::field::host);
   if (hosts > 1 || (hosts == 0 && head.version() == 11))
@@ -292,8 +304,9 @@ void Connection::log(unsigned status, std::string_view user, std::chrono::nanose
   const auto& head = parser_->get();
   const auto line =
       fmt::format("{} \"{} {}\" {} {} {:.3f} ms user={} id={}", peer_.address().to_string(),
-                  std::string_view(head.method_string()), redacted(head.target()), status, sent_bytes_,
-                  std::chrono::duration<double, std::milli>(took).count(), user, request_id_);
+                  std::string_view(head.method_string()),
+                  redacted(head.target().substr(0, environment_.options.limits.target_bytes)), status,
+                  sent_bytes_, std::chrono::duration<double, std::milli>(took).count(), user, request_id_);
   environment_.access_log->log(spdlog::level::info, line);
 }
 

@@ -44,6 +44,7 @@ class Connection final : public std::enable_shared_from_this<Connection>, privat
   void allow_any_rate() override { any_rate_ = true; }
 
   core::Task<Head> read_head(Response& refusal);
+  void admit_long_head();
   std::optional<Response> refusal_of(const Parser::value_type& head) const;
   std::optional<Response> refusal_of(Transport::ErrorCode parse_error) const;
   core::Task<bool> open_tls();
@@ -73,7 +74,8 @@ class Connection final : public std::enable_shared_from_this<Connection>, privat
   boost::asio::cancellation_signal cancel_;
   boost::beast::flat_buffer buffer_;
   std::optional<Parser> parser_;
-  Transport::ErrorCode read_error_;  ///< of the last receive()
+  std::optional<core::Semaphore::Permit> long_head_;  ///< lets the request under way exceed header_bytes
+  Transport::ErrorCode read_error_;                   ///< of the last receive()
   std::uint64_t body_bytes_ = 0, body_limit_ = 0;
   std::chrono::steady_clock::duration body_awaited_{};  ///< how long this node waited for the peer
   bool continue_pending_ = false;  ///< the peer waits for "100 Continue" before it sends the body

@@ -12,6 +12,7 @@
 #include "core/loopback.hpp"
 #include "views/problem.hpp"
 #include "views/router.hpp"
+#include "views/subsonic/serve.hpp"
 
 namespace kadenza::views {
 
@@ -72,12 +73,18 @@ bool is_allowed_origin(const HttpOptions& options, std::string_view origin) {
                      [&](const auto& one) { return one == "*" || boost::beast::iequals(one, origin); });
 }
 
+bool is_subsonic(const Request& request) {
+  return !request.target.segments.empty() && request.target.segments.front() == "rest";
+}
+
 /// Lets pages of the allowed origins read what the API answers (the Fetch standard's CORS protocol).
 void add_cors(const Environment& environment, const Request& request, Response& response) {
   const auto& path = request.target.segments;
-  if (environment.options.allowed_origins.empty() || path.empty() || path.front() != "api") return;
+  const bool is_api = is_subsonic(request) || (!path.empty() && path.front() == "api");
+  if (environment.options.allowed_origins.empty() || !is_api) return;
   response.add("Vary", "Origin");
-  const auto origin = request.field(http::field::origin);
+  auto origin = request.field(http::field::origin);
+  if (is_subsonic(request) && is_allowed_origin(environment.options, "*")) origin = "*";
   if (!origin || !is_allowed_origin(environment.options, *origin)) return;
   response.add("Access-Control-Allow-Origin", *origin);
   response.add(
@@ -107,31 +114,49 @@ Response without_route(const Request& request, const std::string& allow) {
   return response;
 }
 
-/// Charges a response to the budget until the client has read it; false if there is no room. The result of a
-/// write is never withheld.
-bool reserve_memory(Environment& environment, const Request& request, Response& response) {
+/// Charges a response to the budget until the client has read it, or replaces it with 503 if there is no
+/// room. The result of a write is never withheld.
+void reserve_memory(Environment& environment, const Request& request, Response& response) {
   const auto* body = std::get_if<std::string>(&response.body);
   const bool is_read = request.method == http::verb::get || request.method == http::verb::head;
-  if (body == nullptr || body->size() <= kUnbudgetedBytes || !is_read) return true;
+  if (body == nullptr || body->size() <= kUnbudgetedBytes || !is_read) return;
   auto& budget = environment.budgets.for_response(body->size());
   auto permit = budget.try_acquire(std::min(body->size(), budget.capacity()));
-  if (permit) response.held = std::make_shared<core::Semaphore::Permit>(std::move(*permit));
-  return permit.has_value();
+  if (permit) {
+    response.held = std::make_shared<core::Semaphore::Permit>(std::move(*permit));
+  } else {
+    response = problem({Errc::kUnavailable, "Too many answers wait to be read; try again in a moment."});
+  }
 }
 
 /// For what a handler threw.
-Response failure(const Route& route, const std::exception& thrown) {
+Response failure(const Request& request, std::string_view route, const std::exception& thrown) {
   const auto* system = dynamic_cast<const boost::system::system_error*>(&thrown);
   if (system && system->code() == boost::asio::error::operation_aborted)
     return problem({Errc::kCancelled, "The node is stopping."});
-  core::log::error("{} {} failed: {}", std::string_view(http::to_string(route.method)), route.pattern.text(),
+  core::log::error("{} {} failed: {}", std::string_view(http::to_string(request.method)), route,
                    thrown.what());
   return problem({Errc::kInternal, "The node failed to answer; its log says why."});
 }
 
-}  // namespace
+core::Task<Dispatched> dispatch_subsonic(Environment& environment, Request& request) {
+  using http::verb;
+  Dispatched done{{}, "none"};
+  if (request.method == verb::get || request.method == verb::head || request.method == verb::post) {
+    try {
+      done = co_await subsonic::serve(environment, request);
+    } catch (const std::exception& error) {
+      done.response = failure(request, "/rest", error);
+    }
+    reserve_memory(environment, request, done.response);
+  } else {
+    done.response = without_route(request, "GET, HEAD, POST, OPTIONS");
+  }
+  add_cors(environment, request, done.response);
+  co_return done;
+}
 
-core::Task<Dispatched> dispatch(Environment& environment, Request& request) {
+core::Task<Dispatched> dispatch_route(Environment& environment, Request& request) {
   auto found = find_route(routes(), request.method, request.target.segments);
   Dispatched done{{}, "none"};
   auto page = found.route || !found.allow.empty() ? std::nullopt : site_answer(environment.site, request);
@@ -150,18 +175,22 @@ core::Task<Dispatched> dispatch(Environment& environment, Request& request) {
       try {
         done.response = co_await found.route->handler(environment, request);
       } catch (const std::exception& error) {
-        done.response = failure(*found.route, error);
+        done.response = failure(request, done.route, error);
       }
-      if (!reserve_memory(environment, request, done.response)) {
-        done.response =
-            problem({Errc::kUnavailable, "Too many answers wait to be read; try again in a moment."});
-      }
+      reserve_memory(environment, request, done.response);
     } else {
       done.response = problem(authorised.error());
     }
   }
   add_cors(environment, request, done.response);
   co_return done;
+}
+
+}  // namespace
+
+core::Task<Dispatched> dispatch(Environment& environment, Request& request) {
+  return is_subsonic(request) ? dispatch_subsonic(environment, request)
+                              : dispatch_route(environment, request);
 }
 
 }  // namespace kadenza::views

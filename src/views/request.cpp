@@ -33,6 +33,16 @@ void join_list_fields(http::fields& fields) {
   }
 }
 
+std::string Request::origin() const {
+  const auto forwarded = [this](std::string_view name) {
+    const std::string_view list = from_loopback ? std::string_view(fields[name]) : std::string_view();
+    return list.substr(0, list.find(','));
+  };
+  const auto host = forwarded("X-Forwarded-Host");
+  return fmt::format("{}://{}", over_tls || forwarded("X-Forwarded-Proto") == "https" ? "https" : "http",
+                     host.empty() ? field(http::field::host).value_or("localhost") : host);
+}
+
 std::optional<std::string_view> Request::field(http::field name) const {
   for (const auto& field : fields)  // they are few: Beast's search by text takes ten times as long
     if (field.name() == name) return std::string_view(field.value());

@@ -52,10 +52,14 @@ struct Request {
   std::optional<core::Principal> principal;  ///< set on routes that need a log-in
   boost::asio::ip::address peer;
   bool from_loopback = false;
+  bool over_tls = false;
 
   /// Whom it counts as coming from (core::source_of()). Behind a reverse proxy on this machine that is the
   /// last address of X-Forwarded-For: the proxy wrote that one, the client may have made up those before it.
   std::string source() const;
+  /// The scheme and host at which the client reached the node, for links. A reverse proxy on this machine can
+  /// set them with X-Forwarded-Proto and X-Forwarded-Host.
+  std::string origin() const;
   std::optional<std::string_view> field(http::field name) const;
   /// The first parameter of this name; of route parameters only.
   std::optional<std::string_view> parameter(std::string_view name) const;

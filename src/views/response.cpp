@@ -20,6 +20,13 @@ Response& Response::add(std::string_view name, std::string_view value) {
   return *this;
 }
 
+Response& Response::replace(std::string_view name, std::string_view value) {
+  const auto start = ("\n" + fields).find(std::string("\n").append(name).append(": "));
+  if (start == std::string::npos) return *this;
+  fields.erase(start, fields.find('\n', start) + 1 - start);
+  return add(name, value);
+}
+
 std::uint64_t Response::length() const {
   if (const auto* stream = std::get_if<StreamBody>(&body)) return stream->length;
   return text().size();

@@ -41,6 +41,8 @@ struct Response {
 
   /// `value` may come from a stranger: line breaks and other control characters become spaces.
   Response& add(std::string_view name, std::string_view value);
+  /// Changes a field that was added with this spelling; does nothing if there is none.
+  Response& replace(std::string_view name, std::string_view value);
   std::uint64_t length() const;
   /// The body, unless it is a stream.
   std::string_view text() const;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <charconv>
 
 #include <boost/url/parse.hpp>
 #include <boost/url/url_view.hpp>
@@ -74,9 +75,45 @@ std::optional<Target> split_plain_path(std::string_view raw) {
   return target;
 }
 
+std::string form_decoded(std::string_view text) {
+  std::string plain;
+  for (const char* at = text.begin(); at != text.end(); ++at) {
+    unsigned char byte = 0;
+    if (*at == '%' && text.end() - at > 2 && std::from_chars(at + 1, at + 3, byte, 16).ptr == at + 3) {
+      plain += static_cast<char>(byte);
+      at += 2;
+    } else {
+      plain += *at == '+' ? ' ' : *at;
+    }
+  }
+  return plain;
+}
+
 }  // namespace
 
+core::Result<void> parse_form(std::string_view text, Target& target) {
+  if (static_cast<std::size_t>(std::ranges::count(text, '&')) >= kFormParametersMax)
+    return fail(Errc::kTooLarge,
+                fmt::format("A request may have {} parameters; split it into several.", kFormParametersMax));
+  while (!text.empty()) {
+    const auto part = text.substr(0, text.find('&'));
+    text.remove_prefix(std::min(part.size() + 1, text.size()));
+    if (part.empty()) continue;
+    const auto name = part.substr(0, part.find('='));
+    const auto& [key, value] = target.query.emplace_back(
+        form_decoded(name), form_decoded(part.substr(std::min(name.size() + 1, part.size()))));
+    if (!is_clean_utf8(key) || !is_clean_utf8(value))
+      return fail(Errc::kInvalidArgument, "Parameters must be percent-encoded UTF-8 without NUL.");
+  }
+  return {};
+}
+
 core::Result<Target> parse_target(std::string_view raw) {
+  if (const auto mark = raw.find('?'); raw.starts_with("/rest/") && mark != std::string_view::npos) {
+    KADENZA_TRY(Target target, parse_target(raw.substr(0, mark)));
+    KADENZA_TRY_VOID(parse_form(raw.substr(mark + 1), target));
+    return target;
+  }
   // Each part costs far more memory than its one separator byte.
   constexpr std::ptrdiff_t kPartsMax = 128;
   if (std::ranges::count_if(raw, [](char c) { return c == '/' || c == '&'; }) > kPartsMax)

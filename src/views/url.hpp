@@ -17,8 +17,18 @@ struct Target {
 };
 
 /// Origin-form ("/path?query") or absolute-form ("http://host/path?query") of RFC 9112, section 3.2, strictly
-/// by RFC 3986. kInvalidArgument says what is wrong. Pure.
+/// by RFC 3986 except for the query of /rest, which parse_form() reads. kInvalidArgument says what is wrong.
+/// Pure.
 core::Result<Target> parse_target(std::string_view raw);
+
+/// A Subsonic request may have this many bytes in its head and again in its form body, and this many
+/// parameters in each: apps send whole playlists and queues that way.
+inline constexpr std::size_t kSubsonicRequestBytesMax = 1024 * 1024;
+inline constexpr std::size_t kFormParametersMax = 20'000;
+
+/// Appends the parameters of an application/x-www-form-urlencoded text to `target.query`. Like a browser it
+/// accepts characters that should have been escaped. kInvalidArgument, kTooLarge. Pure.
+core::Result<void> parse_form(std::string_view text, Target& target);
 
 /// Whether the text is well-formed UTF-8 without NUL.
 bool is_clean_utf8(std::string_view text);

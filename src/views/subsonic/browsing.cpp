@@ -1,0 +1,235 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// Artists, albums and songs, by tag and by folder. The folders are artists that contain their albums.
+#include <algorithm>
+#include <chrono>
+#include <limits>
+#include <map>
+#include <mutex>
+#include <set>
+#include <string>
+#include <utility>
+
+#include <unicode/normalizer2.h>
+#include <unicode/uchar.h>
+#include <unicode/unistr.h>
+
+#include "views/subsonic/catalogue.hpp"
+#include "views/subsonic/endpoints.hpp"
+#include "views/subsonic/entities.hpp"
+#include "views/subsonic/ids.hpp"
+
+namespace kadenza::views::subsonic {
+namespace {
+
+constexpr std::string_view kIgnoredArticles = "The";
+constexpr std::size_t kSimilarSongsSampled = 200;
+
+/// The upper-case first letter without its accents; "#" for digits, signs and scripts without case.
+std::string index_letter(const core::Artist& artist) {
+  const std::string_view name = artist.sort_name.empty() ? artist.name : artist.sort_name;
+  auto text = icu::UnicodeString::fromUTF8(name.substr(0, U8_MAX_LENGTH));
+  UErrorCode status = U_ZERO_ERROR;
+  if (const auto* decomposer = icu::Normalizer2::getNFKDInstance(status))
+    text = decomposer->normalize(text, status);
+  const UChar32 letter = u_toupper(text.char32At(0));
+  std::string utf8;
+  return u_isupper(letter) != 0 ? icu::UnicodeString(letter).toUTF8String(utf8) : "#";
+}
+
+Outcome write_index(Call& call, View view) {
+  KADENZA_CO_TRY(auto artists, co_await list_artists(call, kWholeList));
+  KADENZA_CO_TRY(const auto unknown, co_await unknown_albums(call, std::nullopt));
+  std::set<core::ArtistId> with_unknown_album;
+  for (const auto& detail : unknown) with_unknown_album.insert(detail.album.artist_id);
+  std::map<std::string, std::vector<core::Artist>> by_letter;
+  for (auto& artist : artists) {
+    if (with_unknown_album.contains(artist.id)) artist.album_count += 1;
+    if (artist.album_count == 0) continue;
+    auto& group = by_letter[index_letter(artist)];
+    group.push_back(std::move(artist));
+  }
+  call.out.list("index");
+  for (const auto& [letter, group] : by_letter) {
+    call.out.item().set("name", letter);
+    write_artists(call, "artist", group, view);
+    call.out.end();
+  }
+  co_return core::Result<void>();
+}
+
+/// The catalogue counts its changes but does not time them. This is when the process first saw `version`,
+/// which is never before the change.
+core::WallTime first_seen(std::uint64_t version, core::WallTime now) {
+  static std::mutex mutex;
+  static std::optional<std::uint64_t> last_version;
+  static core::WallTime since;
+  const std::scoped_lock lock(mutex);
+  if (std::exchange(last_version, version) != version)
+    since = std::max(now, since + std::chrono::milliseconds(1));
+  return since;
+}
+
+Outcome get_music_folders(Call& call) {
+  call.out.object("musicFolders").list("musicFolder").item().set("id", kMusicFolderId).set("name", "Music");
+  co_return core::Result<void>();
+}
+
+Outcome get_indexes(Call& call) {
+  KADENZA_CO_TRY(const auto known,
+                 call.integer("ifModifiedSince", 0, std::numeric_limits<std::int64_t>::max()));
+  KADENZA_CO_TRY(const auto totals, co_await call.library().totals(call.deadline()));
+  const auto modified =
+      first_seen(totals.version, call.environment.clock.wall_now()).time_since_epoch().count();
+  call.out.object("indexes").set("ignoredArticles", kIgnoredArticles).set("lastModified", modified);
+  if (known >= modified) co_return core::Result<void>();
+  co_return co_await write_index(call, View::kFolders);
+}
+
+Outcome get_artists(Call& call) {
+  call.out.object("artists").set("ignoredArticles", kIgnoredArticles);
+  return write_index(call, View::kTags);
+}
+
+Outcome get_music_directory(Call& call) {
+  KADENZA_CO_TRY(const auto item, required_item(call));
+  call.out.object("directory");
+  if (item.kind == core::ItemKind::kArtist) {
+    const core::ArtistId id{item.id.bytes};
+    KADENZA_CO_TRY(const auto detail, co_await find_artist(call, id));
+    write_artist(call, detail.artist, View::kFolders);
+    write_albums(call, "child", detail.albums, View::kFolders);
+  } else {
+    const core::AlbumId id{item.id.bytes};
+    KADENZA_CO_TRY(const auto detail, co_await find_album(call, id));
+    call.out.set("id", to_text(detail.album.id))
+        .set("parent", to_text(detail.album.artist_id))
+        .set("name", detail.album.title);
+    write_annotation(call, core::ItemRef::of(detail.album.id));
+    write_songs(call, "child", detail.songs);
+  }
+  co_return core::Result<void>();
+}
+
+Outcome get_genres(Call& call) {
+  KADENZA_CO_TRY(const auto genres, co_await list_genres(call));
+  call.out.object("genres").list("genre");
+  for (const auto& genre : genres)
+    call.out.item()
+        .set("songCount", genre.song_count)
+        .set("albumCount", genre.album_count)
+        .content(genre.name)
+        .end();
+  co_return core::Result<void>();
+}
+
+Outcome get_artist(Call& call) {
+  KADENZA_CO_TRY(const auto id, required_id<core::ArtistId>(call));
+  KADENZA_CO_TRY(const auto detail, co_await find_artist(call, id));
+  call.out.object("artist");
+  write_artist(call, detail.artist, View::kTags);
+  write_albums(call, "album", detail.albums, View::kTags);
+  co_return core::Result<void>();
+}
+
+void write_disc_titles(Document& out, const std::vector<core::Song>& songs) {
+  std::map<std::uint16_t, std::string_view> titles;
+  for (const auto& song : songs) {
+    if (!song.tags.disc_subtitle.empty()) titles.emplace(song.tags.disc, song.tags.disc_subtitle);
+  }
+  out.list("discTitles");
+  for (const auto& [disc, title] : titles) out.item().set("disc", disc).set("title", title).end();
+  out.end();
+}
+
+Outcome get_album(Call& call) {
+  KADENZA_CO_TRY(const auto id, required_id<core::AlbumId>(call));
+  KADENZA_CO_TRY(const auto detail, co_await find_album(call, id));
+  call.out.object("album");
+  write_album(call, detail.album, View::kTags);
+  if (call.extended) write_disc_titles(call.out, detail.songs);
+  write_songs(call, "song", detail.songs);
+  co_return core::Result<void>();
+}
+
+Outcome get_song(Call& call) {
+  KADENZA_CO_TRY(const auto id, required_id<core::SongId>(call));
+  KADENZA_CO_TRY(const auto song, co_await call.library().song(id, call.deadline()));
+  call.out.object("song");
+  write_song(call, song);
+  co_return core::Result<void>();
+}
+
+/// The artist that `id` names, or that of the album or song that it names.
+core::Task<core::Result<core::ArtistId>> artist_of(const Call& call, core::ItemRef item) {
+  if (item.kind == core::ItemKind::kSong) {
+    const core::SongId id{item.id.bytes};
+    KADENZA_CO_TRY(const auto song, co_await call.library().song(id, call.deadline()));
+    co_return song.artist_id();
+  }
+  if (item.kind == core::ItemKind::kAlbum) {
+    const core::AlbumId id{item.id.bytes};
+    KADENZA_CO_TRY(const auto detail, co_await find_album(call, id));
+    co_return detail.album.artist_id;
+  }
+  co_return core::ArtistId{item.id.bytes};
+}
+
+/// Similar artists are those of similar songs.
+template <View view>
+Outcome get_artist_info(Call& call) {
+  KADENZA_CO_TRY(const auto item, required_item(call));
+  KADENZA_CO_TRY(const auto count, call.count("count", 20));
+  KADENZA_CO_TRY(const auto id, co_await artist_of(call, item));
+  const auto seed = core::ItemRef::of(id);
+  KADENZA_CO_TRY(const auto songs, co_await call.listeners().similar_songs(
+                                       call.who(), seed, kSimilarSongsSampled, call.deadline()));
+  core::LookupRequest request;
+  std::set<core::ArtistId> seen{id};
+  for (const auto& song : songs) {
+    const auto artist = song.artist_id();
+    if (request.artists.size() < count && seen.insert(artist).second) request.artists.push_back(artist);
+  }
+  KADENZA_CO_TRY(auto found, co_await call.library().lookup(std::move(request), call.deadline()));
+  std::vector<core::Artist> similar;
+  for (auto& artist : found.artists) {
+    if (artist) similar.push_back(std::move(*artist));
+  }
+  call.out.object(view == View::kTags ? "artistInfo2" : "artistInfo");
+  write_artists(call, "similarArtist", similar, view);
+  co_return core::Result<void>();
+}
+
+Outcome get_album_info(Call& call) {
+  KADENZA_CO_TRY(const auto item, required_item(call));
+  core::AlbumId id{item.id.bytes};
+  if (item.kind == core::ItemKind::kSong) {
+    const core::SongId song_id{item.id.bytes};
+    KADENZA_CO_TRY(const auto song, co_await call.library().song(song_id, call.deadline()));
+    id = album_of(song);
+  }
+  KADENZA_CO_TRY(const auto detail, co_await find_album(call, id));
+  call.out.object("albumInfo");
+  if (!detail.album.musicbrainz_release.empty())
+    call.out.element("musicBrainzId", detail.album.musicbrainz_release);
+  co_return core::Result<void>();
+}
+
+}  // namespace
+
+std::vector<Endpoint> browsing_endpoints() {
+  using enum Endpoint::Kind;
+  return {{"/rest/getMusicFolders", kRead, get_music_folders},
+          {"/rest/getIndexes", kList, get_indexes},
+          {"/rest/getMusicDirectory", kList, get_music_directory},
+          {"/rest/getGenres", kList, get_genres},
+          {"/rest/getArtists", kList, get_artists},
+          {"/rest/getArtist", kList, get_artist},
+          {"/rest/getAlbum", kList, get_album},
+          {"/rest/getSong", kList, get_song},
+          {"/rest/getArtistInfo", kList, get_artist_info<View::kFolders>},
+          {"/rest/getArtistInfo2", kList, get_artist_info<View::kTags>},
+          {"/rest/getAlbumInfo", kRead, get_album_info},
+          {"/rest/getAlbumInfo2", kRead, get_album_info}};
+}
+
+}  // namespace kadenza::views::subsonic

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "views/subsonic/entities.hpp"
+
+#include <algorithm>
+#include <string>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/identity.hpp"
+#include "views/subsonic/catalogue.hpp"
+#include "views/subsonic/ids.hpp"
+#include "views/subsonic/media.hpp"
+
+namespace kadenza::views::subsonic {
+namespace {
+
+/// Changes with the picture, so that apps do not keep an old one.
+std::string cover_art_id(const core::SongId& song, const core::Digest& cover) {
+  return song.text() + '_' + cover.text().substr(0, 8);
+}
+
+/// Apps store downloads under the path, so tags must not add or leave folders.
+std::string path_segment(std::string name) {
+  const auto is_special = [](char c) { return c == '/' || c == '\\' || static_cast<unsigned char>(c) < ' '; };
+  std::ranges::replace_if(name, is_special, '_');
+  if (name.starts_with('.')) name.front() = '_';
+  return name;
+}
+
+std::string display_path(const core::Song& song) {
+  const core::Tags& tags = song.tags;
+  std::string number = tags.track > 0 ? fmt::format("{:02} ", tags.track) : std::string();
+  if (tags.disc > 1) number = fmt::format("{}-{}", tags.disc, number);
+  return fmt::format("{}/{}/{}{}.{}", path_segment(std::string(tags.listed_artist())),
+                     tags.album.empty() ? std::string(kUnknownAlbum) : path_segment(tags.qualified_album()),
+                     number, path_segment(tags.qualified_title()),
+                     core::file_extension(song.properties.format));
+}
+
+void write_genres(Document& out, const std::vector<std::string>& genres) {
+  out.list("genres");
+  for (const auto& genre : genres) out.item().set("name", genre).end();
+  out.end();
+}
+
+void write_replay_gain(Document& out, const core::ReplayGain& gain) {
+  out.object("replayGain");
+  if (gain.track_gain) out.set("trackGain", *gain.track_gain);
+  if (gain.album_gain) out.set("albumGain", *gain.album_gain);
+  if (gain.track_peak > 0) out.set("trackPeak", *gain.track_peak);
+  if (gain.album_peak > 0) out.set("albumPeak", *gain.album_peak);
+  out.end();
+}
+
+void write_song_extensions(Document& out, const core::Song& song, std::string_view artist_id) {
+  const core::Tags& tags = song.tags;
+  const core::AudioProperties& audio = song.properties;
+  const auto listed = tags.listed_artist();
+  out.set("mediaType", "song").set("bitDepth", audio.bits_per_sample).set("samplingRate", audio.sample_rate);
+  out.set("channelCount", audio.channels).set("bpm", tags.bpm).set("sortName", tags.title_sort);
+  out.set("musicBrainzId", tags.musicbrainz_recording).set("displayArtist", tags.artist);
+  out.set("displayAlbumArtist", listed)
+      .set("displayComposer", fmt::to_string(fmt::join(tags.composers, ", ")));
+  out.list("isrc");
+  if (!tags.isrc.empty()) out.value(tags.isrc);
+  out.end();
+  write_genres(out, tags.genres);
+  // An id costs a normalization and a hash, and most names are the main artist's.
+  const auto write_credit = [&](std::string_view name) {
+    name == tags.main_artist() ? out.item().set("id", artist_id)
+                               : out.item().set("id", to_text(core::artist_id(name)));
+    out.set("name", name).end();
+  };
+  out.list("artists");
+  for (const auto& name : tags.credited_artists()) write_credit(name);
+  out.end().list("albumArtists");
+  write_credit(listed);
+  out.end();
+  write_replay_gain(out, tags.replay_gain);
+}
+
+}  // namespace
+
+void write_annotation(Call& call, const core::ItemRef& item) {
+  const core::Annotation annotation = call.annotations->of(item);
+  if (annotation.starred) call.out.set("starred", *annotation.starred);
+  call.out.set_if_known("userRating", annotation.rating);
+  if (item.kind == core::ItemKind::kArtist) return;
+  call.out.set("playCount", annotation.plays);
+  if (annotation.last_played && call.extended) call.out.set("played", *annotation.last_played);
+}
+
+void write_song(Call& call, const core::Song& song) {
+  Document& out = call.out;
+  const core::Tags& tags = song.tags;
+  const std::string album_id = to_text(album_of(song));
+  const std::string artist_id = to_text(song.artist_id());
+  out.set("id", song.id.text()).set("parent", album_id).set("isDir", false).set("title", tags.title);
+  out.set("album", tags.album.empty() ? kUnknownAlbum : std::string_view(tags.album))
+      .set("artist", tags.artist);
+  out.set("albumId", album_id).set("artistId", artist_id).set_if_known("track", tags.track);
+  out.set_if_known("discNumber", tags.disc).set_if_known("year", tags.year);
+  if (!tags.genres.empty()) out.set("genre", tags.genres.front());
+  if (song.cover) out.set("coverArt", cover_art_id(song.id, *song.cover));
+  out.set("size", song.size).set("contentType", core::content_type(song.properties.format));
+  out.set("suffix", core::file_extension(song.properties.format));
+  if (const core::Encoding* encoding = default_encoding(call, song))
+    out.set("transcodedContentType", encoding->content_type).set("transcodedSuffix", encoding->extension);
+  out.set("duration", whole_seconds(song.properties.duration)).set("bitRate", kbit_of(song));
+  out.set("path", display_path(song))
+      .set("isVideo", false)
+      .set("type", "music")
+      .set("created", song.first_stored);
+  write_annotation(call, core::ItemRef::of(song.id));
+  if (call.extended) write_song_extensions(out, song, artist_id);
+}
+
+void write_album(Call& call, const core::Album& album, View view) {
+  Document& out = call.out;
+  const std::string artist_id = to_text(album.artist_id);
+  out.set("id", to_text(album.id));
+  if (view == View::kTags) {
+    out.set("name", album.title);
+  } else {
+    out.set("parent", artist_id).set("isDir", true).set("title", album.title).set("album", album.title);
+  }
+  out.set("artist", album.artist).set("artistId", artist_id).set("songCount", album.song_count);
+  out.set("duration", whole_seconds(album.duration))
+      .set("created", album.newest)
+      .set_if_known("year", album.year);
+  if (!album.genres.empty()) out.set("genre", album.genres.front());
+  if (album.cover_song && album.cover) out.set("coverArt", cover_art_id(*album.cover_song, *album.cover));
+  write_annotation(call, core::ItemRef::of(album.id));
+  if (!call.extended) return;
+  view == View::kTags ? out.set("isCompilation", album.compilation) : out.set("mediaType", "album");
+  out.set("sortName", album.sort_title)
+      .set("musicBrainzId", album.musicbrainz_release)
+      .set("displayArtist", album.artist);
+  write_genres(out, album.genres);
+  out.list("artists").item().set("id", artist_id).set("name", album.artist).end().end();
+}
+
+void write_artist(Call& call, const core::Artist& artist, View view) {
+  call.out.set("id", to_text(artist.id)).set("name", artist.name);
+  if (artist.cover_song) call.out.set("coverArt", artist.cover_song->text());
+  write_annotation(call, core::ItemRef::of(artist.id));
+  if (view == View::kFolders) return;
+  call.out.set("albumCount", artist.album_count);
+  if (!call.extended) return;
+  call.out.set("sortName", artist.sort_name).list("roles").value("artist");
+  if (artist.album_count > 0) call.out.value("albumartist");
+  call.out.end();
+}
+
+void write_songs(Call& call, std::string_view name, std::span<const core::Song> songs) {
+  call.out.list(name);
+  for (const auto& song : songs) {
+    call.out.item();
+    write_song(call, song);
+    call.out.end();
+  }
+  call.out.end();
+}
+
+void write_albums(Call& call, std::string_view name, std::span<const core::Album> albums, View view) {
+  call.out.list(name);
+  for (const auto& album : albums) {
+    call.out.item();
+    write_album(call, album, view);
+    call.out.end();
+  }
+  call.out.end();
+}
+
+void write_artists(Call& call, std::string_view name, std::span<const core::Artist> artists, View view) {
+  call.out.list(name);
+  for (const auto& artist : artists) {
+    call.out.item();
+    write_artist(call, artist, view);
+    call.out.end();
+  }
+  call.out.end();
+}
+
+}  // namespace kadenza::views::subsonic

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <span>
+#include <string_view>
+
+#include "core/song.hpp"
+#include "views/subsonic/call.hpp"
+
+namespace kadenza::views::subsonic {
+
+/// Albums and artists have one shape in the endpoints that browse by tag, and another in those by folder.
+enum class View : std::uint8_t { kTags, kFolders };
+
+// These add fields to the object that is open in `call.out`. They need `call.annotations`.
+void write_song(Call& call, const core::Song& song);
+void write_album(Call& call, const core::Album& album, View view);
+void write_artist(Call& call, const core::Artist& artist, View view);
+void write_annotation(Call& call, const core::ItemRef& item);
+
+// These add a list to it.
+void write_songs(Call& call, std::string_view name, std::span<const core::Song> songs);
+void write_albums(Call& call, std::string_view name, std::span<const core::Album> albums, View view);
+void write_artists(Call& call, std::string_view name, std::span<const core::Artist> artists, View view);
+
+inline std::int64_t whole_seconds(std::chrono::milliseconds duration) {
+  return std::chrono::round<std::chrono::seconds>(duration).count();
+}
+
+}  // namespace kadenza::views::subsonic

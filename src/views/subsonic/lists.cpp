@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// Lists of albums and songs.
+#include <algorithm>
+#include <limits>
+#include <random>
+#include <string>
+#include <utility>
+
+#include "core/identity.hpp"
+#include "views/subsonic/catalogue.hpp"
+#include "views/subsonic/endpoints.hpp"
+#include "views/subsonic/entities.hpp"
+#include "views/subsonic/ids.hpp"
+
+namespace kadenza::views::subsonic {
+namespace {
+
+constexpr std::uint16_t kYearMax = 9999;
+
+std::uint64_t random_seed() {
+  static thread_local std::mt19937_64 generator(std::random_device{}());
+  return generator() >> 1;
+}
+
+core::Result<Window> requested_window(const Call& call, std::string_view count_name) {
+  Window window;
+  KADENZA_TRY(window.count, call.count(count_name, 10));
+  KADENZA_TRY(window.offset, call.count("offset", 0, std::numeric_limits<std::int32_t>::max()));
+  return window;
+}
+
+std::optional<core::SelectionRequest::Order> personal_order(std::string_view type) {
+  using enum core::SelectionRequest::Order;
+  if (type == "starred") return kStarred;
+  if (type == "highest") return kRated;
+  if (type == "frequent") return kFrequent;
+  if (type == "recent") return kRecent;
+  return std::nullopt;
+}
+
+core::Result<core::AlbumListRequest> album_request(const Call& call, std::string_view type) {
+  using enum core::AlbumListRequest::Order;
+  core::AlbumListRequest request;
+  if (type == "random") {
+    request.order = kRandom;
+    request.seed = random_seed();
+  } else if (type == "alphabeticalByName") {
+    request.order = kTitle;
+  } else if (type == "alphabeticalByArtist") {
+    request.order = kArtist;
+  } else if (type == "byGenre") {
+    request.order = kTitle;
+    KADENZA_TRY(request.genre, call.required("genre"));
+  } else if (type == "byYear") {
+    request.order = kYear;
+    KADENZA_TRY(const auto from, call.integer("fromYear", std::nullopt));
+    KADENZA_TRY(const auto to, call.integer("toYear", std::nullopt));
+    // To the library a year of 0 is an open bound, which has no direction.
+    request.year_from = static_cast<std::uint16_t>(std::clamp<std::int64_t>(from, 1, kYearMax));
+    request.year_to = static_cast<std::uint16_t>(std::clamp<std::int64_t>(to, 1, kYearMax));
+  } else if (type != "newest") {
+    return core::fail(core::Errc::kInvalidArgument,
+                      "type must be random, newest, highest, frequent, recent, starred, alphabeticalByName, "
+                      "alphabeticalByArtist, byYear or byGenre.");
+  }
+  return request;
+}
+
+template <View view>
+Outcome get_album_list(Call& call) {
+  KADENZA_CO_TRY(const auto type, call.required("type"));
+  KADENZA_CO_TRY(const auto window, requested_window(call, "size"));
+  std::vector<core::Album> albums;
+  if (const auto order = personal_order(type)) {
+    const core::SelectionRequest request{core::ItemKind::kAlbum, *order, window.offset, window.count};
+    KADENZA_CO_TRY(auto selection, co_await call.listeners().select(call.who(), request, call.deadline()));
+    albums = std::move(selection.albums);
+  } else {
+    KADENZA_CO_TRY(auto request, album_request(call, type));
+    KADENZA_CO_TRY(albums, co_await list_albums(call, std::move(request), window));
+  }
+  call.out.object(view == View::kTags ? "albumList2" : "albumList");
+  write_albums(call, "album", albums, view);
+  co_return core::Result<void>();
+}
+
+Outcome get_random_songs(Call& call) {
+  core::SongListRequest request;
+  request.order = core::SongListRequest::Order::kRandom;
+  request.seed = random_seed();
+  if (const auto genre = call.text("genre")) request.genre = *genre;
+  KADENZA_CO_TRY(const auto from, call.count("fromYear", 0, kYearMax));
+  KADENZA_CO_TRY(const auto to, call.count("toYear", 0, kYearMax));
+  request.year_from = static_cast<std::uint16_t>(from);
+  request.year_to = static_cast<std::uint16_t>(to);
+  Window window;
+  KADENZA_CO_TRY(window.count, call.count("size", 10));
+  KADENZA_CO_TRY(const auto songs, co_await list_songs(call, std::move(request), window));
+  call.out.object("randomSongs");
+  write_songs(call, "song", songs);
+  co_return core::Result<void>();
+}
+
+Outcome get_songs_by_genre(Call& call) {
+  core::SongListRequest request;
+  request.order = core::SongListRequest::Order::kTitle;
+  KADENZA_CO_TRY(request.genre, call.required("genre"));
+  KADENZA_CO_TRY(const auto window, requested_window(call, "count"));
+  KADENZA_CO_TRY(const auto songs, co_await list_songs(call, std::move(request), window));
+  call.out.object("songsByGenre");
+  write_songs(call, "song", songs);
+  co_return core::Result<void>();
+}
+
+template <View view>
+Outcome get_starred(Call& call) {
+  // Apps replace their favourites with this list, so it must not lag behind.
+  KADENZA_CO_TRY(call.annotations,
+                 co_await call.listeners().current_annotations(call.who(), false, call.deadline()));
+  call.out.object(view == View::kTags ? "starred2" : "starred");
+  core::SelectionRequest request;
+  request.kind = core::ItemKind::kArtist;
+  KADENZA_CO_TRY(auto starred, co_await call.listeners().select(call.who(), request, call.deadline()));
+  write_artists(call, "artist", starred.artists, view);
+  request.kind = core::ItemKind::kAlbum;
+  KADENZA_CO_TRY(starred, co_await call.listeners().select(call.who(), request, call.deadline()));
+  write_albums(call, "album", starred.albums, view);
+  request.kind = core::ItemKind::kSong;
+  KADENZA_CO_TRY(starred, co_await call.listeners().select(call.who(), request, call.deadline()));
+  write_songs(call, "song", starred.songs);
+  co_return core::Result<void>();
+}
+
+template <View view>
+Outcome get_similar_songs(Call& call) {
+  KADENZA_CO_TRY(const auto seed, required_item(call));
+  KADENZA_CO_TRY(const auto count, call.count("count", 50));
+  KADENZA_CO_TRY(const auto songs,
+                 co_await call.listeners().similar_songs(call.who(), seed, count, call.deadline()));
+  call.out.object(view == View::kTags ? "similarSongs2" : "similarSongs");
+  write_songs(call, "song", songs);
+  co_return core::Result<void>();
+}
+
+Outcome get_top_songs(Call& call) {
+  core::ArtistId artist;
+  if (call.text("id")) {
+    KADENZA_CO_TRY(artist, required_id<core::ArtistId>(call));
+  } else {
+    KADENZA_CO_TRY(const auto name, call.required("artist"));
+    artist = core::artist_id(name);
+  }
+  KADENZA_CO_TRY(const auto count, call.count("count", 50));
+  const auto songs = co_await call.listeners().top_songs(call.who(), artist, count, call.deadline());
+  if (!songs && (songs.error().code != core::Errc::kNotFound || call.text("id")))
+    co_return std::unexpected(songs.error());
+  call.out.object("topSongs");
+  write_songs(call, "song", songs ? std::span(*songs) : std::span<const core::Song>());
+  co_return core::Result<void>();
+}
+
+}  // namespace
+
+std::vector<Endpoint> list_endpoints() {
+  using enum Endpoint::Kind;
+  using enum View;
+  return {{"/rest/getAlbumList", kList, get_album_list<kFolders>},
+          {"/rest/getAlbumList2", kList, get_album_list<kTags>},
+          {"/rest/getRandomSongs", kList, get_random_songs},
+          {"/rest/getSongsByGenre", kList, get_songs_by_genre},
+          {"/rest/getStarred", kList, get_starred<kFolders>},
+          {"/rest/getStarred2", kList, get_starred<kTags>},
+          {"/rest/getSimilarSongs", kList, get_similar_songs<kFolders>},
+          {"/rest/getSimilarSongs2", kList, get_similar_songs<kTags>},
+          {"/rest/getTopSongs", kList, get_top_songs}};
+}
+
+}  // namespace kadenza::views::subsonic

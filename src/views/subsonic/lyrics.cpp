@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// Lyrics, by song id and by artist and title.
+#include "core/lyrics.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "core/identity.hpp"
+#include "views/subsonic/endpoints.hpp"
+#include "views/subsonic/ids.hpp"
+
+namespace kadenza::views::subsonic {
+namespace {
+
+constexpr std::uint32_t kLyricsCandidates = 100;
+
+bool is_named(const core::Song& song, std::string_view artist, std::string_view title) {
+  const auto is_artist = [wanted = core::normalise(artist)](const auto& name) {
+    return core::normalise(name) == wanted;
+  };
+  return core::normalise(song.tags.title) == core::normalise(title) &&
+         (artist.empty() || is_artist(song.tags.artist) || std::ranges::any_of(song.tags.artists, is_artist));
+}
+
+core::Task<core::Result<std::optional<core::Song>>> song_with_lyrics(const Call& call) {
+  const auto artist = call.text("artist").value_or("");
+  const auto title = call.text("title").value_or("");
+  if (title.empty()) co_return std::nullopt;
+  core::SearchRequest request{std::string(title).append(" ").append(artist), kLyricsCandidates, 0, 0, {}};
+  if (request.query.size() > core::kQueryBytesMax)
+    request.query.resize(std::min(request.query.rfind(' ', core::kQueryBytesMax), core::kQueryBytesMax));
+  KADENZA_CO_TRY(auto results, co_await call.library().search(std::move(request), call.deadline()));
+  for (auto& match : results.songs) {
+    if (match.item.lyrics && is_named(match.item, artist, title)) co_return std::move(match.item);
+  }
+  co_return std::nullopt;
+}
+
+Outcome get_lyrics(Call& call) {
+  KADENZA_CO_TRY(const auto song, co_await song_with_lyrics(call));
+  call.out.object("lyrics");
+  std::string plain;
+  if (song) {
+    KADENZA_CO_TRY(const auto text, co_await call.library().lyrics(song->id, call.deadline()));
+    for (const auto& line : core::parse_lyrics(text).lines) plain.append(line.text).append("\n");
+    if (!plain.empty()) plain.pop_back();
+    call.out.set("artist", song->tags.artist).set("title", song->tags.title);
+  }
+  call.out.content(plain);
+  co_return core::Result<void>();
+}
+
+Outcome get_lyrics_by_song_id(Call& call) {
+  KADENZA_CO_TRY(const auto id, required_id<core::SongId>(call));
+  KADENZA_CO_TRY(const auto song, co_await call.library().song(id, call.deadline()));
+  call.out.object("lyricsList").list("structuredLyrics");
+  if (!song.lyrics) co_return core::Result<void>();
+  KADENZA_CO_TRY(const auto text, co_await call.library().lyrics(id, call.deadline()));
+  const auto lyrics = core::parse_lyrics(text);
+  call.out.item().set("lang", "und").set("synced", lyrics.synced);
+  call.out.set("displayArtist", song.tags.artist).set("displayTitle", song.tags.title).list("line");
+  for (const auto& line : lyrics.lines) {
+    call.out.item();
+    if (line.start) call.out.set("start", line.start->count());
+    call.out.content(line.text).end();
+  }
+  co_return core::Result<void>();
+}
+
+}  // namespace
+
+std::vector<Endpoint> lyrics_endpoints() {
+  using enum Endpoint::Kind;
+  return {{"/rest/getLyrics", kList, get_lyrics}, {"/rest/getLyricsBySongId", kRead, get_lyrics_by_song_id}};
+}
+
+}  // namespace kadenza::views::subsonic

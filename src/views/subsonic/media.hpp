@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+
+#include "core/song.hpp"
+#include "core/transcoder.hpp"
+#include "views/subsonic/call.hpp"
+
+namespace kadenza::views::subsonic {
+
+/// What `stream` makes of a format that phones and browsers cannot play; null for all others.
+const core::Encoding* default_encoding(const Call& call, const core::Song& song);
+
+/// Sets `call.binary` to the file as it was uploaded, or to the requested range of it.
+Outcome send_original(Call& call, core::SongId song);
+
+/// In kbit/s, as Subsonic counts.
+inline std::uint32_t kbit_of(const core::Song& song) {
+  return (song.properties.bit_rate + 500) / 1000;
+}
+
+}  // namespace kadenza::views::subsonic

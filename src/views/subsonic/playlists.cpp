@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// Playlists. Subsonic's "public" covers shared and collaborative ones.
+#include <limits>
+#include <utility>
+
+#include "views/subsonic/endpoints.hpp"
+#include "views/subsonic/entities.hpp"
+#include "views/subsonic/ids.hpp"
+
+namespace kadenza::views::subsonic {
+namespace {
+
+void write_playlist_info(Call& call, const core::PlaylistInfo& info) {
+  Document& out = call.out;
+  out.set("id", to_text(info.id))
+      .set("name", info.name)
+      .set("comment", info.comment)
+      .set("owner", info.owner);
+  out.set("public", info.visibility != core::Visibility::kPrivate).set("songCount", info.song_count);
+  out.set("duration", whole_seconds(info.duration)).set("created", info.created).set("changed", info.changed);
+  if (info.cover_song) out.set("coverArt", info.cover_song->text());
+  if (call.extended) out.set("readonly", !info.editable);
+}
+
+void write_playlist(Call& call, const core::Playlist& playlist) {
+  call.out.object("playlist");
+  write_playlist_info(call, playlist.info);
+  call.out.list("entry");
+  for (const auto& entry : playlist.entries) {
+    call.out.item();
+    write_song(call, entry.song);
+    call.out.end();
+  }
+}
+
+Outcome get_playlists(Call& call) {
+  if (call.names_another_user())
+    co_return core::fail(core::Errc::kForbidden, "Only their owner can list a user's playlists.");
+  KADENZA_CO_TRY(const auto playlists, co_await call.listeners().playlists(call.who(), call.deadline()));
+  call.out.object("playlists").list("playlist");
+  for (const auto& info : playlists) {
+    call.out.item();
+    write_playlist_info(call, info);
+    call.out.end();
+  }
+  co_return core::Result<void>();
+}
+
+Outcome get_playlist(Call& call) {
+  KADENZA_CO_TRY(const auto id, required_id<core::PlaylistId>(call));
+  KADENZA_CO_TRY(const auto playlist, co_await call.listeners().playlist(call.who(), id, call.deadline()));
+  write_playlist(call, playlist);
+  co_return core::Result<void>();
+}
+
+/// Apps send back the settings that they did not change. Dropping those lets others edit the songs of a
+/// collaborative playlist, and keeps it collaborative.
+Outcome drop_unchanged_settings(const Call& call, core::PlaylistId id, core::PlaylistEdit& edit) {
+  if (!edit.name && !edit.comment && !edit.visibility) co_return core::Result<void>();
+  KADENZA_CO_TRY(const auto playlist, co_await call.listeners().playlist(call.who(), id, call.deadline()));
+  if (edit.name == playlist.info.name) edit.name.reset();
+  if (edit.comment == playlist.info.comment) edit.comment.reset();
+  const bool is_private = playlist.info.visibility == core::Visibility::kPrivate;
+  if (edit.visibility == (is_private ? core::Visibility::kPrivate : core::Visibility::kShared))
+    edit.visibility.reset();
+  co_return core::Result<void>();
+}
+
+Outcome create_playlist(Call& call) {
+  core::PlaylistEdit edit;
+  if (const auto name = call.text("name")) edit.name = *name;
+  KADENZA_CO_TRY(edit.replace, song_ids(call, "songId"));
+  core::Playlist playlist;
+  if (call.text("playlistId")) {
+    KADENZA_CO_TRY(const auto id, required_id<core::PlaylistId>(call, "playlistId"));
+    KADENZA_CO_TRY_VOID(co_await drop_unchanged_settings(call, id, edit));
+    KADENZA_CO_TRY(playlist,
+                   co_await call.listeners().edit_playlist(call.who(), id, std::move(edit), call.deadline()));
+  } else {
+    if (!edit.name) co_return std::unexpected(missing_parameter("name"));
+    KADENZA_CO_TRY(playlist,
+                   co_await call.listeners().create_playlist(call.who(), std::move(edit), call.deadline()));
+  }
+  call.annotations = co_await call.listeners().annotations(call.who(), call.deadline());
+  write_playlist(call, playlist);
+  co_return core::Result<void>();
+}
+
+core::Result<core::PlaylistEdit> requested_edit(const Call& call) {
+  core::PlaylistEdit edit;
+  if (const auto name = call.text("name")) edit.name = *name;
+  if (const auto comment = call.request.parameter("comment")) edit.comment = *comment;
+  if (call.text("public")) {
+    KADENZA_TRY(const bool is_public, call.flag("public", false));
+    edit.visibility = is_public ? core::Visibility::kShared : core::Visibility::kPrivate;
+  }
+  KADENZA_TRY(edit.add, song_ids(call, "songIdToAdd"));
+  for (const auto& text : call.request.parameters("songIndexToRemove")) {
+    if (text.empty()) continue;
+    KADENZA_TRY(const auto index, parse_integer("songIndexToRemove", text, std::numeric_limits<int>::max()));
+    edit.remove_indexes.push_back(static_cast<std::size_t>(index));
+  }
+  return edit;
+}
+
+Outcome update_playlist(Call& call) {
+  KADENZA_CO_TRY(const auto id, required_id<core::PlaylistId>(call, "playlistId"));
+  KADENZA_CO_TRY(auto edit, requested_edit(call));
+  KADENZA_CO_TRY_VOID(co_await drop_unchanged_settings(call, id, edit));
+  KADENZA_CO_TRY_VOID(
+      co_await call.listeners().edit_playlist(call.who(), id, std::move(edit), call.deadline()));
+  co_return core::Result<void>();
+}
+
+Outcome delete_playlist(Call& call) {
+  KADENZA_CO_TRY(const auto id, required_id<core::PlaylistId>(call));
+  co_return co_await call.listeners().remove_playlist(call.who(), id, call.deadline());
+}
+
+}  // namespace
+
+std::vector<Endpoint> playlist_endpoints() {
+  using enum Endpoint::Kind;
+  return {{"/rest/getPlaylists", kRead, get_playlists},
+          {"/rest/getPlaylist", kList, get_playlist},
+          {"/rest/createPlaylist", kWrite, create_playlist},
+          {"/rest/updatePlaylist", kWrite, update_playlist},
+          {"/rest/deletePlaylist", kWrite, delete_playlist}};
+}
+
+}  // namespace kadenza::views::subsonic

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// Search. An empty query lists everything, which is how apps sync the library.
+#include <algorithm>
+#include <limits>
+#include <string>
+#include <utility>
+
+#include "views/subsonic/catalogue.hpp"
+#include "views/subsonic/endpoints.hpp"
+#include "views/subsonic/entities.hpp"
+
+namespace kadenza::views::subsonic {
+namespace {
+
+constexpr std::uint32_t kSearchResultsMax = 10'000;  ///< of each kind in one response
+
+struct SearchWindows {
+  Window artists, albums, songs;
+};
+
+struct Hits {
+  std::vector<core::Artist> artists;
+  std::vector<core::Album> albums;
+  std::vector<core::Song> songs;
+};
+
+core::Result<Window> search_window(const Call& call, std::string_view count, std::string_view offset) {
+  Window window;
+  KADENZA_TRY(window.count, call.count(count, 20, kSearchResultsMax));
+  KADENZA_TRY(window.offset, call.count(offset, 0, std::numeric_limits<std::int32_t>::max()));
+  return window;
+}
+
+/// Symfonium quotes the query and DSub appends '*'. The last word is a prefix anyway.
+std::string bare_query(std::string_view query) {
+  constexpr std::string_view kDecoration = "\"* ";
+  query.remove_prefix(std::min(query.find_first_not_of(kDecoration), query.size()));
+  return std::string(query.substr(0, query.find_last_not_of(kDecoration) + 1));
+}
+
+core::Task<core::Result<Hits>> list_everything(const Call& call, SearchWindows windows) {
+  core::AlbumListRequest albums;
+  albums.order = core::AlbumListRequest::Order::kTitle;
+  core::SongListRequest songs;
+  songs.order = core::SongListRequest::Order::kStable;
+  Hits hits;
+  KADENZA_CO_TRY(hits.artists, co_await list_artists(call, windows.artists));
+  KADENZA_CO_TRY(hits.albums, co_await list_albums(call, std::move(albums), windows.albums));
+  KADENZA_CO_TRY(hits.songs, co_await list_songs(call, std::move(songs), windows.songs));
+  co_return hits;
+}
+
+/// How many matches must be read for the window, at most `largest`.
+std::uint32_t end_of(Window window, std::uint32_t largest) {
+  return window.count == 0 || window.offset >= largest ? 0 : std::min(window.offset + window.count, largest);
+}
+
+/// Appends the matches that lie in the window; `first` is the rank of the first one.
+template <class T>
+void take_matches(std::vector<core::Match<T>>& matches, std::size_t first, Window window,
+                  std::vector<T>& out) {
+  for (auto& match : matches) {
+    if (first++ >= window.offset && out.size() < window.count) out.push_back(std::move(match.item));
+  }
+}
+
+core::Task<core::Result<Hits>> find_hits(const Call& call, std::string query, SearchWindows windows) {
+  if (query.empty()) co_return co_await list_everything(call, windows);
+  core::SearchRequest request;
+  request.query = std::move(query);
+  request.artists = end_of(windows.artists, core::kPageLimitMax);
+  request.albums = end_of(windows.albums, core::kPageLimitMax);
+  const std::uint32_t songs_end = end_of(windows.songs, kSearchResultsMax);
+  Hits hits;
+  for (std::uint32_t read = 0;;) {
+    request.songs = std::min(songs_end - read, core::kPageLimitMax);
+    KADENZA_CO_TRY(auto results, co_await call.library().search(request, call.deadline()));
+    take_matches(results.artists, 0, windows.artists, hits.artists);
+    take_matches(results.albums, 0, windows.albums, hits.albums);
+    take_matches(results.songs, read, windows.songs, hits.songs);
+    read += static_cast<std::uint32_t>(results.songs.size());
+    if (read >= songs_end || results.next.empty()) co_return hits;
+    request.cursor = std::move(results.next);
+    request.artists = request.albums = 0;
+  }
+}
+
+template <View view>
+Outcome search(Call& call) {
+  SearchWindows windows;
+  KADENZA_CO_TRY(windows.artists, search_window(call, "artistCount", "artistOffset"));
+  KADENZA_CO_TRY(windows.albums, search_window(call, "albumCount", "albumOffset"));
+  KADENZA_CO_TRY(windows.songs, search_window(call, "songCount", "songOffset"));
+  auto query = bare_query(call.text("query").value_or(""));
+  KADENZA_CO_TRY(const auto hits, co_await find_hits(call, std::move(query), windows));
+  call.out.object(view == View::kTags ? "searchResult3" : "searchResult2");
+  write_artists(call, "artist", hits.artists, view);
+  write_albums(call, "album", hits.albums, view);
+  write_songs(call, "song", hits.songs);
+  co_return core::Result<void>();
+}
+
+/// The deprecated first version. Its words match in any field, and totalHits counts up to the returned page.
+Outcome search_songs(Call& call) {
+  SearchWindows windows;
+  KADENZA_CO_TRY(windows.songs, search_window(call, "count", "offset"));
+  std::string query;
+  for (const auto* name : {"any", "artist", "album", "title"})
+    query.append(call.text(name).value_or("")).append(" ");
+  query = bare_query(query);
+  KADENZA_CO_TRY(const auto hits, co_await find_hits(call, std::move(query), windows));
+  call.out.object("searchResult")
+      .set("offset", windows.songs.offset)
+      .set("totalHits", windows.songs.offset + hits.songs.size());
+  write_songs(call, "match", hits.songs);
+  co_return core::Result<void>();
+}
+
+}  // namespace
+
+std::vector<Endpoint> search_endpoints() {
+  using enum Endpoint::Kind;
+  return {{"/rest/search", kList, search_songs},
+          {"/rest/search2", kList, search<View::kFolders>},
+          {"/rest/search3", kList, search<View::kTags>}};
+}
+
+}  // namespace kadenza::views::subsonic

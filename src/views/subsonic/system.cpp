@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// The server, its extensions, and the user's own account.
+#include <string>
+#include <string_view>
+
+#include "views/handlers.hpp"
+#include "views/subsonic/endpoints.hpp"
+#include "views/subsonic/ids.hpp"
+
+namespace kadenza::views::subsonic {
+namespace {
+
+using namespace std::string_view_literals;
+
+/// A PNG of one grey pixel.
+constexpr std::string_view kAvatar =
+    "\x89\x50\x4E\x47\x0D\x0A\x1A\x0A\x00\x00\x00\x0D\x49\x48\x44\x52\x00\x00\x00\x01\x00\x00\x00"
+    "\x01\x08\x00\x00\x00\x00\x3A\x7E\x9B\x55\x00\x00\x00\x0A\x49\x44\x41\x54\x78\x9C\x63\x98\x09"
+    "\x00\x00\x9B\x00\x9A\xAD\x2E\x48\xB4\x00\x00\x00\x00\x49\x45\x4E\x44\xAE\x42\x60\x82"sv;
+
+Outcome ping(Call& /*call*/) {
+  co_return core::Result<void>();
+}
+
+Outcome get_license(Call& call) {
+  call.out.object("license").set("valid", true);
+  co_return core::Result<void>();
+}
+
+Outcome get_extensions(Call& call) {
+  const auto add = [&call](std::string_view name) {
+    call.out.item().set("name", name).list("versions").value(1).end().end();
+  };
+  call.out.list("openSubsonicExtensions");
+  for (const auto* name : {"apiKeyAuthentication", "formPost", "indexBasedQueue", "playbackReport",
+                           "songLyrics", "topSongsByArtistId"})
+    add(name);
+  if (call.environment.transcoder != nullptr) {
+    add("transcodeOffset");
+    add("transcoding");
+  }
+  co_return core::Result<void>();
+}
+
+Outcome token_info(Call& call) {
+  call.out.object("tokenInfo").set("username", call.who().user);
+  co_return core::Result<void>();
+}
+
+Outcome get_user(Call& call) {
+  if (call.names_another_user())
+    co_return core::fail(core::Errc::kForbidden, "An app password can only read its own account.");
+  call.out.object("user").set("username", call.who().user);
+  for (const auto* granted :
+       {"scrobblingEnabled", "streamRole", "downloadRole", "playlistRole", "commentRole", "shareRole"})
+    call.out.set(granted, true);
+  for (const auto* denied :
+       {"adminRole", "settingsRole", "coverArtRole", "podcastRole", "jukeboxRole", "videoConversionRole"})
+    call.out.set(denied, false);
+  call.out.set("uploadRole", call.who().role >= core::Role::kUploader).list("folder").value(kMusicFolderId);
+  co_return core::Result<void>();
+}
+
+Outcome get_avatar(Call& call) {
+  call.binary = text_response(http::status::ok, "image/png", std::string(kAvatar));
+  call.binary->add("Cache-Control", "private, max-age=86400");
+  co_return core::Result<void>();
+}
+
+/// Also answers startScan: songs are indexed when they are uploaded, so there is never anything to scan.
+Outcome get_scan_status(Call& call) {
+  KADENZA_CO_TRY(const auto totals, co_await call.library().totals(call.deadline()));
+  call.out.object("scanStatus").set("scanning", false).set("count", totals.songs);
+  co_return core::Result<void>();
+}
+
+/// Not part of Subsonic: GET /api/v1/network for `kadenza proxy`, which may have only an app's credentials.
+Outcome get_kadenza_network(Call& call) {
+  call.binary = co_await get_network(call.environment, call.request);
+  co_return core::Result<void>();
+}
+
+}  // namespace
+
+std::vector<Endpoint> system_endpoints() {
+  using enum Endpoint::Kind;
+  return {{"/rest/ping", kRead, ping},
+          {"/rest/getLicense", kRead, get_license},
+          {"/rest/getOpenSubsonicExtensions", kPublic, get_extensions},
+          {"/rest/tokenInfo", kRead, token_info},
+          {"/rest/getUser", kRead, get_user},
+          {"/rest/getAvatar", kRead, get_avatar},
+          {"/rest/getKadenzaNetwork", kList, get_kadenza_network},
+          {"/rest/getScanStatus", kRead, get_scan_status},
+          {"/rest/startScan", kRead, get_scan_status}};
+}
+
+}  // namespace kadenza::views::subsonic
