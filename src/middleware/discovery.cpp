@@ -58,6 +58,20 @@ core::Task<void> probe_one(std::shared_ptr<ProbeRound> round, Failover& nodes, s
   if (--round->pending == 0) round->done.cancel();
 }
 
+core::Task<std::optional<Lesson>> ask_for_nodes(Failover& nodes, Request request) {
+  core::Result<Response> answer = co_await nodes.send(request);
+  // A Subsonic error has status 200 and is XML.
+  if (!answer || answer->header(http::field::content_type).starts_with("text/xml")) co_return std::nullopt;
+  const auto teacher = nodes.book().find(answer->endpoint());
+  if (!teacher || (answer->status() != kReady && answer->status() != kNoNetwork)) co_return std::nullopt;
+  Lesson lesson{nodes.book()[*teacher].origin, {}};
+  const core::Result<std::string> text = co_await answer->read_all(kNetworkBytesMax);
+  if (!text) co_return std::nullopt;
+  if (answer->status() == kReady) lesson.nodes = endpoints_in(*text);
+  for (const Endpoint& endpoint : lesson.nodes) nodes.book().learn(endpoint, *teacher);
+  co_return lesson;
+}
+
 }  // namespace
 
 core::Task<std::optional<Lesson>> learn_nodes(Failover& nodes, std::optional<std::string> authorization) {
@@ -67,16 +81,14 @@ core::Task<std::optional<Lesson>> learn_nodes(Failover& nodes, std::optional<std
     request.has_own_login = true;
     request.head.set(http::field::authorization, *authorization);
   }
-  core::Result<Response> answer = co_await nodes.send(request);
-  if (!answer) co_return std::nullopt;
-  const auto teacher = nodes.book().find(answer->endpoint());
-  if (!teacher || (answer->status() != kReady && answer->status() != kNoNetwork)) co_return std::nullopt;
-  Lesson lesson{nodes.book()[*teacher].origin, {}};
-  const core::Result<std::string> text = co_await answer->read_all(kNetworkBytesMax);
-  if (!text) co_return std::nullopt;
-  if (answer->status() == kReady) lesson.nodes = endpoints_in(*text);
-  for (const Endpoint& endpoint : lesson.nodes) nodes.book().learn(endpoint, *teacher);
-  co_return lesson;
+  co_return co_await ask_for_nodes(nodes, std::move(request));
+}
+
+core::Task<std::optional<Lesson>> learn_nodes_as_app(Failover& nodes, std::string credentials) {
+  Request request(http::verb::get, "/rest/getKadenzaNetwork?v=1.16.1&c=kadenza-proxy&" + credentials);
+  request.timeouts = Timeouts{kLimit, kLimit};
+  request.has_own_login = true;
+  return ask_for_nodes(nodes, std::move(request));
 }
 
 core::Task<void> probe_nodes(Failover& nodes, std::chrono::milliseconds limit) {

@@ -19,6 +19,8 @@ struct Lesson {
 /// Asks a node which others there are (/api/v1/network) and takes them over into the book. `authorization`:
 /// instead of the person's own log-ins. None when no node tells.
 core::Task<std::optional<Lesson>> learn_nodes(Failover& nodes, std::optional<std::string> authorization = {});
+/// The same with a Subsonic app's credentials, given as query parameters.
+core::Task<std::optional<Lesson>> learn_nodes_as_app(Failover& nodes, std::string credentials);
 
 /// Asks all nodes at the same time whether they are well, and notes in the book how quickly each answers.
 core::Task<void> probe_nodes(Failover& nodes, std::chrono::milliseconds limit);

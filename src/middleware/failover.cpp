@@ -30,7 +30,8 @@ constexpr std::chrono::milliseconds kUploadConnectTimeout{15'000};
 constexpr ProbeTimes kOnlyNodeProbes{std::chrono::seconds(30), std::chrono::seconds(15)};
 
 bool is_upload(const Request& request) {
-  return request.body != nullptr && request.repeatable && request.head.method() == http::verb::post;
+  return request.body != nullptr && request.repeatable && request.head.method() == http::verb::post &&
+         !request.head.target().starts_with("/rest/");
 }
 
 /// The answer comes once the node has copied the song over its own uplink. Probes detect a dead node.
@@ -242,7 +243,7 @@ core::Task<Failover::Outcome> Failover::ask_hedged(const Request& request, const
 
 core::Task<core::Result<Response>> Failover::send(Request& request, Wanted wanted) {
   const core::Instant began = clock_.now();
-  const bool hedged = request.body == nullptr && only_reads(request.head.method());
+  const bool hedged = request.body == nullptr && request.repeatable && only_reads(request.head.method());
   Rounds rounds;
   while (true) {
     Outcome outcome;

@@ -30,6 +30,11 @@ core::Duration Backoff::pause(unsigned failures, core::Random& random) const {
 }
 
 bool is_repeatable(http::verb method, std::string_view target) {
+  if (target.starts_with("/rest/") && method != http::verb::options) {
+    const auto reads = [&](std::string_view name) { return target.starts_with(name); };
+    return reads("/rest/get") || reads("/rest/search") || reads("/rest/ping") || reads("/rest/tokenInfo") ||
+           reads("/rest/stream") || reads("/rest/download");
+  }
   switch (method) {
     case http::verb::get:
     case http::verb::head:

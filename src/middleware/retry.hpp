@@ -22,7 +22,8 @@ struct Backoff {
 };
 
 /// Whether a node may get this request a second time without harm (RFC 9110 section 9.2.2): everything but
-/// POST, and the POST that stores a song, which is stored once however often it comes.
+/// POST, and the POST that stores a song, which is stored once however often it comes. Subsonic
+/// apps also write with GET and read with POST, so under /rest the endpoint's name decides.
 bool is_repeatable(boost::beast::http::verb method, std::string_view target);
 
 /// Whether two nodes may be asked this at the same time: it only reads.

@@ -54,6 +54,34 @@ std::optional<Refusal> refusal_of(const boost::system::error_code& error) {
                  fmt::format("The head of the request is malformed: {}.", error.message())};
 }
 
+/// Some Subsonic apps POST the parameters of a stream.
+bool is_posted_stream(const Request& request) {
+  const std::string_view target = request.head.target();
+  return request.head.method() == http::verb::post && request.body->size() <= kFirstReadBytes &&
+         (target.starts_with("/rest/stream") || target.starts_with("/rest/download"));
+}
+
+/// Turns the request into the equivalent GET, because only a GET can be resumed on another node.
+core::Task<core::Result<void>> move_form_to_query(Request& request) {
+  std::vector<std::uint8_t> form(request.body->size());
+  for (std::span<std::uint8_t> rest(form); !rest.empty();) {
+    KADENZA_CO_TRY(const std::size_t count, co_await request.body->read(rest));
+    if (count == 0) break;
+    rest = rest.subspan(count);
+  }
+  std::string target(request.head.target());
+  target += target.contains('?') ? '&' : '?';
+  for (const std::uint8_t byte : form) {
+    const bool is_plain = byte > ' ' && byte < 0x7F && byte != '#';
+    target += is_plain ? std::string(1, static_cast<char>(byte)) : fmt::format("%{:02X}", byte);
+  }
+  request.head.method(http::verb::get);
+  request.head.target(target);
+  request.head.erase(http::field::content_type);
+  request.body = nullptr;
+  co_return core::Result<void>();
+}
+
 bool has_body(http::verb method, unsigned status) {
   return method != http::verb::head && status >= 200 && status != 204 && status != 304;
 }
@@ -100,6 +128,9 @@ core::Task<bool> AppConnection::read_head(std::optional<Refusal>& refusal) {
     if (error) co_return false;
     app_.buffer.commit(count);
   }
+  const std::string_view start(static_cast<const char*>(app_.buffer.data().data()), app_.buffer.size());
+  if (start.starts_with("GET /rest/") || start.starts_with("POST /rest/"))
+    app_.parser->header_limit(kSubsonicHeadBytesMax);
   idle_ = false;
   app_.tcp.expires_after(kHead);
   const auto [error, count] =
@@ -145,9 +176,16 @@ Request AppConnection::forwarded() const {
   return request;
 }
 
-void AppConnection::remember_log_in(unsigned status) {
+void AppConnection::remember_log_in(const Request& request, const Answer& answer) {
   const auto authorization = app_.parser->get()[http::field::authorization];
-  if (status < 400 && authorization.starts_with("Bearer ")) shared_.authorization = authorization;
+  if (answer.response.status() >= 400) return;
+  if (authorization.starts_with("Bearer ")) shared_.authorization = authorization;
+  const std::string_view target = request.head.target();
+  if (!target.starts_with("/rest/") || !shared_.subsonic_credentials.empty()) return;
+  const std::string_view text = answer.text ? std::string_view(*answer.text) : std::string_view();
+  const bool failed = text.contains(R"(status="failed")") || text.contains(R"("status":"failed")");
+  if (!failed && !target.starts_with("/rest/getOpenSubsonicExtensions"))
+    shared_.subsonic_credentials = subsonic_credentials_in(target);
 }
 
 core::Task<core::Result<AppConnection::Answer>> AppConnection::ask(Request& request) {
@@ -183,7 +221,8 @@ core::Task<bool> AppConnection::answer_one() {
   if (!app_.parser->is_done() || app_.parser->get().count(http::field::content_length) > 0) {
     body.emplace(app_, AppBody::Limits{shared_.upload_limit, shared_.spools}, request.repeatable);
     request.body = &*body;
-    const core::Result<void> begun = co_await body->begin();
+    core::Result<void> begun = co_await body->begin();
+    if (begun && is_posted_stream(request)) begun = co_await move_form_to_query(request);
     if (!begun && begun.error().code == core::Errc::kCancelled) co_return false;
     if (!begun) {
       refusal = refusal_for(begun.error(), false);
@@ -197,7 +236,7 @@ core::Task<bool> AppConnection::answer_one() {
     refusal = refusal_for(answer.error(), may_be_done);
     co_return co_await refuse(std::move(*refusal));
   }
-  remember_log_in(answer->response.status());
+  remember_log_in(request, *answer);
   co_return co_await pass_on(std::move(request), std::move(*answer));
 }
 
@@ -233,53 +272,34 @@ core::Task<bool> AppConnection::pass_on(Request request, Answer answer) {
   core::log::debug("{}: {} from {}", what(), answer.response.status(), answer.response.endpoint().url());
 
   bool sent = false;
-  std::optional<Extent> extent;
-  if (with_body && request.head.method() == http::verb::get) extent = extent_of(answer.response);
   if (!with_body) {
     sent = co_await send(head, {});
   } else if (answer.text) {
     const std::span body(reinterpret_cast<const std::uint8_t*>(answer.text->data()), answer.text->size());
     sent = co_await send(head, body);
-  } else if (extent && extent->has_strong_etag()) {
-    sent = co_await stream(std::move(request), std::move(head), std::move(answer), std::move(*extent));
   } else {
-    sent = co_await copy(std::move(head), answer.response, chunked);
+    request.body = nullptr;
+    ResumableBody body(shared_.nodes, std::move(request), std::move(answer.response));
+    sent = co_await copy(std::move(head), body, chunked);
   }
   if (sent && !app_.parser->is_done()) co_await linger();
   co_return sent&& keep_alive;
 }
 
-core::Task<bool> AppConnection::stream(Request request, std::string head, Answer answer, Extent extent) {
-  Endpoint source = answer.response.endpoint();
-  request.body = nullptr;
-  Stream stream(shared_.nodes, std::move(request), std::move(answer.response), std::move(extent));
+core::Task<bool> AppConnection::copy(std::string head, ResumableBody& body, bool chunked) {
   std::vector<std::uint8_t> piece(kPassedBytes);
+  Endpoint source = body.source();
   while (true) {
-    const std::uint64_t position = stream.position();
-    const core::Result<std::size_t> count = co_await stream.read(piece);
+    const std::uint64_t position = body.position();
+    const core::Result<std::size_t> count = co_await body.read(piece);
     if (!count) {
       core::log::error("{}: ended at byte {}: {}", what(), position, count.error().detail);
       co_return false;
     }
-    if (stream.source() != source) {
+    if (body.source() != source) {
       core::log::info("{}: {} stopped; it goes on at byte {} from {}", what(), source.url(), position,
-                      stream.source().url());
-      source = stream.source();
-    }
-    if (*count == 0) co_return true;
-    const bool sent = co_await send(head, std::span(piece).first(*count));
-    if (!sent) co_return false;
-    head.clear();
-  }
-}
-
-core::Task<bool> AppConnection::copy(std::string head, Response& response, bool chunked) {
-  std::vector<std::uint8_t> piece(kPassedBytes);
-  while (true) {
-    const core::Result<std::size_t> count = co_await response.read_some(piece);
-    if (!count) {
-      core::log::error("{}: {}", what(), count.error().detail);
-      co_return false;
+                      body.source().url());
+      source = body.source();
     }
     if (chunked) head += fmt::format("{:x}\r\n", *count);
     const std::string_view tail = chunked ? kChunkEnd : std::string_view();

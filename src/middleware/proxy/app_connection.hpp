@@ -10,7 +10,7 @@
 #include "middleware/failover.hpp"
 #include "middleware/proxy/app_body.hpp"
 #include "middleware/proxy/forwarding.hpp"
-#include "middleware/stream.hpp"
+#include "middleware/proxy/resumable_body.hpp"
 
 namespace kadenza::middleware {
 
@@ -20,7 +20,8 @@ struct ProxyShared {
   std::string name;  ///< of this proxy, in Via
   std::uint64_t upload_limit;
   SpoolBudget spools;
-  std::string authorization;  ///< the last that a node accepted from an app; empty: none
+  std::string authorization;              ///< the last that a node accepted from an app; empty: none
+  std::string subsonic_credentials = {};  ///< likewise, as query parameters
   bool stopping = false;
 };
 
@@ -51,12 +52,11 @@ class AppConnection {
   core::Task<core::Result<Answer>> ask(Request& request);
   std::string head_of(const Answer& answer, bool keep_alive, bool chunked) const;
   core::Task<bool> pass_on(Request request, Answer answer);
-  core::Task<bool> stream(Request request, std::string head, Answer answer, Extent extent);
-  core::Task<bool> copy(std::string head, Response& response, bool chunked);
+  core::Task<bool> copy(std::string head, ResumableBody& body, bool chunked);
   core::Task<bool> send(std::string_view head, std::span<const std::uint8_t> body,
                         std::string_view tail = {});
   core::Task<void> linger();
-  void remember_log_in(unsigned status);
+  void remember_log_in(const Request& request, const Answer& answer);
   std::string what() const;
 
   ProxyShared& shared_;

@@ -57,7 +57,7 @@ std::optional<Refusal> refusal_of(const AppHead& head, std::string_view name) {
       head.method() == http::verb::trace) {
     return Refusal{501, "method_unknown", "This method is not forwarded."};
   }
-  if (head.target().size() > kTargetBytesMax) {
+  if (head.target().size() > kTargetBytesMax && !head.target().starts_with("/rest/")) {
     return Refusal{414, "uri_too_long", "The address of the request is too long."};
   }
   if (!head.target().starts_with('/') && head.target() != "*") {
@@ -130,6 +130,19 @@ std::string answer_text(const Refusal& refusal, bool head_only) {
 
 std::string_view path_of(std::string_view target) {
   return target.substr(0, target.find('?'));
+}
+
+std::string subsonic_credentials_in(std::string_view target) {
+  constexpr std::array<std::string_view, 5> kNames{"u", "p", "t", "s", "apiKey"};
+  std::string credentials;
+  for (auto rest = target.substr(path_of(target).size()); !rest.empty();) {
+    rest.remove_prefix(1);
+    const auto parameter = rest.substr(0, rest.find('&'));
+    rest.remove_prefix(parameter.size());
+    if (std::ranges::find(kNames, parameter.substr(0, parameter.find('='))) == kNames.end()) continue;
+    credentials.append(credentials.empty() ? "" : "&").append(parameter);
+  }
+  return credentials;
 }
 
 }  // namespace kadenza::middleware

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,6 +15,9 @@ namespace kadenza::middleware {
 
 /// What an app sent: method, target and fields.
 using AppHead = boost::beast::http::request_header<boost::beast::http::fields>;
+
+/// Subsonic apps put whole playlists into the URL, so a request for /rest may have a head of this size.
+inline constexpr std::size_t kSubsonicHeadBytesMax = 1u << 20;
 
 /// Copies the fields that are for the other end; not those of one connection (RFC 9110 section 7.6.1), nor
 /// Host, Content-Length and Expect, which each connection says for itself.
@@ -37,5 +41,8 @@ std::string answer_text(const Refusal& refusal, bool head_only);
 
 /// A target without what follows "?": that may hold passwords.
 std::string_view path_of(std::string_view target);
+
+/// The query parameters of a target that identify a Subsonic user, as they were sent.
+std::string subsonic_credentials_in(std::string_view target);
 
 }  // namespace kadenza::middleware

@@ -98,9 +98,13 @@ core::Task<void> Proxy::accept_all() {
 
 core::Task<void> Proxy::learn() {
   const std::size_t before = nodes_.book().nodes().size();
-  tried_ = shared_.authorization;
+  tried_ = shared_.authorization + shared_.subsonic_credentials;
   auto lesson = co_await learn_nodes(nodes_);
   if (!lesson && !shared_.authorization.empty()) lesson = co_await learn_nodes(nodes_, shared_.authorization);
+  if (!lesson && !shared_.subsonic_credentials.empty()) {
+    lesson = co_await learn_nodes_as_app(nodes_, shared_.subsonic_credentials);
+    if (!lesson) shared_.subsonic_credentials.clear();  // repeating revoked ones would count as guessing
+  }
   if (!lesson) co_return;
   (void)memory_.keep(*lesson, nodes_.book(), core::SystemClock().wall_now());
   const auto& known = nodes_.book().nodes();
@@ -127,7 +131,7 @@ core::Task<void> Proxy::keep_up() {
   asio::steady_timer timer(executor_);
   for (unsigned round = 0;; ++round) {
     const bool alone = nodes_.book().nodes().size() == 1;
-    const bool new_log_in = alone && tried_ != shared_.authorization;
+    const bool new_log_in = alone && tried_ != shared_.authorization + shared_.subsonic_credentials;
     if (round % kProbesPerLesson == 0 || new_log_in) co_await learn();
     if (!alone) co_await probe_nodes(nodes_, kProbeLimit);
     tell_changes();

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "middleware/proxy/resumable_body.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace kadenza::middleware {
+namespace {
+
+namespace http = boost::beast::http;
+
+constexpr unsigned kReplaysMax = 8;
+/// A replay repeats the encoding, so a node gets more time here than before a range is resumed.
+constexpr std::chrono::seconds kReplayAfterSilence{5};
+
+}  // namespace
+
+ResumableBody::ResumableBody(Failover& nodes, Request request, Response first)
+    : nodes_(nodes),
+      request_(std::move(request)),
+      source_(first.endpoint()),
+      etag_(first.header(http::field::etag)) {
+  const bool is_get = request_.repeatable && request_.head.method() == http::verb::get;
+  auto extent = extent_of(first);
+  can_replay_ = is_get && (first.status() == 200 || extent) &&
+                first.header(http::field::content_type).starts_with("audio/");
+  if (extent) {
+    position_ = first_ = extent->first;
+    end_ = extent->end;
+  }
+  if (is_get && extent && extent->has_strong_etag()) {
+    stream_.emplace(nodes_, request_, std::move(first), std::move(*extent));
+  } else {
+    response_ = std::move(first);
+  }
+}
+
+core::Task<core::Result<std::size_t>> ResumableBody::read_current(std::span<std::uint8_t> into) {
+  if (stream_) {
+    auto count = co_await stream_->read(into);
+    source_ = stream_->source();
+    co_return count;
+  }
+  if (end_) into = into.first(std::min<std::uint64_t>(into.size(), *end_ - position_));
+  if (into.empty()) co_return std::size_t{0};
+  if (can_replay_ && nodes_.has_another(source_)) response_->set_patience(kReplayAfterSilence);
+  auto count = co_await response_->read_some(into);
+  if (count && *count == 0 && end_) {
+    count =
+        core::fail(core::Errc::kUnavailable, fmt::format("{} ended its response too early.", source_.url()));
+  }
+  if (!count) nodes_.avoid(source_);
+  co_return count;
+}
+
+core::Task<core::Result<void>> ResumableBody::replay(std::span<std::uint8_t> scratch) {
+  stream_.reset();
+  response_.reset();
+  for (const auto field : {http::field::range, http::field::if_range, http::field::if_none_match,
+                           http::field::if_modified_since}) {
+    request_.head.erase(field);
+  }
+  auto may_be_same = [this](const Response& response) {
+    const std::string_view etag = response.header(http::field::etag);
+    return response.status() == 200 && response.header(http::field::content_type).starts_with("audio/") &&
+           (etag.empty() || etag_.empty() || etag == etag_);
+  };
+  KADENZA_CO_TRY(Response response, co_await nodes_.send(request_, may_be_same));
+  source_ = response.endpoint();
+  const core::Error different{core::Errc::kCorrupted,
+                              fmt::format("{} does not send the same audio for this song.", source_.url())};
+  if (!may_be_same(response)) co_return std::unexpected(different);
+
+  core::Sha256 compared;
+  core::Sha256 continued;
+  for (std::uint64_t at = 0; at < position_;) {
+    const std::uint64_t wanted = (at < first_ ? first_ : position_) - at;
+    const auto piece = scratch.first(std::min<std::uint64_t>(scratch.size(), wanted));
+    KADENZA_CO_TRY(const std::size_t count, co_await response.read_some(piece));
+    if (count == 0) co_return std::unexpected(different);
+    if (at >= first_) {
+      compared.update(piece.first(count));
+      continued.update(piece.first(count));
+    }
+    at += count;
+  }
+  if (compared.finish() != sent_.finish()) co_return std::unexpected(different);
+  sent_ = std::move(continued);
+  response_ = std::move(response);
+  co_return core::Result<void>();
+}
+
+core::Task<core::Result<std::size_t>> ResumableBody::read(std::span<std::uint8_t> into) {
+  auto count = co_await read_current(into);
+  while (!count && can_replay_ && replays_ < kReplaysMax) {
+    ++replays_;
+    const auto replayed = co_await replay(into);
+    if (replayed) {
+      count = co_await read_current(into);
+    } else if (replayed.error().code == core::Errc::kUnavailable && nodes_.has_another(source_)) {
+      nodes_.avoid(source_);
+    } else {
+      break;
+    }
+  }
+  if (!count) co_return count;
+  if (can_replay_) sent_.update(into.first(*count));
+  position_ += *count;
+  co_return count;
+}
+
+}  // namespace kadenza::middleware

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "core/sha256.hpp"
+#include "middleware/failover.hpp"
+#include "middleware/stream.hpp"
+
+namespace kadenza::middleware {
+
+/// The body of a response that survives the loss of its node. With a strong ETag it resumes by range. Audio
+/// that cannot be resumed so, such as a transcode that the next node has not cached, is requested again from
+/// the start and continues only if the bytes that were already read are the same. One thread; `nodes` must
+/// outlive it.
+class ResumableBody {
+ public:
+  /// `request` must have no body if it is a GET.
+  ResumableBody(Failover& nodes, Request request, Response first);
+
+  /// 0 at the end. kCorrupted if the other nodes send different bytes; otherwise the last node's error.
+  core::Task<core::Result<std::size_t>> read(std::span<std::uint8_t> into);
+  std::uint64_t position() const { return position_; }
+  /// The node that sent the last bytes.
+  const Endpoint& source() const { return source_; }
+
+ private:
+  core::Task<core::Result<std::size_t>> read_current(std::span<std::uint8_t> into);
+  core::Task<core::Result<void>> replay(std::span<std::uint8_t> scratch);
+
+  Failover& nodes_;
+  Request request_;
+  Endpoint source_;
+  std::string etag_;
+  bool can_replay_ = false;
+  std::uint64_t first_ = 0;
+  std::optional<std::uint64_t> end_;  ///< none: the length is unknown
+  std::uint64_t position_ = 0;
+  core::Sha256 sent_;  ///< of the bytes from `first_` to `position_`
+  std::optional<Stream> stream_;
+  std::optional<Response> response_;  ///< without `stream_`
+  unsigned replays_ = 0;
+};
+
+}  // namespace kadenza::middleware

@@ -1,0 +1,135 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""A Subsonic app behind `kadenza proxy` while nodes stall and die."""
+import http.client
+import http.server
+import re
+import threading
+import urllib.parse
+
+import pytest
+from cluster import Cluster
+from fixtures import mp3
+from kadenza import wait_until
+from proxy import Proxy
+from subsonic import App, new_app, wait_signed_in
+
+
+@pytest.fixture
+def new_proxy(tmp_path):
+    made = []
+
+    def make(servers):
+        made.append(Proxy(tmp_path, servers, "--log-level", "debug"))
+        return made[-1]
+
+    yield make
+    assert not any([proxy.stop() for proxy in made]), made[0].log()
+
+
+@pytest.mark.timeout(600)
+def test_a_posted_stream_survives_the_only_node_that_the_proxy_was_given(new_node, new_proxy):
+    cluster = Cluster(new_node)
+    nodes = cluster.grow(3)
+    [(song, audio)] = cluster.upload(
+        nodes[0], [mp3.tune(9600, 1000, 320, title="Long", artist="Proxied", album="Away")]
+    )
+    app = new_app(nodes[0], "ana")
+    wait_signed_in(app, nodes)
+    proxy = new_proxy([nodes[0].url])
+    app = app.at(proxy.url)
+    playlist = app.createPlaylist(name="Long", songId=[song["id"]] * 500)["playlist"]["id"]
+    wait_until(lambda: all(node.url in proxy.log() for node in nodes[1:]), "the proxy has learnt the other nodes")
+
+    form = urllib.parse.urlencode(app.parameters(id=song["id"]))
+    answer = http.client.HTTPResponse(
+        proxy.connect(
+            f"POST /rest/stream.view HTTP/1.1\r\nHost: x\r\nContent-Length: {len(form)}\r\n\r\n{form}".encode()
+        )
+    )
+    answer.begin()
+    received = answer.read(100_000)
+    serving = re.findall(r"stream.view: 200 from (\S+)", proxy.log())[-1]
+    next(node for node in nodes if node.url == serving).kill()
+    assert received + answer.read() == audio
+    assert "goes on at byte" in proxy.log()
+    app.updatePlaylist(playlistId=playlist, songIndexToRemove=0)
+    assert [one["songCount"] for one in app.getPlaylists()["playlists"]["playlist"]] == [499]
+    assert app.password not in proxy.log()
+
+
+class FakeNode(http.server.ThreadingHTTPServer):
+    """Passes requests for /rest, but for those of the proxy itself, to `answer`."""
+
+    def __init__(self, answer):
+        class Handler(http.server.BaseHTTPRequestHandler):
+            protocol_version = "HTTP/1.1"
+
+            def do_GET(self):
+                if self.path.startswith("/rest/") and "getKadenzaNetwork" not in self.path:
+                    self.close_connection = True
+                    return answer(self)
+                self.send_response(200 if self.path.endswith("z") else 401)
+                self.send_header("Content-Length", "0")
+                self.end_headers()
+
+            def log_message(self, *_):
+                pass
+
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.url = f"http://127.0.0.1:{self.server_port}"
+        threading.Thread(target=self.serve_forever, args=(0.02,), daemon=True).start()
+
+
+@pytest.fixture
+def behind_proxy(new_proxy):
+    nodes = []
+
+    def make(answer):
+        nodes.extend(FakeNode(answer) for _ in range(2))
+        return App(new_proxy([node.url for node in nodes]).url, apiKey="key")
+
+    yield make
+    for node in nodes:
+        node.shutdown()
+
+
+def test_a_write_by_get_is_never_sent_twice(behind_proxy):
+    seen = []
+    app = behind_proxy(lambda request: seen.append(request.path))  # and closes without a response
+    assert app.raw("createPlaylist", name="Once").status_code == 502
+    assert len(seen) == 1
+
+
+@pytest.mark.parametrize("cached", [False, True])
+@pytest.mark.parametrize("same_encoder", [True, False])
+def test_a_transcode_continues_only_with_the_same_bytes(behind_proxy, cached, same_encoder):
+    audio = mp3.melody(1, 60)
+    first = [True]
+
+    def transcode(request):
+        dies = bool(first and first.pop())
+        request.send_response(200)
+        request.send_header("Content-Type", "audio/mpeg")
+        if dies and cached:
+            request.send_header("Content-Length", len(audio))
+            request.send_header("ETag", '"cached"')
+            request.end_headers()
+            return request.wfile.write(audio[:100_000])
+        request.send_header("Transfer-Encoding", "chunked")
+        request.end_headers()
+        body = audio[:100_000] if dies else audio if same_encoder else mp3.melody(2, 60)
+        try:
+            request.wfile.write(b"%x\r\n%s\r\n%s" % (len(body), body, b"" if dies else b"0\r\n\r\n"))
+        except ConnectionError:
+            pass
+
+    app = behind_proxy(transcode)
+    connection = http.client.HTTPConnection(app.url.removeprefix("http://"), timeout=60)
+    connection.request("GET", "/rest/stream?id=song&format=mp3")
+    answer = connection.getresponse()
+    if same_encoder:
+        assert answer.read() == audio
+    else:
+        with pytest.raises(http.client.IncompleteRead) as cut:
+            answer.read()
+        assert audio.startswith(cut.value.partial)
