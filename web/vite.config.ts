@@ -9,6 +9,8 @@ import { serviceWorker } from './tools/service_worker';
 const node = process.env.KADENZA_NODE ?? 'http://127.0.0.1:4747';
 
 export default defineConfig({
+  // URLs are relative to <base href>, which is not "/" behind a reverse proxy with a path prefix.
+  base: './',
   plugins: [svelte(), serviceWorker({ entry: 'src/worker/sw.ts', file: 'sw.js' }), compressed()],
   build: { target: 'es2022', assetsInlineLimit: 0, modulePreload: { polyfill: false } },
   server: { proxy: { '/api': node } },

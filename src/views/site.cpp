@@ -19,7 +19,7 @@ constexpr std::string_view kPagePolicy =
     "'self'; "
     "img-src 'self' data: blob:; media-src 'self' blob:; connect-src 'self' http: https:; manifest-src "
     "'self'; "
-    "worker-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+    "worker-src 'self'; base-uri 'self'; form-action 'none'; frame-ancestors 'none'";
 
 struct Encoded {
   std::string_view bytes;

@@ -4,9 +4,10 @@
   import { pageFor } from './pages';
   import SignIn from './pages/SignIn.svelte';
   import { preferences } from './preferences.svelte';
-  import { current, takeScroll } from './router.svelte';
+  import { current, revision, takeScroll } from './router.svelte';
   import { session } from './session.svelte';
   import Shell from './shell/Shell.svelte';
+  import Lazy from './ui/Lazy.svelte';
 
   let { refused }: { refused: unknown } = $props();
 
@@ -18,6 +19,7 @@
     document.documentElement.dataset.theme = theme;
   });
 
+  const user = $derived(session.current?.user);
   const path = $derived(current().path);
   const found = $derived(pageFor(path));
 
@@ -30,12 +32,18 @@
   });
 </script>
 
-{#if session.current}
-  <Shell>
-    {#key path}
-      <found.Page {...found.values} />
-    {/key}
-  </Shell>
+{#if path === '/share'}
+  <Lazy load={() => import('./pages/Shared.svelte')} />
+{:else if session.invitation}
+  <Lazy load={() => import('./pages/SignUp.svelte')} />
+{:else if user}
+  {#key user}
+    <Shell>
+      {#key `${path} ${revision()}`}
+        {#if 'load' in found}<Lazy {...found} />{:else}<found.Page {...found.values} />{/if}
+      {/key}
+    </Shell>
+  {/key}
 {:else}
   <SignIn {refused} />
 {/if}

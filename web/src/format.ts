@@ -40,3 +40,5 @@ export function joined(...parts: (string | number | null | undefined | false)[])
 
 export const songCount = (n: number): string => t('count.songs', { n });
 export const albumCount = (n: number): string => t('count.albums', { n });
+
+export const date = (time: string): string => new Date(time).toLocaleDateString(language(), { dateStyle: 'medium' });

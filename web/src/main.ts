@@ -4,14 +4,14 @@ import { mount } from 'svelte';
 import './app.css';
 import App from './App.svelte';
 import { startLanguage } from './i18n/index.svelte';
-import { kept } from './library/kept.svelte';
+import { startOffline } from './library/connection.svelte';
 import { middleware } from './middleware.svelte';
 import { startRouter } from './router.svelte';
 import { session } from './session.svelte';
 
 startRouter();
 middleware.start();
-await Promise.all([startLanguage(), kept.start()]);
+await Promise.all([startLanguage(), startOffline()]);
 const refused: unknown = await session.start().then(
   () => null,
   (error: unknown) => error,

@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
+import { totals } from './api/client';
+import { ownNode } from './base';
 import type { FromWorker, ToWorker } from './worker/messages';
 
 /** How long the first start of the worker may take before the page says that it is missing. */
 const patienceMs = 10_000;
+/** Firefox stops a worker 30 s after its last event, even while it streams a response. */
+const keepAliveMs = 10_000;
+const replyTimeoutMs = 5_000;
 
 /** The page's end of the service worker: whether it is there, which nodes it knows, where the sound comes from. */
 class Middleware {
@@ -19,18 +24,26 @@ class Middleware {
     if (!container || this.missing) return;
     container.addEventListener('message', (event) => this.#receive(event.data as FromWorker));
     container.addEventListener('controllerchange', () => (this.missing = false));
+    setInterval(() => this.#send({ type: 'keep-alive' }), keepAliveMs);
     const look = () => (this.missing = container.controller === null);
     // A browser may forbid workers, or not trust the certificate.
-    container.register('/sw.js', { scope: '/', updateViaCache: 'none' }).then(() => setTimeout(look, patienceMs), look);
+    container.register('sw.js', { updateViaCache: 'none' }).then(() => setTimeout(look, patienceMs), look);
   }
 
   /** The nodes to send uploads to, best first; these do not pass through the worker. */
   async nodes(): Promise<string[]> {
-    if (!navigator.serviceWorker?.controller) return [location.origin];
+    if (!navigator.serviceWorker?.controller) return [ownNode];
     return new Promise((resolve) => {
       this.#nodes.push(resolve);
       this.#send({ type: 'nodes' });
+      setTimeout(() => resolve([ownNode]), replyTimeoutMs);
     });
+  }
+
+  /** The URL of a node that responds now, for links and downloads. The page's own node may be down. */
+  async liveNode(): Promise<string> {
+    if (navigator.serviceWorker?.controller) await totals().catch(() => {});
+    return (await this.nodes())[0];
   }
 
   sessionChanged(): void {

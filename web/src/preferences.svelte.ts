@@ -1,16 +1,22 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 
 export type Theme = 'auto' | 'dark' | 'light';
+export type Quality = 'original' | 'high' | 'normal' | 'low';
 
 interface Stored {
   language: string | null;
   theme: Theme;
   volume: number;
+  muted: boolean;
   levelling: boolean;
+  quality: Quality;
+  qualityOnMobileOnly: boolean;
 }
 
 const key = 'kadenza.preferences';
-const defaults: Stored = { language: null, theme: 'auto', volume: 1, levelling: true };
+const defaults: Stored = {
+  language: null, theme: 'auto', volume: 1, muted: false, levelling: true, quality: 'original', qualityOnMobileOnly: false,
+};
 
 /** What this browser's listener chose. */
 class Preferences {
@@ -41,6 +47,24 @@ class Preferences {
   }
   set volume(volume: number) {
     this.#keep({ volume });
+  }
+  get muted() {
+    return this.#stored.muted;
+  }
+  set muted(muted: boolean) {
+    this.#keep({ muted });
+  }
+  get quality() {
+    return this.#stored.quality;
+  }
+  set quality(quality: Quality) {
+    this.#keep({ quality });
+  }
+  get qualityOnMobileOnly() {
+    return this.#stored.qualityOnMobileOnly;
+  }
+  set qualityOnMobileOnly(qualityOnMobileOnly: boolean) {
+    this.#keep({ qualityOnMobileOnly });
   }
   get levelling() {
     return this.#stored.levelling;

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-import { access, logIn, logOut, redeem } from './api/client';
+import { access, get, logIn, logOut, redeem } from './api/client';
 import type { Session } from './api/types';
 import { setSetting, setting } from './storage/database';
 import { middleware } from './middleware.svelte';
 
+const invitationOfLink = () => /^#invite=([^&]+)$/.exec(location.hash)?.[1];
 const codeOfLink = () => /^#code=([^&]+)$/.exec(location.hash)?.[1];
 
 /** Who listens. Tokens are kept in IndexedDB, where the worker finds them too. */
@@ -11,6 +12,13 @@ class CurrentSession {
   current = $state.raw<Session | null>(null);
   /** A log-in that had been valid was refused. */
   expired = $state(false);
+
+  /** The code of an invitation link (#invite=…) that is not used yet. */
+  invitation = $state<string | null>(null);
+
+  get isAdmin(): boolean {
+    return this.current?.role === 'admin';
+  }
 
   get mayUpload(): boolean {
     return this.current !== null && this.current.role !== 'listener';
@@ -27,6 +35,24 @@ class CurrentSession {
     await this.#take(await logIn(user, password));
   }
 
+  /** Continues with the session that signing up or a password change returned. */
+  async replace(session: Session): Promise<void> {
+    await this.#take(session);
+    this.dropInvitation();
+  }
+
+  dropInvitation(): void {
+    this.invitation = null;
+    history.replaceState(history.state, '', location.pathname + location.search);
+  }
+
+  /** Takes up a role that an admin has changed since the login. */
+  async refresh(): Promise<void> {
+    const before = this.current;
+    const now = before && (await get<Pick<Session, 'role'>>('/session').catch(() => null));
+    if (now && this.current === before && now.role !== before.role) await this.#take({ ...before, role: now.role });
+  }
+
   async logOut(): Promise<void> {
     await logOut().catch(() => {}); // a node that cannot be reached lets the token expire
     await this.#take(null);
@@ -34,7 +60,8 @@ class CurrentSession {
 
   /** A link that is opened while the player is open changes only the fragment: it begins anew. */
   async #redeemLink(): Promise<void> {
-    window.addEventListener('hashchange', () => codeOfLink() && location.reload(), { once: true });
+    window.addEventListener('hashchange', () => (codeOfLink() || invitationOfLink()) && location.reload());
+    this.invitation = invitationOfLink() ?? null;
     const code = codeOfLink();
     if (!code) return;
     history.replaceState(history.state, '', location.pathname + location.search);

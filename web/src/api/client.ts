@@ -19,6 +19,12 @@ export class ApiError extends Error {
 /** Who is logged in; kept by the session. */
 export const access = { token: '', refused: () => {} };
 
+/** Answers a GET request from downloaded songs while no node is reachable; undefined if it cannot. */
+export const offline = {
+  answer: (() => undefined) as (path: string, query: Query) => unknown,
+  reachable: (() => {}) as (reachable: boolean) => void,
+};
+
 /** The problem that a node's answer describes; proxies and dying nodes may answer anything. */
 export async function problemOf(response: Response): Promise<ApiError> {
   const retryAfter = Number(response.headers.get('Retry-After') ?? NaN);
@@ -31,17 +37,20 @@ export async function problemOf(response: Response): Promise<ApiError> {
   );
 }
 
-async function request<T>(method: string, path: string, body?: object, signal?: AbortSignal): Promise<T> {
+/** A Blob is sent as it is, any other body as JSON. */
+export async function request<T>(method: string, path: string, body?: object, signal?: AbortSignal): Promise<T> {
   const headers: Record<string, string> = {};
   if (access.token) headers.Authorization = `Bearer ${access.token}`;
-  if (body) headers['Content-Type'] = 'application/json';
+  if (body) headers['Content-Type'] = body instanceof Blob ? body.type || 'application/octet-stream' : 'application/json';
   let response: Response;
   try {
-    response = await fetch(`/api/v1${path}`, { method, headers, signal, body: body && JSON.stringify(body) });
+    response = await fetch(`api/v1${path}`, { method, headers, signal, body: body instanceof Blob ? body : JSON.stringify(body) });
   } catch (error) {
     if (signal?.aborted) throw error;
+    offline.reachable(false);
     throw new ApiError('unreachable', 0, String(error));
   }
+  offline.reachable(true);
   // A log-in is refused for the password or code that it brings, not for who is logged in.
   if (response.status === 401 && access.token && path !== '/session') access.refused();
   if (!response.ok) throw await problemOf(response);
@@ -59,8 +68,15 @@ export function withQuery(path: string, query: Query): string {
   return text ? `${path}?${text}` : path;
 }
 
-const get = <T>(path: string, query: Query = {}, signal?: AbortSignal) =>
-  request<T>('GET', withQuery(path, query), undefined, signal);
+export async function get<T>(path: string, query: Query = {}, signal?: AbortSignal): Promise<T> {
+  try {
+    return await request<T>('GET', withQuery(path, query), undefined, signal);
+  } catch (error) {
+    const local = error instanceof ApiError && error.unreachable ? offline.answer(path, query) : undefined;
+    if (local === undefined) throw error;
+    return local as T;
+  }
+}
 
 export const albums = (query: Query) => get<api.Page<api.Album>>('/albums', query);
 export const album = (id: string) => get<api.AlbumDetail>(`/albums/${id}`);
@@ -70,11 +86,15 @@ export const genres = (query: Query) => get<api.Page<api.Genre>>('/genres', quer
 export const songs = (query: Query) => get<api.Page<api.Song>>('/songs', query);
 export const search = (q: string, signal: AbortSignal) =>
   get<api.SearchResults>('/search', { q, songs: 30, albums: 12, artists: 12 }, signal);
+export const searchSongs = (q: string, cursor: string) =>
+  get<api.SearchResults>('/search', { q, songs: 100, albums: 0, artists: 0, cursor });
 export const derivedFacts = (id: string, signal?: AbortSignal) =>
   get<api.DerivedFacts>(`/songs/${id}/waveform`, {}, signal);
 /** The song as which a file with this hash would be found to be there; null: it has to be sent. */
-export const findUploaded = (hash: string, query: Query, signal: AbortSignal) =>
-  get<{ song: api.Song | null }>(`/audio/${hash}`, query, signal);
+export const findUploaded = (hash: string, query: URLSearchParams, signal: AbortSignal) =>
+  request<{ song: api.Song | null }>('GET', `/audio/${hash}?${query}`, undefined, signal);
+export const lyrics = (id: string) => get<api.Lyrics>(`/songs/${id}/lyrics`);
+export const albumLoudness = (id: string) => get<{ integrated_lufs: number | null; album_peak: number | null }>(`/albums/${id}/loudness`);
 export const totals = () => get<api.Totals>('/totals');
 export const network = () => get<api.Network>('/network');
 /** A real lookup: whoever it meets on its way, the node asked hears of. */
@@ -93,10 +113,22 @@ export const oneTimeCode = () => request<{ code: string; expires_in_s: number }>
  */
 function mediaUrl(path: string, query: Query = {}): string {
   const worker = globalThis.navigator?.serviceWorker?.controller;
-  return '/api/v1' + withQuery(path, worker ? query : { ...query, access_token: access.token });
+  return 'api/v1' + withQuery(path, worker ? query : { ...query, access_token: access.token });
 }
-export const audioUrl = (id: string) => mediaUrl(`/songs/${id}/audio`);
-/** With the log-in in any case: Chromium asks for downloads past the worker. */
-export const downloadUrl = (id: string) =>
-  '/api/v1' + withQuery(`/songs/${id}/audio`, { download: 1, access_token: access.token });
-export const coverUrl = (id: string, size: number) => mediaUrl(`/songs/${id}/cover`, { size });
+/** The original file, or with `transcoding` a stream that starts at `offset_ms`. */
+export const audioPath = (id: string, transcoding: Query | null) => `/songs/${id}/${transcoding ? 'transcode' : 'audio'}`;
+/** Audio and covers can be replaced, so their hash (`v`) keeps a cached copy from being used. */
+export const audioUrl = (song: api.Song, transcoding: Query | null = null) =>
+  mediaUrl(audioPath(song.id, transcoding), { ...transcoding, v: song.audio_hash });
+/** Finds out why a media element could not load a song. */
+export async function probeAudio(song: api.Song, query: Query | null): Promise<'served' | 'refused' | 'unreachable'> {
+  const response = await fetch(audioUrl(song, query), { headers: query ? {} : { Range: 'bytes=0-0' } }).catch(() => null);
+  void response?.body?.cancel();
+  if (response?.status === 401) access.refused();
+  if (response?.ok) return 'served';
+  return response && response.status < 500 && response.status !== 429 ? 'refused' : 'unreachable';
+}
+/** Downloads bypass the worker, so the URL carries the token. */
+export const downloadUrl = (node: string, path: string, query: Query = {}) =>
+  `${node}/api/v1` + withQuery(path, { ...query, download: 1, access_token: access.token });
+export const coverUrl = (id: string, size: number, v?: string | null) => mediaUrl(`/songs/${id}/cover`, { size, v });

@@ -9,6 +9,8 @@ export interface Song {
   album_artist: string;
   album_id: string | null;
   artist_id: string;
+  /** Missing in songs that an earlier release saved in this browser. */
+  artists?: { id: string; name: string }[];
   track: number | null;
   disc: number | null;
   year: number | null;
@@ -23,6 +25,23 @@ export interface Song {
   audio_hash: string;
   cover_hash: string | null;
   first_stored: string;
+  composers?: string[];
+  compilation?: boolean;
+  disc_subtitle?: string;
+  album_gain_db?: number | null;
+  album_peak?: number | null;
+  lyrics_hash?: string | null;
+  /** The uploader; empty if only admins may edit the song. */
+  owner?: string;
+  /** Rises when the audio is replaced. */
+  generation?: number;
+  removed?: string | null;
+}
+
+export interface Lyrics {
+  synced: boolean;
+  lines: { start_ms: number | null; text: string }[];
+  text: string;
 }
 
 export interface Album {
@@ -35,6 +54,8 @@ export interface Album {
   song_count: number;
   duration_ms: number;
   cover_song: string | null;
+  cover_hash?: string | null;
+  compilation?: boolean;
   newest: string;
 }
 
@@ -115,6 +136,10 @@ export interface Uploaded {
   same_audio: boolean;
   searchable: boolean;
   guessed: boolean;
+  updated?: boolean;
+  /** The fields in which the file differs from the stored song with the same audio. */
+  differences?: string[];
+  warnings?: string[];
 }
 
 export type ContactState = 'live' | 'suspected' | 'dead' | 'candidate';

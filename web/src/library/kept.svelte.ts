@@ -1,79 +1,111 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-import { audioUrl, coverUrl } from '../api/client';
+import { SvelteMap } from 'svelte/reactivity';
+
+import { audioPath, coverUrl, downloadUrl } from '../api/client';
 import type { Song } from '../api/types';
 import { t } from '../i18n/index.svelte';
+import { middleware } from '../middleware.svelte';
+import { downloadTranscoding } from '../player/transcoding';
 import { keptSongs, putKept, removeKept, type KeptSong } from '../storage/database';
 import { putBytes, removeBytes } from '../storage/kept';
-import { hashOf } from './base32';
 import { toast } from '../ui/toasts.svelte';
+import { hashOf } from './base32';
+import { transfer } from './transfer';
 
 const coverPixels = 768;
+/** After this many failures in a row the connection is taken to be down. */
+const failuresMax = 3;
 
 /** The songs kept in this browser for the time without a network. */
 class Kept {
   songs = $state.raw<KeptSong[]>([]);
   /** Songs that are being fetched, with the share that is here. */
-  fetching = $state<Record<string, number>>({});
+  readonly fetching = new SvelteMap<string, number>();
+  #byId = $derived(new Map(this.songs.map((kept) => [kept.id, kept])));
+  #transfers = new Map<string, AbortController>();
 
   async start(): Promise<void> {
     this.songs = await keptSongs().catch(() => []);
   }
 
   has(id: string): boolean {
-    return this.songs.some((kept) => kept.id === id);
+    return this.#byId.has(id);
+  }
+
+  get(id: string): KeptSong | undefined {
+    return this.#byId.get(id);
   }
 
   get bytes(): number {
-    return this.songs.reduce((sum, kept) => sum + kept.song.size, 0);
+    return this.songs.reduce((sum, kept) => sum + (kept.transcodedBytes ?? kept.song.size), 0);
   }
 
-  /** Fetches songs one after the other; each is checked against the hash that names its audio. */
+  /** Fetches songs one after the other; each original is checked against the hash that names its audio. */
   async keep(songs: Song[]): Promise<void> {
     void navigator.storage?.persist?.();
-    const wanted = songs.filter((song) => !this.has(song.id) && !(song.id in this.fetching));
-    for (const song of wanted) this.fetching[song.id] = 0;
+    const wanted = songs.filter((song) => this.get(song.id)?.song.audio_hash !== song.audio_hash && !this.fetching.has(song.id));
+    for (const song of wanted) this.fetching.set(song.id, 0);
     let kept = 0;
+    let failures = 0;
     for (const song of wanted) {
+      if (!this.fetching.has(song.id)) continue;
+      const controller = new AbortController();
+      this.#transfers.set(song.id, controller);
       try {
-        await this.#fetch(song);
+        if (failures >= failuresMax) continue;
+        await this.#fetch(song, controller.signal);
         kept += 1;
-      } catch {
-        toast(t('kept.failed', { title: song.title }));
+        failures = 0;
+      } catch (error) {
+        if (controller.signal.aborted) continue;
+        const full = (error as Error).name === 'QuotaExceededError';
+        failures += full ? failuresMax : 1;
+        toast(full ? t('kept.full') : t('kept.failed', { title: song.title }));
       } finally {
-        delete this.fetching[song.id];
+        this.#transfers.delete(song.id);
+        this.fetching.delete(song.id);
       }
     }
     if (kept > 0) toast(t('kept.done', { n: kept }));
   }
 
-  async drop(id: string): Promise<void> {
-    await removeKept(id);
-    await removeBytes(id);
-    this.songs = this.songs.filter((kept) => kept.id !== id);
-  }
-
-  async #fetch(song: Song): Promise<void> {
-    const answer = await fetch(audioUrl(song.id));
-    if (!answer.ok || !answer.body) throw new Error(`answered ${answer.status}`);
-    const audio = await this.#read(song, answer.body);
-    if ((await hashOf(audio)) !== song.audio_hash) throw new Error('these are not the bytes of the song');
-    const cover = song.cover_hash ? await fetch(coverUrl(song.id, coverPixels)) : null;
-    await putBytes(song.id, new Response(audio, { headers: { 'Content-Type': song.content_type } }), cover?.ok ? cover : null);
-    const one = { id: song.id, song: $state.snapshot(song), keptAt: Date.now() };
+  /** Follows an edit of a downloaded song. */
+  async refresh(song: Song): Promise<void> {
+    const before = this.get(song.id);
+    if (!before) return;
+    if (before.song.audio_hash !== song.audio_hash) return this.keep([song]);
+    const one = { ...before, song };
     await putKept(one);
-    this.songs = [...this.songs, one];
+    this.songs = this.songs.map((kept) => (kept === before ? one : kept));
   }
 
-  async #read(song: Song, body: ReadableStream<Uint8Array>): Promise<Blob> {
-    const parts: Uint8Array[] = [];
-    let length = 0;
-    const reader = body.getReader();
-    for (let piece = await reader.read(); !piece.done; piece = await reader.read()) {
-      parts.push(piece.value);
-      length += piece.value.byteLength;
-      this.fetching[song.id] = length / song.size;
+  /** Removes downloads and cancels those in progress. */
+  async drop(ids: string[]): Promise<void> {
+    for (const id of ids) {
+      this.fetching.delete(id);
+      this.#transfers.get(id)?.abort();
     }
-    return new Blob(parts as BlobPart[], { type: song.content_type });
+    const dropped = new Set(ids.filter((id) => this.has(id)));
+    for (const id of dropped) await Promise.all([removeKept(id), removeBytes(id)]);
+    this.songs = this.songs.filter((kept) => !dropped.has(kept.id));
+  }
+
+  async #fetch(song: Song, signal: AbortSignal): Promise<void> {
+    const transcoding = downloadTranscoding(song);
+    const expected = transcoding ? (transcoding.bitrate! * song.duration_ms) / 8 : song.size;
+    const audio = await transfer({
+      url: async () => downloadUrl(await middleware.liveNode(), audioPath(song.id, transcoding), transcoding ?? {}),
+      size: transcoding ? null : song.size,
+      signal,
+      onprogress: (bytes) => signal.aborted || this.fetching.set(song.id, Math.min(1, bytes / expected)),
+    });
+    if (!transcoding && (await hashOf(audio)) !== song.audio_hash) throw new Error('these are not the bytes of the song');
+    const cover = song.cover_hash ? await fetch(coverUrl(song.id, coverPixels, song.cover_hash)).catch(() => null) : null;
+    signal.throwIfAborted();
+    await putBytes(song.id, new Response(audio, { headers: { 'Content-Type': audio.type } }), cover?.ok ? cover : null);
+    const one = { id: song.id, song: $state.snapshot(song), keptAt: Date.now(), transcodedBytes: transcoding ? audio.size : undefined };
+    await putKept(one);
+    this.songs = [...this.songs.filter((kept) => kept.id !== song.id), one];
   }
 }
 

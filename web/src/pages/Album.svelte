@@ -1,22 +1,20 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
 <script lang="ts">
-  import CloudOff from '@lucide/svelte/icons/cloud-off';
-  import ListEnd from '@lucide/svelte/icons/list-end';
-  import Play from '@lucide/svelte/icons/play';
-  import Shuffle from '@lucide/svelte/icons/shuffle';
   import * as api from '../api/client';
   import { Answer } from '../api/pager.svelte';
+  import EditItems from '../edit/EditItems.svelte';
   import { joined, songCount, span } from '../format';
   import { t } from '../i18n/index.svelte';
-  import { kept } from '../library/kept.svelte';
-  import { middleware } from '../middleware.svelte';
+  import { movements } from '../library/works';
+  import Favorite from '../personal/Favorite.svelte';
+  import Rating from '../personal/Rating.svelte';
   import { player } from '../player/player.svelte';
   import Hero from '../ui/Hero.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
   import SkeletonRows from '../ui/SkeletonRows.svelte';
   import SongRow from '../ui/SongRow.svelte';
+  import SongsActions from '../ui/SongsActions.svelte';
   import States from '../ui/States.svelte';
-  import { toast } from '../ui/toasts.svelte';
 
   let { id }: { id: string } = $props();
 
@@ -24,35 +22,33 @@
   const album = $derived(answer.value);
   const songs = $derived(album?.songs ?? []);
   const discs = $derived([...new Set(songs.map((song) => song.disc ?? 1))]);
-  const allKept = $derived(songs.length > 0 && songs.every((song) => kept.has(song.id)));
-  const fetching = $derived(songs.some((song) => song.id in kept.fetching));
+  const parts = $derived(movements(songs.map(({ title }) => title)));
 </script>
 
 {#snippet skeleton()}<div class="hero"></div><SkeletonRows />{/snippet}
 {#if album}
-  <Hero song={album.cover_song} seed={album.id}>
-    <span class="muted">{t('album.label')}</span>
+  <Hero song={album.cover_song} version={songs.find((song) => song.id === album.cover_song)?.cover_hash} seed={album.id}>
     <PageTitle title={album.title || t('album.none')} inline />
-    <p class="by"><a href="/artist/{album.artist_id}">{album.artist}</a></p>
+    <p class="by"><a href="artist/{album.artist_id}">{album.artist}</a></p>
     <p class="muted">{joined(album.year, songCount(album.song_count), span(album.duration_ms))}
-      {#each album.genres as genre (genre)}{' · '}<a href="/genre/{encodeURIComponent(genre)}">{genre}</a>{/each}</p>
-    <div class="actions">
-      <button class="button primary" onclick={() => player.playSongs(songs)}><Play size={18} fill="currentColor" /> {t('album.play_button')}</button>
-      <button class="button" onclick={() => player.playShuffled(songs)}><Shuffle size={18} /> {t('album.shuffle')}</button>
-      <button class="button" onclick={() => { player.add(songs, 'last'); toast(t('queue.added', { title: album.title })); }}><ListEnd size={18} /> {t('queue.add')}</button>
-      {#if !middleware.missing}
-        <button class="button" disabled={allKept || fetching} onclick={() => kept.keep(songs)}><CloudOff size={18} />
-          {allKept ? t('kept.is') : fetching ? t('kept.fetching') : t('kept.keep')}</button>
-      {/if}
-    </div>
+      {#each album.genres as genre (genre)}{' · '}<a href="genre/{encodeURIComponent(genre)}">{genre}</a>{/each}</p>
+    <SongsActions {songs} name={album.title} item={{ type: 'album', id: album.id }}>
+      {#snippet icons()}<Favorite kind="albums" id={album.id} />{/snippet}
+      <Rating kind="albums" id={album.id} />
+      <EditItems item={album} />
+    </SongsActions>
   </Hero>
   <States partial={album.partial} />
   {#each discs as disc (disc)}
-    {#if discs.length > 1}<h2>{t('album.disc', { n: disc })}</h2>{/if}
+    {@const subtitle = songs.find((song) => (song.disc ?? 1) === disc)?.disc_subtitle}
+    {#if discs.length > 1 || subtitle}<h2>{joined(t('album.disc', { n: disc }), subtitle)}</h2>{/if}
     <ol aria-label={album.title}>
       {#each songs as song, index (song.id)}
         {#if (song.disc ?? 1) === disc}
-          <li><SongRow {song} lead="track" showAlbum={false} onplay={() => player.playSongs(songs, index)} /></li>
+          <li>
+            {#if parts[index].heading}<p class="work muted">{parts[index].heading}</p>{/if}
+            <SongRow {song} lead="track" showAlbum={false} shortTitle={parts[index].title} onplay={() => player.playSongs(songs, index)} />
+          </li>
         {/if}
       {/each}
     </ol>
@@ -69,6 +65,10 @@
   h2 {
     margin: 26px 0 8px 10px;
     font-size: 17px;
+  }
+  .work {
+    margin: 10px 10px 2px;
+    font-weight: 600;
   }
   .hero {
     height: clamp(220px, 28vw, 366px);

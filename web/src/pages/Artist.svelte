@@ -1,12 +1,15 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
 <script lang="ts">
   import Play from '@lucide/svelte/icons/play';
+  import Radio from '@lucide/svelte/icons/radio';
   import Shuffle from '@lucide/svelte/icons/shuffle';
   import * as api from '../api/client';
   import { Answer } from '../api/pager.svelte';
   import type { Album } from '../api/types';
   import { albumCount, joined, songCount } from '../format';
   import { t } from '../i18n/index.svelte';
+  import Favorite from '../personal/Favorite.svelte';
+  import { startRadio } from '../personal/radio';
   import { player } from '../player/player.svelte';
   import AlbumCard from '../ui/AlbumCard.svelte';
   import Grid from '../ui/Grid.svelte';
@@ -44,7 +47,9 @@
     <p class="muted">{joined(albumCount(artist.album_count), songCount(artist.song_count))}</p>
     <div class="actions">
       <button class="button primary" disabled={mine.length === 0} onclick={() => player.playSongs(mine)}><Play size={18} fill="currentColor" /> {t('album.play_button')}</button>
-      <button class="button" disabled={mine.length === 0} onclick={() => player.playShuffled(mine)}><Shuffle size={18} /> {t('album.shuffle')}</button>
+      <button class="icon" disabled={mine.length === 0} aria-label={t('album.shuffle')} title={t('album.shuffle')} onclick={() => player.playShuffled(mine)}><Shuffle size={21} /></button>
+      <button class="icon" aria-label={t('radio.start')} title={t('radio.start')} onclick={() => startRadio('artists', artist.id, mine[Math.floor(Math.random() * mine.length)])}><Radio size={21} /></button>
+      <Favorite kind="artists" id={artist.id} />
     </div>
   </Hero>
   <States partial={artist.partial} />
@@ -56,7 +61,7 @@
       <ol aria-label={t('nav.songs')}>
         {#each mine.slice(0, shownSongs) as song, index (song.id)}<li><SongRow {song} onplay={() => player.playSongs(mine, index)} /></li>{/each}
       </ol>
-      {#if mine.length > shownSongs}<a class="chip" href="/songs?artist={id}&name={encodeURIComponent(artist.name)}">{t('artist.all_songs')}</a>{/if}
+      {#if mine.length > shownSongs}<a class="chip" href="songs?artist={id}&name={encodeURIComponent(artist.name)}">{t('artist.all_songs')}</a>{/if}
     </section>
   {/if}
 {:else}

@@ -7,7 +7,7 @@
   import PageTitle from '../ui/PageTitle.svelte';
 
   /** Only nodes that are started with --https have an authority to give away. */
-  const authorityIsThere = () => fetch('/ca.pem', { method: 'HEAD' }).then((answer) => answer.ok, () => false);
+  const authorityIsThere = () => fetch('ca.pem', { method: 'HEAD' }).then((answer) => answer.ok, () => false);
   const devices = ['android', 'ios', 'windows', 'macos', 'linux', 'firefox'] as const;
 </script>
 
@@ -18,7 +18,7 @@
   {#await authorityIsThere() then there}
     {#if there}
       <p>{t('certificate.get.here')}</p>
-      <p><a class="button primary" href="/ca.pem" download="kadenza-ca.pem"><Download size={18} /> {t('certificate.download')}</a></p>
+      <p><a class="button primary" href="ca.pem" download="kadenza-ca.pem"><Download size={18} /> {t('certificate.download')}</a></p>
     {:else}
       <p>{t('certificate.get')}</p>
     {/if}

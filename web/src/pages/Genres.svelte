@@ -22,7 +22,7 @@
 <ul>
   {#each pager.items as genre (genre.name)}
     <li>
-      <a href="/genre/{encodeURIComponent(genre.name)}" style:--tint-h={hueOf(genre.name)}>
+      <a href="genre/{encodeURIComponent(genre.name)}" style:--tint-h={hueOf(genre.name)}>
         <strong>{genre.name}</strong>
         <span class="muted">{joined(songCount(genre.song_count), albumCount(genre.album_count))}</span>
       </a>

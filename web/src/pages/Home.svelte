@@ -6,9 +6,10 @@
   import Upload from '@lucide/svelte/icons/arrow-up-from-line';
   import * as api from '../api/client';
   import { Answer } from '../api/pager.svelte';
+  import { ranked } from '../api/personal';
   import { joined, songCount, span } from '../format';
   import { t } from '../i18n/index.svelte';
-  import { recentAlbums } from '../library/recent';
+  import ContinueQueue from '../personal/ContinueQueue.svelte';
   import { player } from '../player/player.svelte';
   import { session } from '../session.svelte';
   import AlbumCard from '../ui/AlbumCard.svelte';
@@ -25,7 +26,7 @@
   const newest = new Answer(() => api.albums({ order: 'newest', limit: newestCount }));
   let seed = Math.floor(Math.random() * 1e6);
   const random = new Answer(() => api.albums({ order: 'random', seed, limit: randomCount }));
-  const recent = recentAlbums();
+  const played = (['recent', 'frequent'] as const).map((order) => ({ order, answer: new Answer(() => ranked('albums', order, randomCount)) }));
   const first = $derived(newest.value?.items[0]);
 
   function roll() {
@@ -44,15 +45,16 @@
 </script>
 
 <PageTitle title={t('nav.home')} hidden />
+<ContinueQueue />
 
 {#snippet skeleton()}<div class="hero"></div><SkeletonGrid count={6} row />{/snippet}
-{#snippet remedy()}{#if session.mayUpload}<a class="button primary" href="/upload"><Upload size={18} /> {t('home.upload')}</a>{/if}{/snippet}
+{#snippet remedy()}{#if session.mayUpload}<a class="button primary" href="upload"><Upload size={18} /> {t('home.upload')}</a>{/if}{/snippet}
 
 {#if first}
-  <Hero song={first.cover_song} seed={first.id} href="/album/{first.id}">
+  <Hero song={first.cover_song} version={first.cover_hash} seed={first.id} href="album/{first.id}">
     <span class="muted">{t('home.latest')}</span>
-    <h2><a href="/album/{first.id}">{first.title || t('album.none')}</a></h2>
-    <p><a href="/artist/{first.artist_id}">{first.artist}</a></p>
+    <h2><a href="album/{first.id}">{first.title || t('album.none')}</a></h2>
+    <p><a href="artist/{first.artist_id}">{first.artist}</a></p>
     <p class="muted">{joined(first.year, songCount(first.song_count), span(first.duration_ms))}</p>
     <div class="actions">
       <button class="button primary" onclick={() => play(first.id, false)}><Play size={18} fill="currentColor" /> {t('album.play_button')}</button>
@@ -64,15 +66,17 @@
 <States loading={!newest.value} error={newest.error} retry={newest.load} partial={newest.value?.partial}
   empty={newest.value?.items.length === 0} nothing={t('home.empty')} {skeleton} {remedy} />
 
-{#if recent.length > 0 && newest.value}
-  <section>
-    <h2>{t('home.recent')}</h2>
-    <Grid row>{#each recent as album (album.id)}<AlbumCard {album} />{/each}</Grid>
-  </section>
-{/if}
+{#each played as { order, answer } (order)}
+  {#if newest.value && answer.value && answer.value.items.length > (order === 'recent' ? 0 : 3)}
+    <section>
+      <div class="head"><h2>{t(`order.${order}`)}</h2><a class="chip" href="history?kind=albums&order={order}">{t('home.all')}</a></div>
+      <Grid row>{#each answer.value.items as album (album.id)}<AlbumCard {album} />{/each}</Grid>
+    </section>
+  {/if}
+{/each}
 {#if newest.value && newest.value.items.length > 1}
   <section>
-    <div class="head"><h2>{t('home.newest')}</h2><a class="chip" href="/albums">{t('home.all')}</a></div>
+    <div class="head"><h2>{t('home.newest')}</h2><a class="chip" href="albums">{t('home.all')}</a></div>
     <Grid row>{#each newest.value.items.slice(1) as album (album.id)}<AlbumCard {album} />{/each}</Grid>
   </section>
 {/if}
@@ -87,11 +91,8 @@
   section {
     margin-top: 40px;
   }
-  section > h2,
   .head {
     margin-bottom: 16px;
-  }
-  .head {
     display: flex;
     align-items: center;
     justify-content: space-between;
@@ -101,7 +102,8 @@
     text-decoration: none;
   }
   h2:has(a) {
-    font-size: clamp(28px, 4.2vw, 50px);
+    font-size: clamp(22px, min(4.2vw, 5vh), 50px);
+    overflow-wrap: anywhere;
   }
   .hero {
     height: clamp(220px, 28vw, 366px);

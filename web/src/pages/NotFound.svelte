@@ -6,5 +6,5 @@
 </script>
 
 <PageTitle title={t('state.not_found')} hidden />
-{#snippet remedy()}<a class="button" href="/">{t('nav.to_home')}</a>{/snippet}
+{#snippet remedy()}<a class="button" href="./">{t('nav.to_home')}</a>{/snippet}
 <States empty nothing={t('state.not_found')} {remedy} />

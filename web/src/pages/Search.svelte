@@ -3,13 +3,15 @@
 <script lang="ts">
   import * as api from '../api/client';
   import type { ApiError } from '../api/client';
-  import type { SearchResults } from '../api/types';
+  import { Pager } from '../api/pager.svelte';
+  import type { Match, SearchResults, Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
   import { player } from '../player/player.svelte';
   import { current } from '../router.svelte';
   import AlbumCard from '../ui/AlbumCard.svelte';
   import ArtistCard from '../ui/ArtistCard.svelte';
   import Grid from '../ui/Grid.svelte';
+  import More from '../ui/More.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
   import SkeletonRows from '../ui/SkeletonRows.svelte';
   import SongRow from '../ui/SongRow.svelte';
@@ -19,6 +21,8 @@
   let results = $state.raw<SearchResults | null>(null);
   let error = $state.raw<ApiError | null>(null);
   let attempt = $state(0);
+  /** The query that `results` answers. */
+  let searched = $state('');
 
   $effect(() => {
     void attempt;
@@ -29,7 +33,7 @@
     }
     const controller = new AbortController();
     api.search(words, controller.signal).then(
-      (found) => (results = found),
+      (found) => ([results, searched] = [found, words]),
       (failed: unknown) => {
         if (!controller.signal.aborted) error = failed as ApiError;
       },
@@ -37,6 +41,16 @@
     return () => controller.abort();
   });
 
+  const more = $derived.by(() => {
+    const [query, first] = [words, results?.next];
+    if (!first || searched !== query) return null;
+    return new Pager<Song & Match>(async (cursor) => {
+      const { songs, next, partial } = await api.searchSongs(query, cursor ?? first);
+      return { items: songs, next: songs.length > 0 ? next : null, partial };
+    });
+  });
+  // An upload between two pages can shift a song into both.
+  const songs = $derived([...new Map([...(results?.songs ?? []), ...(more?.items ?? [])].map((song) => [song.id, song])).values()]);
   const empty = $derived(results !== null && results.songs.length + results.albums.length + results.artists.length === 0);
 </script>
 
@@ -66,10 +80,14 @@
     <section>
       <h2>{t('nav.songs')}</h2>
       <ol aria-label={t('nav.songs')}>
-        {#each results.songs as song, index (song.id)}
-          <li><SongRow {song} onplay={() => player.playSongs(results!.songs, index)} /></li>
+        {#each songs as song, index (song.id)}
+          <li><SongRow {song} onplay={() => player.playSongs(songs, index)} /></li>
         {/each}
       </ol>
+      {#if more}
+        <States loading={more.loading} error={more.error} retry={() => more.more()} {skeleton} />
+        <More pager={more} />
+      {/if}
     </section>
   {/if}
 {:else}

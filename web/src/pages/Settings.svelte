@@ -7,12 +7,13 @@
   import { language, languages, speak, t, type Language } from '../i18n/index.svelte';
   import { middleware } from '../middleware.svelte';
   import { player } from '../player/player.svelte';
+  import { connectionType } from '../player/transcoding';
   import { preferences, type Theme } from '../preferences.svelte';
   import { session } from '../session.svelte';
+  import { attempt } from '../ui/attempt';
   import Choice from '../ui/Choice.svelte';
+  import CopyField from '../ui/CopyField.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
-  import { toast } from '../ui/toasts.svelte';
-  import { qrPath } from '../ui/qr';
 
   const themes: Theme[] = ['auto', 'dark', 'light'];
   const keys = [
@@ -21,16 +22,12 @@
   ] as const;
 
   const totals = new Answer(api.totals);
-  let link = $state.raw<{ url: string; qr: { path: string; size: number }; minutes: number } | null>(null);
+  const qualities = ['original', 'high', 'normal', 'low'] as const;
+  let link = $state.raw<{ url: string; minutes: number } | null>(null);
 
   async function makeLink() {
-    try {
-      const { code, expires_in_s } = await api.oneTimeCode();
-      const url = `${location.origin}/#code=${encodeURIComponent(code)}`;
-      link = { url, qr: await qrPath(url), minutes: Math.round(expires_in_s / 60) };
-    } catch {
-      toast(t('state.unreachable'));
-    }
+    const { code, expires_in_s } = await api.oneTimeCode();
+    link = { url: `${await middleware.liveNode()}/#code=${encodeURIComponent(code)}`, minutes: Math.round(expires_in_s / 60) };
   }
   function choose(wanted: Language) {
     preferences.language = wanted;
@@ -38,7 +35,7 @@
   }
 </script>
 
-<PageTitle title={t('nav.settings')} />
+<PageTitle title={t('nav.settings')}><a class="button" href="account">{t('settings.account')}</a></PageTitle>
 <div class="panels">
   <section class="panel">
     <h2>{t('settings.look')}</h2>
@@ -51,17 +48,23 @@
     <h2>{t('settings.sound')}</h2>
     <label class="check"><input type="checkbox" checked={preferences.levelling} onchange={(event) => player.setLevelling(event.currentTarget.checked)} />
       <span>{t('settings.levelling')}<small class="muted">{t('settings.levelling.why')}</small></span></label>
+    <label class="field">{t('settings.quality')}
+      <select class="input" bind:value={preferences.quality}>
+        {#each qualities as quality (quality)}<option value={quality}>{t(`settings.quality.${quality}`)}</option>{/each}
+      </select></label>
+    <p class="muted small">{t('settings.quality.why')}</p>
+    {#if connectionType() && preferences.quality !== 'original'}
+      <label class="check"><input type="checkbox" bind:checked={preferences.qualityOnMobileOnly} /> {t('settings.quality.mobile')}</label>
+    {/if}
   </section>
   <section class="panel">
     <h2>{t('settings.device')}</h2>
     <p class="muted">{t('settings.device.how')}</p>
     {#if link}
-      <svg class="qr" viewBox="-4 -4 {link.qr.size + 8} {link.qr.size + 8}" role="img" aria-label={t('settings.device.qr')}>
-        <rect x="-4" y="-4" width="100%" height="100%" fill="#fff" /><path d={link.qr.path} fill="#000" /></svg>
-      <input class="input" readonly aria-label={t('settings.device.link')} value={link.url} onfocus={(event) => event.currentTarget.select()} />
+      <CopyField label={t('settings.device.link')} value={link.url} qr />
       <p class="muted small">{t('settings.device.expires', { n: link.minutes })}</p>
     {/if}
-    <button class="button" onclick={makeLink}>{t('settings.device.make')}</button>
+    <button class="button" onclick={() => attempt(makeLink)}>{t('settings.device.make')}</button>
   </section>
   <section class="panel">
     <h2>{t('settings.keys')}</h2>
@@ -71,16 +74,12 @@
     <h2>{t('settings.about')}</h2>
     <p>{t('settings.signed_in', { user: session.current?.user ?? '', role: t(`role.${session.current?.role ?? 'listener'}`) })}</p>
     {#if totals.value}<p class="muted">{joined(songCount(totals.value.songs), span(totals.value.duration_ms), bytes(totals.value.bytes))}</p>{/if}
-    <p class="muted">{t(middleware.missing ? 'settings.worker.off' : 'settings.worker.on')} <a href="/certificate">{t('kept.why')}</a></p>
+    <p class="muted">{t(middleware.missing ? 'settings.worker.off' : 'settings.worker.on')} <a href="certificate">{t('kept.why')}</a></p>
     <p class="muted small">Kadenza · AGPL-3.0-or-later · {version}</p>
   </section>
 </div>
 
 <style>
-  .panels {
-    columns: 2 360px;
-    column-gap: 18px;
-  }
   section {
     display: grid;
     justify-items: start;
@@ -91,26 +90,12 @@
   h2 {
     font-size: 19px;
   }
-  .check {
-    display: flex;
-    gap: 12px;
-  }
-  .check input {
-    flex: none;
-    width: 20px;
-    height: 20px;
-    accent-color: var(--accent);
-  }
   small {
     display: block;
     font-size: 14px;
   }
   .small {
     font-size: 13.5px;
-  }
-  .qr {
-    width: 190px;
-    border-radius: 10px;
   }
   .keys {
     display: grid;

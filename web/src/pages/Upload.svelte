@@ -3,15 +3,22 @@
   import Files from '@lucide/svelte/icons/file-music';
   import Folder from '@lucide/svelte/icons/folder';
   import Up from '@lucide/svelte/icons/arrow-up-from-line';
-  import { bytes, joined, songCount } from '../format';
+  import { bytes, joined } from '../format';
   import { t } from '../i18n/index.svelte';
   import { session } from '../session.svelte';
+  import Choice from '../ui/Choice.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
   import { chosenFiles, droppedFiles } from '../upload/files';
+  import { finalOutcomes } from '../upload/upload.svelte';
   import { audioExtensions } from '../upload/names';
   import UploadRow from '../upload/UploadRow.svelte';
   import { uploads } from '../upload/uploads.svelte';
 
+  const rowsAtOnce = 200;
+  let filter = $state<'all' | 'attention'>('all');
+  let rowsMax = $state(rowsAtOnce);
+  let listsIgnored = $state(false);
+  const rows = $derived(filter === 'all' ? uploads.all : uploads.all.filter((one) => one.needsAttention));
   let over = $state(false);
   let files: HTMLInputElement | undefined = $state();
   let folder: HTMLInputElement | undefined = $state();
@@ -29,21 +36,23 @@
   const share = $derived(uploads.bytes > 0 ? uploads.sent / uploads.bytes : 0);
   const left = $derived(uploads.bytesPerSecond > 0 ? (uploads.bytes - uploads.sent) / uploads.bytesPerSecond : 0);
   const summary = $derived(
-    (['added', 'there', 'other_audio', 'hidden', 'untagged', 'refused', 'failed', 'cancelled'] as const)
+    finalOutcomes
       .map((outcome) => ({ outcome, n: uploads.count(outcome) }))
       .filter(({ n }) => n > 0)
       .map(({ outcome, n }) => t(`upload.sum.${outcome}`, { n })),
   );
   const excluded = $derived(joined(
-    uploads.hiddenFolders > 0 && t('upload.hidden_folders', { n: uploads.hiddenFolders }),
-    uploads.ignored > 0 && t('upload.ignored', { n: uploads.ignored }),
+    uploads.hiddenFolders.length > 0 && t('upload.hidden_folders', { n: uploads.hiddenFolders.length }),
+    uploads.ignored.size > 0 && t('upload.ignored', { n: uploads.ignored.size }),
   ));
 </script>
 
 <svelte:window ondragover={(event) => { event.preventDefault(); over = true; }} ondrop={drop}
   ondragleave={(event) => { if (!event.relatedTarget) over = false; }} />
 
-<PageTitle title={t('nav.upload')} />
+<PageTitle title={t('nav.upload')}>
+  {#if session.mayUpload}<a class="button" href="removed">{t('nav.removed')}</a>{/if}
+</PageTitle>
 {#if !session.mayUpload}
   <p class="panel">{t('upload.not_allowed')}</p>
 {:else}
@@ -65,7 +74,7 @@
     <div class="line">
       <strong>{uploads.active
         ? t('upload.sending', { done: uploads.all.filter((one) => one.over).length, n: uploads.all.length })
-        : t('upload.over', { songs: songCount(uploads.all.length) })}</strong>
+        : t('upload.over', { n: uploads.count('added') })}</strong>
       <span class="figures muted">{joined(`${bytes(uploads.sent)} / ${bytes(uploads.bytes)}`,
         uploads.active && uploads.bytesPerSecond > 0 && `${bytes(uploads.bytesPerSecond)}/s`,
         uploads.active && left > 0 && t('upload.left', { time: left < 90 ? `${Math.ceil(left)} s` : `${Math.round(left / 60)} min` }))}</span>
@@ -75,16 +84,36 @@
       <span role="status">{joined(...summary, excluded)}</span>
       <span class="buttons">
         {#if uploads.active}<button class="chip" onclick={() => uploads.cancelAll()}>{t('upload.cancel_all')}</button>{/if}
-        {#if uploads.count('failed', 'cancelled') > 0}<button class="chip" onclick={() => uploads.retryAll()}>{t('upload.retry_all')}</button>{/if}
+        {#if uploads.count('failed', 'cancelled') > 0}<button class="chip" onclick={() => uploads.retryAll(['failed', 'cancelled'])}>{t('upload.retry_all')}</button>{/if}
+        {#if uploads.count('differs') > 1}<button class="chip" onclick={() => uploads.retryAll(['differs'], 'update')}>{t('upload.update_all')}</button>{/if}
+        {#if uploads.count('untagged') > 1}
+          <button class="chip" onclick={() => uploads.replan(uploads.all.filter(({ outcome }) => outcome === 'untagged'), { guess: true })}>{t('upload.guess')}</button>
+        {/if}
         {#if !uploads.active}<button class="chip" onclick={() => uploads.clear()}>{t('upload.clear')}</button>{/if}
       </span>
     </div>
   </section>
+  {#if uploads.all.some((one) => one.needsAttention)}
+    <Choice label={t('order.show')} value={filter} onchoose={(value) => (filter = value)}
+      options={(['all', 'attention'] as const).map((value) => ({ value, text: t(`upload.show.${value}`) }))} />
+  {:else if filter !== 'all'}
+    <button class="chip" onclick={() => (filter = 'all')}>{t('upload.show.all')}</button>
+  {/if}
   <ol aria-label={t('upload.list')}>
-    {#each uploads.all as upload (upload.key)}<UploadRow {upload} />{/each}
+    {#each rows.slice(0, rowsMax) as upload (upload.key)}<UploadRow {upload} />{/each}
   </ol>
-{:else if excluded}
-  <p class="panel">{excluded}</p>
+  {#if rows.length > rowsMax}<button class="button more" onclick={() => (rowsMax += rowsAtOnce)}>{t('upload.show.more')}</button>{/if}
+{/if}
+{#if excluded}
+  <details class="panel more" bind:open={listsIgnored}>
+    <summary>{uploads.all.length > 0 ? t('upload.skipped') : excluded}</summary>
+    {#if listsIgnored}
+      <ul>
+        {#each uploads.hiddenFolders as path (path)}<li>{path} <span class="muted">· {t('upload.hidden_folder')}</span></li>{/each}
+        {#each uploads.ignored as [path, why] (path)}<li>{path} <span class="muted">· {why}</span></li>{/each}
+      </ul>
+    {/if}
+  </details>
 {/if}
 
 <style>
@@ -116,6 +145,10 @@
   }
   .drop .buttons {
     margin-top: 14px;
+  }
+  .more {
+    margin-top: 16px;
+    overflow-wrap: anywhere;
   }
   .total {
     display: grid;

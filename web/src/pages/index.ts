@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-// Which page stands at which path. All are loaded at once: together they are smaller than one cover.
+// Which page stands at which path. The pages for browsing are in the first bundle; the others load when opened.
 import type { Component } from 'svelte';
 
 import { match } from '../paths';
@@ -7,17 +7,12 @@ import Album from './Album.svelte';
 import Albums from './Albums.svelte';
 import Artist from './Artist.svelte';
 import Artists from './Artists.svelte';
-import Certificate from './Certificate.svelte';
 import Genre from './Genre.svelte';
 import Genres from './Genres.svelte';
 import Home from './Home.svelte';
-import Kept from './Kept.svelte';
-import Network from './Network.svelte';
 import NotFound from './NotFound.svelte';
 import Search from './Search.svelte';
-import Settings from './Settings.svelte';
 import Songs from './Songs.svelte';
-import Upload from './Upload.svelte';
 
 type Values = Record<string, string>;
 type Page = Component<Values>;
@@ -32,17 +27,33 @@ const pages: Record<string, Component | Component<{ id: string }> | Component<{ 
   '/genres': Genres,
   '/genre/{name}': Genre,
   '/search': Search,
-  '/kept': Kept,
-  '/upload': Upload,
-  '/network': Network,
-  '/settings': Settings,
-  '/certificate': Certificate,
 };
 
-export function pageFor(path: string): { Page: Page; values: Values } {
+type Load = () => Promise<{ default: unknown }>;
+
+const lazyPages: Record<string, Load> = {
+  '/playlists': () => import('./Playlists.svelte'),
+  '/playlist/{id}': () => import('./Playlist.svelte'),
+  '/favorites': () => import('./Ranked.svelte'),
+  '/history': () => import('./Ranked.svelte'),
+  '/kept': () => import('./Kept.svelte'),
+  '/upload': () => import('./Upload.svelte'),
+  '/network': () => import('./Network.svelte'),
+  '/settings': () => import('./Settings.svelte'),
+  '/account': () => import('./Account.svelte'),
+  '/removed': () => import('./Removed.svelte'),
+  '/admin': () => import('./Admin.svelte'),
+  '/certificate': () => import('./Certificate.svelte'),
+};
+
+export function pageFor(path: string): { Page: Page; values: Values } | { load: Load; values: Values } {
   for (const [pattern, page] of Object.entries(pages)) {
     const values = match(pattern, path);
     if (values) return { Page: page as Page, values };
+  }
+  for (const [pattern, load] of Object.entries(lazyPages)) {
+    const values = match(pattern, path);
+    if (values) return { load, values };
   }
   return { Page: NotFound as Page, values: {} };
 }

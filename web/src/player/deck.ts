@@ -1,32 +1,68 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import { audioUrl } from '../api/client';
 import type { Song } from '../api/types';
+import { kept } from '../library/kept.svelte';
+import { feedFor, splices } from './gapless/choice';
+import { Splicer } from './gapless/splicer';
+import type { Entry } from './queue';
+import { bitRateLimit, transcodingFor, type Transcoding } from './transcoding';
 
 const rampS = 0.02;
 
-/** What to ask a browser for whether it plays a song: to "audio/mp4" alone those without ALAC say "maybe". */
-export const mediaType = ({ format, content_type }: Song): string =>
-  format === 'alac' ? `${content_type}; codecs="alac"` : content_type;
+/** `best` splices where it can. The others are fallbacks: a plain element, then one that plays a transcoded stream. */
+export type Mode = 'best' | 'plain' | 'transcoded';
 
-/** One audio element with its own level. Two of them take turns, so that a song can begin where another ends. */
+/**
+ * One audio element with its own level. It plays one song, or several of an album as one stream. Two decks take turns,
+ * so that a song can begin where another ends.
+ */
 export class Deck {
   readonly element = new Audio();
   readonly #gain: GainNode;
-  song: Song | null = null;
-  /** Key of the queue's entry that is loaded. */
-  key: number | null = null;
+  #entry: Entry | null = null;
+  #splicer: Splicer | null = null;
+  transcoding: Transcoding | null = null;
+  /** Where in the song a transcoded stream starts. */
+  #offsetS = 0;
 
-  constructor(private readonly context: AudioContext) {
+  /** `following` gives the queue's entry after another one. */
+  constructor(private readonly context: AudioContext, output: AudioNode, private readonly following: (entry: Entry) => Entry | null) {
     this.element.preload = 'auto';
     this.#gain = context.createGain();
-    context.createMediaElementSource(this.element).connect(this.#gain).connect(context.destination);
+    context.createMediaElementSource(this.element).connect(this.#gain).connect(output);
+    // WebKit allows autoplay per element, once load() has been called on it during a user gesture.
+    this.element.load();
   }
 
-  load(song: Song, key: number): void {
-    this.song = song;
-    this.key = key;
-    this.element.src = audioUrl(song.id);
-    this.element.load();
+  get song(): Song | null {
+    return this.#entry?.song ?? null;
+  }
+  /** Key of the queue's entry that is loaded. */
+  get key(): number | null {
+    return this.#entry?.key ?? null;
+  }
+  get spliced(): boolean {
+    return this.#splicer !== null;
+  }
+  /** Whether this deck plays the following song too. */
+  get continues(): boolean {
+    return this.#splicer?.continues ?? false;
+  }
+
+  load(entry: Entry, atS = 0, mode: Mode = 'best'): void {
+    const { song } = entry;
+    const next = this.following(entry)?.song;
+    this.#reset(entry);
+    if (mode === 'best' && next && splices(song, next) && feedFor(song, atS)) {
+      this.#splicer = new Splicer(this.element, entry, atS, this.following);
+    } else {
+      const canPlay = (type: string) => this.element.canPlayType(type) !== '';
+      this.transcoding = kept.has(song.id) ? null : transcodingFor(song, bitRateLimit(), canPlay, mode === 'transcoded');
+      const offsetMs = this.transcoding ? Math.floor(atS * 1000) : 0;
+      this.#offsetS = offsetMs / 1000;
+      this.element.src = audioUrl(song, this.transcoding && { ...this.transcoding, offset_ms: offsetMs || null });
+    }
+    if (!this.transcoding) this.element.currentTime = atS;
   }
 
   /** Whether this entry is loaded, and no error has ended it: an element that failed stays silent. */
@@ -35,37 +71,73 @@ export class Deck {
   }
 
   unload(): void {
-    this.song = null;
-    this.key = null;
+    this.#reset(null);
     this.element.removeAttribute('src');
     this.element.load();
   }
 
+  #reset(entry: Entry | null): void {
+    this.#splicer?.dispose();
+    this.#splicer = this.transcoding = null;
+    this.#offsetS = 0;
+    this.#entry = entry;
+  }
+
   /** Takes up the song again at a moment, after an error. */
-  reload(atS: number): void {
-    if (!this.song) return;
-    this.element.src = audioUrl(this.song.id);
-    this.element.currentTime = atS;
+  reload(atS: number, mode: Mode): void {
+    if (this.#entry) this.load(this.#entry, atS, mode);
+  }
+
+  /** Streams have no byte ranges, so seeking in them can start a new one, which leaves the element paused. */
+  seek(seconds: number): void {
+    const target = seconds + this.#originS;
+    if (this.transcoding) this.reload(seconds, 'transcoded');
+    else if (this.#splicer && this.#bufferedUntil(target) === null) this.reload(seconds, 'best');
+    else this.element.currentTime = target;
+  }
+
+  /** Moves on if a spliced stream has reached its next song, and says so. */
+  advance(): boolean {
+    if (!this.#splicer?.advance()) return false;
+    this.#entry = this.#splicer.parts[0].entry;
+    return true;
+  }
+
+  /** Call when the order of the queue has changed. */
+  replan(): void {
+    this.#splicer?.replan();
   }
 
   setLevel(gain: number): void {
     this.#gain.gain.setTargetAtTime(gain, this.context.currentTime, rampS);
   }
 
+  /** The element's time at the start of the song. */
+  get #originS(): number {
+    return this.#splicer ? this.#splicer.parts[0].originS : -this.#offsetS;
+  }
+
+  get timeS(): number {
+    return Math.max(0, this.element.currentTime - this.#originS);
+  }
+
   /** The best known length: the element's, or the node's while it is not known. */
   get durationS(): number {
-    const measured = this.element.duration;
-    return Number.isFinite(measured) && measured > 0 ? measured : (this.song?.duration_ms ?? 0) / 1000;
+    const measured = this.#splicer ? this.#splicer.parts[0].lengthS : this.transcoding ? null : this.element.duration;
+    return measured && Number.isFinite(measured) ? measured : (this.song?.duration_ms ?? 0) / 1000;
   }
 
   get leftS(): number {
-    return this.durationS - this.element.currentTime;
+    return this.durationS - this.timeS;
   }
 
   get bufferedS(): number {
-    const { buffered, currentTime } = this.element;
-    for (let i = 0; i < buffered.length; i += 1)
-      if (buffered.start(i) <= currentTime + 0.1 && currentTime <= buffered.end(i)) return buffered.end(i);
-    return currentTime;
+    return (this.#bufferedUntil(this.element.currentTime) ?? this.element.currentTime) - this.#originS;
+  }
+
+  #bufferedUntil(time: number): number | null {
+    const { buffered } = this.element;
+    for (let i = 0; i < buffered.length; i += 1) if (buffered.start(i) <= time + 0.1 && time <= buffered.end(i)) return buffered.end(i);
+    return null;
   }
 }

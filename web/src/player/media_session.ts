@@ -28,8 +28,8 @@ export function showSong({ song }: Player): void {
   if (!session || !song) return;
   const { title, artist, album } = song;
   const artwork = song.cover_hash
-    ? [96, 512].map((size) => ({ src: coverUrl(song.id, size), sizes: `${size}x${size}` }))
-    : [{ src: '/icon-512.png', sizes: '512x512', type: 'image/png' }];
+    ? [96, 512].map((size) => ({ src: coverUrl(song.id, size, song.cover_hash), sizes: `${size}x${size}` }))
+    : [{ src: 'icon-512.png', sizes: '512x512', type: 'image/png' }];
   session.metadata = new MediaMetadata({ title, artist, album, artwork });
 }
 

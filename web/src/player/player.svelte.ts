@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
+import { probeAudio } from '../api/client';
 import type { DerivedFacts, Song } from '../api/types';
-import { rememberAlbum } from '../library/recent';
+import { t } from '../i18n/index.svelte';
+import { kept } from '../library/kept.svelte';
 import { preferences } from '../preferences.svelte';
-import { Deck, mediaType } from './deck';
+import { toast } from '../ui/toasts.svelte';
+import { Deck } from './deck';
 import { factsOf } from './facts';
-import { levelGain } from './level';
+import { Leveller } from './leveller';
 import * as media from './media_session';
 import * as queues from './queue';
 import { loadQueue, saveQueue } from './saved_queue';
@@ -16,10 +19,12 @@ const prefetchS = 30;
 /** Below this the start of the next song is set by a timer of its own. */
 const handoverS = 1;
 const retriesMs = [300, 700, 1_500, 3_000, 6_000, 12_000];
-/** How long to wait for the loudness of an album's other songs. */
-const loudnessMs = 1_500;
-const albumRunMax = 12;
 const backToStartS = 4;
+/** Playback that gets neither data nor further for this long is reloaded: a stopped worker reports no error. */
+const stallMs = 12_000;
+/** A stream that ends this long before the song does was cut off. */
+const cutOffS = 3;
+const volumeRampS = 0.015;
 
 export type Trouble = 'none' | 'reconnecting' | 'unreachable' | 'unplayable';
 export type Sleep = { kind: 'off' } | { kind: 'end' } | { kind: 'at'; time: number };
@@ -37,8 +42,10 @@ export class Player {
   facts = $state.raw<DerivedFacts | null>(null);
 
   #context: AudioContext | null = null;
+  #output: GainNode | null = null;
   #decks: Deck[] = [];
   #active = 0;
+  readonly #leveller = new Leveller();
   #watch: ReturnType<typeof setInterval> | undefined;
   #handover: ReturnType<typeof setTimeout> | undefined;
   #retry: ReturnType<typeof setTimeout> | undefined;
@@ -47,6 +54,10 @@ export class Player {
   /** From a call of play() to the first sound, as measured. */
   #startLatencyS = 0.02;
   #savedAt = 0;
+  #progressAt = 0;
+  #cutOffAtS: number | null = null;
+  /** The listener picked this song, so a failure must not start another. */
+  #picked = false;
 
   constructor() {
     const saved = loadQueue();
@@ -68,18 +79,30 @@ export class Player {
   }
   set volume(volume: number) {
     preferences.volume = Math.min(1, Math.max(0, volume));
+    preferences.muted = false;
+    this.#applyVolume();
+  }
+  get muted(): boolean {
+    return preferences.muted || preferences.volume === 0;
+  }
+
+  toggleMute(): void {
+    preferences.muted = !this.muted;
+    if (preferences.volume === 0) preferences.volume = 0.2;
     this.#applyVolume();
   }
 
   // ---- what listeners do
 
-  playSongs(songs: Song[], index = 0): void {
+  playSongs(songs: Song[], index = 0, atS = 0): void {
     if (songs.length === 0) return;
     this.#setQueue(queues.playAll(this.queue, songs, index, Math.random));
-    this.#begin(0);
+    this.#begin(atS);
+    this.#picked = true;
   }
 
   playShuffled(songs: Song[]): void {
+    if (songs.length === 0) return;
     const plain = { ...this.queue, unshuffled: null };
     const first = Math.floor(Math.random() * songs.length);
     this.#setQueue(queues.shuffle(queues.playAll(plain, songs, first, Math.random), Math.random));
@@ -88,7 +111,9 @@ export class Player {
 
   playEntry(key: number): void {
     const index = this.queue.entries.findIndex((entry) => entry.key === key);
-    if (index >= 0) this.#jump(index);
+    if (index < 0) return;
+    this.#jump(index);
+    this.#picked = true;
   }
 
   add(songs: Song[], where: 'next' | 'last'): void {
@@ -102,6 +127,12 @@ export class Player {
     if (!current) return;
     if (this.entry && this.playing) this.#begin(0);
     else this.stop();
+  }
+
+  /** Shows a song's edited tags. Replaced audio plays from the song's next start. */
+  update(song: Song): void {
+    this.#setQueue({ ...this.queue, entries: this.queue.entries.map((entry) => (entry.song.id === song.id ? { ...entry, song } : entry)) });
+    media.showSong(this);
   }
 
   move(from: number, to: number): void {
@@ -158,7 +189,8 @@ export class Player {
     this.timeS = target;
     if (this.#deck && this.#deck.key === this.entry?.key) {
       this.#idle?.element.pause();
-      this.#deck.element.currentTime = target;
+      this.#deck.seek(target);
+      if (this.playing && this.#deck.element.paused) this.#startElement(this.#deck);
     }
     media.showPosition(this);
   }
@@ -177,6 +209,7 @@ export class Player {
 
   setSleep(sleep: Sleep): void {
     this.sleep = sleep;
+    this.#setQueue(this.queue);
   }
 
   setLevelling(on: boolean): void {
@@ -198,34 +231,43 @@ export class Player {
     // Without it iPhones end the sound of a page when their screen is locked.
     if ('audioSession' in navigator) (navigator.audioSession as { type: string }).type = 'playback';
     this.#context = new AudioContext({ latencyHint: 'playback' });
-    this.#decks = [new Deck(this.#context), new Deck(this.#context)];
+    this.#output = this.#context.createGain();
+    this.#output.gain.value = this.#outputGain;
+    this.#output.connect(this.#context.destination);
+    this.#decks = [0, 1].map(() => new Deck(this.#context!, this.#output!, (entry) => this.#followingEntry(entry)));
     for (const deck of this.#decks) {
+      deck.element.addEventListener('progress', () => deck === this.#deck && (this.#progressAt = performance.now()));
       deck.element.addEventListener('ended', () => deck === this.#deck && this.#ended());
       deck.element.addEventListener('error', () => deck === this.#deck && this.#failed());
       deck.element.addEventListener('waiting', () => deck === this.#deck && (this.waiting = this.playing));
       deck.element.addEventListener('playing', () => deck === this.#deck && this.#sounding());
     }
-    this.#applyVolume();
     this.#watch ??= setInterval(() => this.#look(), watchMs);
   }
 
-  #applyVolume(): void {
+  get #outputGain(): number {
     // Loudness is heard by its logarithm; the square is near enough.
-    for (const deck of this.#decks) deck.element.volume = preferences.volume ** 2;
+    return this.muted ? 0 : preferences.volume ** 2;
+  }
+
+  /** With a gain node, because iOS ignores an element's `volume`. */
+  #applyVolume(): void {
+    this.#output?.gain.setTargetAtTime(this.#outputGain, this.#context!.currentTime, volumeRampS);
   }
 
   #setQueue(queue: queues.Queue): void {
     this.queue = queue;
     this.#handover = void clearTimeout(this.#handover);
+    for (const deck of this.#decks) deck.replan();
     const idle = this.#idle;
     const wanted = [this.entry, this.#followingEntry()];
     if (idle?.song && !wanted.some((entry) => entry?.key === idle.key)) idle.unload();
     this.#save();
   }
 
-  #followingEntry(): queues.Entry | null {
+  #followingEntry(after = this.entry): queues.Entry | null {
     if (this.sleep.kind === 'end') return null;
-    const index = queues.following(this.queue);
+    const index = queues.following({ ...this.queue, index: this.queue.entries.findIndex(({ key }) => key === after?.key) });
     return index === null ? null : this.queue.entries[index];
   }
 
@@ -243,18 +285,28 @@ export class Player {
     clearTimeout(this.#retry);
     this.#retries = 0;
     for (const deck of this.#decks) deck.element.pause();
-    if (atS === 0 && this.#idle!.holds(entry.key)) this.#active = 1 - this.#active;
-    else this.#deck!.load(entry.song, entry.key);
-    this.#deck!.element.currentTime = atS;
+    if (atS === 0 && this.#isPrefetched(entry)) {
+      this.#deck!.unload();
+      this.#active = 1 - this.#active;
+    } else {
+      this.#deck!.load(entry, atS);
+    }
     this.playing = true;
     this.#entered(atS);
     this.#startElement(this.#deck!);
+  }
+
+  /** A deck that has played the entry before does not count: it stands at the end. */
+  #isPrefetched(entry: queues.Entry): boolean {
+    return this.#idle!.holds(entry.key) && this.#idle!.timeS === 0;
   }
 
   /** The active deck has become another song. */
   #entered(atS: number): void {
     const deck = this.#deck!;
     this.trouble = 'none';
+    this.#picked = false;
+    this.#cutOffAtS = null;
     this.timeS = atS;
     this.durationS = deck.durationS;
     this.waiting = deck.element.readyState < HTMLMediaElement.HAVE_FUTURE_DATA;
@@ -262,12 +314,14 @@ export class Player {
     const song = deck.song!;
     void factsOf(song.id).then((facts) => deck.song === song && deck === this.#deck && (this.facts = facts));
     void this.#level(deck);
-    rememberAlbum(song);
+    if ((song.generation ?? 0) > (kept.get(song.id)?.song.generation ?? 0)) void kept.refresh(song);
     media.showSong(this);
+    media.showPosition(this);
     this.#save();
   }
 
   #startElement(deck: Deck): void {
+    this.#progressAt = performance.now();
     deck.element.play().catch((error: DOMException) => {
       // AbortError: something else was loaded meanwhile. Failures to load come as "error" events.
       if (error.name === 'NotAllowedError') this.pause();
@@ -279,22 +333,11 @@ export class Player {
     const song = deck.song;
     if (!song) return;
     if (!preferences.levelling) return deck.setLevel(1);
-    const timeout = new Promise<null>((done) => setTimeout(() => done(null), loudnessMs));
-    const known = await Promise.all(this.#albumRun(song).map((one) => Promise.race([factsOf(one.id), timeout])));
-    const loudness = known.flatMap((facts) => (facts?.loudness ? [facts.loudness] : []));
-    if (deck.song === song && preferences.levelling) deck.setLevel(levelGain(null, loudness));
-  }
-
-  /** The songs of the same album that play in a row with this one. */
-  #albumRun(song: Song): Song[] {
     const { entries } = this.queue;
-    const at = entries.findIndex((entry) => entry.song === song);
-    const same = (index: number) => song.album_id !== null && entries[index]?.song.album_id === song.album_id;
-    let first = at;
-    let last = at;
-    while (same(first - 1) && last - first < albumRunMax) first -= 1;
-    while (same(last + 1) && last - first < albumRunMax) last += 1;
-    return at < 0 ? [song] : entries.slice(first, last + 1).map((entry) => entry.song);
+    const at = entries.findIndex(({ key }) => key === deck.key);
+    const inAlbum = song.album_id !== null && [at - 1, at + 1].some((index) => entries[index]?.song.album_id === song.album_id);
+    const gain = await this.#leveller.gainFor(song, inAlbum);
+    if (deck.song === song && preferences.levelling) deck.setLevel(gain);
   }
 
   // ---- as time goes by
@@ -302,8 +345,10 @@ export class Player {
   #look(): void {
     const deck = this.#deck;
     if (!deck?.song) return;
+    while (deck.advance()) this.#advance();
     if (deck.key === this.entry?.key && this.trouble === 'none') {
-      this.timeS = deck.element.currentTime;
+      if (deck.timeS !== this.timeS) this.#progressAt = performance.now();
+      this.timeS = deck.timeS;
       this.durationS = deck.durationS;
       this.bufferedS = deck.bufferedS;
     }
@@ -312,16 +357,25 @@ export class Player {
       this.pause();
     }
     if (!this.playing) return;
+    if (performance.now() - this.#progressAt > stallMs) return this.#failed();
     if (performance.now() - this.#savedAt > saveMs) this.#save();
+    if (deck.continues || this.#isCutOff(deck.durationS)) return;
     if (deck.leftS < prefetchS) this.#prefetch();
     if (deck.leftS < handoverS) this.#scheduleHandover();
+  }
+
+  /** A second end at the same position is the real one: the stored duration can be wrong. */
+  #isCutOff(endS: number): boolean {
+    const repeated = this.#cutOffAtS !== null && Math.abs(endS - this.#cutOffAtS) < 1;
+    return !repeated && endS < (this.song?.duration_ms ?? 0) / 1000 - cutOffS;
   }
 
   #prefetch(): void {
     const idle = this.#idle!;
     const entry = this.#followingEntry();
-    if (!entry || idle.key === entry.key) return;
-    idle.load(entry.song, entry.key);
+    // After a handover the other deck is still playing its last moments.
+    if (!entry || !idle.element.paused || (idle.key === entry.key && idle.timeS === 0)) return;
+    idle.load(entry);
     void this.#level(idle);
   }
 
@@ -330,7 +384,7 @@ export class Player {
     const idle = this.#idle!;
     const next = this.#followingEntry();
     if (this.#handover || idle.element.readyState < HTMLMediaElement.HAVE_FUTURE_DATA) return;
-    if (!next || !idle.holds(next.key)) return;
+    if (!next || !this.#isPrefetched(next)) return;
     this.#handover = setTimeout(
       () => {
         const called = performance.now();
@@ -347,12 +401,12 @@ export class Player {
 
   #measureStart(deck: Deck, called: number): void {
     requestAnimationFrame(() => {
-      const latency = (performance.now() - called) / 1000 - deck.element.currentTime;
+      const latency = (performance.now() - called) / 1000 - deck.timeS;
       if (latency > 0 && latency < 0.2) this.#startLatencyS += 0.3 * (latency - this.#startLatencyS);
     });
   }
 
-  /** The other deck plays the following entry already. */
+  /** The active deck plays the following entry already. */
   #advance(): void {
     this.#handover = undefined;
     this.queue = { ...this.queue, index: queues.following(this.queue) ?? this.queue.index };
@@ -368,6 +422,12 @@ export class Player {
   }
 
   #ended(): void {
+    while (this.#deck!.advance()) this.#advance();
+    const endS = this.#deck!.timeS;
+    if (this.#isCutOff(endS)) {
+      this.#cutOffAtS = this.timeS = endS;
+      return this.#failed();
+    }
     const sleeps = this.sleep.kind === 'end';
     const index = sleeps ? queues.afterSkip(this.queue) : queues.following(this.queue);
     if (sleeps) this.sleep = { kind: 'off' };
@@ -380,17 +440,27 @@ export class Player {
   #failed(): void {
     const deck = this.#deck!;
     if (!deck.song || !this.playing) return;
-    if (deck.element.canPlayType(mediaType(deck.song)) === '') return this.#skipUnplayable();
+    this.#progressAt = performance.now();
+    const { code } = deck.element.error ?? {};
+    const undecodable = code === MediaError.MEDIA_ERR_DECODE;
+    if (undecodable && deck.transcoding) return this.#skipUnplayable();
     if (this.#retries >= retriesMs.length) {
       this.pause();
-      this.trouble = navigator.onLine && deck.element.error?.code === MediaError.MEDIA_ERR_DECODE ? 'unplayable' : 'unreachable';
+      this.trouble = 'unreachable';
       return;
     }
     this.trouble = 'reconnecting';
     this.waiting = true;
-    this.#retry = setTimeout(() => {
-      deck.reload(this.timeS);
-      if (this.playing) this.#startElement(deck);
+    // An element reports an unknown codec, an error response and a failed connection alike.
+    const refused = code === MediaError.MEDIA_ERR_SRC_NOT_SUPPORTED;
+    const { key, song, spliced } = deck;
+    clearTimeout(this.#retry);
+    this.#retry = setTimeout(async () => {
+      const verdict = (refused || undecodable) && !spliced ? await probeAudio(song, deck.transcoding) : 'unreachable';
+      if (deck !== this.#deck || deck.key !== key || !this.playing) return;
+      if (verdict === 'refused') return this.#skipUnplayable();
+      deck.reload(this.timeS, verdict === 'served' || deck.transcoding ? 'transcoded' : 'plain');
+      this.#startElement(deck);
     }, retriesMs[this.#retries++]);
   }
 
@@ -398,10 +468,11 @@ export class Player {
   #skipUnplayable(): void {
     this.#unplayable += 1;
     const index = queues.afterSkip(this.queue);
-    if (index === null || this.#unplayable >= this.queue.entries.length) {
+    if (this.#picked || index === null || this.#unplayable >= this.queue.entries.length) {
       this.pause();
       this.trouble = 'unplayable';
     } else {
+      toast(t('trouble.skipped', { title: this.song!.title }));
       this.#jump(index);
     }
   }

@@ -6,7 +6,9 @@
   import VolumeOff from '@lucide/svelte/icons/volume-x';
   import { clock } from '../format';
   import { t } from '../i18n/index.svelte';
+  import Favorite from '../personal/Favorite.svelte';
   import { player } from '../player/player.svelte';
+  import ArtistLinks from '../ui/ArtistLinks.svelte';
   import Cover from '../ui/Cover.svelte';
   import Waveform from '../ui/Waveform.svelte';
   import Controls from './Controls.svelte';
@@ -15,6 +17,8 @@
   let { onopen }: { onopen: () => void } = $props();
 
   const song = $derived(player.song!);
+  const muteLabel = $derived(t(player.muted ? 'player.unmute' : 'player.mute'));
+  const shownVolume = $derived(player.muted ? 0 : player.volume);
   let hue = $state<number | null>(null);
 </script>
 
@@ -23,15 +27,15 @@
   <div class="song">
     <button class="cover" aria-label={t('player.open')} onclick={onopen}>
       {#key song.id}
-        <Cover song={song.cover_hash ? song.id : null} seed={song.album_id ?? song.artist_id} size={56} eager onhue={(found) => (hue = found)} --cover-radius="9px" />
+        <Cover song={song.cover_hash ? song.id : null} version={song.cover_hash} seed={song.album_id ?? song.artist_id} size={56} eager onhue={(found) => (hue = found)} --cover-radius="9px" />
       {/key}
       <span><ChevronUp size={22} /></span>
     </button>
     <div class="names">
-      {#if song.album_id}<a class="title cut" href="/album/{song.album_id}">{song.title}</a>{:else}<span class="title cut">{song.title}</span>{/if}
+      <button class="title cut" onclick={onopen}>{song.title}</button>
       <span class="cut small" role="status">
         {#if player.trouble !== 'none'}<span class="trouble">{t(`trouble.${player.trouble}`)}</span>
-        {:else}<a class="artist" href="/artist/{song.artist_id}">{song.artist}</a>{/if}
+        {:else}<span class="artist"><ArtistLinks {song} /></span>{/if}
       </span>
     </div>
   </div>
@@ -43,11 +47,15 @@
     <span class="figures small">{clock(player.durationS)}</span>
   </div>
   <div class="more">
+    <Favorite kind="songs" id={song.id} />
     <SleepMenu />
+    <button class="icon" aria-label={muteLabel} title={muteLabel} onclick={() => player.toggleMute()}>
+      {#if player.muted}<VolumeOff size={20} />{:else}<Volume size={20} />{/if}
+    </button>
     <label class="volume">
       <span class="hidden">{t('player.volume')}</span>
-      {#if player.volume > 0}<Volume size={20} />{:else}<VolumeOff size={20} />{/if}
-      <input type="range" min="0" max="1" step="0.01" bind:value={player.volume} style:--share={player.volume} />
+      <input type="range" min="0" max="1" step="0.01" value={shownVolume} style:--share={shownVolume}
+        oninput={(event) => (player.volume = event.currentTarget.valueAsNumber)} />
     </label>
     <button class="icon" aria-label={t('player.open')} title={t('player.open')} onclick={onopen}><ChevronUp size={22} /></button>
   </div>
@@ -105,6 +113,7 @@
   }
   .title {
     font-weight: 620;
+    text-align: start;
   }
   .small {
     font-size: 13.5px;
@@ -183,6 +192,17 @@
     }
     .cover {
       width: 48px;
+    }
+    .names {
+      position: relative;
+    }
+    .title::after {
+      content: '';
+      position: absolute;
+      inset: -10px 0 -10px -13px;
+    }
+    .artist {
+      pointer-events: none;
     }
     .seek,
     .more {

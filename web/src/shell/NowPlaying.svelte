@@ -2,14 +2,18 @@
   The song that plays, over everything else: its cover, its waveform, the queue, and where it is stored. -->
 <script lang="ts">
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
+  import { tick } from 'svelte';
   import { clock, joined } from '../format';
   import { t } from '../i18n/index.svelte';
+  import Favorite from '../personal/Favorite.svelte';
   import { player } from '../player/player.svelte';
   import { current } from '../router.svelte';
+  import ArtistLinks from '../ui/ArtistLinks.svelte';
   import Cover from '../ui/Cover.svelte';
   import SongMenu from '../ui/SongMenu.svelte';
   import Waveform from '../ui/Waveform.svelte';
   import Controls from './Controls.svelte';
+  import Lyrics from './Lyrics.svelte';
   import QueueList from './QueueList.svelte';
   import SleepMenu from './SleepMenu.svelte';
   import WhereStored from './WhereStored.svelte';
@@ -18,54 +22,65 @@
 
   let dialog: HTMLDialogElement;
   let hue = $state<number | null>(null);
-  let tab = $state<'queue' | 'stored'>('queue');
+  let tab = $state<'queue' | 'lyrics' | 'stored'>('queue');
   const song = $derived(player.song!);
   const opened = current();
 
-  $effect(() => dialog.showModal());
+  $effect(() => {
+    dialog.showModal();
+    // Otherwise the Close button has the focus, and Space presses it.
+    dialog.focus();
+  });
+  async function show(wanted: typeof tab) {
+    tab = wanted;
+    await tick();
+    dialog.querySelector('.beside')?.scrollIntoView({ block: 'nearest' });
+  }
   // A link to an album or artist leads to its page.
   $effect(() => {
     if (current() !== opened) dialog.close();
   });
 </script>
 
-<dialog bind:this={dialog} aria-label={t('player.now')} {onclose} style:--tint-h={hue ?? 205} style:--tint-c={hue === null ? 0.012 : undefined}>
+<dialog bind:this={dialog} tabindex="-1" aria-label={t('player.now')} {onclose} style:--tint-h={hue ?? 205} style:--tint-c={hue === null ? 0.012 : undefined}>
   <header>
     <button class="icon" aria-label={t('player.close')} onclick={() => dialog.close()}><ChevronDown size={26} /></button>
     <span class="muted cut">{song.album}</span>
-    <SongMenu {song} />
+    <div class="tools"><Favorite kind="songs" id={song.id} /><SleepMenu /><SongMenu {song} /></div>
   </header>
   <div class="stage">
     <section class="now">
       <div class="cover">
         {#key song.id}
-          <Cover song={song.cover_hash ? song.id : null} seed={song.album_id ?? song.artist_id} size={560} eager onhue={(found) => (hue = found)} --cover-radius="16px" />
+          <Cover song={song.cover_hash ? song.id : null} version={song.cover_hash} seed={song.album_id ?? song.artist_id} size={560} eager onhue={(found) => (hue = found)} --cover-radius="16px" />
         {/key}
       </div>
       <div class="names">
         <h2>{song.title}</h2>
-        <p><a href="/artist/{song.artist_id}">{song.artist}</a>{#if song.album_id}{' · '}<a href="/album/{song.album_id}">{song.album}</a>{/if}</p>
+        <p class="cut"><ArtistLinks {song} />{#if song.album_id}{' · '}<a href="album/{song.album_id}">{song.album}</a>{/if}</p>
         <p class="muted small">{joined(song.year, song.format.toUpperCase(), song.bit_rate && t('song.kbps', { n: Math.round(song.bit_rate / 1000) }),
           song.sample_rate && t('song.khz', { n: song.sample_rate / 1000 }))}</p>
       </div>
       <div>
         <Waveform values={player.facts?.waveform ?? []} timeS={player.timeS} durationS={player.durationS} bufferedS={player.bufferedS}
-          height={76} onseek={(seconds) => player.seek(seconds)} />
+          height={52} onseek={(seconds) => player.seek(seconds)} />
         <p class="times figures muted small"><span>{clock(player.timeS)}</span>
           <span role="status">{player.trouble === 'none' ? '' : t(`trouble.${player.trouble}`)}</span>
           <span>{clock(player.durationS)}</span></p>
       </div>
-      <div class="controls"><Controls large /><SleepMenu /></div>
+      <div class="controls"><Controls large /></div>
       {#if player.facts?.damaged}<p class="damaged small">{t('song.damaged')}</p>{/if}
     </section>
     <section class="beside">
       <div class="tabs" role="tablist">
-        {#each ['queue', 'stored'] as const as name (name)}
-          <button class="chip" role="tab" id="tab-{name}" aria-selected={tab === name} aria-controls="panel-{name}" onclick={() => (tab = name)}>{t(`player.tab.${name}`)}</button>
+        {#each ['queue', 'lyrics', 'stored'] as const as name (name)}
+          <button class="chip" role="tab" id="tab-{name}" aria-selected={tab === name} aria-controls="panel-{name}" onclick={() => show(name)}>{t(`player.tab.${name}`)}</button>
         {/each}
       </div>
       <div id="panel-{tab}" role="tabpanel" aria-labelledby="tab-{tab}">
-        {#if tab === 'queue'}<QueueList />{:else}<WhereStored {song} />{/if}
+        {#if tab === 'queue'}<QueueList />
+        {:else if tab === 'lyrics'}{#key song}<Lyrics {song} />{/key}
+        {:else}<WhereStored {song} />{/if}
       </div>
     </section>
   </div>
@@ -97,10 +112,15 @@
   }
   header {
     display: grid;
-    grid-template-columns: 40px minmax(0, 1fr) 40px;
+    grid-template-columns: minmax(40px, 1fr) minmax(0, auto) minmax(120px, 1fr);
     align-items: center;
-    padding: 14px clamp(10px, 2vw, 26px);
+    height: 60px;
+    padding: 0 clamp(10px, 2vw, 26px);
     text-align: center;
+  }
+  .tools {
+    display: flex;
+    justify-content: flex-end;
   }
   .stage {
     display: grid;
@@ -110,25 +130,41 @@
     margin-inline: auto;
     padding: 0 clamp(20px, 5vw, 72px) 40px;
   }
+  /* Fills the window. The cover gets the height that the controls leave. */
   .now {
-    display: grid;
-    align-content: start;
-    gap: 20px;
+    display: flex;
+    flex-direction: column;
+    justify-content: center;
+    gap: 12px;
+    height: calc(100dvh - 80px);
+    min-width: 0;
   }
   .cover {
-    width: min(100%, 52vh);
-    min-width: min(240px, 100%);
-    margin-inline: auto;
-    border-radius: 16px;
-    box-shadow: 0 30px 80px #0007;
+    display: grid;
+    place-items: center;
+    flex: 0 1 min(560px, 100vw - 40px);
+    min-height: 0;
+    container-type: size;
+  }
+  .cover > :global(div) {
+    width: 100cqmin;
+    box-shadow: 0 20px 60px #0007;
   }
   .names {
     display: grid;
+    grid-template-columns: minmax(0, 1fr);
     gap: 5px;
     text-align: center;
   }
   h2 {
-    font-size: clamp(24px, 2.6vw, 36px);
+    display: -webkit-box;
+    -webkit-box-orient: vertical;
+    -webkit-line-clamp: 2;
+    line-clamp: 2;
+    overflow: hidden;
+    overflow-wrap: anywhere;
+    font-size: clamp(22px, min(2.6vw, 4.4vh), 36px);
+    line-height: 1.2;
   }
   .small {
     font-size: 13.5px;
@@ -141,12 +177,7 @@
     margin-top: 6px;
   }
   .controls {
-    position: relative;
     justify-content: center;
-  }
-  .controls > :global(button) {
-    position: absolute;
-    right: 0;
   }
   .damaged {
     color: var(--warn);
@@ -173,16 +204,16 @@
     .stage {
       grid-template-columns: minmax(0, 1fr);
     }
-    .cover {
-      width: min(100%, 44vh);
+    .now {
+      height: calc(100dvh - 140px);
+    }
+    .beside {
+      min-height: calc(100dvh - 60px);
     }
   }
   @media (max-width: 400px) {
-    .controls {
-      justify-content: flex-start;
-    }
     .controls > :global(div.large) {
-      gap: 2px;
+      gap: 6px;
     }
   }
 </style>

@@ -8,6 +8,7 @@
   import { t } from '../i18n/index.svelte';
   import { player } from '../player/player.svelte';
   import Cover from '../ui/Cover.svelte';
+  import { openDialog } from '../ui/dialogs.svelte';
   import Playing from '../ui/Playing.svelte';
 
   const shownMax = 100;
@@ -28,7 +29,10 @@
 
 <div class="head">
   <span class="muted">{left.length > 0 ? joined(t('queue.left'), songCount(left.length), span(leftMs)) : t('queue.none_left')}</span>
-  {#if left.length > 0}<button class="chip" onclick={() => player.clear()}>{t('queue.clear')}</button>{/if}
+  <span class="toolbar">
+    <button class="chip" onclick={() => openDialog(import('../playlists/AddDialog.svelte'), { songs: entries.map(({ song }) => song) })}>{t('playlist.add')}</button>
+    {#if left.length > 0}<button class="chip" onclick={() => player.clear()}>{t('queue.clear')}</button>{/if}
+  </span>
 </div>
 <ol aria-label={t('queue.label')}>
   {#each shown as entry, index (entry.key)}
@@ -38,7 +42,7 @@
       ondragstart={() => (dragged = at)} ondragover={(event) => { event.preventDefault(); over = at; }}
       ondragend={() => (dragged = over = null)} ondrop={() => drop(at)}>
       <span class="cover">
-        <Cover song={entry.song.cover_hash ? entry.song.id : null} seed={entry.song.album_id ?? entry.song.artist_id} size={42} --cover-radius="7px" />
+        <Cover song={entry.song.cover_hash ? entry.song.id : null} version={entry.song.cover_hash} seed={entry.song.album_id ?? entry.song.artist_id} size={42} --cover-radius="7px" />
         {#if playing}<span class="mark"><Playing paused={!player.playing} /></span>{/if}
       </span>
       <span class="names">
@@ -60,6 +64,7 @@
   .head {
     display: flex;
     align-items: center;
+    flex-wrap: wrap;
     justify-content: space-between;
     gap: 12px;
     min-height: 36px;

@@ -3,9 +3,12 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { t } from '../i18n/index.svelte';
+  import { connection } from '../library/connection.svelte';
+  import { startSync } from '../personal/sync.svelte';
   import { player } from '../player/player.svelte';
-  import { toasts } from '../ui/toasts.svelte';
-  import { uploads } from '../upload/uploads.svelte';
+  import { session } from '../session.svelte';
+  import { currentDialog } from '../ui/dialogs.svelte';
+  import Toasts from '../ui/Toasts.svelte';
   import Dock from './Dock.svelte';
   import NowPlaying from './NowPlaying.svelte';
   import Sidebar from './Sidebar.svelte';
@@ -15,26 +18,25 @@
 
   let { children }: { children: Snippet } = $props();
   let open = $state(false);
-  let online = $state(navigator.onLine);
+  const dialog = $derived(currentDialog());
+
+  startSync(session.current!.user);
 </script>
 
-<svelte:window onkeydown={(event) => shortcuts(event, { nowPlaying: () => (open = !open) })} onclick={releaseClicked}
-  onbeforeunload={(event) => { if (uploads.active) event.preventDefault(); }}
-  ononline={() => (online = true)} onoffline={() => (online = false)} />
+<svelte:window onkeydown={(event) => shortcuts(event, { nowPlaying: () => (open = !open) })} onclick={releaseClicked} />
 
 <a class="skip button" href="#main" onclick={(event) => { event.preventDefault(); document.getElementById('main')?.focus(); }}>{t('nav.skip')}</a>
 <Sidebar />
 <div class="side">
   <TopBar />
-  {#if !online}<p class="offline" role="status">{t('state.offline')} <a href="/kept">{t('nav.kept')}</a></p>{/if}
+  {#if !connection.reachable}<p class="offline" role="status">{t('state.offline')} <a href="kept">{t('nav.kept')}</a></p>{/if}
   <main id="main" tabindex="-1" class:docked={player.song}>{@render children()}</main>
 </div>
 {#if player.song}<Dock onopen={() => (open = true)} />{/if}
 <Tabs />
 {#if open && player.song}<NowPlaying onclose={() => (open = false)} />{/if}
-<div class="toasts" role="status" aria-live="polite">
-  {#each toasts() as toast (toast.id)}<p>{toast.text}</p>{/each}
-</div>
+{#if dialog}{#key dialog}<dialog.Dialog {...dialog.props} />{/key}{/if}
+<Toasts />
 
 <style>
   .side {
@@ -69,33 +71,5 @@
   }
   .offline a {
     text-decoration: underline;
-  }
-  .toasts {
-    position: fixed;
-    z-index: 60;
-    left: 50%;
-    bottom: calc(var(--tabs) + 108px);
-    display: grid;
-    justify-items: center;
-    gap: 8px;
-    width: max-content;
-    max-width: calc(100vw - 32px);
-    transform: translateX(-50%);
-    pointer-events: none;
-  }
-  .toasts p {
-    padding: 10px 18px;
-    border-radius: 99px;
-    background: var(--text);
-    color: var(--ground);
-    font-weight: 540;
-    box-shadow: var(--shadow);
-    animation: rise 0.25s var(--ease);
-  }
-  @keyframes rise {
-    from {
-      opacity: 0;
-      transform: translateY(10px);
-    }
   }
 </style>

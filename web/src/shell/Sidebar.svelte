@@ -2,20 +2,21 @@
 <script lang="ts">
   import { t } from '../i18n/index.svelte';
   import { current } from '../router.svelte';
+  import { session } from '../session.svelte';
   import Brand from './Brand.svelte';
-  import { home, isAt, library, network, upload } from './places';
+  import { admin, home, isAt, library, network, playlists, upload } from './places';
 
-  const groups = [[home], library, [upload, network]];
+  const groups = $derived([[home, playlists], library, [...(session.mayUpload ? [upload] : []), network, ...(session.isAdmin ? [admin] : [])]]);
 </script>
 
 <nav aria-label={t('nav.main')}>
-  <a class="brand" href="/" aria-label={t('nav.to_home')}><Brand /></a>
+  <a class="brand" href="./" aria-label={t('nav.to_home')}><Brand /></a>
   {#each groups as group, index (index)}
     <ul>
       {#each group as place (place.path)}
         {@const Icon = place.icon}
         <li>
-          <a href={place.path} aria-current={isAt(place, current().path) ? 'page' : undefined}>
+          <a href=".{place.path}" aria-current={isAt(place, current().path) ? 'page' : undefined}>
             <Icon size={19} strokeWidth={1.8} /> {t(place.label)}
           </a>
         </li>
@@ -43,21 +44,21 @@
   .brand {
     display: block;
     padding: 0 12px;
-    margin-bottom: 26px;
+    margin-bottom: clamp(12px, 2.4vh, 26px);
   }
   .brand:hover {
     text-decoration: none;
   }
   ul + ul {
-    margin-top: 18px;
-    padding-top: 18px;
+    margin-top: clamp(4px, 1vh, 18px);
+    padding-top: clamp(4px, 1vh, 18px);
     border-top: 1px solid var(--line);
   }
   li a {
     display: flex;
     align-items: center;
     gap: 13px;
-    min-height: 42px;
+    min-height: clamp(32px, 5.4vh, 42px);
     padding: 0 12px;
     border-radius: var(--radius-small);
     color: var(--muted);

@@ -4,7 +4,8 @@
   import LibraryBig from '@lucide/svelte/icons/library-big';
   import { t } from '../i18n/index.svelte';
   import { current } from '../router.svelte';
-  import { home, isAt, library, network, upload } from './places';
+  import { session } from '../session.svelte';
+  import { home, isAt, library, network, playlists, upload } from './places';
 
   const shelf = {
     path: '/albums',
@@ -12,13 +13,13 @@
     icon: LibraryBig,
     also: library.flatMap((place) => [place.path, ...place.also]),
   } as const;
-  const tabs = [home, shelf, upload, network];
+  const tabs = $derived([home, shelf, playlists, ...(session.mayUpload ? [upload] : []), network]);
 </script>
 
 <nav aria-label={t('nav.main')}>
   {#each tabs as place (place.label)}
     {@const Icon = place.icon}
-    <a href={place.path} aria-current={isAt(place, current().path) ? 'page' : undefined}>
+    <a href=".{place.path}" aria-current={isAt(place, current().path) ? 'page' : undefined}>
       <Icon size={22} strokeWidth={1.8} /> <span class="cut">{t(place.label)}</span>
     </a>
   {/each}

@@ -6,6 +6,7 @@
   import Moon from '@lucide/svelte/icons/moon';
   import SearchIcon from '@lucide/svelte/icons/search';
   import Settings from '@lucide/svelte/icons/settings';
+  import Shield from '@lucide/svelte/icons/shield';
   import Sun from '@lucide/svelte/icons/sun';
   import User from '@lucide/svelte/icons/circle-user-round';
   import X from '@lucide/svelte/icons/x';
@@ -34,7 +35,7 @@
 </script>
 
 <header>
-  <a class="brand" href="/" aria-label={t('nav.to_home')}><Brand name={false} size={34} /></a>
+  <a class="brand" href="./" aria-label={t('nav.to_home')}><Brand name={false} size={34} /></a>
   <form role="search" onsubmit={(event) => event.preventDefault()}>
     <SearchIcon size={19} aria-hidden="true" />
     <input id="search" type="search" autocomplete="off" autocapitalize="off" spellcheck="false" enterkeyhint="search"
@@ -46,7 +47,9 @@
   </form>
   <Menu label={t('account.menu', { user: session.current?.user ?? '' })}>
     {#snippet button()}<User size={24} strokeWidth={1.7} />{/snippet}
-    <a role="menuitem" href="/settings"><Settings size={18} /> {t('nav.settings')}</a>
+    <a role="menuitem" href="account"><User size={18} /> {t('nav.account')}</a>
+    {#if session.isAdmin}<a role="menuitem" href="admin"><Shield size={18} /> {t('nav.admin')}</a>{/if}
+    <a role="menuitem" href="settings"><Settings size={18} /> {t('nav.settings')}</a>
     <button role="menuitem" onclick={() => (preferences.theme = isDark() ? 'light' : 'dark')}>
       {#if isDark()}<Sun size={18} /> {t('theme.to_light')}{:else}<Moon size={18} /> {t('theme.to_dark')}{/if}
     </button>

@@ -2,11 +2,15 @@
 import ArrowUpFromLine from '@lucide/svelte/icons/arrow-up-from-line';
 import CloudOff from '@lucide/svelte/icons/cloud-off';
 import Disc from '@lucide/svelte/icons/disc-3';
+import Heart from '@lucide/svelte/icons/heart';
+import History from '@lucide/svelte/icons/clock';
 import House from '@lucide/svelte/icons/house';
+import ListMusic from '@lucide/svelte/icons/list-music';
 import Mic from '@lucide/svelte/icons/mic-vocal';
 import Music from '@lucide/svelte/icons/music';
 import Orbit from '@lucide/svelte/icons/orbit';
 import Shapes from '@lucide/svelte/icons/shapes';
+import Shield from '@lucide/svelte/icons/shield';
 
 /** The places of the player; `also`: paths that belong to one. */
 export const home = { path: '/', label: 'nav.home', icon: House, also: [] as string[] } as const;
@@ -15,8 +19,12 @@ export const library = [
   { path: '/artists', label: 'nav.artists', icon: Mic, also: ['/artist/'] },
   { path: '/songs', label: 'nav.songs', icon: Music, also: [] },
   { path: '/genres', label: 'nav.genres', icon: Shapes, also: ['/genre/'] },
+  { path: '/favorites', label: 'nav.favorites', icon: Heart, also: [] },
+  { path: '/history', label: 'nav.history', icon: History, also: [] },
   { path: '/kept', label: 'nav.kept', icon: CloudOff, also: [] },
 ] as const;
+export const playlists = { path: '/playlists', label: 'nav.playlists', icon: ListMusic, also: ['/playlist/'] } as const;
+export const admin = { path: '/admin', label: 'nav.admin', icon: Shield, also: [] as string[] } as const;
 export const upload = { path: '/upload', label: 'nav.upload', icon: ArrowUpFromLine, also: [] as string[] } as const;
 export const network = { path: '/network', label: 'nav.network', icon: Orbit, also: [] as string[] } as const;
 

@@ -9,6 +9,7 @@ const controls = 'button, a, summary, [role="slider"]';
 export function shortcuts(event: KeyboardEvent, actions: { nowPlaying: () => void }): void {
   const target = event.target as HTMLElement;
   if (event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return;
+  if (target.closest('dialog.form')) return;
   if (target.isContentEditable || /^(INPUT|TEXTAREA|SELECT)$/.test(target.tagName)) return;
   const onControl = target.closest(`${controls}, [popover]`) !== null;
 
@@ -22,7 +23,7 @@ export function shortcuts(event: KeyboardEvent, actions: { nowPlaying: () => voi
     p: () => player.previous(),
     s: () => player.toggleShuffle(),
     r: () => player.cycleRepeat(),
-    m: () => (player.volume = player.volume > 0 ? 0 : 1),
+    m: () => player.toggleMute(),
     f: actions.nowPlaying,
   };
   if (!onControl) keys[' '] = () => player.toggle();

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // What this browser remembers, shared by the page and its service worker (IndexedDB).
+import type { Playlist } from '../api/personal';
 import type { Session, Song } from '../api/types';
 
 /** A song that can be heard without any node; its bytes are in the cache of `kept.ts`. */
@@ -7,6 +8,8 @@ export interface KeptSong {
   id: string;
   song: Song;
   keptAt: number;
+  /** Size of a transcoded download; missing for the original file. */
+  transcodedBytes?: number;
 }
 
 /** A node that answered once, as the worker remembers it. */
@@ -15,7 +18,13 @@ export interface RememberedNode {
   name: string;
 }
 
+export interface KeptPlaylist {
+  user: string;
+  playlist: Playlist;
+}
+
 interface Settings {
+  playlists: KeptPlaylist[];
   session: Session;
   nodes: RememberedNode[];
 }

@@ -10,7 +10,7 @@
   import { toast } from './toasts.svelte';
 
   interface Props {
-    album: Pick<Album, 'id' | 'title' | 'artist' | 'artist_id' | 'year' | 'cover_song'> & { highlights?: Highlight[] };
+    album: Pick<Album, 'id' | 'title' | 'artist' | 'artist_id' | 'year' | 'cover_song' | 'cover_hash'> & { highlights?: Highlight[] };
     /** Under the title, instead of the artist. */
     detail?: string;
   }
@@ -27,16 +27,16 @@
 
 <article>
   <div class="picture">
-    <a href="/album/{album.id}" tabindex="-1" aria-hidden="true">
-      <Cover song={album.cover_song} seed={album.id} size={220} />
+    <a href="album/{album.id}" tabindex="-1" aria-hidden="true">
+      <Cover song={album.cover_song} version={album.cover_hash} seed={album.id} size={220} />
     </a>
     <button class="play" aria-label={t('album.play', { title: album.title })} onclick={play}><Play size={20} fill="currentColor" /></button>
   </div>
-  <a class="title cut" href="/album/{album.id}"><Highlighted text={album.title || t('album.none')} field="title" highlights={album.highlights} /></a>
+  <a class="title cut" href="album/{album.id}"><Highlighted text={album.title || t('album.none')} field="title" highlights={album.highlights} /></a>
   {#if detail !== undefined}
     <span class="muted cut">{detail}</span>
   {:else}
-    <a class="muted cut" href="/artist/{album.artist_id}"><Highlighted text={album.artist} field="artist" highlights={album.highlights} /></a>
+    <a class="muted cut" href="artist/{album.artist_id}"><Highlighted text={album.artist} field="artist" highlights={album.highlights} /></a>
   {/if}
 </article>
 

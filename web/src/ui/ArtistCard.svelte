@@ -10,7 +10,7 @@
   const highlights = $derived(artist.highlights?.map((one) => ({ ...one, field: 'artist' as const })));
 </script>
 
-<a href="/artist/{artist.id}">
+<a href="artist/{artist.id}">
   <Cover song={artist.cover_song} seed={artist.id} size={200} round />
   <span class="name cut"><Highlighted text={artist.name} field="artist" {highlights} /></span>
   <span class="muted">{albumCount(artist.album_count)}</span>

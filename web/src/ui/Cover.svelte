@@ -7,6 +7,8 @@
   interface Props {
     /** Id of a song that has the cover; null: there is none. */
     song: string | null;
+    /** The cover's hash, if known. */
+    version?: string | null;
     /** What the pattern follows from: the id of the album or artist. */
     seed: string;
     /** CSS pixels at most. */
@@ -16,7 +18,7 @@
     /** Told the hue of the cover or the pattern. */
     onhue?: (hue: number | null) => void;
   }
-  let { song, seed, size, round = false, eager = false, onhue }: Props = $props();
+  let { song, version, seed, size, round = false, eager = false, onhue }: Props = $props();
 
   const steps = [96, 192, 384, 768, 1280];
   const pixels = $derived.by(() => {
@@ -25,7 +27,7 @@
   });
   let loaded = $state(false);
   let failed = $state(false);
-  const source = $derived(song && coverUrl(song, pixels));
+  const source = $derived(song && coverUrl(song, pixels, version));
   const hue = $derived(hueOf(seed));
   const center = $derived({ x: 12 + 76 * fraction(seed, 1), y: 12 + 76 * fraction(seed, 2) });
   const gap = $derived(7 + 6 * fraction(seed, 3));

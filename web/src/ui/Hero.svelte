@@ -6,16 +6,17 @@
 
   interface Props {
     song: string | null;
+    version?: string | null;
     seed: string;
     round?: boolean;
     href?: string;
     children: Snippet;
   }
-  let { song, seed, round = false, href, children }: Props = $props();
+  let { song, version, seed, round = false, href, children }: Props = $props();
   let hue = $state<number | null>(null);
 </script>
 
-{#snippet picture()}<Cover {song} {seed} {round} size={300} eager onhue={(found) => (hue = found)} --cover-radius="12px" />{/snippet}
+{#snippet picture()}<Cover {song} {version} {seed} {round} size={300} eager onhue={(found) => (hue = found)} --cover-radius="12px" />{/snippet}
 
 <section style:--tint-h={hue ?? 205} style:--tint-c={hue === null ? 0.012 : undefined}>
   {#if href}<a class="cover" {href} tabindex="-1" aria-hidden="true">{@render picture()}</a>
@@ -26,11 +27,11 @@
 <style>
   section {
     display: grid;
-    grid-template-columns: clamp(150px, 24vw, 300px) minmax(0, 1fr);
+    grid-template-columns: clamp(140px, min(24vw, 22vh), 300px) minmax(0, 1fr);
     align-items: end;
     gap: clamp(18px, 3.4vw, 44px);
-    margin: 4px 0 34px;
-    padding: clamp(16px, 2.6vw, 34px);
+    margin: 0 0 14px;
+    padding: clamp(14px, min(2.6vw, 2.4vh), 34px);
     border-radius: 22px;
     background: linear-gradient(120deg, oklch(calc(var(--tint-l) + 0.05) calc(var(--tint-c) * 1.4) var(--tint-h)), oklch(calc(var(--tint-l) - 0.06) var(--tint-c) calc(var(--tint-h) + 24)));
     transition: background 0.5s;
@@ -45,25 +46,31 @@
   .words {
     display: grid;
     justify-items: start;
-    gap: 9px;
+    gap: 4px;
     min-width: 0;
-    padding-bottom: 4px;
   }
   .words :global(h1) {
     overflow-wrap: anywhere;
+    font-size: clamp(22px, min(4.2vw, 5vh), 52px);
   }
   .words :global(.actions) {
     display: flex;
     flex-wrap: wrap;
-    gap: 10px;
-    margin-top: 12px;
+    align-items: center;
+    gap: 8px;
+    margin-top: 6px;
   }
   @media (max-width: 560px) {
     section {
+      gap: 14px;
       grid-template-columns: minmax(0, 1fr);
     }
     .cover {
-      width: min(100%, 340px);
+      justify-self: center;
+      width: min(100%, 22vh);
+    }
+    .words :global(.actions) {
+      gap: 4px;
     }
   }
 </style>

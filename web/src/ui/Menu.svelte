@@ -60,6 +60,7 @@
     margin: 0;
     min-width: 210px;
     max-width: calc(100vw - 16px);
+    max-height: calc(100dvh - 16px);
     padding: 6px;
     border: 0;
     border-radius: var(--radius);

@@ -4,11 +4,17 @@
   import { t } from '../i18n/index.svelte';
   import { current } from '../router.svelte';
   import { isAt, library } from '../shell/places';
+
+  let nav: HTMLElement;
+  $effect(() => {
+    const chip = nav.querySelector<HTMLElement>('[aria-current]');
+    if (chip) nav.scrollLeft = chip.offsetLeft - (nav.clientWidth - chip.offsetWidth) / 2;
+  });
 </script>
 
-<nav aria-label={t('nav.library')}>
+<nav bind:this={nav} aria-label={t('nav.library')}>
   {#each library as place (place.path)}
-    <a class="chip" href={place.path} aria-current={isAt(place, current().path) ? 'page' : undefined}>{t(place.label)}</a>
+    <a class="chip" href=".{place.path}" aria-current={isAt(place, current().path) ? 'page' : undefined}>{t(place.label)}</a>
   {/each}
 </nav>
 

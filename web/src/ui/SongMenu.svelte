@@ -1,22 +1,30 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
 <script lang="ts">
-  import CloudOff from '@lucide/svelte/icons/cloud-off';
   import Disc from '@lucide/svelte/icons/disc-3';
   import Download from '@lucide/svelte/icons/download';
   import Ellipsis from '@lucide/svelte/icons/ellipsis';
   import ListEnd from '@lucide/svelte/icons/list-end';
+  import ListPlus from '@lucide/svelte/icons/list-plus';
   import ListStart from '@lucide/svelte/icons/list-start';
+  import ListX from '@lucide/svelte/icons/list-x';
   import Mic from '@lucide/svelte/icons/mic-vocal';
-  import { downloadUrl } from '../api/client';
+  import Radio from '@lucide/svelte/icons/radio';
+  import Share from '@lucide/svelte/icons/share-2';
   import type { Song } from '../api/types';
+  import EditItems from '../edit/EditItems.svelte';
   import { t } from '../i18n/index.svelte';
-  import { kept } from '../library/kept.svelte';
-  import { middleware } from '../middleware.svelte';
+  import { creditsOf } from '../library/offline';
+  import { saveFile } from '../library/save_file';
+  import Favorite from '../personal/Favorite.svelte';
+  import { startRadio } from '../personal/radio';
+  import Rating from '../personal/Rating.svelte';
   import { player } from '../player/player.svelte';
+  import { openDialog } from './dialogs.svelte';
+  import DownloadButton from './DownloadButton.svelte';
   import Menu from './Menu.svelte';
   import { toast } from './toasts.svelte';
 
-  let { song }: { song: Song } = $props();
+  let { song, onremove }: { song: Song; onremove?: () => void } = $props();
 
   function queue(where: 'next' | 'last') {
     player.add([song], where);
@@ -28,16 +36,20 @@
   {#snippet button()}<Ellipsis size={20} />{/snippet}
   <button role="menuitem" onclick={() => queue('next')}><ListStart size={18} /> {t('queue.play_next')}</button>
   <button role="menuitem" onclick={() => queue('last')}><ListEnd size={18} /> {t('queue.add')}</button>
+  <button role="menuitem" onclick={() => openDialog(import('../playlists/AddDialog.svelte'), { songs: [song] })}><ListPlus size={18} /> {t('playlist.add')}</button>
+  {#if onremove}<button role="menuitem" onclick={onremove}><ListX size={18} /> {t('playlist.remove')}</button>{/if}
+  <Favorite kind="songs" id={song.id} item />
+  <Rating kind="songs" id={song.id} />
   <hr />
-  {#if song.album_id}<a role="menuitem" href="/album/{song.album_id}"><Disc size={18} /> {t('song.to_album')}</a>{/if}
-  <a role="menuitem" href="/artist/{song.artist_id}"><Mic size={18} /> {t('song.to_artist')}</a>
+  <button role="menuitem" onclick={() => startRadio('songs', song.id, song)}><Radio size={18} /> {t('radio.start')}</button>
+  {#if song.album_id}<a role="menuitem" href="album/{song.album_id}"><Disc size={18} /> {t('song.to_album')}</a>{/if}
+  {#each creditsOf(song) as { id, name } (id)}
+    <a role="menuitem" href="artist/{id}"><Mic size={18} /> {creditsOf(song).length > 1 ? name : t('song.to_artist')}</a>
+  {/each}
   <hr />
-  {#if !middleware.missing}
-    {#if kept.has(song.id)}
-      <button role="menuitem" onclick={() => kept.drop(song.id)}><CloudOff size={18} /> {t('kept.drop')}</button>
-    {:else}
-      <button role="menuitem" onclick={() => kept.keep([song])}><CloudOff size={18} /> {t('kept.keep')}</button>
-    {/if}
-  {/if}
-  <a role="menuitem" href={downloadUrl(song.id)} download><Download size={18} /> {t('song.download')}</a>
+  <button role="menuitem" onclick={() => openDialog(import('../personal/ShareDialog.svelte'), { item: { type: 'song', id: song.id }, name: song.title })}>
+    <Share size={18} /> {t('share.action')}</button>
+  <DownloadButton songs={[song]} item />
+  <button role="menuitem" onclick={() => saveFile(`/songs/${song.id}/audio`)}><Download size={18} /> {t('song.download')}</button>
+  <EditItems item={song} />
 </Menu>

@@ -34,8 +34,8 @@
     <h2>{error.unreachable ? t('state.unreachable') : error.status === 404 ? t('state.not_found') : t('state.error')}</h2>
     <p class="muted">{error.unreachable ? t('state.unreachable.why') : problemText(error)}</p>
     <div class="actions">
-      {#if retry && error.status !== 404}<button class="button" onclick={retry}>{t('state.retry')}</button>{/if}
-      {#if error.unreachable}<a class="button" href="/kept">{t('nav.kept')}</a>{/if}
+      {#if retry && error.status !== 404}<button type="button" class="button" onclick={retry}>{t('state.retry')}</button>{/if}
+      {#if error.unreachable}<a class="button" href="kept">{t('nav.kept')}</a>{/if}
     </div>
   </div>
 {:else if loading}

@@ -3,15 +3,18 @@
 <script lang="ts">
   import RotateCcw from '@lucide/svelte/icons/rotate-ccw';
   import X from '@lucide/svelte/icons/x';
-  import { bytes } from '../format';
+  import { bytes, joined } from '../format';
   import { t } from '../i18n/index.svelte';
-  import { uploads, type Upload } from './uploads.svelte';
+  import { fullPath } from './files';
+  import type { Upload } from './upload.svelte';
+  import { uploads } from './uploads.svelte';
 
   let { upload }: { upload: Upload } = $props();
 
-  const good = $derived(upload.outcome === 'added' || upload.outcome === 'there');
+  const good = $derived(['added', 'updated', 'there'].includes(upload.outcome));
   const bad = $derived(upload.outcome === 'refused' || upload.outcome === 'failed');
-  const share = $derived(upload.file.size > 0 ? Math.min(1, upload.sent / upload.file.size) : 0);
+  const share = $derived(upload.size > 0 ? Math.min(1, upload.sent / upload.size) : 0);
+  const sameFolder = () => upload.batch!.uploads.filter(({ outcome }) => outcome === 'encoding');
 
   function resend(event: SubmitEvent) {
     event.preventDefault();
@@ -21,16 +24,16 @@
 
 <li class:bad>
   <div class="names">
-    {#if upload.song?.album_id}<a class="cut" href="/album/{upload.song.album_id}">{upload.song.title}</a>
-    {:else}<span class="cut">{upload.song?.title ?? upload.file.name}</span>{/if}
-    <span class="cut muted small">{upload.song ? `${upload.song.artist} · ${bytes(upload.file.size)}` : bytes(upload.file.size)}</span>
+    {#if upload.song?.album_id && !upload.song.removed}<a class="cut" href="album/{upload.song.album_id}">{upload.song.title}</a>
+    {:else}<span class="cut">{upload.song?.title ?? (upload.planned?.cut ? upload.planned.title : upload.file.name)}</span>{/if}
+    <span class="cut muted small" title={fullPath(upload.found)}>{joined(upload.song?.artist, bytes(upload.size), fullPath(upload.found))}</span>
   </div>
   <div class="outcome">
     {#if upload.outcome === 'sending'}
       <progress max="1" value={share} aria-label={t('upload.progress', { name: upload.file.name })}></progress>
       <span class="figures small muted">{share < 1 ? `${Math.floor(share * 100)} %` : t('upload.checking')}</span>
     {:else}
-      <span class="word" class:good class:bad class:warn={upload.outcome === 'other_audio' || upload.outcome === 'untagged'}>
+      <span class="word" class:good class:bad class:warn={upload.needsAttention && !good && !bad}>
         {t(`upload.outcome.${upload.outcome}`)}{upload.outcome === 'added' && !upload.searchable ? ` · ${t('upload.not_searchable')}` : ''}</span>
     {/if}
   </div>
@@ -42,7 +45,18 @@
     {/if}
   </div>
   {#if upload.why}<p class="why">{upload.why}</p>{/if}
-  {#if upload.outcome === 'untagged'}
+  {#each upload.warnings as warning, index (index)}<p class="why warn">{warning}</p>{/each}
+  {#if upload.outcome === 'differs'}
+    <p class="toolbar">{t('upload.differences', { fields: upload.differences.join(', ') })}
+      <button class="chip" onclick={() => uploads.retry(upload, 'update')}>{t('upload.update')}</button></p>
+  {:else if upload.outcome === 'removed'}
+    <p class="toolbar"><button class="chip" onclick={() => uploads.retry(upload, 'restore')}>{t('removed.restore')}</button></p>
+  {:else if upload.outcome === 'encoding'}
+    <p class="toolbar">{t('upload.choose_encoding')}
+      {#each upload.planned?.encodings ?? [] as { name, sample } (name)}
+        <button class="chip" title={name} onclick={() => uploads.replan(sameFolder(), { encoding: name })}><span class="cut">{sample}</span></button>
+      {/each}</p>
+  {:else if upload.outcome === 'untagged'}
     <form onsubmit={resend}>
       <label class="field">{t('upload.title')}<input class="input" required={upload.missing.includes('title')} bind:value={upload.tags.title} /></label>
       <label class="field">{t('upload.artist')}<input class="input" required={upload.missing.includes('artist')} bind:value={upload.tags.artist} /></label>
@@ -79,16 +93,21 @@
   .good {
     color: var(--good);
   }
-  .warn {
-    color: var(--warn);
-  }
   .word.bad,
   .why {
     color: var(--danger);
   }
+  .warn {
+    color: var(--warn);
+  }
   .why,
+  .toolbar,
   form {
     grid-column: 1 / -1;
+    overflow-wrap: anywhere;
+  }
+  .chip {
+    max-width: 100%;
   }
   .why {
     font-size: 14px;

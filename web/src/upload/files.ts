@@ -2,8 +2,15 @@
 // Files out of what was dropped or chosen.
 import { fileKind, isHiddenFolder } from './names';
 
-export interface Found {
+export interface Located {
   file: File;
+  /** The folders that lead to the file, starting with the one that was given. */
+  folders: string[];
+}
+
+export const fullPath = ({ file, folders }: Located): string => [...folders, file.name].join('/');
+
+export interface Found extends Located {
   /** The last parts of the path below the given folder, from which the node may guess tags. */
   path: string;
   kind: 'audio' | 'unsupported' | 'hidden' | 'unreadable';
@@ -16,16 +23,17 @@ const guessedParts = 4;
 export class Scan {
   readonly found: Found[] = [];
   readonly hiddenFolders = new Set<string>();
-  otherFiles = 0;
+  /** Files that are not audio. Some are covers, lyrics or CUE sheets. */
+  readonly others: Located[] = [];
 
   /** `folders` lead to the file, starting with the one that was given. */
   add(file: File, folders: string[]): void {
     if (this.skips(folders)) return;
     const kind = fileKind(file.name);
-    if (kind === 'other') this.otherFiles += 1;
+    if (kind === 'other') this.others.push({ file, folders });
     if (kind === 'other' || kind === 'metadata') return;
     const path = [...folders.slice(1), file.name].slice(-guessedParts).join('/');
-    this.found.push({ file, path, kind: kind === 'hidden' && folders.length === 0 ? 'audio' : kind });
+    this.found.push({ file, folders, path, kind: kind === 'hidden' && folders.length === 0 ? 'audio' : kind });
   }
 
   /** Whether one of the folders is hidden; records the outermost. */
@@ -56,7 +64,7 @@ async function visit(entry: FileSystemEntry, folders: string[], scan: Scan): Pro
       await Promise.all((await entriesOf(entry as FileSystemDirectoryEntry)).map((child) => visit(child, path, scan)));
     }
   } catch {
-    scan.found.push({ file: new File([], entry.name), path: entry.name, kind: 'unreadable' });
+    scan.found.push({ file: new File([], entry.name), folders, path: entry.name, kind: 'unreadable' });
   }
 }
 

@@ -40,3 +40,11 @@ export function fileKind(name: string): FileKind {
 /** Also true of recycle bins, snapshots and other system folders. */
 export const isHiddenFolder = (name: string): boolean =>
   hasHidingDot(name) || systemFolders.includes(name.toLowerCase()) || exactSystemFolders.includes(name);
+
+/** CUE sheets, lyrics and exported corrections: the node reads these before it plans a folder. */
+export const isSidecarText = (name: string): boolean => /\.(cue|lrc)$|^kadenza\.json$/i.test(name);
+export const isPicture = (name: string): boolean => /\.(jpe?g|png|gif|bmp|webp)$/i.test(name);
+
+/** Disc and artwork folders belong to the album folder above them. */
+export const isAlbumSubfolder = (name: string): boolean =>
+  /(^|[^a-z])(cd|dis[ck]o?|disque|lp|side|cara|lado)[ ._-]*([0-9]+|[a-h])([^a-z0-9]|$)|^(art|artwork|covers?|scans?)$/i.test(name);

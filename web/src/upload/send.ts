@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-import { access, ApiError, findUploaded, withQuery } from '../api/client';
+import { access, ApiError, findUploaded } from '../api/client';
 import type { Problem, Uploaded } from '../api/types';
 import { hashOf } from '../library/base32';
 
@@ -24,10 +24,10 @@ export class Refused extends ApiError {
 }
 
 /** What became of the same file earlier, when it need not be sent again; null: send it. */
-export async function sentBefore(file: File, tags: Tags, signal: AbortSignal): Promise<Uploaded | null> {
+export async function sentBefore(file: File, query: URLSearchParams, signal: AbortSignal): Promise<Uploaded | null> {
   if (!globalThis.crypto?.subtle || file.size < askedBytesMin || file.size > askedBytesMax) return null;
   try {
-    const { song } = await findUploaded(await hashOf(file), { ...tags }, signal);
+    const { song } = await findUploaded(await hashOf(file), query, signal);
     return song && { song, added: false, same_audio: true, searchable: true, guessed: false };
   } catch (error) {
     if (signal.aborted) throw error;
@@ -39,26 +39,30 @@ export async function sentBefore(file: File, tags: Tags, signal: AbortSignal): P
  * Sends one file to one node. XMLHttpRequest, because fetch does not tell how much has been sent. May be repeated: a
  * song that is there already stays what it is.
  */
-export function send(
-  node: string, file: File, details: Tags & { path?: string }, signal: AbortSignal, onprogress: (bytes: number) => void,
-): Promise<Uploaded> {
+export const send = (node: string, body: Blob, query: URLSearchParams, signal: AbortSignal, onprogress: (bytes: number) => void) =>
+  post<Uploaded>(`${node}/api/v1/${isPlanned(query) ? 'uploads/songs' : 'songs'}?${query}`, body, signal, onprogress);
+
+/** A node of the previous release would take a cover in front of the audio for part of it; it lacks the other route. */
+const isPlanned = (query: URLSearchParams) => ['cover_bytes', 'lyrics_bytes', 'image', 'replace'].some((name) => query.has(name));
+
+export function post<T>(url: string, body: Blob, signal: AbortSignal, onprogress: (bytes: number) => void): Promise<T> {
   return new Promise((resolve, reject) => {
     signal.throwIfAborted();
     const request = new XMLHttpRequest();
-    request.open('POST', node + withQuery('/api/v1/songs', { ...details }));
+    request.open('POST', url);
     request.setRequestHeader('Authorization', `Bearer ${access.token}`);
     request.setRequestHeader('Content-Type', 'application/octet-stream');
     request.responseType = 'json';
     request.upload.onprogress = (event) => onprogress(event.loaded);
     request.onload = () => {
-      const answer = request.response as Uploaded | Problem | null;
-      if (request.status === 200 || request.status === 201) resolve(answer as Uploaded);
+      const answer = request.response as T | Problem | null;
+      if (request.status === 200 || request.status === 201) resolve(answer as T);
       else reject(new Refused((answer as Problem | null) ?? {}, request.status));
     };
     request.onerror = () => reject(new ApiError('unreachable', 0, ''));
     request.onabort = () => reject(new DOMException('cancelled', 'AbortError'));
     signal.addEventListener('abort', () => request.abort(), { once: true });
-    request.send(file);
+    request.send(body);
   });
 }
 

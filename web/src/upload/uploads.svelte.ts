@@ -1,63 +1,50 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-import type { ApiError } from '../api/client';
-import type { Song } from '../api/types';
+import { SvelteMap } from 'svelte/reactivity';
+
+import { ApiError } from '../api/client';
+import type { Uploaded } from '../api/types';
 import { t } from '../i18n/index.svelte';
 import { problemText } from '../i18n/problem';
 import { middleware } from '../middleware.svelte';
-import type { Found, Scan } from './files';
-import { lowerExtension } from './names';
-import { Refused, send, sentBefore, worthRetry, type Tags } from './send';
+import { errorText } from '../ui/attempt';
+import { fullPath, type Scan } from './files';
+import { Images } from './images';
+import { isPicture, isSidecarText } from './names';
+import { groupByFolder, planFolder, type Plan, type PlanOptions } from './plan';
+import { Refused, send, sentBefore, worthRetry } from './send';
 import { Speed } from './speed';
-
-export type Outcome = 'waiting' | 'sending' | 'added' | 'there' | 'other_audio' | 'hidden' | 'untagged' | 'refused' | 'failed' | 'cancelled';
+import { Upload, type Batch, type Outcome } from './upload.svelte';
 
 const atOnce = 3;
 const attempts = 4;
 const pauseMs = 800;
 
-/** One file on its way. */
-export class Upload {
-  readonly key: number;
-  readonly file: File;
-  readonly path: string;
-  outcome = $state<Outcome>('waiting');
-  sent = $state(0);
-  song = $state.raw<Song | null>(null);
-  searchable = $state(true);
-  why = $state('');
-  missing = $state.raw<('title' | 'artist')[]>([]);
-  tags = $state<Tags>({});
-  controller = new AbortController();
+const pause = (attempt: number) => new Promise((done) => setTimeout(done, pauseMs * (attempt + 1)));
 
-  constructor(key: number, { file, path, kind }: Found) {
-    this.key = key;
-    this.file = file;
-    this.path = path;
-    if (kind === 'audio') return;
-    this.outcome = kind === 'hidden' ? 'hidden' : 'refused';
-    if (kind !== 'hidden') this.why = t(`upload.${kind}`, { extension: lowerExtension(file.name) });
-  }
-  get over(): boolean {
-    return this.outcome !== 'waiting' && this.outcome !== 'sending';
-  }
+function outcomeOf({ song, added, updated, same_audio, differences = [] }: Uploaded): Outcome {
+  if (song.removed) return 'removed';
+  if (added || updated) return added ? 'added' : 'updated';
+  if (!same_audio) return 'other_audio';
+  return differences.length > 0 ? 'differs' : 'there';
 }
 
-/** Sends files to the network, some at a time, and keeps what became of each. Lives as long as the page. */
+/** Uploads one folder after the other, some songs at a time, and keeps what became of each. Lives as long as the page. */
 class Uploads {
   all = $state.raw<Upload[]>([]);
-  /** Files that were left out because they are no audio. */
-  ignored = $state(0);
-  hiddenFolders = $state(0);
+  /** Files that are neither audio nor used as a cover, lyrics or CUE sheet: the reason, by path. */
+  readonly ignored = new SvelteMap<string, string>();
+  hiddenFolders = $state.raw<string[]>([]);
   bytesPerSecond = $state(0);
   #speed = new Speed();
-  #nextKey = 1;
-  #running = 0;
+  #images = new Images();
+  #waiting: Batch[] = [];
+  #working = false;
 
   get bytes(): number {
-    return this.all.reduce((sum, one) => sum + one.file.size, 0);
+    return this.all.reduce((sum, one) => sum + one.size, 0);
   }
   get sent(): number {
-    return this.all.reduce((sum, one) => sum + (one.over ? one.file.size : Math.min(one.sent, one.file.size)), 0);
+    return this.all.reduce((sum, one) => sum + (one.over ? one.size : Math.min(one.sent, one.size)), 0);
   }
   get active(): boolean {
     return this.all.some((one) => !one.over);
@@ -67,10 +54,20 @@ class Uploads {
   }
 
   add(scan: Scan): void {
-    this.ignored += scan.otherFiles;
-    this.hiddenFolders += scan.hiddenFolders.size;
-    this.all = [...this.all, ...scan.found.map((found) => new Upload(this.#nextKey++, found))];
-    this.#fill();
+    for (const other of scan.others) {
+      const { name } = other.file;
+      this.ignored.set(fullPath(other), t(isPicture(name) ? 'upload.unused_picture' : isSidecarText(name) ? 'upload.unused_text' : 'upload.not_audio'));
+    }
+    this.hiddenFolders = [...this.hiddenFolders, ...[...scan.hiddenFolders].filter((name) => !this.hiddenFolders.includes(name))];
+    const added = scan.found.map((found) => new Upload(found));
+    const byFile = new SvelteMap(added.map((upload) => [upload.file, upload]));
+    for (const folder of groupByFolder(scan.found.filter(({ kind }) => kind === 'audio'), scan.others)) {
+      const batch = { ...folder, options: { guess: false, encoding: '' }, uploads: folder.audio.map(({ file }) => byFile.get(file)!) };
+      for (const upload of batch.uploads) upload.batch = batch;
+      this.#waiting.push(batch);
+    }
+    this.all = [...this.all, ...added];
+    void this.#work();
   }
 
   cancel(upload: Upload): void {
@@ -81,49 +78,113 @@ class Uploads {
     for (const upload of this.all) if (!upload.over) this.cancel(upload);
   }
 
-  /** Sends a file once more, with what was filled in. */
-  retry(upload: Upload): void {
-    upload.controller = new AbortController();
-    upload.sent = 0;
-    upload.why = '';
-    upload.outcome = 'waiting';
-    this.#fill();
+  /** Sends a file once more, with what was filled in or agreed to. */
+  retry(upload: Upload, consent = upload.consent): void {
+    Object.assign(upload, { controller: new AbortController(), consent, sent: 0, why: '', outcome: 'waiting' });
+    if (!this.#waiting.includes(upload.batch!)) this.#waiting.unshift(upload.batch!);
+    queueMicrotask(() => void this.#work());
   }
-  retryAll(): void {
-    for (const upload of this.all) if (upload.outcome === 'failed' || upload.outcome === 'cancelled') this.retry(upload);
+  retryAll(outcomes: Outcome[], consent?: 'update'): void {
+    for (const upload of this.all) if (outcomes.includes(upload.outcome)) this.retry(upload, consent);
+  }
+
+  /** Plans these uploads again, with guessed tags or a chosen encoding. */
+  replan(some: Upload[], options: Partial<PlanOptions>): void {
+    for (const upload of some) {
+      Object.assign(upload.batch!.options, options);
+      Object.assign(upload, { planned: null, tags: {} });
+      this.retry(upload);
+    }
   }
 
   /** Forgets what is over. */
   clear(): void {
     this.all = this.all.filter((one) => !one.over);
-    this.ignored = 0;
-    this.hiddenFolders = 0;
+    this.ignored.clear();
+    this.hiddenFolders = [];
   }
 
-  #fill(): void {
-    while (this.#running < atOnce) {
-      const next = this.all.find((one) => one.outcome === 'waiting');
-      if (!next) return;
-      next.outcome = 'sending';
-      this.#running += 1;
-      void this.#run(next).finally(() => {
-        this.#running -= 1;
-        if (this.#running === 0) this.bytesPerSecond = 0;
-        this.#fill();
-      });
+  async #work(): Promise<void> {
+    if (this.#working) return;
+    this.#working = true;
+    for (let batch = this.#waiting.shift(); batch; batch = this.#waiting.shift()) {
+      if (batch.uploads.some((one) => !one.over && !one.planned)) await this.#plan(batch);
+      await Promise.all(Array.from({ length: atOnce }, () => this.#sendFrom(batch)));
+      for (const { file } of batch.audio) this.#images.release(file);
+    }
+    this.#working = false;
+    this.bytesPerSecond = 0;
+  }
+
+  async #plan(batch: Batch): Promise<void> {
+    const unplanned = () => batch.uploads.filter((one) => !one.over && !one.planned);
+    for (let attempt = 0; unplanned().length > 0; attempt += 1) {
+      try {
+        return this.#apply(batch, await planFolder(batch, batch.options));
+      } catch (error) {
+        if (worthRetry(error) && attempt + 1 < attempts) await pause(attempt);
+        else for (const upload of unplanned()) Object.assign(upload, { outcome: 'failed', why: errorText(error) });
+      }
     }
   }
 
-  async #run(upload: Upload): Promise<void> {
-    try {
-      const before = await sentBefore(upload.file, upload.tags, upload.controller.signal);
-      const answer = before ?? (await this.#sendSomewhere(upload));
-      upload.song = answer.song;
-      upload.searchable = answer.searchable;
-      upload.outcome = answer.added ? 'added' : answer.same_audio ? 'there' : 'other_audio';
-    } catch (error) {
-      this.#settle(upload, error);
+  #apply(batch: Batch, plan: Plan): void {
+    const files = [...batch.audio, ...batch.sidecars];
+    const spare = batch.audio.map(({ file }) => batch.uploads.filter((one) => one.file === file));
+    const last: Upload[] = [];
+    const ordered: Upload[] = [];
+    for (const song of plan.songs) {
+      const previous = last[song.file] as Upload | undefined;
+      const upload = spare[song.file].shift() ?? this.#addTrack(previous!);
+      ordered.push((last[song.file] = upload));
+      if (song.cut) upload.size = upload.file.size / plan.songs.filter(({ file }) => file === song.file).length;
+      if (upload.planned) continue;
+      upload.planned = song;
+      upload.after = [previous, ordered[song.after ?? -1]].filter((one) => one !== undefined);
+      upload.warnings = [...(song.warnings ?? []), ...plan.warnings.filter(({ file }) => file === song.file && !previous).map(({ detail }) => detail)];
+      if (song.error && !upload.over) Object.assign(upload, { outcome: song.encodings?.length ? 'encoding' : 'refused', why: song.encodings?.length ? '' : song.error.detail });
     }
+    for (const [index, left] of spare.entries())
+      for (const upload of left.filter((one) => !one.over))
+        Object.assign(upload, { outcome: 'refused', why: plan.warnings.find(({ file }) => file === index)?.detail ?? t('upload.unreadable') });
+    batch.uploads = [...ordered, ...spare.flat()];
+    for (const index of plan.used) this.ignored.delete(fullPath(files[index]));
+    for (const { file, detail } of plan.warnings) if (file >= batch.audio.length) this.ignored.set(fullPath(files[file]), detail);
+  }
+
+  /** A further track of the CUE image that `previous` is cut from. */
+  #addTrack(previous: Upload): Upload {
+    const upload = new Upload(previous.found);
+    upload.batch = previous.batch;
+    if (previous.outcome === 'cancelled') upload.outcome = 'cancelled';
+    const at = this.all.indexOf(previous) + 1;
+    this.all = [...this.all.slice(0, at), upload, ...this.all.slice(at)];
+    return upload;
+  }
+
+  /** A song that has to wait for another is taken up by the worker that finishes that one. */
+  async #sendFrom(batch: Batch): Promise<void> {
+    for (;;) {
+      const upload = batch.uploads.find((one) => one.outcome === 'waiting' && one.planned && one.after.every((other) => other.over || !other.planned));
+      if (!upload) return;
+      upload.outcome = 'sending';
+      try {
+        const answer = (await this.#known(upload)) ?? (await this.#sendSomewhere(upload));
+        const warnings = [...upload.warnings, ...(answer.warnings ?? []).filter((text) => !upload.warnings.includes(text))];
+        Object.assign(upload, { song: answer.song, searchable: answer.searchable, differences: answer.differences ?? [], warnings, outcome: outcomeOf(answer) });
+      } catch (error) {
+        this.#settle(upload, error);
+      }
+    }
+  }
+
+  /** The answer without an upload, if the library has this very file and lacks nothing that its folder adds. */
+  async #known(upload: Upload): Promise<Uploaded | null> {
+    const { cut, cover, lyrics } = upload.planned!;
+    if (cut || upload.consent) return null;
+    const known = await sentBefore(upload.file, upload.request().query, upload.controller.signal);
+    const adds = known && ((cover !== undefined && !known.song.cover_hash) || (lyrics && !known.song.lyrics_hash));
+    return adds && !known.song.removed ? null : known;
   }
 
   #settle(upload: Upload, error: unknown): void {
@@ -136,30 +197,41 @@ class Uploads {
       upload.tags = { ...(second ? error.guess : { [first]: error.guess[first] ?? '' }), ...upload.tags };
       upload.outcome = 'untagged';
     } else {
-      upload.why = problemText(error as ApiError);
+      const { status, detail } = error as ApiError;
+      upload.why = status === 415 || status === 422 ? `${problemText(error as ApiError)} (${detail})` : errorText(error);
       upload.outcome = worthRetry(error) ? 'failed' : 'refused';
     }
   }
 
   /** To the best node; to the next when it cannot, and after a pause to the first again. */
-  async #sendSomewhere(upload: Upload) {
+  async #sendSomewhere(upload: Upload): Promise<Uploaded> {
+    const { file, planned, controller: { signal } } = upload;
     for (let attempt = 0; ; attempt += 1) {
       const nodes = await middleware.nodes();
+      const node = nodes[attempt % nodes.length];
+      let shown = 0;
+      const onprogress = (bytes: number) => {
+        this.bytesPerSecond = this.#speed.add(Math.max(0, bytes - shown), performance.now());
+        shown = bytes;
+        upload.sent = (bytes * upload.size) / file.size;
+      };
       try {
-        let shown = 0;
-        const details = { ...upload.tags, path: upload.path };
-        return await send(nodes[attempt % nodes.length], upload.file, details, upload.controller.signal, (bytes) => {
-          this.bytesPerSecond = this.#speed.add(Math.max(0, bytes - shown), performance.now());
-          shown = bytes;
-          upload.sent = bytes;
-        });
+        const { sidecars, query } = upload.request();
+        if (!planned!.cut) return await send(node, new Blob([sidecars, file]), query, signal, onprogress);
+        query.set('image', await this.#images.idAt(node, file, signal, onprogress));
+        upload.sent = upload.size;
+        return await send(node, sidecars, query, signal, () => {});
       } catch (error) {
-        if (upload.controller.signal.aborted || !worthRetry(error) || attempt + 1 >= attempts) throw error;
+        const expired = planned!.cut && error instanceof ApiError && error.status === 404;
+        if (expired) this.#images.release(file);
+        if (signal.aborted || !(expired || worthRetry(error)) || attempt + 1 >= attempts) throw error;
         upload.sent = 0;
-        await new Promise((done) => setTimeout(done, pauseMs * (attempt + 1)));
+        await pause(attempt);
       }
     }
   }
 }
 
 export const uploads = new Uploads();
+
+addEventListener('beforeunload', (event) => uploads.active && event.preventDefault());

@@ -14,6 +14,8 @@ export interface Ask {
   headers: Record<string, string>;
   body?: BodyInit;
   signal?: AbortSignal;
+  /** Moves on only from a node that cannot be reached: one that is slow or fails may still have done the work. */
+  once?: boolean;
 }
 
 export interface Answered {
@@ -47,7 +49,7 @@ async function askOne(fetcher: Fetch, node: string, ask: Ask, patienceMs: number
 
 /**
  * Asks one node after the other until one answers well. When none does, the answer of the last that said anything;
- * undefined when none said anything. Only for requests that may be repeated.
+ * undefined when none said anything.
  */
 export async function askNodes(
   book: NodeBook,
@@ -61,16 +63,17 @@ export async function askNodes(
     if (ask.signal?.aborted) break;
     const asked = performance.now();
     try {
-      const answered = await askOne(fetcher, node, ask, index < nodes.length - 1 ? firstAnswerMs : lastAnswerMs);
+      const answered = await askOne(fetcher, node, ask, index < nodes.length - 1 && !ask.once ? firstAnswerMs : lastAnswerMs);
       book.succeeded(node, performance.now() - asked);
-      if (!worthAnother(answered.response.status) && good(answered.response)) {
+      if (ask.once || (!worthAnother(answered.response.status) && good(answered.response))) {
         second?.abort();
         return answered;
       }
       second?.abort();
       second = answered;
-    } catch {
+    } catch (error) {
       if (!ask.signal?.aborted) book.failed(node);
+      if (ask.once && (error as Error).name === 'AbortError') break;
     }
   }
   return second;

@@ -35,11 +35,12 @@ export class NodeBook {
   learn(nodes: Iterable<RememberedNode>): void {
     for (const { url, name } of nodes) {
       if (!URL.canParse(url)) continue;
-      const { origin, protocol } = new URL(url);
+      const { origin, pathname, protocol } = new URL(url);
+      const node = origin + pathname.replace(/\/$/, '');
       if (protocol !== 'https:' && (protocol !== 'http:' || this.own.startsWith('https:'))) continue;
-      const known = this.#entries.get(origin);
+      const known = this.#entries.get(node);
       if (known) known.name = name || known.name;
-      else this.#entries.set(origin, { url: origin, name, latencyMs: null, failures: 0, retryAt: 0 });
+      else this.#entries.set(node, { url: node, name, latencyMs: null, failures: 0, retryAt: 0 });
     }
   }
 

@@ -18,7 +18,9 @@ const worker = self as unknown as ServiceWorkerGlobalScope;
 const shellCache = `kadenza-shell-${__EDITION__}`;
 const learnEveryMs = 30_000;
 
-const book = new NodeBook(worker.location.origin);
+/** "" or the path prefix of a reverse proxy. */
+const basePath = worker.location.pathname.replace(/\/[^/]*$/, '');
+const book = new NodeBook(worker.location.origin + basePath);
 const fetcher = (url: string, init: RequestInit) => fetch(url, init);
 
 /** What is remembered from before this worker was started; browsers stop workers whenever they like. */
@@ -43,8 +45,7 @@ async function tellNodes(asker: ExtendableMessageEvent['source']): Promise<void>
 
 async function keepShell(): Promise<void> {
   const cache = await caches.open(shellCache);
-  await cache.addAll(__SHELL__.map((file) => new Request(file, { cache: 'no-cache' })));
-  await cache.put('/', (await cache.match('/index.html'))!.clone());
+  await cache.addAll(__SHELL__.map((file) => new Request(basePath + file, { cache: 'no-cache' })));
 }
 
 async function dropOldShells(): Promise<void> {
@@ -55,7 +56,7 @@ async function dropOldShells(): Promise<void> {
 
 async function shell(request: Request): Promise<Response> {
   const cache = await caches.open(shellCache);
-  const key = request.mode === 'navigate' ? '/' : request;
+  const key = request.mode === 'navigate' ? `${basePath}/index.html` : request;
   return (await cache.match(key, { ignoreSearch: true })) ?? fetch(request);
 }
 
@@ -95,6 +96,7 @@ const forwardedFields = ['Authorization', 'Content-Type', 'Accept', 'Range', 'If
 
 async function askOf(request: Request): Promise<Ask> {
   const { pathname, search } = new URL(request.url);
+  const path = pathname.slice(basePath.length);
   const headers: Record<string, string> = {};
   for (const name of forwardedFields) {
     const value = request.headers.get(name);
@@ -102,7 +104,8 @@ async function askOf(request: Request): Promise<Ask> {
   }
   const hasBody = request.method !== 'GET' && request.method !== 'HEAD';
   return {
-    path: pathname + search,
+    path: path + search,
+    once: (hasBody && !path.startsWith('/api/v1/session')) || path === '/api/v1/doctor',
     method: request.method,
     headers: authorised(headers),
     body: hasBody ? await request.arrayBuffer() : undefined,
@@ -119,6 +122,10 @@ async function audio(request: Request, id: string): Promise<Response> {
     const type = kept.headers.get('Content-Type') ?? 'application/octet-stream';
     return answerFrom(await kept.blob(), type, request.headers.get('Range'));
   }
+  return relayed(request, id);
+}
+
+async function relayed(request: Request, id: string): Promise<Response> {
   const onSource = (node: string) => void tell({ type: 'source', song: id, node });
   return (await relay(book, fetcher, await askOf(request), { onSource })) ?? Response.error();
 }
@@ -139,14 +146,19 @@ async function api(request: Request): Promise<Response> {
 async function answer(request: Request, path: string): Promise<Response> {
   await remembered();
   probe();
-  const song = /^\/api\/v1\/songs\/([a-z2-7]{52})\/(audio|cover)$/.exec(path);
+  const song = /^\/api\/v1\/songs\/([a-z2-7]{52})\/(audio|transcode|cover)$/.exec(path);
   if (request.method === 'GET' && song?.[2] === 'audio') return audio(request, song[1]);
+  if (request.method === 'GET' && song?.[2] === 'transcode') return relayed(request, song[1]);
   if (request.method === 'GET' && song?.[2] === 'cover') return cover(request, song[1]);
   return api(request);
 }
 
 /** Uploads go past the worker: it would hide their progress, and hold each file in memory. */
-const isUpload = (request: Request, path: string) => request.method === 'POST' && path === '/api/v1/songs';
+const isUpload = ({ method }: Request, path: string) =>
+  method === 'POST' && ['/api/v1/songs', '/api/v1/uploads/songs', '/api/v1/uploads/images'].includes(path);
+
+/** Downloads bypass it too: when a browser stops the worker, a truncated response can look complete. */
+const isDownload = (url: URL) => url.searchParams.has('download');
 
 /** Addresses of the node itself, which are no pages of the player. */
 const nodesOwn = ['/ca.pem', '/healthz', '/readyz', '/metrics'];
@@ -157,9 +169,11 @@ worker.addEventListener('activate', (event) =>
 );
 worker.addEventListener('fetch', (event) => {
   const { request } = event;
-  const { origin, pathname } = new URL(request.url);
-  if (origin !== worker.location.origin || isUpload(request, pathname) || nodesOwn.includes(pathname)) return;
+  const url = new URL(request.url);
+  const pathname = url.pathname.slice(basePath.length);
+  if (url.origin !== worker.location.origin || isUpload(request, pathname) || nodesOwn.includes(pathname)) return;
   if (pathname.startsWith('/api/')) {
+    if (isDownload(url)) return;
     event.respondWith(answer(request, pathname));
     event.waitUntil(learn().catch(() => {}));
   } else if (request.mode === 'navigate' || __SHELL__.includes(pathname)) {

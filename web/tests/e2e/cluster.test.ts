@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Three nodes with names, and certificates of their cluster's own authority, which the browser trusts: what a listener notices
 // when nodes die and others join.
-import type { Browser, Page } from 'playwright-core';
+import { statSync } from 'node:fs';
+
+import type { Browser, Download, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 
 import type { SearchResults } from '../../src/api/types';
@@ -62,12 +64,18 @@ it('shows the nodes, where the song is stored, and who dies and who joins', asyn
   await playsFor(page, 0.3);
   await page.getByRole('link', { name: 'Network' }).first().click();
   const row = (name: string) => page.getByRole('row').filter({ has: page.getByRole('rowheader').filter({ hasText: name }) });
-  for (const name of ['node1', 'node2', 'node3']) await row(name).getByText('answers').waitFor();
+  for (const name of ['node1', 'node2', 'node3']) await row(name).getByText('Online').waitFor();
   await page.getByText(/^(node[123](, )?){3}$/).waitFor();
+  await page.getByRole('link', { name: 'Admin' }).click();
+  await page.getByRole('region', { name: 'Health checks' }).getByText('Disk space').first().waitFor();
+  await page.getByRole('button', { name: 'Invite a node' }).click();
+  expect(await page.getByRole('textbox', { name: 'Command' }).inputValue()).toContain('--join');
+  await page.keyboard.press('Escape');
+  await page.goBack();
   await third.kill();
-  await row('node3').getByText(/silent|gone/).waitFor();
+  await row('node3').getByText(/Not responding|Offline/).waitFor();
   await cluster.add();
-  await row('node4').getByText('answers').waitFor();
+  await row('node4').getByText('Online').waitFor();
   expect(complaints()).toEqual([]);
   await context.close();
 });
@@ -97,6 +105,18 @@ it('plays a song to its end though the node that the page came from is killed', 
   expect((await playing(page)).paused).toBe(false);
   const bytes = await page.evaluate(async (one) => (await (await fetch(`/api/v1/songs/${one}/audio`)).arrayBuffer()).byteLength, id);
   expect(bytes).toBe(song.length);
+
+  const saved = new Promise<Download>((done) => {
+    page.on('download', done);
+    context.on('page', (popup) => popup.on('download', done));
+  });
+  await page.getByRole('button', { name: 'More options for Unbroken' }).click();
+  await page.getByRole('menuitem', { name: 'Save file' }).click();
+  expect(statSync(await (await saved).path()).size).toBe(song.length);
+  await page.goto(`${first.url}/settings`);
+  await page.getByRole('button', { name: 'Create link' }).click();
+  const link = await page.getByRole('textbox', { name: 'Sign-in link' }).inputValue();
+  expect(cluster.nodes.slice(1).map((one) => one.url)).toContain(new URL(link).origin);
   expect(complaints()).toEqual([]);
   await context.close();
 });

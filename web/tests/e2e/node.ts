@@ -118,7 +118,7 @@ export class KadenzaNode {
     const headers = { Authorization: `Bearer ${this.token}`, ...(init.headers as Record<string, string>) };
     const answer = await fetch(`${this.here}/api/v1${path}`, { ...init, headers });
     if (!answer.ok) throw new Error(`${path} answered ${answer.status}: ${await answer.text()}`);
-    return (await answer.json()) as T;
+    return (answer.status === 204 ? undefined : await answer.json()) as T;
   }
   async upload(audio: Buffer, tags: Record<string, string>): Promise<{ id: string; title: string; audio_hash: string }> {
     const answer = await this.api<{ song: { id: string; title: string; audio_hash: string } }>(`/songs?${new URLSearchParams(tags)}`, {

@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // What one listener does at one node, from signing in to listening without it.
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 
+import { violations } from './axe';
 import { launch, listen, playing, playsFor, recordStarts, signIn, visitor, visibleText } from './browser';
 import { findAlbum } from './music';
-import { KadenzaNode, repository, sha256, tone, until } from './node';
+import { KadenzaNode, sha256, tone, until } from './node';
 
 let browser: Browser;
 let node: KadenzaNode;
@@ -33,7 +34,7 @@ describe('signing in', () => {
     await page.fill('[name=username]', 'admin');
     await page.fill('[name=password]', 'wrong');
     await page.click('button.primary');
-    await page.getByRole('alert').filter({ hasText: 'Name or password is wrong' }).waitFor();
+    await page.getByRole('alert').filter({ hasText: 'Incorrect username or password' }).waitFor();
     await page.fill('[name=password]', node.password);
     await page.click('button.primary');
     await page.getByRole('heading', { name: 'Albums' }).waitFor();
@@ -56,7 +57,7 @@ describe('signing in', () => {
     await first.context.close();
     const second = await visitor(browser);
     await second.page.goto(link);
-    await second.page.getByRole('alert').filter({ hasText: 'used already' }).waitFor();
+    await second.page.getByRole('alert').filter({ hasText: 'already used' }).waitFor();
     await second.context.close();
   });
 });
@@ -78,13 +79,13 @@ describe('uploading', () => {
     writeFileSync(broken, 'this is no music at all');
     writeFileSync(untagged, tone(440, 1));
     await page.locator('input[type=file]').first().setInputFiles([files[0], broken, untagged]);
-    await total.getByText('1 was there').waitFor();
-    await total.getByText('1 refused').waitFor();
+    await total.getByText('1 already in library').waitFor();
+    await total.getByText('1 rejected').waitFor();
     const row = page.getByRole('listitem').filter({ hasText: 'Plain Tone' });
     expect(await row.getByLabel('Title').inputValue()).toBe('Plain Tone');
     expect(await row.getByLabel('Artist').inputValue()).toBe('Some Band');
     await row.getByLabel('Album').fill('Tones');
-    await row.getByRole('button', { name: 'Send again' }).click();
+    await row.getByRole('button', { name: 'Upload again' }).click();
     await total.getByText(`${files.length + 1} added`).waitFor();
     await row.getByRole('link', { name: 'Plain Tone' }).click();
     await page.getByRole('heading', { level: 1, name: 'Tones' }).waitFor();
@@ -101,7 +102,7 @@ describe('uploading', () => {
       writeFileSync(join(folder, name), tone(330, 1));
     }
     await page.locator('input[webkitdirectory]').setInputFiles(folder);
-    await page.getByText('1 lacks tags · 1 refused · 1 hidden folder skipped').waitFor();
+    await page.getByText('1 missing tags · 1 rejected · 1 hidden folder skipped').waitFor();
     await page.getByText('The audio format .tta is not supported.').waitFor();
     expect(await page.getByRole('listitem').filter({ hasText: '...Dots' }).getByLabel('Album').inputValue()).toBe('Pier');
     await context.close();
@@ -124,12 +125,12 @@ describe('uploading', () => {
     expect(leaves, 'the browser asks before it ends uploads').toBe(false);
     await page.goBack();
     const row = page.getByRole('listitem').filter({ hasText: 'Retried' });
-    await row.getByRole('button', { name: /Cancel/ }).click();
+    await row.getByRole('button', { name: /^Cancel/ }).click();
     await row.getByText('Cancelled').waitFor();
     await uploadAt(-1);
-    await row.getByRole('button', { name: /again/ }).click();
-    await row.getByText('Needs a title').waitFor();
-    await row.getByRole('button', { name: 'Send again' }).click();
+    await row.getByRole('button', { name: /^Retry/ }).click();
+    await row.getByText('Missing title').waitFor();
+    await row.getByRole('button', { name: 'Upload again' }).click();
     await page.getByRole('region', { name: 'All uploads' }).getByText('1 added').waitFor();
     await context.close();
   });
@@ -149,7 +150,7 @@ describe('finding and playing', () => {
     await expect.poll(() => page.locator('mark').allInnerTexts().then((marks) => marks.join(' ').toLowerCase())).toContain(word.toLowerCase());
     expect(page.url()).toContain(encodeURIComponent(mistyped));
     await page.fill('#search', 'zzzzqqqq');
-    await page.getByText('Nothing found').waitFor();
+    await page.getByText('No results').waitFor();
     await context.close();
   });
 
@@ -171,7 +172,7 @@ describe('finding and playing', () => {
     }, tones[0].id);
     expect(bytes).toBe(sha256(tone(440, 20)));
 
-    const seek = page.getByRole('region', { name: 'Player' }).getByRole('slider', { name: 'Position in the song' });
+    const seek = page.getByRole('region', { name: 'Player' }).getByRole('slider', { name: 'Seek' });
     const box = (await seek.boundingBox())!;
     await page.mouse.click(box.x + box.width * 0.5, box.y + box.height / 2);
     await until('the middle', async () => Math.abs((await playing(page)).time - 10) < 1.5);
@@ -195,8 +196,9 @@ describe('finding and playing', () => {
     await context.close();
   });
 
-  it('has each song buffered on the other deck before its turn', async () => {
+  it('without Media Source, has each song buffered on the other deck before its turn', async () => {
     const { page, context } = await visitor(browser);
+    await page.addInitScript(() => Object.assign(window, { MediaSource: undefined }));
     await listen(page);
     const starts = await recordStarts(page);
     const songs = await Promise.all([0, 1, 2].map((index) =>
@@ -241,7 +243,7 @@ describe('finding and playing', () => {
     const levelled = [await levelOf(0), await levelOf(1)];
     expect(Math.abs(levelled[0] - levelled[1])).toBeLessThan(1.5);
     await page.goto(`${node.url}/settings`);
-    await page.getByRole('checkbox', { name: /loudness/i }).uncheck();
+    await page.getByRole('checkbox', { name: /Normalize/ }).uncheck();
     const raw = [await levelOf(0), await levelOf(1)];
     expect(raw[1] - raw[0]).toBeGreaterThan(15);
     await context.close();
@@ -252,11 +254,11 @@ describe('finding and playing', () => {
     await signIn(page, node, '/songs');
     await page.getByRole('button', { name: 'Play Part 1' }).click();
     await page.getByRole('button', { name: 'Sleep timer' }).click();
-    await page.getByRole('menuitem', { name: 'At the end of the song' }).click();
+    await page.getByRole('menuitem', { name: 'End of song' }).click();
     await until('asleep', () => page.getByRole('region', { name: 'Player' }).getByRole('button', { name: 'Play', exact: true }).count(), 15_000);
     expect(await visibleText(page, '.dock')).not.toMatch(/Part 1/);
     await page.keyboard.press('r');
-    await page.getByRole('button', { name: 'Repeat: everything' }).waitFor();
+    await page.getByRole('button', { name: 'Repeat: all' }).waitFor();
     await context.close();
   });
 });
@@ -294,17 +296,7 @@ describe('everywhere', () => {
   });
 
   it('is accessible: axe finds nothing serious on any page, dark and light', async () => {
-    const axe = readFileSync(join(repository, 'web/node_modules/axe-core/axe.min.js'), 'utf8');
-    const check = async (page: Page, what: string) => {
-      await page.waitForTimeout(400);
-      const found = await page.evaluate(async (source) => {
-        (0, eval)(source);
-        const scope = window as unknown as { axe: { run(options: object): Promise<{ violations: { id: string; impact: string; nodes: { html: string; failureSummary: string }[] }[] }> } };
-        const { violations } = await scope.axe.run({ resultTypes: ['violations'] });
-        return violations.filter((one) => ['serious', 'critical'].includes(one.impact)).map((one) => `${one.id}: ${one.nodes[0].html} ${one.nodes[0].failureSummary}`);
-      }, axe);
-      expect(found, what).toEqual([]);
-    };
+    const check = async (page: Page, what: string) => expect(await violations(page), what).toEqual([]);
     const songs = await node.api<{ items: { album_id: string; artist_id: string }[] }>('/songs?limit=1');
     const { album_id, artist_id } = songs.items[0];
     for (const colorScheme of ['dark', 'light'] as const) {
@@ -319,7 +311,7 @@ describe('everywhere', () => {
         await page.waitForSelector('.dock');
         await check(page, `${path}, ${colorScheme}`);
       }
-      await page.getByRole('button', { name: 'Show what is playing' }).first().click();
+      await page.getByRole('button', { name: 'Open Now playing' }).first().click();
       await check(page, `now playing, ${colorScheme}`);
       await context.close();
     }
@@ -350,8 +342,8 @@ describe('everywhere', () => {
     await page.goto(`http://plain.test:${node.port}/songs`);
     await page.getByRole('button', { name: 'Play Part 1' }).click();
     await playsFor(page, 0.3);
-    await page.getByRole('link', { name: 'Offline' }).first().click();
-    await page.getByText('Without HTTPS').waitFor();
+    await page.getByRole('link', { name: 'Downloads' }).first().click();
+    await page.getByText('need a trusted HTTPS').waitFor();
     await context.close();
     await other.close();
   });
@@ -364,21 +356,21 @@ describe('without the node', () => {
     await signIn(page, node, '/search?q=tone+880');
     const row = page.locator('.row').filter({ hasText: 'Tone 880' });
     const choose = async (name: string) => {
-      await row.getByRole('button', { name: /More about/ }).click();
+      await row.getByRole('button', { name: /More options/ }).click();
       await page.getByRole('menuitem', { name }).click();
     };
     const saved = page.waitForEvent('download');
-    await choose('Save the file');
+    await choose('Save file');
     expect(await (await saved).failure()).toBeNull();
-    await choose('Keep offline');
-    await page.getByText('1 song plays offline').waitFor();
+    await choose('Download');
+    await page.getByText('1 song downloaded').waitFor();
     await node.kill();
     await page.goto(node.url + '/songs');
-    await page.getByRole('alert').filter({ hasText: 'No node answers' }).waitFor();
-    await page.getByRole('link', { name: 'Offline' }).last().click();
+    await page.getByText('Only downloaded music is available').waitFor();
+    await page.getByRole('link', { name: 'Downloads' }).last().click();
     await page.getByRole('button', { name: 'Play Tone 880' }).click();
     await playsFor(page, 0.5);
-    const seek = page.getByRole('region', { name: 'Player' }).getByRole('slider', { name: 'Position in the song' });
+    const seek = page.getByRole('region', { name: 'Player' }).getByRole('slider', { name: 'Seek' });
     await seek.focus();
     await page.keyboard.press('PageUp');
     await until('near the end', async () => (await playing(page)).time > 15);

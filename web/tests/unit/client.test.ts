@@ -21,6 +21,6 @@ describe('a log-in', () => {
   });
   it('is in the address of a download, which no worker sees', () => {
     vi.stubGlobal('navigator', { serviceWorker: { controller: {} } });
-    expect(downloadUrl('x')).toBe('/api/v1/songs/x/audio?download=1&access_token=mine');
+    expect(downloadUrl('https://node.example', '/songs/x/audio')).toBe('https://node.example/api/v1/songs/x/audio?download=1&access_token=mine');
   });
 });

@@ -23,11 +23,6 @@ describe('equal loudness', () => {
     for (const lufs of [-8, -14, -20]) expect(lufs + db(levelGain(loudness(lufs, 0.1)))).toBeCloseTo(-14);
   });
   it('never clips', () => expect(levelGain(loudness(-30, 0.9)) * 0.9).toBeLessThanOrEqual(0.97));
-  it('gives an album one gain, by the mean of its power', () => {
-    const album = [loudness(-10), loudness(-20)];
-    expect(levelGain(album[0], album)).toBe(levelGain(album[1], album));
-    expect(-12.6 + db(levelGain(null, album))).toBeCloseTo(-14, 1);
-  });
   it('is careful with what is not measured', () => expect(levelGain(null)).toBeLessThan(1));
 });
 

@@ -23,7 +23,7 @@ it('counts each hidden folder below a chosen folder once', () => {
   const paths = ['.m/...A/1.wv', '.m/.Trash/1.mp3', '.m/.Trash/.b/2.mp3', '.m/.3x.tta', '.m/.x.mp3', '.m/._1.mp3', '.m/c.jpg'];
   const scan = chosenFiles(paths.map((path) => ({ name: path.split('/').at(-1), webkitRelativePath: path }) as globalThis.File));
   expect(listed(scan)).toEqual({ '...A/1.wv': 'audio', '.3x.tta': 'unsupported', '.x.mp3': 'hidden' });
-  expect([[...scan.hiddenFolders], scan.otherFiles]).toEqual([['.m/.Trash'], 1]);
+  expect([[...scan.hiddenFolders], scan.others.length]).toEqual([['.m/.Trash'], 1]);
 });
 
 it('skips recycle bins in a drop and continues after an unreadable file', async () => {

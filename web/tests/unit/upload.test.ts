@@ -19,30 +19,30 @@ describe('a file that was sent before', () => {
 
   it('is known by its hash', async () => {
     const fetch = answering({ song: { id: 's1' } });
-    expect(await sentBefore(fileOf(300_000), { title: 'Tren' }, signal)).toMatchObject({ song: { id: 's1' }, added: false, same_audio: true });
+    expect(await sentBefore(fileOf(300_000), new URLSearchParams({ title: 'Tren' }), signal)).toMatchObject({ song: { id: 's1' }, added: false, same_audio: true });
     const hash = base32(createHash('sha256').update(new Uint8Array(300_000)).digest());
-    expect(fetch.mock.calls.map(([address]) => address)).toEqual([`/api/v1/audio/${hash}?title=Tren`]);
+    expect(fetch.mock.calls.map(([address]) => address)).toEqual([`api/v1/audio/${hash}?title=Tren`]);
   });
   it('is sent again when no node has it, or none says so', async () => {
     answering({ song: null });
-    expect(await sentBefore(fileOf(300_000), {}, signal)).toBeNull();
+    expect(await sentBefore(fileOf(300_000), new URLSearchParams(), signal)).toBeNull();
     answering({ code: 'not_found' }, 404);
-    expect(await sentBefore(fileOf(300_000), {}, signal)).toBeNull();
+    expect(await sentBefore(fileOf(300_000), new URLSearchParams(), signal)).toBeNull();
   });
   it('is not asked for when it is small', async () => {
     const fetch = answering({ song: null });
-    expect(await sentBefore(fileOf(8_000), {}, signal)).toBeNull();
+    expect(await sentBefore(fileOf(8_000), new URLSearchParams(), signal)).toBeNull();
     expect(fetch).not.toHaveBeenCalled();
   });
   it('is not sent after all when it was cancelled', async () => {
     const cancelled = AbortSignal.abort();
     vi.stubGlobal('fetch', async () => Promise.reject(new DOMException('cancelled', 'AbortError')));
-    await expect(sentBefore(fileOf(300_000), {}, cancelled)).rejects.toThrow();
+    await expect(sentBefore(fileOf(300_000), new URLSearchParams(), cancelled)).rejects.toThrow();
   });
 });
 
 it('is not sent when it was cancelled between two attempts', async () => {
   vi.stubGlobal('XMLHttpRequest', vi.fn());
-  await expect(send('https://node.example', fileOf(10), {}, AbortSignal.abort(), () => {})).rejects.toThrow('aborted');
+  await expect(send('https://node.example', fileOf(10), new URLSearchParams(), AbortSignal.abort(), () => {})).rejects.toThrow('aborted');
   expect(XMLHttpRequest).not.toHaveBeenCalled();
 });

@@ -123,7 +123,7 @@ describe('the book of nodes', () => {
     expect(book.remembered()[1]).toEqual({ url: second, name: 'attic' });
   });
   it('learns only addresses that a page of HTTPS may ask', () => {
-    expect(bookOf('http://plain.example', 'ftp://x', 'nonsense', `${second}/path`).order()).toEqual([own, second]);
+    expect(bookOf('http://plain.example', 'ftp://x', 'nonsense', `${second}/`).order()).toEqual([own, second]);
   });
 });
 
@@ -242,7 +242,7 @@ describe('a song', () => {
 
 it('tells the nodes that it knew before the browser stopped it', async () => {
   const listeners: Record<string, (event: object) => void> = {};
-  vi.stubGlobal('self', { location: { origin: own }, addEventListener: (type: string, listener: () => void) => (listeners[type] = listener) });
+  vi.stubGlobal('self', { location: new URL(`${own}/sw.js`), addEventListener: (type: string, listener: () => void) => (listeners[type] = listener) });
   vi.stubGlobal('__EDITION__', '');
   await import('../../src/worker/sw');
   const source = { postMessage: vi.fn() };

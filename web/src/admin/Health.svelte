@@ -1,0 +1,59 @@
+<!-- SPDX-License-Identifier: AGPL-3.0-or-later
+  The findings of `kadenza doctor`, and inviting a node. -->
+<script lang="ts">
+  import { findings, inviteNode } from '../api/accounts';
+  import { ApiError } from '../api/client';
+  import { Answer } from '../api/pager.svelte';
+  import { date } from '../format';
+  import type { Messages } from '../i18n/en';
+  import { t } from '../i18n/index.svelte';
+  import { errorText } from '../ui/attempt';
+  import { openDialog } from '../ui/dialogs.svelte';
+  import Panel from '../ui/Panel.svelte';
+  import Records from '../ui/Records.svelte';
+
+  const found = new Answer(findings);
+  let problem = $state('');
+
+  function checkName(check: string): string {
+    const key = `doctor.${check}` as keyof Messages;
+    return t(key) === key ? check : t(key);
+  }
+  function checkAgain() {
+    found.value = null;
+    void found.load();
+  }
+  async function invite() {
+    problem = '';
+    try {
+      const { command, expires } = await inviteNode();
+      const text = t('nodes.run', { date: date(expires) });
+      openDialog(import('../ui/CopyDialog.svelte'), { title: t('nodes.invite'), text, label: t('nodes.command'), value: command });
+    } catch (error) {
+      problem = error instanceof ApiError && error.status === 409 ? t('nodes.cannot', { detail: error.detail }) : errorText(error);
+    }
+  }
+</script>
+
+<Panel title={t('nodes.title')} about={t('nodes.about')}>
+  {#if problem}<p class="problem" role="alert">{problem}</p>{/if}
+  <button class="button" onclick={invite}>{t('nodes.invite')}</button>
+</Panel>
+<Panel title={t('doctor.title')}>
+  <Records answer={found} nothing={t('state.empty')} name={(one) => checkName(one.check)} detail={(one) => one.detail}>
+    {#snippet actions({ severity })}<span class={severity}>{t(`doctor.${severity}`)}</span>{/snippet}
+  </Records>
+  <button class="button" onclick={checkAgain}>{t('doctor.again')}</button>
+</Panel>
+
+<style>
+  .ok {
+    color: var(--good);
+  }
+  .warning {
+    color: var(--warn);
+  }
+  .error {
+    color: var(--danger);
+  }
+</style>

@@ -1,0 +1,41 @@
+<!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
+<script lang="ts">
+  import { invite, roles } from '../api/accounts';
+  import type { Role } from '../api/types';
+  import { date } from '../format';
+  import { t } from '../i18n/index.svelte';
+  import { middleware } from '../middleware.svelte';
+  import CopyField from '../ui/CopyField.svelte';
+  import Dialog from '../ui/Dialog.svelte';
+
+  let { oncreated }: { oncreated: () => void } = $props();
+
+  let label = $state('');
+  let role = $state<Role>('listener');
+  let made = $state.raw<{ url: string; expires: string } | null>(null);
+
+  const isLoopback = (url: string) => /^(localhost|127\.|\[::1\])/.test(new URL(url).hostname);
+
+  async function run() {
+    if (made) return 'open';
+    const { code, url, expires } = await invite(role, label.trim());
+    // The address that this browser uses is known to work, unless it only works on this machine.
+    const node = await middleware.liveNode();
+    made = { url: isLoopback(node) ? url : `${node}/#invite=${code}`, expires };
+    oncreated();
+    return 'open';
+  }
+</script>
+
+<Dialog title={t('invite.title')} action={made ? undefined : t('invite.create')} {run}>
+  {#if made}
+    <p>{t('invite.send', { date: date(made.expires) })}</p>
+    <CopyField label={t('invite.link')} value={made.url} qr />
+    {#if isLoopback(made.url)}<p class="muted">{t('invite.loopback')}</p>{/if}
+  {:else}
+    <label class="field">{t('invite.label')}<input class="input" maxlength="64" bind:value={label} /></label>
+    <label class="field">{t('users.role')}
+      <select class="input" bind:value={role}>{#each roles as one (one)}<option value={one}>{t(`role.${one}`)}</option>{/each}</select></label>
+    <p class="muted">{t(`role.${role}.about`)}</p>
+  {/if}
+</Dialog>

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+import { offline, type Query } from '../api/client';
+import { downloadedPlaylists } from '../playlists/downloaded.svelte';
+import { kept } from './kept.svelte';
+import { offlineAnswer } from './offline';
+
+/** Whether the last request reached a node. While none does, the library is served from the downloads. */
+export const connection = $state({ reachable: true });
+
+function answer(path: string, query: Query): unknown {
+  const [, kind, id] = path.split('/');
+  if (kind !== 'playlists') return offlineAnswer(kept.songs.map(({ song }) => song), path, query);
+  const items = downloadedPlaylists.mine.map((playlist) => ({
+    ...playlist, owned: false, editable: false, entries: playlist.entries.filter(({ song }) => kept.has(song.id)),
+  }));
+  if (id) return items.find((playlist) => playlist.id === id);
+  return items.length > 0 ? { items } : undefined;
+}
+
+export async function startOffline(): Promise<void> {
+  offline.reachable = (reachable) => (connection.reachable = reachable);
+  offline.answer = answer;
+  connection.reachable = navigator.onLine;
+  addEventListener('online', () => (connection.reachable = true));
+  addEventListener('offline', () => (connection.reachable = false));
+  await Promise.all([kept.start(), downloadedPlaylists.start()]);
+}

@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// Groups the movements of a work, whose titles differ only at the end. Pure.
+
+export interface Movement {
+  /** The work, on its first movement only. */
+  heading?: string;
+  title?: string;
+}
+
+const workOf = (title: string) => /^(.{8,}?)(?::\s+|\s+[-–—]\s+|[,.]?\s+(?=[IVX]+\.\s))(\S.*)$/.exec(title);
+
+/** For each title, how to show it. Titles that share no work with a neighbour get an empty result. */
+export function movements(titles: string[]): Movement[] {
+  const parts = titles.map(workOf);
+  return parts.map((found, index) => {
+    const same = (other: number) => found !== null && parts[other]?.[1] === found[1];
+    if (!found || !(same(index - 1) || same(index + 1))) return {};
+    return { heading: same(index - 1) ? undefined : found[1], title: found[2] };
+  });
+}

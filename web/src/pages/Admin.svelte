@@ -1,0 +1,17 @@
+<!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
+<script lang="ts">
+  import Health from '../admin/Health.svelte';
+  import Users from '../admin/Users.svelte';
+  import { t } from '../i18n/index.svelte';
+  import { session } from '../session.svelte';
+  import PageTitle from '../ui/PageTitle.svelte';
+</script>
+
+<PageTitle title={t('nav.admin')}>
+  {#if session.isAdmin}<a class="button" href="removed">{t('nav.removed')}</a>{/if}
+</PageTitle>
+{#if session.isAdmin}
+  <div class="panels"><Users /><Health /></div>
+{:else}
+  <p class="panel">{t('problem.forbidden')}</p>
+{/if}

@@ -1,0 +1,66 @@
+<!-- SPDX-License-Identifier: AGPL-3.0-or-later
+  Favourites and history: the listener's songs, albums or artists in some order. -->
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { Pager } from '../api/pager.svelte';
+  import { ranked, type Kind, type Kinds, type Ranking } from '../api/personal';
+  import type { Album, Artist, Song } from '../api/types';
+  import { t } from '../i18n/index.svelte';
+  import { player } from '../player/player.svelte';
+  import { current, go } from '../router.svelte';
+  import AlbumCard from '../ui/AlbumCard.svelte';
+  import ArtistCard from '../ui/ArtistCard.svelte';
+  import Choice from '../ui/Choice.svelte';
+  import Grid from '../ui/Grid.svelte';
+  import More from '../ui/More.svelte';
+  import PageTitle from '../ui/PageTitle.svelte';
+  import Shelf from '../ui/Shelf.svelte';
+  import SkeletonRows from '../ui/SkeletonRows.svelte';
+  import SongRow from '../ui/SongRow.svelte';
+  import States from '../ui/States.svelte';
+  import VirtualList from '../ui/VirtualList.svelte';
+
+  const { path } = untrack(current);
+  const name = path === '/history' ? 'history' : 'favorites';
+  const orders: Ranking[] = name === 'history' ? ['recent', 'frequent'] : ['starred', 'rated'];
+  const kinds: Kind[] = ['songs', 'albums', 'artists'];
+  const order = $derived(orders.find((one) => one === current().query.get('order')) ?? orders[0]);
+  const kind = $derived(kinds.find((one) => one === current().query.get('kind')) ?? 'songs');
+  const pager = $derived.by(() => {
+    const chosen = [kind, order] as const;
+    return new Pager<Kinds[Kind]>((cursor) => ranked(...chosen, 200, cursor));
+  });
+
+  const show = (wantedKind: Kind, wantedOrder: Ranking) => go(`${path}?kind=${wantedKind}&order=${wantedOrder}`, { replace: true });
+</script>
+
+<Shelf />
+<PageTitle title={t(`nav.${name}`)}>
+  <div class="toolbar">
+    <Choice label={t('order.label')} value={order} options={orders.map((value) => ({ value, text: t(`order.${value}`) }))} onchoose={(value) => show(kind, value)} />
+    <Choice label={t('order.show')} value={kind} options={kinds.map((value) => ({ value, text: t(`nav.${value}`) }))} onchoose={(value) => show(value, order)} />
+  </div>
+</PageTitle>
+{#snippet skeleton()}<SkeletonRows />{/snippet}
+{#if kind === 'songs'}
+  {@const songs = pager.items as Song[]}
+  <VirtualList items={songs} rowHeight={60} label={t(`order.${order}`)}>
+    {#snippet row(song: Song, index: number)}<SongRow {song} onplay={() => player.playSongs(songs, index)} />{/snippet}
+  </VirtualList>
+{:else}
+  <Grid>
+    {#each pager.items as item, index (index)}
+      {#if kind === 'albums'}<AlbumCard album={item as Album} />{:else}<ArtistCard artist={item as Artist} />{/if}
+    {/each}
+  </Grid>
+{/if}
+<States loading={pager.loading} error={pager.error} retry={() => pager.more()} empty={pager.done && pager.items.length === 0}
+  nothing={t(name === 'history' ? 'history.empty' : order === 'rated' ? 'rating.empty' : 'favorites.empty')} {skeleton} />
+<More {pager} />
+
+<style>
+  .toolbar {
+    gap: 8px 24px;
+    max-width: 100%;
+  }
+</style>

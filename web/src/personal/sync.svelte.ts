@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// Keeps the server and this browser in step on what the listener plays.
+import { untrack } from 'svelte';
+
+import { deviceName } from '../account/device';
+import { savedQueue, saveQueue, type SavedQueue } from '../api/personal';
+import { connection } from '../library/connection.svelte';
+import { player } from '../player/player.svelte';
+import { session } from '../session.svelte';
+import { annotations } from './annotations.svelte';
+import { PlayCounter, recordPlay, sendPlays } from './plays';
+
+const saveEveryMs = 30_000;
+const saveDelayMs = 1_000;
+const songsMax = 1_000;
+const deviceKey = 'kadenza.device';
+const dismissedKey = 'kadenza.queue.dismissed';
+
+/** Names this browser in the saved queue: "Firefox (Android) #k3f9". */
+function client(): string {
+  if (!localStorage.getItem(deviceKey)) localStorage.setItem(deviceKey, Math.random().toString(36).slice(2, 6));
+  return `${deviceName(navigator.userAgent).slice(0, 40)} #${localStorage.getItem(deviceKey)}`;
+}
+
+let elsewhere = $state.raw<SavedQueue | null>(null);
+
+/** The queue that the listener last played on another device, unless it was dismissed. */
+export const queueElsewhere = () => elsewhere;
+
+export function dismissQueueElsewhere(): void {
+  localStorage.setItem(dismissedKey, elsewhere?.changed ?? '');
+  elsewhere = null;
+}
+
+async function readQueue(): Promise<void> {
+  const queue = await savedQueue().catch(() => null);
+  const offer = queue?.songs[queue.current] && queue.client !== client() && queue.changed !== localStorage.getItem(dismissedKey);
+  elsewhere = offer && !player.playing ? queue : null;
+}
+
+function writeQueue(): void {
+  const { entries, index } = player.queue;
+  if (index < 0) return;
+  const from = Math.max(0, Math.min(index - songsMax / 10, entries.length - songsMax));
+  const songs = entries.slice(from, from + songsMax).map(({ song }) => song.id);
+  saveQueue({ songs, current: index - from, position_ms: Math.round(player.timeS * 1000), client: client() }).catch(() => {});
+}
+
+/** Call from the component that lives as long as `user` is signed in. */
+export function startSync(user: string): void {
+  const counter = new PlayCounter();
+  let wasPlaying = false;
+
+  function refresh() {
+    if (!document.hidden) void Promise.all([session.refresh(), annotations.load(), readQueue(), sendPlays(user)]);
+  }
+
+  $effect(() => {
+    if (connection.reachable) untrack(refresh);
+  });
+  $effect(() => {
+    const { entry, timeS, durationS } = player;
+    if (entry && counter.observe(entry.key, timeS, durationS)) untrack(() => recordPlay(user, { song: entry.song.id, time: Date.now() }));
+  });
+  // Only a device that plays saves its queue, so opening the player does not overwrite another's.
+  $effect(() => {
+    void player.queue;
+    if (player.playing) {
+      wasPlaying = true;
+      elsewhere = null;
+      const [soon, regularly] = [setTimeout(writeQueue, saveDelayMs), setInterval(writeQueue, saveEveryMs)];
+      return () => {
+        clearTimeout(soon);
+        clearInterval(regularly);
+      };
+    }
+    if (wasPlaying) untrack(writeQueue);
+    wasPlaying = false;
+  });
+  $effect(() => {
+    document.addEventListener('visibilitychange', refresh);
+    return () => {
+      document.removeEventListener('visibilitychange', refresh);
+      annotations.clear();
+      elsewhere = null;
+      player.pause();
+    };
+  });
+}

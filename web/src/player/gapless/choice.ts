@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// Decides which songs can be spliced, and how their audio gets into a SourceBuffer.
+import type { Song } from '../../api/types';
+import { kept } from '../../library/kept.svelte';
+import { bitRateLimit, isLossless, transcodingFor } from '../transcoding';
+
+export interface Feed {
+  /** The SourceBuffer's type. */
+  type: string;
+  /** `remux`: the original packets in another container. `transcode`: FLAC from the server. */
+  via: 'remux' | 'transcode';
+}
+
+const flac = 'audio/mp4; codecs="flac"';
+const remuxTypes: Record<string, string[] | undefined> = {
+  flac: [flac],
+  mp3: ['audio/mpeg', 'audio/mp4; codecs="mp3"'],
+  aac: ['audio/mp4; codecs="mp4a.40.2"'],
+  opus: ['audio/mp4; codecs="opus"'],
+};
+/** FLAC and MP3 are read from the start to find a position. Past this many bytes that takes too long. */
+const scanBytesMax: Record<string, number | undefined> = { flac: 4e6, mp3: 16e6 };
+
+/** Safari is left out: WebKit has not passed Media Source audio to Web Audio, which sets the volume here. */
+const supports = (type: string) => !navigator.vendor?.startsWith('Apple') && (globalThis.MediaSource?.isTypeSupported(type) ?? false);
+
+/** Null if the song has to play in an element of its own. */
+export function feedFor(song: Song, atS: number): Feed | null {
+  const download = kept.get(song.id);
+  if (download ? download.transcodedBytes : transcodingFor(song, bitRateLimit(), () => true)) return null;
+  const type = remuxTypes[song.format]?.find(supports);
+  const scanBytes = download ? 0 : (song.size * atS * 1000) / song.duration_ms;
+  if (type && scanBytes <= (scanBytesMax[song.format] ?? Infinity)) return { type, via: 'remux' };
+  return !download && isLossless(song) && supports(flac) ? { type: flac, via: 'transcode' } : null;
+}
+
+/** Whether `next` continues `song` on one album and can share its SourceBuffer. */
+export function splices(song: Song, next: Song): boolean {
+  const [type, nextType] = [feedFor(song, 0)?.type, feedFor(next, 0)?.type];
+  return song.album_id !== null && song.album_id === next.album_id && song.sample_rate === next.sample_rate && type !== undefined && type === nextType;
+}

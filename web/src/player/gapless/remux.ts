@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// Repackages a song's packets for a SourceBuffer, without decoding them. Loaded when first needed.
+import {
+  EncodedAudioPacketSource, EncodedPacketSink, FLAC, Input, MP3, MP4, Mp4OutputFormat, NullTarget, OGG, Output, UrlSource,
+  type EncodedPacket, type InputAudioTrack,
+} from 'mediabunny';
+
+import { id3Size, itunesPadding, lamePadding, lastGranule } from './padding';
+import type { Segment } from './splicer';
+
+const segmentS = 0.5;
+/** Decoders need the packets just before a position. */
+const prerollS = 0.2;
+/** Packets are held back so that the end is known before any padding is passed on. */
+const heldBack = 8;
+const mp3DecoderDelay = 529;
+const oggPageBytesMax = 65_307;
+const opusRate = 48_000;
+
+interface Timing {
+  /** The packet timestamp at which the music starts. */
+  delayS: number;
+  lengthS: number | null;
+}
+
+async function readRange(url: string, first: number, count: number, signal: AbortSignal): Promise<Uint8Array> {
+  const response = await fetch(url, { headers: { Range: `bytes=${first}-${first + count - 1}` }, signal });
+  if (!response.ok) throw new Error(`answered ${response.status}`);
+  return new Uint8Array(await response.arrayBuffer());
+}
+
+/** The delay in an edit list or Opus header already shows as negative timestamps. */
+async function timingOf(url: string, type: string, track: InputAudioTrack, first: EncodedPacket, signal: AbortSignal): Promise<Timing> {
+  const [codec, rate] = await Promise.all([track.getCodec(), track.getSampleRate()]);
+  if (codec === 'mp3') {
+    const frame = await readRange(url, id3Size(await readRange(url, 0, 10, signal)), 2_048, signal);
+    const padding = lamePadding(frame, Math.round(first.duration * rate));
+    // Chromium's MP3 parser takes off the decoder delay itself.
+    if (padding) return { delayS: (padding.delay + (type === 'audio/mpeg' ? 0 : mp3DecoderDelay)) / rate, lengthS: padding.length / rate };
+  }
+  if (codec === 'aac') {
+    const [, tag] = Object.entries((await track.input.getMetadataTags()).raw ?? {}).find(([name]) => name.endsWith('iTunSMPB')) ?? [];
+    const padding = typeof tag === 'string' ? itunesPadding(tag) : null;
+    if (padding) return { delayS: first.timestamp + padding.delay / rate, lengthS: padding.length / rate };
+  }
+  if (codec === 'opus') {
+    const size = await track.input.source.getSize();
+    const granule = lastGranule(await readRange(url, Math.max(0, size - oggPageBytesMax), oggPageBytesMax, signal));
+    const header = (await track.getDecoderConfig())!.description as Uint8Array;
+    if (granule) return { delayS: 0, lengthS: (granule - header[10] - 256 * header[11]) / opusRate };
+  }
+  return { delayS: 0, lengthS: null };
+}
+
+interface Packager {
+  add(packet: EncodedPacket): Promise<void>;
+  finish(): Promise<void>;
+}
+
+async function mp4Packager(track: InputAudioTrack, ready: Uint8Array[]): Promise<Packager> {
+  const [codec, decoderConfig] = [(await track.getCodec())!, (await track.getDecoderConfig())!];
+  if (codec === 'opus') {
+    // The append window removes the pre-skip; a decoder that stays open across songs would do so only once.
+    decoderConfig.description = Uint8Array.from(decoderConfig.description as Uint8Array).fill(0, 10, 12);
+  }
+  const keep = (data: Uint8Array) => ready.push(data);
+  const format = new Mp4OutputFormat({ fastStart: 'fragmented', minimumFragmentDuration: segmentS, onFtyp: keep, onMoov: keep, onMoof: keep, onMdat: keep });
+  const output = new Output({ format, target: new NullTarget() });
+  const source = new EncodedAudioPacketSource(codec);
+  output.addAudioTrack(source);
+  await output.start();
+  return { add: (packet) => source.add(packet, { decoderConfig }), finish: () => output.finalize() };
+}
+
+function mp3Packager(ready: Uint8Array[]): Packager {
+  const frames: Uint8Array[] = [];
+  const finish = async () => void ready.push(...frames.splice(0));
+  return { add: async ({ data, duration }) => (frames.push(data) * duration >= segmentS ? finish() : undefined), finish };
+}
+
+function joined(parts: Uint8Array[]): Uint8Array<ArrayBuffer> {
+  const all = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
+  parts.reduce((at, part) => (all.set(part, at), at + part.length), 0);
+  return all;
+}
+
+/** The song at `url` from shortly before `atS` to its end, as segments of the SourceBuffer type `type`. */
+export async function* remux(url: string, type: string, atS: number, signal: AbortSignal): AsyncGenerator<Segment> {
+  const source = new UrlSource(url, { maxCacheSize: 16 << 20, getRetryDelay: (attempts) => (attempts < 4 ? attempts : null), handleUnhandledError: () => {} });
+  const input = new Input({ source, formats: [FLAC, MP4, OGG, MP3] });
+  const dispose = () => input.dispose();
+  signal.addEventListener('abort', dispose);
+  try {
+    const track = await input.getPrimaryAudioTrack();
+    const sink = track && new EncodedPacketSink(track);
+    const first = await sink?.getFirstPacket();
+    if (!track || !sink || !first) throw new Error('the file has no audio');
+    const trimmed = (await track.getCodec()) !== 'flac';
+    const timing = await timingOf(url, type, track, first, signal);
+    const start = (atS > prerollS && (await sink.getPacket(atS - prerollS))) || first;
+    const ready: Uint8Array[] = [];
+    const packager = type === 'audio/mpeg' ? mp3Packager(ready) : await mp4Packager(track, ready);
+    const segment = () => ({ bytes: joined(ready.splice(0)), startS: start.timestamp - timing.delayS, lengthS: timing.lengthS, trimmed });
+    // Containers shorten the last packet to mark its padding, but the decoder returns all of it.
+    const add = (packet: EncodedPacket) =>
+      packager.add(packet.clone({ timestamp: packet.timestamp - start.timestamp, duration: trimmed ? Math.max(packet.duration, first.duration) : packet.duration }));
+
+    const held: EncodedPacket[] = [];
+    for (let packet: EncodedPacket | null = start; packet; packet = await sink.getNextPacket(packet)) {
+      if (held.push(packet) > heldBack) await add(held.shift()!);
+      if (ready.length > 0) yield segment();
+    }
+    const last = held.at(-1)!;
+    timing.lengthS = Math.min(timing.lengthS ?? Infinity, last.timestamp + last.duration - timing.delayS);
+    for (const packet of held) await add(packet);
+    await packager.finish();
+    yield segment();
+  } finally {
+    signal.removeEventListener('abort', dispose);
+    dispose();
+  }
+}

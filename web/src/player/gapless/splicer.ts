@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+import { audioUrl } from '../../api/client';
+import type { Song } from '../../api/types';
+import type { Entry } from '../queue';
+import { feedFor, splices } from './choice';
+
+/** Bytes for a SourceBuffer. Times count from the start of the song's music. */
+export interface Segment {
+  bytes: Uint8Array<ArrayBuffer>;
+  /** Where the song's first segment starts; negative by the encoder delay. */
+  startS: number;
+  /** The exact length, once it is known. */
+  lengthS: number | null;
+  /** Has samples before 0 or after `lengthS` to cut off. */
+  trimmed: boolean;
+}
+
+interface Part {
+  entry: Entry;
+  /** The element's time at the start of the song. */
+  originS: number;
+  /** Set when the whole song is appended. */
+  lengthS: number | null;
+}
+
+const aheadS = 60;
+const pollMs = 250;
+/** Stands for "unknown": with an infinite duration an element could not start in the middle of a song. */
+const openDurationS = 1e6;
+const shortByS = 2;
+
+const next = (target: EventTarget, type: string) => new Promise((done) => target.addEventListener(type, done, { once: true }));
+
+async function* transcoded(song: Song, atS: number, signal: AbortSignal): AsyncGenerator<Segment> {
+  const offsetMs = Math.floor(atS * 1000);
+  const response = await fetch(audioUrl(song, { format: 'flac-mp4', offset_ms: offsetMs || null }), { signal });
+  if (!response.ok || !response.body) throw new Error(`answered ${response.status}`);
+  const reader = response.body.getReader();
+  for (let piece = await reader.read(); !piece.done; piece = await reader.read())
+    yield { bytes: piece.value, startS: offsetMs / 1000, lengthS: null, trimmed: false };
+}
+
+/**
+ * Plays consecutive songs as one Media Source stream, so that each starts at the sample where the last one ends.
+ * After a failure the stream ends early, and the player continues with a plain element.
+ */
+export class Splicer {
+  /** The song that plays, then those appended after it. */
+  readonly parts: Part[];
+  readonly #source = new MediaSource();
+  readonly #controller = new AbortController();
+  #buffer: SourceBuffer | null = null;
+  #feeding = true;
+
+  /** `following` gives the queue's entry after another one. */
+  constructor(private readonly element: HTMLMediaElement, first: Entry, atS: number, private readonly following: (entry: Entry) => Entry | null) {
+    this.parts = [{ entry: first, originS: 0, lengthS: null }];
+    const url = URL.createObjectURL(this.#source);
+    void next(this.#source, 'sourceopen').then(() => {
+      URL.revokeObjectURL(url);
+      return this.#feed(atS);
+    });
+    element.src = url;
+  }
+
+  /** Whether another song is, or may yet be, part of this stream. */
+  get continues(): boolean {
+    return this.parts.length > 1 || (this.#feeding && this.#after(this.parts[0].entry) !== null);
+  }
+
+  /** Moves on if the element has reached the next song, and says so. */
+  advance(): boolean {
+    const reached = this.parts.length > 1 && this.element.currentTime >= this.parts[1].originS;
+    if (reached) this.parts.shift();
+    return reached;
+  }
+
+  /** Call when the queue has changed: drops the songs that no longer follow. */
+  replan(): void {
+    const stale = this.parts.findIndex((part, index) => index > 0 && this.#after(this.parts[index - 1].entry)?.key !== part.entry.key);
+    if (stale < 0) return;
+    this.#controller.abort();
+    void this.#end(this.parts.splice(stale)[0].originS);
+  }
+
+  dispose(): void {
+    this.#controller.abort();
+  }
+
+  #after(entry: Entry): Entry | null {
+    const following = this.following(entry);
+    return following && splices(entry.song, following.song) ? following : null;
+  }
+
+  get #endS(): number {
+    const buffered = this.#source.readyState === 'closed' ? null : this.#buffer?.buffered;
+    return buffered?.length ? buffered.end(buffered.length - 1) : 0;
+  }
+
+  async #feed(atS: number): Promise<void> {
+    const { signal } = this.#controller;
+    let part = this.parts[0];
+    try {
+      this.#buffer = this.#source.addSourceBuffer(feedFor(part.entry.song, atS)!.type);
+      this.#source.duration = openDurationS;
+      for (let fromS = atS; ; fromS = 0) {
+        const lengthS = await this.#appendSong(part, fromS);
+        signal.throwIfAborted();
+        part.lengthS = lengthS;
+        const entry = this.#after(part.entry);
+        if (!entry) break;
+        this.parts.push((part = { entry, originS: part.originS + lengthS, lengthS: null }));
+      }
+    } catch {
+      if (signal.aborted) return;
+      if (this.parts.length > 1) return this.#end(this.parts.pop()!.originS);
+    }
+    await this.#end(null);
+  }
+
+  /** Resolves to the song's exact length. */
+  async #appendSong({ entry: { song }, originS }: Part, atS: number): Promise<number> {
+    const buffer = this.#buffer!;
+    const { signal } = this.#controller;
+    const { type, via } = feedFor(song, atS)!;
+    const url = new URL(audioUrl(song), document.baseURI).href;
+    const segments = via === 'remux' ? (await import('./remux')).remux(url, type, atS, signal) : transcoded(song, atS, signal);
+    let last: Segment | null = null;
+    for await (const segment of segments) {
+      signal.throwIfAborted();
+      if (!last) {
+        // Resets the parser and the append window.
+        buffer.abort();
+        buffer.timestampOffset = originS + segment.startS;
+        if (segment.trimmed) buffer.appendWindowStart = originS;
+      }
+      if (segment.trimmed && segment.lengthS !== null) buffer.appendWindowEnd = originS + segment.lengthS;
+      await this.#append(segment.bytes);
+      last = segment;
+    }
+    const lengthS = last?.lengthS ?? this.#endS - originS;
+    if (lengthS < song.duration_ms / 1000 - shortByS) throw new Error('the stream was cut off');
+    return lengthS;
+  }
+
+  async #append(bytes: Uint8Array<ArrayBuffer>): Promise<void> {
+    for (;;) {
+      this.#controller.signal.throwIfAborted();
+      try {
+        if (this.#endS - this.element.currentTime < aheadS) {
+          this.#buffer!.appendBuffer(bytes);
+          return void (await next(this.#buffer!, 'updateend'));
+        }
+      } catch (error) {
+        // The browser makes room as the song plays.
+        if ((error as Error).name !== 'QuotaExceededError') throw error;
+      }
+      await new Promise((done) => setTimeout(done, pollMs));
+    }
+  }
+
+  async #end(cutAtS: number | null): Promise<void> {
+    const buffer = this.#buffer;
+    if (buffer?.updating) await next(buffer, 'updateend');
+    if (cutAtS !== null && this.#endS > cutAtS) {
+      buffer!.remove(cutAtS, Infinity);
+      await next(buffer!, 'updateend');
+    }
+    this.#feeding = false;
+    if (this.#source.readyState !== 'open' || buffer?.updating) return;
+    if (this.#endS > 0) this.#source.endOfStream();
+    else this.#source.endOfStream('network');
+  }
+}

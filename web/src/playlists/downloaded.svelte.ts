@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+import type { Playlist } from '../api/personal';
+import { session } from '../session.svelte';
+import { setSetting, setting, type KeptPlaylist } from '../storage/database';
+
+/** The playlists that were downloaded, so that they open offline. Their audio is in `library/kept`. */
+class DownloadedPlaylists {
+  #all = $state.raw<KeptPlaylist[]>([]);
+
+  async start(): Promise<void> {
+    this.#all = (await setting('playlists').catch(() => undefined)) ?? [];
+  }
+
+  /** Those of the signed-in user. */
+  get mine(): Playlist[] {
+    return this.#all.filter(({ user }) => user === session.current?.user).map(({ playlist }) => playlist);
+  }
+
+  has(id: string): boolean {
+    return this.mine.some((playlist) => playlist.id === id);
+  }
+
+  put(playlist: Playlist): Promise<void> {
+    return this.#store([...this.#without(playlist.id), { user: session.current!.user, playlist }]);
+  }
+
+  remove(id: string): Promise<void> {
+    return this.#store(this.#without(id));
+  }
+
+  clear(): Promise<void> {
+    return this.#store([]);
+  }
+
+  #without(id: string): KeptPlaylist[] {
+    return this.#all.filter(({ user, playlist }) => playlist.id !== id || user !== session.current?.user);
+  }
+
+  #store(all: KeptPlaylist[]): Promise<void> {
+    this.#all = all;
+    return setSetting('playlists', all);
+  }
+}
+
+export const downloadedPlaylists = new DownloadedPlaylists();

@@ -1,0 +1,34 @@
+<!-- SPDX-License-Identifier: AGPL-3.0-or-later
+  A link, password or command to copy, optionally with its QR code. -->
+<script lang="ts">
+  import { t } from '../i18n/index.svelte';
+  import QrCode from './QrCode.svelte';
+  import { toast } from './toasts.svelte';
+
+  let { label, value, qr = false }: { label: string; value: string; qr?: boolean } = $props();
+
+  let input: HTMLInputElement;
+
+  async function copy() {
+    input.select();
+    // Pages without HTTPS have no clipboard API.
+    const copied = await navigator.clipboard?.writeText(value).then(() => true, () => false);
+    toast(t(copied || document.execCommand('copy') ? 'action.copied' : 'action.copy_failed'));
+  }
+</script>
+
+{#if qr}<QrCode {label} {value} />{/if}
+<div>
+  <label class="field">{label}<input bind:this={input} class="input" readonly {value} onfocus={() => input.select()} /></label>
+  <button type="button" class="button" onclick={copy}>{t('action.copy')}</button>
+</div>
+
+<style>
+  div {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr) auto;
+    align-items: end;
+    gap: 8px;
+    width: 100%;
+  }
+</style>

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+import type { AxeResults } from 'axe-core';
+import type { Page } from 'playwright-core';
+
+import { repository } from './node';
+
+const axe = readFileSync(join(repository, 'web/node_modules/axe-core/axe.min.js'), 'utf8');
+
+/** The serious accessibility faults of a page, once it has loaded. The context needs `bypassCSP`. */
+export async function violations(page: Page): Promise<string[]> {
+  await page.waitForTimeout(400);
+  await page.getByText('Loading…').first().waitFor({ state: 'detached' });
+  return page.evaluate(async (source) => {
+    (0, eval)(source);
+    const found = await (window as unknown as { axe: { run(options: object): Promise<AxeResults> } }).axe.run({ resultTypes: ['violations'] });
+    return found.violations
+      .filter(({ impact }) => impact === 'serious' || impact === 'critical')
+      .map(({ id, nodes }) => `${id}: ${nodes[0].html} ${nodes[0].failureSummary}`);
+  }, axe);
+}
