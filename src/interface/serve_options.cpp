@@ -91,7 +91,6 @@ core::Result<PublicUrl> parse_public_url(std::string_view text) {
   while (url.ends_with('/')) url.pop_back();
   const auto parsed = middleware::parse_endpoint(url);
   if (!parsed) return bad(tr("it is not such an address"));
-  if (!parsed->prefix.empty()) return bad(tr("the player needs a host of its own, without a path behind it"));
   boost::system::error_code is_a_name;
   const auto address = boost::asio::ip::make_address(parsed->host, is_a_name);
   if (!is_a_name && (address.is_unspecified() || address.is_multicast())) {

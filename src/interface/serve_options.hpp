@@ -95,7 +95,7 @@ core::Result<ListenAddress> parse_listen_address(std::string_view text);
 /// "all addresses".
 core::Result<ListenAddress> parse_peer_address(std::string_view text);
 
-/// "https://HOST[:PORT]" or http; nothing behind it, because the player lives at the root.
+/// "https://HOST[:PORT][/PATH]" or http.
 core::Result<PublicUrl> parse_public_url(std::string_view text);
 
 /// "500GB", "1.5 TiB", "1000": kB, MB… are powers of 1000, KiB, MiB… of 1024. More than 0 bytes.

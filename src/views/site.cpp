@@ -3,6 +3,7 @@
 #include "views/site.hpp"
 
 #include <algorithm>
+#include <cctype>
 
 #include <boost/beast/core/string.hpp>
 
@@ -65,12 +66,39 @@ const SiteFile* file_for(Site site, const Request& request) {
   return is_page && wants_html ? file_at(site, "/index.html") : nullptr;
 }
 
+/// The path under which a reverse proxy serves this node, without a final slash. Empty unless it is a plain
+/// path.
+std::string_view forwarded_prefix(const Request& request) {
+  std::string_view prefix = request.fields["X-Forwarded-Prefix"];
+  if (prefix.ends_with('/')) prefix.remove_suffix(1);
+  const auto is_plain = [](unsigned char c) {
+    return std::isalnum(c) != 0 || std::string_view("/-_.~%").contains(static_cast<char>(c));
+  };
+  const bool usable = prefix.starts_with('/') && !prefix.contains("//") && !prefix.contains("..") &&
+                      std::ranges::all_of(prefix, is_plain);
+  return usable ? prefix : std::string_view();
+}
+
+/// The player resolves every URL against the page's base.
+Response page_under(std::string_view prefix, const SiteFile& page) {
+  constexpr std::string_view kBase = "<base href=\"";
+  std::string html(page.plain);
+  if (const auto at = html.find(kBase); at != std::string::npos) html.insert(at + kBase.size(), prefix);
+  auto response = text_response(http::status::ok, page.content_type, std::move(html));
+  response.policy = kPagePolicy;
+  response.add("Cache-Control", "no-cache");
+  return response;
+}
+
 }  // namespace
 
 std::optional<Response> site_answer(Site site, const Request& request) {
   if (request.method != http::verb::get && request.method != http::verb::head) return std::nullopt;
   const auto* file = file_for(site, request);
   if (file == nullptr) return std::nullopt;
+  if (const auto prefix = forwarded_prefix(request); !prefix.empty() && file->path == "/index.html") {
+    return page_under(prefix, *file);
+  }
 
   const auto encoded = best_encoding(*file, request.field(http::field::accept_encoding).value_or(""));
   auto etag = std::string(file->etag);

@@ -1,10 +1,8 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """docs/openapi.yaml is valid OpenAPI 3.1, by the specification's own schema."""
 import functools
-import json
-from pathlib import Path
+import subprocess
 
-import jsonschema
 import yaml
 from kadenza import REPOSITORY
 
@@ -19,9 +17,9 @@ def entries(value):
 
 
 def test_it_follows_the_specification():
-    schema = json.loads(next(Path("/usr/share/openapi-specification").rglob("v3.1/schema.json")).read_text())
-    errors = jsonschema.Draft202012Validator(schema).iter_errors(DOCUMENT)
-    assert [f"{list(error.path)}: {error.message}" for error in errors] == []
+    result = subprocess.run([REPOSITORY / "web/node_modules/.bin/validate-api", REPOSITORY / "docs/openapi.yaml"],
+                            capture_output=True, text=True)
+    assert result.returncode == 0, result.stdout + result.stderr
 
 
 def test_no_comma_in_a_description_makes_a_key():

@@ -50,11 +50,12 @@ TEST(Serve, PlainHttpLeavesTheMachineOnlyWhenSaid) {
 TEST(ServeOptions, APublicUrlIsOneOfAWholeHost) {
   EXPECT_EQ(parse_public_url("https://music.example/"),
             (PublicUrl{"https://music.example", "music.example"}));
+  EXPECT_EQ(parse_public_url("https://a.example/music/"),
+            (PublicUrl{"https://a.example/music", "a.example"}));
   EXPECT_EQ(parse_public_url("http://[fd00::7]:4747"), (PublicUrl{"http://[fd00::7]:4747", "fd00::7"}));
   Program program;
-  for (const char* text :
-       {"music.example", "ftp://music.example", "https://", "https://music.example/kadenza",
-        "https://me@music.example", "https://0.0.0.0:4747", "https://music.example?x"}) {
+  for (const char* text : {"music.example", "ftp://music.example", "https://", "https://me@music.example",
+                           "https://0.0.0.0:4747", "https://music.example?x"}) {
     EXPECT_FALSE(parse_public_url(text)) << text;
     const auto refused = program({"serve", "--public-url", text});
     EXPECT_EQ(refused.code, 2);
