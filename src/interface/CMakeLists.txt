@@ -9,6 +9,7 @@ kadenza_library(kadenza_interface
           login_command.cpp network_command.cpp network_view.cpp node_command.cpp node_socket.cpp progress.cpp run.cpp search_command.cpp search_view.cpp secret_input.cpp sentences.cpp serve_options.cpp
           replication_command.cpp settings.cpp song_file.cpp suggestion.cpp table.cpp usage_error.cpp
           export/destination.cpp export/export_command.cpp export/file_names.cpp export/selection.cpp
+          listening/import_command.cpp listening/personal_export.cpp listening/playlist_command.cpp listening/requests.cpp
           upload/batch.cpp upload/change_tracker.cpp upload/folder_scan.cpp upload/name_rules.cpp upload/report.cpp
           upload/upload_command.cpp upload/upload_options.cpp upload/watch.cpp
   LINK kadenza_middleware kadenza_core Boost::json CLI11::CLI11 fmt::fmt tomlplusplus::tomlplusplus

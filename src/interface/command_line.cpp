@@ -6,6 +6,7 @@
 
 #include "interface/doctor_command.hpp"
 #include "interface/i18n.hpp"
+#include "interface/listening/commands.hpp"
 #include "interface/replication_command.hpp"
 #include "middleware/user_folders.hpp"
 
@@ -61,6 +62,8 @@ CommandLine::CommandLine(const std::string& version)
   add_search();
   add_get();
   add_library_export();
+  add_import_command(*this);
+  add_playlist_command(*this);
   add_network();
   add_lookup();
   add_login();

@@ -20,3 +20,4 @@ kadenza_library(kadenza_views PRECOMPILED_ASIO
   LINK kadenza_views_requests kadenza_core OpenSSL::SSL Boost::json Boost::url fmt::fmt spdlog::spdlog PkgConfig::PROMETHEUS)
 
 add_subdirectory(subsonic)
+add_subdirectory(listening)

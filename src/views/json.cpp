@@ -190,6 +190,14 @@ void write(JsonWriter& json, const core::Artist& artist) {
   json.end_object();
 }
 
+template <class T>
+void write_open(JsonWriter& json, const T& item) {
+  write_members(json.begin_object(), item);
+}
+template void write_open(JsonWriter&, const core::Song&);
+template void write_open(JsonWriter&, const core::Album&);
+template void write_open(JsonWriter&, const core::Artist&);
+
 void write(JsonWriter& json, const core::Genre& genre) {
   json.begin_object().member("name", genre.name).member("song_count", genre.song_count);
   json.member("album_count", genre.album_count).end_object();

@@ -15,6 +15,9 @@ void write(JsonWriter& json, const core::Song& song);
 void write(JsonWriter& json, const core::Album& album);
 void write(JsonWriter& json, const core::Artist& artist);
 void write(JsonWriter& json, const core::Genre& genre);
+/// As write(), but the object stays open for more members. For Song, Album and Artist.
+template <class T>
+void write_open(JsonWriter& json, const T& item);
 
 std::string to_json(const core::Song& song);
 std::string to_json(const core::AlbumDetail& detail);

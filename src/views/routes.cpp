@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // The API's operations.
+#include "views/listening/routes.hpp"
+
 #include "views/accounts/account_routes.hpp"
 #include "views/corrections.hpp"
 #include "views/handlers.hpp"
@@ -82,6 +84,12 @@ std::span<const Route> routes() {
     };
     add(library_routes());
     add(correction_routes());
+    add(listening::annotation_routes());
+    add(listening::backup_routes());
+    add(listening::playback_routes());
+    add(listening::playlist_routes());
+    add(listening::radio_routes());
+    add(listening::share_routes());
     add(transcoding_routes());
     add(user_routes());
     add(invitation_routes());

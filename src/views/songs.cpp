@@ -5,6 +5,7 @@
 
 #include "core/amendments.hpp"
 #include "views/answer.hpp"
+#include "views/attachment.hpp"
 #include "views/handlers.hpp"
 #include "views/http_date.hpp"
 #include "views/range.hpp"
@@ -53,26 +54,9 @@ std::optional<Response> settled(const Request& request, const Validators& valida
   return response;
 }
 
-/// A file name for saving the song: any letters, nothing that a file system minds.
-std::string download_name(const core::Song& song) {
-  auto name = song.tags.artist + " - " + song.tags.title;
-  for (auto& c : name)
-    if (static_cast<unsigned char>(c) < 0x20 ||
-        std::string_view("/\\:*?\"<>|\x7F").find(c) != std::string_view::npos)
-      c = '_';
-  return name + "." + std::string(core::file_extension(song.properties.format));
-}
-
-/// RFC 6266: a plain name for old clients and the whole one in UTF-8.
 std::string content_disposition(const core::Song& song) {
-  std::string plain, encoded;
-  for (const char c : download_name(song)) {
-    const auto byte = static_cast<unsigned char>(c);
-    plain += byte < 0x80 ? c : '_';
-    const bool unreserved = std::isalnum(byte) || std::string_view("-._~").find(c) != std::string_view::npos;
-    unreserved ? encoded += c : encoded += fmt::format("%{:02X}", byte);
-  }
-  return "attachment; filename=\"" + plain + "\"; filename*=UTF-8''" + encoded;
+  return attachment(fmt::format("{} - {}.{}", song.tags.artist, song.tags.title,
+                                core::file_extension(song.properties.format)));
 }
 
 Response audio_head(const Request& request, const core::Song& song, const Validators& validators) {

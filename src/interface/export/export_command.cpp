@@ -15,6 +15,7 @@
 #include "interface/export/destination.hpp"
 #include "interface/export/selection.hpp"
 #include "interface/i18n.hpp"
+#include "interface/listening/personal_export.hpp"
 #include "interface/progress.hpp"
 #include "interface/song_file.hpp"
 
@@ -46,6 +47,9 @@ class LibraryExport {
       }
       progress.item_done();
     }
+    if (!options_.artist && !options_.album) {
+      KADENZA_CO_TRY(personal_data_, co_await export_personal_data(client, options_.folder, exported_files_));
+    }
     co_return core::Result<void>();
   }
 
@@ -56,6 +60,7 @@ class LibraryExport {
       boost::json::object object{{"exported", exported_}, {"already_there", already_there_},
                                  {"failed", failed_},     {"left", left},
                                  {"bytes", bytes_},       {"partial", selection_.partial}};
+      if (!personal_data_.empty()) object["personal_data"] = valid_utf8(personal_data_.string());
       if (!ended) object["stopped"] = error_json(ended.error());
       object["files"] = std::move(files_);
       console_.out << boost::json::serialize(object) << '\n';
@@ -63,6 +68,9 @@ class LibraryExport {
       console_.out << trf("Exported: {} ({}). Already there: {}. Failed: {}.", exported_,
                           format_bytes(static_cast<double>(bytes_)), already_there_, failed_)
                    << '\n';
+      if (!personal_data_.empty())
+        console_.out << trf("Your playlists, stars and plays: {}", printable(personal_data_.string()))
+                     << '\n';
       if (!ended) failed(console_, ended.error(), false);
       if (left + failed_ > 0)
         console_.err << trf("Songs not exported: {}. Run the command again to resume.", left + failed_)
@@ -84,6 +92,7 @@ class LibraryExport {
       auto downloaded = co_await download_song(client, track.song, file, progress);
       if (!downloaded) co_return downloaded;
     }
+    exported_files_[track.song.id] = place.file;
     note_success(track, place, progress);
     co_return core::Result<void>();
   }
@@ -134,6 +143,8 @@ class LibraryExport {
   std::size_t exported_ = 0, already_there_ = 0, failed_ = 0;
   std::uint64_t bytes_ = 0;
   boost::json::array files_;
+  ExportedFiles exported_files_;
+  std::filesystem::path personal_data_;
 };
 
 }  // namespace

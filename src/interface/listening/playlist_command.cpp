@@ -1,0 +1,187 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include <filesystem>
+#include <memory>
+#include <utility>
+
+#include <boost/json/serialize.hpp>
+#include <fmt/format.h>
+
+#include "core/identity.hpp"
+#include "interface/client_command.hpp"
+#include "interface/command_line.hpp"
+#include "interface/i18n.hpp"
+#include "interface/listening/commands.hpp"
+#include "interface/listening/requests.hpp"
+#include "interface/table.hpp"
+
+namespace kadenza::interface {
+namespace {
+
+struct PlaylistOptions {
+  std::vector<std::string> files;
+  std::string name;
+  std::string visibility = "private";
+  std::string encoding;
+};
+
+/// One run of a playlist command.
+class PlaylistCommand {
+ public:
+  using Step = core::Task<core::Result<void>> (PlaylistCommand::*)(middleware::Client&);
+
+  PlaylistCommand(const CommandLine& line, const PlaylistOptions& options, Console& console)
+      : line_(line), options_(options), console_(console) {}
+
+  ExitCode run(Step step) {
+    const auto tokens = middleware::TokenStore::of_user();
+    const auto ended = run_client(line_.client, tokens,
+                                  [this, step](middleware::Client& client) { return (this->*step)(client); });
+    return ended ? exit_ : failed(console_, ended.error(), line_.client.json);
+  }
+
+  core::Task<core::Result<void>> list(middleware::Client& client) {
+    KADENZA_CO_TRY(const auto text, co_await fetch_text(client, "/api/v1/playlists"));
+    KADENZA_CO_TRY(const auto answer, parse_answer(text));
+    print_list(answer);
+    co_return core::Result<void>();
+  }
+
+  core::Task<core::Result<void>> write_m3u(middleware::Client& client) {
+    KADENZA_CO_TRY(const auto text, co_await fetch_text(client, "/api/v1/playlists"));
+    KADENZA_CO_TRY(const auto answer, parse_answer(text));
+    KADENZA_CO_TRY(const auto id, find_playlist(answer));
+    auto target = fmt::format("/api/v1/playlists/{}{}", middleware::percent_encoded(id),
+                              line_.client.json ? "" : "/m3u");
+    KADENZA_CO_TRY(const auto playlist, co_await fetch_text(client, std::move(target)));
+    console_.out << playlist << (line_.client.json ? "\n" : "");
+    co_return core::Result<void>();
+  }
+
+  core::Task<core::Result<void>> import_files(middleware::Client& client) {
+    boost::json::array reports;
+    for (const auto& file : options_.files) {
+      auto answer = co_await post_file(client, import_target(file), file);
+      if (!answer && exit_code(answer.error().code) != ExitCode::kFailed && reports.empty())
+        co_return std::unexpected(std::move(answer).error());
+      reports.push_back(report(file, answer));
+    }
+    if (line_.client.json)
+      console_.out << boost::json::serialize(boost::json::object{{"files", reports}}) << '\n';
+    co_return core::Result<void>();
+  }
+
+ private:
+  void print_list(const boost::json::value& answer) {
+    if (line_.client.json) {
+      console_.out << boost::json::serialize(answer) << '\n';
+      return;
+    }
+    if (list_in(answer, "items").empty()) {
+      console_.out << tr("No playlists yet. Import one with: kadenza playlist import FILE") << '\n';
+      return;
+    }
+    Table table({true, false, false, false, false, false});
+    table.add({{tr("Name")}, {tr("Songs")}, {tr("Length")}, {tr("Owner")}, {tr("Visibility")}, {tr("Id")}});
+    for (const auto& item : list_in(answer, "items")) {
+      table.add({{printable(text_in(item, "name"))},
+                 {std::to_string(number_in(item, "song_count"))},
+                 {format_duration(number_in(item, "duration_ms") / 1000)},
+                 {printable(text_in(item, "owner"))},
+                 {printable(text_in(item, "visibility"))},
+                 {printable(text_in(item, "id").substr(0, kShortId))}});
+    }
+    table.print(console_, 0);
+  }
+
+  core::Result<std::string> find_playlist(const boost::json::value& answer) const {
+    std::vector<std::string> ids;
+    for (const auto& item : list_in(answer, "items")) {
+      auto id = text_in(item, "id");
+      if (options_.name.size() >= kShortId && id.starts_with(options_.name)) return id;
+      if (core::normalise(text_in(item, "name")) == core::normalise(options_.name))
+        ids.push_back(std::move(id));
+    }
+    if (ids.size() == 1) return ids.front();
+    if (ids.empty())
+      return core::fail(core::Errc::kNotFound,
+                        tr("No playlist has this name or id. See: kadenza playlist list"));
+    return core::fail(core::Errc::kConflict,
+                      tr("Several playlists have this name. Use an id from: kadenza playlist list"));
+  }
+
+  std::string import_target(const std::filesystem::path& file) const {
+    const auto name = options_.name.empty() ? valid_utf8(file.stem().string()) : options_.name;
+    return fmt::format("/api/v1/playlists/import?name={}&visibility={}&encoding={}",
+                       middleware::percent_encoded(name), options_.visibility,
+                       middleware::percent_encoded(options_.encoding));
+  }
+
+  /// Prints the outcome for people, and returns it for programs.
+  boost::json::value report(const std::string& file, const core::Result<boost::json::value>& answer) {
+    boost::json::object entry =
+        answer ? answer->get_object() : boost::json::object{{"error", error_json(answer.error())}};
+    entry["file"] = valid_utf8(file);
+    if (!answer) exit_ = exit_code(answer.error().code);
+    if (line_.client.json) return entry;
+    if (!answer) {
+      console_.err << trf("Cannot import {}: {}", printable(file), describe(answer.error())) << '\n';
+      return entry;
+    }
+    const auto unmatched = list_in(*answer, "unmatched");
+    console_.out << trf("Imported “{}”. Songs found: {}. Not found: {}.",
+                        printable(text_in(entry["playlist"], "name")), number_in(*answer, "matched"),
+                        unmatched.size())
+                 << '\n';
+    for (const auto& line : unmatched) {
+      console_.out << "  " << trf("line {}: {}", number_in(line, "line"), printable(text_in(line, "text")))
+                   << '\n';
+    }
+    return entry;
+  }
+
+  static constexpr std::size_t kShortId = 8;
+
+  const CommandLine& line_;
+  const PlaylistOptions& options_;
+  Console& console_;
+  ExitCode exit_ = ExitCode::kOk;
+};
+
+}  // namespace
+
+void add_playlist_command(CommandLine& line) {
+  const auto options = std::make_shared<PlaylistOptions>();
+  auto* playlist = line.app.add_subcommand("playlist", tr("List, import and export playlists"));
+  playlist->require_subcommand(1);
+  playlist->footer(
+      tr("Examples:\n"
+         "  kadenza playlist import ~/Music/*.m3u\n"
+         "  kadenza playlist export \"Road trip\" > road-trip.m3u8"));
+  const auto add = [&](const char* name, const char* help, PlaylistCommand::Step step) {
+    auto* command = playlist->add_subcommand(name, help);
+    line.add_client_options(*command);
+    line.on_run(*command, [&line, options, step](Console& console) {
+      return PlaylistCommand(line, *options, console).run(step);
+    });
+    return command;
+  };
+  add("list", tr("List your playlists and those that others share"), &PlaylistCommand::list);
+
+  auto* read = add("import", tr("Create playlists from M3U or M3U8 files"), &PlaylistCommand::import_files);
+  read->footer(
+      tr("Songs are found by their names, so upload them first. Lines that match no song are listed."));
+  read->add_option("FILE", options->files, tr("M3U or M3U8 files"))->required();
+  read->add_option("--name", options->name, tr("Name of the playlist, instead of the file's"))
+      ->type_name(tr("TEXT"));
+  read->add_option("--visibility", options->visibility, tr("Who can see and edit it"))
+      ->check(CLI::IsMember({"private", "shared", "collaborative"}))
+      ->capture_default_str();
+  read->add_option("--encoding", options->encoding,
+                   tr("Encoding of the files, such as windows-1251 (default: detect)"))
+      ->type_name(tr("NAME"));
+
+  auto* write = add("export", tr("Print a playlist as M3U8"), &PlaylistCommand::write_m3u);
+  write->add_option("PLAYLIST", options->name, tr("Its name or id"))->required();
+}
+
+}  // namespace kadenza::interface

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "interface/listening/requests.hpp"
+
+#include <chrono>
+#include <utility>
+
+#include <boost/json/parse.hpp>
+
+#include "interface/i18n.hpp"
+
+namespace kadenza::interface {
+namespace {
+
+constexpr std::size_t kPersonalDataBytesMax = 256U << 20U;
+/// The node reads every playlist before it answers an export.
+constexpr auto kExportTimeout = std::chrono::minutes(2);
+
+core::Task<core::Result<std::string>> body_of(middleware::Client& client, middleware::Request& request) {
+  KADENZA_CO_TRY(auto response, co_await client.nodes().send(request));
+  if (response.status() >= 400) {
+    KADENZA_CO_TRY(auto problem, co_await middleware::read_problem(response));
+    co_return std::unexpected(std::move(problem));
+  }
+  co_return co_await response.read_all(kPersonalDataBytesMax);
+}
+
+const boost::json::value* member_in(const boost::json::value& object, std::string_view name) {
+  return object.is_object() ? object.get_object().if_contains(name) : nullptr;
+}
+
+}  // namespace
+
+core::Task<core::Result<std::string>> fetch_text(middleware::Client& client, std::string target) {
+  middleware::Request request(boost::beast::http::verb::get, target);
+  auto timeouts = client.nodes().http()->timeouts();
+  timeouts.answer = kExportTimeout;
+  request.timeouts = timeouts;
+  co_return co_await body_of(client, request);
+}
+
+core::Task<core::Result<boost::json::value>> post_file(middleware::Client& client, std::string target,
+                                                       std::filesystem::path file) {
+  KADENZA_CO_TRY(const auto body, middleware::FileBody::open(file, {}));
+  middleware::Request request(boost::beast::http::verb::post, target);
+  request.body = body.get();
+  KADENZA_CO_TRY(const auto text, co_await body_of(client, request));
+  co_return parse_answer(text);
+}
+
+core::Result<boost::json::value> parse_answer(std::string_view text) {
+  boost::system::error_code malformed;
+  auto value = boost::json::parse(text, malformed);
+  if (malformed || !value.is_object())
+    return core::fail(core::Errc::kUnavailable,
+                      tr("The server's response is not valid JSON. Check --server."));
+  return value;
+}
+
+std::string text_in(const boost::json::value& object, std::string_view name) {
+  const auto* value = member_in(object, name);
+  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
+}
+
+std::uint64_t number_in(const boost::json::value& object, std::string_view name) {
+  const auto* value = member_in(object, name);
+  boost::system::error_code other;
+  return value != nullptr ? value->to_number<std::uint64_t>(other) : 0;
+}
+
+std::span<const boost::json::value> list_in(const boost::json::value& object, std::string_view name) {
+  const auto* value = member_in(object, name);
+  if (value == nullptr || !value->is_array()) return {};
+  return {value->get_array().data(), value->get_array().size()};
+}
+
+}  // namespace kadenza::interface

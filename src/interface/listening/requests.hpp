@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include <boost/json/value.hpp>
+
+#include "core/error.hpp"
+#include "core/task.hpp"
+#include "middleware/client.hpp"
+
+/// Requests for personal data, and reading their answers.
+namespace kadenza::interface {
+
+/// The body of a GET. Errors carry the server's sentence.
+core::Task<core::Result<std::string>> fetch_text(middleware::Client& client, std::string target);
+core::Task<core::Result<boost::json::value>> post_file(middleware::Client& client, std::string target,
+                                                       std::filesystem::path file);
+core::Result<boost::json::value> parse_answer(std::string_view text);
+
+/// Empty or 0 if the member is missing or has another type.
+std::string text_in(const boost::json::value& object, std::string_view name);
+std::uint64_t number_in(const boost::json::value& object, std::string_view name);
+std::span<const boost::json::value> list_in(const boost::json::value& object, std::string_view name);
+
+}  // namespace kadenza::interface

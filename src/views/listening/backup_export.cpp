@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "views/listening/backup.hpp"
+#include "views/listening/routes.hpp"
+
+namespace kadenza::views::listening {
+namespace {
+
+using core::ItemKind;
+using core::ItemRef;
+using core::Result;
+using core::Task;
+
+/// Everything that the file refers to.
+struct Mentioned {
+  core::Annotation annotation;
+  std::vector<core::WallTime> plays;
+};
+using Mentions = std::map<ItemRef, Mentioned>;
+
+Task<Result<void>> export_playlists(Environment& environment, const core::Principal& who, JsonWriter& json,
+                                    Mentions& mentions) {
+  KADENZA_CO_TRY(auto list, co_await environment.listeners->playlists(who, step_deadline(environment)));
+  std::ranges::stable_sort(list, {}, &core::PlaylistInfo::created);
+  json.key("playlists").begin_array();
+  for (const auto& info : list) {
+    if (!info.owned) continue;
+    const auto playlist = co_await environment.listeners->playlist(who, info.id, step_deadline(environment));
+    if (!playlist && playlist.error().code == core::Errc::kNotFound) continue;
+    if (!playlist) co_return std::unexpected(playlist.error());
+    json.begin_object().member("name", playlist->info.name).member("comment", playlist->info.comment);
+    json.member("visibility", to_string(playlist->info.visibility)).key("songs").begin_array();
+    for (const auto& entry : playlist->entries) {
+      json.value(entry.song.id.text());
+      mentions.try_emplace(ItemRef::of(entry.song.id));
+    }
+    json.end_array().end_object();
+  }
+  json.end_array();
+  co_return Result<void>();
+}
+
+Task<Result<void>> export_positions(Environment& environment, const core::Principal& who, JsonWriter& json,
+                                    Mentions& mentions) {
+  KADENZA_CO_TRY(const auto bookmarks,
+                 co_await environment.listeners->bookmarks(who, step_deadline(environment)));
+  json.key("bookmarks").begin_array();
+  for (const auto& bookmark : bookmarks) {
+    json.begin_object().member("song", bookmark.song.text()).member("position_ms", bookmark.position.count());
+    json.member("comment", bookmark.comment).end_object();
+    mentions.try_emplace(ItemRef::of(bookmark.song));
+  }
+  KADENZA_CO_TRY(const auto queue, co_await environment.listeners->queue(who, step_deadline(environment)));
+  json.end_array().key("queue").begin_object().key("songs").begin_array();
+  for (const auto& song : queue.songs) {
+    json.value(song.text());
+    mentions.try_emplace(ItemRef::of(song));
+  }
+  json.end_array()
+      .member("current", queue.current)
+      .member("position_ms", queue.position.count())
+      .end_object();
+  co_return Result<void>();
+}
+
+/// Without the tokens of shares: the file is no secret.
+Task<Result<void>> export_links(Environment& environment, const core::Principal& who, JsonWriter& json) {
+  KADENZA_CO_TRY(const auto shares, co_await environment.listeners->shares(who, step_deadline(environment)));
+  json.key("shares").begin_array();
+  for (const auto& share : shares) {
+    write_time(json.begin_object().member("description", share.description), "expires", share.expires);
+    json.key("items").begin_array();
+    for (const auto& item : share.items) {
+      json.begin_object().member("type", to_string(item.kind)).member("id", item.id.text()).end_object();
+    }
+    json.end_array().end_object();
+  }
+  KADENZA_CO_TRY(const auto stations,
+                 co_await environment.listeners->radio_stations(step_deadline(environment)));
+  json.end_array().key("radio_stations").begin_array();
+  for (const auto& station : stations) {
+    json.begin_object().member("name", station.name).member("stream_url", station.stream_url);
+    json.member("homepage_url", station.homepage_url).end_object();
+  }
+  json.end_array();
+  co_return Result<void>();
+}
+
+void write_names(JsonWriter& json, const core::Song& song) {
+  json.member("title", song.tags.title).member("artist", song.tags.artist).member("album", song.tags.album);
+  json.member("duration_ms", song.properties.duration.count());
+}
+
+void write_names(JsonWriter& json, const core::Album& album) {
+  json.member("title", album.title).member("artist", album.artist);
+}
+
+void write_names(JsonWriter& json, const core::Artist& artist) {
+  json.member("artist", artist.name);
+}
+
+template <class T>
+void write_first_names(JsonWriter& json, const std::vector<std::optional<T>>& found) {
+  for (const auto& item : found) {
+    if (item) write_names(json, *item);
+  }
+}
+
+Task<Result<void>> export_items(Environment& environment, ItemKind kind, const Mentions& mentions,
+                                JsonWriter& json) {
+  json.key(std::string(to_string(kind)) + "s").begin_array();
+  for (const auto& mention : mentions) {
+    const auto& item = mention.first;
+    const auto& annotation = mention.second.annotation;
+    if (item.kind != kind || (kind != ItemKind::kSong && !annotation.starred && annotation.rating == 0))
+      continue;
+    core::LookupRequest lookup;
+    if (kind == ItemKind::kSong) lookup.songs.push_back({item.id.bytes});
+    if (kind == ItemKind::kAlbum) lookup.albums.push_back({item.id.bytes});
+    if (kind == ItemKind::kArtist) lookup.artists.push_back({item.id.bytes});
+    KADENZA_CO_TRY(const auto found,
+                   co_await environment.library.lookup(std::move(lookup), step_deadline(environment)));
+    json.begin_object().member("id", item.id.text());
+    write_first_names(json, found.songs);
+    write_first_names(json, found.albums);
+    write_first_names(json, found.artists);
+    if (annotation.starred) write_time(json, "starred", annotation.starred);
+    if (annotation.rating > 0) json.member("rating", static_cast<unsigned>(annotation.rating));
+    if (!mention.second.plays.empty()) {
+      json.key("plays").begin_array();
+      for (const auto time : mention.second.plays) json.value(time.time_since_epoch().count());
+      json.end_array();
+    }
+    json.end_object();
+  }
+  json.end_array();
+  co_return Result<void>();
+}
+
+}  // namespace
+
+Reply export_backup(Environment& environment, Request& request) {
+  const auto& who = caller(request);
+  KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
+  KADENZA_CO_TRY(const auto mine,
+                 co_await environment.listeners->current_annotations(who, true, request.deadline));
+  Mentions mentions;
+  for (const auto& one : mine->all()) mentions[one.item].annotation = one.annotation;
+  for (const auto& play : mine->history(0, SIZE_MAX))
+    mentions[ItemRef::of(play.song)].plays.push_back(play.time);
+
+  JsonWriter json;
+  json.begin_object()
+      .member("format", kBackupFormat)
+      .member("version", kBackupVersion)
+      .member("user", who.user);
+  KADENZA_CO_TRY_VOID(co_await export_playlists(environment, who, json, mentions));
+  KADENZA_CO_TRY_VOID(co_await export_positions(environment, who, json, mentions));
+  KADENZA_CO_TRY_VOID(co_await export_links(environment, who, json));
+  KADENZA_CO_TRY_VOID(co_await export_items(environment, ItemKind::kSong, mentions, json));
+  KADENZA_CO_TRY_VOID(co_await export_items(environment, ItemKind::kAlbum, mentions, json));
+  KADENZA_CO_TRY_VOID(co_await export_items(environment, ItemKind::kArtist, mentions, json));
+  co_return download("personal-data.json", "application/json", json.end_object().take());
+}
+
+std::vector<Route> backup_routes() {
+  return {
+      {http::verb::get, "/api/v1/me/export", Access::kLogIn, handle<export_backup>, {"access_token"}},
+      {http::verb::post, "/api/v1/me/import", Access::kLogIn, handle<import_backup>, {}},
+  };
+}
+
+}  // namespace kadenza::views::listening

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include <array>
+#include <utility>
+
+#include "views/handlers.hpp"
+#include "views/json.hpp"
+#include "views/listening/handler.hpp"
+#include "views/listening/m3u.hpp"
+#include "views/listening/m3u_import.hpp"
+#include "views/listening/routes.hpp"
+
+namespace kadenza::views::listening {
+namespace {
+
+using core::PlaylistEdit;
+using core::Result;
+
+constexpr std::size_t kM3uBytesMax = 16U << 20U;
+
+void write_info_members(JsonWriter& json, const core::PlaylistInfo& info) {
+  json.member("id", info.id.text()).member("name", info.name).member("comment", info.comment);
+  json.member("owner", info.owner).member("visibility", to_string(info.visibility));
+  json.member("owned", info.owned).member("editable", info.editable);
+  json.member("song_count", info.song_count).member("duration_ms", info.duration.count()).key("cover_song");
+  info.cover_song ? json.value(info.cover_song->text()) : json.null();
+  write_time(json, "created", info.created);
+  write_time(json, "changed", info.changed);
+}
+
+Response playlist_response(const Request& request, const core::Playlist& playlist, http::status status) {
+  JsonWriter json;
+  write_info_members(json.begin_object(), playlist.info);
+  if (request.parameter("entries") != "0") {
+    json.key("entries").begin_array();
+    for (const auto& entry : playlist.entries) {
+      write(json.begin_object().member("id", entry.id).key("song"), entry.song);
+      json.end_object();
+    }
+    json.end_array();
+  }
+  return json_response(json.end_object().take(), status);
+}
+
+Response with_location(Response response, const core::PlaylistId& id) {
+  response.add("Location", "/api/v1/playlists/" + id.text());
+  return response;
+}
+
+Result<PlaylistEdit> playlist_edit(const boost::json::object& object) {
+  JsonInput input;
+  PlaylistEdit edit;
+  edit.name = input.text(object, "name");
+  edit.comment = input.text(object, "comment");
+  if (const auto visibility = input.text(object, "visibility")) {
+    KADENZA_TRY(edit.visibility, parse_visibility(*visibility));
+  }
+  if (JsonInput::member(object, "songs") != nullptr) edit.replace = input.song_ids(object, "songs");
+  edit.remove_entries = input.texts(object, "remove");
+  for (const auto* move : input.objects(object, "move")) {
+    const auto entry = input.text(*move, "entry");
+    const auto index = input.number(*move, "index", UINT32_MAX);
+    entry&& index ? edit.moves.push_back({*entry, *index})
+                  : input.reject("move", "an array of {entry, index}");
+  }
+  edit.add = input.song_ids(object, "add");
+  edit.add_at = input.number(object, "at", UINT32_MAX);
+  KADENZA_TRY_VOID(input.result());
+  return edit;
+}
+
+core::Task<Result<core::Playlist>> playlist_argument(Environment& environment, const Request& request) {
+  KADENZA_CO_TRY(const auto id, id_argument<core::PlaylistId>(request, "playlist"));
+  KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
+  co_return co_await environment.listeners->playlist(caller(request), id, request.deadline);
+}
+
+Reply get_playlists(Environment& environment, Request& request) {
+  KADENZA_CO_TRY(const auto list,
+                 co_await environment.listeners->playlists(caller(request), request.deadline));
+  JsonWriter json;
+  json.begin_object().key("items").begin_array();
+  for (const auto& info : list) {
+    write_info_members(json.begin_object(), info);
+    json.end_object();
+  }
+  co_return json_response(json.end_array().end_object().take());
+}
+
+Reply post_playlist(Environment& environment, Request& request) {
+  static constexpr std::array<std::string_view, 4> kMembers{"name", "comment", "visibility", "songs"};
+  KADENZA_CO_TRY(const auto body, co_await read_members(environment, request, kMembers));
+  KADENZA_CO_TRY(auto content, playlist_edit(body.object));
+  KADENZA_CO_TRY(const auto playlist, co_await environment.listeners->create_playlist(
+                                          caller(request), std::move(content), request.deadline));
+  co_return with_location(playlist_response(request, playlist, http::status::created), playlist.info.id);
+}
+
+Reply get_playlist(Environment& environment, Request& request) {
+  KADENZA_CO_TRY(const auto playlist, co_await playlist_argument(environment, request));
+  co_return playlist_response(request, playlist, http::status::ok);
+}
+
+Reply patch_playlist(Environment& environment, Request& request) {
+  static constexpr std::array<std::string_view, 8> kMembers{"name",   "comment", "visibility", "songs",
+                                                            "remove", "move",    "add",        "at"};
+  KADENZA_CO_TRY(const auto id, id_argument<core::PlaylistId>(request, "playlist"));
+  KADENZA_CO_TRY(const auto body, co_await read_members(environment, request, kMembers));
+  KADENZA_CO_TRY(auto edit, playlist_edit(body.object));
+  KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
+  KADENZA_CO_TRY(const auto playlist, co_await environment.listeners->edit_playlist(
+                                          caller(request), id, std::move(edit), request.deadline));
+  co_return playlist_response(request, playlist, http::status::ok);
+}
+
+Reply delete_playlist(Environment& environment, Request& request) {
+  KADENZA_CO_TRY(const auto id, id_argument<core::PlaylistId>(request, "playlist"));
+  KADENZA_CO_TRY_VOID(co_await environment.listeners->remove_playlist(caller(request), id, request.deadline));
+  co_return no_content();
+}
+
+Reply get_m3u(Environment& environment, Request& request) {
+  KADENZA_CO_TRY(const auto playlist, co_await playlist_argument(environment, request));
+  co_return download(playlist.info.name + ".m3u8", "audio/x-mpegurl; charset=utf-8", write_m3u(playlist));
+}
+
+Reply import_m3u(Environment& environment, Request& request) {
+  PlaylistEdit content;
+  KADENZA_CO_TRY(content.visibility, parse_visibility(request.parameter("visibility").value_or("private")));
+  KADENZA_CO_TRY(const auto body, co_await read_body(environment, request, kM3uBytesMax));
+  std::string encoding(request.parameter("encoding").value_or(""));
+  KADENZA_CO_TRY(auto read, co_await match_m3u(environment, body.bytes, std::move(encoding)));
+  content.name = request.parameter("name").value_or(read.name);
+  content.add = read.songs;
+  KADENZA_CO_TRY(const auto playlist, co_await environment.listeners->create_playlist(
+                                          caller(request), std::move(content), step_deadline(environment)));
+  JsonWriter json;
+  write_info_members(json.begin_object().key("playlist").begin_object(), playlist.info);
+  json.end_object().member("matched", read.songs.size()).member("encoding", read.encoding);
+  json.key("unmatched").begin_array();
+  for (const auto& entry : read.unmatched) {
+    json.begin_object().member("line", entry.line).member("text", entry.location).end_object();
+  }
+  co_return with_location(json_response(json.end_array().end_object().take(), http::status::created),
+                          playlist.info.id);
+}
+
+}  // namespace
+
+std::vector<Route> playlist_routes() {
+  using enum Access;
+  using http::verb;
+  return {
+      {verb::get, "/api/v1/playlists", kLogIn, handle<get_playlists>, {}},
+      {verb::post, "/api/v1/playlists", kLogIn, handle<post_playlist>, {"entries"}},
+      {verb::post,
+       "/api/v1/playlists/import",
+       kLogIn,
+       handle<import_m3u>,
+       {"name", "visibility", "encoding"}},
+      {verb::get, "/api/v1/playlists/{id}", kLogIn, handle<get_playlist>, {"entries"}},
+      {verb::patch, "/api/v1/playlists/{id}", kLogIn, handle<patch_playlist>, {"entries"}},
+      {verb::delete_, "/api/v1/playlists/{id}", kLogIn, handle<delete_playlist>, {}},
+      {verb::get, "/api/v1/playlists/{id}/m3u", kLogIn, handle<get_m3u>, {"access_token"}},
+  };
+}
+
+}  // namespace kadenza::views::listening

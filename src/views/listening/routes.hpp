@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <vector>
+
+#include "views/router.hpp"
+
+/// The REST routes of personal data (docs/personal-data.md).
+namespace kadenza::views::listening {
+
+std::vector<Route> annotation_routes();
+std::vector<Route> backup_routes();
+std::vector<Route> playback_routes();
+std::vector<Route> playlist_routes();
+std::vector<Route> radio_routes();
+std::vector<Route> share_routes();
+
+}  // namespace kadenza::views::listening

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include <algorithm>
+#include <array>
+#include <memory>
+#include <utility>
+
+#include "views/handlers.hpp"
+#include "views/json.hpp"
+#include "views/listening/handler.hpp"
+#include "views/listening/routes.hpp"
+#include "views/transcoding.hpp"
+
+namespace kadenza::views::listening {
+namespace {
+
+using core::ItemKind;
+
+void write_share(JsonWriter& json, const core::Share& share) {
+  json.begin_object()
+      .member("id", share.id)
+      .member("token", share.token)
+      .member("path", core::share_path(share));
+  json.member("description", share.description).key("items").begin_array();
+  for (const auto& item : share.items) {
+    json.begin_object().member("type", to_string(item.kind)).member("id", item.id.text()).end_object();
+  }
+  json.end_array();
+  write_time(json, "created", share.created);
+  write_time(json, "expires", share.expires);
+  write_time(json.member("visits", share.visits), "last_visited", share.last_visited);
+  json.end_object();
+}
+
+Response share_response(const core::Share& share, http::status status) {
+  JsonWriter json;
+  write_share(json, share);
+  return json_response(json.take(), status);
+}
+
+core::ShareEdit share_edit(JsonInput& input, const boost::json::object& object) {
+  core::ShareEdit edit;
+  edit.description = input.text(object, "description");
+  if (object.contains("expires"))
+    edit.expires =
+        input.time(JsonInput::member(object, "expires"), "expires").value_or(core::WallTime::max());
+  return edit;
+}
+
+std::vector<core::ItemRef> share_items(JsonInput& input, const boost::json::object& object) {
+  constexpr std::array kKinds{ItemKind::kSong, ItemKind::kAlbum, ItemKind::kPlaylist};
+  std::vector<core::ItemRef> items;
+  for (const auto* item : input.objects(object, "items")) {
+    const auto type = input.text(*item, "type");
+    const auto* kind = std::ranges::find_if(kKinds, [&](ItemKind one) { return type == to_string(one); });
+    if (kind == kKinds.end()) {
+      input.reject("type", "song, album or playlist");
+    } else {
+      items.push_back({*kind, input.id<core::Digest>(*item, "id")});
+    }
+  }
+  return items;
+}
+
+Reply get_shares(Environment& environment, Request& request) {
+  KADENZA_CO_TRY(const auto shares,
+                 co_await environment.listeners->shares(caller(request), request.deadline));
+  JsonWriter json;
+  json.begin_object().key("items").begin_array();
+  for (const auto& share : shares) write_share(json, share);
+  co_return json_response(json.end_array().end_object().take());
+}
+
+Reply post_share(Environment& environment, Request& request) {
+  static constexpr std::array<std::string_view, 3> kMembers{"items", "description", "expires"};
+  KADENZA_CO_TRY(const auto body, co_await read_members(environment, request, kMembers));
+  JsonInput input;
+  auto items = share_items(input, body.object);
+  auto settings = share_edit(input, body.object);
+  KADENZA_CO_TRY_VOID(input.result());
+  KADENZA_CO_TRY(const auto share,
+                 co_await environment.listeners->create_share(caller(request), std::move(items),
+                                                              std::move(settings), request.deadline));
+  co_return share_response(share, http::status::created);
+}
+
+Reply patch_share(Environment& environment, Request& request) {
+  static constexpr std::array<std::string_view, 2> kMembers{"description", "expires"};
+  KADENZA_CO_TRY(const auto body, co_await read_members(environment, request, kMembers));
+  JsonInput input;
+  auto edit = share_edit(input, body.object);
+  KADENZA_CO_TRY_VOID(input.result());
+  std::string id(request.argument);
+  KADENZA_CO_TRY(const auto share, co_await environment.listeners->edit_share(
+                                       caller(request), std::move(id), std::move(edit), request.deadline));
+  co_return share_response(share, http::status::ok);
+}
+
+Reply delete_share(Environment& environment, Request& request) {
+  std::string id(request.argument);
+  KADENZA_CO_TRY_VOID(
+      co_await environment.listeners->remove_share(caller(request), std::move(id), request.deadline));
+  co_return no_content();
+}
+
+core::Task<core::Result<std::shared_ptr<const core::OpenedShare>>> open_link(Environment& environment,
+                                                                             const Request& request,
+                                                                             bool visit) {
+  KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
+  std::string token(request.parameter("token").value_or(""));
+  co_return co_await environment.listeners->open_share(std::move(token), visit, request.deadline);
+}
+
+Reply get_shared(Environment& environment, Request& request) {
+  KADENZA_CO_TRY(const auto opened,
+                 co_await open_link(environment, request, request.method == http::verb::get));
+  JsonWriter json;
+  json.begin_object().member("title", opened->title).member("description", opened->share.description);
+  write_time(json.member("owner", opened->share.owner), "expires", opened->share.expires);
+  json.key("songs").begin_array();
+  for (auto song : opened->songs) {
+    song.owner.clear();  // visitors learn no other user's name
+    write(json, song);
+  }
+  co_return json_response(json.end_array().end_object().take());
+}
+
+/// Answers as `handler` does for a user, if the link's share has the song.
+template <Handler handler>
+Reply if_shared(Environment& environment, Request& request) {
+  {
+    KADENZA_CO_TRY(const auto opened, co_await open_link(environment, request, false));
+    const auto id = core::SongId::parse(request.argument);
+    if (std::ranges::none_of(opened->songs, [&](const core::Song& song) { return song.id == id; }))
+      co_return core::fail(core::Errc::kNotFound, "This link does not include that song.");
+  }
+  co_return co_await handler(environment, request);
+}
+
+}  // namespace
+
+std::vector<Route> share_routes() {
+  using enum Access;
+  using http::verb;
+  return {
+      {verb::get, "/api/v1/shares", kLogIn, handle<get_shares>, {}},
+      {verb::post, "/api/v1/shares", kLogIn, handle<post_share>, {}},
+      {verb::patch, "/api/v1/shares/{id}", kLogIn, handle<patch_share>, {}},
+      {verb::delete_, "/api/v1/shares/{id}", kLogIn, handle<delete_share>, {}},
+      {verb::get, "/api/v1/shared", kOpen, handle<get_shared>, {"token"}},
+      {verb::get,
+       "/api/v1/shared/songs/{id}/audio",
+       kOpen,
+       handle<if_shared<get_audio>>,
+       {"token", "download", "v"}},
+      {verb::get,
+       "/api/v1/shared/songs/{id}/cover",
+       kOpen,
+       handle<if_shared<get_cover>>,
+       {"token", "size", "v"}},
+      {verb::get,
+       "/api/v1/shared/songs/{id}/transcode",
+       kOpen,
+       handle<if_shared<get_transcode>>,
+       {"token", "format", "bitrate", "offset_ms"}},
+  };
+}
+
+}  // namespace kadenza::views::listening

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/song.hpp"
+#include "views/listening/m3u.hpp"
+
+namespace kadenza::views::listening {
+
+/// What a playlist entry from another program says about its song. Names are compared without case, accents
+/// and punctuation, which file systems replace. A missing song must stay unmatched, so an equal title alone
+/// is rarely enough. Pure.
+class SongClues {
+ public:
+  /// `entry` is in UTF-8.
+  explicit SongClues(const M3uEntry& entry);
+
+  /// Ids that the song has if its tags are exactly what the entry says.
+  std::vector<core::SongId> exact_ids() const;
+  bool agrees_with_track(const core::Song& song) const {
+    return (guess_.track == 0 || guess_.track == song.tags.track) &&
+           (guess_.disc == 0 || guess_.disc == song.tags.disc);
+  }
+  /// Searches that may find it, the most specific first.
+  std::vector<std::string> queries() const;
+  /// The candidate that fits best; null if none fits well enough.
+  const core::Song* choose(std::span<const core::Song> candidates) const;
+
+ private:
+  using Words = std::vector<std::string>;
+  /// One way to read a name: "Artist - Title", "Title - Artist", "Title".
+  struct Reading {
+    Words title;
+    Words rest;
+    bool reversed = false;  ///< counts only if `rest` is the artist
+  };
+
+  void add_readings(std::string_view name);
+  /// The length of the title if it fits; else 0.
+  std::size_t title_fit(const core::Song& song) const;
+  /// 0: not this song.
+  int evidence(const core::Song& song, bool only_with_title) const;
+
+  core::Tags guess_;  ///< from the path
+  std::string label_;
+  std::string album_;
+  std::vector<Reading> readings_;
+  Words all_words_;
+  Words folder_words_;
+  std::optional<std::chrono::seconds> duration_;
+  bool artist_given_ = false;  ///< the label or file name has more than a title
+  bool bare_ = false;          ///< no folder could be an artist or album
+  bool untitled_ = false;      ///< "Track 03.mp3"
+};
+
+}  // namespace kadenza::views::listening
