@@ -414,6 +414,10 @@ components:
         round_trip_ms: { type: [number, "null"] }
         stored_bytes: { type: [integer, "null"], description: Null until it was heard. }
         capacity_bytes: { type: integer, description: Configured. }
+        reachability: { type: string, enum: [unknown, reachable, unreachable], description: "Whether it accepts connections, as it publishes." }
+        path: { type: [string, "null"], enum: [direct, relayed, null], description: Of this node's latest connection to it; null before the first and after a failed attempt. }
+        relay: { type: [string, "null"], description: "The relay's id, if the path is relayed." }
+        path_error: { type: [string, "null"], description: Why the latest attempt to connect failed. }
     Network:
       type: object
       required: [self, endpoint, estimated_nodes, joined, link_suspected, settings, nodes, buckets, traffic, refused, repair, round_trips]
@@ -432,6 +436,24 @@ components:
             write_quorum: { type: integer, description: Nodes that store a song before its upload is acknowledged. }
             candidates: { type: integer, description: Nodes nearest to a song among which its holders are. }
             partitions: { type: integer, description: Parts into which songs fall. }
+        connectivity:
+          type: object
+          description: How other members reach this node.
+          required: [reachability, addresses, relays, port_mapping, relayed_connections, relayed_bytes]
+          properties:
+            reachability: { type: string, enum: [unknown, reachable, unreachable] }
+            addresses: { type: array, items: { type: string }, description: "As published, HOST:PORT." }
+            relays: { type: array, items: { $ref: "#/components/schemas/Id" }, description: Connected now. }
+            port_mapping:
+              type: object
+              required: [state, protocol, address, error]
+              properties:
+                state: { type: string, enum: ["off", searching, mapped, failed] }
+                protocol: { type: [string, "null"], description: NAT-PMP or UPnP. }
+                address: { type: [string, "null"], description: The router's external address and port. }
+                error: { type: [string, "null"] }
+            relayed_connections: { type: integer, description: Forwarded for other members now. }
+            relayed_bytes: { type: integer, description: Since the start. }
         nodes: { type: array, description: The members of the cluster., items: { $ref: "#/components/schemas/Member" } }
         buckets:
           type: array

@@ -7,6 +7,7 @@ target_link_libraries(kadenza PRIVATE
   kadenza_interface kadenza_middleware kadenza_services_accounts kadenza_services_library kadenza_views kadenza_web
   Boost::json fmt::fmt spdlog::spdlog)
 target_link_libraries(kadenza PRIVATE kadenza_services_listeners kadenza_services_transcoding)
+target_link_libraries(kadenza PRIVATE kadenza_distributed_connectivity)
 kadenza_precompile_asio(kadenza)
 target_compile_definitions(kadenza PRIVATE KADENZA_VERSION="${PROJECT_VERSION}")
 add_dependencies(kadenza kadenza-media)

@@ -8,6 +8,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "app/machine_addresses.hpp"
 #include "app/standing.hpp"
 #include "core/blocking.hpp"
 #include "core/log.hpp"
@@ -35,6 +36,7 @@ constexpr std::chrono::seconds kRound{1};
 constexpr int kRoundsBetweenKeys = 10;  ///< comparisons of keys with another member
 constexpr std::chrono::hours kRefreshInterval{1};
 constexpr std::chrono::seconds kStopPatience{2};
+constexpr std::chrono::seconds kAddressCheckInterval{5};
 constexpr std::size_t kSeedsMax = 20;
 
 rpc::tls::Credentials credentials(const identity::NodeIdentity& own) {
@@ -101,13 +103,40 @@ bool Cluster::founder() const {
   return standing.authority && standing.authority->certificate().fingerprint() == standing.identity.cluster;
 }
 
+void Cluster::build_transport() {
+  peers_ = std::make_unique<rpc::PeerConnections>(options_.io, *options_.clock, identity_);
+  rpc::RpcServer::Options server{.listen = {tcp_endpoint(options_.kademlia->local())}};
+  server.on_preamble = [this](rpc::Preamble preamble, rpc::Socket socket) {
+    connectivity_->on_preamble(preamble, std::move(socket));
+  };
+  server_ =
+      std::make_unique<rpc::RpcServer>(options_.io, *options_.clock, identity_, handlers_, std::move(server));
+  using distributed::connectivity::Connectivity;
+  connectivity_ = std::make_unique<Connectivity>(Connectivity::Parts{
+      .io = options_.io,
+      .blocking = options_.blocking,
+      .clock = *options_.clock,
+      .key = options_.standing.key,
+      .identity = identity_,
+      .document = *document_,
+      .peers = *peers_,
+      .server = *server_,
+      .kademlia = *options_.kademlia,
+      .addresses = [this] { return addresses(); },
+      .publish =
+          [this](std::string record) { return write(cluster::put_address_record(self_, std::move(record))); },
+      .port_mapping = options_.network.port_mapping,
+      .relay_rate = options_.network.relay_rate});
+  connectivity_->serve(handlers_);
+}
+
 Result<void> Cluster::build() {
   use_account_keys(options_.standing.keys.account);
   KADENZA_TRY(identity_,
               rpc::tls::TlsIdentity::create(*options_.standing.key, credentials(options_.standing.identity),
                                             member_check()));
   identity_->require_level(document_->view()->feature_level);
-  peers_ = std::make_unique<rpc::PeerConnections>(options_.io, *options_.clock, identity_);
+  build_transport();
   exchange_ = std::make_unique<cluster::ClusterExchange>(
       cluster::ClusterExchange::Parts{.document = *document_,
                                       .peers = *peers_,
@@ -140,7 +169,7 @@ Result<void> Cluster::build() {
                                           .key = options_.standing.key,
                                           .identity = options_.standing.identity,
                                           .authority = options_.standing.authority,
-                                          .addresses = [this] { return addresses(); },
+                                          .addresses = [this] { return connectivity_->token_addresses(); },
                                           .blocking = options_.blocking,
                                           .membership = membership_.get(),
                                           .keys = keys_.get(),
@@ -163,9 +192,6 @@ Result<void> Cluster::build() {
   enrolment_->serve(handlers_);
   web_issuer_->serve(handlers_);
   enrolment_->serve_joining(*joining_);
-  server_ = std::make_unique<rpc::RpcServer>(
-      options_.io, *options_.clock, identity_, handlers_,
-      rpc::RpcServer::Options{.listen = {tcp_endpoint(options_.kademlia->local())}});
   server_->set_joining(joining_);
 
   enrolment::add_cluster_commands(*options_.control, *enrolment_, *membership_, self_,
@@ -193,12 +219,24 @@ std::vector<enrolment::WebSource> Cluster::web_sources() {
 
 Result<void> Cluster::start() {
   KADENZA_TRY_VOID(server_->start());
+  connectivity_->start();
   loops_.spawn([this] { return keep_up(); });
   loops_.spawn([this] { return exchange_->run(); });
   return {};
 }
 
+void Cluster::watch_addresses(std::function<void()> changed) {
+  loops_.spawn([this, changed = std::move(changed)]() -> Task<void> {
+    for (auto seen = machine_addresses(true);;) {
+      co_await timers_.sleep_until(options_.clock->now() + kAddressCheckInterval);
+      const auto current = machine_addresses(true);
+      if (std::exchange(seen, current) != current) changed();
+    }
+  });
+}
+
 Task<void> Cluster::stop() {
+  co_await connectivity_->stop();
   co_await server_->stop(kStopPatience);
   co_await loops_.stop();
   co_await peers_->stop();
@@ -338,6 +376,7 @@ Task<Result<kademlia::Contact>> Cluster::find_contact(core::NodeId id, core::Dea
   const auto known = known_contacts();
   const auto found = std::ranges::find(known, id, &kademlia::Contact::id);
   if (found != known.end()) co_return *found;
+  if (const auto published = connectivity_->contact(id)) co_return *published;
   auto looked_up = co_await options_.kademlia->lookup(id, kademlia::LookupGoal::nearest(1), deadline);
   if (!looked_up) co_return std::unexpected(std::move(looked_up).error());
   for (const kademlia::Contact& contact : looked_up->contacts) {
@@ -347,7 +386,7 @@ Task<Result<kademlia::Contact>> Cluster::find_contact(core::NodeId id, core::Dea
 }
 
 std::vector<std::string> Cluster::addresses() const {
-  return token_addresses(options_.network, options_.kademlia->local().port);
+  return own_addresses(options_.network, options_.kademlia->local().port);
 }
 
 /// Whoever starts from these may find nobody else alive, so they include whoever was met just now.

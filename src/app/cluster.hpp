@@ -19,6 +19,7 @@
 #include "core/task.hpp"
 #include "distributed/cluster/document.hpp"
 #include "distributed/cluster/exchange.hpp"
+#include "distributed/connectivity/connectivity.hpp"
 #include "distributed/control/control_server.hpp"
 #include "distributed/enrolment/document_membership.hpp"
 #include "distributed/enrolment/enrolment.hpp"
@@ -77,6 +78,11 @@ class Cluster {
   /// Connections of others that this node refused, and answers to its own that it did not believe.
   distributed::rpc::RefusalCounters::Snapshot refusals() const;
 
+  void describe_paths(core::NetworkSnapshot& snapshot) const { connectivity_->describe(snapshot); }
+
+  /// From now on calls `changed` when the machine has other addresses.
+  void watch_addresses(std::function<void()> changed);
+
   /// Begins to serve other members. Blocking.
   core::Result<void> start();
   core::Task<void> stop();
@@ -89,6 +95,7 @@ class Cluster {
   explicit Cluster(Options options);
   core::Result<void> open_document();
   core::Result<void> build();
+  void build_transport();
   distributed::rpc::tls::TlsIdentity::IsMember member_check();
   void identity_changed(const distributed::identity::NodeIdentity& own);
   bool believes_removed_issuers() const;
@@ -128,6 +135,7 @@ class Cluster {
   distributed::peers::Handlers handlers_;
   std::shared_ptr<distributed::peers::Handlers> joining_ = std::make_shared<distributed::peers::Handlers>();
   std::unique_ptr<distributed::rpc::RpcServer> server_;
+  std::unique_ptr<distributed::connectivity::Connectivity> connectivity_;
 
   core::Background loops_;
   // On the strand:

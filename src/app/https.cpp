@@ -16,8 +16,10 @@
 #include "core/blocking.hpp"
 #include "core/log.hpp"
 #include "core/loopback.hpp"
+#include "distributed/connectivity/addresses.hpp"
 #include "distributed/enrolment/standing.hpp"
 #include "distributed/identity/web_names.hpp"
+#include "distributed/rpc/udp_socket.hpp"
 
 namespace kadenza::app {
 namespace {
@@ -31,7 +33,7 @@ using core::Result;
 using core::Task;
 
 constexpr std::chrono::seconds kWatchEvery{5};
-constexpr std::chrono::minutes kRenewalBackoff{1};
+constexpr std::chrono::seconds kRenewalBackoffMax{60};
 constexpr std::chrono::seconds kRetry{1};
 constexpr std::chrono::seconds kIssuerPatience{30};
 
@@ -56,7 +58,7 @@ struct Names {
 };
 
 /// What people named is required; otherwise the addresses that are listened on. This machine's other names
-/// and addresses are welcome.
+/// are welcome.
 Result<Names> names_of(const interface::ServeOptions& options) {
   Names names;
   for (const std::string& text : options.https_names) {
@@ -69,11 +71,7 @@ Result<Names> names_of(const interface::ServeOptions& options) {
   }
   const bool named = !names.required.empty();
   for (const auto& listen : options.http) {
-    if (core::is_unspecified(listen.host)) {
-      const bool v6 = listen.host.find(':') != std::string::npos;
-      for (const auto& one : machine_addresses(v6)) add_once(names.welcome, one.to_string());
-      continue;
-    }
+    if (core::is_unspecified(listen.host)) continue;
     KADENZA_TRY(const std::string name, identity::web_name(listen.host));
     add_once(named ? names.welcome : names.required, name);
   }
@@ -83,6 +81,19 @@ Result<Names> names_of(const interface::ServeOptions& options) {
     add_once(names.welcome, *machine + ".local");
   }
   return names;
+}
+
+/// Those that a listener on all addresses answers at now, and that a web authority may certify.
+std::vector<std::string> private_addresses(const interface::ServeOptions& options) {
+  std::vector<std::string> addresses;
+  for (const auto& listen : options.http) {
+    if (!core::is_unspecified(listen.host)) continue;
+    for (const auto& one : machine_addresses(listen.host.contains(':'))) {
+      if (!distributed::connectivity::is_public(distributed::rpc::from_asio({one, 1})))
+        add_once(addresses, one.to_string());
+    }
+  }
+  return addresses;
 }
 
 constexpr std::string_view kDirectRootWarning =
@@ -148,7 +159,8 @@ Result<void> Https::set_up_own() {
                                           .welcome = std::move(names.welcome),
                                           .sources = std::move(sources),
                                           .blocking = options_.blocking,
-                                          .clock = options_.clock});
+                                          .clock = options_.clock,
+                                          .addresses = [this] { return private_addresses(options_.serve); }});
   return {};
 }
 
@@ -255,14 +267,16 @@ Task<void> Https::watch(std::function<Result<void>()> reload) {
 Task<void> Https::renew() {
   asio::steady_timer timer(co_await asio::this_coro::executor);
   std::optional<core::WallTime> failed_at;  // by the wall clock, so that a correction ends the back-off
+  std::chrono::seconds back_off{};
   std::string logged;
   while (true) {
     timer.expires_after(kWatchEvery);
     co_await timer.async_wait(asio::use_awaitable);
     const core::WallTime now = options_.clock->wall_now();
-    if (failed_at && std::chrono::abs(now - *failed_at) < kRenewalBackoff) continue;
+    if (failed_at && std::chrono::abs(now - *failed_at) < back_off) continue;
     auto refreshed = co_await own_->refresh();
     failed_at = refreshed ? std::nullopt : std::optional(now);
+    back_off = refreshed ? std::chrono::seconds() : std::clamp(2 * back_off, kWatchEvery, kRenewalBackoffMax);
     const std::string error = refreshed ? "" : refreshed.error().detail;
     if (std::exchange(logged, error) != error && !refreshed)
       core::log::warn("the certificate for https is not renewed: {}", error);

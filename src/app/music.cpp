@@ -181,6 +181,7 @@ void Music::Parts::open_view() {
     return core::NetworkSettings{settings.replicas, settings.write_quorum, settings.candidates,
                                  settings.partitions()};
   };
+  above.connectivity = [this](core::NetworkSnapshot& snapshot) { options.cluster.describe_paths(snapshot); };
   view = std::make_unique<NetworkView>(options.kademlia, std::move(above));
 }
 

@@ -87,8 +87,14 @@ Result<std::unique_ptr<NodeNetwork>> NodeNetwork::start(Options options) {
   driver.listen = listen.front();
   const bool v6_too = driver.listen.address().is_v6();
   if (options.network.advertise) {
-    KADENZA_TRY(const auto advertised, resolve(*options.network.advertise, v6_too));
-    driver.advertise = distributed::rpc::from_asio(advertised.front());
+    // DNS may not be up yet. Others resolve the name themselves, from this node's address record.
+    const auto advertised = resolve(*options.network.advertise, v6_too);
+    if (advertised) {
+      driver.advertise = distributed::rpc::from_asio(advertised->front());
+    } else {
+      core::log::warn("{} The node starts anyway, and the name is resolved again.",
+                      advertised.error().detail);
+    }
   }
   KADENZA_TRY(driver.seeds, seeds_of(options.network, v6_too, knows_others || !options.seeds.empty()));
   for (const auto& seed : options.seeds) {
@@ -119,8 +125,8 @@ core::Task<void> NodeNetwork::joined(core::Duration patience) {
     co_await timer.async_wait(asio::use_awaitable);
   }
   core::log::warn(
-      "no other node answered yet; this node serves what it has and keeps trying. Check that the RPC port is "
-      "open for UDP and TCP, or name a member with --bootstrap HOST:PORT");
+      "no other node answered yet; this node serves what it has and keeps trying. Check that one member "
+      "accepts connections at its RPC port, or name a member with --bootstrap HOST:PORT");
 }
 
 core::Task<void> NodeNetwork::stop() {

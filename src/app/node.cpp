@@ -211,7 +211,12 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
   KADENZA_TRY_VOID(start_control(options));
   KADENZA_TRY_VOID(wait_for(https->prepare()));
   KADENZA_TRY_VOID(start_http(options));
-  if (music) music->announce_http(public_urls);
+  if (music) {
+    music->announce_http(public_urls);
+    cluster->watch_addresses([this, options, bound = http->addresses()] {
+      music->announce_http(app::public_urls(options, bound));
+    });
+  }
   return {};
 }
 

@@ -60,6 +60,9 @@ bool is_here(const asio::ip::tcp::endpoint& endpoint) {
 core::Task<Result<std::string>> join_at(const core::Clock& clock, interface::ListenAddress listen,
                                         std::string address, core::Digest authority, std::string request,
                                         core::Deadline deadline) {
+  constexpr auto kRelayPrefix = distributed::identity::JoinToken::kRelayPrefix;
+  const bool relayed = address.starts_with(kRelayPrefix);
+  if (relayed) address.erase(0, kRelayPrefix.size());
   KADENZA_CO_TRY(const auto endpoints, resolve(address));
   if (listen.is_loopback() && !std::ranges::all_of(endpoints, is_here)) {
     co_return std::unexpected(interface::listens_to_itself(address));
@@ -74,8 +77,11 @@ core::Task<Result<std::string>> join_at(const core::Clock& clock, interface::Lis
     }
     const auto to = distributed::rpc::from_asio({endpoint.address(), endpoint.port()});
     const auto executor = co_await asio::this_coro::executor;
-    answer =
-        co_await distributed::rpc::join_call(executor, clock, to, authority, kJoinPath, request, deadline);
+    auto calling =
+        relayed ? distributed::rpc::relayed_join_call(executor, clock, to, authority, kJoinPath, request,
+                                                      deadline)
+                : distributed::rpc::join_call(executor, clock, to, authority, kJoinPath, request, deadline);
+    answer = co_await std::move(calling);
     if (answer || answer.error().code != core::Errc::kUnavailable) break;
   }
   co_return answer;
@@ -167,20 +173,29 @@ Result<void> check_confirmed(const interface::ClusterChoice& choice,
                                 agreed.text()));
 }
 
-std::vector<std::string> token_addresses(const interface::NetworkOptions& options, std::uint16_t port) {
+std::vector<std::string> own_addresses(const interface::NetworkOptions& options, std::uint16_t port) {
+  std::vector<std::string> addresses;
   if (options.advertise) {
     const bool v6 = options.advertise->host.find(':') != std::string::npos;
-    return {fmt::format("{}{}{}:{}", v6 ? "[" : "", options.advertise->host, v6 ? "]" : "",
-                        options.advertise->port)};
+    addresses.push_back(fmt::format("{}{}{}:{}", v6 ? "[" : "", options.advertise->host, v6 ? "]" : "",
+                                    options.advertise->port));
+    if (options.listen.is_loopback()) return addresses;
   }
+  // Also beside an advertised address: a router without hairpin NAT does not forward it within the home.
+  const auto add = [&](std::string address) {
+    if (addresses.size() < distributed::identity::JoinToken::kAddressesMax &&
+        std::ranges::find(addresses, address) == addresses.end())
+      addresses.push_back(std::move(address));
+  };
   boost::system::error_code is_a_name;
   const auto host = asio::ip::make_address(options.listen.host, is_a_name);
-  if (is_a_name) return {fmt::format("{}:{}", options.listen.host, port)};
-  if (!host.is_unspecified()) return {written(host, port)};
-  std::vector<std::string> addresses;
-  for (const auto& address : machine_addresses(host.is_v6())) {
-    if (addresses.size() < distributed::identity::JoinToken::kAddressesMax) {
-      addresses.push_back(written(address, port));
+  if (is_a_name) {
+    add(fmt::format("{}:{}", options.listen.host, port));
+  } else if (!host.is_unspecified()) {
+    add(written(host, port));
+  } else {
+    for (const auto& address : machine_addresses(host.is_v6())) {
+      if (addresses.empty() || !address.is_loopback()) add(written(address, port));
     }
   }
   return addresses;

@@ -34,9 +34,9 @@ core::Result<distributed::cluster::Settings> chosen_settings(const interface::Cl
 core::Result<void> check_confirmed(const interface::ClusterChoice& choice,
                                    const distributed::cluster::Settings& agreed);
 
-/// Where a newcomer finds this node, for join tokens: what --advertise says, or the address it listens on,
-/// or, when these are all, those of the machine. `port`: the one that is bound.
-std::vector<std::string> token_addresses(const interface::NetworkOptions& options, std::uint16_t port);
+/// Where others may find this node: what --advertise says, then the address it listens on, or, when these are
+/// all, those of the machine. `port`: the one that is bound. Never empty.
+std::vector<std::string> own_addresses(const interface::NetworkOptions& options, std::uint16_t port);
 
 /// `kadenza cluster recover`: works on the files of a node that does not run. Returns its id.
 core::Result<std::string> recover(const interface::RecoverRequest& request);

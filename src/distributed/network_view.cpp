@@ -11,9 +11,13 @@ using core::LookupHop;
 using core::NetworkContact;
 using rpc::NetworkSnapshot;
 
+std::string endpoint_text(const kademlia::Endpoint& endpoint) {
+  return rpc::is_tunnel_endpoint(endpoint) ? "tunnel" : endpoint.text();
+}
+
 NetworkContact seen_as(const NetworkSnapshot::ContactView& view, NetworkContact::State state) {
   NetworkContact contact{.id = view.contact.id,
-                         .endpoint = view.contact.endpoint.text(),
+                         .endpoint = endpoint_text(view.contact.endpoint),
                          .capacity_class = view.contact.capacity_class,
                          .state = state,
                          .round_trip = std::nullopt,
@@ -80,7 +84,7 @@ LookupHop hop_of(const kademlia::Hop& hop, const core::NodeId& self, const kadem
   using State = kademlia::Hop::State;
   LookupHop shown;
   shown.id = hop.contact.id;
-  shown.endpoint = hop.contact.endpoint.text();
+  shown.endpoint = endpoint_text(hop.contact.endpoint);
   shown.hop = hop.depth;
   if (hop.told_by != self) shown.told_by = hop.told_by;
   shown.shared_bits = static_cast<unsigned>(kademlia::distance(hop.contact.id, key).leading_zeros());
@@ -131,7 +135,7 @@ core::LookupTrace in_words_of_core(const kademlia::LookupResult& found, const co
   for (const kademlia::Hop& hop : found.path) trace.hops.push_back(hop_of(hop, self, found.target));
   for (const kademlia::Contact& contact : found.contacts) {
     NetworkContact near{.id = contact.id,
-                        .endpoint = contact.endpoint.text(),
+                        .endpoint = endpoint_text(contact.endpoint),
                         .capacity_class = contact.capacity_class,
                         .state = NetworkContact::State::kLive,
                         .round_trip = std::nullopt,
@@ -158,6 +162,7 @@ core::Task<core::Result<core::NetworkSnapshot>> NetworkView::snapshot(core::Dead
   auto snapshot = in_words_of_core(seen);
   co_await above_.refresh();
   snapshot.members = above_.members();
+  above_.connectivity(snapshot);
   snapshot.refused = in_words_of_core(above_.refusals());
   snapshot.repair = above_.repair();
   snapshot.settings = above_.settings();

@@ -25,6 +25,7 @@ class NetworkView final : public core::Network {
     std::function<core::RepairState()> repair;
     std::function<core::NetworkSettings()> settings;
     std::function<core::Task<void>()> refresh;  ///< awaited before `members`
+    std::function<void(core::NetworkSnapshot&)> connectivity;  ///< completes a snapshot that has its members
   };
   NetworkView(std::shared_ptr<rpc::KademliaDriver> driver, Above above)
       : driver_(std::move(driver)), above_(std::move(above)) {}

@@ -75,12 +75,11 @@ ExitCode run_invite(const CommandLine& line, Console& console) {
     return ExitCode::kOk;
   }
   console.out << text_of(*answer, "token") << '\n' << std::flush;
-  const bool ipv6 = std::ranges::any_of(list_of(*answer, "addresses"), [](const json::value& address) {
-    return address.as_string().starts_with('[');
-  });
-  console.err << trf("Good for one node, until {}. On its machine: kadenza serve --rpc {} --join TOKEN",
-                     text_of(*answer, "expires"), ipv6 ? "'[::]:4748'" : "0.0.0.0:4748")
-              << '\n';
+  std::string command = text_of(*answer, "command");
+  if (command.empty())  // the running node is of an older release
+    command = "kadenza serve --rpc 0.0.0.0:4748 --join " + text_of(*answer, "token");
+  console.err << trf("Good for one node, until {}. On its machine, run:", text_of(*answer, "expires"))
+              << "\n  " << command << '\n';
   if (std::ranges::all_of(list_of(*answer, "addresses"), names_loopback)) {
     console.err << tr("Only nodes on this machine can use it: others cannot reach this one. Start it with "
                       "--rpc 0.0.0.0:4748 (for IPv6, [::]:4748) and invite again.")

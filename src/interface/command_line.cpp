@@ -267,6 +267,13 @@ void CommandLine::add_network_options() {
       serve->add_option("--join", serve_.join,
                         tr("Token of an issuer, to become a member; only the first start needs it")),
       tr("TOKEN"));
+  serve_setting(serve->add_flag("--port-mapping", serve_.port_mapping,
+                                tr("Ask the router to forward the RPC port, by NAT-PMP or UPnP")),
+                nullptr);
+  serve_setting(serve->add_option("--relay-rate", serve_.relay_rate,
+                                  tr("Relay at most this much per second for members behind NAT")),
+                tr("SIZE"))
+      ->capture_default_str();
   serve_setting(serve->add_option("--name", serve_.name,
                                   tr("What the node is called in the cluster (default: the machine's name)")),
                 tr("NAME"));
@@ -582,6 +589,8 @@ core::Result<std::optional<NetworkOptions>> CommandLine::network_options() const
     }
   }
   if (!serve_.join.empty()) options.join = serve_.join;
+  options.port_mapping = serve_.port_mapping;
+  KADENZA_TRY(options.relay_rate, parse_size(serve_.relay_rate));
   options.name = serve_.name;
   options.cluster = serve_.cluster;
   return options;

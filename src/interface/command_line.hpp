@@ -202,6 +202,8 @@ class CommandLine {
     bool no_replicas = false;
     std::string rpc = "127.0.0.1:4748";
     std::string advertise;
+    bool port_mapping = false;
+    std::string relay_rate = "12.5MB";
     std::vector<std::string> bootstrap;
     std::string join;
     std::string name;

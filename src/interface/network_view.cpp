@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "interface/i18n.hpp"
+#include "interface/node_socket.hpp"
 #include "interface/table.hpp"
 
 namespace kadenza::interface {
@@ -42,15 +43,78 @@ std::string short_id(const std::string& id) {
   return printable(id.substr(0, kShortId));
 }
 
-void print_contacts(Console& console, const middleware::NetworkBucketInfo& bucket) {
-  Table table({false, false, false, false, false});
+/// Of the members, by id.
+using NodeNames = std::map<std::string, std::string>;
+
+std::string node_name(const NodeNames& names, const std::string& id) {
+  const auto found = names.find(id);
+  return found == names.end() ? short_id(id) : found->second;
+}
+
+bool is_true(const boost::json::value& object, std::string_view key) {
+  const auto* value = object.is_object() ? object.get_object().if_contains(key) : nullptr;
+  return value != nullptr && *value == true;
+}
+
+std::string reachability_text(const boost::json::value& own, const NodeNames& names) {
+  const std::string reachability = text_of(own, "reachability");
+  if (reachability == "reachable") return tr("yes");
+  std::string relays;
+  for (const auto& relay : list_of(own, "relays")) {
+    if (relay.is_string())
+      relays += (relays.empty() ? "" : ", ") + node_name(names, relay.get_string().c_str());
+  }
+  if (!relays.empty()) return trf("through relays: {}", relays);
+  return reachability == "unreachable" ? tr("no, and no member of the cluster is reachable to relay for it")
+                                       : tr("not tested yet");
+}
+
+void add_connectivity(Table& table, const boost::json::object& answer, const NodeNames& names) {
+  const auto* own = answer.if_contains("connectivity");
+  if (own == nullptr || !own->is_object()) return;  // an older node
+  table.add({{tr("reachable")}, {reachability_text(*own, names)}});
+  const auto* mapping = own->get_object().if_contains("port_mapping");
+  const std::string state = mapping != nullptr ? text_of(*mapping, "state") : "";
+  if (state == "mapped") {
+    table.add({{tr("port mapping")},
+               {fmt::format("{} ({})", text_of(*mapping, "address"), text_of(*mapping, "protocol"))}});
+  } else if (state == "failed") {
+    table.add({{tr("port mapping")}, {trf("none ({})", text_of(*mapping, "error"))}});
+  }
+}
+
+std::string path_text(const boost::json::value& node, const NodeNames& names) {
+  if (is_true(node, "self")) return tr("this node");
+  const std::string path = text_of(node, "path");
+  if (path == "direct") return tr("direct");
+  if (path == "relayed") return trf("relayed through {}", node_name(names, text_of(node, "relay")));
+  const std::string error = text_of(node, "path_error");
+  return error.empty() ? tr("not connected") : error;
+}
+
+void print_members(Console& console, const boost::json::array& nodes, const NodeNames& names) {
+  if (nodes.empty()) return;
+  console.out << styled(console, Style::kBold, tr("Members")) << '\n';
+  Table table({false, false, false, false});
+  for (const auto& node : nodes) {
+    table.add({{text_of(node, "name")},
+               {short_id(text_of(node, "id"))},
+               {is_true(node, "healthy") ? tr("online") : tr("offline")},
+               {path_text(node, names)}});
+  }
+  table.print(console, Table::kGap);
+}
+
+void print_contacts(Console& console, const middleware::NetworkBucketInfo& bucket, const NodeNames& names) {
+  Table table({false, false, false, false, false, false});
   for (const auto* contacts : {&bucket.contacts, &bucket.candidates}) {
     for (const auto& contact : *contacts) {
       table.add({{printable(contact.id)},
                  {printable(contact.endpoint)},
                  {state_text(contact.state)},
                  {milliseconds(contact.round_trip_ms)},
-                 {ago(contact.heard_ago_ms)}});
+                 {ago(contact.heard_ago_ms)},
+                 {names.contains(contact.id) ? names.at(contact.id) : ""}});
     }
   }
   table.print(console, 2 * Table::kGap);
@@ -111,6 +175,10 @@ void print_repair(Console& console, const middleware::RepairInfo& repair) {
 }  // namespace
 
 void print_network(Console& console, const middleware::NetworkAnswer& answer) {
+  const boost::json::value whole = answer.json;
+  const auto& nodes = list_of(whole, "nodes");
+  NodeNames names;
+  for (const auto& node : nodes) names[text_of(node, "id")] = text_of(node, "name");
   console.out << styled(console, Style::kBold, trf("Node {}", printable(answer.self))) << '\n';
   Table table({false, false});
   table.add({{tr("address")}, {printable(answer.endpoint)}});
@@ -121,6 +189,7 @@ void print_network(Console& console, const middleware::NetworkAnswer& answer) {
              {answer.link_suspected ? tr("nobody answers: this machine's own link may be down")
               : answer.joined       ? tr("joined")
                                     : tr("alone so far")}});
+  add_connectivity(table, answer.json, names);
   if (const auto& settings = answer.settings) {
     table.add({{tr("copies")},
                {trf("{} of each song; an upload waits for {}", settings->replicas, settings->write_quorum)}});
@@ -130,6 +199,7 @@ void print_network(Console& console, const middleware::NetworkAnswer& answer) {
   }
   for (const auto& name : answer.leaving) table.add({{tr("leaving")}, {printable(name)}});
   table.print(console, Table::kGap);
+  print_members(console, nodes, names);
   for (const auto& bucket : answer.buckets) {
     if (bucket.contacts.empty() && bucket.candidates.empty()) continue;
     console.out << styled(
@@ -137,7 +207,7 @@ void print_network(Console& console, const middleware::NetworkAnswer& answer) {
                        fmt::format(fmt::runtime(trn("{} shared bit", "{} shared bits", bucket.shared_bits)),
                                    bucket.shared_bits))
                 << '\n';
-    print_contacts(console, bucket);
+    print_contacts(console, bucket, names);
   }
   if (answer.repair) print_repair(console, *answer.repair);
   print_traffic(console, answer);

@@ -48,6 +48,8 @@ struct NetworkOptions {
   std::string name;                 ///< of the node; empty: the machine's
   ClusterChoice cluster;
   bool no_replicas = false;  ///< capacity class 0
+  bool port_mapping = false;
+  std::uint64_t relay_rate = 12'500'000;  ///< bytes per second
 
   friend bool operator==(const NetworkOptions&, const NetworkOptions&) = default;
 };

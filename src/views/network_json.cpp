@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "views/network_json.hpp"
 
+#include <array>
 #include <cmath>
+#include <utility>
 
 #include "views/json_writer.hpp"
 
@@ -50,6 +52,39 @@ std::string_view name_of(core::LookupHop::State state) {
   return "not_needed";
 }
 
+std::string_view name_of(core::Reachability reachability) {
+  constexpr std::array<std::string_view, 3> kNames{"unknown", "reachable", "unreachable"};
+  return kNames.at(std::to_underlying(reachability));
+}
+
+void write_text_or_null(JsonWriter& json, std::string_view name, std::string_view text) {
+  json.key(name);
+  text.empty() ? json.null() : json.value(text);
+}
+
+void write_path(JsonWriter& json, const core::NetworkPath& path) {
+  constexpr std::array<std::string_view, 3> kNames{"", "direct", "relayed"};
+  write_text_or_null(json, "path", kNames.at(std::to_underlying(path.kind)));
+  write_text_or_null(json, "relay", path.relay ? path.relay->text() : "");
+  write_text_or_null(json, "path_error", path.error);
+}
+
+void write_connectivity(JsonWriter& json, const core::Connectivity& own) {
+  json.key("connectivity").begin_object().member("reachability", name_of(own.reachability));
+  json.key("addresses").begin_array();
+  for (const auto& address : own.addresses) json.value(address);
+  json.end_array().key("relays").begin_array();
+  for (const auto& relay : own.relays) json.value(relay.text());
+  constexpr std::array<std::string_view, 4> kStates{"off", "searching", "mapped", "failed"};
+  json.end_array().key("port_mapping").begin_object();
+  json.member("state", kStates.at(std::to_underlying(own.port_mapping.state)));
+  write_text_or_null(json, "protocol", own.port_mapping.protocol);
+  write_text_or_null(json, "address", own.port_mapping.address);
+  write_text_or_null(json, "error", own.port_mapping.error);
+  json.end_object().member("relayed_connections", own.relayed_connections);
+  json.member("relayed_bytes", own.relayed_bytes).end_object();
+}
+
 void write_contacts(JsonWriter& json, std::string_view name,
                     const std::vector<core::NetworkContact>& contacts) {
   json.key(name).begin_array();
@@ -72,6 +107,8 @@ void write_members(JsonWriter& json, const std::vector<core::NetworkMember>& mem
     json.end_array().member("self", member.self).member("healthy", member.healthy);
     json.member("state", member.healthy ? "live" : "dead").member("leaving", member.leaving);
     write_milliseconds(json, "round_trip_ms", member.round_trip);
+    json.member("reachability", name_of(member.reachability));
+    write_path(json, member.path);
     json.key("stored_bytes");
     member.stored_bytes ? json.value(*member.stored_bytes) : json.null();
     json.member("capacity_bytes", member.capacity_bytes).end_object();
@@ -142,6 +179,7 @@ std::string to_json(const core::NetworkSnapshot& snapshot) {
   json.member("estimated_nodes", std::llround(snapshot.estimated_nodes));
   json.member("joined", snapshot.joined).member("link_suspected", snapshot.link_suspected);
   write_settings(json, snapshot.settings);
+  write_connectivity(json, snapshot.connectivity);
   write_members(json, snapshot.members);
   json.key("buckets").begin_array();
   for (const auto& bucket : snapshot.buckets) {

@@ -149,6 +149,10 @@ std::string metrics_text(const core::NetworkSnapshot& snapshot) {
                       "1 when nobody answers.",
                       MetricType::Gauge,
                       {gauge(snapshot.link_suspected ? 1 : 0)}});
+  families.push_back({"kadenza_relay_bytes_total",
+                      "Bytes relayed for other members.",
+                      MetricType::Counter,
+                      {counter(snapshot.connectivity.relayed_bytes)}});
   families.push_back(contacts(snapshot));
   families.push_back(refused(snapshot));
   add_repair(families, snapshot.repair);

@@ -13,6 +13,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from fixtures import formats, mp3  # noqa: E402
 from hosts import Hosts, why_unavailable  # noqa: E402
 from kadenza import BINARY, REPOSITORY, Node  # noqa: E402
+from routers import Internet  # noqa: E402
 
 urllib3.disable_warnings()
 
@@ -105,6 +106,14 @@ def hosts(request, tmp_path_factory):
     yield made
     made.close()
     end(made.nodes)
+
+
+@pytest.fixture
+def internet(hosts):
+    """Makes public hosts and home routers."""
+    made = Internet(hosts)
+    yield made
+    made.close()
 
 
 @pytest.fixture(scope="module")

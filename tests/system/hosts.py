@@ -55,11 +55,12 @@ class Namespace:
 
 
 class Lan(Namespace):
-    """A switch. LAN n has the addresses 192.168.n.0/24 and fd00:n::/64."""
+    """A switch. LAN n has the addresses 192.168.n.0/24, unless `subnet` says otherwise, and fd00:n::/64."""
 
-    def __init__(self, number, ipv4, ipv6):
+    def __init__(self, number, ipv4, ipv6, subnet=None):
         super().__init__()
         self.number, self.ipv4, self.ipv6 = number, ipv4, ipv6
+        self.subnet = subnet or f"192.168.{number}"
         self.ports = 0
         self.run("ip link add name switch up type bridge mcast_snooping 0")
 
@@ -72,6 +73,7 @@ class Host(Namespace):
         self.name, self.home, self.made = name, home, made
         self.interfaces, self.addresses = [], []
         self.clock_file = home / "clock"
+        self.names_file = home / "hosts"
 
     def connect(self, lan):
         lan.ports += 1
@@ -81,7 +83,7 @@ class Host(Namespace):
                 f"peer name {interface} netns {self.keeper.pid}")
         self.run(f"ip link set {interface} up")
         if lan.ipv4:
-            self.addresses.append(f"192.168.{lan.number}.{lan.ports}")
+            self.addresses.append(f"{lan.subnet}.{lan.ports}")
             self.run(f"ip address add {self.addresses[-1]}/24 dev {interface}")
         if lan.ipv6:
             self.addresses.append(f"fd00:{lan.number}::{lan.ports}")
@@ -102,13 +104,31 @@ class Host(Namespace):
         new.write_text(f"{int(offset_seconds):+d}\n")
         new.replace(self.clock_file)
 
+    def set_names(self, addresses):
+        """Stands in for DNS: {name: address}. Running programs see it if it was first called before they started."""
+        (self.home / "nsswitch").write_text("passwd: files\nhosts: files\n")
+        self.names_file.write_text("".join(f"{address} {name}\n" for name, address in addresses.items()))
+
+    def change_address(self, address, interface=0):
+        """Replaces the address of an interface on a LAN with IPv4 only, and keeps the default route."""
+        default = self.run("ip route show default").strip()
+        self.run(f"ip address del {self.addresses[interface]}/24 dev {self.interfaces[interface]}")
+        self.run(f"ip address add {address}/24 dev {self.interfaces[interface]}")
+        self.addresses[interface] = address
+        if default:
+            self.run(f"ip route replace {default}")
+
     def prefix(self):
         """The words that run a program on this host."""
+        enter = self.enter
+        if self.names_file.exists():
+            script = 'mount --bind "$0/hosts" /etc/hosts && mount --bind "$0/nsswitch" /etc/nsswitch.conf && exec "$@"'
+            enter = [*enter, "unshare", "--mount", "sh", "-c", script, str(self.home)]
         if not self.clock_file.exists():
-            return self.enter
+            return enter
         library = next(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"))
         sanitizer = os.environ.get("ASAN_OPTIONS", "")
-        return [*self.enter, "env", f"LD_PRELOAD={library}", f"FAKETIME_TIMESTAMP_FILE={self.clock_file}",
+        return [*enter, "env", f"LD_PRELOAD={library}", f"FAKETIME_TIMESTAMP_FILE={self.clock_file}",
                 "FAKETIME_NO_CACHE=1", "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0",
                 "NO_FAKE_STAT=1", f"ASAN_OPTIONS={sanitizer}:verify_asan_link_order=0"]
 
@@ -150,8 +170,8 @@ class Hosts:
         self.folder, self.nodes = Path(folder), nodes
         self.lans, self.hosts = [], []
 
-    def lan(self, ipv4=True, ipv6=False):
-        self.lans.append(Lan(len(self.lans) + 1, ipv4, ipv6))
+    def lan(self, ipv4=True, ipv6=False, subnet=None):
+        self.lans.append(Lan(len(self.lans) + 1, ipv4, ipv6, subnet))
         return self.lans[-1]
 
     def host(self, *lans):

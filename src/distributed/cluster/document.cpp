@@ -39,6 +39,10 @@ void read_notes(const crdt::LwwMap& settings, Member& member) {
   if (absence != settings.entries().end()) member.last_absence = absence->second.stamp.wall();
 }
 
+std::string address_key(const core::NodeId& member) {
+  return "address/" + member.text();
+}
+
 std::unexpected<core::Error> full() {
   return core::fail(Errc::kNoSpace,
                     fmt::format("The cluster document is full ({} bytes). Remove users or app passwords that "
@@ -139,6 +143,8 @@ std::shared_ptr<const View> ClusterDocument::arranged() const {
     view->members.push_back({id, *MemberRecord::decode(*entry.value), authority ? *authority : "",
                              web ? id_of<core::Digest>(*web) : std::nullopt});
     read_notes(state_.settings, view->members.back());
+    if (const auto* address = state_.settings.find(address_key(id)))
+      view->members.back().address_record = *address;
     view->member_ids.insert(id);
   }
   for (const auto& [key, stamp] : state_.members.removals()) view->removed.insert(*id_of<core::NodeId>(key));
@@ -302,6 +308,14 @@ ClusterDocument::Write remove_member(core::NodeId id) {
       if (entry.value && (key.ends_with(key_of(id)) || key.ends_with(id.text())))
         delta.settings.remove(key, stamp);
     }
+    return {};
+  };
+}
+
+ClusterDocument::Write put_address_record(core::NodeId id, std::string record) {
+  return [id, record = std::move(record)](const ClusterState&, crdt::Stamp stamp,
+                                          ClusterState& delta) -> Result<void> {
+    delta.settings.put(address_key(id), record, stamp);
     return {};
   };
 }

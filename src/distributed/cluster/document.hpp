@@ -28,6 +28,7 @@ struct Member {
   MemberRecord record;
   std::string authority;                      ///< its authority's certificate; empty: it is no issuer
   std::optional<core::Digest> web_authority;  ///< fingerprint of the root with which it certifies HTTPS
+  std::string address_record = {};            ///< signed by the member; empty: it has published none
 
   std::string applied_change;                  ///< the last ClusterState::quorum_change() that it has applied
   std::string repaired_change;                 ///< the last one for which it has finished repair
@@ -150,6 +151,7 @@ std::function<core::Result<void>(std::string_view)> save_to(std::string file);
 ClusterDocument::Write put_member(core::NodeId id, MemberRecord record);
 ClusterDocument::Write put_authority(core::NodeId id, std::string certificate);
 ClusterDocument::Write remove_member(core::NodeId id);
+ClusterDocument::Write put_address_record(core::NodeId id, std::string record);
 ClusterDocument::Write put_web_authority(core::NodeId id, core::Digest fingerprint);
 /// Sets one of a member's notes (Member::applied_change and below) in the settings.
 enum class MemberNote : std::uint8_t { kAppliedChange, kRepairedChange, kAbsence };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "distributed/enrolment/commands.hpp"
 
+#include <algorithm>
 #include <span>
 #include <utility>
 
@@ -38,6 +39,13 @@ json::object in_json(const Member& member) {
   return {{"id", member.id.text()}, {"name", member.name}};
 }
 
+std::string join_command(const identity::JoinToken& token) {
+  const bool ipv6 =
+      std::ranges::any_of(token.addresses, [](const std::string& one) { return one.contains('['); });
+  return fmt::format("kadenza serve --rpc {} --port-mapping --join {}", ipv6 ? "'[::]:4748'" : "0.0.0.0:4748",
+                     token.text());
+}
+
 Task<Result<json::value>> invite(Enrolment& enrolment, json::object params) {
   KADENZA_CO_TRY(std::string name, text_param(params, "name"));
   const auto* seconds = params.if_contains("expires_seconds");
@@ -49,6 +57,7 @@ Task<Result<json::value>> invite(Enrolment& enrolment, json::object params) {
   json::array addresses;
   for (const std::string& address : token->addresses) addresses.emplace_back(address);
   co_return json::value{{"token", token->text()},
+                        {"command", join_command(*token)},
                         {"expires", written(token->expires)},
                         {"expires_ms", token->expires.time_since_epoch().count()},
                         {"addresses", std::move(addresses)}};

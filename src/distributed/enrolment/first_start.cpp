@@ -119,10 +119,13 @@ Task<Result<IssuerReply>> call_issuer(const identity::JoinToken& token, const st
     }
   }
   if (refusal) co_return std::unexpected(std::move(*refusal));
-  co_return fail(Errc::kUnavailable,
-                 fmt::format("The node that made the join token was not found: {}. It has to run, and this "
-                             "machine has to reach its RPC port by TCP.",
-                             silent));
+  co_return fail(
+      Errc::kUnavailable,
+      fmt::format("No member of the cluster is reachable from here. The node that made the join token "
+                  "was not found: {}. It has to run, and it or one other member has to accept TCP "
+                  "connections from this machine at its RPC port. Behind a router, start one with "
+                  "--port-mapping, or forward the port and give --advertise; then invite again.",
+                  silent));
 }
 
 /// The first seed is the issuer, which cannot know which of its addresses works from here.

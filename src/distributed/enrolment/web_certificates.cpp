@@ -103,11 +103,24 @@ Result<void> WebCertificates::take(WebCertificate fresh, const identity::WebKey&
   return {};
 }
 
-Task<Result<void>> WebCertificates::ask(const WebSource& source) {
+bool WebCertificates::lacks_address(const WebCertificate& held,
+                                    const std::vector<std::string>& addresses) const {
+  const auto named = identity::names_of(held.certificate);
+  const std::lock_guard lock(mutex_);
+  return std::ranges::any_of(addresses, [&](const std::string& address) {
+    return std::ranges::count(named, address) == 0 && std::ranges::count(asked_for_, address) == 0;
+  });
+}
+
+Task<Result<void>> WebCertificates::ask(const WebSource& source, const std::vector<std::string>& addresses) {
   KADENZA_CO_TRY(auto key, identity::WebKey::generate());
   KADENZA_CO_TRY(std::string request, key.request());
   std::vector<std::string> names = options_.required;
   names.insert(names.end(), options_.welcome.begin(), options_.welcome.end());
+  for (const std::string& address : addresses) {
+    if (names.size() < identity::kWebNamesMax && std::ranges::count(names, address) == 0)
+      names.push_back(address);
+  }
   auto fresh = co_await source.certify(std::move(request), std::move(names));
   if (!fresh) co_return std::unexpected(std::move(fresh).error());
   auto keep = [this, fresh = std::move(*fresh), key = std::move(key)] { return take(fresh, key); };
@@ -124,13 +137,16 @@ Task<Result<void>> WebCertificates::refresh() {
   const auto sources = options_.sources();
   const auto held = current();
   const bool usable = held && missing(held->certificate).empty() && signed_by_one_of(*held, sources);
-  if (usable && good_until(*held, kRenewAfter)) co_return Result<void>();
+  const auto addresses = options_.addresses ? options_.addresses() : std::vector<std::string>();
+  if (usable && good_until(*held, kRenewAfter) && !lacks_address(*held, addresses)) co_return Result<void>();
   const bool urgent = !usable || !good_until(*held, kUrgentAfter);
   Result<void> asked = fail(Errc::kUnavailable, "no issuer is known that could certify this node");
   for (const WebSource& source : sources) {
-    asked = co_await ask(source);
+    asked = co_await ask(source, addresses);
     if (asked || !urgent) break;
   }
+  const std::lock_guard lock(mutex_);
+  if (asked) asked_for_ = addresses;
   co_return asked;
 }
 

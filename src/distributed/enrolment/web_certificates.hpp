@@ -34,6 +34,8 @@ class WebCertificates {
     std::function<std::vector<WebSource>()> sources;
     boost::asio::any_io_executor blocking;
     const core::Clock* clock = nullptr;
+    /// The machine's private addresses now. A certificate that lacks one is replaced, but serves until then.
+    std::function<std::vector<std::string>()> addresses = {};
   };
 
   explicit WebCertificates(Options options);
@@ -48,12 +50,14 @@ class WebCertificates {
   core::Result<void> load();
   bool good_until(const WebCertificate& held, double part_of_time) const;
   std::vector<std::string> missing(const identity::Certificate& certificate) const;
-  core::Task<core::Result<void>> ask(const WebSource& source);
+  bool lacks_address(const WebCertificate& held, const std::vector<std::string>& addresses) const;
+  core::Task<core::Result<void>> ask(const WebSource& source, const std::vector<std::string>& addresses);
   core::Result<void> take(WebCertificate fresh, const identity::WebKey& key);
 
   Options options_;
-  mutable std::mutex mutex_;  ///< guards the one below
+  mutable std::mutex mutex_;  ///< guards what follows
   std::optional<WebCertificate> held_;
+  std::vector<std::string> asked_for_;  ///< addresses; the authority may have left some out
 };
 
 }  // namespace kadenza::distributed::enrolment

@@ -17,6 +17,8 @@ namespace kadenza::distributed::identity {
 /// and a secret that it accepts once. Written as one word, "kadenza-join-…"; docs/formats/join-token.md.
 struct JoinToken {
   static constexpr std::string_view kPrefix = "kadenza-join-";
+  /// Before an address that is not the issuer's own but that of its relay.
+  static constexpr std::string_view kRelayPrefix = "relay/";
   static constexpr std::size_t kAddressesMax = 8;
   static constexpr std::size_t kAddressBytesMax = 255;
   using Secret = std::array<std::uint8_t, 16>;

@@ -56,6 +56,29 @@ bool KademliaNode::waits_for(std::uint64_t transaction, const Endpoint& to) cons
   return slot != RequestBook::kNone && book_[slot].to.endpoint == to;
 }
 
+std::optional<Contact> KademliaNode::addressee(std::uint64_t transaction) const {
+  const RequestBook::Slot slot = book_.find(transaction);
+  return slot == RequestBook::kNone ? std::nullopt : std::optional(book_[slot].to);
+}
+
+void KademliaNode::extend(std::uint64_t transaction, Instant deadline) {
+  const RequestBook::Slot slot = book_.find(transaction);
+  if (slot == RequestBook::kNone || deadline <= book_[slot].hard_deadline) return;
+  book_[slot].hard_deadline = deadline;
+  if (book_[slot].slow) book_.postpone(slot, std::max(deadline, book_[slot].deadline));
+}
+
+void KademliaNode::introduce(const Contact& contact, Instant now, Outbox& outbox) {
+  now_ = std::max(now_, now);
+  const Entry* entry = table_.find(contact.id);
+  if (entry && entry->contact.endpoint == contact.endpoint && entry->failures == 0) return;
+  while (entry && entry->contact.endpoint != contact.endpoint && !entry->excluded()) {
+    table_.on_failure(contact.id, entry->contact.endpoint, now_, true);
+    entry = table_.find(contact.id);
+  }
+  probe(contact, outbox);
+}
+
 void KademliaNode::tick(Instant now, Outbox& outbox) {
   now_ = std::max(now_, now);
   for (RequestBook::Slot slot; (slot = book_.due(now_)) != RequestBook::kNone;) {

@@ -78,6 +78,14 @@ class KademliaNode {
   /// Whether this request of ours, sent to `to`, has no answer yet.
   bool waits_for(std::uint64_t transaction, const Endpoint& to) const;
 
+  /// Whom an open request is for; the id of a seed is zero.
+  std::optional<Contact> addressee(std::uint64_t transaction) const;
+  /// Keeps an open request from failing before `deadline`: it takes a slower path than UDP.
+  void extend(std::uint64_t transaction, Instant deadline);
+  /// Pings a node known from elsewhere, unless it is a good contact at this endpoint already. If the table
+  /// has it at another endpoint, that one is given up.
+  void introduce(const Contact& contact, Instant now, Outbox& outbox);
+
   /// Does what is due. To be called at next_wakeup(), or later; calling it more often is harmless.
   void tick(Instant now, Outbox& outbox);
 

@@ -123,9 +123,14 @@ void Channel::start(http2::Session& session, std::chrono::milliseconds tick) {
   read();
 }
 
+void Channel::update_ticks() {
+  if (!ticks_quickly_ && needs_quick_ticks()) tick_later();
+}
+
 void Channel::tick_later() {
   if (closed_) return;
-  timer_.expires_after(tick_);
+  ticks_quickly_ = needs_quick_ticks();
+  timer_.expires_after(ticks_quickly_ ? tick_ : kSlowTicks * tick_);
   timer_.async_wait([self = shared_from_this()](error_code error) {
     if (error || self->closed_) return;
     self->engine_->shrink();

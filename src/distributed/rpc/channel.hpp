@@ -37,15 +37,20 @@ class Channel : public std::enable_shared_from_this<Channel> {
   boost::asio::any_io_executor executor() { return socket_.get_executor(); }
 
  protected:
+  static constexpr int kSlowTicks = 8;
+
   explicit Channel(Socket socket);
 
   /// Until `deadline`. After a failure the other side has been told and the socket is closed.
   core::Task<std::expected<void, Refusal>> handshake(std::unique_ptr<tls::TlsEngine> engine,
                                                      const tls::PeerCheck& check, TimePoint deadline);
-  /// Begins to read; `session` is owned by the derived class. on_tick() comes every `tick`.
+  /// Begins to read; `session` is owned by the derived class. on_tick() comes every `tick` while
+  /// needs_quick_ticks(), otherwise kSlowTicks times less often.
   void start(http2::Session& session, std::chrono::milliseconds tick);
   /// Sends what the session has to say. Cheap when that is nothing; may be called from the session's hooks.
   void flush();
+  /// To be called when needs_quick_ticks() may have become true.
+  void update_ticks();
 
   bool closed() const noexcept { return closed_; }
   Socket& socket() noexcept { return socket_; }
@@ -60,6 +65,7 @@ class Channel : public std::enable_shared_from_this<Channel> {
   /// The other side broke the rules of HTTP/2.
   virtual void on_protocol_error() {}
   virtual void on_tick(TimePoint now) = 0;
+  virtual bool needs_quick_ticks() const = 0;
 
  private:
   enum class Sent : std::uint8_t { kAll, kWaits, kFailed };
@@ -84,6 +90,7 @@ class Channel : public std::enable_shared_from_this<Channel> {
   TimePoint last_received_;
   std::optional<TimePoint> waiting_since_;  ///< for room in the socket
   std::optional<core::Error> closing_;
+  bool ticks_quickly_ = false;
   bool processing_ = false;
   bool turn_posted_ = false;
   bool closed_ = false;

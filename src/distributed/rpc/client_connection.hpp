@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -10,10 +11,10 @@
 #include "core/clock.hpp"
 #include "core/error.hpp"
 #include "core/task.hpp"
-#include "distributed/kademlia/endpoint.hpp"
 #include "distributed/rpc/channel.hpp"
 #include "distributed/rpc/http2/client_session.hpp"
 #include "distributed/rpc/peer_connections.hpp"
+#include "distributed/rpc/route.hpp"
 #include "distributed/rpc/tls/peer_check.hpp"
 
 namespace kadenza::distributed::rpc {
@@ -27,36 +28,44 @@ class ClientConnection final : public Channel, private http2::ClientSession::Lis
 
   /// `check` says who the other side has to be; without an identity it is to let us join.
   /// `closed` comes once, if open() succeeded.
-  ClientConnection(boost::asio::any_io_executor strand, tls::PeerCheck check, PeerTimes times, Closed closed);
+  ClientConnection(OpenLink link, tls::PeerCheck check, PeerTimes times, Closed closed);
 
-  /// kUnavailable: nobody answers there, or not as who was wanted; then refusal() says what was wrong with
-  /// the other side, unless TCP failed.
-  core::Task<core::Result<void>> open(kademlia::Endpoint to, TimePoint deadline);
+  /// The TLS handshake. kUnavailable: the other side is not who was wanted; refusal() says what was wrong.
+  core::Task<core::Result<void>> open(TimePoint deadline);
+  const Link& link() const noexcept { return link_; }
   std::optional<Refusal> refusal() const noexcept { return refusal_; }
 
   /// Takes another call.
   bool usable() const { return session_ != nullptr && !closed() && session_->can_call(); }
   /// The other side has answered a call, hence accepted us.
   bool proven() const noexcept { return proven_; }
+  /// It was closed here because no call used it.
+  bool idled() const noexcept { return idled_; }
   /// Only when usable(). `answered` comes once, unless cancel() comes first.
   Stream start(std::string_view path, std::string request, std::optional<core::Duration> timeout,
                Answered answered);
   void cancel(Stream stream);
 
  private:
-  core::Task<core::Result<void>> connect(kademlia::Endpoint to, TimePoint deadline);
+  struct Call {
+    Answered answered;
+    std::chrono::milliseconds quiet;  ///< as PeerTimes::quiet; longer for a long poll
+  };
 
   void on_reply(Stream stream, peers::Answer reply) override;
   void on_closed(const core::Error& why) override;
   void on_tick(TimePoint now) override;
+  bool needs_quick_ticks() const override;
+  std::chrono::milliseconds quiet_allowed() const;
   void ask_whether_alive(TimePoint now);
 
+  Link link_;
   tls::PeerCheck check_;
   PeerTimes times_;
   Closed when_closed_;
   std::optional<Refusal> refusal_;
   std::unique_ptr<http2::ClientSession> session_;
-  std::unordered_map<Stream, Answered> calls_;
+  std::unordered_map<Stream, Call> calls_;
   TimePoint last_call_;
   TimePoint waiting_since_;         ///< for any reply
   std::optional<TimePoint> asked_;  ///< whether it is alive
@@ -64,6 +73,7 @@ class ClientConnection final : public Channel, private http2::ClientSession::Lis
   std::uint64_t acknowledged_ = 0;  ///< of them
   bool open_ = false;               ///< open() has succeeded
   bool proven_ = false;
+  bool idled_ = false;
 };
 
 }  // namespace kadenza::distributed::rpc

@@ -4,12 +4,14 @@
 #include <algorithm>
 #include <optional>
 
+#include <boost/asio/read.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/strand.hpp>
 
 #include "core/await_on.hpp"
 #include "core/await_tuple.hpp"
 #include "distributed/rpc/client_connection.hpp"
+#include "distributed/rpc/preamble.hpp"
 
 namespace kadenza::distributed::rpc {
 
@@ -24,7 +26,7 @@ constexpr auto kPatienceMax = std::chrono::minutes(1);
 
 struct Joining {
   asio::any_io_executor strand;
-  kademlia::Endpoint to;
+  Route route;
   tls::PeerCheck check;
   std::string path;
   std::string request;
@@ -38,12 +40,33 @@ bool somebody_else(const ClientConnection& connection) {
          refusal == Refusal::kExpired;
 }
 
+core::Task<core::Result<OpenLink>> open_relayed(kademlia::Endpoint relay, core::Digest authority,
+                                                TimePoint deadline) {
+  Preamble preamble{.kind = Preamble::Kind::kJoin};
+  std::copy_n(authority.bytes.begin(), preamble.value.size(), preamble.value.begin());
+  auto socket = co_await connect_with(preamble, relay, deadline);
+  if (!socket) co_return std::unexpected(std::move(socket).error());
+  const SocketDeadline limit(*socket, deadline);
+  auto status = JoinRelayStatus::kIssuerAbsent;
+  const auto buffer = asio::buffer(&status, sizeof status);
+  const auto [error, size] = co_await asio::async_read(*socket, buffer, core::kAwaitTuple);
+  if (error) co_return fail(Errc::kUnavailable, "the relay did not answer");
+  if (status == JoinRelayStatus::kRateLimited)
+    co_return fail(Errc::kUnavailable, "too many attempts to join through this relay; try again in a minute");
+  if (status != JoinRelayStatus::kConnected)
+    co_return fail(Errc::kUnavailable, "the relay answers, but the issuer is not connected to it");
+  OpenLink opened{std::move(*socket), {.kind = Link::Kind::kRelayed}};
+  co_return opened;
+}
+
 core::Task<core::Result<std::string>> run(Joining joining) {
   const auto deadline = std::chrono::steady_clock::now() + joining.patience;
+  auto link = co_await joining.route.open(deadline);
+  if (!link) co_return std::unexpected(std::move(link).error());
   const auto connection =
-      std::make_shared<ClientConnection>(joining.strand, std::move(joining.check), PeerTimes{},
+      std::make_shared<ClientConnection>(std::move(*link), std::move(joining.check), PeerTimes{},
                                          [](const ClientConnection*, const core::Error&) {});
-  auto opening = connection->open(joining.to, std::min(deadline, deadline - joining.patience + kPatienceMax));
+  auto opening = connection->open(deadline);
   const auto opened = co_await std::move(opening);
   if (!opened)
     co_return fail(somebody_else(*connection) ? Errc::kForbidden : Errc::kUnavailable, opened.error().detail);
@@ -62,15 +85,13 @@ core::Task<core::Result<std::string>> run(Joining joining) {
   co_return fail(Errc::kDeadlineExceeded, "the other node did not answer in time");
 }
 
-}  // namespace
-
-core::Task<core::Result<std::string>> join_call(asio::any_io_executor executor, const core::Clock& clock,
-                                                kademlia::Endpoint to, core::Digest authority,
-                                                std::string_view path, std::string request,
-                                                core::Deadline deadline) {
+core::Task<core::Result<std::string>> join_by(Route route, asio::any_io_executor executor,
+                                              const core::Clock& clock, core::Digest authority,
+                                              std::string_view path, std::string request,
+                                              core::Deadline deadline) {
   Joining joining;
   joining.strand = asio::make_strand(executor);
-  joining.to = to;
+  joining.route = std::move(route);
   KADENZA_CO_TRY(joining.check.contexts, tls::make_join_contexts());
   joining.check.authority = authority;
   joining.path = path;
@@ -79,6 +100,23 @@ core::Task<core::Result<std::string>> join_call(asio::any_io_executor executor, 
   auto strand = joining.strand;
   auto running = [joining = std::move(joining)]() mutable { return run(std::move(joining)); };
   co_return co_await core::await_on(strand, std::move(running));
+}
+
+}  // namespace
+
+core::Task<core::Result<std::string>> join_call(asio::any_io_executor executor, const core::Clock& clock,
+                                                kademlia::Endpoint to, core::Digest authority,
+                                                std::string_view path, std::string request,
+                                                core::Deadline deadline) {
+  return join_by(direct_route(to), std::move(executor), clock, authority, path, std::move(request), deadline);
+}
+
+core::Task<core::Result<std::string>> relayed_join_call(asio::any_io_executor executor,
+                                                        const core::Clock& clock, kademlia::Endpoint relay,
+                                                        core::Digest authority, std::string_view path,
+                                                        std::string request, core::Deadline deadline) {
+  Route route{.open = [=](TimePoint by) { return open_relayed(relay, authority, by); }};
+  return join_by(std::move(route), std::move(executor), clock, authority, path, std::move(request), deadline);
 }
 
 }  // namespace kadenza::distributed::rpc

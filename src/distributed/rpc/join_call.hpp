@@ -26,6 +26,12 @@ core::Task<core::Result<std::string>> join_call(boost::asio::any_io_executor exe
                                                 core::Digest authority, std::string_view path,
                                                 std::string request, core::Deadline deadline);
 
+/// The same through the relay at `relay`, to the issuer that has this authority.
+core::Task<core::Result<std::string>> relayed_join_call(boost::asio::any_io_executor executor,
+                                                        const core::Clock& clock, kademlia::Endpoint relay,
+                                                        core::Digest authority, std::string_view path,
+                                                        std::string request, core::Deadline deadline);
+
 /// The typed form.
 template <class Request>
 core::Task<core::Result<typename peers::MethodOf<Request>::Reply>> join_call(

@@ -127,7 +127,8 @@ bool KademliaDriver::quotes_open_request(const UdpSocket::Unreachable& news) {
   const auto opened = seal_.open(news.quoted, plain);
   if (!opened) return false;
   const auto message = codec_.decode(*opened);
-  return message && node_.waits_for(message->transaction, news.to);
+  return message && node_.waits_for(message->transaction, news.to) &&
+         !needs_tunnel(*node_.addressee(message->transaction));
 }
 
 void KademliaDriver::receive_one(const UdpSocket::Datagram& datagram, Instant now) {
@@ -161,6 +162,7 @@ void KademliaDriver::receive_one(const UdpSocket::Datagram& datagram, Instant no
     ++wire_.dropped_malformed;
     return;
   }
+  if (!message->is_request()) udp_path(message->sender.id) = {.replied = now};
   node_.receive(datagram.from, *message, now, outbox_);
 }
 
@@ -169,6 +171,8 @@ void KademliaDriver::carry_out() {
   for (const kademlia::Send& send : outbox_.sends) {
     std::array<std::uint8_t, kademlia::kMessageBytesMax> plain;
     const std::size_t size = codec_.encode(send.message, plain);
+    if (send.message.is_request()) tunnel_if_needed(send.message, std::span(plain).first(size));
+    if (is_tunnel_endpoint(send.to)) continue;
     const std::size_t sealed = seal_.seal(std::span(plain).first(size), socket_.prepare());
     socket_.commit(send.to, sealed);
     ++wire_.datagrams_out;
@@ -321,16 +325,18 @@ void KademliaDriver::save_later() {
 }
 
 Task<void> KademliaDriver::save() {
-  std::vector<Contact> contacts = contacts_to_save();
-  std::ranges::sort(contacts, {}, &Contact::id);
+  const std::vector<Contact> contacts = contacts_to_save();
   // An empty table is no better than the last one that was not.
-  if (contacts.empty() || options_.saved_table.empty() || contacts == saved_) co_return;
+  if (contacts.empty() || options_.saved_table.empty()) co_return;
+  auto sorted = contacts;
+  std::ranges::sort(sorted, {}, &Contact::id);
+  if (sorted == in_file_) co_return;
   auto write = [file = options_.saved_table, bytes = kademlia::encode_saved_table(contacts)] {
     return core::replace_file(
         file, std::string_view(reinterpret_cast<const char*>(bytes.data()), bytes.size()), 0600);
   };
   const Result<void> written = co_await core::run_on(blocking_, std::move(write));
-  if (written) saved_ = std::move(contacts);
+  if (written) in_file_ = std::move(sorted);
   if (!written) core::log::warn("The routing table was not saved: {}", written.error().detail);
 }
 

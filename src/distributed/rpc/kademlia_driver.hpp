@@ -3,8 +3,12 @@
 
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
+#include <span>
+#include <string>
+#include <unordered_map>
 #include <vector>
 
 #include <boost/asio/any_io_executor.hpp>
@@ -62,8 +66,11 @@ struct NetworkSnapshot {
   WireCounters wire;
 };
 
+/// Stands in routing tables for a node of which no UDP address is known; nothing is sent there.
+bool is_tunnel_endpoint(const kademlia::Endpoint& endpoint) noexcept;
+
 /// A KademliaNode behind one UDP socket: the socket carries our requests, others' requests and the replies to
-/// both. Everything runs on one strand; lookup(), snapshot(), set_keys() and stop() may be called from
+/// both. Everything runs on one strand; the public functions may be called from
 /// anywhere. Shared: its own handlers keep it alive until stop() has finished.
 class KademliaDriver : public std::enable_shared_from_this<KademliaDriver> {
  public:
@@ -80,6 +87,22 @@ class KademliaDriver : public std::enable_shared_from_this<KademliaDriver> {
     core::Duration save_interval_min = std::chrono::seconds(2);
     core::Duration save_interval_max = std::chrono::minutes(5);
     kademlia::Config config;
+  };
+
+  /// Carries requests to nodes that UDP does not reach. Called on the driver's strand; must not block.
+  class Tunnel {
+   public:
+    struct Known {
+      bool supported = false;  ///< the node answers requests that come this way
+      bool behind_nat = false;
+      std::optional<kademlia::Endpoint> verified = {};  ///< where it says that it is reachable
+    };
+    using Done = std::function<void(core::Result<std::string>)>;  ///< any thread; at most once
+
+    virtual ~Tunnel() = default;
+    virtual Known known(const core::NodeId& node) const = 0;
+    /// Has `to` call answer() with the request.
+    virtual void send(const kademlia::Contact& to, std::string request, Done done) = 0;
   };
 
   /// Binds the socket and reads the saved table; a damaged one is only logged. Blocking. As
@@ -102,11 +125,31 @@ class KademliaDriver : public std::enable_shared_from_this<KademliaDriver> {
   /// New keys, the current one first; replaces all that were there.
   core::Task<void> set_keys(identity::KeyRing keys);
 
+  /// `tunnel` must live until it has been replaced by null.
+  core::Task<void> set_tunnel(Tunnel* tunnel);
+  /// The reply to a request that came through another node's tunnel. kInvalidArgument, kTooManyRequests,
+  /// kUnavailable.
+  core::Task<core::Result<std::string>> answer(std::string request);
+  /// Pings these members if no contact answers.
+  void meet_if_isolated(std::vector<core::NodeId> members);
+  /// A member was reached after an outage: pings it, and the contacts that have failed.
+  void link_restored(const core::NodeId& member);
+
   const core::NodeId& id() const noexcept { return options_.id; }
   kademlia::Endpoint local() const { return local_; }
 
  private:
   struct Waiting;
+  struct UdpPath {
+    std::optional<core::Instant> replied;
+    bool failed = false;  ///< the tunnel has brought a reply that UDP has not
+  };
+  struct Tunnelled {
+    kademlia::Contact to;
+    std::uint64_t transaction = 0;
+    core::Instant at;
+    bool needed = false;  ///< UDP was not expected to work
+  };
   using Strand = boost::asio::strand<boost::asio::any_io_executor>;
 
   KademliaDriver(Strand strand, boost::asio::any_io_executor blocking, const core::Clock& clock,
@@ -122,6 +165,13 @@ class KademliaDriver : public std::enable_shared_from_this<KademliaDriver> {
   bool quotes_open_request(const UdpSocket::Unreachable& news);
   void receive_one(const UdpSocket::Datagram& datagram, core::Instant now);
   void carry_out();
+  kademlia::Endpoint endpoint_of(const core::NodeId& node) const;
+  UdpPath& udp_path(const core::NodeId& node);
+  bool needs_tunnel(const kademlia::Contact& to);
+  void tunnel_if_needed(const kademlia::Message& request, std::span<const std::uint8_t> plain);
+  void tunnel_answered(const Tunnelled& sent, const core::Result<std::string>& bytes);
+  core::Result<std::string> answer_on_strand(const std::string& request);
+  void meet(const std::vector<core::NodeId>& nodes);
   void rearm();
   void save_later();
   core::Task<void> save();
@@ -140,6 +190,9 @@ class KademliaDriver : public std::enable_shared_from_this<KademliaDriver> {
   kademlia::Outbox outbox_;
   WireCounters wire_;
   std::vector<kademlia::Contact> saved_;
+  std::vector<kademlia::Contact> in_file_;  ///< sorted by id
+  Tunnel* tunnel_ = nullptr;
+  std::unordered_map<core::NodeId, UdpPath> udp_paths_;
   boost::unordered_flat_map<std::uint64_t, std::shared_ptr<Waiting>> waiting_;  ///< by LookupId
   boost::asio::steady_timer wakeup_;
   core::Instant armed_ = core::Instant::max();

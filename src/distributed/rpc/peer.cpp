@@ -2,8 +2,10 @@
 #include "distributed/rpc/peer.hpp"
 
 #include <algorithm>
+#include <chrono>
+#include <utility>
 
-#include "core/spawn.hpp"
+#include "distributed/peers/method_traits.hpp"
 
 namespace kadenza::distributed::rpc {
 
@@ -11,6 +13,14 @@ namespace asio = boost::asio;
 using core::Errc;
 using core::Error;
 using core::fail;
+
+namespace {
+
+/// How long a node behind NAT may need to notice that its router has lost its connections, and to come back.
+constexpr std::chrono::seconds kResendTime{20};
+constexpr std::chrono::milliseconds kResendInterval{250};
+
+}  // namespace
 
 Peer::Peer(const core::NodeId& id, std::shared_ptr<Shared> shared)
     : id_(id), shared_(std::move(shared)), strand_(asio::make_strand(shared_->executor)), timer_(strand_) {}
@@ -24,7 +34,7 @@ void Peer::call(const std::shared_ptr<PeerCall>& call) {
     return finish(call, fail(Errc::kUnavailable, std::string(tls::describe(Refusal::kRemoved))));
   arm();
   if (!connecting_ && connection_ && connection_->usable()) return start(call);
-  if (!connecting_ && backing_off(call->endpoint)) return finish(call, std::unexpected(last_error_));
+  if (!connecting_ && backing_off(call->endpoint)) return give_up(call, last_error_);
   waiting_.push_back(call);
   if (!connecting_) connect(call->endpoint);
 }
@@ -36,8 +46,31 @@ bool Peer::backing_off(const kademlia::Endpoint& endpoint) const {
 void Peer::connect(kademlia::Endpoint to) {
   connecting_ = true;
   ++shared_->sockets;
-  std::erase_if(retiring_, [](const auto& old) { return old.expired(); });
-  if (connection_) retiring_.push_back(connection_);
+  if (connection_) retiring_.push_back(std::exchange(connection_, nullptr));
+  const auto self = shared_from_this();
+  ConnectionRace::Hooks hooks;
+  hooks.make = [self, to](OpenLink link) { return self->make_connection(std::move(link), to); };
+  hooks.won = [self](const Connection& connection) { self->connected(connection); };
+  hooks.lost = [self, to](const Error& why, std::optional<Refusal> refusal) {
+    if (refusal) {
+      self->shared_->refusals.add(*refusal);
+    } else {
+      ++self->shared_->unreachable;
+    }
+    if (self->connection_) return;  // a late route of an earlier race has connected
+    self->connecting_ = false;
+    self->failed(to, why);
+  };
+  hooks.ended = [shared = shared_] { --shared->sockets; };
+  auto routes = shared_->routes ? shared_->routes({id_, to}) : std::vector{direct_route(to)};
+  const auto race =
+      std::make_shared<ConnectionRace>(strand_, std::move(routes), shared_->times.connect, std::move(hooks));
+  std::erase_if(races_, [](const auto& old) { return old.expired(); });
+  races_.push_back(race);
+  race->start();
+}
+
+Peer::Connection Peer::make_connection(OpenLink link, kademlia::Endpoint to) {
   tls::PeerCheck check;
   check.identity = shared_->identity.get();
   check.contexts = shared_->identity->contexts();
@@ -48,29 +81,22 @@ void Peer::connect(kademlia::Endpoint to) {
     --shared->sockets;
     if (const auto self = weak.lock()) self->lost(connection, to, why);
   };
-  connection_ =
-      std::make_shared<ClientConnection>(strand_, std::move(check), shared_->times, std::move(closed));
-  auto trying = [self = shared_from_this(), to] { return self->try_connect(self->connection_, to); };
-  core::spawn(strand_, std::move(trying));
+  return std::make_shared<ClientConnection>(std::move(link), std::move(check), shared_->times,
+                                            std::move(closed));
 }
 
-core::Task<void> Peer::try_connect(Connection connection, kademlia::Endpoint to) {
-  const auto deadline = std::chrono::steady_clock::now() + shared_->times.connect;
-  auto opening = connection->open(to, deadline);
-  const auto opened = co_await std::move(opening);
-  connecting_ = false;
-  if (!opened) {
-    --shared_->sockets;
-    if (connection->refusal()) {
-      shared_->refusals.add(*connection->refusal());
-    } else {
-      ++shared_->unreachable;
-    }
-    failed(to, opened.error());
-    co_return;
-  }
-  ++shared_->connected;
+void Peer::connected(const Connection& connection) {
+  ++shared_->sockets;
   ++shared_->connections;
+  const auto relayed = [](const Connection& one) { return one->link().kind == Link::Kind::kRelayed; };
+  if (connection_ && (!relayed(connection_) || relayed(connection)))
+    return connection->close({Errc::kUnavailable, "another route was faster"});
+  ++shared_->connected;
+  std::erase_if(retiring_, [](const auto& old) { return old.expired(); });
+  if (connection_) retiring_.push_back(connection_);
+  connection_ = connection;
+  connecting_ = false;
+  show({true, connection->link(), {}});
   // A call may find the connection broken; then lost() has seen to those that still wait.
   while (connection_ == connection && !waiting_.empty()) {
     const auto call = waiting_.front();
@@ -82,14 +108,27 @@ core::Task<void> Peer::try_connect(Connection connection, kademlia::Endpoint to)
 /// A connection that came about has ended. Before it has answered anything: the other side refuses us.
 void Peer::lost(const ClientConnection* connection, kademlia::Endpoint endpoint, const Error& why) {
   if (connection_.get() != connection) return;
-  if (!connection->proven()) return failed(endpoint, why);
+  if (!connection->proven() && !connection->idled()) return failed(endpoint, why);
+  if (!connection->idled()) ++shared_->broken;
+  show({false, connection->link(), {}});
   connection_.reset();
   failures_ = 0;
   failed_at_.reset();
 }
 
+void Peer::show(PeerStatus status) {
+  const std::lock_guard lock(status_mutex_);
+  status_ = std::move(status);
+}
+
+PeerStatus Peer::status() const {
+  const std::lock_guard lock(status_mutex_);
+  return status_;
+}
+
 void Peer::failed(kademlia::Endpoint endpoint, const Error& why) {
   connection_.reset();
+  show({false, std::nullopt, why.detail});
   const auto& times = shared_->times;
   const auto back_off = times.back_off * (1u << std::min(failures_, 10u));
   ++failures_;
@@ -98,7 +137,7 @@ void Peer::failed(kademlia::Endpoint endpoint, const Error& why) {
   retry_at_ = shared_->clock.now() + std::min(back_off, times.back_off_max);
   const auto waiting = waiting_;
   for (const auto& call : waiting)
-    if (call->endpoint == endpoint || shared_->stopping) finish(call, std::unexpected(why));
+    if (call->endpoint == endpoint || shared_->stopping) give_up(call, why);
   if (!waiting_.empty()) connect(waiting_.front()->endpoint);
 }
 
@@ -106,10 +145,39 @@ void Peer::start(const std::shared_ptr<PeerCall>& call) {
   std::optional<core::Duration> timeout;
   if (call->deadline != core::Deadline::max()) timeout = call->deadline - shared_->clock.now();
   call->connection = connection_;
-  auto answered = [self = shared_from_this(), call](peers::Answer reply) {
-    self->finish(call, std::move(reply));
+  auto on_answer = [self = shared_from_this(), call](peers::Answer reply) {
+    self->answered(call, std::move(reply));
   };
-  call->stream = connection_->start(call->path, std::move(call->request), timeout, std::move(answered));
+  auto request = peers::is_resent(call->path) ? call->request : std::move(call->request);
+  call->stream = connection_->start(call->path, std::move(request), timeout, std::move(on_answer));
+}
+
+void Peer::answered(const std::shared_ptr<PeerCall>& call, peers::Answer reply) {
+  const bool broke = !reply && !reply.error().answered && call->connection && call->connection->proven() &&
+                     !call->connection->usable();
+  const auto now = shared_->clock.now();
+  if (!broke || !peers::is_resent(call->path) || now > call->resend_until.value_or(now))
+    return finish(call, std::move(reply));
+  const bool dialled = call->connection->link().kind == Link::Kind::kDialled;
+  if (!call->resend_until) call->resend_until = dialled ? now : now + kResendTime;
+  call->connection.reset();
+  resend(call, {});
+}
+
+void Peer::give_up(const std::shared_ptr<PeerCall>& call, const Error& why) {
+  if (shared_->stopping || !call->resend_until || shared_->clock.now() > *call->resend_until)
+    return finish(call, std::unexpected(why));
+  std::erase(waiting_, call);
+  resend(call, kResendInterval);
+}
+
+void Peer::resend(const std::shared_ptr<PeerCall>& call, core::Duration delay) {
+  const auto timer = std::make_shared<asio::steady_timer>(strand_, delay);
+  timer->async_wait([self = shared_from_this(), call, timer](boost::system::error_code) {
+    if (call->done()) return;
+    self->calls_.erase(call->place);
+    self->call(call);
+  });
 }
 
 void Peer::cancel(const std::shared_ptr<PeerCall>& call) {
@@ -134,6 +202,8 @@ void Peer::finish(const std::shared_ptr<PeerCall>& call, peers::Answer reply) {
 void Peer::close(const Error& why) {
   const auto calls = calls_;
   for (const auto& [deadline, call] : calls) withdraw(call, why);
+  for (const auto& old : std::exchange(races_, {}))
+    if (const auto race = old.lock()) race->cancel();
   const auto retiring = std::exchange(retiring_, {});
   for (const auto& old : retiring)
     if (const auto connection = old.lock()) connection->close(why);

@@ -5,6 +5,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
@@ -18,6 +19,7 @@
 #include "core/task.hpp"
 #include "distributed/kademlia/contact.hpp"
 #include "distributed/rpc/client_connection.hpp"
+#include "distributed/rpc/connection_race.hpp"
 #include "distributed/rpc/peer_connections.hpp"
 
 namespace kadenza::distributed::rpc {
@@ -41,6 +43,7 @@ struct PeerCall {
   ByDeadline::iterator place;
   std::shared_ptr<ClientConnection> connection;  ///< on which it was started; null: it waits for one
   http2::Session::Stream stream = 0;
+  std::optional<core::Instant> resend_until;  ///< set when its connection has broken
 
   bool done() const noexcept { return completion == nullptr; }
 };
@@ -61,7 +64,9 @@ class Peer : public std::enable_shared_from_this<Peer> {
     std::atomic<std::uint64_t> connected = 0;
     std::atomic<std::uint64_t> unreachable = 0;
     std::atomic<bool> stopping = false;
+    std::atomic<std::uint64_t> broken = 0;
     RefusalCounters refusals;
+    PeerConnections::Routes routes;
   };
 
   Peer(const core::NodeId& id, std::shared_ptr<Shared> shared);
@@ -73,13 +78,21 @@ class Peer : public std::enable_shared_from_this<Peer> {
   void cancel(const std::shared_ptr<PeerCall>& call);
   /// Closes connections and fails all calls.
   void close(const core::Error& why);
+  void reset_back_off() { failed_at_.reset(); }
+  /// Any thread.
+  PeerStatus status() const;
 
  private:
   using Connection = std::shared_ptr<ClientConnection>;
 
   bool backing_off(const kademlia::Endpoint& endpoint) const;
   void connect(kademlia::Endpoint to);
-  core::Task<void> try_connect(Connection connection, kademlia::Endpoint to);
+  Connection make_connection(OpenLink link, kademlia::Endpoint to);
+  void connected(const Connection& connection);
+  void answered(const std::shared_ptr<PeerCall>& call, peers::Answer reply);
+  void resend(const std::shared_ptr<PeerCall>& call, core::Duration delay);
+  void give_up(const std::shared_ptr<PeerCall>& call, const core::Error& why);
+  void show(PeerStatus status);
   void lost(const ClientConnection* connection, kademlia::Endpoint endpoint, const core::Error& why);
   void failed(kademlia::Endpoint endpoint, const core::Error& why);
   void start(const std::shared_ptr<PeerCall>& call);
@@ -93,15 +106,18 @@ class Peer : public std::enable_shared_from_this<Peer> {
   Strand strand_;
   boost::asio::steady_timer timer_;
   core::Instant armed_ = core::Instant::max();
-  PeerCall::ByDeadline calls_;                             ///< all that are not done
-  std::deque<std::shared_ptr<PeerCall>> waiting_;          ///< for a connection
-  Connection connection_;                                  ///< takes calls, or is being opened
+  PeerCall::ByDeadline calls_;                     ///< all that are not done
+  std::deque<std::shared_ptr<PeerCall>> waiting_;  ///< for a connection
+  Connection connection_;                          ///< takes calls
+  std::vector<std::weak_ptr<ConnectionRace>> races_;
   std::vector<std::weak_ptr<ClientConnection>> retiring_;  ///< finish their calls, take no more
   bool connecting_ = false;
   unsigned failures_ = 0;  ///< in a row
   std::optional<kademlia::Endpoint> failed_at_;
   core::Error last_error_;
   core::Instant retry_at_{};
+  mutable std::mutex status_mutex_;  ///< guards status_
+  PeerStatus status_;
 };
 
 }  // namespace kadenza::distributed::rpc

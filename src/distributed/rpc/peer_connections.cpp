@@ -63,6 +63,7 @@ constexpr auto kBegin = [](auto handler, std::shared_ptr<Peer> peer, std::shared
 
 struct PeerConnections::State {
   std::shared_ptr<Peer> peer(const core::NodeId& id);
+  std::shared_ptr<Peer> find(const core::NodeId& id) const;
   std::vector<std::shared_ptr<Peer>> all() const;
 
   std::shared_ptr<Peer::Shared> shared;
@@ -81,6 +82,12 @@ std::shared_ptr<Peer> PeerConnections::State::peer(const core::NodeId& id) {
     return added;
   }
   return peer;
+}
+
+std::shared_ptr<Peer> PeerConnections::State::find(const core::NodeId& id) const {
+  const std::lock_guard lock(mutex);
+  const auto found = peers.find(id);
+  return found == peers.end() ? nullptr : found->second;
 }
 
 std::vector<std::shared_ptr<Peer>> PeerConnections::State::all() const {
@@ -112,14 +119,23 @@ core::Task<peers::Answer> PeerConnections::call(kademlia::Contact to, std::strin
       kBegin, asio::use_awaitable, peer, call);
 }
 
+void PeerConnections::set_routes(Routes routes) {
+  state_->shared->routes = std::move(routes);
+}
+
+void PeerConnections::reset_back_off(const core::NodeId& node) {
+  if (const auto peer = state_->find(node))
+    asio::dispatch(peer->strand(), [peer] { peer->reset_back_off(); });
+}
+
+PeerStatus PeerConnections::status(const core::NodeId& node) const {
+  const auto peer = state_->find(node);
+  return peer ? peer->status() : PeerStatus{};
+}
+
 void PeerConnections::drop(const core::NodeId& node) {
-  std::shared_ptr<Peer> peer;
-  {
-    const std::lock_guard lock(state_->mutex);
-    const auto found = state_->peers.find(node);
-    if (found == state_->peers.end()) return;
-    peer = found->second;
-  }
+  const auto peer = state_->find(node);
+  if (peer == nullptr) return;
   asio::dispatch(peer->strand(), [peer] {
     peer->close({Errc::kUnavailable, std::string(tls::describe(Refusal::kRemoved))});
   });
@@ -131,6 +147,7 @@ PeerConnectionsSnapshot PeerConnections::snapshot() const {
           .calls = shared.calls,
           .connected = shared.connected,
           .unreachable = shared.unreachable,
+          .broken = shared.broken,
           .refusals = shared.refusals.snapshot()};
 }
 

@@ -3,7 +3,11 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <memory>
+#include <optional>
+#include <string>
+#include <vector>
 
 #include <boost/asio/any_io_executor.hpp>
 
@@ -12,13 +16,14 @@
 #include "core/task.hpp"
 #include "distributed/peers/peers.hpp"
 #include "distributed/rpc/refusals.hpp"
+#include "distributed/rpc/route.hpp"
 #include "distributed/rpc/tls/tls_identity.hpp"
 
 namespace kadenza::distributed::rpc {
 
 struct PeerTimes {
   std::chrono::milliseconds connect{5'000};  ///< TCP and TLS together
-  std::chrono::milliseconds idle{120'000};   ///< without a call, until a connection is closed
+  std::chrono::milliseconds idle{25'000};    ///< without a call; some routers forget a connection after 30 s
   std::chrono::milliseconds quiet{
       1'000};  ///< without a byte while a call waits, until we ask: are you there?
   std::chrono::milliseconds answer{2'000};  ///< for that, until the connection is given up
@@ -33,7 +38,15 @@ struct PeerConnectionsSnapshot {
   std::uint64_t calls = 0;               ///< since the start
   std::uint64_t connected = 0;           ///< connections that came about, since the start
   std::uint64_t unreachable = 0;         ///< attempts to connect that TCP failed, since the start
+  std::uint64_t broken = 0;              ///< connections that had answered and ended otherwise than idle
   RefusalCounters::Snapshot refusals{};  ///< of others by us, in TLS: a wrong node, another cluster …
+};
+
+/// The connection to one node, at one moment.
+struct PeerStatus {
+  bool connected = false;
+  std::optional<Link> link;  ///< of the latest connection; none if an attempt has failed since
+  std::string error;         ///< of that attempt
 };
 
 /// Calls to other nodes over mutual TLS 1.3: one connection to each node, opened when it is first called,
@@ -49,6 +62,11 @@ class PeerConnections final : public peers::Peers {
   PeerConnections& operator=(const PeerConnections&) = delete;
   ~PeerConnections() override;
 
+  /// The routes to a node, the best first. Called on any thread.
+  using Routes = std::function<std::vector<Route>(const kademlia::Contact&)>;
+  /// Before the first call. Without it the only route is the contact's endpoint.
+  void set_routes(Routes routes);
+
   /// As Peers::call(). A node to which a connection is open is called on it, whatever `to` says of its
   /// endpoint. Cancelled: kCancelled, at once.
   core::Task<peers::Answer> call(kademlia::Contact to, std::string_view path, std::string request,
@@ -57,6 +75,10 @@ class PeerConnections final : public peers::Peers {
   /// Closes the connection to a node; calls under way fail (kUnavailable).
   void drop(const core::NodeId& node);
 
+  /// Lets the next call to a node connect at once, even if an attempt has just failed.
+  void reset_back_off(const core::NodeId& node);
+
+  PeerStatus status(const core::NodeId& node) const;
   PeerConnectionsSnapshot snapshot() const;
 
   /// Closes all connections; calls under way and to come fail (kUnavailable). Answers when all are closed.

@@ -60,6 +60,9 @@ struct RpcServer::State final : ServerConnectionOwner, std::enable_shared_from_t
   struct Entry {
     std::weak_ptr<ServerConnection> connection;
     FairPlaces::Source source;
+    asio::ip::address remote;
+    Origin origin = Origin::kAccepted;
+    core::Instant since;
     std::optional<core::NodeId> member;  ///< once it has proved who it is
     bool displaced = false;              ///< somebody else has its place, and it is being closed
   };
@@ -68,12 +71,12 @@ struct RpcServer::State final : ServerConnectionOwner, std::enable_shared_from_t
         const peers::Handlers& handlers, Options wanted)
       : identity(std::move(who)),
         options(std::move(wanted)),
-        shared{std::move(on), clock, *identity, handlers, options.limits, options.times},
+        shared{std::move(on), clock, *identity, handlers, options.limits, options.times, options.on_preamble},
         handshakes(places(options.limits.handshakes, options.times.handshake)),
         joining(places(options.limits.joining, options.times.joining)) {}
 
   core::Task<void> accept(tcp::acceptor& acceptor);
-  void take(tcp::socket socket);
+  void take(tcp::socket socket, Origin origin);
   core::Task<void> serve(std::shared_ptr<ServerConnection> connection);
   void leave(const ServerConnection& connection);
 
@@ -115,7 +118,7 @@ core::Task<void> RpcServer::State::accept(tcp::acceptor& acceptor) {
     const auto strand = asio::make_strand(shared.executor);
     auto [error, socket] = co_await acceptor.async_accept(strand, core::kAwaitTuple);
     if (!error) {
-      take(std::move(socket));
+      take(std::move(socket), Origin::kAccepted);
     } else if (error == asio::error::operation_aborted || error == asio::error::bad_descriptor) {
       break;
     } else if (error != asio::error::connection_aborted) {  // out of descriptors or memory
@@ -144,7 +147,7 @@ void RpcServer::State::displace(FairPlaces::Holder holder) {
   });
 }
 
-void RpcServer::State::take(tcp::socket socket) {
+void RpcServer::State::take(tcp::socket socket, Origin origin) {
   error_code error;
   const auto remote = socket.remote_endpoint(error);
   if (error || stopping) return;
@@ -159,7 +162,8 @@ void RpcServer::State::take(tcp::socket socket) {
     if (too_many || !handshakes.take(source, connection.get(), shared.clock.now()))
       return refusals.add(Refusal::kOverLimit);
     ++per_source[source];
-    entries.emplace(connection.get(), Entry{connection, source, {}});
+    entries.emplace(connection.get(),
+                    Entry{connection, source, remote.address(), origin, shared.clock.now(), {}});
   }
   auto serving = [self = shared_from_this(), connection] { return self->serve(connection); };
   core::spawn(executor, std::move(serving));
@@ -187,6 +191,10 @@ bool RpcServer::State::on_accepted(const ServerConnection& connection,
   const std::lock_guard lock(mutex);
   if (!handshakes.leave(&connection)) return false;
   auto& entry = entries.at(&connection);
+  if (entry.origin == (member ? Origin::kForJoiner : Origin::kForMember)) {
+    refusals.add(Refusal::kProtocol);
+    return false;
+  }
   const bool has_place = member ? members < options.limits.connections
                                 : joining.take(entry.source, &connection, shared.clock.now());
   if (!has_place) {
@@ -284,6 +292,20 @@ std::vector<tcp::endpoint> RpcServer::endpoints() const {
 void RpcServer::set_joining(std::shared_ptr<const peers::Handlers> handlers) {
   const std::lock_guard lock(state_->mutex);
   state_->for_joining = std::move(handlers);
+}
+
+void RpcServer::adopt(Socket socket, Origin origin) {
+  state_->take(move_to(asio::make_strand(state_->shared.executor), std::move(socket)), origin);
+}
+
+std::optional<asio::ip::address> RpcServer::address_of(const core::NodeId& member) const {
+  const std::lock_guard lock(state_->mutex);
+  const State::Entry* latest = nullptr;
+  for (const auto& [holder, entry] : state_->entries) {
+    if (entry.member != member || entry.origin != Origin::kAccepted) continue;
+    if (latest == nullptr || latest->since < entry.since) latest = &entry;
+  }
+  return latest != nullptr ? std::optional(latest->remote) : std::nullopt;
 }
 
 void RpcServer::drop(const core::NodeId& node) {

@@ -3,7 +3,9 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include <boost/asio/any_io_executor.hpp>
@@ -14,6 +16,7 @@
 #include "core/ids.hpp"
 #include "core/task.hpp"
 #include "distributed/peers/handlers.hpp"
+#include "distributed/rpc/preamble.hpp"
 #include "distributed/rpc/refusals.hpp"
 #include "distributed/rpc/tls/tls_identity.hpp"
 
@@ -60,6 +63,8 @@ class RpcServer {
     std::vector<boost::asio::ip::tcp::endpoint> listen;
     RpcLimits limits;
     RpcTimes times;
+    /// Takes over a connection that began with a preamble; any thread. Null: it is refused as plain text.
+    std::function<void(Preamble, Socket)> on_preamble = {};
   };
 
   /// `clock`, `identity` and `handlers` outlive the server and every call; `clock` is the machine's own.
@@ -78,6 +83,12 @@ class RpcServer {
   /// What those may call who have no certificate (TLS server name join.kadenza); null: they are refused.
   /// Their Caller has an id of zeros.
   void set_joining(std::shared_ptr<const peers::Handlers> handlers);
+
+  enum class Origin : std::uint8_t { kAccepted, kForMember, kForJoiner };
+  /// Serves a connection that this node opened for a caller who cannot connect to it.
+  void adopt(Socket socket, Origin origin);
+  /// The address from which a member has connected to this server itself, if it is connected.
+  std::optional<boost::asio::ip::address> address_of(const core::NodeId& member) const;
 
   /// Closes the connections of a node, and cancels its calls: it has been removed.
   void drop(const core::NodeId& node);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "distributed/rpc/server_connection.hpp"
 
+#include <algorithm>
+
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/dispatch.hpp>
@@ -54,14 +56,37 @@ core::Task<void> ServerConnection::run() {
   while (!closed() || alive_ > 0) co_await ended_.async_wait(core::kAwaitTuple);
 }
 
+/// Otherwise the connection has been handed over or refused.
+core::Task<bool> ServerConnection::begins_with_tls(TimePoint deadline) {
+  const SocketDeadline limit(socket(), deadline);
+  std::uint8_t first = 0;
+  const auto buffer = asio::buffer(&first, 1);
+  const auto [error, size] = co_await socket().async_receive(buffer, Socket::message_peek, core::kAwaitTuple);
+  if (!error && first != Preamble::kFirstByte) co_return true;
+  std::optional<Preamble> preamble;
+  if (!error) preamble = co_await read_preamble(socket());
+  if (preamble && !closed()) {
+    shared_.on_preamble(*preamble, std::move(socket()));
+  } else if (std::chrono::steady_clock::now() >= deadline) {
+    owner_->on_refused(*this, Refusal::kHandshakeTimeout);
+  } else if (!error) {
+    owner_->on_refused(*this, Refusal::kPlainText);
+  }
+  co_return false;
+}
+
 core::Task<bool> ServerConnection::accept() {
+  const auto deadline = std::chrono::steady_clock::now() + shared_.times.handshake;
+  if (shared_.on_preamble) {
+    const bool tls = co_await begins_with_tls(deadline);
+    if (!tls) co_return false;
+  }
   check_.identity = &shared_.identity;
   check_.contexts = shared_.identity.contexts();
   joining_ = owner_->joining_handlers();
   check_.may_join = joining_ != nullptr;
   auto engine = std::make_unique<tls::TlsEngine>(check_.contexts->server, tls::TlsEngine::Role::kServer);
   tls::attach(check_, *engine);
-  const auto deadline = std::chrono::steady_clock::now() + shared_.times.handshake;
   auto shaking = handshake(std::move(engine), check_, deadline);
   const auto agreed = co_await std::move(shaking);
   if (!agreed) {
@@ -127,6 +152,7 @@ void ServerConnection::serve(const peers::Handlers::Raw& handler, ServerSession:
   const auto timeout = std::min<core::Duration>(call.timeout, shared_.times.call);
   running->deadline = shared_.clock.now() + timeout;
   running_.emplace(stream, running);
+  update_ticks();
   ++alive_;
   const peers::Caller caller{member_.value_or(core::NodeId{}), running->deadline};
   auto finished = [self = self(), stream, running](const std::exception_ptr& failure,
@@ -175,6 +201,12 @@ void ServerConnection::on_closed(const core::Error&) {
 
 void ServerConnection::on_protocol_error() {
   owner_->on_refused(*this, Refusal::kProtocol);
+}
+
+bool ServerConnection::needs_quick_ticks() const {
+  const auto next_slow_tick = shared_.clock.now() + kSlowTicks * shared_.times.tick;
+  return std::ranges::any_of(running_,
+                             [&](const auto& call) { return call.second->deadline < next_slow_tick; });
 }
 
 void ServerConnection::on_tick(TimePoint now) {

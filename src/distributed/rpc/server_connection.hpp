@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <unordered_map>
@@ -44,6 +45,7 @@ class ServerConnection final : public Channel, private http2::ServerSession::Lis
     const peers::Handlers& handlers;
     RpcLimits limits;
     RpcTimes times;
+    std::function<void(Preamble, Socket)> on_preamble;
   };
 
   ServerConnection(Socket socket, const Shared& shared, std::shared_ptr<ServerConnectionOwner> owner);
@@ -64,6 +66,7 @@ class ServerConnection final : public Channel, private http2::ServerSession::Lis
     core::Instant deadline;
   };
 
+  core::Task<bool> begins_with_tls(TimePoint deadline);
   core::Task<bool> accept();
   void start_session();
   std::shared_ptr<ServerConnection> self();
@@ -73,6 +76,7 @@ class ServerConnection final : public Channel, private http2::ServerSession::Lis
   void on_closed(const core::Error& why) override;
   void on_protocol_error() override;
   void on_tick(TimePoint now) override;
+  bool needs_quick_ticks() const override;
 
   void serve(const peers::Handlers::Raw& handler, http2::ServerSession::Call call);
   void served(http2::Session::Stream stream, const std::shared_ptr<Running>& running,

@@ -1,5 +1,6 @@
 add_subdirectory(catalogue)
 add_subdirectory(cluster)
+add_subdirectory(connectivity)
 add_subdirectory(control)
 add_subdirectory(documents)
 add_subdirectory(enrolment)

@@ -331,6 +331,54 @@ TEST(CallTimes, NoticeANodeThatHangs) {
   EXPECT_TRUE(eventually([&] { return here.call(contact, "/test/Echo", "x").has_value(); }));
 }
 
+/// A long poll outlasts a pause of the other node that ends any other request.
+TEST(CallTimes, DoNotPingQuicklyForALongPoll) {
+  const TestAuthority authority;
+  ServingNode there(authority);
+  PeerTimes times;
+  times.quiet = 10ms;
+  times.answer = 10ms;
+  times.tick = 5ms;
+  CallingNode here(authority, times);
+  ASSERT_TRUE(eventually([&] { return here.call(there.contact(), "/test/Echo", "x").has_value(); }));
+  const auto contact = there.contact();
+  std::promise<void> wake;
+  const auto woken = wake.get_future().share();
+  std::atomic<int> paused = 0;
+  for (int i = 0; i < 2; ++i) {
+    asio::post(there.threads.io, [woken, &paused] {
+      ++paused;
+      woken.wait();
+    });
+  }
+  EXPECT_TRUE(eventually([&] { return paused == 2; }));
+  const auto poll = here.call(contact, "/kadenza.v1.Catalogue/Changes", "x", 500ms);
+  const auto request = here.call(contact, "/test/Echo", "x");
+  wake.set_value();
+  ASSERT_FALSE(poll || request);
+  EXPECT_EQ(poll.error().code, Errc::kDeadlineExceeded);
+  EXPECT_EQ(request.error().code, Errc::kUnavailable);
+}
+
+TEST(Routes, AreRacedUntilOneProvesTheNodesId) {
+  const TestAuthority authority;
+  ServingNode there(authority);
+  ServingNode neighbour(authority);
+  CallingNode here(authority, CallingNode::patient_times());
+  const auto hangs = [](TimePoint) -> Task<Result<OpenLink>> {
+    const auto executor = co_await asio::this_coro::executor;
+    asio::steady_timer never(executor, TimePoint::max());
+    co_await never.async_wait(asio::use_awaitable);
+    co_return core::fail(Errc::kUnavailable);
+  };
+  here.peers.set_routes([&](const kademlia::Contact&) {
+    return std::vector{Route{{}, hangs}, direct_route(neighbour.contact().endpoint, 1ms),
+                       direct_route(there.contact().endpoint, 1h)};
+  });
+  EXPECT_EQ(here.call({.id = there.contact().id, .endpoint = {}}, "/test/Echo", "x"), "x");
+  EXPECT_EQ(here.peers.status(there.contact().id).link->endpoint, there.contact().endpoint);
+}
+
 TEST(PeerBackOff, PreventsASecondConnectionAttempt) {
   const TestAuthority authority;
   ServingNode there(authority);

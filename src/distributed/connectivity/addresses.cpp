@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "distributed/connectivity/addresses.hpp"
+
+#include <chrono>
+#include <memory>
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/udp.hpp>
+#include <boost/asio/post.hpp>
+
+#include "distributed/connectivity/task_group.hpp"
+#include "distributed/rpc/udp_socket.hpp"
+
+namespace kadenza::distributed::connectivity {
+namespace {
+
+std::vector<kademlia::Endpoint> look_up_name(const std::string& address) {
+  const std::size_t colon = address.rfind(':');
+  if (colon == std::string::npos) return {};
+  boost::asio::io_context resolving;
+  boost::system::error_code error;
+  using Dns = boost::asio::ip::udp::resolver;
+  const auto found = Dns(resolving).resolve(address.substr(0, colon), address.substr(colon + 1),
+                                            Dns::numeric_service, error);
+  std::vector<kademlia::Endpoint> endpoints;
+  for (const auto& entry : found) endpoints.push_back(rpc::from_asio(entry.endpoint()));
+  return endpoints;
+}
+
+template <class T>
+bool is_ready(const std::shared_future<T>& future) {
+  return future.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
+}
+
+}  // namespace
+
+bool is_public(const kademlia::Endpoint& endpoint) noexcept {
+  if (!endpoint.usable()) return false;
+  if (!endpoint.is_v4()) return (endpoint.address[0] & 0xe0U) == 0x20;
+  const unsigned first = endpoint.address[12];
+  const unsigned second = endpoint.address[13];
+  const bool local = first == 10 || first == 127 || (first == 172 && (second & 0xf0U) == 16) ||
+                     (first == 192 && second == 168) || (first == 169 && second == 254) ||
+                     (first == 100 && (second & 0xc0U) == 64);
+  return !local;
+}
+
+Resolver::Query Resolver::query(const std::string& address) {
+  const std::lock_guard lock(mutex_);
+  std::erase_if(queries_, [](const auto& entry) { return is_ready(entry.second); });
+  auto [place, added] = queries_.try_emplace(address);
+  if (added) {
+    const auto answer = std::make_shared<std::promise<std::vector<kademlia::Endpoint>>>();
+    place->second = answer->get_future().share();
+    boost::asio::post(blocking_, [answer, address] { answer->set_value(look_up_name(address)); });
+  }
+  return place->second;
+}
+
+core::Task<std::vector<kademlia::Endpoint>> Resolver::resolve(std::string address, rpc::TimePoint deadline) {
+  std::vector<kademlia::Endpoint> endpoints;
+  if (const auto literal = kademlia::Endpoint::parse(address)) {
+    endpoints.push_back(*literal);
+    co_return endpoints;
+  }
+  const Query answer = query(address);
+  while (!is_ready(answer) && std::chrono::steady_clock::now() < deadline)
+    co_await sleep_for(std::chrono::milliseconds(10));
+  if (is_ready(answer)) endpoints = answer.get();
+  co_return endpoints;
+}
+
+}  // namespace kadenza::distributed::connectivity

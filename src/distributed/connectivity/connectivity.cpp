@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "distributed/connectivity/connectivity.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/asio/post.hpp>
+#include <boost/asio/strand.hpp>
+
+#include "core/await_on.hpp"
+#include "core/blocking.hpp"
+#include "core/sha256.hpp"
+#include "distributed/connectivity/dialer.hpp"
+#include "distributed/connectivity/kademlia_tunnel.hpp"
+#include "distributed/connectivity/presence.hpp"
+#include "distributed/identity/join_token.hpp"
+
+namespace kadenza::distributed::connectivity {
+namespace {
+
+/// A node that listens on loopback has nothing for a router to forward to.
+PortMapper::Gateways gateways_for(const Connectivity::Parts& parts) {
+  const kademlia::Endpoint local = parts.kademlia.local();
+  if (!parts.port_mapping || local.is_loopback()) return nullptr;
+  return [port = local.port] {
+    std::vector<std::unique_ptr<Gateway>> gateways;
+    gateways.push_back(nat_pmp_gateway(port));
+    gateways.push_back(upnp_gateway(port));
+    return gateways;
+  };
+}
+
+std::optional<core::NodeId> find_issuer(const cluster::View& view, const rpc::Preamble::Value& prefix) {
+  for (const cluster::Member& member : view.members) {
+    if (member.authority.empty()) continue;
+    const auto fingerprint = core::sha256(member.authority);
+    if (std::equal(prefix.begin(), prefix.end(), fingerprint.bytes.begin())) return member.id;
+  }
+  return std::nullopt;
+}
+
+core::NetworkPath path_of(const rpc::PeerStatus& status) {
+  using Kind = core::NetworkPath::Kind;
+  if (!status.link) return {Kind::kNone, std::nullopt, status.error};
+  if (status.link->kind == rpc::Link::Kind::kRelayed) return {Kind::kRelayed, status.link->relay, {}};
+  return {Kind::kDirect, std::nullopt, {}};
+}
+
+}  // namespace
+
+struct Connectivity::State {
+  explicit State(Parts given)
+      : parts(std::move(given)),
+        tasks(boost::asio::make_strand(parts.io)),
+        book(parts.document),
+        resolver(parts.blocking),
+        rendezvous(tasks.strand()),
+        relay({.tasks = tasks,
+               .rendezvous = rendezvous,
+               .bytes_per_second = parts.relay_rate,
+               .is_member = [this](const core::NodeId& id) { return parts.identity->is_member(id); },
+               .issuer = [this](const auto& prefix) { return find_issuer(*parts.document.view(), prefix); }}),
+        relay_client({tasks, book, parts.peers, parts.server, parts.clock,
+                      [this](const core::NodeId& id) { parts.kademlia.link_restored(id); }}),
+        dialer({tasks.strand(), book, resolver, rendezvous, relay, relay_client, parts.peers, parts.clock}),
+        dial_back({book, resolver, parts.peers, parts.server, parts.identity, parts.clock}),
+        tunnel({tasks, book, dialer, relay, parts.peers, parts.kademlia, parts.clock}),
+        port_mapper(gateways_for(parts)),
+        presence({parts, tasks, book, resolver, dial_back, relay_client, port_mapper}) {}
+
+  // In the order of construction: what is below uses what is above it.
+  const Parts parts;
+  TaskGroup tasks;
+  AddressBook book;
+  Resolver resolver;
+  Rendezvous rendezvous;
+  Relay relay;
+  RelayClient relay_client;
+  Dialer dialer;
+  DialBack dial_back;
+  KademliaTunnel tunnel;
+  PortMapper port_mapper;
+  Presence presence;
+};
+
+Connectivity::Connectivity(Parts parts) : state_(std::make_unique<State>(std::move(parts))) {
+  state_->parts.peers.set_routes([this](const kademlia::Contact& to) { return state_->dialer.routes(to); });
+}
+
+Connectivity::~Connectivity() = default;
+
+void Connectivity::serve(peers::Handlers& handlers) {
+  state_->relay.serve(handlers);
+  state_->dial_back.serve(handlers);
+  state_->tunnel.serve(handlers);
+}
+
+void Connectivity::on_preamble(const rpc::Preamble& preamble, rpc::Socket socket) {
+  boost::asio::post(state_->tasks.strand(), [this, preamble, socket = std::move(socket)]() mutable {
+    if (preamble.kind == rpc::Preamble::Kind::kJoin) {
+      state_->relay.admit_joiner(preamble.value, std::move(socket));
+    } else {
+      state_->rendezvous.arrive(preamble.value, std::move(socket));
+    }
+  });
+}
+
+void Connectivity::start() {
+  boost::asio::post(state_->tasks.strand(), [this] {
+    state_->tasks.spawn([this] { return state_->parts.kademlia.set_tunnel(&state_->tunnel); });
+    state_->presence.start();
+  });
+}
+
+core::Task<void> Connectivity::stop() {
+  auto on_strand = [this]() -> core::Task<void> {
+    state_->relay.close();
+    co_await state_->tasks.stop();
+    co_await state_->parts.kademlia.set_tunnel(nullptr);
+  };
+  co_await core::await_on(state_->tasks.strand(), std::move(on_strand));
+  auto unmap = [this] { state_->port_mapper.remove(); };
+  co_await core::run_on(state_->parts.blocking, std::move(unmap));
+}
+
+std::optional<kademlia::Contact> Connectivity::contact(const core::NodeId& member) const {
+  const auto record = state_->book.find(member);
+  if (!record) return std::nullopt;
+  return kademlia::Contact{.id = member, .endpoint = record->verified.value_or(kademlia::Endpoint{})};
+}
+
+std::vector<std::string> Connectivity::token_addresses() const {
+  auto addresses = state_->parts.addresses();
+  const auto add_public = [&](const std::optional<kademlia::Endpoint>& endpoint) {
+    if (endpoint && is_public(*endpoint) && std::ranges::find(addresses, endpoint->text()) == addresses.end())
+      addresses.insert(addresses.begin() + 1, endpoint->text());
+  };
+  add_public(state_->presence.record().verified);
+  add_public(kademlia::Endpoint::parse(state_->port_mapper.state().address));
+  const auto relays = state_->relay_client.connected();
+  addresses.resize(std::min(addresses.size(), identity::JoinToken::kAddressesMax - relays.size()));
+  for (const auto& one : relays)
+    addresses.push_back(std::string(identity::JoinToken::kRelayPrefix) + one.endpoint.text());
+  return addresses;
+}
+
+void Connectivity::describe(core::NetworkSnapshot& snapshot) const {
+  const AddressRecord own = state_->presence.record();
+  snapshot.connectivity = {.reachability = own.reachability,
+                           .addresses = own.addresses,
+                           .relays = {},
+                           .port_mapping = state_->port_mapper.state(),
+                           .relayed_connections = state_->relay.circuits(),
+                           .relayed_bytes = state_->relay.bytes()};
+  for (const auto& one : state_->relay_client.connected()) snapshot.connectivity.relays.push_back(one.relay);
+  for (core::NetworkMember& member : snapshot.members) {
+    member.reachability =
+        member.self ? own.reachability : state_->book.find(member.id).value_or(AddressRecord{}).reachability;
+    if (!member.self) member.path = path_of(state_->parts.peers.status(member.id));
+  }
+}
+
+}  // namespace kadenza::distributed::connectivity

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <boost/asio/any_io_executor.hpp>
+
+#include "core/clock.hpp"
+#include "core/network.hpp"
+#include "core/task.hpp"
+#include "distributed/cluster/document.hpp"
+#include "distributed/identity/node_key.hpp"
+#include "distributed/peers/handlers.hpp"
+#include "distributed/rpc/kademlia_driver.hpp"
+#include "distributed/rpc/peer_connections.hpp"
+#include "distributed/rpc/rpc_server.hpp"
+
+namespace kadenza::distributed::connectivity {
+
+/// Makes every member callable by its id, whatever routers lie between: it tests whether this node is
+/// reachable, maps its port, keeps its relays, publishes its address record, relays for others, and gives
+/// `peers` its routes. Thread-safe. All parts outlive it; it must outlive calls through `peers` and `server`.
+class Connectivity {
+ public:
+  struct Parts {
+    boost::asio::any_io_executor io;
+    boost::asio::any_io_executor blocking;
+    const core::Clock& clock;
+    std::shared_ptr<const identity::NodeKey> key;
+    std::shared_ptr<rpc::tls::TlsIdentity> identity;
+    const cluster::ClusterDocument& document;
+    rpc::PeerConnections& peers;
+    rpc::RpcServer& server;
+    rpc::KademliaDriver& kademlia;
+    /// What this node is configured with and what its interfaces have now, "HOST:PORT".
+    std::function<std::vector<std::string>()> addresses;
+    /// Writes the signed record into the cluster document and spreads it.
+    std::function<core::Task<void>(std::string)> publish;
+    bool port_mapping = false;
+    std::uint64_t relay_rate = 0;  ///< bytes per second; more than 0
+  };
+
+  explicit Connectivity(Parts parts);
+  Connectivity(const Connectivity&) = delete;
+  Connectivity& operator=(const Connectivity&) = delete;
+  ~Connectivity();
+
+  /// Before anything is served.
+  void serve(peers::Handlers& handlers);
+  /// For RpcServer::Options::on_preamble.
+  void on_preamble(const rpc::Preamble& preamble, rpc::Socket socket);
+  void start();
+  /// Also removes the port mapping. Once, before the server stops.
+  core::Task<void> stop();
+
+  /// A contact that is good enough to call a member that has published its addresses.
+  std::optional<kademlia::Contact> contact(const core::NodeId& member) const;
+  /// For a join token: this node's addresses, then its relays.
+  std::vector<std::string> token_addresses() const;
+  /// Fills in `connectivity`, and the paths of the members.
+  void describe(core::NetworkSnapshot& snapshot) const;
+
+ private:
+  struct State;
+  std::unique_ptr<State> state_;
+};
+
+}  // namespace kadenza::distributed::connectivity

@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "distributed/connectivity/dialer.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include <boost/asio/this_coro.hpp>
+#include <fmt/format.h>
+
+#include "core/await_on.hpp"
+#include "distributed/rpc/kademlia_driver.hpp"
+
+namespace kadenza::distributed::connectivity {
+namespace {
+
+constexpr std::chrono::milliseconds kAddressStagger{250};
+/// The addresses of a node behind NAT work only within its home, where they answer quickly.
+constexpr std::chrono::milliseconds kHomeAddressStagger{20};
+constexpr std::chrono::milliseconds kRelayStagger{500};
+
+core::Task<core::Result<rpc::OpenLink>> report_no_relay(rpc::TimePoint /*deadline*/) {
+  co_return core::fail(core::Errc::kUnavailable,
+                       "the node is behind NAT, and no member of the cluster is reachable to relay for it");
+}
+
+}  // namespace
+
+std::vector<rpc::Route> Dialer::routes(const kademlia::Contact& to) const {
+  const AddressRecord record = parts_.book.find(to.id).value_or(AddressRecord{});
+  std::vector<rpc::Route> routes;
+  for (const std::string& address : addresses_of(to, record)) {
+    routes.push_back({record.unreachable() ? kHomeAddressStagger : kAddressStagger,
+                      [this, address](rpc::TimePoint deadline) { return open_address(address, deadline); }});
+  }
+  if (parts_.relay.has_client(to.id)) {
+    routes.push_back({kHomeAddressStagger, [this, id = to.id](rpc::TimePoint deadline) {
+                        return open_reversed(id, parts_.book.self(), deadline);
+                      }});
+  } else if (record.reachability != core::Reachability::kReachable) {
+    add_relay_routes(routes, to.id, record);
+  }
+  return routes;
+}
+
+std::vector<std::string> Dialer::addresses_of(const kademlia::Contact& to,
+                                              const AddressRecord& record) const {
+  const auto own = parts_.book.find(parts_.book.self()).value_or(AddressRecord{}).addresses;
+  std::vector<std::string> addresses;
+  const auto add = [&](const std::string& address) {
+    if (std::ranges::find(addresses, address) == addresses.end()) addresses.push_back(address);
+  };
+  const auto last = parts_.peers.status(to.id).link;
+  if (last && last->kind == rpc::Link::Kind::kDialled) add(last->endpoint.text());
+  if (to.endpoint.usable() && !rpc::is_tunnel_endpoint(to.endpoint)) add(to.endpoint.text());
+  if (record.verified) add(record.verified->text());
+  for (const std::string& address : record.addresses) {
+    // Two homes often give their nodes the same private address.
+    if (std::ranges::find(own, address) == own.end()) add(address);
+  }
+  return addresses;
+}
+
+std::vector<core::NodeId> Dialer::relays_of(const core::NodeId& node, const AddressRecord& record) const {
+  auto relays = record.relays;
+  // The record may lag behind; in a small cluster the node has the same relays as we have.
+  for (const auto& own : parts_.relay_client.connected()) {
+    if (std::ranges::find(relays, own.relay) == relays.end()) relays.push_back(own.relay);
+  }
+  std::erase(relays, parts_.book.self());
+  std::erase(relays, node);
+  std::ranges::stable_partition(
+      relays, [this](const core::NodeId& id) { return parts_.peers.status(id).error.empty(); });
+  return relays;
+}
+
+void Dialer::add_relay_routes(std::vector<rpc::Route>& routes, const core::NodeId& to,
+                              const AddressRecord& record) const {
+  const auto relays = relays_of(to, record);
+  const std::size_t first = routes.size();
+  const AddressRecord own = parts_.book.find(parts_.book.self()).value_or(AddressRecord{});
+  if (own.verified) {
+    for (const core::NodeId& relay : relays) {
+      routes.push_back(
+          {kRelayStagger, [this, to, relay](rpc::TimePoint by) { return open_reversed(to, relay, by); }});
+    }
+  }
+  for (const core::NodeId& relay : relays) {
+    routes.push_back(
+        {kRelayStagger, [this, to, relay](rpc::TimePoint by) { return open_relayed(to, relay, by); }});
+  }
+  if (routes.size() > first && record.unreachable()) routes[first].delay = kHomeAddressStagger;
+  if (record.unreachable() && own.unreachable() && parts_.relay_client.connected().empty())
+    routes.insert(routes.begin(), {{}, report_no_relay});
+}
+
+Dialer::Opening Dialer::open_address(std::string address, rpc::TimePoint deadline) const {
+  const auto endpoints = co_await parts_.resolver.resolve(address, deadline);
+  core::Error error{core::Errc::kUnavailable, fmt::format("the name of {} cannot be resolved", address)};
+  auto left = std::ssize(endpoints);
+  for (const kademlia::Endpoint& endpoint : endpoints) {
+    const auto now = std::chrono::steady_clock::now();
+    const rpc::Route route = rpc::direct_route(endpoint);
+    const rpc::TimePoint share = now + (deadline - now) / left--;
+    auto opened = co_await route.open(share);
+    if (opened) co_return opened;
+    error = std::move(opened).error();
+  }
+  co_return std::unexpected(std::move(error));
+}
+
+core::Task<core::Result<v1::RelayOpenReply>> Dialer::ask(core::NodeId relay, v1::RelayOpenRequest request,
+                                                         rpc::TimePoint deadline) const {
+  const kademlia::Contact contact{.id = relay, .endpoint = {}};
+  const core::Deadline by = parts_.clock.now() + (deadline - std::chrono::steady_clock::now());
+  auto reply = co_await peers::call(parts_.peers, contact, std::move(request), by);
+  if (reply) co_return reply;
+  co_return core::fail(core::Errc::kUnavailable,
+                       fmt::format("relay {}: {}", relay.text().substr(0, 10), reply.error().detail));
+}
+
+core::Task<core::Result<rpc::Socket>> Dialer::call_back(core::NodeId to, core::NodeId relay,
+                                                        rpc::TimePoint deadline) const {
+  if (relay == parts_.book.self()) co_return co_await parts_.relay.summon(to, false, deadline);
+  Rendezvous::Expected expected(parts_.rendezvous);
+  v1::RelayOpenRequest request;
+  request.set_target(to_field(to));
+  request.set_call_back_ticket(expected.ticket());
+  const auto asked = co_await ask(relay, std::move(request), deadline);
+  if (!asked) co_return std::unexpected(asked.error());
+  auto socket = co_await expected.wait(deadline);
+  if (!socket) co_return core::fail(core::Errc::kUnavailable, "the node did not call back");
+  co_return std::move(*socket);
+}
+
+Dialer::Opening Dialer::open_reversed(core::NodeId to, core::NodeId relay, rpc::TimePoint deadline) const {
+  const auto executor = co_await boost::asio::this_coro::executor;
+  auto on_strand = [this, to, relay, deadline] { return call_back(to, relay, deadline); };
+  auto socket = co_await core::await_on(parts_.strand, std::move(on_strand));
+  if (!socket) co_return std::unexpected(std::move(socket).error());
+  rpc::OpenLink opened{rpc::move_to(executor, std::move(*socket)), {.kind = rpc::Link::Kind::kReversed}};
+  co_return opened;
+}
+
+Dialer::Opening Dialer::open_relayed(core::NodeId to, core::NodeId relay, rpc::TimePoint deadline) const {
+  v1::RelayOpenRequest request;
+  request.set_target(to_field(to));
+  const auto reply = co_await ask(relay, std::move(request), deadline);
+  if (!reply) co_return std::unexpected(reply.error());
+  const auto preamble = ticket_preamble(reply->ticket());
+  const auto link = parts_.peers.status(relay).link;
+  if (!preamble || !link || link->kind != rpc::Link::Kind::kDialled)
+    co_return core::fail(core::Errc::kUnavailable, "the node's relay accepts no connections from here");
+  auto socket = co_await rpc::connect_with(*preamble, link->endpoint, deadline);
+  if (!socket) co_return std::unexpected(std::move(socket).error());
+  rpc::OpenLink opened{std::move(*socket), {.kind = rpc::Link::Kind::kRelayed, .relay = relay}};
+  co_return opened;
+}
+
+}  // namespace kadenza::distributed::connectivity
