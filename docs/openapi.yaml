@@ -109,6 +109,11 @@ paths:
         - { name: genre, in: query, description: Win over the tags; repeatable., schema: { type: array, items: { type: string } } }
         - { name: path, in: query, description: "Where the file lies, for what its tags lack: \"Artist/Album/07 Title.mp3\", \"Artist - Title.mp3\".", schema: { type: string } }
         - { name: guess, in: query, description: "1 = a title or artist that the tags lack is taken from `path`; otherwise the refusal only names what it tells.", schema: { type: string, enum: ["0", "1"], default: "0" } }
+        - { name: tag, in: query, description: "NAME=VALUE for any tag of a song, list items separated by line feeds; repeatable.", schema: { type: array, items: { type: string } } }
+        - { name: encoding, in: query, description: "Of tags that are not Unicode, such as windows-1251. Default: detected.", schema: { type: string } }
+        - { name: update, in: query, description: "1 = apply the tags, cover and lyrics to the song with the same audio.", schema: { type: string, enum: ["0", "1"] } }
+        - { name: restore, in: query, description: 1 = bring the song back if it was removed., schema: { type: string, enum: ["0", "1"] } }
+        - { name: replace, in: query, description: The file becomes the audio of this song., schema: { $ref: "#/components/schemas/Id" } }
       requestBody:
         required: true
         content:
@@ -582,6 +587,7 @@ components:
         differences: { type: array, items: { type: string }, description: "The fields in which a file with the same audio differs from the song." }
         updated: { type: boolean, description: "true: the song was updated, restored or replaced." }
         removed: { type: boolean, description: "true: the song was removed and stays so." }
+        warnings: { type: array, items: { type: string }, description: "About the file, such as a cover that was left out." }
         guessed: { type: boolean, description: "true: its title or artist was taken from `path`." }
     Found:
       type: object

@@ -335,6 +335,7 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
                                        music ? &music->network() : nullptr,
                                        web::site(),
                                        [this] { return https->authority(); }};
+  dependencies.ingest = &library->ingest();
   dependencies.doctor = [this]() -> core::Task<std::string> {
     const auto findings = co_await doctor->examine();
     co_return boost::json::serialize(findings);

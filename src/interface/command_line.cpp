@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "interface/doctor_command.hpp"
+#include "interface/edit/edit_commands.hpp"
 #include "interface/i18n.hpp"
 #include "interface/listening/commands.hpp"
 #include "interface/replication_command.hpp"
@@ -64,6 +65,7 @@ CommandLine::CommandLine(const std::string& version)
   add_library_export();
   add_import_command(*this);
   add_playlist_command(*this);
+  add_edit_commands(*this);
   add_network();
   add_lookup();
   add_login();

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "middleware/client.hpp"
 
+#include <algorithm>
+
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "core/sha256.hpp"
 #include "middleware/json_answers.hpp"
 
 namespace kadenza::middleware {
@@ -12,7 +15,8 @@ namespace {
 namespace http = boost::beast::http;
 namespace json = boost::json;
 
-constexpr std::size_t kAnswerBytesMax = 16u << 20;
+constexpr std::size_t kAnswerBytesMax = 48u << 20;
+constexpr std::chrono::minutes kCallTimeout{3}, kCutTimeout{35};
 /// A smaller file is sent as quickly as it is asked for.
 constexpr std::uint64_t kAskedBytesMin = 256U << 10U;
 /// The nodes read their copies before they answer.
@@ -29,27 +33,67 @@ std::string query_of(std::initializer_list<std::pair<std::string_view, std::stri
   return query;
 }
 
-/// A short body that is in memory.
-class TextBody final : public RequestBody {
+/// Bodies one after the other; it owns none.
+class JoinedBody final : public RequestBody {
  public:
-  explicit TextBody(std::string text) : text_(std::move(text)) {}
-  std::uint64_t size() const override { return text_.size(); }
+  explicit JoinedBody(std::vector<RequestBody*> parts) : parts_(std::move(parts)) {
+    std::erase(parts_, nullptr);
+  }
+  std::uint64_t size() const override {
+    std::uint64_t total = 0;
+    for (const RequestBody* part : parts_) total += part->size();
+    return total;
+  }
   core::Task<core::Result<std::size_t>> read(std::span<std::uint8_t> into) override {
-    const std::size_t count = text_.copy(reinterpret_cast<char*>(into.data()), into.size(), offset_);
-    offset_ += count;
-    co_return count;
+    for (; current_ < parts_.size(); ++current_, offset_ = 0) {
+      const auto left = std::min<std::uint64_t>(parts_[current_]->size() - offset_, into.size());
+      if (left == 0) continue;
+      KADENZA_CO_TRY(const std::size_t count, co_await parts_[current_]->read(into.first(left)));
+      offset_ += count;
+      co_return count;
+    }
+    co_return 0;
   }
   core::Result<void> rewind() override {
-    offset_ = 0;
+    current_ = offset_ = 0;
+    for (RequestBody* part : parts_) KADENZA_TRY_VOID(part->rewind());
     return {};
   }
 
  private:
-  std::string text_;
-  std::size_t offset_ = 0;
+  std::vector<RequestBody*> parts_;
+  std::size_t current_ = 0;
+  std::uint64_t offset_ = 0;
 };
 
+std::string names_query(const UploadDetails& details) {
+  return query_of({{"title", details.title}, {"artist", details.artist}, {"album", details.album}});
+}
+
+/// Whether sending a file that is stored already could change its song or report a difference.
+bool adds_to(const UploadDetails& details, const std::string& cover_hash, const SongInfo& song) {
+  if (is_removed(song)) return details.restore;
+  const auto corrected = texts(song.json, "corrected");
+  const auto differs = [&](const std::string& field, const std::string& hash) {
+    const bool kept = !details.update && std::ranges::find(corrected, field) != corrected.end();
+    return !hash.empty() && !kept && hash != text(song.json, field + "_hash");
+  };
+  return (details.update && !details.query.empty()) || differs("cover", cover_hash) ||
+         differs("lyrics", details.lyrics.empty() ? "" : core::sha256(details.lyrics).text());
+}
+
 }  // namespace
+
+core::Task<core::Result<std::size_t>> TextBody::read(std::span<std::uint8_t> into) {
+  const std::size_t count = text_.copy(reinterpret_cast<char*>(into.data()), into.size(), offset_);
+  offset_ += count;
+  co_return count;
+}
+
+core::Result<void> TextBody::rewind() {
+  offset_ = 0;
+  return {};
+}
 
 std::string percent_encoded(std::string_view text) {
   std::string encoded;
@@ -75,6 +119,7 @@ core::Task<core::Result<json::object>> Client::ask(Request& request, Endpoint* a
     co_return std::unexpected(std::move(problem));
   }
   KADENZA_CO_TRY(const std::string body, co_await response.read_all(kAnswerBytesMax));
+  if (response.status() == 204) co_return json::object();
   boost::system::error_code malformed;
   json::value value = json::parse(body, malformed);
   if (malformed || !value.is_object()) {
@@ -97,20 +142,81 @@ core::Task<core::Result<std::optional<SongInfo>>> Client::find_uploaded(FileBody
 }
 
 core::Task<core::Result<UploadAnswer>> Client::upload(FileBody& file, UploadDetails details) {
-  std::string query =
-      query_of({{"title", details.title}, {"artist", details.artist}, {"album", details.album}});
-  if (file.size() >= kAskedBytesMin) {
-    auto found = co_await find_uploaded(file, query);  // what goes wrong here goes wrong with the upload, too
-    if (found && *found) co_return UploadAnswer{.song = std::move(**found), .sent = false};
+  if (file.size() >= kAskedBytesMin && details.replace.empty()) {
+    // What goes wrong here goes wrong with the upload, too.
+    auto found = co_await find_uploaded(file, names_query(details));
+    std::string cover_hash;
+    if (found && *found && details.cover != nullptr) {
+      KADENZA_CO_TRY(const core::Digest hash, co_await details.cover->hash());
+      cover_hash = hash.text();
+    }
+    if (found && *found && !adds_to(details, cover_hash, **found)) {
+      const bool removed = is_removed(**found);
+      co_return UploadAnswer{.song = std::move(**found), .sent = false, .removed = removed};
+    }
   }
-  query += query_of({{"path", details.path}, {"guess", details.guess ? "1" : ""}}, query.empty() ? '?' : '&');
-  const std::string target = "/api/v1/songs" + query;
+  co_return co_await send_song(&file, details, std::string());
+}
+
+core::Task<core::Result<UploadAnswer>> Client::upload_track(std::string image, UploadDetails details) {
+  co_return co_await send_song(nullptr, details, std::move(image));
+}
+
+core::Task<core::Result<UploadAnswer>> Client::send_song(RequestBody* audio, const UploadDetails& details,
+                                                         std::string image) {
+  const auto count = [](std::uint64_t bytes) { return bytes > 0 ? std::to_string(bytes) : std::string(); };
+  const std::string planned =
+      query_of({{"cover_bytes", count(details.cover != nullptr ? details.cover->size() : 0)},
+                {"lyrics_bytes", count(details.lyrics.size())},
+                {"image", image}},
+               '&') +
+      (details.query.empty() ? "" : "&" + details.query);
+  std::string query = names_query(details) + planned +
+                      query_of({{"path", details.path},
+                                {"guess", details.guess ? "1" : ""},
+                                {"update", details.update ? "1" : ""},
+                                {"restore", details.restore ? "1" : ""},
+                                {"replace", details.replace}},
+                               '&');
+  if (!query.empty()) query.front() = '?';
+  const std::string target = (planned.empty() ? "/api/v1/songs" : "/api/v1/uploads/songs") + query;
+  TextBody lyrics(details.lyrics);
+  JoinedBody body({details.cover, &lyrics, audio});
+  KADENZA_CO_TRY_VOID(body.rewind());
   Request request(http::verb::post, target);
   request.head.set(http::field::content_type, "application/octet-stream");
-  request.body = &file;
+  request.body = &body;
   request.repeatable = true;  // the song's id comes from its tags: sent twice, it is there once
+  if (audio == nullptr) request.timeouts = Timeouts{.answer = kCutTimeout};
   KADENZA_CO_TRY(const json::object answer, co_await ask(request));
   co_return read_upload(answer);
+}
+
+core::Task<core::Result<json::object>> Client::call(http::verb method, std::string target, RequestBody* body,
+                                                    std::string content_type) {
+  Request request(method, target);
+  if (body != nullptr) KADENZA_CO_TRY_VOID(body->rewind());
+  if (body != nullptr) request.head.set(http::field::content_type, content_type);
+  request.body = body;
+  request.repeatable = true;
+  request.timeouts = Timeouts{.answer = kCallTimeout};
+  co_return co_await ask(request);
+}
+
+core::Task<core::Result<json::object>> Client::call_json(http::verb method, std::string target,
+                                                         json::object body) {
+  TextBody text(json::serialize(body));
+  body = json::object();
+  std::string type = "application/json";
+  co_return co_await call(method, std::move(target), &text, std::move(type));
+}
+
+core::Task<core::Result<std::string>> Client::fetch(std::string target) {
+  Request request(http::verb::get, target);
+  KADENZA_CO_TRY(Response response, co_await nodes_.send(request));
+  if (response.status() < 400) co_return co_await response.read_all(kAnswerBytesMax);
+  KADENZA_CO_TRY(core::Error problem, co_await read_problem(response));
+  co_return std::unexpected(std::move(problem));
 }
 
 core::Task<core::Result<SearchAnswer>> Client::search(std::string query, unsigned songs, unsigned others) {

@@ -131,8 +131,15 @@ struct LookupAnswer {
 /// What is said of a file that is uploaded. Empty: as its tags say.
 struct UploadDetails {
   std::string title, artist, album;
-  std::string path;    ///< for what the tags lack: "Artist/Album/07 Title.mp3"; UTF-8
-  bool guess = false;  ///< take it from there; otherwise the refusal says what it tells
+  std::string path;                      ///< for what the tags lack: "Artist/Album/07 Title.mp3"; UTF-8
+  bool guess = false;                    ///< take it from there; otherwise the refusal says what it tells
+  bool update = false, restore = false;  ///< if the song exists: apply the file's tags; undo its removal
+  std::string replace{};                 ///< id of the song whose audio the file replaces
+
+  // From the plan of the file's folder.
+  std::string query{};
+  FileBody* cover = nullptr;  ///< must outlive the call
+  std::string lyrics{};
 };
 
 struct UploadAnswer {
@@ -142,6 +149,23 @@ struct UploadAnswer {
   bool searchable = true;
   bool guessed = false;  ///< its title or artist was taken from the path
   bool sent = true;      ///< false: the song was there, so that no byte of the file had to go out
+  bool updated = false;
+  bool removed = false;                    ///< the song exists, but was removed
+  std::vector<std::string> differences{};  ///< fields in which the file differs from the stored song
+  std::vector<std::string> warnings{};
+};
+
+/// A body that is in memory.
+class TextBody final : public RequestBody {
+ public:
+  explicit TextBody(std::string text) : text_(std::move(text)) {}
+  std::uint64_t size() const override { return text_.size(); }
+  core::Task<core::Result<std::size_t>> read(std::span<std::uint8_t> into) override;
+  core::Result<void> rewind() override;
+
+ private:
+  std::string text_;
+  std::size_t offset_ = 0;
 };
 
 struct LogIn {
@@ -179,6 +203,16 @@ class Client {
 
   /// Sends the file unless a node says that it is there already.
   core::Task<core::Result<UploadAnswer>> upload(FileBody& file, UploadDetails details = {});
+  /// Stores the track of an album image that `details.query` describes.
+  core::Task<core::Result<UploadAnswer>> upload_track(std::string image, UploadDetails details);
+  /// Any request that may be repeated. The answer is a JSON object, or empty for 204. `body` may be null.
+  core::Task<core::Result<boost::json::object>> call(boost::beast::http::verb method, std::string target,
+                                                     RequestBody* body = nullptr,
+                                                     std::string content_type = "application/octet-stream");
+  core::Task<core::Result<boost::json::object>> call_json(boost::beast::http::verb method, std::string target,
+                                                          boost::json::object body);
+  /// The bytes of an answer.
+  core::Task<core::Result<std::string>> fetch(std::string target);
   core::Task<core::Result<SearchAnswer>> search(std::string query, unsigned songs, unsigned others);
   core::Task<core::Result<SongInfo>> song(std::string id);
   core::Task<core::Result<NetworkAnswer>> network();
@@ -192,6 +226,9 @@ class Client {
 
  private:
   core::Task<core::Result<std::optional<SongInfo>>> find_uploaded(FileBody& file, std::string query);
+  /// `audio` is null for a track of an image.
+  core::Task<core::Result<UploadAnswer>> send_song(RequestBody* audio, const UploadDetails& details,
+                                                   std::string image);
   core::Task<core::Result<boost::json::object>> ask(Request& request, Endpoint* answered = nullptr);
   /// `known_everywhere`: unlike a one-time code, which only the node knows that gave it.
   core::Task<core::Result<LogIn>> open_session(std::string body, bool known_everywhere);

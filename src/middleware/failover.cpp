@@ -37,7 +37,8 @@ bool is_upload(const Request& request) {
 /// The answer comes once the node has copied the song over its own uplink. Probes detect a dead node.
 Timeouts upload_timeouts(Timeouts timeouts, std::uint64_t bytes) {
   timeouts.connect = std::max(timeouts.connect, kUploadConnectTimeout);
-  timeouts.answer = kStoreTimeout + std::chrono::ceil<std::chrono::milliseconds>(core::copying_time(bytes));
+  const auto copying = std::chrono::ceil<std::chrono::milliseconds>(core::copying_time(bytes));
+  timeouts.answer = std::max<std::chrono::milliseconds>(timeouts.answer, kStoreTimeout + copying);
   return timeouts;
 }
 

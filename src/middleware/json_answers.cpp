@@ -2,7 +2,6 @@
 #include "middleware/json_answers.hpp"
 
 namespace kadenza::middleware {
-namespace {
 
 namespace json = boost::json;
 
@@ -11,7 +10,7 @@ std::string text(const json::object& object, std::string_view key) {
   return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
 }
 
-std::uint64_t number(const json::object& object, std::string_view key) {
+std::uint64_t whole_number(const json::object& object, std::string_view key) {
   const json::value* value = object.if_contains(key);
   if (value == nullptr) return 0;
   boost::system::error_code error;
@@ -23,6 +22,27 @@ bool flag(const json::object& object, std::string_view key, bool otherwise) {
   const json::value* value = object.if_contains(key);
   return value != nullptr && value->is_bool() ? value->get_bool() : otherwise;
 }
+
+std::span<const json::value> items(const json::object& object, std::string_view key) {
+  const json::value* value = object.if_contains(key);
+  if (value == nullptr || !value->is_array()) return {};
+  return {value->get_array().data(), value->get_array().size()};
+}
+
+std::vector<std::string> texts(const json::object& object, std::string_view key) {
+  std::vector<std::string> found;
+  for (const json::value& item : items(object, key)) {
+    if (item.is_string()) found.emplace_back(item.get_string());
+  }
+  return found;
+}
+
+bool is_removed(const SongInfo& song) {
+  const json::value* removed = song.json.if_contains("removed");
+  return removed != nullptr && !removed->is_null();
+}
+
+namespace {
 
 template <class Read>
 void for_each_object(const json::object& object, std::string_view key, Read read) {
@@ -45,7 +65,7 @@ std::vector<NetworkContactInfo> contacts(const json::object& object, std::string
   std::vector<NetworkContactInfo> found;
   for_each_object(object, key, [&](const json::object& item) {
     found.push_back({text(item, "id"), text(item, "endpoint"), text(item, "state"),
-                     number(item, "capacity_class"), real(item, "round_trip_ms"),
+                     whole_number(item, "capacity_class"), real(item, "round_trip_ms"),
                      real(item, "heard_ago_ms")});
   });
   return found;
@@ -54,7 +74,7 @@ std::vector<NetworkContactInfo> contacts(const json::object& object, std::string
 std::vector<HighlightInfo> highlights(const json::object& object) {
   std::vector<HighlightInfo> found;
   for_each_object(object, "highlights", [&](const json::object& item) {
-    found.push_back({text(item, "field"), number(item, "offset"), number(item, "length")});
+    found.push_back({text(item, "field"), whole_number(item, "offset"), whole_number(item, "length")});
   });
   return found;
 }
@@ -63,7 +83,8 @@ std::optional<DepartureInfo> departure(const json::object& repair) {
   const json::value* departure = repair.if_contains("departure");
   if (departure == nullptr || !departure->is_object()) return std::nullopt;
   const auto& of = departure->get_object();
-  return DepartureInfo{number(of, "songs"), number(of, "safe_songs"), number(of, "homeless_songs")};
+  return DepartureInfo{whole_number(of, "songs"), whole_number(of, "safe_songs"),
+                       whole_number(of, "homeless_songs")};
 }
 
 }  // namespace
@@ -75,8 +96,8 @@ core::Result<SongInfo> read_song(const json::object& object) {
                 .album = text(object, "album"),
                 .format = text(object, "format"),
                 .audio_hash = text(object, "audio_hash"),
-                .size = number(object, "size"),
-                .duration = std::chrono::milliseconds(number(object, "duration_ms")),
+                .size = whole_number(object, "size"),
+                .duration = std::chrono::milliseconds(whole_number(object, "duration_ms")),
                 .json = object};
   if (song.id.empty())
     return core::fail(core::Errc::kInvalidArgument, "The server sent a song without an id.");
@@ -94,11 +115,11 @@ core::Result<SearchAnswer> read_search(json::object object) {
   if (!complete) return core::fail(core::Errc::kInvalidArgument, "The server sent a song without an id.");
   for_each_object(object, "albums", [&](const json::object& item) {
     answer.albums.push_back({text(item, "id"), text(item, "title"), text(item, "artist"),
-                             number(item, "year"), number(item, "song_count"), highlights(item)});
+                             whole_number(item, "year"), whole_number(item, "song_count"), highlights(item)});
   });
   for_each_object(object, "artists", [&](const json::object& item) {
     answer.artists.push_back(
-        {text(item, "id"), text(item, "name"), number(item, "song_count"), highlights(item)});
+        {text(item, "id"), text(item, "name"), whole_number(item, "song_count"), highlights(item)});
   });
   answer.partial = flag(object, "partial", false);
   answer.json = std::move(object);
@@ -109,7 +130,7 @@ NetworkAnswer read_network(json::object object) {
   NetworkAnswer answer;
   answer.self = text(object, "self");
   answer.endpoint = text(object, "endpoint");
-  answer.estimated_nodes = number(object, "estimated_nodes");
+  answer.estimated_nodes = whole_number(object, "estimated_nodes");
   answer.joined = flag(object, "joined", false);
   answer.link_suspected = flag(object, "link_suspected", false);
   for_each_object(object, "nodes", [&](const json::object& node) {
@@ -117,42 +138,42 @@ NetworkAnswer read_network(json::object object) {
   });
   for_each_object(object, "buckets", [&](const json::object& item) {
     answer.buckets.push_back(
-        {number(item, "shared_bits"), contacts(item, "contacts"), contacts(item, "candidates")});
+        {whole_number(item, "shared_bits"), contacts(item, "contacts"), contacts(item, "candidates")});
   });
   if (const json::value* traffic = object.if_contains("traffic");
       traffic != nullptr && traffic->is_object()) {
     for (const auto& [name, unused] : traffic->get_object())
-      answer.traffic.emplace_back(name, number(traffic->get_object(), name));
+      answer.traffic.emplace_back(name, whole_number(traffic->get_object(), name));
   }
   if (const json::value* settings = object.if_contains("settings");
       settings != nullptr && settings->is_object()) {
     const auto& of = settings->get_object();
-    answer.settings = NetworkSettingsInfo{.replicas = number(of, "replicas"),
-                                          .write_quorum = number(of, "write_quorum"),
-                                          .candidates = number(of, "candidates"),
-                                          .partitions = number(of, "partitions")};
+    answer.settings = NetworkSettingsInfo{.replicas = whole_number(of, "replicas"),
+                                          .write_quorum = whole_number(of, "write_quorum"),
+                                          .candidates = whole_number(of, "candidates"),
+                                          .partitions = whole_number(of, "partitions")};
   }
   if (const json::value* repair = object.if_contains("repair"); repair != nullptr && repair->is_object()) {
     const auto& of = repair->get_object();
-    answer.repair = RepairInfo{.songs = number(of, "songs"),
-                               .under_replicated = number(of, "under_replicated"),
-                               .bytes_to_move = number(of, "bytes_to_move"),
+    answer.repair = RepairInfo{.songs = whole_number(of, "songs"),
+                               .under_replicated = whole_number(of, "under_replicated"),
+                               .bytes_to_move = whole_number(of, "bytes_to_move"),
                                .time_left_ms = real(of, "time_left_ms"),
-                               .songs_copied = number(of, "songs_copied"),
-                               .bytes_copied = number(of, "bytes_copied"),
-                               .copies_failed = number(of, "copies_failed"),
-                               .surplus = number(of, "surplus"),
-                               .handed_over = number(of, "handed_over"),
+                               .songs_copied = whole_number(of, "songs_copied"),
+                               .bytes_copied = whole_number(of, "bytes_copied"),
+                               .copies_failed = whole_number(of, "copies_failed"),
+                               .surplus = whole_number(of, "surplus"),
+                               .handed_over = whole_number(of, "handed_over"),
                                .scrub_progress = real(of, "scrub_progress").value_or(0),
-                               .scrub_passes = number(of, "scrub_passes"),
-                               .rotten = number(of, "rotten"),
-                               .healed = number(of, "healed"),
+                               .scrub_passes = whole_number(of, "scrub_passes"),
+                               .rotten = whole_number(of, "rotten"),
+                               .healed = whole_number(of, "healed"),
                                .departure = departure(of)};
     if (const json::value* documents = of.if_contains("documents");
         documents != nullptr && documents->is_object()) {
-      answer.repair->documents = number(documents->get_object(), "held");
-      answer.repair->documents_merged = number(documents->get_object(), "merged");
-      answer.repair->documents_handed_over = number(documents->get_object(), "handed_over");
+      answer.repair->documents = whole_number(documents->get_object(), "held");
+      answer.repair->documents_merged = whole_number(documents->get_object(), "merged");
+      answer.repair->documents_handed_over = whole_number(documents->get_object(), "handed_over");
     }
   }
   answer.json = std::move(object);
@@ -176,10 +197,10 @@ LookupAnswer read_lookup(json::object object) {
   answer.key = text(object, "key");
   answer.took_ms = real(object, "took_ms").value_or(0);
   answer.nearest = contacts(object, "nearest");
-  answer.nearer_than_self = number(object, "nearer_than_self");
+  answer.nearer_than_self = whole_number(object, "nearer_than_self");
   for_each_object(object, "hops", [&](const json::object& item) {
     answer.hops.push_back({text(item, "id"), text(item, "endpoint"), text(item, "told_by"),
-                           text(item, "state"), number(item, "hop"), number(item, "shared_bits"),
+                           text(item, "state"), whole_number(item, "hop"), whole_number(item, "shared_bits"),
                            real(item, "asked_after_ms").value_or(0), real(item, "took_ms")});
   });
   answer.json = std::move(object);
@@ -197,6 +218,10 @@ core::Result<UploadAnswer> read_upload(const json::object& object) {
   answer.same_audio = flag(object, "same_audio", true);
   answer.searchable = flag(object, "searchable", true);
   answer.guessed = flag(object, "guessed", false);
+  answer.updated = flag(object, "updated", false);
+  answer.removed = is_removed(answer.song);
+  answer.differences = texts(object, "differences");
+  answer.warnings = texts(object, "warnings");
   return answer;
 }
 

@@ -7,6 +7,15 @@
 
 namespace kadenza::middleware {
 
+/// A member of an answer; empty, 0 or `otherwise` if it is absent or of another type.
+std::string text(const boost::json::object& object, std::string_view key);
+std::uint64_t whole_number(const boost::json::object& object, std::string_view key);
+bool flag(const boost::json::object& object, std::string_view key, bool otherwise = false);
+std::span<const boost::json::value> items(const boost::json::object& object, std::string_view key);
+std::vector<std::string> texts(const boost::json::object& object, std::string_view key);
+
+bool is_removed(const SongInfo& song);
+
 /// Read the REST interface's objects (docs/openapi.yaml). What is absent or of another type counts as not
 /// given, so that a newer server's answers are understood; kInvalidArgument only when an id is missing.
 core::Result<SongInfo> read_song(const boost::json::object& json);

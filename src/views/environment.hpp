@@ -26,6 +26,9 @@ namespace kadenza::core {
 class Listeners;
 class Transcoder;
 class Users;
+namespace ingest {
+class MediaReader;
+}
 }  // namespace kadenza::core
 
 namespace kadenza::views {
@@ -43,6 +46,7 @@ struct Environment {
   core::Transcoder* transcoder;                     ///< likewise
   /// As in HttpDependencies.
   std::function<core::Task<core::Result<std::string>>(std::string name, std::chrono::seconds)> invite_node;
+  core::ingest::MediaReader* ingest;  ///< likewise
   const core::Clock& clock;
   std::shared_ptr<spdlog::logger> access_log;
   HttpOptions options;

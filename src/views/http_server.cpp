@@ -76,6 +76,7 @@ struct HttpServer::State : std::enable_shared_from_this<State> {
                     .listeners = dependencies.listeners,
                     .transcoder = dependencies.transcoder,
                     .invite_node = std::move(dependencies.invite_node),
+                    .ingest = dependencies.ingest,
                     .clock = dependencies.clock,
                     .access_log = std::move(dependencies.access_log),
                     .options = options,

@@ -31,6 +31,9 @@ namespace kadenza::core {
 class Listeners;
 class Transcoder;
 class Users;
+namespace ingest {
+class MediaReader;
+}
 }  // namespace kadenza::core
 
 namespace kadenza::views {
@@ -53,6 +56,7 @@ struct HttpDependencies {
   core::Transcoder* transcoder = nullptr;  ///< null = no transcoding
   /// Creates a join token and returns the JSON of POST /api/v1/network/invitations; null = standalone.
   std::function<core::Task<core::Result<std::string>>(std::string name, std::chrono::seconds)> invite_node;
+  core::ingest::MediaReader* ingest = nullptr;  ///< null = no folder rules
 };
 
 /// An address that really is listened on (`port` is never 0), and its URL without a path.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // The API's operations.
 #include "views/listening/routes.hpp"
+#include "views/ingest/routes.hpp"
 
 #include "views/accounts/account_routes.hpp"
 #include "views/corrections.hpp"
@@ -43,7 +44,8 @@ std::vector<Route> library_routes() {
        "/api/v1/songs",
        kUploader,
        post_song,
-       {"title", "artist", "album", "album_artist", "track", "disc", "year", "genre", "path", "guess"}},
+       {"title", "artist", "album", "album_artist", "track", "disc", "year", "genre", "path", "guess", "tag",
+        "encoding", "update", "restore", "replace"}},
       {verb::get, "/api/v1/audio/{hash}", kUploader, get_uploaded, {"title", "artist", "album"}},
       {verb::get, "/api/v1/songs/{id}", kLogIn, get_song, {}},
       {verb::get, "/api/v1/songs/{id}/audio", kLogIn, get_audio, {"access_token", "download", "v"}},
@@ -90,6 +92,7 @@ std::span<const Route> routes() {
     add(listening::playlist_routes());
     add(listening::radio_routes());
     add(listening::share_routes());
+    add(ingest_routes());
     add(transcoding_routes());
     add(user_routes());
     add(invitation_routes());

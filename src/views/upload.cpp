@@ -4,9 +4,13 @@
 #include <algorithm>
 #include <cstring>
 
+#include "core/ingest/encoding.hpp"
+#include "core/ingest/media_reader.hpp"
 #include "core/path_tags.hpp"
 #include "views/answer.hpp"
 #include "views/handlers.hpp"
+#include "views/ingest/routes.hpp"
+#include "views/ingest/upload_parameters.hpp"
 #include "views/multipart.hpp"
 
 namespace kadenza::views {
@@ -25,6 +29,7 @@ constexpr std::size_t kSlowPieceBytes = 64 * 1024;
 constexpr auto kSlow = std::chrono::seconds(1);
 constexpr std::uint64_t kEmbeddedCoverBytesMax = 16 * 1024 * 1024;
 constexpr std::chrono::seconds kBackstopMax = std::chrono::days(30);
+constexpr std::chrono::minutes kCutTimeout{30};
 constexpr std::size_t kFormFieldBytesMax = 8 * 1024;
 constexpr std::string_view kNoFile = "The form has no part \"file\": send the audio in one.";
 constexpr std::string_view kEmptyFile = "The file is empty.";
@@ -36,28 +41,6 @@ std::chrono::seconds replication_backstop(std::uint64_t bytes) {
   return std::min(std::chrono::seconds(bytes / kBytesPerSecond), kBackstopMax);
 }
 
-core::Result<void> set_override(core::TagOverrides& overrides, std::string_view name, std::string value) {
-  const auto number = [&](std::optional<std::uint16_t>& field) -> core::Result<void> {
-    KADENZA_TRY(const auto parsed, parse_number(name, value, 0, 65535));
-    field = static_cast<std::uint16_t>(parsed);
-    return {};
-  };
-  if (!is_clean_utf8(value))
-    return fail(Errc::kInvalidArgument, "The field " + std::string(name) + " is not UTF-8.");
-  if (name == "track") return number(overrides.track);
-  if (name == "disc") return number(overrides.disc);
-  if (name == "year") return number(overrides.year);
-  if (name == "title") overrides.title = std::move(value);
-  if (name == "artist") overrides.artist = std::move(value);
-  if (name == "album") overrides.album = std::move(value);
-  if (name == "album_artist") overrides.album_artist = std::move(value);
-  if (name == "genre") {
-    if (!overrides.genres) overrides.genres.emplace();
-    if (overrides.genres->size() < core::kTagListMax) overrides.genres->push_back(std::move(value));
-  }
-  return {};
-}
-
 /// One upload from the first byte to the answer.
 class Receiver {
  public:
@@ -67,7 +50,9 @@ class Receiver {
     const auto& limits = environment_.options.limits;
     KADENZA_CO_TRY_VOID(request_.body.limit(limits.upload_bytes));
     request_.body.allow_any_rate();
-    for (const auto& [name, value] : request_.target.query) KADENZA_CO_TRY_VOID(take(name, value));
+    for (const auto& [name, value] : request_.target.query)
+      KADENZA_CO_TRY_VOID(parameters_.take(name, value));
+    overrides_.by_admin = request_.principal->role == core::Role::kAdmin;
 
     const auto boundary = multipart_boundary(request_.field(http::field::content_type).value_or(""));
     if (boundary && boundary->empty())
@@ -76,12 +61,15 @@ class Receiver {
     if (boundary) {
       received = co_await receive_form(*boundary);
     } else {
+      KADENZA_CO_TRY_VOID(co_await receive_sidecars());
       received = co_await receive_raw();
     }
     if (!received) co_return std::unexpected(std::move(received).error());
     if (!upload_) co_return fail(Errc::kInvalidArgument, std::string(kNoFile));
     if (size_ == 0) co_return fail(Errc::kInvalidArgument, std::string(kEmptyFile));
-    co_return co_await store();
+    auto outcome = co_await store();
+    if (outcome) outcome->warnings.insert(outcome->warnings.end(), warnings_.begin(), warnings_.end());
+    co_return outcome;
   }
 
   /// What the file's path tells, when tags are missing and the uploader named it.
@@ -90,26 +78,74 @@ class Receiver {
   bool guessed() const { return guessed_; }
 
  private:
-  core::Result<void> take(std::string_view name, std::string value) {
-    KADENZA_TRY_VOID(set_override(overrides_, name, value));
-    if (name == "guess") may_guess_ = value == "1";
-    if (name == "path") path_ = std::move(value);
-    return {};
+  core::Task<core::Result<void>> read_exactly(std::span<std::uint8_t> out) {
+    if (out.empty()) co_return core::Result<void>{};
+    KADENZA_CO_TRY(const auto got, co_await request_.body.read(out));
+    if (got < out.size())
+      co_return fail(Errc::kInvalidArgument, "The body is shorter than cover_bytes and lyrics_bytes.");
+    co_return core::Result<void>{};
+  }
+
+  /// A folder's picture and the lyrics precede the audio in the body.
+  core::Task<core::Result<void>> receive_sidecars() {
+    if (parameters_.cover_bytes > 0) KADENZA_CO_TRY_VOID(co_await receive_cover());
+    if (parameters_.lyrics_bytes == 0) co_return core::Result<void>{};
+    std::vector<std::uint8_t> bytes(parameters_.lyrics_bytes);
+    KADENZA_CO_TRY_VOID(co_await read_exactly(bytes));
+    overrides_.lyrics.emplace(bytes.begin(), bytes.end());
+    if (!core::ingest::is_utf8(*overrides_.lyrics))
+      co_return fail(Errc::kInvalidArgument, "The lyrics are not UTF-8.");
+    co_return core::Result<void>{};
+  }
+
+  /// A bad picture does not keep the song out.
+  core::Task<core::Result<void>> receive_cover() {
+    KADENZA_CO_TRY(auto* const media, media_reader(environment_));
+    KADENZA_CO_TRY_VOID(co_await reserve_cover_memory(parameters_.cover_bytes));
+    std::vector<std::uint8_t> picture(parameters_.cover_bytes);
+    KADENZA_CO_TRY_VOID(co_await read_exactly(picture));
+    auto cover =
+        co_await media->prepare_cover(std::move(picture), request_.principal->user, piece_deadline());
+    if (cover) {
+      overrides_.cover = std::move(*cover);
+    } else if (is_fault_of_file(cover.error())) {
+      warnings_.push_back(cover.error().detail);
+    } else {
+      co_return std::unexpected(cover.error());
+    }
+    co_return core::Result<void>{};
+  }
+
+  /// Once for each upload: a second wait could deadlock.
+  core::Task<core::Result<void>> reserve_cover_memory(std::size_t bytes) {
+    if (cover_memory_) co_return core::Result<void>{};
+    auto& covers = environment_.budgets.upload_cover_bytes;
+    auto memory = co_await covers.acquire(kBackstopMax, std::min(bytes, covers.capacity()));
+    if (!memory) co_return std::unexpected(overloaded());
+    cover_memory_.emplace(std::move(*memory));
+    co_return core::Result<void>{};
+  }
+
+  core::Task<core::Result<void>> receive_track() {
+    KADENZA_CO_TRY(auto* const media, media_reader(environment_));
+    KADENZA_CO_TRY(auto tags, core::checked_tags(overrides_.apply_to({})));
+    KADENZA_CO_TRY_VOID(co_await start(std::nullopt));
+    core::ingest::CueTrack track{std::move(tags), parameters_.range};
+    const auto deadline = environment_.clock.now() + kCutTimeout;
+    KADENZA_CO_TRY(size_, co_await media->cut(parameters_.image, request_.principal->user, std::move(track),
+                                              *upload_, deadline));
+    co_return core::Result<void>{};
   }
 
   core::Task<core::Result<core::UploadOutcome>> store() {
     // The cover stays in memory until the song is replicated, and only the file's size bounds it beforehand.
-    auto& covers = environment_.budgets.upload_cover_bytes;
-    const auto cover_bytes =
-        std::min<std::size_t>(std::min(size_, kEmbeddedCoverBytesMax), covers.capacity());
-    const auto memory = co_await covers.acquire(kBackstopMax, cover_bytes);
-    if (!memory) co_return std::unexpected(overloaded());
+    KADENZA_CO_TRY_VOID(co_await reserve_cover_memory(std::min(size_, kEmbeddedCoverBytesMax)));
     const auto deadline =
         environment_.clock.now() + environment_.options.timeouts.store + replication_backstop(size_);
     auto outcome = co_await upload_->finish(overrides_, deadline);
-    if (outcome || outcome.error().code != Errc::kMissingTags || path_.empty()) co_return outcome;
-    from_path_ = core::tags_from_path(path_);
-    if (!may_guess_) co_return outcome;
+    if (outcome || outcome.error().code != Errc::kMissingTags || parameters_.path.empty()) co_return outcome;
+    from_path_ = core::tags_from_path(parameters_.path);
+    if (!parameters_.guess) co_return outcome;
     const auto missing = missing_tags(outcome.error());
     for (const auto tag : missing) {
       if (tag == "title") overrides_.title = from_path_->title;
@@ -149,12 +185,15 @@ class Receiver {
   }
 
   core::Task<core::Result<void>> receive_raw() {
-    if (request_.body.length() == 0) co_return fail(Errc::kInvalidArgument, std::string(kEmptyFile));
-    auto started = co_await start(request_.body.length());
+    if (!parameters_.image.empty()) co_return co_await receive_track();
+    auto length = request_.body.length();
+    if (length) *length -= parameters_.cover_bytes + parameters_.lyrics_bytes;
+    if (length == 0) co_return fail(Errc::kInvalidArgument, std::string(kEmptyFile));
+    auto started = co_await start(length);
     if (!started) co_return started;
     const auto large = environment_.budgets.large_upload_buffers.try_acquire();
-    std::vector<std::uint8_t> piece(std::min<std::uint64_t>(request_.body.length().value_or(kPieceBytes),
-                                                            large ? kPieceBytes : kSmallPieceBytes));
+    std::vector<std::uint8_t> piece(
+        std::min<std::uint64_t>(length.value_or(kPieceBytes), large ? kPieceBytes : kSmallPieceBytes));
     for (std::size_t wanted = kSmallPieceBytes;;) {
       const auto room = std::span(piece).first(std::min(piece.size(), wanted));
       const auto asked = environment_.clock.now();
@@ -205,7 +244,7 @@ class Receiver {
         co_return fail(Errc::kInvalidArgument, "The form field " + part_ + " is too long.");
       value_ += event.text;
     }
-    if (event.kind == Kind::kPartEnd && part_ != "file") co_return take(part_, std::move(value_));
+    if (event.kind == Kind::kPartEnd && part_ != "file") co_return parameters_.take(part_, std::move(value_));
     co_return core::Result<void>{};
   }
 
@@ -220,10 +259,12 @@ class Receiver {
 
   Environment& environment_;
   Request& request_;
-  core::TagOverrides overrides_;
-  std::string path_;
+  UploadParameters parameters_;
+  core::TagOverrides& overrides_ = parameters_.overrides;
+  std::optional<core::Semaphore::Permit> cover_memory_;
+  std::vector<std::string> warnings_;
   std::optional<core::Tags> from_path_;
-  bool may_guess_ = false, guessed_ = false;
+  bool guessed_ = false;
   std::unique_ptr<core::Upload> upload_;
   std::uint64_t size_ = 0;
   std::string part_, value_;  ///< of the form's part under way
@@ -257,12 +298,12 @@ core::Task<Response> post_song(Environment& environment, Request& request) {
 core::Task<Response> get_uploaded(Environment& environment, Request& request) {
   const auto audio = id_argument<core::Digest>(request, "audio");
   if (!audio) co_return problem(audio.error());
-  core::TagOverrides overrides;
+  UploadParameters parameters;
   for (const auto& [name, value] : request.target.query) {
-    if (const auto set = set_override(overrides, name, value); !set) co_return problem(set.error());
+    if (const auto set = parameters.take(name, value); !set) co_return problem(set.error());
   }
   const auto song =
-      co_await environment.library.find_uploaded(*audio, std::move(overrides), request.deadline);
+      co_await environment.library.find_uploaded(*audio, std::move(parameters.overrides), request.deadline);
   if (!song && song.error().code != Errc::kNotFound) co_return problem(song.error());
   JsonWriter json;
   json.begin_object().key("song");

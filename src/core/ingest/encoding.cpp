@@ -16,6 +16,7 @@ namespace {
 
 // In bits, like the costs.
 constexpr double kDoubtMargin = 3;
+constexpr double kWesternDoubtMargin = 2;  ///< leaving a text as it is declared needs less
 constexpr double kGarbledMargin = 20;
 constexpr double kFolderWeightMax = 12;
 constexpr double kPathWeight = 12;
@@ -103,9 +104,10 @@ DetectedEncoding choose_encoding(const std::string& bytes, const std::vector<dou
     if (costs[*western] - best < kGarbledMargin) return {std::string(kWesternEncoding), {}};
   }
   DetectedEncoding detected{profiles[order.front()].encoding, {}};
+  const double margin = detected.name == kWesternEncoding ? kWesternDoubtMargin : kDoubtMargin;
   auto& candidates = detected.candidates;
   for (const std::size_t i : order) {
-    if (costs[i] - best >= kDoubtMargin || candidates.size() == kCandidatesMax) break;
+    if (costs[i] - best >= margin || candidates.size() == kCandidatesMax) break;
     auto sample = to_utf8(converted(bytes, profiles[i].encoding));
     if (std::ranges::find(candidates, sample, &EncodingCandidate::sample) == candidates.end())
       candidates.push_back({profiles[i].encoding, std::move(sample)});

@@ -19,7 +19,7 @@ constexpr std::u16string_view kSerbian = u"аиоенрстјвудкмлпзг�
 /// The first profile is the default.
 constexpr auto kProfiles = std::to_array<LanguageProfile>({
     {"windows-1252", kLatin, 0, u"óíáéñúü"},
-    {"windows-1252", kLatin, 0, u"éèàêçôîâëùûïœ"},
+    {"windows-1252", kLatin, 0, u"éèàêçœôîâëùûï"},
     {"windows-1252", kLatin, 0, u"üäößé"},
     {"windows-1252", kLatin, 0, u"ãçéáíóêõúâôà"},
     {"windows-1252", kLatin, 0, u"àèùòìé"},
@@ -112,6 +112,7 @@ double symbol_cost(UChar32 c, Neighbours next_to) {
   if (c == 0xFFFD || type == U_CONTROL_CHAR || type == U_PRIVATE_USE_CHAR || type == U_UNASSIGNED)
     return kInvalidCost;
   if (is_among(c, u"’´–—…")) return 6;
+  if (is_among(c, u"ºª°") && (next_to.before == 'N' || u_isdigit(next_to.before) != 0)) return 3;
   if (is_among(c, u"　、。「」『』（）！？，：・～《》【】＆☆★♪")) return 10;
   const bool misplaced = is_letter(next_to.before) && (is_letter(next_to.after) || is_among(c, u"¡¿£¥§"));
   const double base = is_among(c, u"“”„‘«»¡¿°ºª©®™·•№€£½²×\u00a0،؟") ? 7 : c >= 0x3000 ? 18 : 13;

@@ -111,7 +111,7 @@ std::string ExportDestination::find_copy(const Folder& folder, const ExportTrack
 }
 
 core::Result<ExportDestination::Place> ExportDestination::place(const ExportTrack& track) {
-  const std::string_view album = track.song.album;
+  const std::string_view album = track.album_folder;
   KADENZA_TRY(Folder * folder, read_folder(root_));
   KADENZA_TRY(folder, subfolder(*folder, portable_name(track.album_artist)));
   KADENZA_TRY(folder, subfolder(*folder, portable_name(album.empty() ? kNoAlbumFolder : album)));

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // kadenza export
 #include <cstdint>
+#include <map>
 #include <utility>
+#include <vector>
 
 #include <boost/asio/post.hpp>
 #include <boost/asio/this_coro.hpp>
@@ -14,6 +16,7 @@
 #include "interface/command_line.hpp"
 #include "interface/export/destination.hpp"
 #include "interface/export/selection.hpp"
+#include "interface/export/sidecars.hpp"
 #include "interface/i18n.hpp"
 #include "interface/listening/personal_export.hpp"
 #include "interface/progress.hpp"
@@ -50,6 +53,7 @@ class LibraryExport {
     if (!options_.artist && !options_.album) {
       KADENZA_CO_TRY(personal_data_, co_await export_personal_data(client, options_.folder, exported_files_));
     }
+    KADENZA_CO_TRY_VOID(co_await save_sidecars(client, progress));
     co_return core::Result<void>();
   }
 
@@ -62,6 +66,7 @@ class LibraryExport {
                                  {"bytes", bytes_},       {"partial", selection_.partial}};
       if (!personal_data_.empty()) object["personal_data"] = valid_utf8(personal_data_.string());
       if (!ended) object["stopped"] = error_json(ended.error());
+      object["incomplete_folders"] = incomplete_folders_;
       object["files"] = std::move(files_);
       console_.out << boost::json::serialize(object) << '\n';
     } else {
@@ -79,7 +84,8 @@ class LibraryExport {
         console_.err << tr("The server's song list may be incomplete. Run the command again later.") << '\n';
     }
     if (!ended) return exit_code(ended.error().code);
-    return failed_ > 0 || selection_.partial ? ExitCode::kFailed : ExitCode::kOk;
+    return failed_ > 0 || !incomplete_folders_.empty() || selection_.partial ? ExitCode::kFailed
+                                                                             : ExitCode::kOk;
   }
 
  private:
@@ -94,6 +100,24 @@ class LibraryExport {
     }
     exported_files_[track.song.id] = place.file;
     note_success(track, place, progress);
+    folders_[place.file.parent_path().string()].emplace_back(&track, place.file.filename().string());
+    co_return core::Result<void>();
+  }
+
+  core::Task<core::Result<void>> save_sidecars(middleware::Client& client, Progress& progress) {
+    for (const auto& [folder, names] : folders_) {
+      std::vector<ExportedFile> songs;
+      for (const auto& [track, name] : names) songs.push_back({track, std::filesystem::path(folder) / name});
+      auto saved = co_await export_sidecars(client, songs);
+      if (saved) continue;
+      const bool fatal = co_await is_fatal(client, saved.error().code);
+      if (fatal) co_return saved;
+      incomplete_folders_.push_back(
+          boost::json::object{{"path", valid_utf8(folder)}, {"error", error_json(saved.error())}});
+      if (!json_)
+        progress.say(trf("Cannot export the covers, lyrics or tags of {}: {}", printable(folder),
+                         describe(saved.error())));
+    }
     co_return core::Result<void>();
   }
 
@@ -142,9 +166,11 @@ class LibraryExport {
   bool started_ = false;
   std::size_t exported_ = 0, already_there_ = 0, failed_ = 0;
   std::uint64_t bytes_ = 0;
-  boost::json::array files_;
   ExportedFiles exported_files_;
   std::filesystem::path personal_data_;
+  boost::json::array files_, incomplete_folders_;
+  std::map<std::string, std::vector<std::pair<const ExportTrack*, std::string>>>
+      folders_;  ///< with file names
 };
 
 }  // namespace

@@ -7,11 +7,12 @@
 #include <tuple>
 #include <utility>
 
-#include <boost/json/parse.hpp>
+#include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "core/identity.hpp"
 #include "core/song.hpp"
+#include "core/tag_fields.hpp"
 #include "interface/i18n.hpp"
 #include "middleware/json_answers.hpp"
 
@@ -20,20 +21,25 @@ namespace {
 
 constexpr std::size_t kListPageBytesMax = 64 * 1024 * 1024;
 
-std::string string_field(const boost::json::object& object, std::string_view key) {
-  const auto* value = object.if_contains(key);
-  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
+/// A member of a song as the text of core::TagValues.
+std::string tag_text(const boost::json::value& value) {
+  if (value.is_string()) return std::string(value.get_string());
+  if (value.is_bool()) return value.get_bool() ? "1" : "";
+  if (value.is_number()) return fmt::format("{}", value.to_number<double>());
+  if (value.is_object()) return middleware::text(value.get_object(), "name");
+  if (!value.is_array()) return {};
+  std::vector<std::string> items;
+  for (const auto& item : value.get_array()) items.push_back(tag_text(item));
+  return fmt::format("{}", fmt::join(items, "\n"));
 }
 
-std::uint16_t number_field(const boost::json::object& object, std::string_view key) {
-  const auto* value = object.if_contains(key);
-  return value != nullptr && value->is_int64() ? static_cast<std::uint16_t>(value->get_int64())
-                                               : std::uint16_t{0};
-}
-
-bool flag_field(const boost::json::object& object, std::string_view key) {
-  const auto* value = object.if_contains(key);
-  return value != nullptr && value->is_bool() && value->get_bool();
+core::Tags song_tags(const boost::json::object& song) {
+  core::Tags tags;
+  for (const core::TagField& field : core::tag_fields()) {
+    if (const auto* value = song.if_contains(field.name)) field.set(tags, tag_text(*value));
+  }
+  if (tags.artists.size() == 1 && tags.artists.front() == tags.artist) tags.artists.clear();
+  return tags;
 }
 
 core::Result<ExportTrack> read_track(const boost::json::object& object) {
@@ -43,16 +49,24 @@ core::Result<ExportTrack> read_track(const boost::json::object& object) {
   // Both become parts of file names.
   if (!core::SongId::parse(track.song.id) || !core::Digest::parse(track.song.audio_hash))
     return core::fail(core::Errc::kInvalidArgument, tr("The server sent a song with an invalid id or hash."));
-  core::Tags tags;
-  tags.artist = track.song.artist;
-  tags.album = track.song.album;
-  tags.album_artist = string_field(object, "album_artist");
-  tags.compilation = flag_field(object, "compilation");
+  const core::Tags tags = song_tags(object);
   track.album_artist = tags.listed_artist();
-  track.album_id = string_field(object, "album_id");
-  track.disc = number_field(object, "disc");
-  track.number = number_field(object, "track");
-  track.multi_disc = track.disc > 1 || number_field(object, "disc_total") > 1;
+  track.album_id = middleware::text(object, "album_id");
+  track.disc = tags.disc;
+  track.number = tags.track;
+  track.multi_disc = tags.disc > 1 || tags.disc_total > 1;
+  track.album_folder = tags.qualified_album();
+  track.tags = boost::json::serialize(boost::json::value_from(core::changed_tags({}, tags)));
+  // Parts of file names too.
+  const auto hash = [&object](std::string_view key) {
+    auto text = middleware::text(object, key);
+    return core::Digest::parse(text) ? text : std::string();
+  };
+  track.cover_hash = hash("cover_hash");
+  track.lyrics_hash = hash("lyrics_hash");
+  track.attachments_corrected =
+      std::ranges::any_of(middleware::texts(object, "corrected"),
+                          [](const std::string& field) { return field == "cover" || field == "lyrics"; });
   return track;
 }
 
@@ -74,8 +88,8 @@ class TrackLister {
     const auto wanted = core::normalise(title_or_id);
     std::set<std::string> ids;
     Visit match = [&](const boost::json::object& album) -> core::Result<void> {
-      const auto id = string_field(album, "id");
-      if (id == wanted || core::normalise(string_field(album, "title")) == wanted) ids.insert(id);
+      const auto id = middleware::text(album, "id");
+      if (id == wanted || core::normalise(middleware::text(album, "title")) == wanted) ids.insert(id);
       return {};
     };
     std::string albums = "/api/v1/albums?order=title&limit=500";
@@ -112,11 +126,11 @@ class TrackLister {
   core::Task<core::Result<void>> for_each_item(std::string first, const char* key, Visit visit) {
     for (std::string target = first;;) {
       KADENZA_CO_TRY(const auto list, co_await page(target, key));
-      selection_.partial = selection_.partial || flag_field(list, "partial");
+      selection_.partial = selection_.partial || middleware::flag(list, "partial");
       for (const auto& item : list.at(key).get_array()) {
         if (item.is_object()) KADENZA_CO_TRY_VOID(visit(item.get_object()));
       }
-      const auto next = string_field(list, "next");
+      const auto next = middleware::text(list, "next");
       if (next.empty()) co_return core::Result<void>();
       target = fmt::format("{}&cursor={}", first, middleware::percent_encoded(next));
     }
@@ -137,7 +151,7 @@ void mark_multi_disc_albums(std::vector<ExportTrack>& tracks) {
 
 void sort_unique_tracks(std::vector<ExportTrack>& tracks) {
   const auto order = [](const ExportTrack& track) {
-    return std::tie(track.album_artist, track.song.album, track.disc, track.number, track.song.id);
+    return std::tie(track.album_artist, track.album_folder, track.disc, track.number, track.song.id);
   };
   std::sort(tracks.begin(), tracks.end(), [&](const auto& a, const auto& b) { return order(a) < order(b); });
   const auto same = [](const ExportTrack& a, const ExportTrack& b) { return a.song.id == b.song.id; };

@@ -16,6 +16,10 @@ struct ExportTrack {
   std::uint16_t disc = 0;
   std::uint16_t number = 0;
   bool multi_disc = false;
+  std::string album_folder{};  ///< the title with its qualifier; empty without an album
+  std::string tags{};          ///< core::TagValues as JSON, which takes less memory
+  std::string cover_hash{}, lyrics_hash{};
+  bool attachments_corrected = false;  ///< a user set or cleared the cover or lyrics
 };
 
 }  // namespace kadenza::interface

@@ -2,7 +2,7 @@
 #include "interface/upload/batch.hpp"
 
 #include <algorithm>
-#include <chrono>
+#include <deque>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -13,154 +13,328 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <boost/json/array.hpp>
 
-#include "interface/command_line.hpp"
+#include "core/await_tuple.hpp"
+#include "core/ingest/text.hpp"
 #include "interface/i18n.hpp"
-#include "interface/progress.hpp"
-#include "middleware/file_body.hpp"
+#include "interface/upload/name_rules.hpp"
+#include "interface/upload/sender.hpp"
+#include "interface/upload/upload_cache.hpp"
+#include "middleware/json_answers.hpp"
 
 namespace kadenza::interface {
 namespace {
 
 namespace asio = boost::asio;
 
-/// Long enough for a node's restart, a dropped link, or other uploads that take all slots.
-constexpr std::chrono::minutes kUploadRetryPeriod{5};
-constexpr std::chrono::seconds kUploadRetryDelay{1};
+/// An upload below both limits is quick enough without the cache, and so always verifies the stored copies.
+constexpr std::size_t kUncachedFilesMax = 200;
+constexpr std::uint64_t kUncachedBytesMax = 256U << 20U;
+constexpr std::size_t kCheckedSongsMax = 1000, kParallelChecks = 4;
+constexpr std::size_t kQueuedJobsMax = 256;
 
-bool is_transient(core::Errc code) {
-  return code == core::Errc::kUnavailable || code == core::Errc::kDeadlineExceeded ||
-         code == core::Errc::kTooManyRequests;
+core::Task<void> run_all(std::vector<core::Task<void>> tasks) {
+  const auto executor = co_await asio::this_coro::executor;
+  using Started = decltype(asio::co_spawn(executor, std::move(tasks.front()), asio::deferred));
+  std::vector<Started> started;
+  started.reserve(tasks.size());
+  for (auto& task : tasks) started.push_back(asio::co_spawn(executor, std::move(task), asio::deferred));
+  auto group = asio::experimental::make_parallel_group(std::move(started));
+  const auto ended = co_await group.async_wait(asio::experimental::wait_for_one_error(), asio::use_awaitable);
+  for (const std::size_t index : std::get<0>(ended)) {
+    if (const std::exception_ptr& thrown = std::get<1>(ended)[index]) std::rethrow_exception(thrown);
+  }
 }
 
-bool stops_batch(core::Errc code) {
-  return is_transient(code) || code == core::Errc::kUnauthenticated || code == core::Errc::kForbidden ||
-         code == core::Errc::kNoSpace || code == core::Errc::kCancelled;
-}
-
-/// The end of the path, from which the node may guess tags. Empty if it is not printable UTF-8.
-std::string path_for_guessing(const UploadFile& file) {
-  constexpr std::ptrdiff_t kFolders = 3;  // artist, album, disc
-  std::string path = file.path.substr(file.root_length);
-  while (std::ranges::count(path, '/') > kFolders) path.erase(0, path.find('/') + 1);
-  return printable(path) == path ? path : std::string();
-}
-
-/// What the workers share; all on one thread.
-struct UploadRun {
-  const UploadBatch& batch;
-  Progress& progress;
-  std::size_t next = 0;
-  std::optional<core::Error> stopped{};
-  std::optional<Progress::Clock::time_point> served{};  ///< when a node last answered, or retries began
-  bool waiting = false;
-  unsigned token_version = 0;
-
-  /// A server that was never reached is reported at once.
-  bool should_retry(const core::Error& error, unsigned sent_token_version) {
-    if (error.code == core::Errc::kUnauthenticated) {
-      reload_tokens();
-      return (served || batch.options.watch) && token_version != sent_token_version;
-    }
-    if (!is_transient(error.code)) return false;
-    const bool busy = error.code == core::Errc::kTooManyRequests;
-    if (batch.options.watch && !busy) return false;  // retried after the next scan: the file may change
-    const auto now = Progress::Clock::now();
-    if (busy && !served) served = now;
-    if (served && !waiting) served = now;  // one file may take longer than the whole retry period
-    if (!served || now - *served >= kUploadRetryPeriod || stopped) return false;
-    if (!std::exchange(waiting, true)) {
-      progress.say(trf("{} Trying again for {} minutes.", describe(error), kUploadRetryPeriod.count()));
-    }
-    return true;
+/// One batch: first the files that the cache knows are checked, then one coroutine plans folder after folder
+/// while the others send. All on one thread.
+class UploadRun {
+ public:
+  UploadRun(const UploadBatch& batch, std::vector<bool> pending, Progress& progress,
+            const asio::any_io_executor& executor)
+      : batch_(batch),
+        progress_(progress),
+        retry_(batch, progress),
+        pending_(std::move(pending)),
+        used_(batch.sidecars.size()),
+        groups_(group_by_folder(batch.files, batch.sidecars)),
+        changed_(executor, asio::steady_timer::time_point::max()) {}
+  UploadRun(const UploadRun&) = delete;
+  UploadRun& operator=(const UploadRun&) = delete;
+  /// Also after Ctrl-C.
+  ~UploadRun() {
+    if (cache_) cache_->save(!complete_ || batch_.options.watch || batch_.options.update);
   }
 
-  /// A node writes a new local token at each start.
-  void reload_tokens() {
-    middleware::NodeBook& book = batch.client.nodes().book();
-    for (std::size_t i = 0; i < book.nodes().size(); ++i) {
-      auto token = batch.tokens.load(book[i].endpoint);
-      if (!token || *token == book[i].token) continue;
-      book.set_token(i, std::move(*token));
-      ++token_version;
+  core::Task<core::Result<void>> run(bool with_cache) {
+    std::vector<core::Task<void>> tasks;
+    if (with_cache) {
+      read_cache();
+      for (std::size_t i = 0; i < kParallelChecks; ++i) tasks.push_back(check_known_files());
+      co_await run_all(std::move(tasks));
+      tasks = std::vector<core::Task<void>>();
+    }
+    tasks.push_back(plan_groups());
+    for (unsigned i = 0; i < batch_.options.jobs; ++i) tasks.push_back(send_jobs());
+    co_await run_all(std::move(tasks));
+    if (retry_.stopped) co_return std::unexpected(*retry_.stopped);
+    complete_ = true;
+    if (!batch_.options.watch) report_unused_sidecars();
+    co_return core::Result<void>();
+  }
+
+ private:
+  /// Songs that are sent one after the other: those with equal names, or the tracks of images.
+  using Job = std::vector<PlannedUpload>;
+
+  std::size_t index_of(const UploadFile* file) const {
+    return static_cast<std::size_t>(file - batch_.files.data());
+  }
+
+  void read_cache() {
+    cache_.emplace(batch_.options);
+    keys_.resize(batch_.files.size());
+    sidecar_keys_.resize(batch_.sidecars.size());
+    for (const FolderGroup& group : groups_) {
+      const std::string context = cache_->context(group);
+      for (const UploadFile* file : group.audio) keys_[index_of(file)] = cache_->key(context, *file);
+      for (const UploadFile* file : group.sidecars) {
+        const auto& key = sidecar_keys_[static_cast<std::size_t>(file - batch_.sidecars.data())] =
+            cache_->key(context, *file);
+        if (!cache_->find(key).empty()) mark_used(file);
+      }
     }
   }
-};
 
-core::Task<core::Result<middleware::UploadAnswer>> upload_one(UploadRun& run, const UploadFile& file) {
-  Progress& progress = run.progress;
-  auto moved = [&progress](std::int64_t bytes) { progress.moved(bytes); };
-  KADENZA_CO_TRY(const std::unique_ptr<middleware::FileBody> body,
-                 middleware::FileBody::open(file.path, moved));
-  const UploadOptions& options = run.batch.options;
-  middleware::UploadDetails details{.title = options.title,
-                                    .artist = options.artist,
-                                    .album = options.album,
-                                    .path = path_for_guessing(file),
-                                    .guess = options.guess};
-  unsigned token_version = run.token_version;
-  auto answer = co_await run.batch.client.upload(*body, details);
-  while (!answer && run.should_retry(answer.error(), token_version)) {
-    asio::steady_timer pause(co_await asio::this_coro::executor, kUploadRetryDelay);
-    co_await pause.async_wait(asio::use_awaitable);
-    token_version = run.token_version;
-    answer = co_await run.batch.client.upload(*body, details);
+  void mark_used(const UploadFile* sidecar) {
+    const auto index = static_cast<std::size_t>(sidecar - batch_.sidecars.data());
+    if (index >= used_.size() || used_[index]) return;
+    used_[index] = true;
+    if (cache_) cache_->add(sidecar_keys_[index], {});
   }
-  if (answer || !is_transient(answer.error().code)) {
-    run.served = Progress::Clock::now();
-    run.waiting = false;
-  }
-  if (answer && answer->sent) run.batch.report.bytes += file.stamp.size;
-  if (answer && !answer->sent) progress.skipped(file.stamp.size);
-  co_return answer;
-}
 
-core::Task<void> upload_worker(UploadRun& run) {
-  const UploadBatch& batch = run.batch;
-  while (run.next < batch.files.size() && !run.stopped) {
-    const UploadFile& file = batch.files[run.next++];
-    if (batch.may_send && !batch.may_send(file)) {
-      run.progress.skipped(file.stamp.size);
-      continue;
+  /// A file whose songs the node does not confirm stays pending.
+  core::Task<void> check_known_files() {
+    while (next_checked_ < keys_.size() && !retry_.stopped) {
+      std::vector<std::size_t> files;
+      boost::json::array ids;
+      for (; next_checked_ < keys_.size(); ++next_checked_) {
+        const auto known = cache_->find(keys_[next_checked_]);
+        if (!pending_[next_checked_] || known.empty() || known.size() > kCheckedSongsMax) continue;
+        if (ids.size() + known.size() > kCheckedSongsMax) break;
+        files.push_back(next_checked_);
+        for (const auto& entry : known) ids.emplace_back(entry.song.text());
+      }
+      if (files.empty()) co_return;
+      const boost::json::object request{{"songs", ids}, {"full", batch_.report.is_json()}};
+      const auto attempt = [&] {
+        return batch_.client.call_json(boost::beast::http::verb::post, "/api/v1/uploads/check", request);
+      };
+      const auto answer = co_await retry_.run(attempt);
+      if (!answer && stops_batch(answer.error().code)) stop(answer.error());
+      if (answer && middleware::items(*answer, "songs").size() == ids.size())
+        take_confirmed(files, middleware::items(*answer, "songs"));
     }
-    const auto answer = co_await upload_one(run, file);
-    if (!answer && stops_batch(answer.error().code)) {
-      if (!run.stopped) run.stopped = answer.error();
+  }
+
+  void take_confirmed(const std::vector<std::size_t>& files, std::span<const boost::json::value> songs) {
+    for (const std::size_t index : files) {
+      const auto known = cache_->find(keys_[index]);
+      const auto own = songs.first(known.size());
+      songs = songs.subspan(known.size());
+      if (std::ranges::any_of(own, [](const auto& song) { return song.is_bool() && !song.get_bool(); }))
+        continue;
+      const UploadFile& file = batch_.files[index];
+      for (const auto& song : own) {
+        middleware::UploadAnswer answer;
+        if (song.is_object()) answer.song.json = song.get_object();
+        batch_.report.add(file.path, answer);
+      }
+      for (const auto& entry : known) cache_->add(entry.key, entry.song);
+      progress_.skipped(file.stamp.size);
+      finish(file, nullptr);
+    }
+  }
+
+  core::Task<void> plan_groups() {
+    UploadPlanner planner(batch_.client, batch_.options);
+    const auto is_pending = [this](const UploadFile* file) { return pending_[index_of(file)]; };
+    for (const FolderGroup& group : groups_) {
+      if (std::ranges::none_of(group.audio, is_pending)) continue;
+      while (jobs_.size() >= kQueuedJobsMax && !retry_.stopped) co_await wait_for_change();
+      if (retry_.stopped) break;
+      const auto attempt = [&] { return planner.plan(group); };
+      auto plan = co_await retry_.run(attempt);
+      if (plan) {
+        take_plan(std::move(*plan));
+      } else if (stops_batch(plan.error().code)) {
+        stop(plan.error());
+      } else {
+        refuse(group, plan.error());
+      }
+      changed_.cancel();
+    }
+    planned_ = true;
+    changed_.cancel();
+  }
+
+  void refuse(const FolderGroup& group, const core::Error& error) {
+    for (const UploadFile* file : group.audio) {
+      if (!pending_[index_of(file)]) continue;
+      batch_.report.add(file->path, std::unexpected(error));
+      finish(*file, &error);
+    }
+  }
+
+  void take_plan(GroupPlan plan) {
+    for (const UploadFile* sidecar : plan.used_sidecars) mark_used(sidecar);
+    for (const auto& [file, warning] : plan.warnings) batch_.report.warn(file->path, warning);
+    if (batch_.report.dry_run) return preview(plan);
+    std::vector<Job> jobs;
+    std::vector<std::size_t> job_of_song;
+    std::optional<std::size_t> job_of_images;
+    for (PlannedUpload& song : plan.songs) {
+      if (song.cut && !job_of_images) job_of_images = jobs.size();
+      const std::size_t job = song.cut ? *job_of_images : song.after ? job_of_song[*song.after] : jobs.size();
+      if (job == jobs.size()) jobs.emplace_back();
+      job_of_song.push_back(job);
+      if (pending_[index_of(song.file)]) jobs[job].push_back(std::move(song));
+    }
+    for (Job& job : jobs) {
+      if (!job.empty()) jobs_.push_back(std::move(job));
+    }
+  }
+
+  void preview(const GroupPlan& plan) {
+    UploadReport& report = batch_.report;
+    if (!plan.by_node)
+      return stop({core::Errc::kInvalidArgument, tr("The node is too old for --dry-run. Upgrade it first.")});
+    for (const PlannedUpload& song : plan.songs) {
+      const std::string& path = song.file->path;
+      const PlannedUpload* const twin = song.after ? &plan.songs[*song.after] : nullptr;
+      for (const std::string& warning : song.warnings) report.warn(path, warning);
+      if (const auto& error = song.error ? song.error : song.expected_error) {
+        report.add(path, std::unexpected(*error));
+      } else if (twin != nullptr && twin->disc == song.disc && twin->track == song.track) {
+        report.warn(path, trf("it has the names and number of {}, so it will be skipped", twin->file->path));
+      } else {
+        report.dry_run->add(song);
+      }
+      if (pending_[index_of(song.file)]) finish(*song.file, nullptr);
+    }
+  }
+
+  core::Task<void> send_jobs() {
+    while (!retry_.stopped && (!jobs_.empty() || !planned_)) {
+      if (jobs_.empty()) {
+        co_await wait_for_change();
+        continue;
+      }
+      const Job job = std::move(jobs_.front());
+      jobs_.pop_front();
+      if (jobs_.size() == kQueuedJobsMax - 1) changed_.cancel();
+      for (auto first = job.begin(); first != job.end() && !retry_.stopped;) {
+        const auto last =
+            std::find_if(first, job.end(), [&](const auto& song) { return song.file != first->file; });
+        const std::span<const PlannedUpload> songs(first, last);
+        co_await send_file(songs);
+        first = last;
+      }
+    }
+  }
+
+  core::Task<void> send_file(std::span<const PlannedUpload> songs) {
+    const UploadFile& file = *songs.front().file;
+    if (batch_.may_send && !batch_.may_send(file)) {
+      progress_.skipped(file.stamp.size);
       co_return;
     }
-    batch.report.add(file.path, answer);
-    --batch.report.left;
-    if (batch.on_outcome) batch.on_outcome(file, answer ? nullptr : &answer.error());
-    run.progress.item_done();
+    FileSender sender(batch_, progress_, retry_);
+    std::optional<core::Error> refusal;
+    std::vector<core::SongId> stored;
+    for (const PlannedUpload& song : songs) {
+      const auto answer = co_await sender.send(song);
+      // Planning has shown that this user may upload, so kForbidden is about another user's song.
+      const bool is_foreign = !answer && answer.error().code == core::Errc::kForbidden &&
+                              (batch_.options.update || batch_.options.restore);
+      if (!answer && stops_batch(answer.error().code) && !is_foreign) co_return stop(answer.error());
+      for (const std::string& warning : song.warnings) batch_.report.warn(file.path, warning);
+      batch_.report.add(file.path, answer);
+      if (!answer) refusal = answer.error();
+      if (answer && is_settled(*answer))
+        stored.push_back(core::SongId::parse(answer->song.id).value_or(core::SongId{}));
+    }
+    if (cache_ && stored.size() == songs.size()) {
+      for (const core::SongId& id : stored) cache_->add(keys_[index_of(&file)], id);
+    }
+    finish(file, refusal ? &*refusal : nullptr);
+    co_await sender.finish(file);
   }
-}
+
+  /// Whether the next run has nothing to report about the file.
+  static bool is_settled(const middleware::UploadAnswer& answer) {
+    return answer.added || answer.updated ||
+           (answer.same_audio && !answer.removed && answer.differences.empty());
+  }
+
+  void finish(const UploadFile& file, const core::Error* refusal) {
+    if (!pending_[index_of(&file)]) return;
+    pending_[index_of(&file)] = false;
+    --batch_.report.left;
+    if (batch_.on_outcome) batch_.on_outcome(file, refusal);
+    progress_.item_done();
+  }
+
+  void stop(const core::Error& error) {
+    if (!retry_.stopped) retry_.stopped = error;
+    changed_.cancel();
+  }
+
+  core::Task<void> wait_for_change() { co_await changed_.async_wait(core::kAwaitTuple); }
+
+  void report_unused_sidecars() {
+    Exclusions unused;
+    for (std::size_t i = 0; i < used_.size(); ++i) {
+      const UploadFile& sidecar = batch_.sidecars[i];
+      if (!used_[i] && !sidecar.loose)
+        ++unused.other_files[lower_extension(core::ingest::name_of(sidecar.path))];
+    }
+    batch_.report.exclude(std::move(unused));
+  }
+
+  const UploadBatch& batch_;
+  Progress& progress_;
+  UploadRetry retry_;
+  std::vector<bool> pending_, used_;  ///< by file; by sidecar
+  const std::vector<FolderGroup> groups_;
+  std::optional<UploadCache> cache_;
+  std::vector<UploadCache::Key> keys_, sidecar_keys_;
+  std::size_t next_checked_ = 0;
+  std::deque<Job> jobs_;
+  asio::steady_timer changed_;  ///< never expires; cancelled to wake whoever waits for `jobs_`
+  bool planned_ = false, complete_ = false;
+};
 
 }  // namespace
 
 core::Task<core::Result<void>> send_batch(const UploadBatch& batch) {
-  if (batch.files.empty()) co_return core::Result<void>();
+  std::vector<bool> pending;
   std::uint64_t bytes = 0;
-  for (const UploadFile& file : batch.files) bytes += file.stamp.size;
+  std::size_t count = 0;
+  for (const UploadFile& file : batch.files) {
+    pending.push_back(!batch.is_selected || batch.is_selected(file));
+    bytes += pending.back() ? file.stamp.size : 0;
+    count += pending.back() ? 1U : 0U;
+  }
   const auto start = Progress::Clock::now();
-  Progress progress(batch.console, bytes, batch.files.size(), start);
-  UploadRun run{batch, progress};
-
+  Progress progress(batch.console, bytes, count, start);
   const auto executor = co_await asio::this_coro::executor;
-  using Worker = decltype(asio::co_spawn(executor, upload_worker(run), asio::deferred));
-  const std::size_t jobs = std::min<std::size_t>(batch.options.jobs, batch.files.size());
-  std::vector<Worker> workers;
-  workers.reserve(jobs);
-  for (std::size_t i = 0; i < jobs; ++i) {
-    workers.push_back(asio::co_spawn(executor, upload_worker(run), asio::deferred));
-  }
-  auto group = asio::experimental::make_parallel_group(std::move(workers));
-  const auto ended = co_await group.async_wait(asio::experimental::wait_for_all(), asio::use_awaitable);
+  UploadRun run(batch, std::move(pending), progress, executor);
+  const bool with_cache = !batch.options.dry_run && (count > kUncachedFilesMax || bytes > kUncachedBytesMax);
+  auto ended = co_await run.run(with_cache);
   batch.report.time += Progress::Clock::now() - start;
-  for (const std::exception_ptr& thrown : std::get<1>(ended)) {
-    if (thrown) std::rethrow_exception(thrown);
-  }
-  if (run.stopped) co_return std::unexpected(*run.stopped);
-  co_return core::Result<void>();
+  co_return ended;
 }
 
 }  // namespace kadenza::interface

@@ -24,14 +24,18 @@ struct UploadBatch {
   Console& console;
   UploadReport& report;
   std::span<const UploadFile> files;
+  std::span<const UploadFile> sidecars;
+  /// Optional. Files for which it is false only serve as the context of their folder.
+  std::function<bool(const UploadFile&)> is_selected{};
   /// Optional. Called just before a file is opened; false leaves it without an outcome.
   std::function<bool(const UploadFile&)> may_send{};
-  /// Optional. Called with each outcome; the error is null unless the file was refused.
+  /// Optional. Called once for each file with an outcome; the error is null unless the file was refused.
   std::function<void(const UploadFile&, const core::Error*)> on_outcome{};
 };
 
-/// Sends the files on the client's thread, shows progress and records the outcomes in the report. Fails at
-/// the first error that the remaining files would also get: no node, no login, no space.
+/// Plans the files folder by folder, sends them on the client's thread, shows progress and records the
+/// outcomes in the report. Fails at the first error that the remaining files would also get: no node, no
+/// login, no space.
 core::Task<core::Result<void>> send_batch(const UploadBatch& batch);
 
 }  // namespace kadenza::interface

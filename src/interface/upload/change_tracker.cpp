@@ -37,6 +37,17 @@ void ChangeTracker::finish(const std::string& path, const core::Error* refusal, 
   entry.due = now + kRefusalRetryDelay;
 }
 
+void ChangeTracker::reopen(const std::string& path) {
+  const auto entry = entries_.find(path);
+  if (entry != entries_.end() && entry->second.finished)
+    entry->second = {entry->second.stamp, {}, entry->second.seen};
+}
+
+bool ChangeTracker::is_finished(const std::string& path) const {
+  const auto entry = entries_.find(path);
+  return entry != entries_.end() && entry->second.finished;
+}
+
 Exclusions ChangeTracker::unreported(Exclusions excluded) {
   const auto previous = std::exchange(reported_, {});
   const auto known = [&](const std::string& path) {

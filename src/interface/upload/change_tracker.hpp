@@ -25,6 +25,9 @@ class ChangeTracker {
   std::vector<UploadFile> due(std::vector<UploadFile> files, Time now);
   /// The file is not due again until it changes, except to retry a read error or a server error.
   void finish(const std::string& path, const core::Error* refusal, Time now);
+  /// Makes a finished file due again.
+  void reopen(const std::string& path);
+  bool is_finished(const std::string& path) const;
   /// Files of the last scan that were not finished then.
   std::size_t pending() const { return pending_; }
 

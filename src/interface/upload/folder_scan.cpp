@@ -6,6 +6,7 @@
 
 #include <sys/stat.h>
 
+#include "core/ingest/file_roles.hpp"
 #include "interface/i18n.hpp"
 #include "interface/upload/name_rules.hpp"
 
@@ -55,7 +56,7 @@ void FolderScan::start_root(const fs::path& root) {
   std::error_code ignored;
   if (!fs::is_directory(root, ignored)) {
     root_length_ = root.native().size() - root.filename().native().size();
-    add_file(root.native());
+    add_loose_file(root);
     return;
   }
   root_length_ = (root / "").native().size();
@@ -90,19 +91,48 @@ void FolderScan::visit(const fs::directory_entry& entry) {
       excluded.hidden_files.insert(path);
       break;
     case FileKind::kOther:
-      ++excluded.other_files[lower_extension(name)];
+      add_sidecar(path, false);
       break;
     case FileKind::kMetadata:
       break;
   }
 }
 
-void FolderScan::add_file(const std::string& path) {
+/// A CUE sheet stands for the audio files of its name. Any other file is uploaded whatever its name.
+void FolderScan::add_loose_file(const fs::path& file) {
+  const bool is_sheet = core::ingest::role_of(file.native()) == core::ingest::FileRole::kCueSheet;
+  const bool is_new_folder = loose_folders_.insert(file.parent_path().native()).second;
+  const std::size_t before = files.size();
+  std::error_code error;
+  if (is_sheet || is_new_folder) {
+    for (fs::directory_iterator entry(file.parent_path() / ".", error);
+         !error && entry != fs::directory_iterator(); entry.increment(error)) {
+      const fs::path name = entry->path().filename(), path = file.parent_path() / name;
+      const FileKind kind = file_kind(name.native());
+      if (kind == FileKind::kOther && is_new_folder) add_sidecar(path.native(), true);
+      if (kind == FileKind::kAudio && is_sheet && (name.stem() == file.stem() || name == file.stem()))
+        add_file(path.native(), true);
+    }
+  }
+  if (files.size() == before) add_file(file.native(), true);
+}
+
+void FolderScan::add_sidecar(const std::string& path, bool loose) {
+  const bool is_sidecar = core::ingest::role_of(path) != core::ingest::FileRole::kAudio;
+  struct stat status {};
+  if (is_sidecar && ::stat(path.c_str(), &status) == 0 && S_ISREG(status.st_mode)) {
+    sidecars.push_back({path, root_length_, to_stamp(status), loose});
+  } else if (!loose) {
+    ++excluded.other_files[lower_extension(fs::path(path).filename().native())];
+  }
+}
+
+void FolderScan::add_file(const std::string& path, bool loose) {
   struct stat status {};
   if (::stat(path.c_str(), &status) != 0) {
     unreadable(path, {errno, std::generic_category()});
   } else if (S_ISREG(status.st_mode)) {
-    files.push_back({path, root_length_, to_stamp(status)});
+    files.push_back({path, root_length_, to_stamp(status), loose});
   } else {
     excluded.refused[path] = {core::Errc::kInvalidArgument, trf("{} is not a file.", path)};
   }

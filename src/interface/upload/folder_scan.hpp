@@ -28,6 +28,7 @@ struct UploadFile {
   std::string path;             ///< a std::filesystem::path takes several times the memory
   std::size_t root_length = 0;  ///< of the prefix that is not used for guessing tags
   FileStamp stamp;
+  bool loose = false;  ///< named as an argument, or a sidecar beside such a file
 };
 
 /// What a scan found and does not upload.
@@ -47,17 +48,20 @@ class FolderScan {
   /// Reads at most one folder, so that the caller can be interrupted. Only until done().
   void step();
 
-  std::vector<UploadFile> files;  ///< in the order of `paths`, and sorted below each
+  std::vector<UploadFile> files;     ///< in the order of `paths`, and sorted below each
+  std::vector<UploadFile> sidecars;  ///< pictures, CUE sheets, lyrics and manifests
   Exclusions excluded;
 
  private:
   void start_root(const std::filesystem::path& root);
   void visit(const std::filesystem::directory_entry& entry);
-  void add_file(const std::string& path);
+  void add_loose_file(const std::filesystem::path& file);
+  void add_file(const std::string& path, bool loose = false);
+  void add_sidecar(const std::string& path, bool loose);
   void unreadable(const std::string& path, const std::error_code& error);
 
   std::vector<std::string> roots_, folders_;  ///< stacks
-  std::set<std::string> link_targets_;
+  std::set<std::string> link_targets_, loose_folders_;
   std::size_t root_length_ = 0;
   std::ptrdiff_t root_first_file_ = 0;
 };

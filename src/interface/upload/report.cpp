@@ -13,7 +13,8 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr std::array<std::string_view, 4> kUploadOutcomes{"added", "already_there", "other_audio", "refused"};
+constexpr std::array<std::string_view, 6> kUploadOutcomes{"added",   "already_there", "other_audio",
+                                                          "refused", "updated",       "removed"};
 constexpr std::size_t kJsonBufferBytes = 4U << 20U;
 
 /// "12 .jpg, 3 .cue, …", the most frequent first.
@@ -40,23 +41,45 @@ json::array path_array(const std::set<std::string>& paths) {
 void UploadReport::add(const std::string& path, const core::Result<middleware::UploadAnswer>& answer) {
   const Outcome outcome = !answer              ? kRefused
                           : answer->added      ? kAdded
+                          : answer->updated    ? kUpdated
+                          : answer->removed    ? kRemoved
                           : answer->same_audio ? kAlreadyThere
                                                : kOtherAudio;
   ++counts_[outcome];
   ++total_;
-  if (json_) return add_json(path, outcome, answer);
-  if (!answer) {
-    if (answer.error().code == core::Errc::kMissingTags) tags_missing_ = true;
-    messages_.push_back(trf("refused: {}: {}", printable(path), describe(answer.error())));
-    return;
+  if (outcome == kAlreadyThere && !answer->differences.empty()) ++differing_;
+  if (answer && outcome != kAlreadyThere) {
+    for (const std::string& warning : answer->warnings) warn(path, warning);
   }
-  if (!answer->searchable) ++unsearchable_;
+  if (json_) return add_json(path, outcome, answer);
+  if (answer) return add_text(path, outcome, *answer);
+  if (answer.error().code == core::Errc::kMissingTags) tags_missing_ = true;
+  messages_.push_back(trf("refused: {}: {}", printable(path), describe(answer.error())));
+}
+
+void UploadReport::add_text(const std::string& path, Outcome outcome,
+                            const middleware::UploadAnswer& answer) {
+  if (!answer.searchable) ++unsearchable_;
   if (outcome == kOtherAudio) {
     messages_.push_back(trf("skipped: {}: a different recording has this title", printable(path)));
   }
-  if (answer->guessed && outcome != kAlreadyThere) {
-    messages_.push_back(trf("guessed: {}: “{}” by {}", printable(path), printable(answer->song.title),
-                            printable(answer->song.artist)));
+  if (outcome == kRemoved) messages_.push_back(trf("skipped: {}: the song was removed", printable(path)));
+  if (outcome == kAlreadyThere && !answer.differences.empty()) {
+    messages_.push_back(trf("unchanged: {}: the audio is the same, but the tags differ: {}", printable(path),
+                            printable(fmt::format("{}", fmt::join(answer.differences, ", ")))));
+  }
+  if (answer.guessed && outcome != kAlreadyThere) {
+    messages_.push_back(trf("guessed: {}: “{}” by {}", printable(path), printable(answer.song.title),
+                            printable(answer.song.artist)));
+  }
+}
+
+void UploadReport::warn(const std::string& path, const std::string& warning) {
+  if (json_) {
+    warnings_.push_back(json::object{{"path", valid_utf8(path)}, {"detail", valid_utf8(warning)}});
+  } else {
+    messages_.push_back(
+        trf("warning: {}: {}", printable(path), describe({core::Errc::kInvalidArgument, warning})));
   }
 }
 
@@ -69,6 +92,7 @@ void UploadReport::add_json(const std::string& path, Outcome outcome,
     object["song"] = answer->song.json;
     object["searchable"] = answer->searchable;
     object["guessed"] = answer->guessed;
+    object["differences"] = json::value_from(answer->differences);
   } else {
     object["error"] = error_json(answer.error());
   }
@@ -87,8 +111,8 @@ void UploadReport::exclude(Exclusions excluded) {
 }
 
 bool UploadReport::empty() const {
-  return total_ == 0 && excluded_.hidden_folders.empty() && excluded_.hidden_files.empty() &&
-         excluded_.other_files.empty();
+  return total_ == 0 && messages_.empty() && warnings_.empty() && excluded_.hidden_folders.empty() &&
+         excluded_.hidden_files.empty() && excluded_.other_files.empty();
 }
 
 ExitCode UploadReport::exit_code() const {
@@ -101,27 +125,47 @@ void UploadReport::print() const {
   console_.out.flush();
 }
 
-void UploadReport::print_text() const {
-  for (const std::string& message : messages_) console_.err << message << '\n';
+void UploadReport::print_advice() const {
   if (tags_missing_) {
     console_.err
         << tr("Title and artist can be said with --title and --artist, or taken from the names of files and "
               "folders with --guess.")
         << '\n';
   }
-  print_exclusions();
+  if (differing_ > 0)
+    console_.err << tr("To apply the changed tags, run the command again with --update.") << '\n';
+  if (counts_[kRemoved] > 0)
+    console_.err << tr("To bring removed songs back, run the command again with --restore.") << '\n';
+}
+
+void UploadReport::print_counts() const {
   console_.out << trf("{} added, {} already there, {} refused", counts_[kAdded], counts_[kAlreadyThere],
                       counts_[kRefused]);
-  if (const std::size_t skipped = counts_[kOtherAudio]; skipped > 0) {
-    console_.out << ", "
-                 << fmt::format(fmt::runtime(trn("{} different recording skipped",
-                                                 "{} different recordings skipped", skipped)),
-                                skipped);
-  }
+  const auto append = [this](const char* text, std::size_t count) {
+    if (count > 0) console_.out << ", " << fmt::format(fmt::runtime(text), count);
+  };
+  const std::size_t skipped = counts_[kOtherAudio], updated = counts_[kUpdated], removed = counts_[kRemoved];
+  append(trn("{} song updated", "{} songs updated", updated), updated);
+  append(trn("{} different recording skipped", "{} different recordings skipped", skipped), skipped);
+  append(trn("{} removed song skipped", "{} removed songs skipped", removed), removed);
   const double rate = static_cast<double>(bytes) / std::max(time.count(), 0.001);
   const auto seconds = static_cast<std::size_t>(std::chrono::round<std::chrono::seconds>(time).count());
   console_.out << " (" << format_bytes(static_cast<double>(bytes)) << ", " << format_bytes(rate) << "/s, "
                << format_duration(seconds) << ")\n";
+}
+
+void UploadReport::print_text() const {
+  if (dry_run) dry_run->print_albums(console_);
+  for (const std::string& message : messages_) console_.err << message << '\n';
+  print_advice();
+  print_exclusions();
+  if (dry_run) {
+    console_.out << trf("Dry run, nothing was stored. Songs: {}. Albums: {}. Refused: {}.", dry_run->songs(),
+                        dry_run->albums(), counts_[kRefused])
+                 << '\n';
+  } else {
+    print_counts();
+  }
   if (unsearchable_ > 0) {
     console_.out << fmt::format(fmt::runtime(trn("{} song is stored, but search will find it only later.",
                                                  "{} songs are stored, but search will find them only later.",
@@ -170,6 +214,8 @@ void UploadReport::print_exclusions() const {
 void UploadReport::print_json() const {
   json::object totals;
   for (std::size_t i = 0; i < counts_.size(); ++i) totals[kUploadOutcomes[i]] = counts_[i];
+  totals["tags_differ"] = differing_;
+  totals["warnings"] = warnings_;
   totals["left"] = left;
   json::object others;
   for (const auto& [extension, count] : excluded_.other_files) others[valid_utf8(extension)] = count;
@@ -180,7 +226,9 @@ void UploadReport::print_json() const {
   totals["seconds"] = time.count();
   if (stopped) totals["stopped"] = error_json(*stopped);
   // The totals continue the object that "files" opened.
-  console_.out << json_buffer_ << "]," << json::serialize(totals).substr(1) << '\n';
+  console_.out << json_buffer_ << "],";
+  if (dry_run) dry_run->print_json_member(console_);
+  console_.out << json::serialize(totals).substr(1) << '\n';
 }
 
 }  // namespace kadenza::interface

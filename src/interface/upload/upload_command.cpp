@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include <utility>
 
+#include "core/ingest/encoding.hpp"
 #include "interface/client_command.hpp"
 #include "interface/command_line.hpp"
 #include "interface/i18n.hpp"
@@ -16,6 +17,13 @@ ExitCode run_upload(const CommandLine& line, Console& console, const middleware:
                    line.client.json);
   };
   if (options.watch && !options.title.empty()) return title_misused();
+  if (options.watch && options.dry_run)
+    return misused(console, {core::Errc::kInvalidArgument, tr("--dry-run cannot be used with --watch.")},
+                   line.client.json);
+  if (!options.encoding.empty()) {
+    if (const auto known = core::ingest::check_encoding(options.encoding); !known)
+      return misused(console, known.error(), line.client.json);
+  }
   if (options.watch) return run_upload_watch(line, console, tokens);
 
   FolderScan scan(options.paths);
@@ -23,10 +31,11 @@ ExitCode run_upload(const CommandLine& line, Console& console, const middleware:
   if (!options.title.empty() && scan.files.size() > 1) return title_misused();
   UploadReport report(console, line.client.json);
   report.exclude(std::move(scan.excluded));
+  if (options.dry_run) report.dry_run.emplace();
   report.left = scan.files.size();
   const auto ended =
       run_client(line.client, tokens, [&](middleware::Client& client) -> core::Task<core::Result<void>> {
-        const UploadBatch batch{client, tokens, options, console, report, scan.files};
+        const UploadBatch batch{client, tokens, options, console, report, scan.files, scan.sidecars};
         co_return co_await send_batch(batch);
       });
   if (!ended) report.stopped = ended.error();

@@ -23,6 +23,15 @@ void CommandLine::add_upload() {
   tag("--album", upload_options.album, tr("Album of all files, instead of their tags"));
   upload->add_flag("--guess", upload_options.guess,
                    tr("Take a missing title or artist from the names of file and folders"));
+  tag("--encoding", upload_options.encoding,
+      tr("Encoding of tags that are not Unicode, such as windows-1251"));
+  upload->add_flag("--dry-run", upload_options.dry_run,
+                   tr("Show the albums and warnings, but store nothing"));
+  upload->add_flag("--update", upload_options.update,
+                   tr("Apply changed tags, covers and lyrics to stored songs"));
+  upload->add_flag("--restore", upload_options.restore, tr("Also upload songs that were removed"));
+  upload->add_flag("--verify", upload_options.verify,
+                   tr("Read unchanged files too and check their stored copies"));
   auto* jobs = upload->add_option("-j,--jobs", upload_options.jobs, tr("Files sent at the same time"));
   jobs->type_name(tr("N"))->check(CLI::Range(1U, 64U))->capture_default_str();
   settings_.add(*upload, *jobs, "upload.jobs");

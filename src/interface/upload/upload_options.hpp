@@ -9,7 +9,9 @@ namespace kadenza::interface {
 struct UploadOptions {
   std::vector<std::string> paths;
   std::string title, artist, album;  ///< instead of the tags; empty: as they say
+  std::string encoding;              ///< of legacy tags; empty: detect
   bool guess = false;
+  bool dry_run = false, update = false, restore = false, verify = false;
   unsigned jobs = 8;
   bool watch = false;
   unsigned settle_seconds = 10;

@@ -5,6 +5,7 @@
 #include <cerrno>
 #include <csignal>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include <boost/asio/post.hpp>
@@ -16,6 +17,7 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include "core/ingest/file_roles.hpp"
 #include "interface/client_command.hpp"
 #include "interface/command_line.hpp"
 #include "interface/i18n.hpp"
@@ -50,6 +52,7 @@ class FolderWatch {
         console_(console),
         tokens_(tokens),
         tracker_(std::chrono::seconds(options_.settle_seconds)),
+        sidecar_tracker_(std::chrono::seconds(options_.settle_seconds)),
         report_(std::in_place, console, json_) {}
 
   /// Ends only with an error, or by cancellation.
@@ -66,7 +69,7 @@ class FolderWatch {
       const auto files = select(scan);
       const auto scan_time = Steady::now() - start;
       if (!files.empty()) {
-        const auto sent = co_await send(client, files);
+        const auto sent = co_await send(client, scan, files);
         if (!sent && is_fatal(sent.error())) co_return sent;
         update_backoff(sent);
       }
@@ -91,16 +94,40 @@ class FolderWatch {
   static constexpr int kIdleFactor = 9;
   static constexpr std::chrono::seconds kBackoffMin{1}, kBackoffMax{30};
 
-  std::vector<UploadFile> select(FolderScan& scan) {
-    auto files = tracker_.due(std::move(scan.files), Steady::now());
+  /// The paths of the audio files to send. They wait for the sidecars of their folder, and are sent again
+  /// when one of those changes.
+  std::set<std::string> select(FolderScan& scan) {
+    const auto now = Steady::now();
+    std::set<std::string_view> changed, unsettled;
+    const auto settled = sidecar_tracker_.due(scan.sidecars, now);
+    for (const UploadFile& sidecar : settled) {
+      sidecar_tracker_.finish(sidecar.path, nullptr, now);
+      changed.insert(core::ingest::album_folder_of(sidecar.path));
+    }
+    for (const UploadFile& sidecar : scan.sidecars) {
+      if (!sidecar_tracker_.is_finished(sidecar.path))
+        unsettled.insert(core::ingest::album_folder_of(sidecar.path));
+    }
+    const auto is_in = [](const std::set<std::string_view>& folders, const UploadFile& file) {
+      return !folders.empty() && folders.contains(core::ingest::album_folder_of(file.path));
+    };
+    for (const UploadFile& file : scan.files) {
+      if (is_in(changed, file)) tracker_.reopen(file.path);
+    }
+    std::set<std::string> paths;
+    for (UploadFile& file : tracker_.due(scan.files, now)) {
+      if (!is_in(unsettled, file)) paths.insert(std::move(file.path));
+    }
     report_->left = tracker_.pending();
     report_->exclude(tracker_.unreported(std::move(scan.excluded)));
-    return files;
+    return paths;
   }
 
-  core::Task<core::Result<void>> send(middleware::Client& client, const std::vector<UploadFile>& files) {
+  core::Task<core::Result<void>> send(middleware::Client& client, const FolderScan& scan,
+                                      const std::set<std::string>& paths) {
     std::set<std::string> open_files;
-    UploadBatch batch{client, tokens_, options_, console_, *report_, files};
+    UploadBatch batch{client, tokens_, options_, console_, *report_, scan.files, scan.sidecars};
+    batch.is_selected = [&paths](const UploadFile& file) { return paths.contains(file.path); };
     batch.may_send = [&open_files](const UploadFile& file) {
       // In a long batch, the scan may be hours old.
       if (!is_open_for_writing(file.path)) return file_stamp(file.path) == file.stamp;
@@ -151,7 +178,7 @@ class FolderWatch {
   bool json_;
   Console& console_;
   const middleware::TokenStore& tokens_;
-  ChangeTracker tracker_;
+  ChangeTracker tracker_, sidecar_tracker_;
   std::optional<UploadReport> report_;  ///< always set; replaced after printing
   std::set<std::string> open_files_;
   std::optional<core::Errc> failure_;

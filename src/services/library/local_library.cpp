@@ -162,6 +162,10 @@ Result<std::unique_ptr<LocalLibrary>> LocalLibrary::open(Options options) {
 LocalLibrary::LocalLibrary(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}
 LocalLibrary::~LocalLibrary() = default;
 
+core::ingest::MediaReader& LocalLibrary::ingest() {
+  return parts_->ingest;
+}
+
 SongStore& LocalLibrary::songs() {
   return parts_->song_store;
 }

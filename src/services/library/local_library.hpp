@@ -9,6 +9,7 @@
 
 #include <boost/asio/any_io_executor.hpp>
 
+#include "core/ingest/media_reader.hpp"
 #include "core/music_library.hpp"
 
 namespace kadenza::services::documents {
@@ -62,6 +63,8 @@ class LocalLibrary final : public core::MusicLibrary {
 
   /// The same songs, as the distributed layer stores and reads them. Lives as long as the library.
   SongStore& songs();
+  /// For folder uploads. Lives as long as the library.
+  core::ingest::MediaReader& ingest();
 
   /// The catalogue as other nodes exchange it with this one. It may have rows of songs that are held
   /// elsewhere: open(), cover() and derived_facts() answer kNotFound for those.

@@ -4,9 +4,8 @@
 #include <fmt/format.h>
 
 #include "core/blocking.hpp"
-#include "core/identity.hpp"
 #include "core/sha256.hpp"
-#include "services/formats/song_proto.hpp"
+#include "services/media/interpret.hpp"
 
 namespace kadenza::services::library {
 
@@ -97,36 +96,27 @@ core::Task<Result<ExaminedSong>> LocalUpload::examine(core::TagOverrides overrid
   if (!info) co_return std::unexpected(info.error());
   auto probed = co_await probe(deadline);
   if (!probed) co_return std::unexpected(probed.error());
+  media::interpret(*probed, overrides.encoding);
   auto tags = core::checked_tags(overrides.apply_to(std::move(probed->tags)));
   if (!tags) co_return std::unexpected(tags.error());
 
   ExaminedSong examined;
   auto& song = examined.record.song;
-  song.id = core::song_id(tags->title, tags->artist, tags->album);
+  song.id = tags->song_id();
   song.tags = std::move(*tags);
   song.properties = probed->properties;
-  examined.cover = std::move(probed->cover);
+  song.stream = probed->stream;
+  // An empty cover or text in the overrides removes the embedded one.
+  examined.cover = std::move(overrides.cover ? overrides.cover : probed->cover);
+  if (examined.cover && examined.cover->bytes.empty()) examined.cover.reset();
+  examined.lyrics = std::move(overrides.lyrics ? overrides.lyrics : probed->lyrics);
+  if (examined.lyrics && examined.lyrics->empty()) examined.lyrics.reset();
+  examined.warnings = std::move(probed->warnings);
   if (examined.cover) song.cover = core::sha256(examined.cover->bytes);
   song.audio = info->digest;
   song.size = info->size;
   examined.record.chunks = std::move(info->chunks);
-  if (library_.options.check_extended && formats::is_extended(song)) {
-    KADENZA_CO_TRY_VOID(library_.options.check_extended());
-  }
   co_return examined;
-}
-
-core::Task<Result<core::UploadOutcome>> LocalUpload::finish(core::TagOverrides overrides,
-                                                            core::Deadline deadline) {
-  auto examined = co_await examine(std::move(overrides), deadline);
-  if (!examined) co_return std::unexpected(examined.error());
-  examined->record.song.first_stored = library_.options.clock->wall_now();
-  const auto audio = examined->record.song.audio;
-  auto held =
-      co_await commit(std::move(examined->record), std::move(examined->cover), OnConflict::kKeep, deadline);
-  if (!held) co_return std::unexpected(held.error());
-  const bool same_audio = held->song.audio == audio;
-  co_return core::UploadOutcome{std::move(held->song), held->added, same_audio, true};
 }
 
 Result<void> LocalUpload::share() {

@@ -11,7 +11,7 @@ namespace kadenza::services::library {
 
 /// A song that a LocalLibrary, which must outlive it, is receiving: an upload of a library that is alone, or
 /// what the distributed layer places.
-class LocalUpload final : public core::Upload, public IncomingSong {
+class LocalUpload final : public IncomingSong {
  public:
   /// `to_examine`: the size of what will be examined, to begin with that before all of it is there.
   LocalUpload(LocalLibrary::Parts& library, blobs::Staging staging, std::optional<std::uint64_t> to_examine,
@@ -27,8 +27,6 @@ class LocalUpload final : public core::Upload, public IncomingSong {
   core::Task<core::Result<void>> write_verified(std::span<const std::uint8_t> bytes,
                                                 std::span<const core::Digest> chunks,
                                                 core::Deadline deadline) override;
-  core::Task<core::Result<core::UploadOutcome>> finish(core::TagOverrides overrides,
-                                                       core::Deadline deadline) override;
 
   core::Task<core::Result<ExaminedSong>> examine(core::TagOverrides overrides,
                                                  core::Deadline deadline) override;

@@ -24,6 +24,7 @@
 #include "services/library/recovery/recovery.hpp"
 #include "services/library/short_calls.hpp"
 #include "services/library/verified_chunks.hpp"
+#include "services/media/ingest_media.hpp"
 #include "services/media/media_service.hpp"
 #include "services/search/index_updater.hpp"
 #include "services/search/search_index.hpp"
@@ -71,6 +72,8 @@ struct LocalLibrary::Parts {
   RecordSidecars sidecars;
   RecordWriter writer;
   media::MediaService media;
+  media::IngestMedia ingest{media, *options.clock, options.blocking, options.data,
+                            [this](const core::Digest& blob) { return blobs.contains(blob); }};
   Orphans orphans;
   Analyser analyser;
   std::unique_ptr<search::SearchIndex> index;

@@ -32,6 +32,7 @@ using core::Errc;
 using Bytes = std::vector<std::uint8_t>;
 
 constexpr std::chrono::hours kLongest{24};
+constexpr std::uint64_t kCutBytesMax = std::uint64_t{2} << 30U;
 
 core::Result<core::UniqueFd> in_memory_file(std::span<const std::uint8_t> bytes) {
   core::UniqueFd file(::memfd_create("media", MFD_CLOEXEC));
@@ -84,7 +85,8 @@ class MediaService::Impl {
         process_(options_.program, options_.idle_exit),
         foreground_(options_.foreground_jobs, options_.waiting_jobs),
         early_(options_.early_jobs, 0),
-        background_(options_.background_jobs, options_.waiting_jobs) {}
+        background_(options_.background_jobs, options_.waiting_jobs),
+        cuts_(options_.cut_jobs, options_.waiting_jobs) {}
 
   /// Does one job and gives the body of its reply.
   core::Task<core::Result<Bytes>> run(JobKind kind, int file, std::string uploader, std::uint32_t pixels,
@@ -109,6 +111,31 @@ class MediaService::Impl {
       if (!body.empty()) co_return body;
     }
     co_return core::fail(Errc::kUnavailable, "the media process ends before it answers; its log may say why");
+  }
+
+  core::Task<core::Result<Bytes>> cut(int file, core::ingest::CueRange range, Sink sink,
+                                      core::Deadline deadline) {
+    const auto slot = co_await cuts_.acquire(time_left(deadline));
+    if (!slot) co_return std::unexpected(queue_error(slot.error().code));
+    const auto left = std::chrono::ceil<std::chrono::milliseconds>(time_left(deadline));
+    auto job =
+        job_of(JobKind::kCut, std::clamp(left, std::chrono::milliseconds(1), options_.background_limit));
+    job.range = range;
+    job.file_bytes = size_of(file);
+    KADENZA_CO_TRY(const auto socket, process_.submit(job, file));
+    for (std::uint64_t size = 0; size <= kCutBytesMax;) {
+      core::UniqueFd borrowed(::fcntl(socket.get(), F_DUPFD_CLOEXEC, 0));
+      if (!borrowed) co_return core::fail(Errc::kUnavailable, "the node has too many open files");
+      KADENZA_CO_TRY(const auto body, co_await read_reply(std::move(borrowed)));
+      if (body.empty())
+        co_return core::fail(Errc::kUnavailable,
+                             "the media process ends before it answers; its log may say why");
+      KADENZA_CO_TRY(auto piece, decode_cut_piece(body));
+      if (piece.last) co_return std::move(piece.bytes);
+      size += piece.bytes.size();
+      KADENZA_CO_TRY_VOID(co_await sink(piece.bytes));
+    }
+    co_return core::fail(Errc::kTooLarge, "the track has more than 2 GiB");
   }
 
   std::unique_ptr<EarlyProbe> probe_early(int file, std::uint64_t size, std::string_view uploader) {
@@ -181,7 +208,7 @@ class MediaService::Impl {
   const core::Clock& clock_;
   const MediaOptions options_;
   MediaProcess process_;
-  core::Semaphore foreground_, early_, background_;
+  core::Semaphore foreground_, early_, background_, cuts_;
 };
 
 MediaService::MediaService(const core::Clock& clock, MediaOptions options)
@@ -222,6 +249,32 @@ core::Task<core::Result<core::Image>> MediaService::resize(std::vector<std::uint
   KADENZA_CO_TRY(const auto body, co_await impl_->run(JobKind::kResize, file.get(), {}, pixels, deadline));
   auto resized = decode_image(body);
   co_return co_await impl_->judged(std::move(resized), JobKind::kProbe, deadline);
+}
+
+core::Task<core::Result<core::ingest::Inspection>> MediaService::inspect(core::ingest::Excerpts excerpts,
+                                                                         std::string uploader,
+                                                                         core::Deadline deadline) {
+  KADENZA_CO_TRY(const auto file, in_memory_file(encode_excerpts(std::exchange(excerpts, {}))));
+  KADENZA_CO_TRY(const auto body,
+                 co_await impl_->run(JobKind::kInspect, file.get(), std::move(uploader), 0, deadline));
+  auto inspection = decode_inspection(body);
+  co_return co_await impl_->judged(std::move(inspection), JobKind::kProbe, deadline);
+}
+
+core::Task<core::Result<core::Image>> MediaService::prepare_cover(std::vector<std::uint8_t> picture,
+                                                                  std::string uploader,
+                                                                  core::Deadline deadline) {
+  KADENZA_CO_TRY(const auto file, in_memory_file(std::exchange(picture, {})));
+  KADENZA_CO_TRY(const auto body,
+                 co_await impl_->run(JobKind::kFitCover, file.get(), std::move(uploader), 0, deadline));
+  auto cover = decode_image(body);
+  co_return co_await impl_->judged(std::move(cover), JobKind::kProbe, deadline);
+}
+
+core::Task<core::Result<std::vector<std::uint8_t>>> MediaService::cut(int file, core::ingest::CueRange range,
+                                                                      Sink sink, core::Deadline deadline) {
+  auto stream_info = co_await impl_->cut(file, range, std::move(sink), deadline);
+  co_return co_await impl_->judged(std::move(stream_info), JobKind::kProbe, deadline);
 }
 
 }  // namespace kadenza::services::media

@@ -4,14 +4,17 @@
 #include <chrono>
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "core/clock.hpp"
 #include "core/error.hpp"
+#include "core/ingest/media_reader.hpp"
 #include "core/music_library.hpp"
 #include "core/song.hpp"
 #include "core/task.hpp"
@@ -25,6 +28,10 @@ struct Probe {
   core::Tags tags;  ///< as the file has them; core::checked_tags() bounds them and says what is missing
   core::AudioProperties properties;
   std::optional<core::Image> cover;  ///< the front cover, or else its first picture, as embedded
+  bool legacy_text = false;          ///< some text is not Unicode and was read as Latin-1: see interpret()
+  std::optional<std::string> lyrics{};
+  std::optional<core::Digest> stream{};  ///< of the audio alone, so retagging leaves it unchanged
+  std::vector<std::string> warnings{};
 };
 
 struct MediaOptions {
@@ -35,6 +42,7 @@ struct MediaOptions {
   std::uint32_t foreground_jobs = 4;        ///< probes and resizes that run at once
   std::uint32_t early_jobs = 2;             ///< early probes that run at once, beside the others
   std::uint32_t background_jobs = 1;        ///< analyses that run at once, at the lowest priority
+  std::uint32_t cut_jobs = 2;               ///< CUE tracks that are encoded at once
   std::uint32_t waiting_jobs = 4096;        ///< of each kind; further ones are refused with kTooManyRequests
   std::uint64_t memory_bytes = 512u << 20;  ///< what one job may allocate
   std::chrono::milliseconds foreground_limit{30'000};  ///< wall-clock and CPU time of one probe or resize
@@ -85,6 +93,19 @@ class MediaService {
   /// or as PNG when it has transparent pixels.
   core::Task<core::Result<core::Image>> resize(std::vector<std::uint8_t> image, std::uint32_t pixels,
                                                core::Deadline deadline);
+
+  /// Reads the tags from parts of a file, or says which part is missing.
+  core::Task<core::Result<core::ingest::Inspection>> inspect(core::ingest::Excerpts excerpts,
+                                                             std::string uploader, core::Deadline deadline);
+
+  /// A picture as a cover that can be stored: unchanged, or scaled down. kTooLarge if it has too many pixels.
+  core::Task<core::Result<core::Image>> prepare_cover(std::vector<std::uint8_t> picture, std::string uploader,
+                                                      core::Deadline deadline);
+
+  using Sink = std::function<core::Task<core::Result<void>>(std::span<const std::uint8_t>)>;
+  /// Encodes a range of a lossless file as FLAC frames into `sink`, and returns their STREAMINFO block.
+  core::Task<core::Result<std::vector<std::uint8_t>>> cut(int file, core::ingest::CueRange range, Sink sink,
+                                                          core::Deadline deadline);
 
  private:
   class Impl;

@@ -30,8 +30,8 @@ class Writer {
     number(static_cast<std::uint32_t>(bytes.size()));
     bytes_.insert(bytes_.end(), bytes.begin(), bytes.end());
   }
-  void text(std::string_view text) {
-    text = text.substr(0, kTextBytesMax);
+  void text(std::string_view text, std::size_t bytes_max = kTextBytesMax) {
+    text = text.substr(0, bytes_max);
     blob({reinterpret_cast<const std::uint8_t*>(text.data()), text.size()});
   }
   void texts(const std::vector<std::string>& texts) {
@@ -69,8 +69,8 @@ class Reader {
     if (length > bytes_max) ok_ = false;
     return take(ok_ ? length : 0);
   }
-  std::string text() {
-    const auto raw = blob(kTextBytesMax);
+  std::string text(std::size_t bytes_max = kTextBytesMax) {
+    const auto raw = blob(bytes_max);
     return {reinterpret_cast<const char*>(raw.data()), raw.size()};
   }
   std::vector<std::string> texts() {
@@ -103,29 +103,49 @@ std::unexpected<core::Error> malformed() {
                     "the file made its parser answer nonsense; it is broken or malicious");
 }
 
-void write(Writer& out, const core::Tags& tags) {
-  for (const auto* text : {&tags.title, &tags.artist, &tags.album, &tags.album_artist, &tags.isrc,
-                           &tags.musicbrainz_recording}) {
-    out.text(*text);
-  }
-  for (const auto value : {tags.track, tags.track_total, tags.disc, tags.disc_total, tags.year, tags.bpm})
-    out.number(value);
-  out.texts(tags.genres);
-  out.texts(tags.composers);
+using core::ReplayGain;
+using core::Tags;
+constexpr std::array kTagTexts{&Tags::title,
+                               &Tags::artist,
+                               &Tags::album,
+                               &Tags::album_artist,
+                               &Tags::isrc,
+                               &Tags::musicbrainz_recording,
+                               &Tags::title_sort,
+                               &Tags::artist_sort,
+                               &Tags::album_sort,
+                               &Tags::album_artist_sort,
+                               &Tags::disc_subtitle,
+                               &Tags::musicbrainz_release,
+                               &Tags::musicbrainz_artist,
+                               &Tags::musicbrainz_album_artist};
+constexpr std::array kTagNumbers{&Tags::track,      &Tags::track_total, &Tags::disc,
+                                 &Tags::disc_total, &Tags::year,        &Tags::bpm};
+constexpr std::array kTagLists{&Tags::genres, &Tags::composers, &Tags::artists};
+constexpr std::array kGains{&ReplayGain::track_gain, &ReplayGain::track_peak, &ReplayGain::album_gain,
+                            &ReplayGain::album_peak};
+
+void write(Writer& out, const Tags& tags) {
+  for (const auto field : kTagTexts) out.text(tags.*field);
+  for (const auto field : kTagNumbers) out.number(tags.*field);
+  for (const auto field : kTagLists) out.texts(tags.*field);
   out.flag(tags.compilation);
+  for (const auto field : kGains) {
+    const auto& value = tags.replay_gain.*field;
+    out.flag(value.has_value());
+    if (value) out.real(*value);
+  }
 }
 
-core::Tags read_tags(Reader& in) {
-  core::Tags tags;
-  for (auto* text : {&tags.title, &tags.artist, &tags.album, &tags.album_artist, &tags.isrc,
-                     &tags.musicbrainz_recording}) {
-    *text = in.text();
-  }
-  for (auto* value : {&tags.track, &tags.track_total, &tags.disc, &tags.disc_total, &tags.year, &tags.bpm})
-    *value = in.number<std::uint16_t>();
-  tags.genres = in.texts();
-  tags.composers = in.texts();
+Tags read_tags(Reader& in) {
+  Tags tags;
+  for (const auto field : kTagTexts) tags.*field = in.text();
+  for (const auto field : kTagNumbers) tags.*field = in.number<std::uint16_t>();
+  for (const auto field : kTagLists) tags.*field = in.texts();
   tags.compilation = in.flag();
+  for (const auto field : kGains) {
+    if (in.flag()) tags.replay_gain.*field = in.real();
+  }
   return tags;
 }
 
@@ -220,7 +240,55 @@ std::vector<std::uint8_t> encode_reply(const Probe& probe) {
   write(out, probe.properties);
   out.flag(probe.cover.has_value());
   if (probe.cover) write(out, *probe.cover);
+  out.flag(probe.legacy_text);
+  out.text(probe.lyrics.value_or(""), kLongTextBytesMax);
+  out.texts(probe.warnings);
+  for (const auto byte : probe.stream.value_or(core::Digest{}).bytes) out.number(byte);
   return out.take();
+}
+
+std::vector<std::uint8_t> encode_reply(const core::ingest::Inspection& inspection) {
+  Writer out;
+  out.number(kSuccess);
+  const auto missing = inspection.missing.value_or(core::ByteRange{});
+  out.number(missing.offset);
+  out.number(missing.length);
+  write(out, inspection.tags);
+  for (const bool flag : {inspection.legacy_text, inspection.lossless, inspection.has_cover}) out.flag(flag);
+  out.text(inspection.cue_sheet, kLongTextBytesMax);
+  return out.take();
+}
+
+std::vector<std::uint8_t> encode_reply(const CutPiece& piece) {
+  Writer out;
+  out.number(kSuccess);
+  out.flag(piece.last);
+  out.blob(piece.bytes);
+  return out.take();
+}
+
+std::vector<std::uint8_t> encode_excerpts(const core::ingest::Excerpts& excerpts) {
+  Writer out;
+  out.number(excerpts.file_size);
+  out.number(static_cast<std::uint8_t>(excerpts.parts.size()));
+  for (const auto& part : excerpts.parts) {
+    out.number(part.offset);
+    out.blob(part.bytes);
+  }
+  return out.take();
+}
+
+core::ingest::Excerpts decode_excerpts(std::span<const std::uint8_t> bytes) {
+  Reader in(bytes);
+  core::ingest::Excerpts excerpts;
+  excerpts.file_size = in.number<std::uint64_t>();
+  excerpts.parts.resize(in.number<std::uint8_t>());
+  for (auto& part : excerpts.parts) {
+    part.offset = in.number<std::uint64_t>();
+    const auto content = in.blob(core::ingest::kExcerptBytesMax);
+    part.bytes.assign(content.begin(), content.end());
+  }
+  return excerpts;
 }
 
 std::vector<std::uint8_t> encode_reply(const core::DerivedFacts& facts) {
@@ -251,7 +319,36 @@ core::Result<Probe> decode_probe(std::span<const std::uint8_t> body) {
     probe.tags = read_tags(in);
     probe.properties = read_properties(in);
     if (in.flag()) probe.cover = read_image(in);
+    probe.legacy_text = in.flag();
+    if (auto lyrics = in.text(kLongTextBytesMax); !lyrics.empty()) probe.lyrics = std::move(lyrics);
+    probe.warnings = in.texts();
+    core::Digest stream;
+    for (auto& byte : stream.bytes) byte = in.number<std::uint8_t>();
+    if (stream != core::Digest{}) probe.stream = stream;
     return probe;
+  });
+}
+
+core::Result<core::ingest::Inspection> decode_inspection(std::span<const std::uint8_t> body) {
+  return decode<core::ingest::Inspection>(body, [](Reader& in) {
+    core::ingest::Inspection inspection;
+    const core::ByteRange missing{in.number<std::uint64_t>(), in.number<std::uint64_t>()};
+    if (missing.length > 0) inspection.missing = missing;
+    inspection.tags = read_tags(in);
+    for (bool* flag : {&inspection.legacy_text, &inspection.lossless, &inspection.has_cover})
+      *flag = in.flag();
+    inspection.cue_sheet = in.text(kLongTextBytesMax);
+    return inspection;
+  });
+}
+
+core::Result<CutPiece> decode_cut_piece(std::span<const std::uint8_t> body) {
+  return decode<CutPiece>(body, [](Reader& in) {
+    constexpr std::size_t kStreamInfoBytes = 34;
+    const bool last = in.flag();
+    const auto bytes = in.blob(kReplyBytesMax);
+    if (last && bytes.size() != kStreamInfoBytes) in.refuse();
+    return CutPiece{{bytes.begin(), bytes.end()}, last};
   });
 }
 

@@ -17,7 +17,15 @@
 /// worker that a file may have taken over: it is read as anything a stranger sends.
 namespace kadenza::services::media {
 
-enum class JobKind : std::uint8_t { kProbe = 1, kAnalyse = 2, kResize = 3, kTranscode = 7 };
+enum class JobKind : std::uint8_t {
+  kProbe = 1,
+  kAnalyse = 2,
+  kResize = 3,
+  kFitCover = 4,
+  kInspect = 5,
+  kCut = 6,
+  kTranscode = 7
+};
 
 /// Sent by the trusted side only, as it lies in memory.
 struct Job {
@@ -34,6 +42,13 @@ struct Job {
   /// is more of it.
   bool arriving = false;
   std::uint64_t memory_bytes = 0;
+  core::ingest::CueRange range{};  ///< kCut
+};
+
+/// kCut has several replies: FLAC frames, and at last the STREAMINFO block.
+struct CutPiece {
+  std::vector<std::uint8_t> bytes;
+  bool last = false;
 };
 
 /// Reported when the parser crashed or ran out of memory, which either the file or the host may have caused.
@@ -45,6 +60,7 @@ inline constexpr std::size_t kReplyHeaderBytes = 4;
 inline constexpr std::uint32_t kReplyBytesMax = 24u << 20;
 inline constexpr std::size_t kPictureBytesMax = 16u << 20;
 inline constexpr std::size_t kTextBytesMax = 4096;
+inline constexpr std::size_t kLongTextBytesMax = 256u << 10;  ///< lyrics, a CUE sheet
 inline constexpr std::size_t kListMax = 64;
 
 std::array<std::uint8_t, kReplyHeaderBytes> encode_header(std::size_t body_bytes);
@@ -56,11 +72,19 @@ std::vector<std::uint8_t> encode_failure(const core::Error& error);
 std::vector<std::uint8_t> encode_reply(const Probe& probe);
 std::vector<std::uint8_t> encode_reply(const core::DerivedFacts& facts);
 std::vector<std::uint8_t> encode_reply(const core::Image& image);
+std::vector<std::uint8_t> encode_reply(const core::ingest::Inspection& inspection);
+std::vector<std::uint8_t> encode_reply(const CutPiece& piece);
+
+/// The file of a kInspect job, written by the trusted side.
+std::vector<std::uint8_t> encode_excerpts(const core::ingest::Excerpts& excerpts);
+core::ingest::Excerpts decode_excerpts(std::span<const std::uint8_t> bytes);
 
 /// The result that a body tells, or kDamagedMedia when it is malformed: a worker that writes nonsense has
 /// been led astray by its file.
 core::Result<Probe> decode_probe(std::span<const std::uint8_t> body);
 core::Result<core::DerivedFacts> decode_facts(std::span<const std::uint8_t> body);
 core::Result<core::Image> decode_image(std::span<const std::uint8_t> body);
+core::Result<core::ingest::Inspection> decode_inspection(std::span<const std::uint8_t> body);
+core::Result<CutPiece> decode_cut_piece(std::span<const std::uint8_t> body);
 
 }  // namespace kadenza::services::media

@@ -3,3 +3,7 @@ kadenza_test(core_test
           quota_test.cpp sha256_test.cpp song_test.cpp source_test.cpp
   THREADED await_on_test.cpp background_test.cpp
   LINK kadenza_core fmt)
+
+kadenza_test(ingest_test
+  SOURCES ingest/cue_sheet_test.cpp ingest/encoding_test.cpp
+  LINK kadenza_core_ingest fmt)

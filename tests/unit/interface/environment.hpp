@@ -34,7 +34,8 @@ class Variable {
 inline testing::ScriptedServer::Script lone_node(
     std::function<std::string(const testing::SeenRequest&)> answer) {
   return testing::answering([answer = std::move(answer)](const testing::SeenRequest& request) {
-    return request.has("/api/v1/network ") ? testing::http_answer("404 Not Found", "{}") : answer(request);
+    const bool unknown = request.has("/api/v1/network ") || request.has("/api/v1/uploads/");
+    return unknown ? testing::http_answer("404 Not Found", R"({"code":"not_found"})") : answer(request);
   });
 }
 

@@ -28,6 +28,9 @@ constexpr int kFlacReadBytes = 8 * 1024;
 
 constexpr std::int64_t kTimestampMax = std::int64_t{1} << 60;
 
+/// Headers may count the encoder's padding or not: about two frames.
+constexpr double kSlackSeconds = 0.12;
+
 struct CodecFormat {
   Container container;
   AVCodecID codec;
@@ -227,8 +230,6 @@ core::Result<void> AudioFile::check_complete() const {
   const auto cut = [](std::string what) {
     return core::fail(Errc::kDamagedMedia, fmt::format("the file is cut or broken: {}", what));
   };
-  // Headers may count the encoder's padding or not: about two frames.
-  constexpr double kSlackSeconds = 0.12;
   if (is_streamed_wav(source_)) return {};
   // Editors cut MPEG audio at any byte, and trim silence without updating the header.
   const bool mpeg =
@@ -241,6 +242,12 @@ core::Result<void> AudioFile::check_complete() const {
   if (promises_more(source_, container_)) return cut("its end is missing");
   if (container_ == Container::kOgg && !has_last_ogg_page(source_)) return cut("its end is missing");
   return {};
+}
+
+std::optional<std::string> AudioFile::length_warning() const {
+  const auto announced = static_cast<double>(duration_announced_) * av_q2d(stream_->time_base);
+  if (announced <= seconds_read() + kSlackSeconds || is_streamed_wav(source_)) return std::nullopt;
+  return fmt::format("the file states {:.1f} s but has {:.1f} s of audio", announced, seconds_read());
 }
 
 core::AudioProperties AudioFile::properties(const AVCodecContext& decoder) const {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "core/error.hpp"
@@ -41,6 +42,9 @@ class AudioFile {
 
   /// After the last packet: kDamagedMedia when the file says that there should be more.
   core::Result<void> check_complete() const;
+
+  /// After the last packet: says so if the file is complete enough but shorter than it states.
+  std::optional<std::string> length_warning() const;
 
   /// After the last packet, once `decoder` has decoded some of it.
   core::AudioProperties properties(const AVCodecContext& decoder) const;

@@ -18,34 +18,46 @@ std::span<const std::uint8_t> bytes_of(const TagLib::ByteVector& data) {
   return {reinterpret_cast<const std::uint8_t*>(data.data()), data.size()};
 }
 
+/// As the header of a JPEG or PNG states it; 0 for the other formats, which are rarely large.
+std::uint64_t stated_pixels(std::span<const std::uint8_t> bytes) {
+  const auto number = [bytes](std::size_t at, std::size_t length) {
+    std::uint64_t value = 0;
+    for (std::size_t i = at; i < at + length && i < bytes.size(); ++i) value = value << 8U | bytes[i];
+    return value;
+  };
+  if (bytes[0] == 0x89) return number(16, 4) * number(20, 4);
+  for (std::size_t at = 2; bytes[0] == 0xFF && number(at, 1) == 0xFF; at += 2 + number(at + 2, 2)) {
+    const auto marker = number(at + 1, 1);
+    if (marker >= 0xC0 && marker <= 0xC3) return number(at + 5, 2) * number(at + 7, 2);
+  }
+  return 0;
+}
+
 /// Takes the first front cover, or else the first picture that there is.
 class Choice {
  public:
   void offer(const TagLib::ByteVector& data, bool is_front) { offer(bytes_of(data), is_front); }
   void offer(std::span<const std::uint8_t> bytes, bool is_front) {
-    const auto* const type = image_content_type(bytes);
-    if (type == nullptr) return;
-    if (best_ && (is_front_ || !is_front)) return;
-    if (bytes.size() <= kPictureBytesMax) {
-      best_ = core::Image{type, {bytes.begin(), bytes.end()}};
-    } else {
-      constexpr std::uint32_t kScaledPixels = 2000;  // fits the limit even as uncompressed RGBA
-      auto scaled = resize(bytes, kScaledPixels);
-      if (!scaled) return;
-      best_ = std::move(*scaled);
+    if (image_content_type(bytes) == nullptr) return;
+    if (best_.image && (is_front_ || !is_front)) return;
+    auto fitted = fit_cover(bytes);
+    if (!fitted) {
+      best_.warning = fitted.error().detail;
+      return;
     }
+    best_.image = std::move(*fitted);
     is_front_ = is_front;
   }
-  std::optional<core::Image> take() { return std::move(best_); }
+  EmbeddedCover take() { return std::move(best_); }
 
  private:
-  std::optional<core::Image> best_;
+  EmbeddedCover best_;
   bool is_front_ = false;
 };
 
-std::optional<core::Image> from_id3(TagLib::ID3v2::Tag* tag) {
+EmbeddedCover from_id3(TagLib::ID3v2::Tag* tag) {
   Choice choice;
-  if (tag == nullptr) return std::nullopt;
+  if (tag == nullptr) return {};
   for (const auto* frame : tag->frameList("APIC")) {
     const auto* const picture = dynamic_cast<const TagLib::ID3v2::AttachedPictureFrame*>(frame);
     if (picture != nullptr)
@@ -54,15 +66,15 @@ std::optional<core::Image> from_id3(TagLib::ID3v2::Tag* tag) {
   return choice.take();
 }
 
-std::optional<core::Image> from_pictures(const TagLib::List<TagLib::FLAC::Picture*>& pictures) {
+EmbeddedCover from_pictures(const TagLib::List<TagLib::FLAC::Picture*>& pictures) {
   Choice choice;
   for (const auto* picture : pictures)
     choice.offer(picture->data(), picture->type() == TagLib::FLAC::Picture::FrontCover);
   return choice.take();
 }
 
-std::optional<core::Image> from_xiph(TagLib::Ogg::XiphComment* comment) {
-  if (comment == nullptr) return std::nullopt;
+EmbeddedCover from_xiph(TagLib::Ogg::XiphComment* comment) {
+  if (comment == nullptr) return {};
   return from_pictures(comment->pictureList());
 }
 
@@ -78,8 +90,20 @@ const char* image_content_type(std::span<const std::uint8_t> bytes) noexcept {
   return nullptr;
 }
 
-std::optional<core::Image> read_cover(TagLib::MPEG::File& file) {
-  if (auto cover = from_id3(file.ID3v2Tag()); cover || file.APETag() == nullptr) return cover;
+core::Result<core::Image> fit_cover(std::span<const std::uint8_t> bytes) {
+  constexpr std::uint32_t kScaledPixels = 2000;  // fits the limit even as uncompressed RGBA
+  const auto* const type = image_content_type(bytes);
+  if (type == nullptr)
+    return core::fail(core::Errc::kUnsupportedMedia,
+                      "the cover is not a JPEG, PNG, GIF, BMP or WebP picture");
+  if (stated_pixels(bytes) > kCoverPixelsMax)
+    return core::fail(core::Errc::kTooLarge, "the cover has more than 80 million pixels and is left out");
+  if (bytes.size() <= kPictureBytesMax) return core::Image{type, {bytes.begin(), bytes.end()}};
+  return resize(bytes, kScaledPixels);
+}
+
+EmbeddedCover read_cover(TagLib::MPEG::File& file) {
+  if (auto cover = from_id3(file.ID3v2Tag()); cover.image || file.APETag() == nullptr) return cover;
   Choice choice;
   for (const auto& [key, item] : file.APETag()->itemListMap()) {
     if (!key.startsWith("COVER ART")) continue;
@@ -89,7 +113,7 @@ std::optional<core::Image> read_cover(TagLib::MPEG::File& file) {
   return choice.take();
 }
 
-std::optional<core::Image> read_cover(const AVFormatContext& file) {
+EmbeddedCover read_cover(const AVFormatContext& file) {
   Choice choice;
   for (const AVStream* stream : std::span(file.streams, file.nb_streams)) {
     if ((stream->disposition & AV_DISPOSITION_ATTACHED_PIC) == 0) continue;
@@ -101,26 +125,26 @@ std::optional<core::Image> read_cover(const AVFormatContext& file) {
   }
   return choice.take();
 }
-std::optional<core::Image> read_cover(TagLib::FLAC::File& file) {
-  if (auto cover = from_pictures(file.pictureList())) return cover;
+EmbeddedCover read_cover(TagLib::FLAC::File& file) {
+  if (auto cover = from_pictures(file.pictureList()); cover.image || !cover.warning.empty()) return cover;
   return from_id3(file.ID3v2Tag());
 }
-std::optional<core::Image> read_cover(TagLib::Ogg::Vorbis::File& file) {
+EmbeddedCover read_cover(TagLib::Ogg::Vorbis::File& file) {
   return from_xiph(file.tag());
 }
-std::optional<core::Image> read_cover(TagLib::Ogg::Opus::File& file) {
+EmbeddedCover read_cover(TagLib::Ogg::Opus::File& file) {
   return from_xiph(file.tag());
 }
-std::optional<core::Image> read_cover(TagLib::MP4::File& file) {
+EmbeddedCover read_cover(TagLib::MP4::File& file) {
   Choice choice;
-  if (file.tag() == nullptr || !file.tag()->contains("covr")) return std::nullopt;
+  if (file.tag() == nullptr || !file.tag()->contains("covr")) return {};
   for (const auto& picture : file.tag()->item("covr").toCoverArtList()) choice.offer(picture.data(), true);
   return choice.take();
 }
-std::optional<core::Image> read_cover(TagLib::RIFF::WAV::File& file) {
+EmbeddedCover read_cover(TagLib::RIFF::WAV::File& file) {
   return from_id3(file.ID3v2Tag());
 }
-std::optional<core::Image> read_cover(TagLib::RIFF::AIFF::File& file) {
+EmbeddedCover read_cover(TagLib::RIFF::AIFF::File& file) {
   return from_id3(file.tag());
 }
 

@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <span>
+#include <string>
 
 #include <taglib/aifffile.h>
 #include <taglib/flacfile.h>
@@ -20,15 +21,26 @@ namespace kadenza::services::media {
 /// The content type of a JPEG, PNG, GIF, BMP or WebP by its first bytes; null for anything else.
 const char* image_content_type(std::span<const std::uint8_t> bytes) noexcept;
 
+inline constexpr std::uint64_t kCoverPixelsMax = 80'000'000;
+
+/// `bytes` as they are, or scaled down if they exceed kPictureBytesMax. kUnsupportedMedia if they are no
+/// picture, kTooLarge above kCoverPixelsMax.
+core::Result<core::Image> fit_cover(std::span<const std::uint8_t> bytes);
+
+struct EmbeddedCover {
+  std::optional<core::Image> image;
+  std::string warning;  ///< why a picture was left out
+};
+
 /// The front cover among the pictures of a file, or else the first one. Pictures that are no images do not
-/// count; one over kPictureBytesMax is scaled down.
-std::optional<core::Image> read_cover(TagLib::MPEG::File& file);
-std::optional<core::Image> read_cover(TagLib::FLAC::File& file);
-std::optional<core::Image> read_cover(TagLib::Ogg::Vorbis::File& file);
-std::optional<core::Image> read_cover(TagLib::Ogg::Opus::File& file);
-std::optional<core::Image> read_cover(TagLib::MP4::File& file);
-std::optional<core::Image> read_cover(TagLib::RIFF::WAV::File& file);
-std::optional<core::Image> read_cover(TagLib::RIFF::AIFF::File& file);
-std::optional<core::Image> read_cover(const AVFormatContext& file);
+/// count.
+EmbeddedCover read_cover(TagLib::MPEG::File& file);
+EmbeddedCover read_cover(TagLib::FLAC::File& file);
+EmbeddedCover read_cover(TagLib::Ogg::Vorbis::File& file);
+EmbeddedCover read_cover(TagLib::Ogg::Opus::File& file);
+EmbeddedCover read_cover(TagLib::MP4::File& file);
+EmbeddedCover read_cover(TagLib::RIFF::WAV::File& file);
+EmbeddedCover read_cover(TagLib::RIFF::AIFF::File& file);
+EmbeddedCover read_cover(const AVFormatContext& file);
 
 }  // namespace kadenza::services::media

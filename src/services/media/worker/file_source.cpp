@@ -40,6 +40,25 @@ std::size_t FileSource::read_file(std::uint64_t offset, std::span<std::uint8_t> 
   return filled;
 }
 
+std::size_t FileSource::read_excerpts(std::uint64_t offset, std::span<std::uint8_t> out) {
+  std::size_t filled = 0;
+  while (filled < out.size() && !missing_) {
+    const auto at = offset + filled;
+    const auto part = std::ranges::find_if(excerpts_->parts, [at](const auto& known) {
+      return at >= known.offset && at - known.offset < known.bytes.size();
+    });
+    if (part == excerpts_->parts.end()) {
+      missing_ = {at, out.size() - filled};
+    } else {
+      const auto rest = std::span(part->bytes).subspan(at - part->offset);
+      const auto count = std::min(rest.size(), out.size() - filled);
+      std::ranges::copy(rest.first(count), out.subspan(filled).begin());
+      filled += count;
+    }
+  }
+  return filled;
+}
+
 std::size_t FileSource::read(std::uint64_t offset, std::span<std::uint8_t> out) {
   if (offset >= size_) return 0;
   out = out.first(std::min<std::uint64_t>(out.size(), size_ - offset));
@@ -47,6 +66,7 @@ std::size_t FileSource::read(std::uint64_t offset, std::span<std::uint8_t> out) 
     fetch_(offset, out);
     return out.size();
   }
+  if (excerpts_ != nullptr) return read_excerpts(offset, out);
   const bool in_window = offset >= window_offset_ && offset + out.size() <= window_offset_ + window_.size();
   if (!in_window) {
     if (out.size() >= kWindowBytes / 2) return read_file(offset, out);

@@ -3,9 +3,12 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <span>
 #include <utility>
 #include <vector>
+
+#include "core/ingest/media_reader.hpp"
 
 namespace kadenza::services::media {
 
@@ -17,6 +20,13 @@ class FileSource {
   /// it; -1: it is whole.
   FileSource(int descriptor, std::uint64_t size, int news = -1)
       : descriptor_(descriptor), size_(size), news_(news) {}
+
+  /// A file of which only parts are known; they must outlive it. Reading anything else fails.
+  explicit FileSource(const core::ingest::Excerpts& excerpts)
+      : descriptor_(-1), size_(excerpts.file_size), excerpts_(&excerpts) {}
+
+  /// What the first read that went beyond the excerpts lacked.
+  std::optional<core::ByteRange> missing() const noexcept { return missing_; }
 
   std::uint64_t size() const noexcept { return size_; }
 
@@ -32,11 +42,14 @@ class FileSource {
 
  private:
   std::size_t read_file(std::uint64_t offset, std::span<std::uint8_t> out);
+  std::size_t read_excerpts(std::uint64_t offset, std::span<std::uint8_t> out);
   /// Waits until the file has grown; false when it will not grow.
   bool wait_for_more();
 
   const int descriptor_;
   const std::uint64_t size_;
+  const core::ingest::Excerpts* excerpts_ = nullptr;
+  std::optional<core::ByteRange> missing_;
   int news_ = -1;  ///< none when the file is whole
   int read_error_ = 0;
   std::vector<std::uint8_t> window_;

@@ -1,11 +1,18 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include <algorithm>
 #include <deque>
+#include <memory>
 #include <new>
+#include <string_view>
 
 #include <fmt/format.h>
 #include <taglib/mpcfile.h>
 
+extern "C" {
+#include <libavutil/murmur3.h>
+}
+
+#include "core/lyrics.hpp"
 #include "services/media/worker/decoder.hpp"
 #include "services/media/worker/jobs.hpp"
 #include "services/media/worker/tag_stream.hpp"
@@ -53,8 +60,41 @@ class Tail {
   bool is_whole_ = true;
 };
 
+/// Identifies the audio whatever its tags. It only has to tell honest files apart, so it is chosen for speed.
+class Fingerprint {
+ public:
+  explicit Fingerprint(const AudioFile& file) : hash_(av_murmur3_alloc(), av_free) {
+    if (!hash_) throw std::bad_alloc();
+    av_murmur3_init(hash_.get());
+    // FLAC states the MD5 of its samples, which stays when a track is split or compressed again.
+    const AVCodecParameters& codec = *file.stream().codecpar;
+    if (codec.codec_id == AV_CODEC_ID_FLAC && codec.extradata_size == kStreamInfoBytes)
+      std::copy_n(codec.extradata + kStreamInfoBytes - kHashBytes, kHashBytes, stated_.bytes.begin());
+  }
+
+  void add(const AVPacket& packet) {
+    if (stated_ != core::Digest{}) return;
+    // FFmpeg passes on an appended ID3v1 or APE tag behind the last frame of MPEG audio.
+    std::string_view bytes(reinterpret_cast<const char*>(packet.data), static_cast<std::size_t>(packet.size));
+    if (bytes.starts_with("TAG") || bytes.starts_with("APETAGEX")) return;
+    av_murmur3_update(hash_.get(), packet.data, bytes.size());
+  }
+
+  core::Digest finish() {
+    if (stated_ != core::Digest{}) return stated_;
+    core::Digest digest;
+    av_murmur3_final(hash_.get(), digest.bytes.data() + kHashBytes);
+    return digest;
+  }
+
+ private:
+  static constexpr int kStreamInfoBytes = 34, kHashBytes = 16;
+  std::unique_ptr<AVMurMur3, void (*)(void*)> hash_;
+  core::Digest stated_;
+};
+
 /// Demuxes the whole file; decodes its first and last seconds.
-core::Result<void> decode_ends(AudioFile& file, Decoder& decoder) {
+core::Result<void> decode_ends(AudioFile& file, Decoder& decoder, Fingerprint& fingerprint) {
   const Packet packet(av_packet_alloc());
   if (!packet) throw std::bad_alloc();
   const auto ignore = [](const AVFrame&) {};
@@ -63,6 +103,7 @@ core::Result<void> decode_ends(AudioFile& file, Decoder& decoder) {
     const bool at_start = file.seconds_read() < kEndSeconds;
     KADENZA_TRY(const bool more, file.next(*packet));
     if (!more) break;
+    fingerprint.add(*packet);
     if (at_start) {
       decoder.decode(packet.get(), ignore);
     } else {
@@ -75,11 +116,6 @@ core::Result<void> decode_ends(AudioFile& file, Decoder& decoder) {
   return {};
 }
 
-std::string metadata_text(const AVDictionary* metadata, const char* key) {
-  const auto* const entry = av_dict_get(metadata, key, nullptr, 0);
-  return entry == nullptr ? std::string() : std::string(entry->value);
-}
-
 /// FFmpeg counts Musepack in whole packets, of up to 1.7 s each.
 void shorten_to_musepack_header(FileSource& source, core::AudioProperties& properties) {
   TagStream stream(source);
@@ -88,19 +124,14 @@ void shorten_to_musepack_header(FileSource& source, core::AudioProperties& prope
   if (stated > 0) properties.duration = std::min(properties.duration, std::chrono::milliseconds(stated));
 }
 
-/// AIFF's own NAME and AUTH chunks, which TagLib does not read.
-void complete_tags(core::Tags& tags, const AVDictionary* metadata) {
-  if (tags.title.empty()) tags.title = metadata_text(metadata, "title");
-  if (tags.artist.empty()) tags.artist = metadata_text(metadata, "author");
-}
-
 }  // namespace
 
 core::Result<Probe> probe(FileSource& source) {
   KADENZA_TRY(const auto container, recognise(source));
   KADENZA_TRY(const auto file, AudioFile::open(source, container));
   KADENZA_TRY(auto decoder, Decoder::open(*file));
-  KADENZA_TRY_VOID(decode_ends(*file, decoder));
+  Fingerprint fingerprint(*file);
+  KADENZA_TRY_VOID(decode_ends(*file, decoder, fingerprint));
   KADENZA_TRY_VOID(file->check_complete());
   if (decoder.is_damaged()) {
     return core::fail(
@@ -112,11 +143,36 @@ core::Result<Probe> probe(FileSource& source) {
   Probe probed;
   probed.properties = file->properties(decoder.context());
   if (container == Container::kMusepack8) shorten_to_musepack_header(source, probed.properties);
-  auto read = read_tags(source, *file);
+  probed.stream = fingerprint.finish();
+  auto read = read_tags(source, container, file.get());
   probed.tags = std::move(read.tags);
-  probed.cover = std::move(read.cover);
-  if (file->format() == core::AudioFormat::kAiff) complete_tags(probed.tags, file->metadata());
+  probed.legacy_text = read.legacy_text;
+  probed.cover = std::move(read.cover.image);
+  if (!read.cover.warning.empty()) probed.warnings.push_back(std::move(read.cover.warning));
+  if (auto warning = file->length_warning()) probed.warnings.push_back(std::move(*warning));
+  if (read.lyrics.size() <= core::kLyricsBytesMax) {
+    probed.lyrics = std::move(read.lyrics);
+  } else {
+    probed.warnings.push_back(fmt::format("the lyrics have more than {} KiB", core::kLyricsBytesMax / 1024));
+  }
   return probed;
+}
+
+core::Result<core::ingest::Inspection> inspect(const core::ingest::Excerpts& excerpts) {
+  FileSource source(excerpts);
+  core::ingest::Inspection inspection;
+  const auto container = recognise(source);
+  if (!container && !source.missing()) return std::unexpected(container.error());
+  if (!source.missing()) {
+    auto read = read_tags(source, *container, nullptr);
+    inspection.tags = std::move(read.tags);
+    inspection.legacy_text = read.legacy_text;
+    inspection.has_cover = read.cover.image.has_value();
+    if (read.cue_sheet.size() <= kLongTextBytesMax) inspection.cue_sheet = std::move(read.cue_sheet);
+    inspection.lossless = looks_lossless(source, *container);
+  }
+  inspection.missing = source.missing();
+  return inspection;
 }
 
 }  // namespace kadenza::services::media

@@ -18,13 +18,23 @@ class TagStream final : public TagLib::IOStream {
 
   explicit TagStream(FileSource& source) : source_(source) {}
 
-  TagLib::FileName name() const override { return ""; }
+  TagLib::FileName name() const override {
+    return "";
+  }
   TagLib::ByteVector readBlock(unsigned long length) override;
   void seek(long offset, Position from) override;
-  long tell() const override { return position_; }
-  long length() override { return static_cast<long>(source_.size()); }
-  bool readOnly() const override { return true; }
-  bool isOpen() const override { return true; }
+  long tell() const override {
+    return position_;
+  }
+  long length() override {
+    return static_cast<long>(source_.size());
+  }
+  bool readOnly() const override {
+    return true;
+  }
+  bool isOpen() const override {
+    return true;
+  }
 
   void writeBlock(const TagLib::ByteVector&) override {}
   void insert(const TagLib::ByteVector&, Offset, unsigned long) override {}
@@ -34,6 +44,8 @@ class TagStream final : public TagLib::IOStream {
  private:
   FileSource& source_;
   long position_ = 0;
+  long id3_frames_ = -1;  ///< where the frames begin, if the last read was an ID3v2 header
+  int id3_version_ = 0;
 };
 
 }  // namespace kadenza::services::media

@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "services/media/job_socket.hpp"
+#include "services/media/worker/cover.hpp"
 #include "services/media/worker/jobs.hpp"
 #include "services/media/worker/transcode.hpp"
 
@@ -55,6 +56,18 @@ Done done(const core::Result<T>& result) {
   return {result.has_value(), result ? encode_reply(*result) : encode_failure(result.error())};
 }
 
+std::vector<std::uint8_t> whole_file(FileSource& source) {
+  std::vector<std::uint8_t> bytes(source.size());
+  bytes.resize(source.read(0, bytes));
+  return bytes;
+}
+
+void send_cut_piece(std::span<const std::uint8_t> frames) {
+  const auto body = encode_reply(CutPiece{{frames.begin(), frames.end()}, false});
+  send_reply(encode_header(body.size()));
+  send_reply(body);
+}
+
 Done parse(const Job& job, FileSource& source) try {
   switch (job.kind) {
     case JobKind::kProbe:
@@ -68,6 +81,12 @@ Done parse(const Job& job, FileSource& source) try {
       return done(analyse(source));
     case JobKind::kResize:
       return done(resize(source, job.pixels));
+    case JobKind::kFitCover:
+      return done(fit_cover(whole_file(source)));
+    case JobKind::kInspect:
+      return done(inspect(decode_excerpts(whole_file(source))));
+    case JobKind::kCut:
+      return done(cut(source, job.range, send_cut_piece));
   }
   return refusal(core::Errc::kInternal, "this kind of job is not known");
 } catch (const std::bad_alloc&) {

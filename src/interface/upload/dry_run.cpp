@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "interface/upload/dry_run.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "core/identity.hpp"
+#include "interface/i18n.hpp"
+#include "interface/upload/planner.hpp"
+
+namespace kadenza::interface {
+
+void DryRun::add(const PlannedUpload& song) {
+  const auto key = fmt::format("{}\n{}\n{}", core::normalise(song.album_artist), core::normalise(song.album),
+                               song.album_qualifier);
+  Album& album = albums_.try_emplace(key, Album{song.album_artist, song.album, 0, {}}).first->second;
+  if (!song.album.empty()) album.year = std::max(album.year, song.year);
+  Track track{song.disc,           song.track,       song.title,
+              song.artist,         &song.file->path, song.cover != nullptr ? &song.cover->path : nullptr,
+              !song.lyrics.empty()};
+  const auto position = [](const Track& some) { return std::pair(some.disc, some.number); };
+  const auto place = std::ranges::upper_bound(album.tracks, position(track), {}, position);
+  album.tracks.insert(place, std::move(track));
+  ++songs_;
+}
+
+std::size_t DryRun::albums() const {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(albums_, [](const auto& item) { return !item.second.title.empty(); }));
+}
+
+void DryRun::print_albums(Console& console) const {
+  for (const auto& [key, album] : albums_) {
+    console.out << printable(album.artist) << " - "
+                << (album.title.empty() ? tr("(no album)") : printable(album.title));
+    if (album.year > 0) console.out << " (" << album.year << ')';
+    if (const auto* cover = album.tracks.front().cover)
+      console.out << "  " << trf("[cover: {}]", printable(*cover));
+    console.out << '\n';
+    for (const Track& track : album.tracks) {
+      std::string number = track.number > 0 ? std::to_string(track.number) : "";
+      if (album.tracks.back().disc > 1) number = fmt::format("{}-{:0>2}", track.disc, number);
+      console.out << fmt::format("{:>6}  {}", number, printable(track.title));
+      if (track.artist != album.artist) console.out << " - " << printable(track.artist);
+      console.out << '\n';
+    }
+  }
+}
+
+void DryRun::print_json_member(Console& console) const {
+  console.out << R"("albums":[)";
+  const char* separator = "";
+  for (const auto& [key, album] : albums_) {
+    boost::json::array songs;
+    for (const Track& track : album.tracks) {
+      boost::json::object song{{"path", valid_utf8(*track.path)},
+                               {"title", track.title},
+                               {"artist", track.artist},
+                               {"disc", track.disc},
+                               {"track", track.number},
+                               {"lyrics", track.lyrics},
+                               {"cover", nullptr}};
+      if (track.cover != nullptr) song["cover"] = valid_utf8(*track.cover);
+      songs.push_back(std::move(song));
+    }
+    const boost::json::object object{
+        {"artist", album.artist}, {"title", album.title}, {"year", album.year}, {"songs", std::move(songs)}};
+    console.out << std::exchange(separator, ",") << boost::json::serialize(object);
+  }
+  console.out << "],";
+}
+
+}  // namespace kadenza::interface

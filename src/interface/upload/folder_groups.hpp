@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "interface/upload/folder_scan.hpp"
+
+namespace kadenza::interface {
+
+/// Files that are planned together: one folder with its disc and artwork folders. Refers to the scan's files.
+struct FolderGroup {
+  std::string_view folder;  ///< a prefix of every path
+  std::vector<const UploadFile*> audio, sidecars;
+};
+
+/// In the order of `audio`. A folder with more files than one plan takes becomes several groups. Pure.
+std::vector<FolderGroup> group_by_folder(std::span<const UploadFile> audio,
+                                         std::span<const UploadFile> sidecars);
+
+}  // namespace kadenza::interface

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/tag_fields.hpp"
+#include "interface/upload/folder_groups.hpp"
+#include "interface/upload/upload_options.hpp"
+#include "middleware/client.hpp"
+
+namespace kadenza::interface {
+
+/// A song as the node plans it (docs/folder-uploads.md).
+struct PlannedUpload {
+  const UploadFile* file = nullptr;
+  const UploadFile* cover = nullptr;
+  std::string query, lyrics;
+  std::string title, artist, album, album_artist, album_qualifier;
+  std::uint64_t disc = 0, track = 0, year = 0;
+  core::TagValues tags;  ///< only if asked for
+  bool guessed = false, cut = false;
+  std::optional<std::size_t> after;  ///< index of the song that must be stored first
+  std::vector<std::string> warnings;
+  std::optional<core::Error> error, expected_error;
+};
+
+struct GroupPlan {
+  std::vector<PlannedUpload> songs;
+  std::vector<const UploadFile*> used_sidecars;
+  std::vector<std::pair<const UploadFile*, std::string>> warnings;
+  bool by_node = true;  ///< false: the node is too old, and each file is sent as it is
+};
+
+/// Asks the node how to upload one group after the other. Remembers their albums, so that releases with equal
+/// names stay apart before either is stored. One thread, one call at a time; errors are the client's.
+class UploadPlanner {
+ public:
+  UploadPlanner(middleware::Client& client, const UploadOptions& options, bool with_tags = false)
+      : client_(client), options_(options), with_tags_(with_tags) {}
+
+  core::Task<core::Result<GroupPlan>> plan(const FolderGroup& group);
+
+ private:
+  core::Task<core::Result<boost::json::object>> request_plan(boost::json::object request);
+
+  middleware::Client& client_;
+  const UploadOptions& options_;
+  const bool with_tags_;
+  bool node_plans_ = true;
+  std::multimap<std::string, std::string> albums_;  ///< JSON by name
+};
+
+}  // namespace kadenza::interface

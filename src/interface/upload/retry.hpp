@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <optional>
+#include <type_traits>
+
+#include "interface/progress.hpp"
+#include "interface/upload/batch.hpp"
+
+namespace kadenza::interface {
+
+/// Whether the remaining files would get this error too: no node, no login, no space.
+bool stops_batch(core::Errc code);
+
+/// Repeats the requests of an upload while its node restarts or is busy. One thread.
+class UploadRetry {
+ public:
+  UploadRetry(const UploadBatch& batch, Progress& progress) : batch_(batch), progress_(progress) {}
+
+  /// `attempt` returns a Task of a Result and must outlive the call.
+  template <class Attempt>
+  std::invoke_result_t<const Attempt&> run(const Attempt& attempt) {
+    for (;;) {
+      const unsigned token_version = token_version_;
+      auto result = co_await attempt();
+      const core::Error* const error = result ? nullptr : &result.error();
+      const bool again = co_await wait_to_retry(error, token_version);
+      if (!again) co_return result;
+    }
+  }
+
+  std::optional<core::Error> stopped;  ///< why the batch ends; nothing is repeated afterwards
+
+ private:
+  core::Task<bool> wait_to_retry(const core::Error* error, unsigned sent_token_version);
+  bool should_retry(const core::Error& error, unsigned sent_token_version);
+  void reload_tokens();
+
+  const UploadBatch& batch_;
+  Progress& progress_;
+  std::optional<Progress::Clock::time_point> served_;  ///< when a node last answered, or retries began
+  bool waiting_ = false;
+  unsigned token_version_ = 0;
+};
+
+}  // namespace kadenza::interface

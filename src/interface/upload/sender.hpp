@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "interface/upload/planner.hpp"
+#include "interface/upload/retry.hpp"
+
+namespace kadenza::interface {
+
+/// Sends the songs of one file: the file itself, or its image once and then a request for each track. One
+/// call at a time, on the client's thread.
+class FileSender {
+ public:
+  FileSender(const UploadBatch& batch, Progress& progress, UploadRetry& retry)
+      : batch_(batch), progress_(progress), retry_(retry) {}
+
+  core::Task<core::Result<middleware::UploadAnswer>> send(const PlannedUpload& song);
+  /// After the last song.
+  core::Task<void> finish(const UploadFile& file);
+
+ private:
+  core::Task<core::Result<middleware::UploadAnswer>> send_track(middleware::UploadDetails details);
+  core::Task<core::Result<void>> send_image();
+
+  const UploadBatch& batch_;
+  Progress& progress_;
+  UploadRetry& retry_;
+  std::unique_ptr<middleware::FileBody> body_;
+  std::string image_;
+  bool sent_ = false;
+};
+
+}  // namespace kadenza::interface

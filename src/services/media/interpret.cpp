@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/media/interpret.hpp"
+
+#include "core/ingest/tag_rules.hpp"
+#include "core/lyrics.hpp"
+
+namespace kadenza::services::media {
+
+void interpret(Probe& probe, std::string encoding) {
+  namespace ingest = core::ingest;
+  if (encoding.empty()) {
+    auto texts = ingest::legacy_texts(probe.tags);
+    if (probe.legacy_text && texts.empty()) texts = ingest::legacy_lines(probe.lyrics.value_or(""));
+    ingest::EncodingDetector detector;
+    detector.add(texts);
+    const auto detected = detector.detect(texts, {}, !probe.legacy_text);
+    encoding = detected.candidates.empty() ? detected.name : ingest::kWesternEncoding;
+    if (!detected.candidates.empty()) probe.warnings.push_back(ingest::describe_doubt(detected));
+  }
+  probe.tags = ingest::without_placeholders(ingest::recoded(std::move(probe.tags), encoding));
+  if (!probe.lyrics) return;
+  probe.lyrics =
+      ingest::unify_text_file(probe.legacy_text ? ingest::recoded(*probe.lyrics, encoding) : *probe.lyrics);
+  if (!ingest::is_utf8(*probe.lyrics) || probe.lyrics->size() > core::kLyricsBytesMax) {
+    probe.lyrics.reset();
+    probe.warnings.emplace_back("the lyrics are invalid or too long and are left out");
+  }
+}
+
+}  // namespace kadenza::services::media

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "views/ingest/facts_json.hpp"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "views/request.hpp"
+
+namespace kadenza::views {
+namespace {
+
+/// Only the start of a longer tag would be stored.
+constexpr std::size_t kFactTextBytesMax = core::kTagTextBytesMax * core::kTagListMax;
+
+core::Tags read_tag_values(const boost::json::object& values) {
+  core::Tags tags;
+  for (const auto& [name, value] : values) {
+    const auto* const field = core::find_tag_field(name);
+    if (field != nullptr && value.is_string() && value.get_string().size() <= kFactTextBytesMax)
+      field->set(tags, value.get_string());
+  }
+  return tags;
+}
+
+/// A tag may be cut within a character or hold NUL, which neither JSON nor a query takes.
+std::string clean_fact(std::string text) {
+  std::ranges::replace(text, '\0', ' ');
+  return core::ingest::is_utf8(text) ? text : core::ingest::decode_legacy(text, "UTF-8");
+}
+
+std::uint64_t as_number(const boost::json::value& value) {
+  return value.is_int64() && value.get_int64() > 0 ? static_cast<std::uint64_t>(value.get_int64()) : 0;
+}
+
+}  // namespace
+
+std::string json_text(const boost::json::object& object, std::string_view name) {
+  const auto* value = object.if_contains(name);
+  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
+}
+
+std::uint64_t json_number(const boost::json::object& object, std::string_view name) {
+  const auto* value = object.if_contains(name);
+  return value != nullptr ? as_number(*value) : 0;
+}
+
+bool json_flag(const boost::json::object& object, std::string_view name) {
+  const auto* value = object.if_contains(name);
+  return value != nullptr && value->is_bool() && value->get_bool();
+}
+
+std::span<const boost::json::value> json_items(const boost::json::object& object, std::string_view name) {
+  const auto* value = object.if_contains(name);
+  if (value == nullptr || !value->is_array()) return {};
+  return {value->get_array().data(), value->get_array().size()};
+}
+
+const boost::json::object& json_object(const boost::json::value* value) {
+  static const boost::json::object kEmpty;
+  return value != nullptr && value->is_object() ? value->get_object() : kEmpty;
+}
+
+void write_error(JsonWriter& json, std::string_view name, const core::Error& error) {
+  json.key(name).begin_object().member("code", core::to_string(error.code));
+  json.member("detail", error.detail).end_object();
+}
+
+void write_facts(JsonWriter& json, const core::ingest::FileFacts& facts) {
+  json.begin_object().key("tags").begin_object();
+  for (const auto& [name, value] : core::changed_tags({}, facts.tags)) json.member(name, clean_fact(value));
+  json.end_object();
+  if (!facts.text.empty()) json.member("text", clean_fact(facts.text));
+  if (facts.legacy_text) json.member("legacy_text", true);
+  if (facts.lossless) json.member("lossless", true);
+  if (facts.has_cover) json.member("has_cover", true);
+  if (facts.error) write_error(json, "error", *facts.error);
+  json.end_object();
+}
+
+core::ingest::FileFacts read_facts(const boost::json::object& object) {
+  core::ingest::FileFacts facts;
+  facts.tags = read_tag_values(json_object(object.if_contains("tags")));
+  facts.text = json_text(object, "text");
+  facts.legacy_text = json_flag(object, "legacy_text");
+  facts.lossless = json_flag(object, "lossless");
+  facts.has_cover = json_flag(object, "has_cover");
+  const auto& error = json_object(object.if_contains("error"));
+  if (const auto code = core::parse_errc(json_text(error, "code")))
+    facts.error = {*code, json_text(error, "detail")};
+  return facts;
+}
+
+void write_release(JsonWriter& json, const core::ingest::Release& release) {
+  json.begin_object().member("name", release.name.text()).member("qualifier", release.qualifier);
+  json.member("musicbrainz", release.musicbrainz).member("year", release.year).key("positions").begin_array();
+  for (const auto& [position, title] : release.titles) json.value(position);
+  json.end_array().end_object();
+}
+
+core::ingest::Release read_release(const boost::json::object& object) {
+  core::ingest::Release release;
+  release.name = core::AlbumId::parse(json_text(object, "name")).value_or(core::AlbumId{});
+  release.qualifier = json_text(object, "qualifier");
+  release.musicbrainz = json_text(object, "musicbrainz");
+  release.year = static_cast<std::uint16_t>(json_number(object, "year"));
+  for (const auto& position : json_items(object, "positions"))
+    release.titles.try_emplace(static_cast<std::uint32_t>(as_number(position)));
+  return release;
+}
+
+core::Result<std::vector<core::ingest::ManifestEntry>> read_manifest(std::string_view text,
+                                                                     std::string_view folder) {
+  const auto manifest = parse_json_object(text);
+  if (!manifest || json_number(*manifest, "version") != 1)
+    return core::fail(core::Errc::kInvalidArgument,
+                      "it is not a manifest that this version of Kadenza can read");
+  std::vector<core::ingest::ManifestEntry> entries;
+  for (const auto& item : json_items(*manifest, "songs")) {
+    const auto& song = json_object(&item);
+    const auto name = json_text(song, "file");
+    entries.push_back({folder.empty() ? name : fmt::format("{}/{}", folder, name), json_number(song, "size"),
+                       read_tag_values(json_object(song.if_contains("tags"))), json_text(song, "cover"),
+                       json_text(song, "lyrics")});
+  }
+  return entries;
+}
+
+}  // namespace kadenza::views

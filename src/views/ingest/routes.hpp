@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <vector>
+
+#include "core/ingest/media_reader.hpp"
+#include "views/router.hpp"
+
+// /api/v1/uploads: the steps of a folder upload besides sending songs (docs/folder-uploads.md).
+namespace kadenza::views {
+
+std::vector<Route> ingest_routes();
+
+core::Task<Response> post_inspect(Environment& environment, Request& request);
+core::Task<Response> post_plan(Environment& environment, Request& request);
+
+/// kNotFound on a server without one, as on an older node.
+core::Result<core::ingest::MediaReader*> media_reader(const Environment& environment);
+
+/// Whether sending the same bytes again would fail again.
+bool is_fault_of_file(const core::Error& error);
+
+}  // namespace kadenza::views

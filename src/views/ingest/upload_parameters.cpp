@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "views/ingest/upload_parameters.hpp"
+
+#include <limits>
+
+#include <boost/url/encode.hpp>
+#include <boost/url/rfc/unreserved_chars.hpp>
+#include <fmt/format.h>
+
+#include "core/lyrics.hpp"
+#include "views/request.hpp"
+
+namespace kadenza::views {
+namespace {
+
+using core::Errc;
+using core::fail;
+
+core::Result<void> set_override(core::TagOverrides& overrides, std::string_view name, std::string value) {
+  const auto number = [&](std::optional<std::uint16_t>& field) -> core::Result<void> {
+    KADENZA_TRY(const auto parsed, parse_number(name, value, 0, 65535));
+    field = static_cast<std::uint16_t>(parsed);
+    return {};
+  };
+  if (!is_clean_utf8(value))
+    return fail(Errc::kInvalidArgument, "The field " + std::string(name) + " is not UTF-8.");
+  if (name == "track") return number(overrides.track);
+  if (name == "disc") return number(overrides.disc);
+  if (name == "year") return number(overrides.year);
+  if (name == "title") overrides.title = std::move(value);
+  if (name == "artist") overrides.artist = std::move(value);
+  if (name == "album") overrides.album = std::move(value);
+  if (name == "album_artist") overrides.album_artist = std::move(value);
+  if (name == "genre") {
+    if (!overrides.genres) overrides.genres.emplace();
+    if (overrides.genres->size() < core::kTagListMax) overrides.genres->push_back(std::move(value));
+  }
+  return {};
+}
+
+/// "NAME=VALUE".
+core::Result<void> set_tag_field(core::TagValues& fields, std::string_view text) {
+  const auto name = text.substr(0, text.find('='));
+  const auto* const field = core::find_tag_field(name);
+  core::Tags scratch;
+  if (field == nullptr || name == text || !field->set(scratch, text.substr(name.size() + 1)))
+    return fail(Errc::kInvalidArgument,
+                "The parameter tag must be NAME=VALUE, with a tag's name and a value of its type.");
+  fields[std::string(name)] = text.substr(name.size() + 1);
+  return {};
+}
+
+template <class T>
+core::Result<void> set_number(T& field, std::string_view name, std::string_view value,
+                              std::uint64_t largest = std::numeric_limits<T>::max()) {
+  KADENZA_TRY(const auto parsed, parse_number(name, value, 0, largest));
+  field = static_cast<T>(parsed);
+  return {};
+}
+
+}  // namespace
+
+core::Result<void> UploadParameters::take(std::string_view name, std::string value) {
+  KADENZA_TRY_VOID(set_override(overrides, name, value));
+  if (name == "tag") return set_tag_field(overrides.fields, value);
+  if (name == "cover_bytes") return set_number(cover_bytes, name, value, core::ingest::kFolderCoverBytesMax);
+  if (name == "lyrics_bytes") return set_number(lyrics_bytes, name, value, core::kLyricsBytesMax);
+  if (name == "start") return set_number(range.start, name, value);
+  if (name == "end") return set_number(range.end, name, value);
+  if (name == "guess") guess = value == "1";
+  if (name == "update") overrides.update = value == "1";
+  if (name == "restore") overrides.restore = value == "1";
+  if (name == "clear" && value == "cover") overrides.cover.emplace();
+  if (name == "clear" && value == "lyrics") overrides.lyrics.emplace();
+  if (name == "path") path = value;
+  if (name == "image") image = value;
+  if (name == "encoding" && !value.empty()) {
+    KADENZA_TRY_VOID(core::ingest::check_encoding(value));
+    overrides.encoding = value;
+  }
+  if (name == "replace") {
+    overrides.replace = core::SongId::parse(value);
+    if (!overrides.replace) return fail(Errc::kNotFound, "There is no song with this id.");
+  }
+  return {};
+}
+
+std::string upload_query(const core::ingest::PlannedSong& song) {
+  std::vector<std::string> parameters;
+  const auto add = [&parameters](std::string_view name, std::string_view value) {
+    parameters.push_back(
+        fmt::format("{}={}", name, boost::urls::encode(value, boost::urls::unreserved_chars)));
+  };
+  if (!song.encoding.empty()) add("encoding", song.encoding);
+  for (const auto& [name, value] : core::ingest::planned_values(song))
+    add("tag", fmt::format("{}={}", name, value));
+  if (song.cut) add("start", std::to_string(song.cut->start));
+  if (song.cut) add("end", std::to_string(song.cut->end));
+  if (song.from_manifest && !song.cover) add("clear", "cover");
+  if (song.from_manifest && !song.lyrics) add("clear", "lyrics");
+  return fmt::format("{}", fmt::join(parameters, "&"));
+}
+
+}  // namespace kadenza::views

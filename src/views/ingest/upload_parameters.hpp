@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+#include "core/ingest/folder_plan.hpp"
+#include "core/music_library.hpp"
+
+namespace kadenza::views {
+
+/// The query parameters and form fields of POST /api/v1/songs.
+struct UploadParameters {
+  core::TagOverrides overrides;
+  std::string path;
+  bool guess = false;
+  std::size_t cover_bytes = 0, lyrics_bytes = 0;  ///< at the start of a raw body, in this order
+  std::string image;                              ///< the audio is `range` of this image instead of the body
+  core::ingest::CueRange range;
+
+  /// Ignores unknown names. kInvalidArgument for a bad value.
+  core::Result<void> take(std::string_view name, std::string value);
+};
+
+/// The parameters with which a song is stored as planned.
+std::string upload_query(const core::ingest::PlannedSong& song);
+
+}  // namespace kadenza::views

@@ -1,0 +1,182 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""What is read from the tags of one file, in several containers."""
+import os
+import struct
+import zlib
+
+import mutagen.apev2
+import pytest
+from fixtures import collection, formats, mp3
+from fixtures.collection import add_frames, convert, legacy_track, retag, track
+from kadenza import assert_problem
+from mutagen import id3
+
+RUSSIAN = ("Последний трамвай", "Ночной дозор", "Окраина")
+
+
+def names(song):
+    return song["title"], song["artist"], song["album"]
+
+
+def test_legacy_text_in_id3v1_riff_info_and_vorbis_comments(new_node, tmp_path):
+    node = new_node()
+    assert names(node.stored(mp3.melody(1) + collection.id3v1(*RUSSIAN, "koi8-r"))) == RUSSIAN
+    collection.wav(tmp_path / "source.wav")
+    for name, encoding, texts in (
+        ("a.wav", "cp1252", ("Corazón", "Peña", "Niño")),
+        ("a.flac", "cp1251", ("Белая ночь", "Причал", "Море")),
+        ("a.wv", "cp1250", ("Żółte łąki", "Mgła", "Jesień")),
+    ):
+        options = [
+            word
+            for key, text in zip(("title", "artist", "album"), texts)
+            for word in ("-metadata", f"{key}={os.fsdecode(text.encode(encoding))}")
+        ]
+        assert names(node.stored(convert(tmp_path / "source.wav", tmp_path / name, *options))) == texts
+
+
+def test_unicode_tags_stay_unless_they_are_garbled(node, tmp_path):
+    assert node.stored(track(tmp_path / "a.flac", "Þú ert ÆØÅ", "Væ"))["title"] == "Þú ert ÆØÅ"
+    garbled = "L’été à Genève".encode().decode("cp1252")
+    assert node.stored(track(tmp_path / "b.flac", garbled, "Twice Encoded"))["title"] == "L’été à Genève"
+
+
+def test_the_encoding_parameter(node, tmp_path):
+    path = legacy_track(tmp_path / "a.mp3", "cp1253", "Ώρα", "Named Encoding", "A")
+    assert node.stored(path, encoding="windows-1253")["title"] == "Ώρα"
+    assert_problem(node.upload(path, encoding="klingon"), 400, "invalid_argument")
+    assert_problem(node.upload(path, encoding="utf-16"), 400, "invalid_argument")
+
+
+@pytest.mark.parametrize("version", [3, 4])
+def test_frames_behind_an_empty_one(node, version):
+    frames = [
+        (b"TPE2", b""),
+        (b"TIT2", b"\0Gap %d" % version),
+        (b"TPE1", b"\0Frames"),
+        (b"TALB", b"\0Kept"),
+        (b"TOPE", b""),
+        (b"TRCK", b"\x004"),
+        (b"APIC", b"\0image/jpeg\0\3\0" + formats.cover_jpeg(50)),
+    ]
+    size = mp3.synchsafe if version == 4 else lambda number: struct.pack(">I", number)
+    body = b"".join(name + size(len(data)) + b"\0\0" + data for name, data in frames)
+    song = node.stored(b"ID3" + bytes([version, 0, 0]) + mp3.synchsafe(len(body)) + body + mp3.melody(version))
+    assert (song["album"], song["track"], collection.cover(node, song)) == ("Kept", 4, formats.cover_jpeg(50))
+
+
+@pytest.mark.parametrize("kind", ["flac", "mp3", "m4a", "opus"])
+def test_repeated_values_and_several_artists(node, tmp_path, kind):
+    song = node.stored(
+        track(tmp_path / f"1.{kind}", [kind, kind], ["Mira & the Owls", "Mira & the Owls"], ["", "Once"])
+    )
+    assert names(song) == (kind, "Mira & the Owls", "Once")
+    assert [artist["name"] for artist in song["artists"]] == ["Mira & the Owls"]
+    for number, credit in enumerate((["Mira Sol", "AB/CD"], "Mira Sol; AB/CD", "Mira Sol ft. AB/CD")):
+        song = node.stored(track(tmp_path / f"{number}x.{kind}", f"Duet {kind} {number}", credit, "Duets"))
+        assert [artist["name"] for artist in song["artists"]] == ["Mira Sol", "AB/CD"]
+
+
+@pytest.mark.parametrize("kind", ["flac", "mp3", "m4a", "wma"])
+def test_sort_names_ids_gains_and_lyrics(node, tmp_path, kind):
+    release, words = "0a0a0a0a-1111-4222-8333-444444444444", "First line\nSecond line"
+    path = track(tmp_path / f"a.{kind}")
+    file = mutagen.File(path)
+    if kind == "mp3":
+        add_frames(
+            path,
+            id3.TIT2(3, kind),
+            id3.TPE1(3, "Ana Paz"),
+            id3.TSOP(3, "Paz, Ana"),
+            id3.TSST(3, "Live"),
+            id3.TXXX(3, "MusicBrainz Album Id", release),
+            id3.TXXX(3, "replaygain_track_gain", "+1.50 dB"),
+            id3.USLT(3, "eng", "described", words),
+        )
+    else:
+        free = "----:com.apple.iTunes:"
+        keys = {
+            "flac": (
+                "title",
+                "artist",
+                "artistsort",
+                "discsubtitle",
+                "musicbrainz_albumid",
+                "replaygain_track_gain",
+                "unsyncedlyrics",
+            ),
+            "m4a": (
+                "©nam",
+                "©ART",
+                "soar",
+                free + "DISCSUBTITLE",
+                free + "MusicBrainz Album Id",
+                free + "replaygain_track_gain",
+                "©lyr",
+            ),
+            "wma": (
+                "Title",
+                "Author",
+                "WM/ArtistSortOrder",
+                "WM/SetSubTitle",
+                "MusicBrainz/Album Id",
+                "replaygain_track_gain",
+                "WM/Lyrics",
+            ),
+        }
+        for key, value in zip(keys[kind], (kind, "Ana Paz", "Paz, Ana", "Live", release, "+1.50 dB", words)):
+            file[key] = [value.encode() if key.startswith(free) else value]
+        file.save()
+    song = node.stored(path)
+    assert [song[key] for key in ("artist_sort", "disc_subtitle", "musicbrainz_release", "track_gain_db")] == [
+        "Paz, Ana",
+        "Live",
+        release,
+        1.5,
+    ]
+    assert collection.lyrics(node, song) == ["First line", "Second line"]
+
+
+def test_timed_lyrics_and_opus_gain(node, tmp_path):
+    path = add_frames(
+        track(tmp_path / "a.mp3", "Timed", "Frames"), id3.SYLT(3, "eng", 2, 1, "", [("One", 100), ("Two", 61500)])
+    )
+    lines = node.json(f"/songs/{node.stored(path)['id']}/lyrics")["lines"]
+    assert [(line["start_ms"], line["text"]) for line in lines] == [(100, "One"), (61500, "Two")]
+    assert node.stored(track(tmp_path / "a.opus", "Gain", "Frames", r128_track_gain="-2048"))["track_gain_db"] == -3
+
+
+@pytest.mark.parametrize(
+    "title, artist, missing",
+    [
+        ("Track01", "Somebody", ["title"]),
+        ("Pista 7", "Artista desconocido", ["title", "artist"]),
+        ("Untitled", "<Unknown>", ["artist"]),
+    ],
+)
+def test_placeholders_are_missing_tags(node, next_tune, title, artist, missing):
+    assert assert_problem(node.upload(next_tune(title=title, artist=artist)), 422, "missing_tags")["missing"] == missing
+
+
+def test_warnings_name_a_wrong_length_and_a_cover_past_the_limit(node, next_tune, tmp_path):
+    collection.wav(tmp_path / "a.wav", 20, 8000)
+    audio = convert(tmp_path / "a.wav", tmp_path / "a.mp3", "-b:a", "32k").read_bytes()
+    assert "states 20" in node.upload(audio[:-2500], title="Shortened", artist="Warnings").json()["warnings"][0]
+    header = b"IHDR" + struct.pack(">IIBBBBB", 10000, 10000, 8, 0, 0, 0, 0)
+    huge = b"\x89PNG\r\n\x1a\n" + struct.pack(">I", 13) + header + struct.pack(">I", zlib.crc32(header))
+    answer = node.upload(next_tune(cover=huge)).json()
+    assert "80 million pixels" in answer["warnings"][0] and answer["song"]["cover_hash"] is None
+
+
+@pytest.mark.parametrize("kind", ["mp3", "flac", "m4a", "ogg"])
+def test_retagging_keeps_the_audio_the_same(node, tmp_path, kind):
+    path = track(tmp_path / f"a.{kind}", f"Retagged {kind}", "Same Audio", "Kept", date=1990)
+    node.stored(path)
+    retag(path, date=1991)
+    if kind == "mp3":
+        tag = mutagen.apev2.APEv2()
+        tag["MP3GAIN_MINMAX"] = "1,2" * 500
+        tag.save(path)
+        path.write_bytes(path.read_bytes() + collection.id3v1("", "", "", "ascii"))
+    answer = node.upload(path).json()
+    assert (answer["same_audio"], answer["differences"]) == (True, ["year"])
