@@ -155,6 +155,21 @@ paths:
       responses:
         "200": { description: The song., content: { application/json: { schema: { $ref: "#/components/schemas/Song" } } } }
         default: { $ref: "#/components/responses/Problem" }
+    patch:
+      summary: Edit the tags of a song
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      requestBody: { required: true, content: { application/json: { schema: { $ref: "#/components/schemas/TagEdits" } } } }
+      responses:
+        "200": { description: The song., content: { application/json: { schema: { $ref: "#/components/schemas/Song" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    delete:
+      summary: Remove a song; it can be restored for 30 days
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "204": { description: Removed. }
+        default: { $ref: "#/components/responses/Problem" }
   /api/v1/songs/{id}/audio:
     get:
       summary: The bytes of a song
@@ -184,6 +199,21 @@ paths:
       responses:
         "200": { description: A picture., content: { "image/*": { schema: { type: string, contentEncoding: binary } } } }
         "304": { description: Unchanged. }
+        default: { $ref: "#/components/responses/Problem" }
+    put:
+      summary: Set the cover of a song, at most 16 MiB
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      requestBody: { required: true, content: { "image/*": { schema: { type: string, contentEncoding: binary } } } }
+      responses:
+        "200": { description: The song., content: { application/json: { schema: { $ref: "#/components/schemas/Song" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    delete:
+      summary: Clear the cover of a song
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "200": { description: The song., content: { application/json: { schema: { $ref: "#/components/schemas/Song" } } } }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/songs/{id}/waveform:
     get:
@@ -229,6 +259,21 @@ paths:
         - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
       responses:
         "200": { description: The album., content: { application/json: { schema: { $ref: "#/components/schemas/AlbumDetail" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    patch:
+      summary: Edit the tags of all songs of an album; title and artist are those of the album
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      requestBody: { required: true, content: { application/json: { schema: { $ref: "#/components/schemas/TagEdits" } } } }
+      responses:
+        "200": { description: The album. Its id may be new., content: { application/json: { schema: { $ref: "#/components/schemas/AlbumDetail" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    delete:
+      summary: Remove all songs of an album
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "204": { description: Removed. }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/artists:
     get:
@@ -306,6 +351,751 @@ paths:
       responses:
         "200": { description: The findings., content: { application/json: { schema: { $ref: "#/components/schemas/Findings" } } } }
         default: { $ref: "#/components/responses/Problem" }
+  /api/v1/users:
+    get:
+      summary: All users (administrators)
+      responses:
+        "200": { description: By name., content: { application/json: { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/User" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    post:
+      summary: Create a user (administrators)
+      requestBody: { required: true, content: { application/json: { schema: { type: object, required: [user, password], properties: { user: { type: string }, password: { type: string, minLength: 8, maxLength: 1024 }, role: { type: string, enum: [listener, uploader, admin] } } } } } }
+      responses:
+        "201": { description: Created., content: { application/json: { schema: { $ref: "#/components/schemas/User" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/users/{name}:
+    patch:
+      summary: Change the role or password, disable or enable (administrators)
+      parameters:
+        - { name: name, in: path, required: true, schema: { type: string } }
+      requestBody: { required: true, content: { application/json: { schema: { type: object, properties: { role: { type: string, enum: [listener, uploader, admin] }, disabled: { type: boolean }, password: { type: string, minLength: 8, maxLength: 1024 } } } } } }
+      responses:
+        "200": { description: A new password or disabling ends the sessions., content: { application/json: { schema: { $ref: "#/components/schemas/User" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    delete:
+      summary: Remove a user (administrators)
+      parameters:
+        - { name: name, in: path, required: true, schema: { type: string } }
+      responses:
+        "204": { description: Removed. }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/account/password:
+    put:
+      summary: Change one's own password
+      requestBody: { required: true, content: { application/json: { schema: { type: object, required: [current_password, password], properties: { current_password: { type: string }, password: { type: string, minLength: 8, maxLength: 1024 } } } } } }
+      responses:
+        "200": { description: This session replaces all others., content: { application/json: { schema: { $ref: "#/components/schemas/NewSession" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/sessions:
+    get:
+      summary: The user's sessions
+      parameters:
+        - { name: user, in: query, description: Another user; for administrators., schema: { type: string } }
+      responses:
+        "200": { description: Most recently used first., content: { application/json: { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/SessionInfo" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    delete:
+      summary: End all sessions but the current one
+      parameters:
+        - { name: user, in: query, description: Another user; for administrators., schema: { type: string } }
+      responses:
+        "204": { description: Ended. }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/sessions/{id}:
+    delete:
+      summary: End a session
+      parameters:
+        - { name: id, in: path, required: true, schema: { type: string } }
+        - { name: user, in: query, description: Another user; for administrators., schema: { type: string } }
+      responses:
+        "204": { description: Ended. }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/app-passwords:
+    get:
+      summary: The user's app passwords
+      parameters:
+        - { name: user, in: query, description: Another user; for administrators., schema: { type: string } }
+      responses:
+        "200": { description: Oldest first., content: { application/json: { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/AppPassword" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    post:
+      summary: Create a password for a Subsonic app
+      requestBody: { required: true, content: { application/json: { schema: { type: object, required: [label], properties: { label: { type: string } } } } } }
+      responses:
+        "201": { description: The only response with the password., content: { application/json: { schema: { $ref: "#/components/schemas/AppPassword" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/app-passwords/{id}:
+    delete:
+      summary: Revoke an app password
+      parameters:
+        - { name: id, in: path, required: true, schema: { type: string } }
+        - { name: user, in: query, description: Another user; for administrators., schema: { type: string } }
+      responses:
+        "204": { description: Revoked. }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/invitations:
+    get:
+      summary: This node's open invitations (administrators)
+      responses:
+        "200": { description: Oldest first., content: { application/json: { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Invitation" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    post:
+      summary: Invite a person (administrators)
+      requestBody: { required: true, content: { application/json: { schema: { type: object, properties: { role: { type: string, enum: [listener, uploader, admin] }, label: { type: string }, days: { type: integer, minimum: 1, maximum: 30, default: 7 } } } } } }
+      responses:
+        "201": { description: The only response with the code and the link., content: { application/json: { schema: { $ref: "#/components/schemas/Invitation" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/invitations/{id}:
+    delete:
+      summary: Revoke an invitation (administrators)
+      parameters:
+        - { name: id, in: path, required: true, schema: { type: string } }
+      responses:
+        "204": { description: Revoked. }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/signup/check:
+    post:
+      summary: Check an invitation without using it
+      security: []
+      requestBody: { required: true, content: { application/json: { schema: { type: object, required: [code], properties: { code: { type: string } } } } } }
+      responses:
+        "200": { description: It is valid on this node., content: { application/json: { schema: { type: object, required: [role, expires], properties: { role: { type: string, enum: [listener, uploader, admin] }, expires: { type: string, format: date-time } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/signup:
+    post:
+      summary: Create an account with an invitation
+      security: []
+      requestBody: { required: true, content: { application/json: { schema: { type: object, required: [code, user, password], properties: { code: { type: string }, user: { type: string }, password: { type: string, minLength: 8, maxLength: 1024 } } } } } }
+      responses:
+        "201": { description: Created and logged in., content: { application/json: { schema: { $ref: "#/components/schemas/NewSession" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/network/invitations:
+    post:
+      summary: Invite a node (administrators, on an issuer)
+      requestBody: { required: true, content: { application/json: { schema: { type: object, properties: { name: { type: string }, hours: { type: integer, minimum: 1, maximum: 168, default: 24 } } } } } }
+      responses:
+        "201": { description: The command to run on the new node., content: { application/json: { schema: { type: object, required: [token, expires], properties: { token: { type: string }, command: { type: string }, expires: { type: string }, expires_ms: { type: integer }, addresses: { type: array, items: { type: string } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/songs/{id}/transcode:
+    get:
+      summary: A song in another format
+      description: Streamed while it is encoded. Once cached it has a length, a strong entity tag and ranges.
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { $ref: "#/components/parameters/access_token" }
+        - { name: format, in: query, schema: { type: string, enum: [opus, mp3, aac, flac, opus-mp4, flac-mp4], default: opus } }
+        - { name: bitrate, in: query, description: "In kbit/s, clamped to the format's range; 0 = its default.", schema: { type: integer, minimum: 0, maximum: 100000 } }
+        - { name: offset_ms, in: query, description: Where in the song to start., schema: { type: integer, minimum: 0 } }
+      responses:
+        "200": { description: The whole transcode., content: { "audio/*": { schema: { type: string, contentEncoding: binary } } } }
+        "206": { description: A range of a cached transcode., content: { "audio/*": { schema: { type: string, contentEncoding: binary } } } }
+        "304": { description: Unchanged. }
+        "429": { $ref: "#/components/responses/Problem" }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/songs/{id}/restore:
+    post:
+      summary: Restore a removed song
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "200": { description: The song., content: { application/json: { schema: { $ref: "#/components/schemas/Song" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/songs/{id}/revert-audio:
+    post:
+      summary: Go back to the audio from before the last replacement
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "200": { description: The song., content: { application/json: { schema: { $ref: "#/components/schemas/Song" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/songs/{id}/lyrics:
+    get:
+      summary: The lyrics of a song
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "200": { description: The lyrics., content: { application/json: { schema: { $ref: "#/components/schemas/Lyrics" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    put:
+      summary: Set the lyrics, LRC or plain UTF-8 of at most 256 KiB
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      requestBody: { required: true, content: { text/plain: { schema: { type: string } } } }
+      responses:
+        "200": { description: The song., content: { application/json: { schema: { $ref: "#/components/schemas/Song" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    delete:
+      summary: Clear the lyrics
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "200": { description: The song., content: { application/json: { schema: { $ref: "#/components/schemas/Song" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/removed:
+    get:
+      summary: The removed songs that the user may restore, the latest removal first
+      parameters:
+        - { $ref: "#/components/parameters/limit" }
+        - { $ref: "#/components/parameters/cursor" }
+      responses:
+        "200": { description: A page., content: { application/json: { schema: { $ref: "#/components/schemas/Songs" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/albums/{id}/restore:
+    post:
+      summary: Restore the removed songs of an album
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "200": { description: The album. Its id may be new., content: { application/json: { schema: { $ref: "#/components/schemas/AlbumDetail" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/albums/{id}/cover:
+    put:
+      summary: Set the cover of all songs of an album
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      requestBody: { required: true, content: { "image/*": { schema: { type: string, contentEncoding: binary } } } }
+      responses:
+        "200": { description: The album. Its id may be new., content: { application/json: { schema: { $ref: "#/components/schemas/AlbumDetail" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    delete:
+      summary: Clear the cover of all songs of an album
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "200": { description: The album. Its id may be new., content: { application/json: { schema: { $ref: "#/components/schemas/AlbumDetail" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/albums/{id}/loudness:
+    get:
+      summary: The loudness of a whole album; 503 until all its songs are analysed
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "200": { description: Null values for silence., content: { application/json: { schema: { $ref: "#/components/schemas/AlbumLoudness" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/uploads/inspect:
+    post:
+      summary: Read the tags of files from their excerpts (docs/folder-uploads.md)
+      requestBody:
+        required: true
+        description: 'A 4-byte big-endian length, that much JSON ({"files":[{"path","size","ranges":[[offset,length]]}]}), then the bytes of all ranges.'
+        content: { application/octet-stream: { schema: { type: string, contentEncoding: binary } } }
+      responses:
+        "200": { description: One entry for each file., content: { application/json: { schema: { $ref: "#/components/schemas/Inspected" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/uploads/plan:
+    post:
+      summary: Apply the folder rules to inspected files; stores nothing
+      requestBody:
+        required: true
+        content: { application/json: { schema: { $ref: "#/components/schemas/FolderListing" } } }
+      responses:
+        "200": { description: How to upload them., content: { application/json: { schema: { $ref: "#/components/schemas/FolderPlan" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/uploads/songs:
+    post:
+      summary: Upload a planned song with its cover and lyrics; otherwise as POST /api/v1/songs
+      parameters:
+        - { name: title, in: query, schema: { type: string } }
+        - { name: artist, in: query, schema: { type: string } }
+        - { name: album, in: query, schema: { type: string } }
+        - { name: album_artist, in: query, schema: { type: string } }
+        - { name: track, in: query, schema: { type: integer, minimum: 0, maximum: 65535 } }
+        - { name: disc, in: query, schema: { type: integer, minimum: 0, maximum: 65535 } }
+        - { name: year, in: query, schema: { type: integer, minimum: 0, maximum: 65535 } }
+        - { name: genre, in: query, schema: { type: array, items: { type: string } } }
+        - { name: path, in: query, schema: { type: string } }
+        - { name: guess, in: query, schema: { type: string, enum: ["0", "1"] } }
+        - { name: tag, in: query, schema: { type: array, items: { type: string } } }
+        - { name: encoding, in: query, schema: { type: string } }
+        - { name: update, in: query, schema: { type: string, enum: ["0", "1"] } }
+        - { name: restore, in: query, schema: { type: string, enum: ["0", "1"] } }
+        - { name: cover_bytes, in: query, description: The body starts with a picture of this length., schema: { type: integer, minimum: 0, maximum: 67108864 } }
+        - { name: lyrics_bytes, in: query, description: UTF-8 lyrics of this length follow the picture., schema: { type: integer, minimum: 0, maximum: 262144 } }
+        - { name: clear, in: query, description: Ignore what the file embeds; repeatable., schema: { type: array, items: { type: string, enum: [cover, lyrics] } } }
+        - { name: image, in: query, description: "The audio is a part of this image, not of the body.", schema: { type: string } }
+        - { name: start, in: query, description: In CUE frames of 1/75 s., schema: { type: integer, minimum: 0 } }
+        - { name: end, in: query, description: In CUE frames; 0 = the end of the image., schema: { type: integer, minimum: 0 } }
+      requestBody:
+        content: { application/octet-stream: { schema: { type: string, contentEncoding: binary } } }
+      responses:
+        "200": { description: The song existed., content: { application/json: { schema: { $ref: "#/components/schemas/Uploaded" } } } }
+        "201": { description: Stored., content: { application/json: { schema: { $ref: "#/components/schemas/Uploaded" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/uploads/check:
+    post:
+      summary: Whether songs are still stored; reads no audio that is on this node
+      requestBody:
+        required: true
+        content: { application/json: { schema: { type: object, properties: { songs: { type: array, maxItems: 1000, items: { $ref: "#/components/schemas/Id" } }, full: { type: boolean, description: Answer with the song instead of true. } } } } }
+      responses:
+        "200": { description: "In order; false for an unknown, removed or lost song.", content: { application/json: { schema: { type: object, required: [songs], properties: { songs: { type: array, items: { anyOf: [{ type: boolean }, { $ref: "#/components/schemas/Song" }] } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/uploads/images:
+    post:
+      summary: Keep an album image on this node while its tracks are uploaded
+      requestBody:
+        required: true
+        content: { application/octet-stream: { schema: { type: string, contentEncoding: binary } } }
+      responses:
+        "201": { description: Kept for an hour unless others evict it., content: { application/json: { schema: { type: object, required: [image], properties: { image: { $ref: "#/components/schemas/Id" } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/uploads/images/{id}:
+    parameters:
+      - { name: id, in: path, required: true, schema: { type: string } }
+    delete:
+      summary: Release an album image
+      responses:
+        "204": { description: It is gone. }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/playlists:
+    get:
+      summary: Own and shared playlists
+      responses:
+        "200": { description: "By name.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/PlaylistInfo" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    post:
+      summary: Create a playlist
+      parameters:
+        - { $ref: "#/components/parameters/entries" }
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [name], properties: { name: { type: string }, comment: { type: string }, visibility: { $ref: "#/components/schemas/Visibility" }, songs: { type: array, items: { $ref: "#/components/schemas/Id" } } } }
+      responses:
+        "201": { description: "The playlist.", content: { "application/json": { schema: { $ref: "#/components/schemas/Playlist" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/playlists/import:
+    post:
+      summary: Create a playlist from an M3U file
+      parameters:
+        - { name: name, in: query, description: "Default: the #PLAYLIST line of the file.", schema: { type: string } }
+        - { name: visibility, in: query, description: "Default: private.", schema: { $ref: "#/components/schemas/Visibility" } }
+        - { name: encoding, in: query, description: "Of a file that is not Unicode. Default: detect.", schema: { type: string } }
+      requestBody:
+        required: true
+        content:
+          audio/x-mpegurl:
+            schema: { type: string, contentEncoding: binary }
+      responses:
+        "201": { description: "The playlist, and the lines that match no song.", content: { "application/json": { schema: { type: object, required: [playlist, matched, encoding, unmatched], properties: { playlist: { $ref: "#/components/schemas/PlaylistInfo" }, matched: { type: integer, minimum: 0 }, encoding: { type: string }, unmatched: { type: array, items: { type: object, required: [line, text], properties: { line: { type: integer, minimum: 0 }, text: { type: string } } } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/playlists/{id}:
+    get:
+      summary: A playlist
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { $ref: "#/components/parameters/entries" }
+      responses:
+        "200": { description: "Another user's private playlist is 404.", content: { "application/json": { schema: { $ref: "#/components/schemas/Playlist" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    patch:
+      summary: Edit a playlist
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { $ref: "#/components/parameters/entries" }
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: "#/components/schemas/PlaylistEdit" }
+      responses:
+        "200": { description: "The edited playlist.", content: { "application/json": { schema: { $ref: "#/components/schemas/Playlist" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    delete:
+      summary: Remove a playlist
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/playlists/{id}/m3u:
+    get:
+      summary: A playlist as M3U8
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { $ref: "#/components/parameters/access_token" }
+      responses:
+        "200": { description: "UTF-8.", content: { "audio/x-mpegurl": { schema: { type: string } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/songs/{id}/star:
+    put:
+      summary: Star a song
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
+    delete:
+      summary: Unstar a song
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/songs/{id}/rating:
+    put:
+      summary: Rate a song
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: "#/components/schemas/Rating" }
+      responses:
+        "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/songs/{id}/similar:
+    get:
+      summary: Songs similar to a song
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { $ref: "#/components/parameters/limit" }
+      responses:
+        "200": { description: "Best first.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Song" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/me/songs:
+    get:
+      summary: Own starred, rated or played songs
+      parameters:
+        - { name: order, in: query, description: "Selects and sorts.", schema: { enum: [starred, rated, frequent, recent], default: starred } }
+        - { $ref: "#/components/parameters/offset" }
+        - { $ref: "#/components/parameters/limit" }
+      responses:
+        "200": { description: "Newest or highest first.", content: { "application/json": { schema: { type: object, required: [items, more], properties: { items: { type: array, items: { allOf: [{ $ref: "#/components/schemas/Song" }, { type: object, required: [annotation], properties: { annotation: { $ref: "#/components/schemas/Annotation" } } }] } }, more: { type: boolean } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/albums/{id}/star:
+    put:
+      summary: Star an album
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
+    delete:
+      summary: Unstar an album
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/albums/{id}/rating:
+    put:
+      summary: Rate an album
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: "#/components/schemas/Rating" }
+      responses:
+        "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/albums/{id}/similar:
+    get:
+      summary: Songs similar to an album
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { $ref: "#/components/parameters/limit" }
+      responses:
+        "200": { description: "Best first.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Song" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/me/albums:
+    get:
+      summary: Own starred, rated or played albums
+      parameters:
+        - { name: order, in: query, description: "Selects and sorts.", schema: { enum: [starred, rated, frequent, recent], default: starred } }
+        - { $ref: "#/components/parameters/offset" }
+        - { $ref: "#/components/parameters/limit" }
+      responses:
+        "200": { description: "Newest or highest first.", content: { "application/json": { schema: { type: object, required: [items, more], properties: { items: { type: array, items: { allOf: [{ $ref: "#/components/schemas/Album" }, { type: object, required: [annotation], properties: { annotation: { $ref: "#/components/schemas/Annotation" } } }] } }, more: { type: boolean } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/artists/{id}/star:
+    put:
+      summary: Star an artist
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
+    delete:
+      summary: Unstar an artist
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/artists/{id}/rating:
+    put:
+      summary: Rate an artist
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: "#/components/schemas/Rating" }
+      responses:
+        "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/artists/{id}/similar:
+    get:
+      summary: Songs similar to an artist
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { $ref: "#/components/parameters/limit" }
+      responses:
+        "200": { description: "Best first.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Song" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/me/artists:
+    get:
+      summary: Own starred, rated or played artists
+      parameters:
+        - { name: order, in: query, description: "Selects and sorts.", schema: { enum: [starred, rated, frequent, recent], default: starred } }
+        - { $ref: "#/components/parameters/offset" }
+        - { $ref: "#/components/parameters/limit" }
+      responses:
+        "200": { description: "Newest or highest first.", content: { "application/json": { schema: { type: object, required: [items, more], properties: { items: { type: array, items: { allOf: [{ $ref: "#/components/schemas/Artist" }, { type: object, required: [annotation], properties: { annotation: { $ref: "#/components/schemas/Annotation" } } }] } }, more: { type: boolean } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/artists/{id}/top:
+    get:
+      summary: Top songs of an artist
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { $ref: "#/components/parameters/limit" }
+      responses:
+        "200": { description: "By own plays, stars and ratings.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Song" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/me/annotations:
+    get:
+      summary: All own stars, ratings and play counts
+      responses:
+        "200": { description: "By id.", content: { "application/json": { schema: { type: object, required: [songs, albums, artists], properties: { songs: { type: object, additionalProperties: { $ref: "#/components/schemas/Annotation" } }, albums: { type: object, additionalProperties: { $ref: "#/components/schemas/Annotation" } }, artists: { type: object, additionalProperties: { $ref: "#/components/schemas/Annotation" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/me/plays:
+    get:
+      summary: Own play history
+      parameters:
+        - { $ref: "#/components/parameters/offset" }
+        - { $ref: "#/components/parameters/limit" }
+      responses:
+        "200": { description: "Newest first. Plays of removed songs count for the offset but are not listed.", content: { "application/json": { schema: { type: object, required: [items, more, total], properties: { items: { type: array, items: { type: object, required: [time, song], properties: { time: { type: string, format: date-time }, song: { $ref: "#/components/schemas/Song" } } } }, more: { type: boolean }, total: { type: integer, minimum: 0 } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    post:
+      summary: Record plays
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [plays], properties: { plays: { type: array, items: { type: object, required: [song], properties: { song: { $ref: "#/components/schemas/Id" }, time: { type: [string, integer], description: RFC 3339 or milliseconds since 1970. } } } } } }
+      responses:
+        "204": { description: "A play with the same song and time counts once." }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/now-playing:
+    get:
+      summary: What all users are playing
+      responses:
+        "200": { description: "Newest first.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { type: object, required: [song, position_ms, user, client, paused, reported], properties: { song: { $ref: "#/components/schemas/Song" }, position_ms: { type: integer, minimum: 0 }, user: { type: string }, client: { type: string }, paused: { type: boolean }, reported: { type: string, format: date-time } } } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/me/now-playing:
+    put:
+      summary: Report what a client is playing
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [song], properties: { song: { $ref: "#/components/schemas/Id" }, client: { type: string }, position_ms: { type: integer, minimum: 0 }, paused: { type: boolean } } }
+      responses:
+        "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
+    delete:
+      summary: Report that a client has stopped
+      parameters:
+        - { name: client, in: query, description: "As reported before.", schema: { type: string } }
+      responses:
+        "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/me/queue:
+    get:
+      summary: The saved play queue
+      responses:
+        "200": { description: "No songs if none is saved.", content: { "application/json": { schema: { type: object, required: [songs, current, position_ms, client, changed], properties: { songs: { type: array, items: { $ref: "#/components/schemas/Song" } }, current: { type: integer, minimum: 0 }, position_ms: { type: integer, minimum: 0 }, client: { type: string }, changed: { type: [string, "null"], format: date-time } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    put:
+      summary: Save the play queue
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [songs], properties: { songs: { type: array, items: { $ref: "#/components/schemas/Id" } }, current: { type: integer, minimum: 0 }, position_ms: { type: integer, minimum: 0 }, client: { type: string } } }
+      responses:
+        "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/me/bookmarks:
+    get:
+      summary: Own bookmarks
+      responses:
+        "200": { description: "Last changed first.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { type: object, required: [song, position_ms, comment, created, changed], properties: { song: { $ref: "#/components/schemas/Song" }, position_ms: { type: integer, minimum: 0 }, comment: { type: string }, created: { type: string, format: date-time }, changed: { type: string, format: date-time } } } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/me/bookmarks/{id}:
+    put:
+      summary: Bookmark a position in a song
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, properties: { position_ms: { type: integer, minimum: 0 }, comment: { type: string } } }
+      responses:
+        "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
+    delete:
+      summary: Remove the bookmark of a song
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/me/export:
+    get:
+      summary: Export own personal data
+      parameters:
+        - { $ref: "#/components/parameters/access_token" }
+      responses:
+        "200": { description: "See docs/formats/personal-data.md.", content: { "application/json": { schema: { type: object } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/me/import:
+    post:
+      summary: Import an export of personal data
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object }
+      responses:
+        "200": { description: "What was added, and the names that the library lacks.", content: { "application/json": { schema: { type: object, required: [playlists, stars, ratings, plays, bookmarks, radio_stations, unmatched], properties: { playlists: { type: integer, minimum: 0 }, stars: { type: integer, minimum: 0 }, ratings: { type: integer, minimum: 0 }, plays: { type: integer, minimum: 0 }, bookmarks: { type: integer, minimum: 0 }, radio_stations: { type: integer, minimum: 0 }, unmatched: { type: array, items: { type: string } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/shares:
+    get:
+      summary: Own share links
+      responses:
+        "200": { description: "Newest first, expired ones included.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Share" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    post:
+      summary: Create a share link
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/SharedItem" } }, description: { type: string }, expires: { type: [string, integer, "null"], description: RFC 3339 or milliseconds since 1970; null = never. A new share defaults to 30 days. } } }
+      responses:
+        "201": { description: "The share.", content: { "application/json": { schema: { $ref: "#/components/schemas/Share" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/shares/{id}:
+    patch:
+      summary: Edit a share link
+      parameters:
+        - { name: id, in: path, required: true, schema: { type: string } }
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, properties: { description: { type: string }, expires: { type: [string, integer, "null"], description: RFC 3339 or milliseconds since 1970; null = never. A new share defaults to 30 days. } } }
+      responses:
+        "200": { description: "The share.", content: { "application/json": { schema: { $ref: "#/components/schemas/Share" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    delete:
+      summary: Revoke a share link
+      parameters:
+        - { name: id, in: path, required: true, schema: { type: string } }
+      responses:
+        "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/shared:
+    get:
+      summary: Open a share link
+      security: []
+      parameters:
+        - { $ref: "#/components/parameters/token" }
+      responses:
+        "200": { description: "An unknown, expired or revoked link is 404.", content: { "application/json": { schema: { type: object, required: [title, description, owner, expires, songs], properties: { title: { type: string }, description: { type: string }, owner: { type: string }, expires: { type: [string, "null"], format: date-time }, songs: { type: array, items: { $ref: "#/components/schemas/Song" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/shared/songs/{id}/audio:
+    get:
+      summary: The audio of a shared song
+      security: []
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { $ref: "#/components/parameters/token" }
+        - { name: download, in: query, description: "1 = as a download.", schema: { type: string } }
+        - { name: v, in: query, description: "The hash of the audio or cover; makes the answer cacheable.", schema: { type: string } }
+      responses:
+        "200": { description: "As /api/v1/songs/{id}/audio, with ranges.", content: { "audio/*": { schema: { type: string, contentEncoding: binary } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/shared/songs/{id}/cover:
+    get:
+      summary: The cover of a shared song
+      security: []
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { $ref: "#/components/parameters/token" }
+        - { name: size, in: query, description: "Largest width and height.", schema: { type: integer, minimum: 0 } }
+        - { name: v, in: query, description: "The hash of the audio or cover; makes the answer cacheable.", schema: { type: string } }
+      responses:
+        "200": { description: "As /api/v1/songs/{id}/cover.", content: { "image/*": { schema: { type: string, contentEncoding: binary } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/shared/songs/{id}/transcode:
+    get:
+      summary: A shared song in another format
+      security: []
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { $ref: "#/components/parameters/token" }
+        - { name: format, in: query, description: "The target format.", schema: { type: string } }
+        - { name: bitrate, in: query, description: "In kbit/s.", schema: { type: integer, minimum: 0 } }
+        - { name: offset_ms, in: query, description: "Where to start.", schema: { type: integer, minimum: 0 } }
+      responses:
+        "200": { description: "As /api/v1/songs/{id}/transcode.", content: { "audio/*": { schema: { type: string, contentEncoding: binary } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/radio-stations:
+    get:
+      summary: Internet radio stations
+      responses:
+        "200": { description: "By name.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/RadioStation" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    post:
+      summary: Add a radio station (admin)
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [name, stream_url], properties: { name: { type: string }, stream_url: { type: string }, homepage_url: { type: string } } }
+      responses:
+        "201": { description: "The station.", content: { "application/json": { schema: { $ref: "#/components/schemas/RadioStation" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/radio-stations/{id}:
+    put:
+      summary: Change a radio station (admin)
+      parameters:
+        - { name: id, in: path, required: true, schema: { type: string } }
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [name, stream_url], properties: { name: { type: string }, stream_url: { type: string }, homepage_url: { type: string } } }
+      responses:
+        "200": { description: "The station.", content: { "application/json": { schema: { $ref: "#/components/schemas/RadioStation" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    delete:
+      summary: Remove a radio station (admin)
+      parameters:
+        - { name: id, in: path, required: true, schema: { type: string } }
+      responses:
+        "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
 components:
   securitySchemes:
     bearer: { type: http, scheme: bearer }
@@ -317,6 +1107,9 @@ components:
     from: { name: from, in: query, description: "First year; 0 = open. Albums take it with order=year only, and come in descending order when from > to.", schema: { type: integer, minimum: 0, maximum: 9999 } }
     to: { name: to, in: query, description: Last year; 0 = open., schema: { type: integer, minimum: 0, maximum: 9999 } }
     access_token: { name: access_token, in: query, description: The log-in where header fields cannot be set (RFC 6750 section 2.3)., schema: { type: string } }
+    offset: { name: offset, in: query, description: "Items to skip.", schema: { type: integer, minimum: 0 } }
+    entries: { name: entries, in: query, description: "0 = leave the entries out of the answer.", schema: { type: string } }
+    token: { name: token, in: query, required: true, description: The secret of a share link., schema: { type: string } }
   responses:
     Problem:
       description: What was wrong and what to do.
@@ -747,3 +1540,150 @@ components:
         genres: { type: integer }
         bytes: { type: integer }
         duration_ms: { type: integer }
+    User: { type: object, required: [user, role, disabled], properties: { user: { type: string }, role: { type: string, enum: [listener, uploader, admin] }, disabled: { type: boolean } } }
+    SessionInfo: { type: object, required: [id, client, created, last_used, expires, current], properties: { id: { type: string }, client: { type: string, description: The User-Agent of the login. }, created: { type: [string, "null"], format: date-time }, last_used: { type: string, format: date-time, description: Accurate to a day. }, expires: { type: string, format: date-time }, current: { type: boolean } } }
+    AppPassword: { type: object, required: [id, label, created], properties: { id: { type: string }, label: { type: string }, created: { type: string, format: date-time }, password: { type: string } } }
+    Invitation: { type: object, required: [id, role, label, created_by, expires], properties: { id: { type: string }, role: { type: string, enum: [listener, uploader, admin] }, label: { type: string }, created_by: { type: [string, "null"] }, expires: { type: string, format: date-time }, code: { type: string }, url: { type: string } } }
+    TagEdits:
+      type: object
+      description: Any tags of Song, with `artists` as a list of names. Null or "" clears a tag.
+      minProperties: 1
+    Lyrics:
+      type: object
+      required: [synced, lines, text]
+      properties:
+        synced: { type: boolean }
+        lines: { type: array, items: { type: object, properties: { start_ms: { type: [integer, "null"] }, text: { type: string } } } }
+        text: { type: string, description: As it was stored. }
+    AlbumLoudness:
+      type: object
+      required: [album_gain_db, album_peak, integrated_lufs]
+      properties:
+        album_gain_db: { type: [number, "null"] }
+        album_peak: { type: [number, "null"] }
+        integrated_lufs: { type: [number, "null"] }
+    Inspected:
+      type: object
+      required: [files]
+      properties:
+        files: { type: array, items: { type: object, properties: { facts: { type: object, description: Opaque. }, need: { type: array, items: { type: integer }, description: "[offset, length] to add to the file's ranges." } } } }
+    FolderListing:
+      type: object
+      required: [files]
+      properties:
+        files: { type: array, maxItems: 8000, items: { type: object, required: [path, size], properties: { path: { type: string }, size: { type: integer }, facts: { type: object } } } }
+        title: { type: string }
+        artist: { type: string }
+        album: { type: string }
+        encoding: { type: string }
+        guess: { type: boolean }
+        skip: { type: integer, description: Leading path components that guessing ignores. }
+        partial: { type: boolean, description: Only some audio files of the folder are listed. }
+        full: { type: boolean, description: Answer with all tags of each song. }
+        earlier_albums: { type: array, items: { type: object }, description: "`albums` of earlier plans." }
+    PlanError:
+      type: object
+      required: [code, detail]
+      properties: { code: { type: string }, detail: { type: string } }
+    PlannedSong:
+      type: object
+      required: [file, query, title, artist, album, album_artist, album_qualifier, disc, track, year, guessed, cut, warnings]
+      properties:
+        file: { type: integer, description: Index into the listing. }
+        query: { type: string, description: For POST /api/v1/uploads/songs. }
+        title: { type: string }
+        artist: { type: string }
+        album: { type: string }
+        album_artist: { type: string }
+        album_qualifier: { type: string }
+        disc: { type: integer }
+        track: { type: integer }
+        year: { type: integer }
+        tags: { type: object, additionalProperties: { type: string } }
+        guessed: { type: boolean }
+        cut: { type: boolean, description: A track of a CUE image. }
+        cover: { type: integer, description: Index of a picture. }
+        lyrics: { type: string }
+        after: { type: integer, description: Index of the song that must be stored first. }
+        warnings: { type: array, items: { type: string } }
+        error: { $ref: "#/components/schemas/PlanError", description: Do not upload it. }
+        expected_error: { $ref: "#/components/schemas/PlanError", description: What its upload will probably answer. }
+        encodings: { type: array, description: "Candidates, if the encoding is in doubt.", items: { type: object, properties: { name: { type: string }, sample: { type: string } } } }
+    FolderPlan:
+      type: object
+      required: [songs, used, warnings, albums]
+      properties:
+        songs: { type: array, items: { $ref: "#/components/schemas/PlannedSong" } }
+        used: { type: array, items: { type: integer }, description: Indexes of the texts and pictures that are used. }
+        warnings: { type: array, items: { type: object, properties: { file: { type: integer }, detail: { type: string } } } }
+        albums: { type: array, items: { type: object }, description: Opaque except for `name`. }
+    Visibility: { enum: [private, shared, collaborative] }
+    PlaylistInfo:
+      type: object
+      required: [id, name, comment, owner, visibility, owned, editable, song_count, duration_ms, cover_song, created, changed]
+      properties:
+        id: { $ref: "#/components/schemas/Id" }
+        name: { type: string }
+        comment: { type: string }
+        owner: { type: string }
+        visibility: { $ref: "#/components/schemas/Visibility" }
+        owned: { type: boolean, description: By the caller. }
+        editable: { type: boolean, description: The caller may change its songs. }
+        song_count: { type: integer, minimum: 0 }
+        duration_ms: { type: integer, minimum: 0 }
+        cover_song: { type: [string, "null"] }
+        created: { type: string, format: date-time }
+        changed: { type: string, format: date-time }
+    Playlist: { allOf: [{ $ref: "#/components/schemas/PlaylistInfo" }, { type: object, properties: { entries: { type: array, items: { type: object, required: [id, song], properties: { id: { type: string }, song: { $ref: "#/components/schemas/Song" } } } } } }] }
+    PlaylistEdit:
+      type: object
+      description: Applied atomically in this order. Only the owner sets name, comment and visibility. Unknown entry ids are ignored.
+      properties:
+        name: { type: string }
+        comment: { type: string }
+        visibility: { $ref: "#/components/schemas/Visibility" }
+        songs: { type: array, items: { $ref: "#/components/schemas/Id" }, description: Replaces all songs. }
+        remove: { type: array, items: { type: string }, description: Entry ids. }
+        move: { type: array, items: { type: object, required: [entry, index], properties: { entry: { type: string }, index: { type: integer, minimum: 0 } } } }
+        add: { type: array, items: { $ref: "#/components/schemas/Id" } }
+        at: { type: integer, minimum: 0, description: Where to add; the end by default. }
+    Rating:
+      type: object
+      required: [rating]
+      properties:
+        rating: { type: integer, minimum: 0, maximum: 5, description: 0 removes it. }
+    Annotation:
+      type: object
+      required: [starred, rating, plays, last_played]
+      properties:
+        starred: { type: [string, "null"], format: date-time }
+        rating: { type: integer, minimum: 0, maximum: 5 }
+        plays: { type: integer, minimum: 0 }
+        last_played: { type: [string, "null"], format: date-time }
+    SharedItem:
+      type: object
+      required: [type, id]
+      properties:
+        type: { enum: [song, album, playlist] }
+        id: { $ref: "#/components/schemas/Id" }
+    Share:
+      type: object
+      required: [id, token, path, description, items, created, expires, visits, last_visited]
+      properties:
+        id: { type: string }
+        token: { type: string }
+        path: { type: string, description: Of the public page on any node. }
+        description: { type: string }
+        items: { type: array, items: { $ref: "#/components/schemas/SharedItem" } }
+        created: { type: string, format: date-time }
+        expires: { type: [string, "null"], format: date-time }
+        visits: { type: integer, minimum: 0 }
+        last_visited: { type: [string, "null"], format: date-time }
+    RadioStation:
+      type: object
+      required: [id, name, stream_url, homepage_url]
+      properties:
+        id: { type: string }
+        name: { type: string }
+        stream_url: { type: string }
+        homepage_url: { type: string }

@@ -89,7 +89,6 @@ constexpr auto kSentences = std::to_array<const char*>({
     "A user's name must have 1 to {} bytes and no white space.",
     "A password must have {} to {} bytes.",
     "There must be another administrator before this one can go.",
-    "A cluster has at most {} users, removed ones included.",
     "The node is still starting; try again in a moment.",
     "The cluster document is full ({} bytes). Remove users or app passwords that are not needed.",
     "There is not enough memory to hash a password ({} MiB are needed).",
@@ -168,8 +167,6 @@ constexpr auto kSentences = std::to_array<const char*>({
     "The join token expired at {}. Ask for a new one: kadenza cluster invite.",
     "The join token has been used already. Each node needs its own: kadenza cluster invite.",
     "This node did not make that join token, or long ago. Ask for a new one: kadenza cluster invite.",
-    "The node that made the join token was not found: {}. It has to run, and this machine has to reach its "
-    "RPC port by TCP.",
     "This node is not a member yet, and --bootstrap is for members. Make a token on an issuer (kadenza "
     "cluster invite) and start with --join TOKEN.",
     "This node was removed from the cluster, which is final. Start it with a new data folder.",
@@ -197,7 +194,6 @@ constexpr auto kSentences = std::to_array<const char*>({
     "A node runs with the folder {}. Stop it first.",
     "{} answered with something unreadable.",
     "{} gave an answer that does not fit: {}.",
-    "A cluster has at most {} nodes, removed ones included.",
     "This node is not a member.",
     "This node was removed from the cluster, which is final.",
     "These are not the keys of a cluster.",
@@ -296,6 +292,55 @@ constexpr auto kSentences = std::to_array<const char*>({
     "{} is the only issuer online. If it is lost, all nodes stop within a year. Run “kadenza cluster issuer "
     "add NODE” there.",
     "{} runs version {} and this node runs {}. Upgrade the older one.",
+    "--no-replicas needs another node that stores the songs. Join a cluster, or leave the option out.",
+    "A cluster has at most {} nodes. Remove one first.",
+    "A cluster has at most {} users. Remove one first.",
+    "A cluster records at most {} app passwords, and {} of one user, revoked ones included. Removing a user "
+    "frees theirs.",
+    "A label can have at most {} bytes and no control characters.",
+    "A node keeps at most {} open invitations. Revoke some.",
+    "A user can have at most {} app passwords. Remove one that is not in use.",
+    "A user's name cannot be one or two dots.",
+    "An app password needs a label, such as the app's name.",
+    "An invitation can be valid for 1 to {} days.",
+    "Fewer replicas or a lower write quorum make data loss more likely. Confirm with --yes.",
+    "No member of the cluster is reachable from here. The node that made the join token was not found: {}. "
+    "It has to run, and it or one other member has to accept TCP connections from this machine at its RPC "
+    "port. Behind a router, start one with --port-mapping, or forward the port and give --advertise; then "
+    "invite again.",
+    "The current password is wrong.",
+    "The encoding is not known. Use a name such as windows-1251, gbk, shift_jis or iso-8859-1.",
+    "The limit of {} sessions is reached. Ask an administrator to end unused ones.",
+    "There is already an app password labelled {}. Remove it or choose another label.",
+    "There is no app password with this id or label.",
+    "There is no session with this id.",
+    "This account is disabled. Ask an administrator to enable it.",
+    "This account is disabled. Enable it first.",
+    "This account was changed a moment ago. Log in again.",
+    "This invitation was used, has expired, or was issued by another node. Open the exact link that you were "
+    "sent, or ask for a new one.",
+    "This is your account password, but apps need an app password. Create one in the web player under "
+    "Account, or with: kadenza account app-password add USER --label NAME",
+    "This node has no open invitation with this id.",
+    "Wrong user name or password. Apps need an app password, not your account password. Create one in the "
+    "web player under Account, or with: kadenza account app-password add USER --label NAME",
+    "its CUE sheet is invalid; fix or remove {}",
+    "the CUE sheet is not used: {}",
+    "the CUE sheet names “{}”, which is not in its folder",
+    "the cover has more than 80 million pixels and is left out",
+    "the cover is not a JPEG, PNG, GIF, BMP or WebP picture",
+    "the file is lossy, so it is stored whole and not split by its CUE sheet",
+    "the file states {} s but has {} s of audio",
+    "the image ends after {} s, before the track does; check that the CUE sheet belongs to it",
+    "the image is damaged in this track",
+    "the lyrics have more than {} KiB",
+    "the node is behind NAT, and no member of the cluster is reachable to relay for it",
+    "the picture has more than {} MiB and is not used as a cover",
+    "the relay answers, but the issuer is not connected to it",
+    "the text encoding is unclear: {}; choose one with --encoding",
+    "too many attempts to join through this relay; try again in a minute",
+    "{} The node starts anyway, and the name is resolved again.",
+    "“{}” is missing from its folder",
 });
 
 constexpr std::string_view kPlace = "{}";
