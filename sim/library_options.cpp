@@ -64,6 +64,22 @@ LibraryOptions LibraryOptions::scenario(std::string_view name, std::uint32_t hos
     options.new_write_quorum = 3;
     options.crashes = 1;
     options.partitions = 0.5;
+  } else if (name == "conflicts") {
+    options.uploads = 30;
+    options.conflicts = 0.7;
+    options.partitions = 3;
+    options.crashes = 3;
+    options.wrong_clocks = 1;
+    options.retain_surplus = false;
+  } else if (name == "failing-disks") {
+    options.small_disks = 2;
+    options.uploads = 24;
+    options.slow_disks = 4;
+    options.lost_disks = 1;
+    options.rot = 4;
+    options.crashes = 4;
+    options.stalls = 2;
+    options.retain_surplus = false;
   } else {
     options.laptops = options.hosts / 8;
     options.unreachable = 0.5;
