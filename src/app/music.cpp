@@ -144,7 +144,14 @@ Result<void> Music::Parts::open_member() {
                  .retention = retention},
       .is_member = [&document](const core::NodeId& id) { return may_store(*document.view(), id); },
       .enrolled = [&document, self = options.self.id] { return document.view()->active_members(self); },
-      .quorum_advice = [this, &document] { return quorum_advice(*document.view(), member->directory()); },
+      .quorum_advice =
+          [this, &document] {
+            const std::string cause =
+                options.cluster.cut_off()
+                    ? ". No member of the cluster is reachable, so nodes behind routers have no relay"
+                    : "";
+            return cause + quorum_advice(*document.view(), member->directory());
+          },
       .on_round = [this](unsigned) { return keep_books(); }});
   upkeep = std::make_unique<MemberUpkeep>(
       MemberUpkeep::Parts{*member, document, options.cluster.exchange(), clock, options.blocking});

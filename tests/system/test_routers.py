@@ -136,7 +136,7 @@ def test_joining_an_issuer_behind_nat(internet, next_tune):
 
 
 @pytest.mark.timeout(600)
-def test_without_a_reachable_member_the_errors_say_so(internet):
+def test_without_a_reachable_member_the_errors_say_so(internet, next_tune):
     alone = found(internet.router().host())
     assert "No member of the cluster is reachable" in refusal(invited(internet.router().host(), alone))
 
@@ -151,6 +151,8 @@ def test_without_a_reachable_member_the_errors_say_so(internet):
     wait_until(lambda: "no member of the cluster is reachable" in ana.cli(
         "rpc", ben.name, "Node.Describe", "--data", ana.data).stderr, "a request fails with the reason", 90)
     wait_until(lambda: "no member of the cluster is reachable" in ana.log(), "the log has the reason", 90)
+    wait_until(lambda: "No member of the cluster is reachable" in ana.upload(next_tune()).text,
+               "an upload says why", 90)
     public.start()
     wait_path(ana, ben, "relayed")
 

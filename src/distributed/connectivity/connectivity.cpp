@@ -144,6 +144,11 @@ std::vector<std::string> Connectivity::token_addresses() const {
   return addresses;
 }
 
+bool Connectivity::cut_off() const {
+  return state_->presence.record().unreachable() && state_->relay_client.connected().empty() &&
+         !state_->parts.kademlia.local().is_loopback();
+}
+
 void Connectivity::describe(core::NetworkSnapshot& snapshot) const {
   const AddressRecord own = state_->presence.record();
   snapshot.connectivity = {.reachability = own.reachability,

@@ -62,6 +62,8 @@ class Connectivity {
   std::optional<kademlia::Contact> contact(const core::NodeId& member) const;
   /// For a join token: this node's addresses, then its relays.
   std::vector<std::string> token_addresses() const;
+  /// This node is behind NAT and has no relay: no member is reachable.
+  bool cut_off() const;
   /// Fills in `connectivity`, and the paths of the members.
   void describe(core::NetworkSnapshot& snapshot) const;
 

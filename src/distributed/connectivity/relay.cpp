@@ -22,7 +22,7 @@ constexpr std::chrono::seconds kCircuitIdle{90};
 constexpr std::chrono::seconds kCircuitCheck{5};
 constexpr std::chrono::milliseconds kRateBurst{50};
 constexpr std::size_t kOffersMax = 64;
-constexpr std::size_t kCircuitsMax = 256;
+constexpr std::size_t kCircuitsMax = 1024;
 constexpr std::size_t kCircuitsPerClientMax = 128;
 
 constexpr std::size_t kJoinsPerMinute = 30;
@@ -227,8 +227,11 @@ void Relay::start(const std::shared_ptr<Circuit>& circuit) {
 
 core::Task<void> Relay::forward(std::shared_ptr<Circuit> circuit, rpc::Socket& from, rpc::Socket& to) {
   // A fiftieth of a second at a time, so that a busy circuit does not hold up the others.
-  std::vector<std::uint8_t> chunk(std::clamp<std::uint64_t>(parts_.bytes_per_second / 50, 1 << 10, 64 << 10));
+  const auto chunk_max = std::clamp<std::size_t>(parts_.bytes_per_second / 50, 1 << 10, 64 << 10);
   while (circuit->caller || circuit->bytes < kJoinBytes) {
+    boost::system::error_code ignored;
+    // Most circuits are idle, and wait with a small buffer.
+    std::vector<std::uint8_t> chunk(std::clamp<std::size_t>(from.available(ignored), 1 << 10, chunk_max));
     const auto space = boost::asio::buffer(chunk);
     const auto [read_error, size] = co_await from.async_read_some(space, core::kAwaitTuple);
     if (read_error) break;

@@ -7,14 +7,31 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <boost/system/system_error.hpp>
+
+#include "core/log.hpp"
 
 namespace kadenza::distributed::connectivity {
+namespace {
+
+void log_unless_cancelled(const std::exception_ptr& thrown) {
+  try {
+    std::rethrow_exception(thrown);
+  } catch (const std::exception& error) {
+    const auto* system = dynamic_cast<const boost::system::system_error*>(&error);
+    if (system == nullptr || system->code() != boost::asio::error::operation_aborted)
+      core::log::error("a connectivity task failed: {}", error.what());
+  }
+}
+
+}  // namespace
 
 TaskGroup::Handle TaskGroup::spawn(core::TaskBody body) {
   if (stopping_) return {};
   const auto signal = std::make_shared<boost::asio::cancellation_signal>();
   const auto place = running_.insert(running_.end(), signal);
-  auto ended = [this, place](const std::exception_ptr&) {
+  auto ended = [this, place](const std::exception_ptr& thrown) {
+    if (thrown) log_unless_cancelled(thrown);
     // The signal has to outlive the frame from which this is called.
     boost::asio::post(strand_, [this, place] { running_.erase(place); });
   };
