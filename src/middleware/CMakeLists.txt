@@ -5,7 +5,8 @@ kadenza_library(kadenza_middleware
   SOURCES acknowledged.cpp client.cpp connection.cpp discovery.cpp download.cpp endpoint.cpp extent.cpp failover.cpp file_body.cpp health.cpp
           hedged_ask.cpp http_client.cpp json_answers.cpp node_book.cpp node_memory.cpp retry.cpp stream.cpp token_store.cpp
           user_folders.cpp
-          proxy/app_body.cpp proxy/app_connection.cpp proxy/forwarding.cpp proxy/proxy.cpp proxy/resumable_body.cpp proxy/spool.cpp
+          proxy/app_body.cpp proxy/app_connection.cpp proxy/forwarding.cpp proxy/frame_clock.cpp
+          proxy/proxy.cpp proxy/resumable_body.cpp proxy/spool.cpp
   LINK kadenza_core Boost::json Boost::url fmt::fmt
   PRECOMPILED_ASIO)
 # Boost.Asio includes the C library's struct tcp_info, this file the kernel's.

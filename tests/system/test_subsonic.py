@@ -325,7 +325,7 @@ def test_audio_and_covers(server, reader):
         ({"format": "m4a"}, ("aac", 20)),
         ({"maxBitRate": 64}, ("mp3", 20)),
         ({"format": "opus_rg", "timeOffset": 15}, ("opus", 5)),
-        ({"timeOffset": 12}, ("mp3", 8)),
+        ({"timeOffset": 12.9}, ("mp3", 7)),
     ],
 )
 def test_stream_transcodes(server, reader, options, expected):

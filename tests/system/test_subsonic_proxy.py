@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """A Subsonic app behind `kadenza proxy` while nodes stall and die."""
+import contextlib
 import http.client
 import http.server
 import re
+import subprocess
 import threading
 import urllib.parse
 
@@ -109,7 +111,7 @@ def test_a_transcode_continues_only_with_the_same_bytes(behind_proxy, cached, sa
     def transcode(request):
         dies = bool(first and first.pop())
         request.send_response(200)
-        request.send_header("Content-Type", "audio/mpeg")
+        request.send_header("Content-Type", "audio/ogg")
         if dies and cached:
             request.send_header("Content-Length", len(audio))
             request.send_header("ETag", '"cached"')
@@ -125,7 +127,7 @@ def test_a_transcode_continues_only_with_the_same_bytes(behind_proxy, cached, sa
 
     app = behind_proxy(transcode)
     connection = http.client.HTTPConnection(app.url.removeprefix("http://"), timeout=60)
-    connection.request("GET", "/rest/stream?id=song&format=mp3")
+    connection.request("GET", "/rest/stream?id=song&format=opus")
     answer = connection.getresponse()
     if same_encoder:
         assert answer.read() == audio
@@ -133,3 +135,28 @@ def test_a_transcode_continues_only_with_the_same_bytes(behind_proxy, cached, sa
         with pytest.raises(http.client.IncompleteRead) as cut:
             answer.read()
         assert audio.startswith(cut.value.partial)
+
+
+@pytest.mark.parametrize("container", ["mp3", "adts"])
+@pytest.mark.parametrize("rate", [44100, 22050])
+def test_a_transcode_of_another_encoder_continues_at_a_time_offset(behind_proxy, container, rate):
+    offsets = []
+
+    def ffmpeg(*arguments, **options):
+        return subprocess.run(["ffmpeg", *arguments, "-"], capture_output=True, check=True, **options).stdout
+
+    def transcode(request):
+        offsets.append(float(urllib.parse.parse_qs(request.path)["timeOffset"][0]))
+        body = ffmpeg("-f", "lavfi", "-i", f"sine={len(offsets)}00:r={rate}:d={12 - offsets[-1]}", "-f", container)
+        body, end = (body[: len(body) // 2], b"") if len(offsets) == 1 else (body, b"0\r\n\r\n")
+        request.send_response(200)
+        request.send_header("Content-Type", "audio/mpeg" if container == "mp3" else "audio/aac")
+        request.send_header("Transfer-Encoding", "chunked")
+        request.end_headers()
+        with contextlib.suppress(ConnectionError):
+            request.wfile.write(b"%x\r\n%s\r\n%s" % (len(body), body, end))
+
+    audio = behind_proxy(transcode).raw("stream", id="song", timeOffset=2).content
+    assert offsets == [2, 2, pytest.approx(7, abs=0.3)]
+    samples = len(ffmpeg("-i", "-", "-f", "s16le", input=audio)) / 2
+    assert samples / rate == pytest.approx(10, abs=0.3)

@@ -2,6 +2,7 @@
 #include "middleware/proxy/resumable_body.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <chrono>
 #include <utility>
 
@@ -15,6 +16,27 @@ namespace http = boost::beast::http;
 constexpr unsigned kReplaysMax = 8;
 /// A replay repeats the encoding, so a node gets more time here than before a range is resumed.
 constexpr std::chrono::seconds kReplayAfterSilence{5};
+
+/// The query parameter that gives a stream's start in seconds; empty if it has none.
+std::string_view offset_parameter(std::string_view target) {
+  if (target.starts_with("/rest/stream")) return "timeOffset";
+  return target.starts_with("/rest/getTranscodeStream") ? "offset" : "";
+}
+
+std::string with_later_start(std::string target, double seconds) {
+  const std::string_view name = offset_parameter(target);
+  for (const char separator : {'?', '&'}) {
+    const std::string key = fmt::format("{}{}=", separator, name);
+    const auto at = target.find(key);
+    if (at == std::string::npos) continue;
+    const auto start = at + key.size();
+    const auto end = std::min(target.find('&', start), target.size());
+    double given = 0;
+    std::from_chars(target.data() + start, target.data() + end, given);
+    return target.replace(start, end - start, fmt::format("{:.3f}", given + seconds));
+  }
+  return fmt::format("{}&{}={:.3f}", target, name, seconds);
+}
 
 }  // namespace
 
@@ -30,6 +52,9 @@ ResumableBody::ResumableBody(Failover& nodes, Request request, Response first)
   if (extent) {
     position_ = first_ = extent->first;
     end_ = extent->end;
+  } else if (can_replay_ && !offset_parameter(request_.head.target()).empty()) {
+    const std::string_view type = first.header(http::field::content_type);
+    if (type == "audio/mpeg" || type == "audio/aac") clock_.emplace();
   }
   if (is_get && extent && extent->has_strong_etag()) {
     stream_.emplace(nodes_, request_, std::move(first), std::move(*extent));
@@ -93,13 +118,33 @@ core::Task<core::Result<void>> ResumableBody::replay(std::span<std::uint8_t> scr
   co_return core::Result<void>();
 }
 
+std::size_t ResumableBody::pad(std::span<std::uint8_t> into) {
+  const std::size_t count = std::min(padding_, into.size());
+  std::ranges::fill(into.first(count), 0);
+  padding_ -= count;
+  return count;
+}
+
+/// Makes the request one for the rest of the song, of which nothing has been read.
+void ResumableBody::move_start_to_position() {
+  request_.head.target(with_later_start(std::string(request_.head.target()), clock_->seconds()));
+  padding_ += clock_->missing();
+  clock_.emplace();
+  sent_ = core::Sha256();
+  first_ = position_ = 0;
+}
+
 core::Task<core::Result<std::size_t>> ResumableBody::read(std::span<std::uint8_t> into) {
+  if (padding_ > 0) co_return pad(into);
   auto count = co_await read_current(into);
   while (!count && can_replay_ && replays_ < kReplaysMax) {
     ++replays_;
     const auto replayed = co_await replay(into);
     if (replayed) {
+      if (padding_ > 0) co_return pad(into);
       count = co_await read_current(into);
+    } else if (replayed.error().code == core::Errc::kCorrupted && clock_ && position_ > 0) {
+      move_start_to_position();
     } else if (replayed.error().code == core::Errc::kUnavailable && nodes_.has_another(source_)) {
       nodes_.avoid(source_);
     } else {
@@ -108,6 +153,7 @@ core::Task<core::Result<std::size_t>> ResumableBody::read(std::span<std::uint8_t
   }
   if (!count) co_return count;
   if (can_replay_) sent_.update(into.first(*count));
+  if (clock_) clock_->feed(into.first(*count));
   position_ += *count;
   co_return count;
 }

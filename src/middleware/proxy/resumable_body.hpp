@@ -8,14 +8,15 @@
 
 #include "core/sha256.hpp"
 #include "middleware/failover.hpp"
+#include "middleware/proxy/frame_clock.hpp"
 #include "middleware/stream.hpp"
 
 namespace kadenza::middleware {
 
 /// The body of a response that survives the loss of its node. With a strong ETag it resumes by range. Audio
 /// that cannot be resumed so, such as a transcode that the next node has not cached, is requested again from
-/// the start and continues only if the bytes that were already read are the same. One thread; `nodes` must
-/// outlive it.
+/// the start and continues if the bytes that were already read are the same. If they are not, a Subsonic
+/// transcode to MP3 or ADTS continues at a time offset. One thread; `nodes` must outlive it.
 class ResumableBody {
  public:
   /// `request` must have no body if it is a GET.
@@ -30,6 +31,8 @@ class ResumableBody {
  private:
   core::Task<core::Result<std::size_t>> read_current(std::span<std::uint8_t> into);
   core::Task<core::Result<void>> replay(std::span<std::uint8_t> scratch);
+  std::size_t pad(std::span<std::uint8_t> into);
+  void move_start_to_position();
 
   Failover& nodes_;
   Request request_;
@@ -42,6 +45,8 @@ class ResumableBody {
   core::Sha256 sent_;  ///< of the bytes from `first_` to `position_`
   std::optional<Stream> stream_;
   std::optional<Response> response_;  ///< without `stream_`
+  std::optional<FrameClock> clock_;   ///< set if it can continue at a time offset
+  std::size_t padding_ = 0;           ///< zeros that complete a frame that was cut
   unsigned replays_ = 0;
 };
 

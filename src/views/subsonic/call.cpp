@@ -49,6 +49,15 @@ core::Result<std::uint32_t> Call::count(std::string_view name, std::uint32_t oth
   return static_cast<std::uint32_t>(std::min<std::int64_t>(number, largest));
 }
 
+core::Result<std::chrono::milliseconds> Call::time_offset(std::string_view name) const {
+  KADENZA_TRY(const auto seconds, integer(name, 0));
+  const auto given = text(name).value_or("");
+  std::string fraction(given.contains('.') ? given.substr(given.find('.') + 1) : "");
+  fraction.resize(3, '0');
+  KADENZA_TRY(const auto milliseconds, parse_integer(name, fraction, 999));
+  return std::chrono::seconds(seconds) + std::chrono::milliseconds(milliseconds);
+}
+
 core::Result<bool> Call::flag(std::string_view name, bool otherwise) const {
   const auto value = text(name);
   if (!value) return otherwise;

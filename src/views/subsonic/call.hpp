@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <limits>
@@ -50,6 +51,8 @@ struct Call {
   /// A list size; one over `largest` is lowered to it.
   core::Result<std::uint32_t> count(std::string_view name, std::uint32_t otherwise,
                                     std::uint32_t largest = kListSizeMax) const;
+  /// Given in seconds, which may have a fraction; 0 if absent.
+  core::Result<std::chrono::milliseconds> time_offset(std::string_view name) const;
   core::Result<bool> flag(std::string_view name, bool otherwise) const;
 };
 

@@ -51,15 +51,15 @@ core::Result<std::optional<core::TranscodeRequest>> requested_transcode(const Ca
   const auto format = call.text("format").value_or("");
   if (format == "raw" || call.environment.transcoder == nullptr) return std::nullopt;
   KADENZA_TRY(const auto kbit_max, call.count("maxBitRate", 0, 100'000));
-  KADENZA_TRY(const auto offset, call.integer("timeOffset", 0));
+  KADENZA_TRY(const auto offset, call.time_offset("timeOffset"));
   const bool over_limit = kbit_max > 0 && kbit_of(song) > kbit_max;
   const bool same_format = format == core::file_extension(song.properties.format) && format != "ogg";
   const core::Encoding* encoding = named_encoding(format);
   if (encoding == nullptr && !same_format) encoding = default_encoding(call, song);
-  if (!over_limit && offset == 0 && (same_format || encoding == nullptr)) return std::nullopt;
+  if (!over_limit && offset.count() == 0 && (same_format || encoding == nullptr)) return std::nullopt;
   if (encoding == nullptr || (over_limit && encoding->kbit_max == 0 && format != encoding->name))
     encoding = core::find_encoding("mp3");
-  return core::TranscodeRequest{encoding, kbit_max, std::chrono::seconds(offset)};
+  return core::TranscodeRequest{encoding, kbit_max, offset};
 }
 
 Outcome stream(Call& call) {

@@ -227,11 +227,10 @@ Outcome get_transcode_decision(Call& call) {
 Outcome send_decided_stream(Call& call) {
   KADENZA_CO_TRY(const auto song, co_await requested_media(call));
   KADENZA_CO_TRY(const auto parameters, call.required("transcodeParams"));
-  KADENZA_CO_TRY(const auto offset, call.integer("offset", 0));
+  KADENZA_CO_TRY(const auto offset, call.time_offset("offset"));
   if (parameters == "raw") co_return co_await send_original(call, song.id);
   const auto dot = parameters.find('.');
-  core::TranscodeRequest wanted{core::find_encoding(parameters.substr(0, dot)), 0,
-                                std::chrono::seconds(offset)};
+  core::TranscodeRequest wanted{core::find_encoding(parameters.substr(0, dot)), 0, offset};
   if (wanted.encoding == nullptr || dot == std::string_view::npos ||
       std::from_chars(parameters.begin() + dot + 1, parameters.end(), wanted.kbit).ec != std::errc{})
     co_return core::fail(core::Errc::kInvalidArgument,
