@@ -59,6 +59,26 @@ def test_a_posted_stream_survives_the_only_node_that_the_proxy_was_given(new_nod
     assert app.password not in proxy.log()
 
 
+@pytest.mark.full
+@pytest.mark.timeout(600)
+def test_a_real_transcode_survives_its_node(new_node, new_proxy):
+    cluster = Cluster(new_node)
+    nodes = cluster.grow(3)
+    [(song, _)] = cluster.upload(nodes[0], [mp3.tune(9601, 1000, title="Encoded", artist="Proxied", album="Away")])
+    app = new_app(nodes[0], "ana")
+    wait_signed_in(app, nodes)
+    proxy = new_proxy([node.url for node in nodes])
+    query = urllib.parse.urlencode(app.parameters(id=song["id"], format="opus", maxBitRate=256))
+    answer = http.client.HTTPResponse(proxy.connect(f"GET /rest/stream?{query} HTTP/1.1\r\nHost: x\r\n\r\n".encode()))
+    answer.begin()
+    received = answer.read(100_000)
+    serving = re.findall(r"stream: 200 from (\S+)", proxy.log())[-1]
+    next(node for node in nodes if node.url == serving).kill()
+    received += answer.read()
+    assert "goes on at byte" in proxy.log()
+    assert received == app.at(proxy.url).raw("stream", id=song["id"], format="opus", maxBitRate=256).content
+
+
 class FakeNode(http.server.ThreadingHTTPServer):
     """Passes requests for /rest, but for those of the proxy itself, to `answer`."""
 
@@ -69,7 +89,9 @@ class FakeNode(http.server.ThreadingHTTPServer):
             def do_GET(self):
                 if self.path.startswith("/rest/") and "getKadenzaNetwork" not in self.path:
                     self.close_connection = True
-                    return answer(self)
+                    with contextlib.suppress(ConnectionError):
+                        answer(self)
+                    return
                 self.send_response(200 if self.path.endswith("z") else 401)
                 self.send_header("Content-Length", "0")
                 self.end_headers()
@@ -106,29 +128,29 @@ def test_a_write_by_get_is_never_sent_twice(behind_proxy):
 @pytest.mark.parametrize("same_encoder", [True, False])
 def test_a_transcode_continues_only_with_the_same_bytes(behind_proxy, cached, same_encoder):
     audio = mp3.melody(1, 60)
-    first = [True]
+    playing = threading.Event()  # until then the proxy may ask both nodes at once
 
     def transcode(request):
-        dies = bool(first and first.pop())
+        dies = not playing.is_set()
         request.send_response(200)
         request.send_header("Content-Type", "audio/ogg")
         if dies and cached:
             request.send_header("Content-Length", len(audio))
             request.send_header("ETag", '"cached"')
             request.end_headers()
-            return request.wfile.write(audio[:100_000])
+            request.wfile.write(audio[:100_000])
+            return playing.wait(60)
         request.send_header("Transfer-Encoding", "chunked")
         request.end_headers()
         body = audio[:100_000] if dies else audio if same_encoder else mp3.melody(2, 60)
-        try:
-            request.wfile.write(b"%x\r\n%s\r\n%s" % (len(body), body, b"" if dies else b"0\r\n\r\n"))
-        except ConnectionError:
-            pass
+        request.wfile.write(b"%x\r\n%s\r\n%s" % (len(body), body, b"" if dies else b"0\r\n\r\n"))
+        playing.wait(60)
 
     app = behind_proxy(transcode)
     connection = http.client.HTTPConnection(app.url.removeprefix("http://"), timeout=60)
     connection.request("GET", "/rest/stream?id=song&format=opus")
     answer = connection.getresponse()
+    playing.set()
     if same_encoder:
         assert answer.read() == audio
     else:
@@ -140,23 +162,23 @@ def test_a_transcode_continues_only_with_the_same_bytes(behind_proxy, cached, sa
 @pytest.mark.parametrize("container", ["mp3", "adts"])
 @pytest.mark.parametrize("rate", [44100, 22050])
 def test_a_transcode_of_another_encoder_continues_at_a_time_offset(behind_proxy, container, rate):
-    offsets = []
+    playing = threading.Event()
 
     def ffmpeg(*arguments, **options):
         return subprocess.run(["ffmpeg", *arguments, "-"], capture_output=True, check=True, **options).stdout
 
     def transcode(request):
-        offsets.append(float(urllib.parse.parse_qs(request.path)["timeOffset"][0]))
-        body = ffmpeg("-f", "lavfi", "-i", f"sine={len(offsets)}00:r={rate}:d={12 - offsets[-1]}", "-f", container)
-        body, end = (body[: len(body) // 2], b"") if len(offsets) == 1 else (body, b"0\r\n\r\n")
+        dies, offset = not playing.is_set(), float(urllib.parse.parse_qs(request.path)["timeOffset"][0])
+        body = ffmpeg("-f", "lavfi", "-i", f"sine={200 if dies else 300}:r={rate}:d={12 - offset}", "-f", container)
+        body, end = (body[: len(body) // 2], b"") if dies else (body, b"0\r\n\r\n")
         request.send_response(200)
         request.send_header("Content-Type", "audio/mpeg" if container == "mp3" else "audio/aac")
         request.send_header("Transfer-Encoding", "chunked")
         request.end_headers()
-        with contextlib.suppress(ConnectionError):
-            request.wfile.write(b"%x\r\n%s\r\n%s" % (len(body), body, end))
+        request.wfile.write(b"%x\r\n%s\r\n%s" % (len(body), body, end))
+        playing.wait(60)
 
-    audio = behind_proxy(transcode).raw("stream", id="song", timeOffset=2).content
-    assert offsets == [2, 2, pytest.approx(7, abs=0.3)]
-    samples = len(ffmpeg("-i", "-", "-f", "s16le", input=audio)) / 2
+    answer = behind_proxy(transcode).raw("stream", id="song", timeOffset=2, streamed=True)
+    playing.set()
+    samples = len(ffmpeg("-i", "-", "-f", "s16le", input=answer.content)) / 2
     assert samples / rate == pytest.approx(10, abs=0.3)
