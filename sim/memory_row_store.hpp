@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/amendments.hpp"
 #include "core/sha256.hpp"
 #include "services/library/row_store.hpp"
 
@@ -106,7 +107,8 @@ class MemoryRowStore final : public services::library::RowStore {
     uptime_ += elapsed;
     std::vector<core::Song> due;
     for (const auto& [id, row] : rows_) {
-      if (row.song->removed && row.since + age <= uptime_) due.push_back(*row.song);
+      if (core::is_expired(*row.song) || (row.song->removed && row.since + age <= uptime_))
+        due.push_back(*row.song);
     }
     co_return due;
   }

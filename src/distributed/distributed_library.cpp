@@ -95,6 +95,7 @@ Task<Result<core::Image>> DistributedLibrary::cover(core::SongId id, std::uint32
 Task<Result<core::DerivedFacts>> DistributedLibrary::derived_facts(core::SongId id, core::Deadline deadline) {
   auto local = co_await local_.derived_facts(id, deadline);
   if (local || local.error().code != Errc::kNotFound) co_return local;
+  KADENZA_CO_TRY_VOID(co_await song(id, deadline));
   co_return co_await remote_->facts(id, deadline);
 }
 

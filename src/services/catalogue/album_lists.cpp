@@ -9,6 +9,8 @@
 #include "services/catalogue/page_filler.hpp"
 #include "services/catalogue/permutation.hpp"
 #include "services/catalogue/rows.hpp"
+#include "services/catalogue/song_keys.hpp"
+#include "services/catalogue/sort_key.hpp"
 
 namespace kadenza::services::catalogue {
 namespace {
@@ -74,6 +76,27 @@ Result<std::optional<List>> find_list(Connection& connection, const AlbumListReq
   return List{kAllAlbums, static_cast<std::uint64_t>(query.integer(0))};
 }
 
+/// Where an album was that has been removed or renamed since. Albums that tied with it may come again.
+Result<Place> former_place(Connection& connection, const AlbumListRequest& request, const Cursor& cursor) {
+  const core::AlbumId id{cursor.id};
+  const bool down =
+      request.order == Order::kNewest ||
+      (request.order == Order::kYear && request.year_to != 0 && request.year_from > request.year_to);
+  Place place{false, static_cast<std::int64_t>(cursor.value), down ? INT64_MAX : -1, {}, {}};
+  KADENZA_TRY(const auto removed, find_rows(connection, RowQuery::of(RowQuery::By::kAlbum, id, 1)));
+  if (!removed.empty()) {
+    const auto& tags = removed.front().tags;
+    KADENZA_TRY(const auto artist, find_artist(connection, removed.front().listed_artist_id()));
+    place.title_key = sort_key(sort_name(tags.album, tags.album_sort));
+    place.artist_key =
+        sort_key(artist ? artist->item.sort_name : sort_name(tags.listed_artist(), tags.album_artist_sort));
+    return place;
+  }
+  KADENZA_TRY(const auto successor, successor_of(connection, id));
+  if (successor && (request.order == Order::kNewest || request.order == Order::kYear)) return place;
+  return core::fail(Errc::kInvalidArgument, "the cursor names an album that is not here");
+}
+
 Result<Place> find_place(Connection& connection, const AlbumListRequest& request, const std::string& name) {
   if (request.page.cursor.empty()) return Place{};
   KADENZA_TRY(const auto cursor, Cursor::parse(request.page.cursor, name));
@@ -82,7 +105,7 @@ Result<Place> find_place(Connection& connection, const AlbumListRequest& request
              "SELECT albums.position, albums.title_key, artists.name_key FROM albums "
              "JOIN artists ON artists.position = albums.artist WHERE albums.id = ?1",
              id);
-  if (!last.step()) return core::fail(Errc::kInvalidArgument, "the cursor names an album that is not here");
+  if (!last.step()) return former_place(connection, request, cursor);
   const auto title_key = last.blob(1), artist_key = last.blob(2);
   return Place{false,
                static_cast<std::int64_t>(cursor.value),

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "core/amendments.hpp"
 #include "services/catalogue/lists.hpp"
 #include "services/catalogue/song_codec.hpp"
 #include "services/catalogue/song_keys.hpp"
@@ -68,6 +69,8 @@ Result<void> RowWriter::replace(const core::Song& before, const core::Song& afte
 }
 
 Result<void> RowWriter::add_hidden(const core::Song& song, std::optional<std::int64_t> since) {
+  // Another replica has counted the days, and the others would refuse this copy.
+  if (core::is_expired(song)) since = INT64_MIN / 2;
   const auto shard = shard_of(song);
   const auto version = version_of(song);
   KADENZA_TRY(auto* const digest, digest_of(shard));

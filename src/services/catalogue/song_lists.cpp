@@ -10,6 +10,7 @@
 #include "services/catalogue/page_filler.hpp"
 #include "services/catalogue/permutation.hpp"
 #include "services/catalogue/rows.hpp"
+#include "services/catalogue/writing.hpp"
 
 namespace kadenza::services::catalogue {
 namespace {
@@ -124,9 +125,20 @@ Result<Page<Song>> ordered(Connection& connection, const SongList& list, const S
     KADENZA_TRY(const auto cursor, Cursor::parse(request.page.cursor, name));
     const core::SongId id{cursor.id};
     Query last(connection, "SELECT position, title_key FROM songs WHERE id = ?1", id);
-    if (!last.step()) return core::fail(Errc::kInvalidArgument, "the cursor names a song that is not here");
-    position = last.integer(0);
-    title_key.assign(last.blob(1).begin(), last.blob(1).end());
+    if (last.step()) {
+      position = last.integer(0);
+      title_key.assign(last.blob(1).begin(), last.blob(1).end());
+    } else {
+      // It may have been removed since: go on where it was.
+      KADENZA_TRY(const auto removed, find_row(connection, id));
+      if (!removed) return core::fail(Errc::kInvalidArgument, "the cursor names a song that is not here");
+      const auto older = find_integer(
+          connection,
+          "SELECT position FROM songs WHERE first_stored <= ?1 ORDER BY first_stored DESC, id LIMIT 1",
+          milliseconds(removed->first_stored));
+      position = older.value_or(0) + (newest ? 1 : 0);
+      title_key = StoredSong(*removed, position).title_key;
+    }
   }
   PageFiller<Song> filler(name, request.page.limit);
   const Filter filter(request);

@@ -321,7 +321,7 @@ core::Task<Result<core::Image>> LocalLibrary::scaled_cover(
 }
 
 core::Task<Result<core::DerivedFacts>> LocalLibrary::derived_facts(core::SongId id, core::Deadline deadline) {
-  KADENZA_CO_TRY_VOID(parts_->in_time(deadline));
+  KADENZA_CO_TRY_VOID(co_await song(id, deadline));
   co_return co_await parts_->song_store.facts_of(id);
 }
 

@@ -3,6 +3,7 @@
 
 #include "core/amendments.hpp"
 #include "core/identity.hpp"
+#include "services/catalogue/record_store.hpp"
 #include "services/catalogue/regroup.hpp"
 #include "services/catalogue/row_version.hpp"
 #include "services/catalogue/shard_reader.hpp"
@@ -119,6 +120,53 @@ TEST_F(Amendments, PagesByOffsetEqualPagesByCursor) {
             rows.albums({}).value().items.at(7));
   EXPECT_EQ(rows.artists({.limit = 1, .offset = 7}).value().items.at(0),
             rows.artists({}).value().items.at(7));
+}
+
+TEST_F(Amendments, LetAListGoOnAfterItsLastItemWasRemoved) {
+  for (int i = 0; i < 8; ++i) {
+    add({sample_song({.title = fmt::format("T{}", i), .artist = "A", .album = fmt::format("L{}", i)},
+                     std::int64_t{5000} * i)});
+  }
+  const auto remove = [&](const core::Song& song) {
+    ASSERT_TRUE(rows.merge(std::vector{with_amendment(song, "removed", "1")}));
+  };
+  for (const auto order : {core::SongListRequest::Order::kNewest, core::SongListRequest::Order::kTitle}) {
+    const auto page = rows.songs({.order = order, .page = {.limit = 2}}).value();
+    const core::SongListRequest rest{.order = order, .page = {.cursor = page.next}};
+    const auto expected = rows.songs(rest).value().items;
+    remove(page.items.back());
+    EXPECT_EQ(rows.songs(rest).value().items, expected);
+  }
+  using Order = core::AlbumListRequest::Order;
+  for (const auto order : {Order::kNewest, Order::kTitle, Order::kArtist}) {
+    const auto page = rows.albums({.order = order, .page = {.limit = 2}}).value();
+    const core::AlbumListRequest rest{.order = order, .page = {.cursor = page.next}};
+    const auto expected = rows.albums(rest).value().items;
+    remove(rows.album(page.items.back().id).value().songs.at(0));
+    EXPECT_EQ(rows.albums(rest).value().items, expected);
+  }
+}
+
+TEST_F(Amendments, CountRetentionInRunningTimeFromTheRemoval) {
+  using std::chrono::days;
+  const core::SongRecord record{.song = many_songs(1, 6).front()};
+  ASSERT_TRUE(database->write([&](catalogue::Transaction& transaction) -> core::Result<void> {
+    KADENZA_TRY_VOID(catalogue::RecordStore(*database).put_if_absent(transaction, record));
+    return {};
+  }));
+  auto row = record.song;
+  const auto due_after = [&](const std::string& field, const std::string& value, std::uint64_t stamp,
+                             days elapsed) {
+    row = with_amendment(row, field, value, stamp);
+    EXPECT_TRUE(rows.merge(std::span(&row, 1)));
+    return rows.age_removals(elapsed, days(30)).value().size();
+  };
+  EXPECT_EQ(due_after("removed", "1", 100'000, days(29)), 0U);
+  EXPECT_EQ(due_after("year", "1999", 100'001, days(1)), 1U);
+  EXPECT_EQ(due_after("removed", "", 100'002, days(40)), 0U);
+  EXPECT_EQ(due_after("removed", "1", 100'003, days(1)), 0U);
+  EXPECT_EQ(due_after("expired", "100000", 100'004, days(1)), 0U);
+  EXPECT_EQ(due_after("expired", "100003", 100'005, days(0)), 1U);
 }
 
 TEST_F(Amendments, HideASongFromLookups) {
