@@ -13,6 +13,7 @@
 #include "services/library/image_type.hpp"
 #include "services/library/local_upload.hpp"
 #include "services/library/parts.hpp"
+#include "services/media/interpret.hpp"
 
 namespace kadenza::services::library {
 
@@ -207,7 +208,9 @@ core::Task<Result<ExaminedSong>> LocalSongStore::reread(core::SongId id, core::D
   KADENZA_CO_TRY(const auto file, co_await core::run_on(library_.options.blocking, std::move(open)));
   const std::string no_uploader;
   KADENZA_CO_TRY(auto probe, co_await library_.media.probe(file.get(), no_uploader, deadline));
-  ExaminedSong read{.cover = std::move(probe.cover)};
+  media::interpret(probe);
+  ExaminedSong read{.cover = std::move(probe.cover), .lyrics = std::move(probe.lyrics)};
+  read.record.song.stream = probe.stream;
   read.record.song.tags = std::move(probe.tags);
   co_return read;
 }

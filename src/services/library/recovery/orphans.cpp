@@ -17,6 +17,7 @@
 #include "services/blobs/chunk_hasher.hpp"
 #include "services/formats/song_proto.hpp"
 #include "services/library/image_type.hpp"
+#include "services/media/interpret.hpp"
 
 namespace kadenza::services::library {
 namespace {
@@ -102,7 +103,10 @@ core::Result<bool> Orphans::adopt_by_tags(const core::Digest& digest, core::Wall
     return quarantine(digest, "bin", probe.error().detail);
   }
   const auto extension = core::file_extension(probe->properties.format);
+  auto raw_tags = probe->tags;
+  media::interpret(*probe);
   auto tags = core::checked_tags(std::move(probe->tags));
+  if (!tags) tags = core::checked_tags(std::move(raw_tags));  // placeholder names are better than none
   if (!tags) return quarantine(digest, extension, tags.error().detail);
 
   const auto now = parts_.clock.wall_now();
