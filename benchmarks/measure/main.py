@@ -10,20 +10,22 @@ import time
 from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parents[2]
-os.environ["KADENZA_BIN"] = str(REPOSITORY / "build/bench/bin/kadenza")
+os.environ.setdefault("KADENZA_BIN", str(REPOSITORY / "build/bench/bin/kadenza"))
 sys.path[:0] = [str(REPOSITORY / "benchmarks"), str(REPOSITORY / "tests"), str(REPOSITORY / "tests/system")]
 
 import urllib3  # noqa: E402
 from fixtures import library  # noqa: E402
 from kadenza import Node, wait_until  # noqa: E402
-from measure import audio, cluster, documents, failover, machine, memory, million, nginx, overload, relay, repair, search, slow_links, table, upload, web  # noqa: E402
+from measure import (audio, cluster, documents, failover, idle, machine, memory, million, nginx, overload, relay, repair,  # noqa: E402
+                     reupload, search, slow_links, subsonic_api, table, transcode, upload, web)
 
 GROUPS = {"import": None, "audio": audio.rows, "login": audio.login_rows, "search": search.rows, "lists": search.list_rows,
           "million": million.rows, "upload": upload.small_rows, "large": upload.large_rows, "idle": memory.idle_rows,
           "listeners": memory.listener_rows, "web": web.rows, "cluster": cluster.rows, "documents": documents.rows,
           "repair": repair.rows, "failover": failover.rows, "overload": overload.rows, "slow-links": slow_links.rows,
-          "relay": relay.rows}
-OF_A_CLUSTER = {"cluster", "documents", "repair", "failover", "slow-links", "relay"}
+          "relay": relay.rows, "idle-cluster": idle.rows, "reupload": reupload.rows, "subsonic": subsonic_api.rows,
+          "transcode": transcode.rows}
+OF_A_CLUSTER = {"cluster", "documents", "repair", "failover", "slow-links", "relay", "idle-cluster", "subsonic"}
 # What is written where, when all of it was measured.
 DOCUMENTS = {"docs/benchmarks.md": set(GROUPS) - OF_A_CLUSTER, "docs/benchmarks-cluster.md": OF_A_CLUSTER}
 NEEDS_LIBRARY = {"import", "search", "lists", "idle", "listeners", "web"}
