@@ -59,7 +59,7 @@ TEST_F(SiteTest, AddressesOfPagesLeadToThePageForBrowsersOnly) {
   EXPECT_EQ(get("/album/abc", html, "").body(), "<html>page</html>");
   EXPECT_EQ(get("/album/abc", "Accept: */*\r\n", "").result_int(), 404U);
   EXPECT_EQ(get("/api/v1/nowhere", html, "").result_int(), 404U);
-  EXPECT_EQ(get("/rest/nowhere", html, "").result_int(), 404U);
+  EXPECT_TRUE(get("/rest/nowhere", html, "").body().contains(R"(<error code="70")"));
   EXPECT_EQ(get("/assets/gone.js", html, "").result_int(), 404U);
   EXPECT_EQ(post("/album/abc", "", html, "").result_int(), 404U);
 }
