@@ -37,6 +37,8 @@ constexpr int kRoundsBetweenKeys = 10;  ///< comparisons of keys with another me
 constexpr std::chrono::hours kRefreshInterval{1};
 constexpr std::chrono::seconds kStopPatience{2};
 constexpr std::chrono::seconds kAddressCheckInterval{5};
+constexpr std::chrono::seconds kOwnRecordTimeout{2};
+constexpr std::chrono::milliseconds kOwnRecordPoll{20};
 constexpr std::size_t kSeedsMax = 20;
 
 rpc::tls::Credentials credentials(const identity::NodeIdentity& own) {
@@ -391,6 +393,10 @@ std::vector<std::string> Cluster::addresses() const {
 
 /// Whoever starts from these may find nobody else alive, so they include whoever was met just now.
 Task<std::vector<kademlia::Contact>> Cluster::seeds() {
+  // Just after the first start: a joiner needs this node's address record, which alone carries a name.
+  const core::Instant give_up = options_.clock->now() + kOwnRecordTimeout;
+  while (!connectivity_->contact(self_) && options_.clock->now() < give_up)
+    co_await timers_.sleep_until(options_.clock->now() + kOwnRecordPoll);
   co_await note_contacts();
   const auto seen = co_await options_.kademlia->snapshot();
   std::vector<kademlia::Contact> seeds;

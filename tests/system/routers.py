@@ -200,7 +200,7 @@ def song_only_on(holder, size, first=0):
     """Uploads songs to a cluster with one replica until one lands on `holder`; returns it and its bytes."""
     members = {raw_id(member["id"]): member["id"] for member in holder.json("/network")["nodes"]}
     for number in range(first, first + 100):
-        tune = mp3.tune(number, size / 40_000, 320, title=f"Track {number}", artist="Router Test")
+        tune = mp3.tune(number, size / 40_000, 320, title=f"Tune {number}", artist="Router Test")
         song = holder.stored(tune)
         if order(raw_id(song["id"]), members)[0] == id_of(holder):
             return song, tune

@@ -135,6 +135,7 @@ def test_joining_an_issuer_behind_nat(internet, next_tune):
     assert "the issuer is not connected" in refusal(late)
 
 
+@pytest.mark.full
 @pytest.mark.timeout(600)
 def test_without_a_reachable_member_the_errors_say_so(internet, next_tune):
     alone = found(internet.router().host())
@@ -184,6 +185,7 @@ def test_a_relay_serves_members_and_few_joiners_only(internet):
     assert "only to members" in public.cli("rpc", public.name, "Relay.Open", request, "--data", public.data).stderr
 
 
+@pytest.mark.full
 @pytest.mark.timeout(600)
 def test_a_relay_keeps_to_its_rate(internet):
     public = found(internet.host(), "--replicas", 1, "--relay-rate", "200kB")

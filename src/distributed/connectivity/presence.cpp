@@ -22,6 +22,8 @@ constexpr std::chrono::seconds kTestRetryMax{30};
 constexpr std::chrono::seconds kRejoinInterval{3};
 constexpr std::chrono::minutes kRepublishMax{10};
 constexpr std::chrono::seconds kNoRelayWarning{10};
+constexpr std::chrono::milliseconds kListedPoll{20};
+constexpr int kListedPolls = 100;
 constexpr std::size_t kRejoinContacts = 3;
 
 }  // namespace
@@ -177,6 +179,9 @@ core::Task<void> Presence::publish() {
   auto published = AddressRecord::verify(bytes, parts_.book.self());
   core::Duration back_off = kPresenceTick;
   core::Instant restore_at{};
+  // The first node of a cluster lists itself a moment after its start.
+  for (int polls = 0; polls < kListedPolls && !parts_.node.document.is_member(parts_.book.self()); ++polls)
+    co_await sleep_for(kListedPoll);
   for (;; co_await sleep_for(kPresenceTick)) {
     if (!parts_.node.document.is_member(parts_.book.self())) continue;
     const core::Instant now = parts_.node.clock.now();

@@ -178,8 +178,8 @@ Task<Result<v1::JoinReply>> Enrolment::join(v1::JoinRequest request) {
   put_authorities(reply, known.authorities);
   const auto keys = co_await options_.keys->current();
   reply.set_keys(keys.text());
-  reply.set_document(options_.membership->document());
   const auto seeds = co_await options_.seeds();
+  reply.set_document(options_.membership->document());
   put_seeds(reply, seeds);
   co_return reply;
 }
