@@ -53,19 +53,6 @@ Outcome get_playlist(Call& call) {
   co_return core::Result<void>();
 }
 
-/// Apps send back the settings that they did not change. Dropping those lets others edit the songs of a
-/// collaborative playlist, and keeps it collaborative.
-Outcome drop_unchanged_settings(const Call& call, core::PlaylistId id, core::PlaylistEdit& edit) {
-  if (!edit.name && !edit.comment && !edit.visibility) co_return core::Result<void>();
-  KADENZA_CO_TRY(const auto playlist, co_await call.listeners().playlist(call.who(), id, call.deadline()));
-  if (edit.name == playlist.info.name) edit.name.reset();
-  if (edit.comment == playlist.info.comment) edit.comment.reset();
-  const bool is_private = playlist.info.visibility == core::Visibility::kPrivate;
-  if (edit.visibility == (is_private ? core::Visibility::kPrivate : core::Visibility::kShared))
-    edit.visibility.reset();
-  co_return core::Result<void>();
-}
-
 Outcome create_playlist(Call& call) {
   core::PlaylistEdit edit;
   if (const auto name = call.text("name")) edit.name = *name;
@@ -73,7 +60,6 @@ Outcome create_playlist(Call& call) {
   core::Playlist playlist;
   if (call.text("playlistId")) {
     KADENZA_CO_TRY(const auto id, required_id<core::PlaylistId>(call, "playlistId"));
-    KADENZA_CO_TRY_VOID(co_await drop_unchanged_settings(call, id, edit));
     KADENZA_CO_TRY(playlist,
                    co_await call.listeners().edit_playlist(call.who(), id, std::move(edit), call.deadline()));
   } else {
@@ -106,7 +92,11 @@ core::Result<core::PlaylistEdit> requested_edit(const Call& call) {
 Outcome update_playlist(Call& call) {
   KADENZA_CO_TRY(const auto id, required_id<core::PlaylistId>(call, "playlistId"));
   KADENZA_CO_TRY(auto edit, requested_edit(call));
-  KADENZA_CO_TRY_VOID(co_await drop_unchanged_settings(call, id, edit));
+  if (edit.visibility == core::Visibility::kShared) {
+    // Apps send "public" with every edit; a collaborative playlist stays one.
+    KADENZA_CO_TRY(const auto playlist, co_await call.listeners().playlist(call.who(), id, call.deadline()));
+    if (playlist.info.visibility == core::Visibility::kCollaborative) edit.visibility.reset();
+  }
   KADENZA_CO_TRY_VOID(
       co_await call.listeners().edit_playlist(call.who(), id, std::move(edit), call.deadline()));
   co_return core::Result<void>();

@@ -82,10 +82,12 @@ Outcome get_stations(Call& call) {
 /// The caller with the account's own role. Radio stations give no access to anything, so an administrator's
 /// app password may edit them.
 core::Result<core::Principal> station_editor(const Call& call) {
-  KADENZA_TRY(auto user, call.environment.users->find(call.who().user));
+  KADENZA_TRY(const auto user, call.environment.users->find(call.who().user));
   if (user.role != core::Role::kAdmin)
     return core::fail(core::Errc::kForbidden, "Only an administrator can change radio stations.");
-  return core::Principal{std::move(user.name), user.role};
+  core::Principal editor = call.who();
+  editor.role = user.role;
+  return editor;
 }
 
 template <bool exists>
