@@ -136,7 +136,7 @@ def test_flac_is_exact_to_the_sample_and_lossy_formats_adapt(server, tmp_path, n
     for seconds in (1, 6):
         assert (
             decoded(transcoded(server, song, format="flac", offset_ms=seconds * 1000))
-            == original[len(original) * seconds // 8 :]
+            == original[len(original) * seconds // 8:]
         )
     for output in ("opus", "mp3", "aac"):
         assert len(mono(transcoded(server, song, format=output, offset_ms=7000))) == pytest.approx(8000, abs=500)
@@ -228,5 +228,5 @@ def test_a_song_on_other_nodes_gives_the_same_bytes(new_node, tmp_path):
     cluster.wait_replicated([song])
     wait_until(lambda: len(cluster.holders(song)) == 3, "a node is without a copy")
     holder, remote = cluster.holders(song)[0], cluster.others(*cluster.holders(song))[0]
-    assert decoded(transcoded(remote, song, format="flac", offset_ms=15_000)) == decoded(audio)[15 * 44100 * 8 :]
+    assert decoded(transcoded(remote, song, format="flac", offset_ms=15_000)) == decoded(audio)[15 * 44100 * 8:]
     assert transcoded(remote, song, format="opus") == transcoded(holder, song, format="opus")
