@@ -15,6 +15,7 @@
 #include "distributed/cluster/cluster_accounts.hpp"
 #include "distributed/cluster/cluster_methods.hpp"
 #include "distributed/cluster/document.hpp"
+#include "distributed/cluster/document_book.hpp"
 #include "distributed/cluster/exchange.hpp"
 #include "distributed/cluster/quorum_change.hpp"
 #include "services/accounts/local_accounts.hpp"
@@ -476,6 +477,63 @@ TEST(ClusterAccounts, UseKeepsASessionAlive) {
   }
   cluster.world.engine.run_for(std::chrono::days(91));
   EXPECT_FALSE(accounts.authenticate(session->token));
+}
+
+TEST(ClusterAccounts, ARevokedAppPasswordStaysRevokedAfterAnyAbsence) {
+  Cluster cluster(1);
+  Node& node = cluster.node(0);
+  auto& book = node.accounts->book();
+  ASSERT_TRUE(book.add_app_password("admin", {"id", "phone", {}, "secret"}));
+  const ClusterState absent = cluster.view(0)->state;
+  ASSERT_TRUE(book.remove_app_password("admin", "id"));
+  ClusterState later = cluster.view(0)->state;
+  later.prune(node.clock.wall_now() + 2 * kMemory);
+  ASSERT_TRUE(later.merge(absent));
+  const auto count_in = [&](const ClusterState& state) {
+    const auto document = ClusterDocument::open(node.options(), state.encode());
+    const auto keys = std::make_shared<services::accounts::AccountKeys>();
+    return DocumentBook(**document, *node.exchange, keys).app_passwords("admin").size();
+  };
+  EXPECT_EQ(count_in(absent), 1U);
+  EXPECT_EQ(count_in(later), 0U);
+}
+
+TEST(ClusterAccounts, AConcurrentPasswordChangeDoesNotEnableAUser) {
+  Cluster cluster(2);
+  ASSERT_TRUE(cluster.node(0).accounts->create_user("ana", "long enough", core::Role::kListener));
+  cluster.spread(0);
+  ASSERT_TRUE(cluster.node(0).accounts->update_user("ana", {.disabled = true}));
+  for (const char* password : {"another one", "a later one"}) {
+    ASSERT_TRUE(cluster.node(1).accounts->set_password("ana", password));
+  }
+  ASSERT_TRUE(cluster.time_to_converge());
+  EXPECT_EQ(cluster.log_in(1, "ana", "a later one").error().code, Errc::kForbidden);
+}
+
+TEST(ClusterAccounts, RemovedUsersDoNotCountAgainstTheLimit) {
+  Cluster cluster(1);
+  cluster.write(0, [](const ClusterState&, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
+    for (std::size_t i = 0; i < kUsersMax; ++i) delta.users.remove(std::to_string(i), stamp);
+    return {};
+  });
+  EXPECT_TRUE(cluster.node(0).accounts->create_user("ana", "long enough", core::Role::kListener));
+}
+
+TEST(ClusterAccounts, AtTheSessionLimitALoginIsRefusedInsteadOfEndingAnothers) {
+  Cluster cluster(1);
+  ASSERT_TRUE(cluster.node(0).accounts->create_user("ana", "long enough", core::Role::kListener));
+  const auto first = cluster.log_in(0, "admin", cluster.password);
+  cluster.write(0, [](const ClusterState&, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
+    for (std::size_t i = 1; i < Sessions::kMax; ++i) {
+      const SessionRecord record{std::to_string(i), stamp.wall() + Sessions::kLifetime, stamp};
+      delta.sessions.put(key_of(core::sha256(record.user)), record.encode(), stamp);
+    }
+    return {};
+  });
+  EXPECT_EQ(cluster.log_in(0, "ana", "long enough").error(), Sessions::full());
+  EXPECT_TRUE(cluster.node(0).accounts->authenticate(first->token));
+  EXPECT_TRUE(cluster.log_in(0, "admin", cluster.password));
+  EXPECT_FALSE(cluster.node(0).accounts->authenticate(first->token));
 }
 
 TEST(ClusterAccounts, ANodeThatWasAloneTakesItsUsersAlong) {
