@@ -1,17 +1,15 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "views/accounts/common.hpp"
 
-#include <cstddef>
-
 #include <fmt/format.h>
 
+#include "views/admission/budgets.hpp"
 #include "views/http_date.hpp"
 
 namespace kadenza::views::accounts {
 
 core::Task<core::Result<boost::json::object>> read_object(Request& request) {
-  constexpr std::size_t kBodyBytesMax = 16 << 10;  // two passwords, even with every byte escaped
-  return read_json(request.body, kBodyBytesMax);
+  return read_json(request.body, kUnbudgetedBytes);
 }
 
 core::Result<std::string> required_text(const boost::json::object& object, std::string_view name) {
