@@ -207,6 +207,7 @@ def test_inviting_a_node(nodes, new_node):
         return
     assert answer.status_code == 201, answer.text
     joiner = new_node("--rpc", "127.0.0.1:0", "--join", answer.json()["token"], standalone=False)
+    assert answer.json()["token"] in answer.json()["command"]
     assert account(joiner, "list") == account(one, "list")
 
 

@@ -170,7 +170,6 @@ core::Result<void> PasswordAccounts::update_user(std::string_view name, const co
 
 core::Result<void> PasswordAccounts::remove_user(std::string_view name) {
   KADENZA_TRY_VOID(check_other_administrator(*state_->book, name));
-  state_->drop_codes(name);
   return state_->book->remove_user(name);
 }
 
@@ -244,6 +243,8 @@ core::Task<core::Result<core::Session>> PasswordAccounts::redeem(std::string cod
     co_return core::fail(core::Errc::kUnauthenticated,
                          "This sign-in code is wrong, was used already, or is older than 5 minutes.");
   }
+  KADENZA_CO_TRY(const core::Principal current, principal_of(principal->user));
+  if (current.account_id != principal->account_id) co_return std::unexpected(unknown_user(current.user));
   co_return co_await open_session(principal->user, std::move(client));
 }
 

@@ -91,9 +91,11 @@ TEST_F(UserManagerTest, AnInvitationExpires) {
 TEST_F(UserManagerTest, AReusedNameIsAnotherAccount) {
   const std::string secret = run(users->add_app_password("ana", "phone"))->password;
   const std::string first = accounts->principal_of("ana")->account_id;
+  const auto code = run(accounts->one_time_code(*accounts->principal_of("ana"), core::Deadline::max()));
   ASSERT_TRUE(run(users->remove("ana")));
   ASSERT_TRUE(run(users->add("ana", "another password", core::Role::kListener)));
   EXPECT_NE(accounts->principal_of("ana")->account_id, first);
+  EXPECT_FALSE(run(accounts->redeem(*code, core::Deadline::max())));
   EXPECT_FALSE(from_app({.api_key = secret}));
 }
 
