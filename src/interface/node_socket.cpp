@@ -77,7 +77,7 @@ std::string receive_line(int socket) {
   return {};
 }
 
-core::Result<json::value> parse_answer(const std::string& line) {
+core::Result<json::value> parse_control_answer(const std::string& line) {
   try {
     json::value answer = json::parse(line);
     if (auto* result = answer.as_object().if_contains("result")) return std::move(*result);
@@ -98,7 +98,7 @@ core::Result<json::value> ask_node(const std::filesystem::path& data, std::strin
   if (!send_all(socket.get(), json::serialize(request) + "\n")) {
     return fail(Errc::kUnavailable, tr("The node ended before it answered."));
   }
-  return parse_answer(receive_line(socket.get()));
+  return parse_control_answer(receive_line(socket.get()));
 }
 
 std::string text_of(const json::value& answer, std::string_view key) {

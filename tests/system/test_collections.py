@@ -6,6 +6,7 @@ import random
 import struct
 
 import pytest
+from cluster import Cluster
 from fixtures import collection, formats
 from fixtures.collection import add_frames, albums, cover, legacy_track, picture, retag, songs, track
 from kadenza import assert_problem
@@ -107,6 +108,9 @@ def test_placeholders_are_guessed_from_the_path(empty, tmp_path):
     assert empty.cli_json("upload", tmp_path, expect=1)["files"][0]["error"]["code"] == "missing_tags"
     assert empty.cli_json("upload", tmp_path, "--guess")["files"][0]["guessed"]
     assert albums(empty) == [("Lena Ruiz", "Puerto", 2003, ["Ancla"])]
+    track(tmp_path / "Lena Ruiz/2003 - Puerto/05 Faro.mp3", "Track 05", "Lena Ruiz", "Puerto")
+    empty.cli_json("upload", tmp_path, "--guess")
+    assert albums(empty) == [("Lena Ruiz", "Puerto", 2003, ["Ancla", "Faro"])]
 
 
 def test_the_folder_settles_short_texts_and_doubt_stores_nothing(empty, tmp_path):
@@ -181,7 +185,7 @@ def test_tags_far_inside_a_file_are_found(empty, tmp_path):
         ("mka", "Siete"),
     ):
         tags = [word for pair in (f"title={kind}", f"artist={artist}", "album=Far") for word in ("-metadata", pair)]
-        collection.convert(tmp_path / "long.wav", tmp_path / f"2.{kind}", *tags, "-write_id3v2", "1")
+        collection.convert(tmp_path / "long.wav", tmp_path / f"far.{kind}", *tags, "-write_id3v2", "1")
     (tmp_path / "long.wav").unlink()
     (planned,) = empty.cli_json("upload", tmp_path, "--dry-run")["albums"]
     assert (planned["artist"], len(planned["songs"])) == ("Various Artists", 7)
@@ -264,3 +268,25 @@ def test_malformed_requests_are_refused(node):
     for query in ("tag=nothing=1", "tag=year=x", "cover_bytes=9", "lyrics_bytes=999999"):
         assert_problem(node.request("POST", f"/uploads/songs?{query}", data=b"short"), 400, "invalid_argument")
     assert_problem(node.request("POST", "/uploads/songs?image=gone&title=A&artist=B", data=b""), 404, "not_found")
+
+
+@pytest.mark.full
+def test_a_second_run_asks_the_replicas_of_songs_that_are_elsewhere(new_node, tmp_path, next_tune):
+    cluster = Cluster(new_node)
+    cluster.grow(5)
+    for number in range(201):
+        (tmp_path / f"{number}.mp3").write_bytes(next_tune())
+    entry = cluster.others()[0]
+    stored = [file["song"] for file in entry.cli_json("upload", tmp_path)["files"]]
+    cluster.wait_replicated(stored)
+    lost = next(song for song in stored if not entry.holds(song))
+    holders = cluster.holders(lost)
+    for node in holders:
+        node.stop()  # it may have the file open
+        node.blobs()[lost["audio_hash"]].unlink()
+    for node in holders:
+        node.start()
+    cluster.wait_complete()
+    assert entry.cli_json("upload", tmp_path)["bytes"] == lost["size"]
+    assert cluster.holders(lost)
+    cluster.close()

@@ -3,7 +3,7 @@
 import subprocess
 
 import pytest
-from fixtures import collection
+from fixtures import collection, formats
 from fixtures.collection import albums, convert, retag, songs, wav
 from kadenza import REPOSITORY
 
@@ -115,3 +115,16 @@ def test_wrong_sheets_are_named(node, tmp_path):
     files = node.cli_json("upload", tmp_path, expect=1)["files"]
     assert [file["outcome"] for file in files] == ["added", "refused", "refused"]
     assert "the image ends after 1.0 s" in files[1]["error"]["detail"]
+
+
+def test_a_track_of_several_megabytes_and_samples_that_flac_cannot_hold(node, tmp_path):
+    def image(*options):
+        noise = ["-f", "lavfi", "-i", "anoisesrc=d=20:r=44100:seed=1", "-ac", "2"]
+        formats.ffmpeg(*noise, *options, tmp_path / "a.wav")
+
+    (tmp_path / "a.cue").write_text(sheet("a.wav", album="Noise"))
+    image("-c:a", "pcm_s32le")
+    assert "more than 24 bits" in node.cli_json("upload", tmp_path, expect=1)["files"][0]["error"]["detail"]
+    image("-c:a", "pcm_s24le")
+    stored = stored_samples(node, node.cli_json("upload", tmp_path), 3)
+    assert b"".join(stored) == decoded((tmp_path / "a.wav").read_bytes(), 3)

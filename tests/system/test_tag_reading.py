@@ -146,16 +146,17 @@ def test_timed_lyrics_and_opus_gain(node, tmp_path):
     assert node.stored(track(tmp_path / "a.opus", "Gain", "Frames", r128_track_gain="-2048"))["track_gain_db"] == -3
 
 
-@pytest.mark.parametrize(
-    "title, artist, missing",
-    [
-        ("Track01", "Somebody", ["title"]),
-        ("Pista 7", "Artista desconocido", ["title", "artist"]),
-        ("Untitled", "<Unknown>", ["artist"]),
-    ],
-)
-def test_placeholders_are_missing_tags(node, next_tune, title, artist, missing):
-    assert assert_problem(node.upload(next_tune(title=title, artist=artist)), 422, "missing_tags")["missing"] == missing
+@pytest.mark.parametrize("title, artist", [("Track01", ""), ("Pista 7", "Artista desconocido"), ("", "<Unknown>")])
+def test_placeholders_are_missing_tags(node, title, artist):
+    answer = node.upload(mp3.tune(5, title=title, artist=artist))
+    assert assert_problem(answer, 422, "missing_tags")["missing"] == ["title", "artist"]
+
+
+@pytest.mark.parametrize("title, artist", [("Track 3", "Somebody Real"), ("Untitled", "Unknown Artist")])
+def test_one_placeholder_is_accepted_with_a_warning(node, next_tune, title, artist):
+    answer = node.upload(next_tune(title=title, artist=artist)).json()
+    assert (answer["song"]["title"], answer["song"]["artist"]) == (title, artist)
+    assert "is a placeholder" in answer["warnings"][0]
 
 
 def test_warnings_name_a_wrong_length_and_a_cover_past_the_limit(node, next_tune, tmp_path):

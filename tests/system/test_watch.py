@@ -5,6 +5,7 @@ import signal
 import subprocess
 
 import pytest
+from fixtures import formats
 from kadenza import BINARY, wait_until
 
 
@@ -81,3 +82,10 @@ def test_mistakes_end_it_at_the_start(node, tmp_path, next_tune):
     assert node.cli_json(*command, tmp_path / "typo", expect=1)["error"]["code"] == "not_found"
     assert node.cli(*command, tmp_path, "--title", "One").returncode == 2
     assert node.cli(*command, tmp_path, env={"XDG_CONFIG_HOME": str(tmp_path / "no login")}).returncode == 4
+
+
+def test_a_cover_that_arrives_later_is_noticed(watch, next_tune):
+    (watch.folder / "1.mp3").write_bytes(next_tune())
+    assert watch.result(0)["outcome"] == "added"
+    (watch.folder / "cover.jpg").write_bytes(formats.cover_jpeg())
+    assert watch.result(1)["differences"] == ["cover"]

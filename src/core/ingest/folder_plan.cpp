@@ -180,7 +180,7 @@ class Planner {
     PlannedSong song;
     song.file = file;
     song.encoding = encodings_[file].name;
-    song.read = without_placeholders(song.encoding.empty() ? facts.tags : recoded(facts.tags, song.encoding));
+    song.read = usable_tags(song.encoding.empty() ? facts.tags : recoded(facts.tags, song.encoding));
     if (!facts.legacy_text && song.encoding == kWesternEncoding) song.encoding.clear();
     song.tags = song.read;
     song.expected_error = facts.error;
@@ -260,23 +260,35 @@ class Planner {
     }
   }
 
+  /// The names that are missing or placeholders, from the path.
+  Tags guessed_tags(const PlannedSong& song) const {
+    Tags tags = without_placeholders(song.tags);
+    const bool lacks_title = trim(tags.title).empty(), lacks_artist = trim(tags.artist).empty();
+    if (!lacks_title && !lacks_artist) return song.tags;
+    std::string_view path = files_[song.file].path;
+    for (std::size_t i = 0; i < folder_.skip && path.contains('/'); ++i)
+      path.remove_prefix(path.find('/') + 1);
+    const Tags guess = tags_from_path(path);
+    // A file that has one of the two names was tagged, and may lack an album on purpose.
+    if (song.cut || (lacks_title && lacks_artist)) tags = completed(tags, guess);
+    if (lacks_title) tags.title = song.cut || guess.title.empty() ? song.tags.title : guess.title;
+    if (lacks_artist) tags.artist = guess.artist.empty() ? song.tags.artist : guess.artist;
+    return tags;
+  }
+
   void name_song(PlannedSong& song) const {
     song.tags = folder_.overrides.apply_to(std::move(song.tags));
-    Tags& tags = song.tags;
-    const auto checked = checked_tags(tags);
-    if (checked || song.expected_error) return;
-    if (folder_.guess) {
-      std::string_view path = files_[song.file].path;
-      for (std::size_t i = 0; i < folder_.skip && path.contains('/'); ++i)
-        path.remove_prefix(path.find('/') + 1);
-      const Tags guess = tags_from_path(path);
-      // A file that has one of the two names was tagged, and may lack an album on purpose.
-      if (song.cut || (trim(tags.title).empty() && trim(tags.artist).empty())) tags = completed(tags, guess);
-      if (trim(tags.title).empty()) tags.title = guess.title;
-      if (trim(tags.artist).empty()) tags.artist = guess.artist;
-      song.guessed = checked_tags(tags).has_value();
+    if (song.expected_error) return;
+    if (folder_.guess && !song.from_manifest) {
+      Tags guessed = folder_.overrides.apply_to(guessed_tags(song));
+      song.guessed = guessed != song.tags;
+      song.tags = std::move(guessed);
     }
-    if (!song.guessed) (song.cut ? song.error : song.expected_error) = checked.error();
+    if (const auto checked = checked_tags(song.tags); !checked) {
+      (song.cut ? song.error : song.expected_error) = checked.error();
+    } else if (auto warning = placeholder_warning(song.tags)) {
+      song.warnings.push_back(std::move(*warning));
+    }
   }
 
   /// The first of equal names gets the plain id, and of two formats the lossless one is kept.
@@ -289,7 +301,8 @@ class Planner {
     for (std::size_t i = 0; i < plan_.songs.size(); ++i) {
       PlannedSong& song = plan_.songs[i];
       if (song.error || song.expected_error) continue;
-      const auto [previous, is_first] = last.try_emplace(song.tags.song_id(), i);
+      const auto [previous, is_first] =
+          last.try_emplace(song_id(song.tags.title, song.tags.artist, song.tags.album), i);
       if (!is_first) song.after = std::exchange(previous->second, i);
     }
   }

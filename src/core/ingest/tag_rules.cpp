@@ -96,6 +96,21 @@ Tags without_placeholders(Tags tags) {
   return tags;
 }
 
+Tags usable_tags(const Tags& tags) {
+  Tags usable = without_placeholders(tags);
+  if (usable.title.empty() == usable.artist.empty()) return usable;
+  if (usable.title.empty()) usable.title = tags.title;
+  if (usable.artist.empty()) usable.artist = tags.artist;
+  return usable;
+}
+
+std::optional<std::string> placeholder_warning(const Tags& tags) {
+  const bool in_title = is_placeholder_title(tags.title);
+  if (!in_title && !is_placeholder_artist(tags.artist)) return std::nullopt;
+  return fmt::format("“{}” is a placeholder; --guess takes the name from the path",
+                     in_title ? tags.title : tags.artist);
+}
+
 std::string describe_doubt(const DetectedEncoding& detected) {
   std::vector<std::string> readings;
   readings.reserve(detected.candidates.size());

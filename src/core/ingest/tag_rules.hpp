@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -22,6 +23,10 @@ Tags recoded(Tags tags, const std::string& encoding);
 
 /// Clears what rippers write when they know nothing: "Track 01", "Unknown Artist", "Álbum desconocido".
 Tags without_placeholders(Tags tags);
+/// The same, but a placeholder title or artist stays if the other one is real, so that the song is accepted.
+Tags usable_tags(const Tags& tags);
+/// For tags whose title or artist is a placeholder.
+std::optional<std::string> placeholder_warning(const Tags& tags);
 
 /// Names the candidates and the remedy.
 std::string describe_doubt(const DetectedEncoding& detected);

@@ -46,6 +46,13 @@ bool is_taken(const std::filesystem::path& path) {
   return std::filesystem::exists(std::filesystem::symlink_status(path, ignored));
 }
 
+/// An album artist who is the song's artist changes nothing.
+core::TagValues essential(core::TagValues tags) {
+  if (!tags.contains("compilation") && !tags.contains("artists"))
+    tags.try_emplace("album_artist", tags["artist"]);
+  return tags;
+}
+
 class FolderSidecars {
  public:
   FolderSidecars(middleware::Client& client, std::span<const ExportedFile> songs)
@@ -127,7 +134,11 @@ class FolderSidecars {
 
   bool is_reproduced(const ExportedFile& song, const PlannedUpload& planned) const {
     const ExportTrack& track = *song.track;
-    if (track.attachments_corrected || planned.cut || planned.tags != read_tag_text(track.tags)) return false;
+    if (track.attachments_corrected || planned.cut ||
+        essential(planned.tags) != essential(read_tag_text(track.tags)))
+      return false;
+    // The plan took the album's qualifier from this library, which another one lacks.
+    if (planned.tags.contains("album_qualifier")) return false;
     const auto lyrics = lyrics_of(song);
     if (planned.lyrics != (lyrics.empty() ? "" : sidecar_content(folder_ / lyrics))) return false;
     // Without a planned cover the embedded one counts, if there is one.

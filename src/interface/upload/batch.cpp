@@ -259,7 +259,10 @@ class UploadRun {
       const bool is_foreign = !answer && answer.error().code == core::Errc::kForbidden &&
                               (batch_.options.update || batch_.options.restore);
       if (!answer && stops_batch(answer.error().code) && !is_foreign) co_return stop(answer.error());
-      for (const std::string& warning : song.warnings) batch_.report.warn(file.path, warning);
+      for (const std::string& warning : song.warnings) {
+        if (!answer || std::ranges::count(answer->warnings, warning) == 0)
+          batch_.report.warn(file.path, warning);
+      }
       batch_.report.add(file.path, answer);
       if (!answer) refusal = answer.error();
       if (answer && is_settled(*answer))

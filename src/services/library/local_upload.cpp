@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "core/blocking.hpp"
+#include "core/ingest/tag_rules.hpp"
 #include "core/sha256.hpp"
 #include "services/media/interpret.hpp"
 
@@ -112,6 +113,8 @@ core::Task<Result<ExaminedSong>> LocalUpload::examine(core::TagOverrides overrid
   examined.lyrics = std::move(overrides.lyrics ? overrides.lyrics : probed->lyrics);
   if (examined.lyrics && examined.lyrics->empty()) examined.lyrics.reset();
   examined.warnings = std::move(probed->warnings);
+  if (auto warning = core::ingest::placeholder_warning(song.tags))
+    examined.warnings.push_back(std::move(*warning));
   if (examined.cover) song.cover = core::sha256(examined.cover->bytes);
   song.audio = info->digest;
   song.size = info->size;

@@ -17,7 +17,7 @@ void interpret(Probe& probe, std::string encoding) {
     encoding = detected.candidates.empty() ? detected.name : ingest::kWesternEncoding;
     if (!detected.candidates.empty()) probe.warnings.push_back(ingest::describe_doubt(detected));
   }
-  probe.tags = ingest::without_placeholders(ingest::recoded(std::move(probe.tags), encoding));
+  probe.tags = ingest::usable_tags(ingest::recoded(std::move(probe.tags), encoding));
   if (!probe.lyrics) return;
   probe.lyrics =
       ingest::unify_text_file(probe.legacy_text ? ingest::recoded(*probe.lyrics, encoding) : *probe.lyrics);

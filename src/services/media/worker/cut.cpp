@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Re-encodes a part of a lossless file as FLAC frames.
 #include <algorithm>
+#include <cstring>
 #include <limits>
 #include <new>
 #include <optional>
@@ -26,8 +27,8 @@ class FlacEncoder {
   static core::Result<FlacEncoder> open(const AVFrame& first, int bits, const Emit& emit) {
     const auto input = static_cast<AVSampleFormat>(first.format);
     const auto packed = av_get_packed_sample_fmt(input);
-    if (packed == AV_SAMPLE_FMT_FLT || packed == AV_SAMPLE_FMT_DBL || bits > 24)
-      return cannot_split("it has more than 24 bits per sample");
+    if (packed == AV_SAMPLE_FMT_FLT || packed == AV_SAMPLE_FMT_DBL)
+      return cannot_split("it has floating-point samples");
     const auto* const codec = avcodec_find_encoder(AV_CODEC_ID_FLAC);
     FlacEncoder encoder(CodecContext(avcodec_alloc_context3(codec)), emit);
     AVCodecContext& context = *encoder.context_;
@@ -59,6 +60,12 @@ class FlacEncoder {
     auto** in = const_cast<const std::uint8_t**>(frame.extended_data);
     if (swr_convert(converter_.get(), &out, frame.nb_samples, in, frame.nb_samples) != frame.nb_samples)
       throw std::bad_alloc();
+    // FLAC takes 24 bits, and 32-bit files often use no more.
+    for (std::size_t at = 0; context_->sample_fmt == AV_SAMPLE_FMT_S32 && at < packed.size(); at += 4) {
+      std::uint32_t sample = 0;
+      std::memcpy(&sample, packed.data() + at, sizeof sample);
+      if ((sample & 0xFFU) != 0) return cannot_split("it has more than 24 bits per sample");
+    }
     pending_.insert(pending_.end(), packed.begin() + begin * sample_bytes_,
                     packed.begin() + end * sample_bytes_);
     const auto block = static_cast<std::size_t>(context_->frame_size * sample_bytes_);
