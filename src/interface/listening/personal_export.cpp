@@ -66,7 +66,7 @@ core::Task<core::Result<std::filesystem::path>> export_personal_data(middleware:
   const auto text = co_await fetch_text(client, "/api/v1/me/export");
   if (!text && text.error().code == core::Errc::kNotFound) co_return std::filesystem::path();
   if (!text) co_return std::unexpected(text.error());
-  KADENZA_CO_TRY(const auto data, parse_answer(*text));
+  KADENZA_CO_TRY(const auto data, parse_response_json(*text));
   if (!has_personal_data(data)) co_return std::filesystem::path();
   auto folder = root / portable_name("kadenza-" + text_in(data, "user"));
   std::error_code reported_by_the_write;

@@ -41,14 +41,14 @@ class PlaylistCommand {
 
   core::Task<core::Result<void>> list(middleware::Client& client) {
     KADENZA_CO_TRY(const auto text, co_await fetch_text(client, "/api/v1/playlists"));
-    KADENZA_CO_TRY(const auto answer, parse_answer(text));
+    KADENZA_CO_TRY(const auto answer, parse_response_json(text));
     print_list(answer);
     co_return core::Result<void>();
   }
 
   core::Task<core::Result<void>> write_m3u(middleware::Client& client) {
     KADENZA_CO_TRY(const auto text, co_await fetch_text(client, "/api/v1/playlists"));
-    KADENZA_CO_TRY(const auto answer, parse_answer(text));
+    KADENZA_CO_TRY(const auto answer, parse_response_json(text));
     KADENZA_CO_TRY(const auto id, find_playlist(answer));
     auto target = fmt::format("/api/v1/playlists/{}{}", middleware::percent_encoded(id),
                               line_.client.json ? "" : "/m3u");

@@ -44,10 +44,10 @@ core::Task<core::Result<boost::json::value>> post_file(middleware::Client& clien
   middleware::Request request(boost::beast::http::verb::post, target);
   request.body = body.get();
   KADENZA_CO_TRY(const auto text, co_await body_of(client, request));
-  co_return parse_answer(text);
+  co_return parse_response_json(text);
 }
 
-core::Result<boost::json::value> parse_answer(std::string_view text) {
+core::Result<boost::json::value> parse_response_json(std::string_view text) {
   boost::system::error_code malformed;
   auto value = boost::json::parse(text, malformed);
   if (malformed || !value.is_object())

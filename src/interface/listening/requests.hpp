@@ -20,7 +20,7 @@ namespace kadenza::interface {
 core::Task<core::Result<std::string>> fetch_text(middleware::Client& client, std::string target);
 core::Task<core::Result<boost::json::value>> post_file(middleware::Client& client, std::string target,
                                                        std::filesystem::path file);
-core::Result<boost::json::value> parse_answer(std::string_view text);
+core::Result<boost::json::value> parse_response_json(std::string_view text);
 
 /// Empty or 0 if the member is missing or has another type.
 std::string text_in(const boost::json::value& object, std::string_view name);
