@@ -23,14 +23,16 @@ bool take_move(OrderedList::Item& mine, const OrderedList::Item& theirs) {
   return true;
 }
 
-/// Keeps a longest strictly increasing subsequence of the non-empty positions, and clears the others.
-void keep_longest_increasing(std::vector<std::string>& positions) {
+/// Keeps the positions of a longest subsequence that is in order already, and clears the others.
+void keep_longest_increasing(std::vector<std::string>& positions,
+                             const std::vector<OrderedList::Wanted>& wanted) {
   constexpr std::size_t kNone = SIZE_MAX;
   std::vector<std::size_t> tails, previous(positions.size(), kNone);
   for (std::size_t i = 0; i < positions.size(); ++i) {
     if (positions[i].empty()) continue;
-    const auto tail =
-        std::ranges::partition_point(tails, [&](auto t) { return positions[t] < positions[i]; });
+    const auto tail = std::ranges::partition_point(tails, [&](auto t) {
+      return std::tie(positions[t], wanted[t].id) < std::tie(positions[i], wanted[i].id);
+    });
     if (tail != tails.begin()) previous[i] = *(tail - 1);
     if (tail == tails.end()) {
       tails.push_back(i);
@@ -65,6 +67,14 @@ bool fill_gap(std::span<std::string> gap, std::string_view left, std::string_vie
     }
   }
   return true;
+}
+
+/// Repeated moves lengthen positions, which must not take a long list over the size of a document.
+bool are_too_long(const std::vector<std::string>& positions) {
+  constexpr std::size_t kSlackBytes = 4096, kMeanBytesMax = 12;
+  std::size_t bytes = 0;
+  for (const auto& position : positions) bytes += position.size();
+  return bytes > kSlackBytes + kMeanBytesMax * positions.size();
 }
 
 bool fill_gaps(std::span<std::string> positions) {
@@ -131,8 +141,8 @@ void OrderedList::arrange(const std::vector<Wanted>& wanted, const std::function
   std::vector<std::string> positions;
   positions.reserve(wanted.size());
   for (const auto& one : wanted) positions.push_back(one.id ? items_.at(*one.id).position : std::string());
-  keep_longest_increasing(positions);
-  if (!fill_gaps(positions)) {
+  keep_longest_increasing(positions, wanted);
+  if (!fill_gaps(positions) || are_too_long(positions)) {
     for (std::size_t i = 0; i < positions.size(); ++i) positions[i] = position_at(i);
   }
   const Stamp moved = next();

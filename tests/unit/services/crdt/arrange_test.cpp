@@ -65,6 +65,7 @@ TEST(Arrange, RenumbersWhenAGapIsUsedUp) {
     editor.arrange(letters);
   }
   EXPECT_EQ(editor.text(), letters);
+  EXPECT_LT(encode(editor.list).size(), 64 * letters.size());
   EXPECT_TRUE(decode<OrderedList>(encode(editor.list)));
 }
 
