@@ -29,6 +29,10 @@ constexpr auto kPatience = std::chrono::seconds(2);
 constexpr std::size_t kSlowLinkBytesPerSecond = 64 << 10;
 constexpr int kStepsMax = 1000;
 
+core::Duration timeout_for(std::uint64_t document_bytes) {
+  return kPatience + std::chrono::seconds(document_bytes / kSlowLinkBytesPerSecond);
+}
+
 std::unexpected<core::Error> was_removed() {
   return core::fail(Errc::kNotFound, "the document was removed");
 }
@@ -203,7 +207,8 @@ core::Task<Result<Documents::Held>> Documents::read_copy(Candidate from, core::D
   if (from.self) co_return co_await parts_.copies.read(id);
   v1::ReadDocumentRequest request;
   request.set_id(messages::bytes_of(id));
-  const auto by = std::min<core::Deadline>(deadline, parts_.clock.now() + kPatience);
+  const auto own = parts_.copies.held().find(key_of(id));
+  const auto by = std::min<core::Deadline>(deadline, parts_.clock.now() + timeout_for(own ? own->bytes : 0));
   KADENZA_CO_TRY(const auto reply, co_await peers::call(parts_.peers, from.contact, std::move(request), by));
   if (reply.state().empty()) co_return Held();
   KADENZA_CO_TRY(auto document, decode(reply.state()));
@@ -220,8 +225,8 @@ core::Task<Result<bool>> Documents::merge_copy(Candidate to, core::DocumentId id
   v1::MergeDocumentRequest request;
   request.set_id(messages::bytes_of(id));
   request.set_state(document->state);
-  const auto transfer = std::chrono::seconds(document->state.size() / kSlowLinkBytesPerSecond);
-  const auto by = std::min<core::Deadline>(deadline, parts_.clock.now() + kPatience + transfer);
+  const auto by =
+      std::min<core::Deadline>(deadline, parts_.clock.now() + timeout_for(document->state.size()));
   KADENZA_CO_TRY_VOID(co_await peers::call(parts_.peers, to.contact, std::move(request), by));
   co_return true;
 }
