@@ -73,7 +73,8 @@ class World:
 
     def new_tune(self):
         name = self.new_name()
-        return mp3.tune(next(self.numbers), cover=formats.cover_jpeg(), title=name, artist=name, album=name, genre="Jazz")
+        return mp3.tune(next(self.numbers), cover=formats.cover_jpeg(), title=name, artist=name, album=name,
+                        genre="Jazz")
 
     def new_song(self):
         return self.uploader.request("POST", "/songs", data=self.new_tune()).json()["song"]
@@ -161,7 +162,7 @@ def inspection(_world, _user):
 ROUTES = {
     "GET /healthz": (anyone(200), plain),
     "GET /readyz": (anyone(200), plain),
-    "GET /ca.pem": (anyone(200), plain),
+    "GET /ca.pem": (anyone(404), plain),  # this node serves no HTTPS
     "GET /metrics": (users(200), lambda w, u: call(headers={"X-Forwarded-For": "192.0.2.1"})),
     "GET /doctor": (admins(200), plain),
 
@@ -259,7 +260,8 @@ ROUTES = {
     "GET /me/plays": (users(200), plain),
     "POST /me/plays": (users(204), lambda w, u: call(json={"plays": [{"song": w.song["id"]}]})),
     "GET /me/queue": (users(200), plain),
-    "PUT /me/queue": (users(204), lambda w, u: call(json={"songs": [(w.favourite if u is w.listener else w.song)["id"]]})),
+    "PUT /me/queue": (users(204), lambda w, u: call(
+        json={"songs": [(w.favourite if u is w.listener else w.song)["id"]]})),
     "GET /me/bookmarks": (users(200), plain),
     "PUT /me/bookmarks/{id}": (users(204), lambda w, u: call(w.song["id"], json={"position_ms": 1})),
     "DELETE /me/bookmarks/{id}": (users(204), song),
@@ -293,11 +295,11 @@ def world(new_module_node):
     cluster.close()
 
 
-def send(world, route, user, **more):
+def send(world, route, caller, **more):
     method, pattern = route.split()
-    made = ROUTES[route][1](world, user)
+    made = ROUTES[route][1](world, caller)
     options = made.options | {"params": made.options.get("params", {}) | more}
-    return (made.user or user).request(method, re.sub(r"\{\w+}", made.argument, pattern), **options)
+    return (made.user or caller).request(method, re.sub(r"\{\w+}", made.argument, pattern), **options)
 
 
 def test_the_table_has_every_documented_route():
@@ -325,7 +327,8 @@ def test_a_route_admits_whom_it_should(world, route):
         assert [secret for secret in secrets if secret.encode() in answers[role].content] == [], role
 
 
-@pytest.mark.parametrize("route", ["GET /sessions", "GET /app-passwords", "DELETE /sessions/{id}", "DELETE /app-passwords/{id}"])
+@pytest.mark.parametrize("route", [
+    "GET /sessions", "GET /app-passwords", "DELETE /sessions/{id}", "DELETE /app-passwords/{id}"])
 def test_only_an_admin_manages_another_users_credentials(world, route):
     statuses = [send(world, route, world.callers[role], user=world.listener.name).status_code for role in ROLES[2:]]
     assert statuses == [403, 403, ROUTES[route][0][1]]
@@ -337,6 +340,7 @@ def test_a_share_token_opens_nothing_else(world):
         method, pattern = route.split()
         path = re.sub(r"\{\w+}", world.favourite["id"], pattern)
         if statuses[0] == 401 or pattern.startswith("/shared/"):
-            answer = User(world.node).request(method, path, params={"token": token}, headers={"X-Forwarded-For": "192.0.2.1"})
+            answer = User(world.node).request(
+                method, path, params={"token": token}, headers={"X-Forwarded-For": "192.0.2.1"})
             assert answer.status_code == (401 if statuses[0] == 401 else 404), route
     assert User(world.node, token).request("GET", "/songs").status_code == 401

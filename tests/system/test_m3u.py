@@ -85,7 +85,8 @@ def test_encodings_and_line_ends(user, encoding, newline, key):
 
 
 def test_an_encoding_can_be_named(user):
-    assert imported(user, "Ωμέγα.mp3".encode("cp1253"), encoding="windows-1253")[1]["unmatched"][0]["text"] == "Ωμέγα.mp3"
+    _, report = imported(user, "Ωμέγα.mp3".encode("cp1253"), encoding="windows-1253")
+    assert report["unmatched"] == [{"line": 1, "text": "Ωμέγα.mp3"}]
     answer = user.request("POST", "/playlists/import", data=b"a.mp3", params={"name": "x", "encoding": "klingon"})
     assert_problem(answer, 400, "invalid_argument")
 

@@ -136,7 +136,8 @@ def test_stars_ratings_and_plays_make_lists(ana, songs):
     assert [(album["title"], album["annotation"]["plays"]) for album in ana.items("/me/albums", order="frequent")] == [
         ("First", 3), ("Blue", 1)]
     pages = [ana.get("/me/songs", order="recent", offset=offset, limit=2) for offset in (0, 2, 4)]
-    assert [(ids(page["items"]), page["more"]) for page in pages] == [(ids([d, a]), True), ([b["id"]], False), ([], False)]
+    assert [(ids(page["items"]), page["more"]) for page in pages] == [
+        (ids([d, a]), True), ([b["id"]], False), ([], False)]
     history = ana.get("/me/plays", offset=1, limit=2)
     assert [play["song"]["title"] for play in history["items"]] == ["A", "B"]
     assert (history["items"][1]["time"], history["total"], history["more"]) == ("2024-01-01T10:00:00.500Z", 4, True)
@@ -164,9 +165,11 @@ def test_queue_bookmarks_and_now_playing(ana, ben, songs):
     assert ana.get("/me/queue")["songs"] == []
     ana.do("PUT", "/me/queue", {"songs": ids(some(songs, "AB")) * 600, "current": 1100})
     assert len(ana.get("/me/queue")["songs"]) == 1200
-    ana.do("PUT", "/me/queue", {"songs": [UNKNOWN, *ids(some(songs, "ABA"))], "current": 3, "position_ms": 500, "client": "car"})
+    ana.do("PUT", "/me/queue", {"songs": [UNKNOWN, *ids(some(songs, "ABA"))], "current": 3,
+                                "position_ms": 500, "client": "car"})
     queue = ana.get("/me/queue")
-    assert (ids(queue["songs"]), queue["current"], queue["position_ms"], queue["client"]) == (ids(some(songs, "ABA")), 2, 500, "car")
+    assert (ids(queue["songs"]), queue["current"], queue["position_ms"], queue["client"]) == (
+        ids(some(songs, "ABA")), 2, 500, "car")
 
     for song, position in (("A", 100), ("B", 200), ("A", 300)):
         ana.do("PUT", f"/me/bookmarks/{songs[song]['id']}", {"position_ms": position, "comment": song})
@@ -176,7 +179,8 @@ def test_queue_bookmarks_and_now_playing(ana, ben, songs):
     for song, client in (("A", "car"), ("B", "car"), ("C", "phone")):
         ana.do("PUT", "/me/now-playing", {"song": songs[song]["id"], "client": client, "paused": True})
     ana.do("DELETE", "/me/now-playing", client="phone")
-    assert [(one["user"], one["client"], one["song"]["title"]) for one in ben.items("/now-playing")] == [(ana.name, "car", "B")]
+    assert [(one["user"], one["client"], one["song"]["title"]) for one in ben.items("/now-playing")] == [
+        (ana.name, "car", "B")]
 
 
 def test_a_link_opens_only_what_was_shared(home, ana, ben, songs):
@@ -191,7 +195,8 @@ def test_a_link_opens_only_what_was_shared(home, ana, ben, songs):
         return visitor.request("GET", f"/shared/songs/{songs[song]['id']}/{what}", params={"token": token}, **options)
 
     page = visitor.get("/shared", token=token)
-    assert (page["title"], page["description"], page["owner"], ids(page["songs"])) == ("For you", "Enjoy", ana.name, ids(some(songs, "AE")))
+    assert (page["title"], page["description"], page["owner"], ids(page["songs"])) == (
+        "For you", "Enjoy", ana.name, ids(some(songs, "AE")))
     assert fetch("A", headers={"Range": "bytes=5-"}).content == home.audio(songs["A"]["id"]).content[5:]
     assert fetch("E", "cover").headers["Content-Type"] == "image/jpeg"
     assert {fetch("B", what).status_code for what in ("audio", "cover", "transcode")} == {404}
@@ -223,12 +228,37 @@ def test_a_removed_users_name_inherits_nothing(home, ana, songs):
     assert User(home).request("GET", "/shared", params={"token": token}).status_code == 404
 
 
+def test_personal_data_follows_corrections_and_removals(home, ana, songs):
+    admin = User(home, home.token)
+    song = home.stored(mp3.tune(99, title="Typo", artist="Eva", album="Albmu"))
+    playlist = ana.new_playlist("Mix", [songs["A"], song, songs["B"]])
+    ana.do("PUT", f"/albums/{song['album_id']}/star")
+    ana.do("PUT", f"/songs/{song['id']}/star")
+    ana.play(song, MARCH)
+    album = admin.do("PATCH", f"/songs/{song['id']}", {"title": "Fixed", "album": "Album"})["album_id"]
+    assert album != song["album_id"]
+    assert ids(ana.items("/me/albums")) == ids(ana.items("/me/albums", order="recent")) == [album]
+    assert ana.get("/me/annotations")["albums"][album]["starred"]
+    ana.do("DELETE", f"/albums/{album}/star")
+    assert ana.items("/me/albums") == []
+
+    admin.do("DELETE", f"/songs/{song['id']}")
+    assert titles(ana.edit(playlist, add=[songs["C"]["id"]])) == list("ABC")
+    assert ana.items("/me/songs") == ana.items("/me/plays") == []
+    admin.do("POST", f"/songs/{song['id']}/restore")
+    assert titles(ana.playlist(playlist)) == ["A", "Fixed", "B", "C"]
+    assert ids(ana.items("/me/songs")) == [song["id"]]
+    admin.do("DELETE", f"/songs/{song['id']}")
+
+
 def test_radio_stations(home, ben):
     admin = User(home, home.token)
     station = admin.do("POST", "/radio-stations", {"name": "Radio 3", "stream_url": "https://radio.example/3"})
-    changed = admin.do("PUT", f"/radio-stations/{station['id']}", {"name": "Tres", "stream_url": "http://radio.example/3"})
+    changed = admin.do("PUT", f"/radio-stations/{station['id']}",
+                       {"name": "Tres", "stream_url": "http://radio.example/3"})
     for url in ("javascript:alert(1)//://x", "file:///music", "radio.example", "http://a b"):
-        assert_problem(admin.request("POST", "/radio-stations", json={"name": "x", "stream_url": url}), 400, "invalid_argument")
+        refused = admin.request("POST", "/radio-stations", json={"name": "x", "stream_url": url})
+        assert_problem(refused, 400, "invalid_argument")
     assert ben.items("/radio-stations") == [changed]
     admin.do("DELETE", f"/radio-stations/{station['id']}")
     assert ben.items("/radio-stations") == []
@@ -248,7 +278,8 @@ def test_an_export_is_imported_into_another_library(home, ana, songs, new_node, 
     folder = backup / f"kadenza-{ana.name}"
     assert ana.cli_json("export", backup)["personal_data"] == str(folder)
     paths = [line for line in (folder / "Mix_1.m3u8").read_text().splitlines() if not line.startswith("#")]
-    assert [(folder / path).read_bytes() for path in paths] == [home.audio(song["id"]).content for song in some(songs, "EAEB")]
+    assert [(folder / path).read_bytes() for path in paths] == [
+        home.audio(song["id"]).content for song in some(songs, "EAEB")]
     assert (folder / "Mix_1 (2).m3u8").exists()
 
     other = new_node()
@@ -264,4 +295,5 @@ def test_an_export_is_imported_into_another_library(home, ana, songs, new_node, 
     other.kill()
     other.start()
     assert moved.at(other).get("/me/annotations") == ana.get("/me/annotations")
-    assert_problem(ana.request("POST", "/me/import", data=(folder / "personal-data.json").read_bytes()[:-9]), 400, "invalid_argument")
+    truncated = (folder / "personal-data.json").read_bytes()[:-9]
+    assert_problem(ana.request("POST", "/me/import", data=truncated), 400, "invalid_argument")

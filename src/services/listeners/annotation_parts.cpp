@@ -4,10 +4,12 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "core/identity.hpp"
 #include "services/listeners/fields.hpp"
 #include "services/listeners/song_table.hpp"
 
@@ -182,10 +184,9 @@ core::Task<core::Result<Part>> decode_part(std::string name, const Document& doc
     const auto* song = songs.find({tally.item.id.bytes});
     if (song == nullptr) continue;
     if (const auto album = song->album_id()) part.items.push_back({ItemRef::of(*album), tally.annotation});
-    const auto artist = song->artist_id();
-    const auto listed = song->listed_artist_id();
-    part.items.push_back({ItemRef::of(artist), tally.annotation});
-    if (listed != artist) part.items.push_back({ItemRef::of(listed), tally.annotation});
+    std::set artists{song->artist_id(), song->listed_artist_id()};
+    for (const auto& credited : song->tags.artists) artists.insert(core::artist_id(credited));
+    for (const auto& artist : artists) part.items.push_back({ItemRef::of(artist), tally.annotation});
   }
   part.items = combined(std::move(part.items));
   co_return part;

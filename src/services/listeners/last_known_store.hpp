@@ -18,6 +18,8 @@ class LastKnownStore {
   explicit LastKnownStore(Store& store) : store_(store) {}
 
   core::Task<core::Result<Shared>> read(std::string name, core::Deadline deadline);
+  /// Drops what is remembered of it.
+  void forget(const std::string& name) { known_.erase(name); }
   core::Task<core::Result<Shared>> edit(std::string name, Store::Change change, core::Deadline deadline);
 
  private:

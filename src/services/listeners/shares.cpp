@@ -224,7 +224,11 @@ Task<Result<OpenedShare>> StoredListeners::share_content(Principal who, Share sh
 Task<Result<OpenedShare>> StoredListeners::resolve_share(std::string token, bool visit, Deadline deadline) {
   KADENZA_CO_TRY(const auto pointer, co_await documents_.read(link_document(token), deadline));
   const auto owner = parsed<v1::Owner>(*pointer, "owner");
-  if (!owner) co_return dead_link();
+  if (!owner) {
+    // Guessed tokens must not push real documents out of the cache.
+    if (!pointer->removed) documents_.forget(link_document(token));
+    co_return dead_link();
+  }
   const auto who = principal_of_(owner->user());
   if (!who || who->account_id != owner->account_id()) co_return dead_link();
   KADENZA_CO_TRY(auto list, co_await documents_.read(user_document("shares", *who), deadline));
@@ -253,6 +257,9 @@ Task<Result<std::shared_ptr<const OpenedShare>>> StoredListeners::open_share(std
     if (has_expired(share, clock_.wall_now()) || !principal_of_(share.owner)) co_return dead_link();
     if (!visit || !counts_visit(share, clock_.wall_now())) co_return cached->opened;
   }
+  const auto permit = co_await share_lookups_.acquire(deadline - clock_.now());
+  if (!permit)
+    co_return core::fail(Errc::kUnavailable, "The node is busy with other visitors. Try again in a moment.");
   const auto began = clock_.now();
   KADENZA_CO_TRY(auto resolved, co_await resolve_share(token, visit, deadline));
   const auto opened = std::make_shared<const OpenedShare>(std::move(resolved));

@@ -12,6 +12,7 @@
 #include "core/lru_cache.hpp"
 #include "core/music_library.hpp"
 #include "core/random.hpp"
+#include "core/semaphore.hpp"
 #include "services/listeners/annotation_cache.hpp"
 #include "services/listeners/last_known_store.hpp"
 #include "services/listeners/store.hpp"
@@ -121,6 +122,7 @@ class StoredListeners final : public core::Listeners {
   LastKnownStore documents_;
   AnnotationCache annotations_;
   core::LruCache<std::string, CachedShare> opened_shares_{kCachedSharedSongs};
+  core::Semaphore share_lookups_{4};  ///< bounds what anonymous visitors can make the node read at once
   std::mutex random_mutex_;
   core::Random& random_;
 };

@@ -105,7 +105,6 @@ Reply delete_share(Environment& environment, Request& request) {
 core::Task<core::Result<std::shared_ptr<const core::OpenedShare>>> open_link(Environment& environment,
                                                                              const Request& request,
                                                                              bool visit) {
-  KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
   std::string token(request.parameter("token").value_or(""));
   co_return co_await environment.listeners->open_share(std::move(token), visit, request.deadline);
 }
