@@ -83,6 +83,8 @@ def test_visibility_decides_who_reads_and_edits(ana, ben, songs):
     ana.edit(playlist, visibility="collaborative")
     assert rights() == (True, 200, 200, 403, 403)
     assert [one["song_count"] for one in ana.items("/playlists") if one["owned"]] == [2]
+    assert ana.request("PATCH", path, json={"visibility": "private", "add": add["add"] * 10_000}).status_code == 413
+    assert playlist["id"] in ids(ben.items("/playlists"))
     ana.edit(playlist, visibility="private")
     assert rights() == (False, 404, 404, 404, 404)
     ana.edit(playlist, visibility="shared")

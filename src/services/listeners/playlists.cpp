@@ -86,6 +86,13 @@ Task<Result<void>> prepare_edit(const PlaylistEdit& edit, SongTable& songs, core
   co_return co_await songs.require(std::move(ids), deadline);
 }
 
+/// Whether the edit would be refused, without storing anything.
+Result<void> try_edit(Document copy, const PlaylistEdit& edit, const SongTable& songs,
+                      const std::vector<core::SongId>& hidden) {
+  const NextStamp next = [time = copy.newest().time]() mutable { return crdt::Stamp{++time, 0}; };
+  return apply_playlist_edit(edit, songs, hidden, copy, next);
+}
+
 /// Completes `summary` too.
 Task<Result<core::Playlist>> load_playlist(PlaylistId id, const Document& document,
                                            const core::Principal& who, SongTable& songs,
@@ -209,6 +216,11 @@ Task<Result<core::Playlist>> StoredListeners::edit_playlist(Principal who, Playl
   std::erase_if(hidden, [&](const auto& song) { return songs.find(song) != nullptr; });
   std::ranges::sort(hidden);
 
+  // Unlisted first, so that no failure leaves a private playlist's name in the shared index.
+  if (edit.visibility == Visibility::kPrivate) {
+    KADENZA_CO_TRY_VOID(try_edit(*before, edit, songs, hidden));
+    KADENZA_CO_TRY_VOID(co_await unlist(documents_, std::string(kSharedIndex), id, deadline));
+  }
   Store::Change change = [&](Document& document, const NextStamp& next) -> Result<void> {
     KADENZA_TRY_VOID(check_may_edit(document, who, edit));
     return apply_playlist_edit(edit, songs, hidden, document, next);
@@ -216,8 +228,6 @@ Task<Result<core::Playlist>> StoredListeners::edit_playlist(Principal who, Playl
   KADENZA_CO_TRY(const auto after,
                  co_await documents_.edit(playlist_document(id), std::move(change), deadline));
   KADENZA_CO_TRY(auto playlist, co_await load_playlist(id, *after, who, songs, summary, deadline));
-  if (edit.visibility == Visibility::kPrivate)
-    KADENZA_CO_TRY_VOID(co_await unlist(documents_, std::string(kSharedIndex), id, deadline));
   const bool list = edit.visibility.has_value();
   const auto published = co_await publish(documents_, id, summary, false, list, deadline);
   // The edit is stored, and a retry would add its songs twice. The next read repairs a summary.
