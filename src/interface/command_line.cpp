@@ -31,6 +31,22 @@ void group_help_flags(CLI::App& app) {
   for (CLI::App* command : app.get_subcommands({})) group_help_flags(*command);
 }
 
+/// CLI11 would print "N:UINT in [1 - 256]" and "FILE:FILE".
+void simplify_types(CLI::App& app) {
+  for (CLI::Option* option : app.get_options()) {
+    const std::string type = option->get_type_name();
+    if (type.ends_with(":FILE")) option->get_validator(0)->description("");
+    const auto range = type.find(" in [");
+    const auto dash = type.find(" - ", range);
+    if (range == std::string::npos || dash == std::string::npos) continue;
+    const std::string from = type.substr(range + 5, dash - range - 5);
+    const std::string to = type.substr(dash + 3, type.size() - dash - 4);
+    option->get_validator(0)->description("");
+    option->description(trf("{} ({} to {})", option->get_description(), from, to));
+  }
+  for (CLI::App* command : app.get_subcommands({})) simplify_types(*command);
+}
+
 /// CLI11 takes "[1999] Album [FLAC]" for a list. With "./" before it, it is the same path and no list.
 void protect_paths(std::vector<std::string>& arguments) {
   if (arguments.empty() || arguments.front() != "upload") return;
@@ -45,7 +61,7 @@ void protect_paths(std::vector<std::string>& arguments) {
 }  // namespace
 
 CommandLine::CommandLine(const std::string& version)
-    : app(tr("Kadenza: upload, search and listen to music, with no centre."), "kadenza") {
+    : app(tr("Kadenza: a self-hosted music service with no central server."), "kadenza") {
   translate_labels(app);
   app.option_defaults()->group(tr("Options"));
   app.group(tr("Commands"));  // inherited by those below it
@@ -78,6 +94,7 @@ CommandLine::CommandLine(const std::string& version)
   add_proxy();
   add_completion();
   group_help_flags(app);
+  simplify_types(app);
 }
 
 const CommandLine::Action* CommandLine::action() const {
@@ -93,8 +110,7 @@ void CommandLine::add_config(CLI::App& command) {
 }
 
 void CommandLine::add_server_options(CLI::App& command) {
-  auto* server = command.add_option("--server", client.servers,
-                                    tr("Servers, separated by commas; the first that answers serves"));
+  auto* server = command.add_option("--server", client.servers, tr("Nodes to use, separated by commas"));
   server->type_name("URL[,URL…]")
       ->take_all()
       ->expected(1)
@@ -113,30 +129,29 @@ void CommandLine::add_client_options(CLI::App& command) {
 }
 
 void CommandLine::add_json(CLI::App& command) {
-  command.add_flag("--json", client.json, tr("Answer in JSON, for programs"));
+  command.add_flag("--json", client.json, tr("Print JSON"));
 }
 
 void CommandLine::add_logging(CLI::App& command) {
-  auto* level = command.add_option("--log-level", log_level_, tr("How much to log"));
+  auto* level = command.add_option("--log-level", log_level_, tr("Log level"));
   level->check(CLI::IsMember({"debug", "info", "warning", "error"}))->capture_default_str();
   settings_.add(command, *level, command.get_name() + ".log-level");
-  auto* format = command.add_option("--log-format", log_format_, tr("How to log"));
+  auto* format = command.add_option("--log-format", log_format_, tr("Log format"));
   format->check(CLI::IsMember({"text", "json"}))->capture_default_str();
   settings_.add(command, *format, command.get_name() + ".log-format");
 }
 
 void CommandLine::add_proxy() {
   proxy = app.add_subcommand("proxy", tr("Give apps one address for all nodes"));
-  proxy->footer(tr(
-      "For music apps that know one server only: it runs on the machine of the app and asks whichever node "
-      "is\n"
-      "well. A song goes on at the same byte when its node dies. Apps log in as they would at a node.\n"
-      "Examples:\n"
-      "  kadenza proxy\n"
-      "  kadenza proxy --server https://attic.example:4747,https://cellar.example:4747\n"
-      "  kadenza proxy --listen 127.0.0.1:4800 --log-level debug"));
-  auto* listen =
-      proxy->add_option("--listen", proxy_.listen, tr("Address of this machine where apps reach it"));
+  proxy->footer(
+      tr("Run it on the app's machine. It forwards requests to a healthy node, and resumes a song at the "
+         "same byte\n"
+         "if that node fails. Apps log in as they would at a node.\n"
+         "Examples:\n"
+         "  kadenza proxy\n"
+         "  kadenza proxy --server https://attic.example:4747,https://cellar.example:4747\n"
+         "  kadenza proxy --listen 127.0.0.1:4800 --log-level debug"));
+  auto* listen = proxy->add_option("--listen", proxy_.listen, tr("Local address that apps connect to"));
   settings_.add(*proxy, *listen->type_name(tr("HOST:PORT"))->capture_default_str(), "proxy.listen");
   auto* limit = proxy->add_option("--upload-limit", proxy_.upload_limit, tr("Refuse larger uploads"));
   settings_.add(*proxy, *limit->type_name(tr("SIZE"))->capture_default_str(), "proxy.upload-limit");
@@ -148,8 +163,8 @@ void CommandLine::add_proxy() {
 void CommandLine::add_serve() {
   serve = app.add_subcommand("serve", tr("Run a node"));
   serve->footer(
-      tr("The first node begins a cluster. Every other one needs a token, which any issuer makes:\n"
-         "kadenza cluster invite. Later starts need no token.\n"
+      tr("The first node creates a cluster. Each other node needs a token for its first start:\n"
+         "kadenza cluster invite.\n"
          "Examples:\n"
          "  kadenza serve --data /srv/music --capacity 500GB\n"
          "  kadenza serve --rpc 0.0.0.0:4748 --join kadenza-join-…\n"
@@ -201,9 +216,8 @@ CLI::Option* CommandLine::serve_setting(CLI::Option* option, const char* type) {
 }
 
 void CommandLine::add_https_options() {
-  serve_setting(serve->add_option(
-                    "--public-url", serve_.public_url,
-                    tr("Where listeners reach this node, if it is not where it listens: a name, a proxy")),
+  serve_setting(serve->add_option("--public-url", serve_.public_url,
+                                  tr("URL that listeners use, such as a reverse proxy's")),
                 "URL");
   const char* file = tr("FILE");
   serve_setting(serve->add_flag("--https", serve_.https,
@@ -213,11 +227,11 @@ void CommandLine::add_https_options() {
     serve_setting(option, type)->take_all()->expected(1)->allow_extra_args(false)->delimiter(',');
   };
   several(serve->add_option("--https-name", serve_.https_names,
-                            tr("Host for which that certificate has to be good; may be repeated")),
+                            tr("Host name for that certificate; may be repeated")),
           tr("NAME"));
   several(serve->add_option("--https-domain", serve_.https_domains,
-                            tr("Domain that the authority may certify besides private names; said to the "
-                               "issuer, before its first certificate")),
+                            tr("Public domain that the authority may also certify; set on the issuer before "
+                               "its first certificate")),
           tr("DOMAIN"));
   serve_setting(
       serve->add_option("--tls-cert", serve_.tls_certificate, tr("Certificate chain (PEM), for https")),
@@ -234,16 +248,16 @@ void CommandLine::add_https_options() {
 }
 
 void CommandLine::add_repair_options() {
-  serve_setting(
-      serve->add_option("--grace", serve_.grace, tr("Make a silent node's copies again after this time")),
-      tr("TIME"))
+  serve_setting(serve->add_option("--grace", serve_.grace,
+                                  tr("Re-replicate a node's songs when it has been offline this long")),
+                tr("TIME"))
       ->capture_default_str();
-  serve_setting(serve->add_option("--repair-rate", serve_.repair_rate,
-                                  tr("Copy at most this much in a second to repair what is missing")),
-                tr("SIZE"))
+  serve_setting(
+      serve->add_option("--repair-rate", serve_.repair_rate, tr("Rate limit of repair, per second")),
+      tr("SIZE"))
       ->capture_default_str();
   serve_setting(serve->add_option("--scrub-every", serve_.scrub_every,
-                                  tr("Read all stored songs once in this time to find what the disk lost")),
+                                  tr("Check all stored audio for corruption once in this time")),
                 tr("TIME"))
       ->capture_default_str();
 }
@@ -254,21 +268,19 @@ void CommandLine::add_network_options() {
                                   tr("Address for other nodes, UDP and TCP; port 0 = any free one")),
                 address)
       ->capture_default_str();
-  serve_setting(
-      serve->add_option("--advertise", serve_.advertise,
-                        tr("Where others reach this node, if it is not where its packets come from")),
-      address);
+  serve_setting(serve->add_option("--advertise", serve_.advertise,
+                                  tr("Address that other nodes use, if it differs from the source address")),
+                address);
   serve_setting(
       serve->add_option("--bootstrap", serve_.bootstrap,
-                        tr("Further members to ask at the start, separated by commas; may be repeated")),
+                        tr("More members to contact at start, separated by commas; may be repeated")),
       address)
       ->take_all()
       ->expected(1)
       ->allow_extra_args(false);
-  serve_setting(
-      serve->add_option("--join", serve_.join,
-                        tr("Token of an issuer, to become a member; only the first start needs it")),
-      tr("TOKEN"));
+  serve_setting(serve->add_option("--join", serve_.join,
+                                  tr("Token from kadenza cluster invite; only the first start needs it")),
+                tr("TOKEN"));
   serve_setting(serve->add_flag("--port-mapping", serve_.port_mapping,
                                 tr("Ask the router to forward the RPC port, by NAT-PMP or UPnP")),
                 nullptr);
@@ -276,11 +288,10 @@ void CommandLine::add_network_options() {
                                   tr("Relay at most this much per second for members behind NAT")),
                 tr("SIZE"))
       ->capture_default_str();
-  serve_setting(serve->add_option("--name", serve_.name,
-                                  tr("What the node is called in the cluster (default: the machine's name)")),
+  serve_setting(serve->add_option("--name", serve_.name, tr("Name of the node (default: the host name)")),
                 tr("NAME"));
   serve_setting(
-      serve->add_flag("--standalone", serve_.standalone, tr("One node alone, without a network of nodes")),
+      serve->add_flag("--standalone", serve_.standalone, tr("Run a single node, without a cluster")),
       nullptr);
   serve_setting(
       serve->add_flag("--no-replicas", serve_.no_replicas,
@@ -294,14 +305,13 @@ void CommandLine::add_cluster_choice() {
     serve_setting(serve->add_option(flag, value, help), tr("N"));
   };
   count("--replicas", serve_.cluster.replicas,
-        tr("Of a new cluster: nodes that hold each song, 1 to 16 (default: 3)"));
+        tr("New cluster: replicas of each song, 1 to 16 (default: 3)"));
   count("--write-quorum", serve_.cluster.write_quorum,
-        tr("Of a new cluster: nodes that store a song before its upload is acknowledged (default: 2)"));
-  count(
-      "--candidates", serve_.cluster.candidates,
-      tr("Of a new cluster: nodes nearest to a song among which its holders are, at most 40 (default: 40)"));
+        tr("New cluster: replicas that an upload waits for (default: 2)"));
+  count("--candidates", serve_.cluster.candidates,
+        tr("New cluster: nearest nodes from which a song's replicas are chosen, at most 40 (default: 40)"));
   count("--partitions", serve_.cluster.partitions,
-        tr("Of a new cluster: parts into which songs fall, a power of 2 (default: 65536)"));
+        tr("New cluster: number of partitions, a power of 2 (default: 65536)"));
 }
 
 void CommandLine::add_search() {
@@ -319,14 +329,13 @@ void CommandLine::add_search() {
 }
 
 void CommandLine::add_get() {
-  get = app.add_subcommand("get", tr("Fetch the audio of a song"));
-  get->footer(tr(
-      "Without -o the file is called “Artist - Title” and lies in the current folder. A fetch that was cut\n"
-      "short goes on where it stopped.\n"
-      "Examples:\n"
-      "  kadenza get ID\n"
-      "  kadenza get ID -o song.mp3\n"
-      "  kadenza get ID -o - | mpv -"));
+  get = app.add_subcommand("get", tr("Download a song"));
+  get->footer(
+      tr("Without -o the file is “Artist - Title” in the current folder. An interrupted download resumes.\n"
+         "Examples:\n"
+         "  kadenza get ID\n"
+         "  kadenza get ID -o song.mp3\n"
+         "  kadenza get ID -o - | mpv -"));
   get->add_option("ID", get_options.id, tr("The song's id, as search shows it"))->required();
   get->add_option("-o,--output", get_options.output,
                   tr("File to write, or folder for it; “-” is standard output"))
@@ -361,7 +370,7 @@ void CommandLine::add_library_export() {
 void CommandLine::add_network() {
   network = app.add_subcommand("network", tr("Show the network as a node sees it"));
   network->footer(
-      tr("Contacts stand under the number of leading bits that their ids share with the node's own.\n"
+      tr("Contacts are grouped by the number of leading bits that their ids share with the node's.\n"
          "Examples:\n"
          "  kadenza network\n"
          "  kadenza network --server http://127.0.0.1:4749\n"
@@ -370,7 +379,7 @@ void CommandLine::add_network() {
 }
 
 void CommandLine::add_lookup() {
-  lookup = app.add_subcommand("lookup", tr("Find the nodes nearest to a key, and show the way there"));
+  lookup = app.add_subcommand("lookup", tr("Trace a Kademlia lookup of a key"));
   lookup->footer(
       tr("Examples:\n"
          "  kadenza lookup ID                the id of a song, an album, a node: of anything\n"
@@ -385,7 +394,7 @@ void CommandLine::add_lookup() {
 void CommandLine::add_login() {
   login = app.add_subcommand("login", tr("Log in to a server and remember it"));
   login->footer(
-      tr("On the machine and account that run the node no log-in is needed.\n"
+      tr("The user that runs a node needs no login on its host.\n"
          "Examples:\n"
          "  kadenza login --server https://music.example:4747\n"
          "  kadenza login --code CODE\n"
@@ -417,19 +426,19 @@ void CommandLine::add_node(CLI::App& command) {
 void CommandLine::add_cluster() {
   cluster = app.add_subcommand("cluster", tr("Invite, list and remove the nodes of a cluster"));
   cluster->require_subcommand(1);
-  cluster->footer(tr(
-      "To be run on the machine and account of a node that runs; inviting, removing and exporting need an\n"
-      "issuer, which the first node is.\n"
-      "Examples:\n"
-      "  kadenza cluster invite --expires 1h\n"
-      "  kadenza cluster members\n"
-      "  kadenza cluster remove attic"));
+  cluster->footer(
+      tr("Run this on the node's host, as the user that runs the node. Inviting, removing and exporting need "
+         "an\n"
+         "issuer, such as the first node.\n"
+         "Examples:\n"
+         "  kadenza cluster invite --expires 1h\n"
+         "  kadenza cluster members\n"
+         "  kadenza cluster remove attic"));
   invite = cluster->add_subcommand("invite", tr("Print a token with which one node can join"));
-  invite->add_option("--expires", invite_options.expires, tr("How long it is good, like 30m, 24h or 7d"))
+  invite->add_option("--expires", invite_options.expires, tr("How long it is valid, like 30m, 24h or 7d"))
       ->type_name(tr("TIME"))
       ->capture_default_str();
-  invite->add_option("--name", invite_options.name, tr("What the node will be called"))
-      ->type_name(tr("NAME"));
+  invite->add_option("--name", invite_options.name, tr("Name of the new node"))->type_name(tr("NAME"));
   add_node_options(*invite);
   add_members_and_issuers();
   add_authority();
@@ -444,7 +453,7 @@ void CommandLine::add_members_and_issuers() {
   issuer_add = issuer->add_subcommand("add", tr("Make a member an issuer, too"));
   add_node(*issuer_add);
   add_node_options(*issuer_add);
-  remove = cluster->add_subcommand("remove", tr("Remove a node for good, and give the others new keys"));
+  remove = cluster->add_subcommand("remove", tr("Remove a node permanently and rotate the cluster's keys"));
   add_node(*remove);
   add_node_options(*remove);
 }
@@ -473,45 +482,42 @@ void CommandLine::add_export_and_recover() {
                            tr("Read the passphrase from standard input"));
   add_node_options(*export_cluster);
   recover =
-      cluster->add_subcommand("recover", tr("Make an issuer from such a file, when all issuers are lost"));
-  recover->footer(
-      tr("The node must not run. With an empty data folder it becomes a new member, with a member's folder "
-         "that\n"
-         "member becomes an issuer.\n"
-         "Example:\n"
-         "  kadenza cluster recover cluster.export --data /srv/music"));
-  recover->add_option("FILE", recover_options.file, tr("File that export has written"))->required();
-  recover->add_option("--name", recover_options.name, tr("What the node will be called"))
-      ->type_name(tr("NAME"));
+      cluster->add_subcommand("recover", tr("Restore an issuer from an export, if all issuers are lost"));
+  recover->footer(tr(
+      "Stop the node first. An empty data folder becomes a new member; a member's folder makes that member\n"
+      "an issuer.\n"
+      "Example:\n"
+      "  kadenza cluster recover cluster.export --data /srv/music"));
+  recover->add_option("FILE", recover_options.file, tr("File from kadenza cluster export"))->required();
+  recover->add_option("--name", recover_options.name, tr("Name of the new node"))->type_name(tr("NAME"));
   recover->add_flag("--passphrase-stdin", recover_options.passphrase_from_stdin,
                     tr("Read the passphrase from standard input"));
   add_node_options(*recover);
 }
 
 void CommandLine::add_node_command() {
-  node_command = app.add_subcommand("node", tr("Prepare the node that runs here for leaving"));
+  node_command = app.add_subcommand("node", tr("Manage the node on this host"));
   node_command->require_subcommand(1);
-  drain = node_command->add_subcommand("drain", tr("Hand all its songs over to other nodes, then end it"));
-  drain->footer(tr(
-      "To be run on the machine and account of the node. Nothing more is placed on it, and the others copy\n"
-      "what it holds, until each song has all its copies elsewhere; then the node ends. It goes on when "
-      "this\n"
-      "command is interrupted; the same command shows again how far it is. --cancel or starting the node "
-      "anew\n"
-      "take it back. To remove the node from the cluster as well, an issuer runs kadenza cluster remove\n"
-      "afterwards.\n"
-      "Examples:\n"
-      "  kadenza node drain\n"
-      "  kadenza node drain --data /srv/music --json\n"
-      "  kadenza node drain --cancel"));
-  drain->add_flag("--cancel", drain_options.cancel, tr("The node stays after all"));
+  drain = node_command->add_subcommand("drain", tr("Hand off this node's songs, then stop it"));
+  drain->footer(
+      tr("Run this on the node's host, as the user that runs the node. The node takes no new songs, and "
+         "stops once\n"
+         "each of its songs is fully replicated elsewhere. The drain continues if you interrupt this "
+         "command; run it\n"
+         "again to see progress. --cancel or a restart cancels it. Afterwards, run kadenza cluster remove on "
+         "an issuer.\n"
+         "Examples:\n"
+         "  kadenza node drain\n"
+         "  kadenza node drain --data /srv/music --json\n"
+         "  kadenza node drain --cancel"));
+  drain->add_flag("--cancel", drain_options.cancel, tr("Cancel the drain"));
   add_node_options(*drain);
 }
 
 void CommandLine::add_rpc() {
   rpc = app.add_subcommand("rpc", tr("Call a method of a node, in JSON"));
   rpc->footer(
-      tr("The call goes through the node that runs here, as one of its own.\n"
+      tr("The node on this host makes the call.\n"
          "Examples:\n"
          "  kadenza rpc attic Node.Describe '{}'\n"
          "  kadenza rpc attic Documents.Get '{\"name\": \"playlist/summer\"}'"));
@@ -611,10 +617,9 @@ core::Result<ProxyOptions> CommandLine::proxy_options() const {
   ProxyOptions options;
   KADENZA_TRY(options.listen, parse_listen_address(proxy_.listen));
   if (!options.listen.is_loopback()) {
-    return core::fail(
-        core::Errc::kInvalidArgument,
-        tr("--listen must be an address of this very machine, like 127.0.0.1:4740: the way from an app to "
-           "the proxy is not encrypted. Run a proxy on each machine."));
+    return core::fail(core::Errc::kInvalidArgument,
+                      tr("--listen must be a loopback address, such as 127.0.0.1:4740, because traffic "
+                         "between app and proxy is not encrypted. Run a proxy on each machine."));
   }
   if (options.listen.host == "localhost") options.listen.host = "127.0.0.1";
   KADENZA_TRY(options.upload_limit, parse_size(proxy_.upload_limit));

@@ -120,7 +120,7 @@ int run(int argc, char** argv, const Commands& commands) {
   std::cout.flush();
   if (!is_output_lost()) return code;
   const core::Error lost{core::Errc::kNoSpace,
-                         tr("The output could not be written to its end. Is the disk full?")};
+                         tr("The output could not be written completely. Is the disk full?")};
   return static_cast<int>(failed(console, lost, false));
 }
 

@@ -341,6 +341,7 @@ constexpr auto kSentences = std::to_array<const char*>({
     "too many attempts to join through this relay; try again in a minute",
     "{} The node starts anyway, and the name is resolved again.",
     "“{}” is missing from its folder",
+    "“{}” is a placeholder; --guess takes the name from the path",
 });
 
 constexpr std::string_view kPlace = "{}";

@@ -18,6 +18,11 @@ def test_an_unlike_word_gets_none(node):
     assert "Did you mean" not in node.cli("xyzzy").stderr
 
 
+def test_help_states_ranges_in_words(node):
+    text = node.cli("serve", "--help").stdout
+    assert "(1 to 256)" in text and "UINT" not in text and "FILE:FILE" not in text
+
+
 def test_a_tilde_in_the_configuration_is_the_home_folder(new_node):
     node = new_node()
     config = node.home / "tilde.toml"
