@@ -12,6 +12,7 @@ ROUNDS = 30
 SEARCHES = ("one word", "two words", "3-letter prefix", "typo")
 SCRIPT_MAX = 150_000  # bytes
 FIRST_VIEW_MAX = 1000  # ms
+PLAYLIST_MAX = 500  # ms
 
 
 def rows(bench):
@@ -34,3 +35,6 @@ def rows(bench):
     yield Row("player: click on a song until it sounds (10 MB, MP3, local)", "ms", samples["play"])
     yield Row("player: longest silence between the songs of an album", "ms", samples["silence"], target="< 60 ms",
               reached=max(samples["silence"]) < 60)
+    yield Row("player: click on a playlist of 10,000 songs until it is drawn", "ms", samples["playlist"],
+              target="< 500 ms", reached=max(samples["playlist"]) < PLAYLIST_MAX)
+    yield Row("player: time between frames while scrolling that playlist", "ms", samples["frames"])

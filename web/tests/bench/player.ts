@@ -27,6 +27,8 @@ interface Samples {
   search: number[];
   play: number[];
   silence: number[];
+  playlist: number[];
+  frames: number[];
 }
 
 async function oneTimeLink({ url, token }: Task): Promise<string> {
@@ -147,8 +149,42 @@ async function longestSilence(browser: Browser): Promise<number> {
   }
 }
 
+/** Opens a playlist of 10,000 songs again and again, then scrolls through it at 3,000 pixels a second. */
+async function longPlaylist(page: Page, { url, token, rounds }: Task, samples: Samples): Promise<void> {
+  const headers = { Authorization: `Bearer ${token}`, 'Content-Type': 'application/json' };
+  const ids: string[] = [];
+  for (let cursor: string | null = null; ids.length < 10_000; ) {
+    const answer = await fetch(`${url}/api/v1/songs?limit=500${cursor ? `&cursor=${encodeURIComponent(cursor)}` : ''}`, { headers });
+    const { items, next } = (await answer.json()) as { items: { id: string }[]; next: string | null };
+    ids.push(...items.map(({ id }) => id));
+    cursor = next;
+  }
+  const created = await fetch(`${url}/api/v1/playlists?entries=0`, { method: 'POST', headers, body: JSON.stringify({ name: 'Long', songs: ids.slice(0, 10_000) }) });
+  if (!created.ok) throw new Error(`no playlist: ${await created.text()}`);
+  const { id } = (await created.json()) as { id: string };
+  for (let round = 0; round < rounds; round += 1) {
+    await page.goto(`${url}/playlists`);
+    samples.playlist.push(await page.locator(`a[href="playlist/${id}"]`).evaluate(async (link: HTMLElement) => {
+      const clicked = performance.now();
+      link.click();
+      while (!document.querySelector('main .row')) await new Promise(requestAnimationFrame);
+      await new Promise(requestAnimationFrame);
+      return performance.now() - clicked;
+    }));
+  }
+  samples.frames = await page.evaluate(async () => {
+    const times: number[] = [];
+    while (times.length <= 300) {
+      times.push(await new Promise(requestAnimationFrame));
+      scrollBy(0, 50);
+    }
+    return times.slice(1).map((time, index) => time - times[index]);
+  });
+  await fetch(`${url}/api/v1/playlists/${id}`, { method: 'DELETE', headers });
+}
+
 async function measure(task: Task): Promise<Samples> {
-  const samples: Samples = { scriptBytes: [], firstView: [], secondView: [], search: [], play: [], silence: [] };
+  const samples: Samples = { scriptBytes: [], firstView: [], secondView: [], search: [], play: [], silence: [], playlist: [], frames: [] };
   const browser = await launch();
   try {
     for (let round = 0; round < task.rounds; round += 1) await firstView(browser, task, samples);
@@ -156,6 +192,7 @@ async function measure(task: Task): Promise<Samples> {
     await page.goto(await oneTimeLink(task));
     await viewTime(page);
     for (const text of task.searches) samples.search.push(await searchTime(page, text));
+    await longPlaylist(page, task, samples);
     await context.close();
     for (let round = 0; round < task.rounds; round += 1) samples.play.push(await playTime(browser, task));
     for (let round = 0; round < Math.min(task.rounds, 5); round += 1) samples.silence.push(await longestSilence(browser));

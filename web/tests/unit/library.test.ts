@@ -8,7 +8,7 @@ import { transfer } from '../../src/library/transfer';
 import { movements } from '../../src/library/works';
 import { fileNames } from '../../src/library/zip';
 import { PlayCounter, recordPlay, sendPlays } from '../../src/personal/plays';
-import { itunesPadding } from '../../src/player/gapless/padding';
+import { itunesLength } from '../../src/player/gapless/padding';
 import { transcodingFor } from '../../src/player/transcoding';
 import { reorder } from '../../src/playlists/reorder';
 import { groupByFolder } from '../../src/upload/plan';
@@ -116,8 +116,8 @@ it('plans disc and artwork folders together with their album', () => {
 });
 
 it('reads the gapless tag of iTunes', () => {
-  expect(itunesPadding(' 00000000 00000840 000001CA 00000000003F31F6 00000000')).toEqual({ delay: 2_112, length: 4_141_558 });
-  expect(itunesPadding('nonsense')).toBeNull();
+  expect(itunesLength(' 00000000 00000840 000001CA 00000000003F31F6 00000000')).toBe(4_141_558);
+  expect(itunesLength('nonsense')).toBeNull();
 });
 
 it('repeats a write on another node only if the first could not be reached', async () => {

@@ -21,7 +21,7 @@ const remuxTypes: Record<string, string[] | undefined> = {
 /** FLAC and MP3 are read from the start to find a position. Past this many bytes that takes too long. */
 const scanBytesMax: Record<string, number | undefined> = { flac: 4e6, mp3: 16e6 };
 
-/** Safari is left out: WebKit has not passed Media Source audio to Web Audio, which sets the volume here. */
+/** WebKit is left out: Media Source through Web Audio is untested there, and a failure would be silence without an error. */
 const supports = (type: string) => !navigator.vendor?.startsWith('Apple') && (globalThis.MediaSource?.isTypeSupported(type) ?? false);
 
 /** Null if the song has to play in an element of its own. */

@@ -1,12 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-// Encoder delay and padding of lossy files, in samples. Pure.
-
-export interface Padding {
-  /** Samples before the music. */
-  delay: number;
-  /** Samples of music. */
-  length: number;
-}
+// Finds the number of samples of music in a lossy file, without encoder delay and padding. Pure.
 
 const ascii = (bytes: Uint8Array, at: number, count: number) => String.fromCharCode(...bytes.subarray(at, at + count));
 
@@ -17,7 +10,7 @@ export function id3Size(head: Uint8Array): number {
 }
 
 /** From the Xing header and LAME extension in an MP3's first frame. */
-export function lamePadding(frame: Uint8Array, samplesPerFrame: number): Padding | null {
+export function lameLength(frame: Uint8Array, samplesPerFrame: number): number | null {
   const xing = ascii(frame, 0, frame.length).search(/Xing|Info/);
   if (xing < 0 || xing + 144 > frame.length) return null;
   const view = new DataView(frame.buffer, frame.byteOffset);
@@ -26,14 +19,11 @@ export function lamePadding(frame: Uint8Array, samplesPerFrame: number): Padding
   if (!(flags & 1) || !/^(LAME|Lav[cf])/.test(ascii(frame, lame, 4))) return null;
   const both = view.getUint32(lame + 20) & 0xffffff;
   const [delay, padding] = [both >> 12, both & 0xfff];
-  return { delay, length: view.getUint32(xing + 8) * samplesPerFrame - delay - padding };
+  return view.getUint32(xing + 8) * samplesPerFrame - delay - padding;
 }
 
 /** From the iTunSMPB tag of an AAC file. */
-export function itunesPadding(tag: string): Padding | null {
-  const [, delay, , length] = tag.trim().split(/\s+/).map((field) => parseInt(field, 16));
-  return length > 0 && delay >= 0 ? { delay, length } : null;
-}
+export const itunesLength = (tag: string): number | null => parseInt(tag.trim().split(/\s+/)[3], 16) || null;
 
 /** The granule position of the last page in the tail of an Ogg file: the samples up to the padding. */
 export function lastGranule(tail: Uint8Array): number | null {

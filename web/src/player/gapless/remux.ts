@@ -5,7 +5,7 @@ import {
   type EncodedPacket, type InputAudioTrack,
 } from 'mediabunny';
 
-import { id3Size, itunesPadding, lamePadding, lastGranule } from './padding';
+import { id3Size, itunesLength, lameLength, lastGranule } from './padding';
 import type { Segment } from './splicer';
 
 const segmentS = 0.5;
@@ -29,19 +29,19 @@ async function readRange(url: string, first: number, count: number, signal: Abor
   return new Uint8Array(await response.arrayBuffer());
 }
 
-/** The delay in an edit list or Opus header already shows as negative timestamps. */
+/** The encoder delay shows as negative timestamps; the padding has to be read from the file. */
 async function timingOf(url: string, type: string, track: InputAudioTrack, first: EncodedPacket, signal: AbortSignal): Promise<Timing> {
   const [codec, rate] = await Promise.all([track.getCodec(), track.getSampleRate()]);
   if (codec === 'mp3') {
     const frame = await readRange(url, id3Size(await readRange(url, 0, 10, signal)), 2_048, signal);
-    const padding = lamePadding(frame, Math.round(first.duration * rate));
-    // Chromium's MP3 parser takes off the decoder delay itself.
-    if (padding) return { delayS: (padding.delay + (type === 'audio/mpeg' ? 0 : mp3DecoderDelay)) / rate, lengthS: padding.length / rate };
+    const length = lameLength(frame, Math.round(first.duration * rate));
+    // The timestamps include the decoder delay, which Chromium's MP3 parser also takes off.
+    if (length) return { delayS: type === 'audio/mpeg' ? -mp3DecoderDelay / rate : 0, lengthS: length / rate };
   }
   if (codec === 'aac') {
-    const [, tag] = Object.entries((await track.input.getMetadataTags()).raw ?? {}).find(([name]) => name.endsWith('iTunSMPB')) ?? [];
-    const padding = typeof tag === 'string' ? itunesPadding(tag) : null;
-    if (padding) return { delayS: first.timestamp + padding.delay / rate, lengthS: padding.length / rate };
+    const tag = (await track.input.getMetadataTags()).raw?.iTunSMPB;
+    const length = typeof tag === 'string' && itunesLength(tag);
+    if (length) return { delayS: 0, lengthS: length / rate };
   }
   if (codec === 'opus') {
     const size = await track.input.source.getSize();
@@ -57,12 +57,23 @@ interface Packager {
   finish(): Promise<void>;
 }
 
+let opusSongs = 0;
+
+function opusHeader(original: Uint8Array): Uint8Array {
+  const header = Uint8Array.from(original);
+  const view = new DataView(header.buffer);
+  // The append window removes the pre-skip.
+  view.setUint16(10, 0, true);
+  view.setUint32(12, opusRate, true);
+  // A decoder that keeps the last song's state makes a loud click. Browsers reset it when the header changes, so the
+  // output gain alternates by 1/256 dB.
+  view.setInt16(16, (view.getInt16(16, true) & ~1) | (opusSongs++ & 1), true);
+  return header;
+}
+
 async function mp4Packager(track: InputAudioTrack, ready: Uint8Array[]): Promise<Packager> {
   const [codec, decoderConfig] = [(await track.getCodec())!, (await track.getDecoderConfig())!];
-  if (codec === 'opus') {
-    // The append window removes the pre-skip; a decoder that stays open across songs would do so only once.
-    decoderConfig.description = Uint8Array.from(decoderConfig.description as Uint8Array).fill(0, 10, 12);
-  }
+  if (codec === 'opus') decoderConfig.description = opusHeader(decoderConfig.description as Uint8Array);
   const keep = (data: Uint8Array) => ready.push(data);
   const format = new Mp4OutputFormat({ fastStart: 'fragmented', minimumFragmentDuration: segmentS, onFtyp: keep, onMoov: keep, onMoof: keep, onMdat: keep });
   const output = new Output({ format, target: new NullTarget() });
