@@ -288,6 +288,8 @@ export const messages = {
   'upload.sum.differs': { one: '{n} with different tags', other: '{n} with different tags' },
   'upload.sum.removed': { one: '{n} removed song skipped', other: '{n} removed songs skipped' },
   'upload.sum.encoding': { one: '{n} with unknown encoding', other: '{n} with unknown encoding' },
+  'upload.bad_format': 'Unsupported file: {detail}',
+  'upload.damaged': 'Corrupt or incomplete file: {detail}',
 
   'settings.look': 'Appearance',
   'settings.language': 'Language',

@@ -285,6 +285,8 @@ export const messages: Messages = {
   'upload.sum.differs': { one: '{n} con otras etiquetas', other: '{n} con otras etiquetas' },
   'upload.sum.removed': { one: '{n} canción retirada omitida', other: '{n} canciones retiradas omitidas' },
   'upload.sum.encoding': { one: '{n} con codificación desconocida', other: '{n} con codificación desconocida' },
+  'upload.bad_format': 'Archivo no compatible: {detail}',
+  'upload.damaged': 'Archivo dañado o incompleto: {detail}',
 
   'settings.look': 'Aspecto',
   'settings.language': 'Idioma',

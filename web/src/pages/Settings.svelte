@@ -113,7 +113,7 @@
     font: inherit;
     font-size: 14px;
   }
-  a {
+  p a {
     text-decoration: underline;
   }
 </style>

@@ -53,8 +53,8 @@
     <VirtualList items={songs} rowHeight={56} label={t('nav.songs')}>
       {#snippet row(one: Song, at: number)}
         <div class="row">
-          <button aria-label={t('song.play', { title: one.title, artist: one.artist })} aria-current={at === index || undefined} onclick={() => play(at)}>
-            <span class="cut">{one.title}</span><span class="cut muted">{one.artist}</span>
+          <button aria-current={at === index || undefined} onclick={() => play(at)}>
+            <span class="hidden">{t('player.play')}</span> <span class="title">{one.title}</span> <span class="cut muted">{one.artist}</span>
           </button>
           <span class="muted figures">{clock(one.duration_ms / 1000)}</span>
           <a class="icon" href={url(one, 'audio', { download: 1 })} download aria-label="{t('song.download')}: {one.title}"><Download size={18} /></a>
@@ -101,6 +101,12 @@
     flex: 1;
     min-width: 0;
     text-align: start;
+  }
+  .title {
+    max-height: 2.3em;
+    overflow: hidden;
+    line-height: 1.15;
+    unicode-bidi: plaintext;
   }
   button[aria-current] {
     color: var(--accent-text);

@@ -146,7 +146,7 @@
     min-height: 0;
     container-type: size;
   }
-  .cover > :global(div) {
+  .cover :global(.cover) {
     width: 100cqmin;
     box-shadow: 0 20px 60px #0007;
   }

@@ -7,7 +7,7 @@
 
   let { label, value, qr = false }: { label: string; value: string; qr?: boolean } = $props();
 
-  let input: HTMLInputElement;
+  let input: HTMLTextAreaElement;
 
   async function copy() {
     input.select();
@@ -19,11 +19,18 @@
 
 {#if qr}<QrCode {label} {value} />{/if}
 <div>
-  <label class="field">{label}<input bind:this={input} class="input" readonly {value} onfocus={() => input.select()} /></label>
+  <label class="field">{label}<textarea bind:this={input} class="input" rows={value.length > 24 ? 2 : 1} readonly {value} onfocus={() => input.select()}></textarea></label>
   <button type="button" class="button" onclick={copy}>{t('action.copy')}</button>
 </div>
 
 <style>
+  textarea {
+    max-height: 7em;
+    padding-block: 9px;
+    resize: none;
+    word-break: break-all;
+    field-sizing: content;
+  }
   div {
     display: grid;
     grid-template-columns: minmax(0, 1fr) auto;

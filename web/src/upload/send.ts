@@ -43,7 +43,7 @@ export const send = (node: string, body: Blob, query: URLSearchParams, signal: A
   post<Uploaded>(`${node}/api/v1/${isPlanned(query) ? 'uploads/songs' : 'songs'}?${query}`, body, signal, onprogress);
 
 /** A node of the previous release would take a cover in front of the audio for part of it; it lacks the other route. */
-const isPlanned = (query: URLSearchParams) => ['cover_bytes', 'lyrics_bytes', 'image', 'replace'].some((name) => query.has(name));
+const isPlanned = (query: URLSearchParams) => ['cover_bytes', 'lyrics_bytes', 'image'].some((name) => query.has(name));
 
 export function post<T>(url: string, body: Blob, signal: AbortSignal, onprogress: (bytes: number) => void): Promise<T> {
   return new Promise((resolve, reject) => {

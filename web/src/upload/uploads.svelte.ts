@@ -4,7 +4,6 @@ import { SvelteMap } from 'svelte/reactivity';
 import { ApiError } from '../api/client';
 import type { Uploaded } from '../api/types';
 import { t } from '../i18n/index.svelte';
-import { problemText } from '../i18n/problem';
 import { middleware } from '../middleware.svelte';
 import { errorText } from '../ui/attempt';
 import { fullPath, type Scan } from './files';
@@ -198,7 +197,7 @@ class Uploads {
       upload.outcome = 'untagged';
     } else {
       const { status, detail } = error as ApiError;
-      upload.why = status === 415 || status === 422 ? `${problemText(error as ApiError)} (${detail})` : errorText(error);
+      upload.why = status === 415 || status === 422 ? t(status === 415 ? 'upload.bad_format' : 'upload.damaged', { detail }) : errorText(error);
       upload.outcome = worthRetry(error) ? 'failed' : 'refused';
     }
   }

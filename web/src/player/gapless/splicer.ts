@@ -29,6 +29,9 @@ const pollMs = 250;
 const openDurationS = 1e6;
 const shortByS = 2;
 
+/** Browsers keep microseconds, and Firefox drops a whole sample for the smallest overlap. */
+const roundedUp = (seconds: number) => (Math.floor(seconds * 1e6 + 1e-3) + 1.25) / 1e6;
+
 const next = (target: EventTarget, type: string) => new Promise((done) => target.addEventListener(type, done, { once: true }));
 
 async function* transcoded(song: Song, atS: number, signal: AbortSignal): AsyncGenerator<Segment> {
@@ -109,7 +112,7 @@ export class Splicer {
         part.lengthS = lengthS;
         const entry = this.#after(part.entry);
         if (!entry) break;
-        this.parts.push((part = { entry, originS: part.originS + lengthS, lengthS: null }));
+        this.parts.push((part = { entry, originS: roundedUp(part.originS + lengthS), lengthS: null }));
       }
     } catch {
       if (signal.aborted) return;
