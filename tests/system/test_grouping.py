@@ -10,7 +10,7 @@ from kadenza import BINARY, wait_until
 
 def tagged(seed, title, seconds=1.0, **frames):
     """An MP3 file with these ID3 frames; a lower-case name is a TXXX description."""
-    named = [(name, mp3.text(value)) if name.isupper() else ("TXXX", mp3.text(f"{name.replace('_', ' ')}\0{value}"))
+    named = [(name, mp3.text(value)) if name.isupper() else ("TXXX", mp3.text(f"{name}\0{value}"))
              for name, value in frames.items()]
     return mp3.id3([("TIT2", mp3.text(title)), *named]) + mp3.melody(seed, seconds)
 
@@ -58,7 +58,7 @@ def test_artists_are_ordered_and_found_by_their_sort_names(new_node):
 def test_two_releases_of_one_name_stay_apart(new_node, ids):
     node, files = new_node(), []
     for release, year in enumerate((1994, 1994 if ids else 2008)):
-        more = {"MusicBrainz_Album_Id": f"{release}" * 8 + "-0000-0000-0000-000000000000"} if ids else {}
+        more = {"MusicBrainz Album Id": f"{release}" * 8 + "-0000-0000-0000-000000000000"} if ids else {}
         for track, title in enumerate(["Intro", f"Own {release}", f"Bonus {release}"][:2 + release], 1):
             frames = {"TPE1": "Band", "TALB": "Band", "TDRC": year, "TRCK": track} | more
             files.append(tagged(len(files), title, 1 + 5 * release, **frames))

@@ -183,6 +183,8 @@ core::Task<void> LocalLibrary::stop() {
   co_await core::run_on(parts_->options.blocking, std::move(stop_recovery));
   co_await parts_->maintenance.stop();
   co_await parts_->analyser.stop();
+  // Otherwise the first searches after the next start would be partial.
+  (void)co_await parts_->index_updater->catch_up(kIndexTimeout);
 }
 
 media::MediaService& LocalLibrary::media() {

@@ -194,7 +194,11 @@ TEST(Merge, AFileFromBeforeShardsGetsItsDigests) {
     }
     old.raw().exec(R"sql(
       ALTER TABLE records DROP COLUMN unknown_fields; ALTER TABLE records DROP COLUMN checksum;
-      DELETE FROM totals WHERE name = 'document_revision';
+      DELETE FROM totals WHERE name IN ('document_revision', 'uptime_ms');
+      DROP TABLE hidden_songs; DROP TABLE song_keys; DROP INDEX songs_without_album;
+      ALTER TABLE songs DROP COLUMN amended; ALTER TABLE artists DROP COLUMN sort_name;
+      ALTER TABLE albums DROP COLUMN sort_title; ALTER TABLE albums DROP COLUMN release_id;
+      ALTER TABLE albums DROP COLUMN compilation; ALTER TABLE albums DROP COLUMN cover;
       DROP INDEX songs_of_shard; ALTER TABLE songs DROP COLUMN version; DROP TABLE shards;
       DROP TABLE removed_rows; DROP INDEX appearances_by_album; DELETE FROM totals WHERE name = 'changes';
       ALTER TABLE artists DROP COLUMN lead_time; ALTER TABLE artists DROP COLUMN lead;
