@@ -3,6 +3,7 @@
 
 #include "core/amendments.hpp"
 #include "core/identity.hpp"
+#include "core/song_editor.hpp"
 #include "views/http_date.hpp"
 #include "views/url.hpp"
 
@@ -70,7 +71,7 @@ void write_tags(JsonWriter& json, const core::Song& song) {
 }
 
 void write_corrections(JsonWriter& json, const core::Song& song) {
-  json.member("owner", song.owner).member("generation", song.generation).key("removed");
+  json.member("owner", core::owner_name(song.owner)).member("generation", song.generation).key("removed");
   song.removed ? json.value(rfc3339(*song.removed)) : json.null();
   json.key("corrected").begin_array();
   for (const auto& amendment : core::amendments_of(song)) {

@@ -7,6 +7,7 @@
 #include "core/ingest/encoding.hpp"
 #include "core/ingest/media_reader.hpp"
 #include "core/path_tags.hpp"
+#include "core/song_editor.hpp"
 #include "views/answer.hpp"
 #include "views/handlers.hpp"
 #include "views/ingest/routes.hpp"
@@ -172,8 +173,8 @@ class Receiver {
   }
 
   core::Task<core::Result<void>> start(std::optional<std::uint64_t> expected_size) {
-    auto upload =
-        co_await environment_.library.start_upload(expected_size, request_.principal->user, piece_deadline());
+    auto upload = co_await environment_.library.start_upload(
+        expected_size, core::owner_key(*request_.principal), piece_deadline());
     if (!upload) co_return std::unexpected(std::move(upload).error());
     upload_ = std::move(*upload);
     co_return core::Result<void>{};

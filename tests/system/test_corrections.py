@@ -210,6 +210,12 @@ def test_only_the_first_uploader_and_admins_may_change_a_song(new_node, tune):
     assert as_user(node, tokens["ben"], "GET", "/removed").json()["items"] == []
     assert len(as_user(node, tokens["ana"], "GET", "/removed").json()["items"]) == 1
     assert status("ben", "POST", f"{path}/restore") == status("ben", "POST", "/songs?restore=1", data=audio) == 403
+    account(node, "remove", "ana")
+    account(node, "add", "ana", "--role", "uploader", password="of another ana")
+    tokens["ana"] = log_in(node, "ana", "of another ana").json()["token"]
+    assert status("ana", "POST", f"{path}/restore") == 403
+    own = as_user(node, tokens["ana"], "POST", "/songs", data=tune("New")).json()["song"]
+    assert own["owner"] == "ana" and status("ana", "DELETE", f"/songs/{own['id']}") == 204
     call(node, "POST", f"{path}/restore")
 
 

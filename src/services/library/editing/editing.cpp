@@ -24,7 +24,7 @@ Task<Result<std::optional<Song>>> find_row(const Editing& editing, core::SongId 
 
 Result<void> check_permission(const Song& song, const core::Principal& by) {
   if (by.role == core::Role::kAdmin) return {};
-  if (by.role == core::Role::kUploader && !song.owner.empty() && song.owner == by.user) return {};
+  if (by.role == core::Role::kUploader && !song.owner.empty() && song.owner == core::owner_key(by)) return {};
   return core::fail(
       Errc::kForbidden,
       fmt::format("only an admin or the user who uploaded it can change \"{}\"", song.tags.title));

@@ -166,7 +166,7 @@ Editor::Songs Editor::revert_audio(std::vector<Song> songs, core::Principal by, 
     }
     if (!copy) co_return std::unexpected(copy.error());
     core::TagOverrides overrides{.replace = song.id, .by_admin = by.role == core::Role::kAdmin};
-    FiledUpload upload(editing_, std::move(*copy), by.user);
+    FiledUpload upload(editing_, std::move(*copy), core::owner_key(by));
     upload.expect(*audio);
     KADENZA_CO_TRY(auto outcome, co_await upload.finish(std::move(overrides), deadline));
     song = std::move(outcome.song);
@@ -177,7 +177,7 @@ Editor::Songs Editor::revert_audio(std::vector<Song> songs, core::Principal by, 
 core::Task<Result<core::Page<Song>>> Editor::removed(core::Principal by, core::PageRequest page,
                                                      core::Deadline /*deadline*/) {
   RowQuery query{.by = RowQuery::By::kRemoved, .limit = page.limit + 1, .offset = page.offset};
-  if (by.role != core::Role::kAdmin) query.owner = std::move(by.user);
+  if (by.role != core::Role::kAdmin) query.owner = core::owner_key(by);
   if (!page.cursor.empty() && !parse_count(page.cursor, query.offset)) {
     co_return core::fail(Errc::kInvalidArgument,
                          "the cursor is not one of this library; start again without one");

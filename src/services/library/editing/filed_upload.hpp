@@ -11,6 +11,7 @@ namespace kadenza::services::library {
 /// An upload that is matched against the catalogue, and then added, found, or applied to an existing song.
 class FiledUpload : public core::Upload {
  public:
+  /// `uploader` is a core::owner_key().
   FiledUpload(std::shared_ptr<const Editing> editing, std::shared_ptr<IncomingSong> incoming,
               std::string uploader)
       : editing_(std::move(editing)), incoming_(std::move(incoming)), uploader_(std::move(uploader)) {}
