@@ -276,7 +276,8 @@ TEST(SharedCatalogue, ABurstOfRowsMakesFewCalls) {
     world.engine.run_for(10ms);
   }
   ASSERT_TRUE(world.time_until_everywhere(songs.back(), 3s));
-  EXPECT_LT(world.nodes[1]->calls.counts["Changes"] + world.nodes[2]->calls.counts["Changes"], 200);
+  EXPECT_LT(world.nodes[1]->calls.counts["Changes"] + world.nodes[2]->calls.counts["Changes"], 4 * 3000 / 50)
+      << "four long polls, each answered at most once in 50 ms";
 }
 
 TEST(SharedCatalogue, WhenTheFollowedNodeDiesTheNextOneIsFollowed) {
