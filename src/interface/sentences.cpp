@@ -342,6 +342,19 @@ constexpr auto kSentences = std::to_array<const char*>({
     "{} The node starts anyway, and the name is resolved again.",
     "“{}” is missing from its folder",
     "“{}” is a placeholder; --guess takes the name from the path",
+    "a cover must be a JPEG, PNG, GIF, BMP or WebP image",
+    "a song needs a title and an artist",
+    "no replica of \"{}\" can be reached; try again later, or upload the file with --restore",
+    "only an admin or the user who uploaded it can change \"{}\"",
+    "song {} is already \"{}\" by {} on this album; remove it or choose another name",
+    "the audio of \"{}\" was deleted {} days after its removal; upload the file with --restore",
+    "the audio of this song was never replaced",
+    "the previous audio is no longer stored; replace the audio with the old file instead",
+    "the song's audio was replaced by someone else just now; check it and try again",
+    "the tags of a song may have at most {} bytes; shorten them",
+    "there is no song or album with this id",
+    "there is no song with the id to replace",
+    "two songs of the album would be \"{}\" by {}; rename one first",
 });
 
 constexpr std::string_view kPlace = "{}";
