@@ -214,6 +214,7 @@ ROUTES = {
     "GET /audio/{hash}": (uploaders(200), lambda w, u: call(w.song["audio_hash"])),
     "POST /uploads/inspect": (uploaders(200), inspection),
     "POST /uploads/plan": (uploaders(200), lambda w, u: call(json={"files": [{"path": "cover.jpg", "size": 9}]})),
+    "POST /uploads/check": (uploaders(200), lambda w, u: call(json={"songs": [w.song["id"]]})),
     "POST /uploads/songs": (uploaders(201), lambda w, u: call(data=w.new_tune())),
     "POST /uploads/images": (uploaders(201), lambda w, u: call(data=w.new_tune())),
     "DELETE /uploads/images/{id}": (uploaders(204), lambda w, u: call(w.new_image())),
