@@ -51,7 +51,8 @@ struct LibraryOptions {
   static LibraryOptions draw(std::uint64_t seed);
   /// One of kScenarios; `hosts` 0 is its own size.
   static LibraryOptions scenario(std::string_view name, std::uint32_t hosts);
-  static constexpr std::array kScenarios{"homes", "cancelled-drain", "replication", "conflicts", "failing-disks"};
+  static constexpr std::array kScenarios{"homes", "cancelled-drain", "replication", "conflicts",
+                                         "failing-disks"};
   std::string text() const;
 };
 

@@ -24,7 +24,7 @@ class NetworkView final : public core::Network {
     std::function<rpc::RefusalCounters::Snapshot()> refusals;
     std::function<core::RepairState()> repair;
     std::function<core::NetworkSettings()> settings;
-    std::function<core::Task<void>()> refresh;  ///< awaited before `members`
+    std::function<core::Task<void>()> refresh;                 ///< awaited before `members`
     std::function<void(core::NetworkSnapshot&)> connectivity;  ///< completes a snapshot that has its members
   };
   NetworkView(std::shared_ptr<rpc::KademliaDriver> driver, Above above)

@@ -10,7 +10,8 @@ namespace kadenza::views {
 namespace {
 
 /// What stands for the pattern's {…}s, empty where there is none; nullopt when the path is another one.
-std::optional<std::array<std::string_view, 2>> match(const Pattern& pattern, std::span<const std::string> segments) {
+std::optional<std::array<std::string_view, 2>> match(const Pattern& pattern,
+                                                     std::span<const std::string> segments) {
   if (pattern.segments() != segments.size()) return std::nullopt;
   std::array<std::string_view, 2> arguments;
   std::string_view rest = pattern.text();

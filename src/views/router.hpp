@@ -56,7 +56,7 @@ struct Found {
   const Route* route = nullptr;  ///< null: no route with this path and method
   std::string_view argument;     ///< the segment that stands for the pattern's first {…}
   std::string_view second_argument;
-  std::string allow;             ///< without a route: methods of the path; empty: no such path
+  std::string allow;  ///< without a route: methods of the path; empty: no such path
 };
 
 /// HEAD finds GET's route. Pure.

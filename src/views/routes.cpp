@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // The API's operations.
 #include "views/listening/routes.hpp"
-#include "views/ingest/routes.hpp"
 
 #include "views/accounts/account_routes.hpp"
 #include "views/corrections.hpp"
 #include "views/handlers.hpp"
+#include "views/ingest/routes.hpp"
 #include "views/problem.hpp"
 #include "views/router.hpp"
 #include "views/transcoding.hpp"

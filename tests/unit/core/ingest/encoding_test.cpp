@@ -94,11 +94,11 @@ TEST(LegacyEncodings, RealLatin1StaysWithoutDoubt) {
 
 TEST(LegacyEncodings, ShortTextsAreRightOrInDoubt) {
   const std::vector<Sample> samples{
-      {"windows-1251", {"Дом"}},  {"windows-1251", {"Кино"}},  {"windows-1251", {"Звезда"}},
-      {"KOI8-R", {"Река"}},       {"windows-1253", {"Αγάπη"}}, {"windows-1255", {"שלום"}},
-      {"windows-1254", {"Kız"}},  {"windows-1254", {"Aşk"}},   {"windows-1250", {"Miłość"}},
+      {"windows-1251", {"Дом"}},   {"windows-1251", {"Кино"}},  {"windows-1251", {"Звезда"}},
+      {"KOI8-R", {"Река"}},        {"windows-1253", {"Αγάπη"}}, {"windows-1255", {"שלום"}},
+      {"windows-1254", {"Kız"}},   {"windows-1254", {"Aşk"}},   {"windows-1250", {"Miłość"}},
       {"windows-1250", {"Těžký"}}, {"GBK", {"朋友"}},           {"Big5", {"朋友"}},
-      {"EUC-KR", {"사랑"}},       {"Shift_JIS", {"さくら"}},   {"windows-1256", {"حبيبي"}}};
+      {"EUC-KR", {"사랑"}},        {"Shift_JIS", {"さくら"}},   {"windows-1256", {"حبيبي"}}};
   for (const Sample& sample : samples) {
     const auto detected = detect_alone(encoded(sample));
     EXPECT_TRUE(is_restored(sample, detected.name) || !detected.candidates.empty())
