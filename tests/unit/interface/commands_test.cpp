@@ -67,7 +67,7 @@ TEST_F(UploadCommand, FoldersGoUpAndEveryOutcomeIsTold) {
   file("a/b/other.ogg", "other");
   file("a/bad.opus", "bad");
   file("a/cover.jpg", "not music");
-  ScriptedServer server(answering(judge));
+  ScriptedServer server(lone_node(judge));
   const Ended run = upload(server.url());
   EXPECT_EQ(run.code, 1);
   EXPECT_EQ(run.out.substr(0, run.out.find(" (")),
@@ -79,7 +79,7 @@ TEST_F(UploadCommand, FoldersGoUpAndEveryOutcomeIsTold) {
 TEST_F(UploadCommand, WhatIsLeftOutIsCountedByKind) {
   file("new.mp3", "new");
   for (const auto* name : {"a/1.log", "a/2.LOG", "a/cover.jpg", "README", ".hidden.mp3"}) file(name, "other");
-  ScriptedServer server(answering(judge));
+  ScriptedServer server(lone_node(judge));
   const Ended run = upload(server.url());
   EXPECT_EQ(run.code, 0);
   EXPECT_NE(run.err.find("4 other files were left out: 2 .log, 1 without an extension, 1 .jpg\n"),
@@ -94,7 +94,7 @@ TEST_F(UploadCommand, AudioThatIsNotSentIsReported) {
                            ".Trash-1000/files/1.mp3", "a/#recycle/1.mp3", "old.TTA"})
     file(name, "new");
   std::filesystem::create_symlink("nowhere", music_.path() / "link.mp3");
-  ScriptedServer server(answering(judge));
+  ScriptedServer server(lone_node(judge));
   const Ended run = upload(server.url());
   EXPECT_EQ(run.code, 1);
   EXPECT_TRUE(run.out.starts_with("2 added, 0 already there, 2 refused (")) << run.out;
@@ -141,7 +141,7 @@ TEST_F(UploadCommand, HiddenFoldersStayAndLinkedOnesGo) {
   std::ofstream(elsewhere.path() / "linked.mp3") << "new";
   std::filesystem::create_directory_symlink(elsewhere.path(), music_.path() / "other disk");
   std::filesystem::create_directory_symlink(music_.path(), elsewhere.path() / "and back");
-  ScriptedServer server(answering(judge));
+  ScriptedServer server(lone_node(judge));
   const auto document = boost::json::parse(upload(server.url(), {"--json"}).out).as_object();
   std::set<std::string> names;
   for (const auto& one : document.at("files").as_array())
@@ -152,7 +152,7 @@ TEST_F(UploadCommand, HiddenFoldersStayAndLinkedOnesGo) {
 
 TEST_F(UploadCommand, BracketsAndCommasAreLettersOfAName) {
   file("[1999] Live, at last [FLAC]/new.mp3", "new");
-  ScriptedServer server(answering(judge));
+  ScriptedServer server(lone_node(judge));
   const auto before = std::filesystem::current_path();
   std::filesystem::current_path(music_.path());
   const Ended run = program_({"upload", "[1999] Live, at last [FLAC]", "--server", server.url()});
@@ -163,7 +163,7 @@ TEST_F(UploadCommand, BracketsAndCommasAreLettersOfAName) {
 
 TEST_F(UploadCommand, NamesThatAreNoUtf8DoNotSpoilTheDocument) {
   file("Coraz\xf3n.mp3", "new");
-  ScriptedServer server(answering(judge));
+  ScriptedServer server(lone_node(judge));
   const Ended run = upload(server.url(), {"--json"});
   EXPECT_EQ(valid_utf8(run.out), run.out);
   EXPECT_NE(run.out.find("Coraz\ufffdn.mp3"), std::string::npos) << run.out;
@@ -214,7 +214,7 @@ TEST_F(UploadCommand, AFullNodeIsToldOnce) {
 TEST_F(UploadCommand, ForProgramsThereIsOneDocument) {
   file("new.mp3", "new");
   file("bad.mp3", "bad");
-  ScriptedServer server(answering(judge));
+  ScriptedServer server(lone_node(judge));
   const Ended run = upload(server.url(), {"--json"});
   const auto document = boost::json::parse(run.out).as_object();
   EXPECT_EQ(document.at("added").as_int64(), 1);
@@ -229,7 +229,7 @@ TEST_F(UploadCommand, ForProgramsThereIsOneDocument) {
 
 TEST_F(UploadCommand, AGivenFileNeedsNoExtension) {
   file("new", "new");
-  ScriptedServer server(answering(judge));
+  ScriptedServer server(lone_node(judge));
   EXPECT_EQ(program_({"upload", (music_.path() / "new").string(), "--server", server.url()}).code, 0);
   EXPECT_EQ(program_({"upload", (music_.path() / "missing").string(), "--server", server.url()}).code, 1);
 }
