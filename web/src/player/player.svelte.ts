@@ -50,6 +50,8 @@ export class Player {
   #handover: ReturnType<typeof setTimeout> | undefined;
   #retry: ReturnType<typeof setTimeout> | undefined;
   #retries = 0;
+  /** The element failed last time although the node served the file. */
+  #wasServed = false;
   #unplayable = 0;
   /** From a call of play() to the first sound, as measured. */
   #startLatencyS = 0.02;
@@ -305,7 +307,7 @@ export class Player {
   #entered(atS: number): void {
     const deck = this.#deck!;
     this.trouble = 'none';
-    this.#picked = false;
+    this.#picked = this.#wasServed = false;
     this.#cutOffAtS = null;
     this.timeS = atS;
     this.durationS = deck.durationS;
@@ -417,6 +419,7 @@ export class Player {
     this.waiting = false;
     this.trouble = 'none';
     this.#retries = 0;
+    this.#wasServed = false;
     this.#unplayable = 0;
     media.showPosition(this);
   }
@@ -459,7 +462,10 @@ export class Player {
       const verdict = (refused || undecodable) && !spliced ? await probeAudio(song, deck.transcoding) : 'unreachable';
       if (deck !== this.#deck || deck.key !== key || !this.playing) return;
       if (verdict === 'refused') return this.#skipUnplayable();
-      deck.reload(this.timeS, verdict === 'served' || deck.transcoding ? 'transcoded' : 'plain');
+      // The connection may have just come back, so the original gets a second chance.
+      const unsupported = verdict === 'served' && (undecodable || this.#wasServed);
+      this.#wasServed = verdict === 'served';
+      deck.reload(this.timeS, unsupported || deck.transcoding ? 'transcoded' : 'plain');
       this.#startElement(deck);
     }, retriesMs[this.#retries++]);
   }

@@ -164,6 +164,9 @@ it('transcodes a song that the browser wrongly claimed to play', async () => {
   vi.stubGlobal('fetch', async () => new Response('', { status: 206 }));
   active().fail(4);
   await vi.advanceTimersByTimeAsync(1_000);
+  expect(active().url).toContain('/a/audio');
+  active().fail(4);
+  await vi.advanceTimersByTimeAsync(1_000);
   expect(active().url).toContain('/a/transcode?format=opus');
 });
 
