@@ -83,7 +83,9 @@ it('shows the nodes, where the song is stored, and who dies and who joins', asyn
 it('plays a song to its end though the node that the page came from is killed', async () => {
   const [first] = cluster.nodes;
   const { id } = await first.upload(song, { title: 'Unbroken', artist: 'Test', album: 'Failover' });
-  await found(first, 'unbroken');
+  const small = tone(660, 1);
+  await first.upload(small, { title: 'Small', artist: 'Test', album: 'Saved' });
+  await Promise.all([found(first, 'unbroken'), found(first, 'small')]);
   const { page, context, complaints } = await visitor(browser);
   await listen(page);
   const sources = await noteSources(page);
@@ -110,9 +112,10 @@ it('plays a song to its end though the node that the page came from is killed', 
     page.on('download', done);
     context.on('page', (popup) => popup.on('download', done));
   });
-  await page.getByRole('button', { name: 'More options for Unbroken' }).click();
+  await page.goto(`${first.url}/search?q=small`);
+  await page.getByRole('button', { name: 'More options for Small' }).click();
   await page.getByRole('menuitem', { name: 'Save file' }).click();
-  expect(statSync(await (await saved).path()).size).toBe(song.length);
+  expect(statSync(await (await saved).path()).size).toBe(small.length);
   await page.goto(`${first.url}/settings`);
   await page.getByRole('button', { name: 'Create link' }).click();
   const link = await page.getByRole('textbox', { name: 'Sign-in link' }).inputValue();

@@ -57,6 +57,8 @@ it('keeps the join exact after a seek, and leaves out a song that was removed fr
 it.each([['mp3', 44_100], ['m4a', 44_100], ['opus', 48_000]])('cuts the encoder delay and padding of an album in %s', async (format, rate) => {
   const page = await play(await uploadAlbum(node, format, rate, hum(rate)), rate);
   const { extra, atJoins } = humErrors(await heardToEnd(page), rate);
-  expect(Math.abs(extra)).toBeLessThan(200);
+  expect(extra).toBeLessThan(200);
+  // At the very end of the stream, Chromium leaves up to 529 samples in its MP3 decoder.
+  expect(extra).toBeGreaterThan(format === 'mp3' ? -530 : -200);
   expect(Math.max(...atJoins)).toBeLessThan(2_000);
 });
