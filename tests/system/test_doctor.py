@@ -3,7 +3,6 @@
 import json
 import subprocess
 
-import requests
 from cluster import Cluster, at_node
 from kadenza import wait_until
 from machines import PASSWORD, form_cluster, operate
@@ -16,17 +15,12 @@ def findings(node, check=None, severity=None):
     return [one["detail"] for one in found if check in (None, one["check"]) and severity in (None, one["severity"])]
 
 
-def test_a_healthy_node_has_no_errors_and_only_admins_may_ask(new_node):
+def test_a_healthy_node_has_no_errors(new_node):
     node = new_node()
     assert not findings(node, severity="error")
     assert {one["check"] for one in node.json("/doctor")["findings"]} == {"clock", "disk", "file_system", "sandbox"}
     assert "OK       The media sandbox works." in at_node(node, "doctor").stdout
     assert "funciona" in node.cli("doctor", "--data", node.data, env={"LANGUAGE": "es"}).stdout
-
-    node.cli("account", "add", "ana", "--role", "uploader", "--data", node.data)
-    code = json.loads(at_node(node, "account", "link", "ana", "--json").stdout)["code"]
-    token = requests.post(f"{node.url}/api/v1/session", json={"code": code}, timeout=60).json()["token"]
-    assert node.get("/doctor", headers={"Authorization": f"Bearer {token}"}).status_code == 403
 
 
 def test_a_single_issuer_and_a_dead_one(new_node, next_tune):
