@@ -60,6 +60,20 @@ bool is_clearly_utf8(std::string_view bytes) {
   return all >= 3 || unusual == 0;
 }
 
+/// The start of a text, without the runs of one byte, which are no evidence. They shrink in pairs, so that
+/// two-byte characters stay aligned.
+std::string judged_part(std::string_view bytes) {
+  std::string part;
+  for (const char byte : bytes.substr(0, kJudgedBytesMax)) {
+    if (part.ends_with(std::string(3, byte))) {
+      part.pop_back();
+    } else {
+      part.push_back(byte);
+    }
+  }
+  return part;
+}
+
 /// How much a text speaks against each profile.
 std::vector<double> excess(std::vector<double> costs) {
   const double best = std::ranges::min(costs);
@@ -179,10 +193,9 @@ void EncodingDetector::add(std::span<const std::string> texts) {
   for (const std::string& text : texts) {
     if (costs_.contains(text) || is_clearly_utf8(text)) continue;
     Costs costs;
-    for (const LanguageProfile& profile : profiles) {
-      const auto start = std::string_view(text).substr(0, kJudgedBytesMax);
-      costs.push_back(text_cost(converted(start, profile.encoding), profile));
-    }
+    const auto part = judged_part(text);
+    for (const LanguageProfile& profile : profiles)
+      costs.push_back(text_cost(converted(part, profile.encoding), profile));
     std::ranges::transform(folder_, excess(costs), folder_.begin(), std::plus{});
     costs_.emplace(text, std::move(costs));
   }
@@ -201,8 +214,7 @@ DetectedEncoding EncodingDetector::detect(std::span<const std::string> texts, st
     std::ranges::transform(costs, known->second, costs.begin(), std::plus{});
     std::ranges::transform(others, excess(known->second), others.begin(), std::minus{});
     credit_path(*text, path, costs);
-    if (joined.size() < kJudgedBytesMax)
-      joined += (joined.empty() ? "" : " / ") + text->substr(0, kJudgedBytesMax);
+    if (joined.size() < kJudgedBytesMax) joined += (joined.empty() ? "" : " / ") + judged_part(*text);
   }
   if (!declared_unicode) std::ranges::transform(costs, excess(others), costs.begin(), std::plus{});
   for (std::size_t i = 0; i < profiles.size(); ++i) costs[i] += profiles[i].prior;

@@ -270,7 +270,11 @@ class Planner {
       path.remove_prefix(path.find('/') + 1);
     const Tags guess = tags_from_path(path);
     // A file that has one of the two names was tagged, and may lack an album on purpose.
-    if (song.cut || (lacks_title && lacks_artist)) tags = completed(tags, guess);
+    if (song.cut) {
+      tags = completed(tags, guess);
+    } else if (lacks_title && lacks_artist) {
+      tags = completed(guess, tags);
+    }
     if (lacks_title) tags.title = song.cut || guess.title.empty() ? song.tags.title : guess.title;
     if (lacks_artist) tags.artist = guess.artist.empty() ? song.tags.artist : guess.artist;
     return tags;
