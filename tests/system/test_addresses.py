@@ -5,7 +5,7 @@ import ssl
 import pytest
 from hosts import RPC_PORT
 from kadenza import wait_until
-from machines import check_shared, first_node, form_cluster, root_of, trusts, wait_connected
+from machines import SERVE_IPV6, check_shared, first_node, form_cluster, root_of, token_of, trusts, wait_connected
 from routers import found, join, seen_by, wait_path
 
 
@@ -73,3 +73,15 @@ def test_the_https_certificate_and_the_url_follow_the_address(hosts):
     moving.host.change_address(f"{lan.subnet}.51")
     moving = first_node(moving.host).start()
     wait_served_at(f"{lan.subnet}.51")
+
+
+@pytest.mark.timeout(600)
+def test_an_ipv4_node_and_an_ipv6_node_meet_through_one_that_has_both(hosts, next_tune):
+    ipv4, ipv6 = hosts.lan(), hosts.lan(ipv4=False, ipv6=True)
+    both = first_node(hosts.host(ipv4, ipv6), SERVE_IPV6).start()
+    old, new = (first_node(hosts.host(lan), [*SERVE_IPV6, "--join", token_of(both)]).start() for lan in (ipv4, ipv6))
+    for node, other in ((old, new), (new, old)):
+        wait_until(lambda: seen_by(node, other).get("reachability") == "reachable", "the records have spread", 90)
+        wait_path(node, other, "relayed")
+    wait_connected([both, old, new])
+    check_shared([both, old, new], next_tune)

@@ -59,7 +59,11 @@ struct Connectivity::State {
                .rendezvous = rendezvous,
                .bytes_per_second = parts.relay_rate,
                .is_member = [this](const core::NodeId& id) { return parts.identity->is_member(id); },
-               .issuer = [this](const auto& prefix) { return find_issuer(*parts.document.view(), prefix); }}),
+               .issuer = [this](const auto& prefix) { return find_issuer(*parts.document.view(), prefix); },
+               .address =
+                   [this](const core::NodeId& id) {
+                     return book.find(id).value_or(AddressRecord{}).verified;
+                   }}),
         relay_client({tasks, book, parts.peers, parts.server, parts.clock,
                       [this](const core::NodeId& id) { parts.kademlia.link_restored(id); }}),
         dialer({tasks.strand(), book, resolver, rendezvous, relay, relay_client, parts.peers, parts.clock}),

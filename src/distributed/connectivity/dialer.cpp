@@ -18,6 +18,33 @@ constexpr std::chrono::milliseconds kAddressStagger{250};
 constexpr std::chrono::milliseconds kHomeAddressStagger{20};
 constexpr std::chrono::milliseconds kRelayStagger{500};
 
+constexpr int kBridgesMax = 2;
+constexpr unsigned kIpv4 = 1;
+constexpr unsigned kIpv6 = 2;
+
+unsigned ip_versions(const AddressRecord& record) {
+  const auto version = [](const std::optional<kademlia::Endpoint>& endpoint) {
+    if (!endpoint) return 0U;
+    return endpoint->is_v4() ? kIpv4 : kIpv6;
+  };
+  unsigned versions = version(record.verified);
+  for (const std::string& address : record.addresses) versions |= version(kademlia::Endpoint::parse(address));
+  return versions;
+}
+
+/// Members with both IP versions, if this node and `other` have none in common.
+std::vector<core::NodeId> bridges_to(const AddressBook& book, const AddressRecord& other) {
+  std::vector<core::NodeId> bridges;
+  if ((ip_versions(book.find(book.self()).value_or(AddressRecord{})) & ip_versions(other)) != 0)
+    return bridges;
+  for (const core::NodeId& member : book.relay_candidates()) {
+    if (std::ssize(bridges) < kBridgesMax &&
+        ip_versions(book.find(member).value_or(AddressRecord{})) == (kIpv4 | kIpv6))
+      bridges.push_back(member);
+  }
+  return bridges;
+}
+
 core::Task<core::Result<rpc::OpenLink>> report_no_relay(rpc::TimePoint /*deadline*/) {
   co_return core::fail(core::Errc::kUnavailable,
                        "the node is behind NAT, and no member of the cluster is reachable to relay for it");
@@ -38,6 +65,12 @@ std::vector<rpc::Route> Dialer::routes(const kademlia::Contact& to) const {
                       }});
   } else if (record.reachability != core::Reachability::kReachable) {
     add_relay_routes(routes, to.id, record);
+  } else {
+    for (const core::NodeId& bridge : bridges_to(parts_.book, record)) {
+      routes.push_back({kRelayStagger, [this, id = to.id, bridge](rpc::TimePoint by) {
+                          return open_relayed(id, bridge, by);
+                        }});
+    }
   }
   return routes;
 }

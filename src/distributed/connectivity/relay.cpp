@@ -169,7 +169,10 @@ core::Task<core::Result<v1::RelayOpenReply>> Relay::open(core::NodeId caller, v1
     KADENZA_CO_TRY_VOID(offer(*target, std::move(message)));
     co_return reply;
   }
-  auto socket = co_await summon(*target, false, relay_now() + kOfferTime);
+  const auto address = has_client(*target) ? std::nullopt : parts_.address(*target);
+  const rpc::TimePoint deadline = relay_now() + kOfferTime;
+  auto opening = address ? rpc::connect_to(*address, deadline) : summon(*target, false, deadline);
+  auto socket = co_await std::move(opening);
   if (!socket) co_return std::unexpected(std::move(socket).error());
   if (circuits_ >= kCircuitsMax || clients_[*target].circuits >= kCircuitsPerClientMax)
     co_return core::fail(core::Errc::kTooManyRequests, "the relay forwards too many connections");

@@ -27,8 +27,9 @@
 namespace kadenza::distributed::connectivity {
 
 /// This node as a relay. Members that accept no connections keep a long poll open here; on request one of
-/// them connects here, and its socket is joined to the caller's. The relay sees TLS records only, and never
-/// opens a connection itself. On the strand of `tasks` unless noted; all parts outlive it.
+/// them connects here, and its socket is joined to the caller's. The relay sees TLS records only, and
+/// connects only to the verified address of a member. On the strand of `tasks` unless noted; all parts
+/// outlive it.
 class Relay {
  public:
   struct Parts {
@@ -38,6 +39,8 @@ class Relay {
     std::function<bool(const core::NodeId&)> is_member;
     /// The issuer whose authority's fingerprint begins like this.
     std::function<std::optional<core::NodeId>(const rpc::Preamble::Value&)> issuer;
+    /// Where a reachable member was dialled back.
+    std::function<std::optional<kademlia::Endpoint>(const core::NodeId&)> address;
   };
   explicit Relay(Parts parts) : parts_(std::move(parts)) {}
 

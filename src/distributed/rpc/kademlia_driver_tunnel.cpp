@@ -148,6 +148,12 @@ void KademliaDriver::link_restored(const core::NodeId& member) {
         if (entry.failures > 0 && entry.contact.id != member) nodes.push_back(entry.contact.id);
       }
     }
+    // Others may have excluded this node meanwhile, and would ask again only after a minute. A request from
+    // it makes them check at once.
+    if (!self->stopped_) {
+      (void)self->node_.start(self->id(), kademlia::LookupGoal::nearest(kademlia::kLookupNodesMax),
+                              self->clock_.now(), self->outbox_);
+    }
     self->meet(nodes);
   });
 }
