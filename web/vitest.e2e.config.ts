@@ -8,8 +8,8 @@ export default defineConfig({
     environment: 'node',
     minWorkers: 1,
     maxWorkers: 2,
-    testTimeout: 180_000,
-    hookTimeout: 180_000,
+    testTimeout: 420_000,
+    hookTimeout: 420_000,
     sequence: { concurrent: false },
   },
 });

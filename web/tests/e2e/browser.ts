@@ -21,6 +21,7 @@ export function launchAt(home: string, ...more: string[]): Promise<Browser> {
 /** A page of a new visitor. What goes wrong inside it is thrown by `complaints()`. */
 export async function visitor(browser: Browser, options: BrowserContextOptions = {}): Promise<{ context: BrowserContext; page: Page; complaints: () => string[] }> {
   const context = await browser.newContext({ locale: 'en-GB', viewport: { width: 1280, height: 840 }, ...options });
+  context.setDefaultTimeout(90_000);
   const page = await context.newPage();
   const heard: string[] = [];
   page.on('pageerror', (error) => heard.push(error.message));

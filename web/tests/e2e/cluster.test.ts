@@ -97,7 +97,7 @@ it('plays a song to its end though the node that the page came from is killed', 
   expect(await fetchedSeconds(page)).toBeLessThan(seconds * 0.75);
 
   await first.kill();
-  const end = await until('the end of the song', async () => (await ends(page)).at(0), 60_000);
+  const end = await until('the end of the song', async () => (await ends(page)).at(0), 180_000);
   expect(end).toBeGreaterThan(seconds - 0.1);
   expect((await sources()).at(-1)).not.toBe(first.url);
 

@@ -60,8 +60,8 @@ async function uploadFolder(summary: string): Promise<void> {
 
 it('applies the folder rules and lists every skipped file with its reason', async () => {
   write({
-    'Harbour/CD1/01.flac': flac(300, duet, 20),
-    'Harbour/CD1/01.lrc': '[00:00.00]First line\n[00:01.00]Second line\n[00:15.00]Last line\n',
+    'Harbour/CD1/01.flac': flac(300, duet, 60),
+    'Harbour/CD1/01.lrc': '[00:00.00]First line\n[00:01.00]Second line\n[00:50.00]Last line\n',
     'Harbour/CD2/01.flac': flac(310, { ...duet, title: 'Solo', artist: 'Ana' }),
     'Harbour/cover.jpg': picture('teal'),
     'Harbour/rip.log': 'log',
@@ -93,7 +93,7 @@ it('links each artist, and follows synced lyrics', async () => {
   await inspect(page, 'lyrics');
   await button('Last line').click();
   await page.locator('[aria-current]', { hasText: 'Last line' }).waitFor();
-  await until('the last line', async () => (await playing(page)).time >= 15);
+  await until('the last line', async () => (await playing(page)).time >= 50);
   await page.getByRole('dialog').getByRole('link', { name: 'Luis', exact: true }).click();
   await page.getByRole('heading', { level: 1, name: 'Luis' }).waitFor();
   await inspect(page, 'artist');

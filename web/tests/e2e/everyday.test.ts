@@ -31,7 +31,7 @@ beforeAll(async () => {
     const tags = { title: titles[index], artist: 'City Orchestra', album: 'Ninth', track: String(index + 1) };
     album = (await node.api<Song>(`/songs/${(await node.upload(encode(tone(300 + 100 * index, 40), format), tags)).id}`)).album_id!;
   }
-  await node.upload(tone(800, 2), { title: 'Short', artist: 'City Orchestra', album: 'Encores' });
+  await node.upload(tone(800, 8), { title: 'Short', artist: 'City Orchestra', album: 'Encores' });
   admin = (await visitor(browser, laptop)).page;
   ({ page: friend, complaints } = await visitor(browser, phone));
   await listen(friend);
@@ -168,7 +168,7 @@ it('builds a playlist and reorders it by dragging, by keyboard and by selection'
 
 it('imports a playlist and lists the lines that it did not find', async () => {
   await admin.goto(`${node.url}/playlists`);
-  const buffer = Buffer.from('#EXTM3U\n#EXTINF:2,City Orchestra - Short\nCity Orchestra/Encores/Short.wav\nNobody/Nothing.mp3\n');
+  const buffer = Buffer.from('#EXTM3U\n#EXTINF:8,City Orchestra - Short\nCity Orchestra/Encores/Short.wav\nNobody/Nothing.mp3\n');
   await admin.locator('input[type=file]').setInputFiles({ name: 'Old.m3u', mimeType: 'audio/x-mpegurl', buffer });
   await admin.getByText('1 song imported').waitFor();
   await admin.getByText('1 line not found').click();

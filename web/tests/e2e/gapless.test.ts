@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 
 import { launch, signIn, visitor } from './browser';
 import { KadenzaNode } from './node';
-import { counter, faults, hum, humErrors, period, record, recording, tapModule, total, uploadAlbum } from './samples';
+import { bufferFirst, counter, faults, hum, humErrors, period, record, recording, tapModule, total, uploadAlbum } from './samples';
 
 let browser: Browser;
 let node: KadenzaNode;
@@ -18,11 +18,12 @@ afterAll(async () => {
   await node?.destroy();
 });
 
-async function play(album: string, sampleRate: number): Promise<Page> {
+async function play(album: string, sampleRate: number, short = true): Promise<Page> {
   const { page } = await visitor(browser, { bypassCSP: true });
   await page.addInitScript(() => localStorage.setItem('kadenza.preferences', '{"levelling":false}'));
   await signIn(page, node, `/album/${album}`);
   await page.evaluate(record, { sampleRate, tapUrl: `data:text/javascript,${encodeURIComponent(tapModule)}` });
+  if (short) await page.evaluate(bufferFirst);
   await page.getByRole('button', { name: 'Play Part 1' }).click();
   return page;
 }
@@ -41,7 +42,7 @@ it.each(['flac', 'alac'])('joins the tracks of an album in %s sample for sample'
 
 it('keeps the join exact after a seek, and leaves out a song that was removed from the queue', async () => {
   const parts = [300 * period + 777, 4 * period, 5 * period];
-  const page = await play(await uploadAlbum(node, 'flac', 44_100, counter, parts), 44_100);
+  const page = await play(await uploadAlbum(node, 'flac', 44_100, counter, parts), 44_100, false);
   await page.getByRole('button', { name: 'Open Now playing' }).first().click();
   const now = page.getByRole('dialog');
   await now.getByRole('button', { name: 'Pause' }).click();

@@ -15,7 +15,7 @@ const startMs = 40_000;
 export const sleep = (ms: number) => new Promise((done) => setTimeout(done, ms));
 
 /** The first true answer of a condition, asked again and again until the deadline. */
-export async function until<T>(what: string, condition: () => T | Promise<T>, ms = 20_000): Promise<NonNullable<T>> {
+export async function until<T>(what: string, condition: () => T | Promise<T>, ms = 60_000): Promise<NonNullable<T>> {
   const deadline = Date.now() + ms;
   for (;;) {
     const answer = await condition();

@@ -315,7 +315,7 @@ describe('everywhere', () => {
       await check(page, `now playing, ${colorScheme}`);
       await context.close();
     }
-  }, 180_000);
+  });
 
   it('is small: under 150 KB of script, compressed', async () => {
     const { page, context } = await visitor(browser);

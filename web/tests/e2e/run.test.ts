@@ -25,7 +25,7 @@ beforeEach(async () => {
 });
 afterEach(async () => {
   await browser.close();
-  if (started.exitCode === null) started.kill('SIGTERM');
+  if (started.exitCode === null && started.kill('SIGTERM')) await new Promise((done) => started.once('exit', done));
   rmSync(home, { recursive: true, force: true, maxRetries: 20, retryDelay: 250 });
 });
 
@@ -58,7 +58,7 @@ it('prints a link that shows the album and three nodes, and ends them when it is
   await playsFor(page, 1);
   await page.getByRole('link', { name: 'Network' }).first().click();
   for (let number = 1; number <= nodes; number += 1)
-    await page.getByRole('row').filter({ hasText: `node${number}` }).getByText('answers').waitFor();
+    await page.getByRole('row').filter({ hasText: `node${number}` }).getByText('Online').waitFor();
   expect(complaints()).toEqual([]);
   await context.close();
 

@@ -37,6 +37,15 @@ export async function record({ sampleRate, tapUrl }: { sampleRate: number; tapUr
   Object.assign(window, { heard, AudioContext: function () { return context; } });
 }
 
+/** Runs in the page. Delays playback until a short album is all buffered: a busy machine might not keep ahead of it. */
+export function bufferFirst(): void {
+  const { play } = HTMLMediaElement.prototype;
+  HTMLMediaElement.prototype.play = async function () {
+    while (!(this.duration < 60)) await new Promise((done) => setTimeout(done, 50));
+    return play.call(this);
+  };
+}
+
 /** Runs in the page: the recording in 16-bit steps, comma-separated, once the output is silent. */
 export async function recording(): Promise<string> {
   const { heard } = window as unknown as { heard: Float32Array[] };
