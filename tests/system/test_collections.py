@@ -276,17 +276,21 @@ def test_a_second_run_asks_the_replicas_of_songs_that_are_elsewhere(new_node, tm
     cluster.grow(5)
     for number in range(201):
         (tmp_path / f"{number}.mp3").write_bytes(next_tune())
-    entry = cluster.others()[0]
-    stored = [file["song"] for file in entry.cli_json("upload", tmp_path)["files"]]
+    first, entry = cluster.nodes[:2]  # the first one keeps copies of what it uploaded
+    stored = [file["song"] for file in first.cli_json("upload", tmp_path)["files"]]
     cluster.wait_replicated(stored)
+    for node in cluster.nodes:  # while any node runs, repair may make another copy
+        node.stop()
     lost = next(song for song in stored if not entry.holds(song))
-    holders = cluster.holders(lost)
-    for node in holders:
-        node.stop()  # it may have the file open
+    for node in cluster.holders(lost):
         node.blobs()[lost["audio_hash"]].unlink()
-    for node in holders:
+    for node in cluster.nodes:
         node.start()
     cluster.wait_complete()
-    assert entry.cli_json("upload", tmp_path)["bytes"] == lost["size"]
+    assert not cluster.holders(lost)
+    again = entry.cli("upload", tmp_path, "--json", env={"XDG_STATE_HOME": str(first.home / "state")})
+    sent = json.loads(again.stdout)["bytes"]
     assert cluster.holders(lost)
+    # Songs whose replicas are still being repaired after the restart are sent too.
+    assert lost["size"] <= sent < sum(song["size"] for song in stored if not entry.holds(song)) / 2
     cluster.close()
