@@ -53,9 +53,9 @@ std::uint16_t folder_disc(std::string_view path) {
 }
 
 void take_disc_from_album_title(Tags& tags) {
-  static const NamePattern kSuffix(
+  static const NamePattern suffix_pattern(
       u"(.*?[^ ,-])[ ,-]+[(\\[]?(?:cd|dis[ck]) ?(\\d{1,2})(?: ?(?:of|/) ?\\d+)?[)\\]]?");
-  const auto parts = kSuffix.match(tags.album);
+  const auto parts = suffix_pattern.match(tags.album);
   if (!parts || !std::ranges::all_of((*parts)[1], [](char c) { return c >= '0' && c <= '9'; })) return;
   tags.album = (*parts)[0];
   tags.disc = static_cast<std::uint16_t>(std::stoi((*parts)[1]));
@@ -63,7 +63,7 @@ void take_disc_from_album_title(Tags& tags) {
 }
 
 void take_track_from_name(std::string_view path, Tags& tags) {
-  static const NamePattern kOnlyNumber(u"(?:track|pista)?[ _-]*([0-9]{1,3})");
+  static const NamePattern only_number_pattern(u"(?:track|pista)?[ _-]*([0-9]{1,3})");
   const auto stem = loose_name(stem_of(path));
   const auto starts_name = [&stem](const std::string& name) {
     const auto loose = loose_name(name);
@@ -76,7 +76,7 @@ void take_track_from_name(std::string_view path, Tags& tags) {
     if (rest.starts_with(tags.album + " - ")) rest.remove_prefix(tags.album.size() + 3);
     if (!loose_name(rest).starts_with(loose_name(tags.title)))
       tags.track = numbers_in_path(fmt::format("{}.x", rest)).track;
-  } else if (const auto number = kOnlyNumber.match(stem_of(path))) {
+  } else if (const auto number = only_number_pattern.match(stem_of(path))) {
     tags.track = static_cast<std::uint16_t>(std::stoi(number->front()));
   } else {
     const auto numbers = numbers_in_path(path);
@@ -118,14 +118,14 @@ bool is_one_album(const AlbumSongs& album, std::size_t folder_songs) {
 
 /// The artist who is credited first on at least two thirds of the songs, alone or as in "Anna & Ben".
 std::optional<std::string> dominant_artist(const std::vector<std::string>& leads) {
-  static const NamePattern kPartners(u"(?: ?[,;/&+]| (?:and|with|vs|x|y|con|und|et) ).*");
+  static const NamePattern partners_pattern(u"(?: ?[,;/&+]| (?:and|with|vs|x|y|con|und|et) ).*");
   std::map<std::string, std::pair<std::string, std::size_t>> counts;
   for (const auto& lead : leads) ++counts.try_emplace(loose_name(lead), lead, 0).first->second.second;
   for (auto artist = counts.begin(); artist != counts.end(); ++artist) {
     std::size_t songs = artist->second.second;
     for (auto other = std::next(artist); other != counts.end() && other->first.starts_with(artist->first);
          ++other) {
-      if (kPartners.match(std::string_view(other->first).substr(artist->first.size())))
+      if (partners_pattern.match(std::string_view(other->first).substr(artist->first.size())))
         songs += other->second.second;
     }
     if (songs * 3 >= leads.size() * 2) return artist->second.first;

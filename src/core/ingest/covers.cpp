@@ -16,7 +16,15 @@ namespace kadenza::core::ingest {
 namespace {
 
 /// Better ones first.
-enum class CoverRank : std::uint8_t { kSong, kUsual, kFront, kAlbum, kThumbnail, kUnnamed, kNoCover };
+enum class CoverRank : std::uint8_t {
+  kSong,
+  usual_pattern,
+  front_pattern,
+  kAlbum,
+  thumbnail_pattern,
+  kUnnamed,
+  kNoCover
+};
 
 struct Picture {
   std::size_t file;
@@ -26,20 +34,20 @@ struct Picture {
 };
 
 CoverRank rank_of(const std::string& stem) {
-  static const NamePattern kUsual(
+  static const NamePattern usual_pattern(
       u"cover|folder|front|album|albumart|artwork|portada|car[aá]tula|capa|pochette");
-  static const NamePattern kOtherSide(
+  static const NamePattern other_side_pattern(
       u"(?:.*\\P{L})?(?:back(?:cover)?|rear|inlay|inside|inner|tray|booklet|spine|obi|artist|band|logo|"
       u"fanart|"
       u"banner|backdrop|trasera|contraportada|spectrum|spectrogram)(?:\\P{L}.*)?|(?:cd|dis[ck])(?:art)?\\P{L}"
       u"*");
-  static const NamePattern kFront(
+  static const NamePattern front_pattern(
       u"(?:.*\\P{L})?(?:front(?:al|cover)?|cover(?:art)?|folder|portada)(?:\\P{L}.*)?|albumart.*large");
-  static const NamePattern kThumbnail(u"albumart.*|thumb(?:nail)?");
-  if (kUsual.match(stem)) return CoverRank::kUsual;
-  if (kOtherSide.match(stem)) return CoverRank::kNoCover;
-  if (kFront.match(stem)) return CoverRank::kFront;
-  return kThumbnail.match(stem) ? CoverRank::kThumbnail : CoverRank::kUnnamed;
+  static const NamePattern thumbnail_pattern(u"albumart.*|thumb(?:nail)?");
+  if (usual_pattern.match(stem)) return CoverRank::usual_pattern;
+  if (other_side_pattern.match(stem)) return CoverRank::kNoCover;
+  if (front_pattern.match(stem)) return CoverRank::front_pattern;
+  return thumbnail_pattern.match(stem) ? CoverRank::thumbnail_pattern : CoverRank::kUnnamed;
 }
 
 class CoverChooser {

@@ -18,10 +18,10 @@ FileRole role_of(std::string_view path) {
 }
 
 bool joins_parent(std::string_view name) {
-  static const NamePattern kName(
+  static const NamePattern name_pattern(
       u"(?:.*[^a-z])?(?:cd|dis[ck]o?|disque|lp|side|cara|lado)[ ._-]*(?:[0-9]+|[a-h])(?:[^a-z0-9].*)?|"
       u"art|artwork|covers?|scans?");
-  return kName.match(name).has_value();
+  return name_pattern.match(name).has_value();
 }
 
 std::string_view album_folder_of(std::string_view path) {

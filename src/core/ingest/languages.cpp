@@ -81,14 +81,14 @@ icu::UnicodeSet common_hangul() {
 }
 
 double ideograph_cost(UChar32 c, std::u16string_view locale) {
-  static const auto kSimplified = exemplars("zh"), kTraditional = exemplars("zh_Hant"),
-                    kJapanese = exemplars("ja"), kKorean = common_hangul();
+  static const auto simplified_set = exemplars("zh"), traditional_set = exemplars("zh_Hant"),
+                    japanese_set = exemplars("ja"), korean_set = common_hangul();
   constexpr double kCommon = 10.5, kRare = 18;
-  if (locale == u"ko") return kKorean.contains(c) != 0 ? kCommon - 1 : kRare + 4;
-  if (locale == u"zh_Hant") return kTraditional.contains(c) != 0 ? kCommon : kRare;
+  if (locale == u"ko") return korean_set.contains(c) != 0 ? kCommon - 1 : kRare + 4;
+  if (locale == u"zh_Hant") return traditional_set.contains(c) != 0 ? kCommon : kRare;
   const bool kana = c >= 0x3041 && c <= 0x30FF;
-  if (locale == u"ja") return kana ? 7 : kJapanese.contains(c) != 0 ? kCommon : kRare;
-  return kSimplified.contains(c) != 0 ? kCommon : kana || kTraditional.contains(c) != 0 ? 13 : kRare;
+  if (locale == u"ja") return kana ? 7 : japanese_set.contains(c) != 0 ? kCommon : kRare;
+  return simplified_set.contains(c) != 0 ? kCommon : kana || traditional_set.contains(c) != 0 ? 13 : kRare;
 }
 
 bool is_among(UChar32 c, std::u16string_view list) {

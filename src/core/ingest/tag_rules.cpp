@@ -22,33 +22,33 @@ void for_each_name(MaybeConstTags& tags, Visit visit) {
 
 // "Untitled" and "Unknown" are also real titles of songs and albums, so they stay there.
 bool is_placeholder_title(std::string_view title) {
-  static const NamePattern kTitle(
+  static const NamePattern title_pattern(
       u"[<\\[(]?(?:(?:\\d{1,3}[ ._-]*)?(?:audio ?)?(?:track|pista(?: de audio)?|piste(?: "
       u"audio)?|titel|traccia|faixa|"
       u"spår|spor|raita|ścieżka|дорожка|трек|トラック|曲目|音轨|트랙)[ ._#-]*(?:no\\.? ?)?\\d{1,3}|"
       u"unknown (?:title|track)|no title|título desconocido)[>\\])]?|<unknown>");
-  return kTitle.match(trim(title)).has_value();
+  return title_pattern.match(trim(title)).has_value();
 }
 
 bool is_placeholder_artist(std::string_view artist) {
-  static const NamePattern kArtist(
+  static const NamePattern artist_pattern(
       u"[<\\[(]?(?:unknown(?: artist)?|no artist|new artist|artist|(?:artista|intérprete) "
       u"(?:desconocido|desconhecido|sconosciuto)|desconocido|(?:artiste|interprète) inconnu|unbekannter "
       u"(?:künstler|interpret)|onbekende artiest|okänd artist|nieznany wykonawca|неизвестный исполнитель|"
       u"неизвестен|未知艺术家|未知的演出者|不明なアーティスト|アーティスト情報なし|알 수 없는 "
       u"(?:음악가|아티스트))[>\\])]?");
-  return kArtist.match(trim(artist)).has_value();
+  return artist_pattern.match(trim(artist)).has_value();
 }
 
 /// Windows Media Player appends the time of the rip.
 bool is_placeholder_album(std::string_view album) {
-  static const NamePattern kAlbum(
+  static const NamePattern album_pattern(
       u"[<\\[(]?(?:unknown (?:album|title|disc)|no (?:album|title)|new title|[áa]lbum "
       u"(?:desconocido|desconhecido|sconosciuto|inconnu)|unbekanntes album|onbekend album|okänt album|"
       u"nieznany album|неизвестный альбом|未知专辑|未知唱片集|不明なアルバム|アルバム情報なし|알 수 없는 "
       u"앨범)[>\\])]?"
       u"(?: \\(\\d[^)]*\\))?|[<\\[]unknown[>\\]]");
-  return kAlbum.match(trim(album)).has_value();
+  return album_pattern.match(trim(album)).has_value();
 }
 
 }  // namespace

@@ -50,8 +50,8 @@ core::Result<void> check_pages(Connection& connection) {
 core::Result<void> check_sums(Connection& connection) {
   for (const auto* rule :
        {"SELECT count(*) = 256 FROM shards WHERE length(sum) = 16",
-        "SELECT sum(row_count) = (SELECT count(*) FROM songs) + (SELECT count(*) FROM hidden_songs) FROM "
-        "shards",
+        ("SELECT sum(row_count) = (SELECT count(*) FROM songs) + (SELECT count(*) FROM hidden_songs) "
+         "FROM shards"),
         "SELECT value = (SELECT count(*) FROM songs) FROM totals WHERE name = 'songs'",
         "SELECT value = (SELECT count(*) FROM albums) FROM totals WHERE name = 'albums'",
         "SELECT value = (SELECT count(*) FROM artists) FROM totals WHERE name = 'artists'"}) {
