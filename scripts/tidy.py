@@ -67,6 +67,8 @@ def units_of(new: set[Path]) -> list[Unit]:
         words = shlex.split(entry["command"])
         end = words.index("-o")
         target = re.findall(r"CMakeFiles/([^/]+)\.dir/", words[end + 1])[0]
+        if Path(entry["file"]) in new and "<linux/tcp.h>" in Path(entry["file"]).read_text():
+            target += "_apart"  # that header clashes with Asio's <netinet/tcp.h>
         unit = units.setdefault(target, Unit(target, words[1:end], []))
         if Path(entry["file"]) in new:
             unit.files.append(Path(entry["file"]))

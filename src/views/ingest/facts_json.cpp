@@ -57,8 +57,8 @@ std::span<const boost::json::value> json_items(const boost::json::object& object
 }
 
 const boost::json::object& json_object(const boost::json::value* value) {
-  static const boost::json::object kEmpty;
-  return value != nullptr && value->is_object() ? value->get_object() : kEmpty;
+  static const boost::json::object empty;
+  return value != nullptr && value->is_object() ? value->get_object() : empty;
 }
 
 void write_error(JsonWriter& json, std::string_view name, const core::Error& error) {

@@ -27,10 +27,10 @@ core::Result<void> set_override(core::TagOverrides& overrides, std::string_view 
   if (name == "track") return number(overrides.track);
   if (name == "disc") return number(overrides.disc);
   if (name == "year") return number(overrides.year);
-  if (name == "title") overrides.title = std::move(value);
-  if (name == "artist") overrides.artist = std::move(value);
-  if (name == "album") overrides.album = std::move(value);
-  if (name == "album_artist") overrides.album_artist = std::move(value);
+  if (name == "title") overrides.title = value;
+  if (name == "artist") overrides.artist = value;
+  if (name == "album") overrides.album = value;
+  if (name == "album_artist") overrides.album_artist = value;
   if (name == "genre") {
     if (!overrides.genres) overrides.genres.emplace();
     if (overrides.genres->size() < core::kTagListMax) overrides.genres->push_back(std::move(value));

@@ -91,6 +91,7 @@ Task<Result<std::optional<core::SongId>>> find_song(Environment& environment, M3
 
 std::vector<std::string> likely_encodings(const std::vector<M3uEntry>& sample) {
   std::vector<std::string> texts;
+  texts.reserve(sample.size());
   for (const auto& entry : sample) texts.push_back(entry.label.empty() ? entry.location : entry.label);
   ingest::EncodingDetector detector;
   detector.add(texts);
