@@ -65,6 +65,7 @@ TEST_F(Amendments, ChangeTheVersionButNeitherShardNorPlace) {
   const auto ids = [&] {
     std::vector<core::SongId> found;
     const auto page = rows.songs({.order = core::SongListRequest::Order::kStable}).value();
+    found.reserve(page.items.size());
     for (const auto& song : page.items) found.push_back(song.id);
     return found;
   };

@@ -83,6 +83,7 @@ class ListenersTest : public ::testing::Test {
   }
   Result<void> star(EntryNode& node, const std::vector<SongId>& songs) {
     std::vector<core::Mark> marks;
+    marks.reserve(songs.size());
     for (const auto& song : songs) marks.push_back({ItemRef::of(song), true, {}, {}});
     return run(node.listeners.mark(ana, std::move(marks), kNever));
   }
