@@ -19,6 +19,7 @@ kadenza_library(kadenza_services_media_transcode
 
 if(KADENZA_SANITIZE)
   # This check finds out with pipe2(), which a worker may not call, whether an object is readable.
+  target_compile_options(kadenza_services_media_sandbox PRIVATE -fno-sanitize=vptr)
   target_compile_options(kadenza_services_media_jobs PRIVATE -fno-sanitize=vptr)
   target_compile_options(kadenza_services_media_transcode PRIVATE -fno-sanitize=vptr)
 endif()
