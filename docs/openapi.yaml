@@ -640,10 +640,10 @@ paths:
         "201": { description: Kept for an hour unless others evict it., content: { application/json: { schema: { type: object, required: [image], properties: { image: { $ref: "#/components/schemas/Id" } } } } } }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/uploads/images/{id}:
-    parameters:
-      - { name: id, in: path, required: true, schema: { type: string } }
     delete:
       summary: Release an album image
+      parameters:
+        - { name: id, in: path, required: true, schema: { type: string } }
       responses:
         "204": { description: It is gone. }
         default: { $ref: "#/components/responses/Problem" }
