@@ -3,6 +3,7 @@
 import json
 import os
 import random
+import sqlite3
 import struct
 
 import pytest
@@ -294,3 +295,14 @@ def test_a_second_run_asks_the_replicas_of_songs_that_are_elsewhere(new_node, tm
     # Songs whose replicas are still being repaired after the restart are sent too.
     assert lost["size"] <= sent < sum(song["size"] for song in stored if not entry.holds(song)) / 2
     cluster.close()
+
+
+def test_different_audio_gets_different_index_keys(new_node, next_tune):
+    """With one key for all, each upload reads the whole catalogue."""
+    node = new_node()
+    for _ in range(3):
+        node.stored(next_tune())
+    node.stop()
+    database = sqlite3.connect(node.data / "library.db")
+    assert database.execute("SELECT count(DISTINCT key) FROM song_keys WHERE kind = 1").fetchone() == (3,)
+    database.close()

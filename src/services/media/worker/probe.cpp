@@ -83,7 +83,9 @@ class Fingerprint {
   core::Digest finish() {
     if (stated_ != core::Digest{}) return stated_;
     core::Digest digest;
-    av_murmur3_final(hash_.get(), digest.bytes.data() + kHashBytes);
+    // The catalogue indexes the leading bytes. The last one tells this hash from an MD5.
+    av_murmur3_final(hash_.get(), digest.bytes.data());
+    digest.bytes.back() = 1;
     return digest;
   }
 
