@@ -104,7 +104,7 @@ def proxy_rows(bench: Any) -> Iterator[Row]:
             response = proxy.play(proxy.app(cluster.nodes), song)
             nodes[re.findall(r"(?:from|at) (http://[\d.:]+)", proxy.log())[-1]].kill()
             waits = [timed(response.read, PIECE) for _ in range(0, len(audio), PIECE)]
-            assert response.length == 0 and "goes on at byte" in proxy.log(), proxy.log()
+            assert response.length == 0 and "resuming at byte" in proxy.log(), proxy.log()
         finally:
             proxy.stop()
         yield bounded("read through the proxy, its node killed", waits, STALL_MS)

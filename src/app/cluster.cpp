@@ -267,7 +267,7 @@ void Cluster::use_account_keys(const identity::KeyRing& ring) {
   for (const identity::ClusterKey& key : ring.keys) keys.push_back(key.secret);
   account_keys_->set(std::move(keys));
   if (auto resealed = document_->write(cluster::reseal_app_passwords(account_keys_)); !resealed) {
-    core::log::warn("cannot seal the app passwords with the new key: {}", resealed.error().detail);
+    core::log::warn("cannot encrypt the app passwords with the new key: {}", resealed.error().detail);
   }
 }
 
@@ -347,7 +347,7 @@ Task<void> Cluster::look_after_keys() {
     (void)co_await keys_->exchange(with);  // whoever does not answer is followed by another
   }
   if (auto finished = co_await keys_->finish_rotation(); !finished) {
-    core::log::warn("the rotation of keys does not go on: {}", finished.error().detail);
+    core::log::warn("key rotation is stalled: {}", finished.error().detail);
   }
 }
 
@@ -384,7 +384,7 @@ Task<Result<kademlia::Contact>> Cluster::find_contact(core::NodeId id, core::Dea
   for (const kademlia::Contact& contact : looked_up->contacts) {
     if (contact.id == id) co_return contact;
   }
-  co_return fail(Errc::kUnavailable, "The node is not in reach at present.");
+  co_return fail(Errc::kUnavailable, core::message("node_unreachable", "The node is currently unreachable."));
 }
 
 std::vector<std::string> Cluster::addresses() const {

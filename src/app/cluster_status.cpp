@@ -4,6 +4,7 @@
 #include <boost/json/value.hpp>
 
 #include "core/log.hpp"
+#include "core/message_json.hpp"
 #include "distributed/cluster/warnings.hpp"
 
 namespace kadenza::app {
@@ -12,8 +13,8 @@ boost::json::object ClusterStatus::describe() const {
   const auto view = document_.view();
   boost::json::array warnings;
   for (const auto& warning : member_warnings(*view, exchange_.monitor())) {
-    warnings.push_back(boost::json::object{
-        {"code", warning.code}, {"node", warning.node.text()}, {"detail", warning.detail}});
+    warnings.push_back(
+        core::with_message({{"code", warning.code}, {"node", warning.node.text()}}, warning.detail));
   }
   return {{"feature_level", view->feature_level}, {"warnings", std::move(warnings)}};
 }

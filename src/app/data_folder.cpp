@@ -12,7 +12,8 @@ core::Result<void> prepare_data_folder(const std::filesystem::path& folder) {
   std::filesystem::create_directories(folder, error);
   if (error) {
     return core::fail(core::Errc::kInternal,
-                      fmt::format("Cannot create the folder {}: {}.", folder.string(), error.message()));
+                      core::message("folder_creation_failed", "Cannot create the folder {}: {}.",
+                                    folder.string(), error.message()));
   }
   if (std::filesystem::is_empty(folder, error) && !error) {
     std::filesystem::permissions(folder, std::filesystem::perms::owner_all, error);
@@ -25,10 +26,12 @@ core::Result<void> check_has_node(const std::filesystem::path& folder) {
   for (const char* name : {"membership", "cluster-document", "accounts"}) {
     if (std::filesystem::exists(folder / name, unknown)) return {};
   }
-  return core::fail(core::Errc::kNotFound,
-                    fmt::format("The data folder {} holds no node, and --require-data is set. Check that its "
-                                "disk is mounted. To create a node there, start once without that setting.",
-                                folder.string()));
+  return core::fail(
+      core::Errc::kNotFound,
+      core::message("required_data_missing",
+                    "The data folder {} contains no node data, and --require-data is set. Check that its "
+                    "disk is mounted. To create a node there, start once without that setting.",
+                    folder.string()));
 }
 
 bool has_audio_files(const std::filesystem::path& folder) {
@@ -46,18 +49,21 @@ core::Result<void> link_audio_folder(const std::filesystem::path& folder,
   const fs::path link = folder / "blobs";
   std::error_code error;
   if (!fs::equivalent(link, audio, error) && has_audio_files(folder)) {
-    return core::fail(core::Errc::kConflict,
-                      fmt::format("This node's audio is in {}. Move the content of that folder to {}, then "
-                                  "start the node again.",
-                                  fs::canonical(link, error).string(), audio.string()));
+    return core::fail(
+        core::Errc::kConflict,
+        core::message(
+            "audio_folder_mismatch",
+            "This node's audio is in {}. Move the content of that folder to {}, then start the node again.",
+            fs::canonical(link, error).string(), audio.string()));
   }
   const fs::path target = fs::absolute(audio, error);
   if (fs::read_symlink(link, error) == target) {
     if (fs::exists(audio / "objects", error)) return {};
     return core::fail(core::Errc::kNotFound,
-                      fmt::format("The audio folder {} is empty or missing. Check that its disk is mounted. "
-                                  "To start without that audio, delete the link {}.",
-                                  audio.string(), link.string()));
+                      core::message("audio_folder_missing",
+                                    "The audio folder {} is empty or missing. Check that its disk is "
+                                    "mounted. To start without that audio, delete the link {}.",
+                                    audio.string(), link.string()));
   }
   if (fs::equivalent(link, audio, error)) return {};
   // A folder without audio may still hold sidecars and quarantined files.
@@ -71,22 +77,23 @@ core::Result<void> link_audio_folder(const std::filesystem::path& folder,
   if (!error) fs::create_directory_symlink(target, link, error);
   if (!error) return {};
   return core::fail(core::Errc::kInternal,
-                    fmt::format("Cannot use {} for audio: {}.", audio.string(), error.message()));
+                    core::message("audio_folder_unusable", "Cannot use {} for audio: {}.", audio.string(),
+                                  error.message()));
 }
 
-std::optional<std::string> file_system_problem(const std::filesystem::path& folder) {
+std::optional<core::Message> file_system_problem(const std::filesystem::path& folder) {
   const auto disk = core::file_system_of(folder);
   if (disk.is_remote()) {
-    return fmt::format(
-        "{} is on a network file system ({}), where the database can be corrupted. Move the "
-        "data folder to a local disk; the music can stay here with --audio.",
-        folder.string(), disk.type);
+    return core::message("network_file_system",
+                         "{} is on a network file system ({}), where the database can be corrupted. Move the "
+                         "data folder to a local disk; the music can stay here with --audio.",
+                         folder.string(), disk.type);
   }
   if (!disk.lacks_permissions()) return std::nullopt;
-  return fmt::format(
-      "{} is on a file system ({}) that cannot keep keys private. Move the data folder to a "
-      "Linux file system; the music can stay here with --audio.",
-      folder.string(), disk.type);
+  return core::message("file_system_lacks_permissions",
+                       "{} is on a file system ({}) that cannot keep keys private. Move the data folder to a "
+                       "Linux file system; the music can stay here with --audio.",
+                       folder.string(), disk.type);
 }
 
 }  // namespace kadenza::app

@@ -24,6 +24,6 @@ bool has_audio_files(const std::filesystem::path& folder);
 core::Result<void> link_audio_folder(const std::filesystem::path& folder, const std::filesystem::path& audio);
 
 /// Why the file system of `folder` should not hold the database and keys, and what to do; none if it is fine.
-std::optional<std::string> file_system_problem(const std::filesystem::path& folder);
+std::optional<core::Message> file_system_problem(const std::filesystem::path& folder);
 
 }  // namespace kadenza::app

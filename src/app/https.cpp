@@ -16,6 +16,7 @@
 #include "core/blocking.hpp"
 #include "core/log.hpp"
 #include "core/loopback.hpp"
+#include "core/message_json.hpp"
 #include "distributed/connectivity/addresses.hpp"
 #include "distributed/enrolment/standing.hpp"
 #include "distributed/identity/web_names.hpp"
@@ -96,9 +97,12 @@ std::vector<std::string> private_addresses(const interface::ServeOptions& option
   return addresses;
 }
 
-constexpr std::string_view kDirectRootWarning =
-    "The web authority signs with its root key, so Android and Java do not limit it to private names. Run "
-    "“kadenza cluster ca --rotate” on the issuer, then replace the certificate on each device.";
+core::Message direct_root_warning() {
+  return core::message(
+      "web_authority_unconstrained",
+      "The web authority signs with its root key, so Android and Java do not limit it to private names. Run "
+      "“kadenza cluster ca --rotate” on the issuer, then replace the certificate on each device.");
+}
 
 json::object describe_root(const identity::Certificate& root) {
   return {{"pem", root.pem()},
@@ -108,8 +112,10 @@ json::object describe_root(const identity::Certificate& root) {
 }
 
 std::unexpected<core::Error> no_web_authority() {
-  return core::fail(Errc::kNotFound,
-                    "This node has no certificate of the cluster's web authority. Start it with --https.");
+  return core::fail(
+      Errc::kNotFound,
+      core::message("web_certificate_missing",
+                    "This node has no certificate from the cluster's web authority. Start it with --https."));
 }
 
 bool may_pass(const core::Error& error) {
@@ -178,11 +184,12 @@ Task<Result<void>> Https::prepare() {
   const auto held = own_->current();
   if (!refreshed && (!held || !may_pass(refreshed.error()))) {
     co_return core::fail(refreshed.error().code,
-                         fmt::format("There is no certificate for --https: {}.", refreshed.error().detail));
+                         core::message("https_certificate_unavailable",
+                                       "There is no certificate for --https: {}.", refreshed.error().detail));
   }
-  if (!refreshed) core::log::warn("the certificate for https is not renewed: {}", refreshed.error().detail);
-  if (!held->has_intermediate()) core::log::warn("{}", kDirectRootWarning);
-  core::log::info("https is certified for {} until {}",
+  if (!refreshed) core::log::warn("cannot renew the HTTPS certificate: {}", refreshed.error().detail);
+  if (!held->has_intermediate()) core::log::warn("{}", direct_root_warning());
+  core::log::info("the HTTPS certificate for {} is valid until {}",
                   fmt::join(identity::names_of(held->certificate), ", "),
                   written(held->certificate.not_after()));
   co_return Result<void>();
@@ -215,7 +222,7 @@ Result<json::value> Https::describe() const {
                            {"expires_ms", held->certificate.not_after().time_since_epoch().count()}};
   auto& warnings = answer["warnings"].emplace_array();
   if (!held->has_intermediate())
-    warnings.push_back(json::object{{"code", "direct_root"}, {"detail", kDirectRootWarning}});
+    warnings.push_back(core::with_message({{"code", "direct_root"}}, direct_root_warning()));
   return answer;
 }
 
@@ -257,7 +264,7 @@ Task<void> Https::watch(std::function<Result<void>()> reload) {
     seen = std::move(state);
     auto reloaded = co_await core::run_on(options_.blocking, reload);
     if (reloaded) {
-      core::log::info("the certificate has changed and was read again");
+      core::log::info("the certificate has changed and was reloaded");
     } else {
       core::log::warn("the certificate has changed, the old one stays in use: {}", reloaded.error().detail);
     }
@@ -279,7 +286,7 @@ Task<void> Https::renew() {
     back_off = refreshed ? std::chrono::seconds() : std::clamp(2 * back_off, kWatchEvery, kRenewalBackoffMax);
     const std::string error = refreshed ? "" : refreshed.error().detail;
     if (std::exchange(logged, error) != error && !refreshed)
-      core::log::warn("the certificate for https is not renewed: {}", error);
+      core::log::warn("cannot renew the HTTPS certificate: {}", error);
   }
 }
 

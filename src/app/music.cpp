@@ -116,9 +116,10 @@ Result<void> Music::Parts::open_member() {
   };
   if (const auto listed = document.view();
       stores_nothing() && std::ranges::none_of(listed->members, other_stores)) {
-    return core::fail(
-        core::Errc::kInvalidArgument,
-        "--no-replicas needs another node that stores the songs. Join a cluster, or leave the option out.");
+    return core::fail(core::Errc::kInvalidArgument,
+                      core::message("storage_node_required",
+                                    "--no-replicas needs another node that stores the songs. Join a cluster, "
+                                    "or leave the option out."));
   }
   const repair::Retention::Options retention{
       .intermittent = [this, &document] { return intermittent_members(*document.view(), clock.wall_now()); },
@@ -145,12 +146,14 @@ Result<void> Music::Parts::open_member() {
       .is_member = [&document](const core::NodeId& id) { return may_store(*document.view(), id); },
       .enrolled = [&document, self = options.self.id] { return document.view()->active_members(self); },
       .quorum_advice =
-          [this, &document] {
-            const std::string cause =
-                options.cluster.cut_off()
-                    ? ". No member of the cluster is reachable, so nodes behind routers have no relay"
-                    : "";
-            return cause + quorum_advice(*document.view(), member->directory());
+          [this, &document](core::Message refusal) {
+            if (options.cluster.cut_off()) {
+              refusal = core::message(
+                  "quorum_without_relay",
+                  "{}. No member of the cluster is reachable, so nodes behind routers have no relay",
+                  refusal);
+            }
+            return quorum_advice(std::move(refusal), *document.view(), member->directory());
           },
       .on_round = [this](unsigned) { return keep_books(); }});
   upkeep = std::make_unique<MemberUpkeep>(
@@ -226,7 +229,7 @@ bool Music::Parts::keep_own_record(bool met_others) {
   record.feature_level = core::kFeatureLevel;
   if (record == listed->record || record.http_urls.empty()) return false;
   if (const auto written = document.write(cluster::put_member(options.self.id, record)); !written) {
-    core::log::warn("the other members cannot be told of this node's addresses: {}", written.error().detail);
+    core::log::warn("cannot announce this node's addresses to the other members: {}", written.error().detail);
     return false;
   }
   return true;
@@ -259,7 +262,7 @@ void Music::Parts::end_when_drained() {
     drained.reset();
   } else if (!drained) {
     drained = clock.now();
-    core::log::info("all {} songs of this node are kept by others; it ends", departure->songs);
+    core::log::info("all {} songs of this node are stored on other nodes; shutting down", departure->songs);
   } else if (clock.now() - *drained >= kFarewell && !std::exchange(ended, true)) {
     options.on_drained();
   }

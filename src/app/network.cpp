@@ -48,8 +48,10 @@ Result<std::vector<udp::endpoint>> resolve(const interface::ListenAddress& addre
   if (endpoints.empty()) {
     return fail(
         Errc::kInvalidArgument,
-        fmt::format("The address of {} cannot be found: {}.", written(address),
-                    error ? error.message() : "it has only IPv6 addresses, and --rpc is an IPv4 one"));
+        core::message("address_resolution_failed", "Cannot resolve {}: {}.", written(address),
+                      error ? core::Message(error.message())
+                            : core::message("address_family_mismatch",
+                                            "it has only IPv6 addresses, and --rpc is an IPv4 address")));
   }
   return endpoints;
 }
@@ -92,8 +94,7 @@ Result<std::unique_ptr<NodeNetwork>> NodeNetwork::start(Options options) {
     if (advertised) {
       driver.advertise = distributed::rpc::from_asio(advertised->front());
     } else {
-      core::log::warn("{} The node starts anyway, and the name is resolved again.",
-                      advertised.error().detail);
+      core::log::warn("{} The node starts anyway and retries the lookup.", advertised.error().detail);
     }
   }
   KADENZA_TRY(driver.seeds, seeds_of(options.network, v6_too, knows_others || !options.seeds.empty()));
@@ -125,8 +126,8 @@ core::Task<void> NodeNetwork::joined(core::Duration patience) {
     co_await timer.async_wait(asio::use_awaitable);
   }
   core::log::warn(
-      "no other node answered yet; this node serves what it has and keeps trying. Check that one member "
-      "accepts connections at its RPC port, or name a member with --bootstrap HOST:PORT");
+      "no other node has responded yet; this node serves its local data and keeps retrying. Check that one "
+      "member accepts connections on its RPC port, or specify a member with --bootstrap HOST:PORT");
 }
 
 core::Task<void> NodeNetwork::stop() {

@@ -65,8 +65,9 @@ Result<std::uint64_t> space_for(const interface::ServeOptions& options) {
   std::error_code error;
   const auto space = std::filesystem::space(options.audio.value_or(options.data), error);
   if (error) {
-    return core::fail(core::Errc::kInternal, fmt::format("Cannot measure the disk of {}: {}.",
-                                                         options.data.string(), error.message()));
+    return core::fail(core::Errc::kInternal,
+                      core::message("disk_size_unknown", "Cannot determine the disk size for {}: {}.",
+                                    options.data.string(), error.message()));
   }
   return space.capacity;
 }
@@ -389,7 +390,7 @@ void Node::Parts::leave_local_tokens() {
     const auto held = tokens.load(endpoint);
     if (held && *held != token && accounts().authenticate(*held)) continue;  // somebody's own log-in
     if (auto saved = tokens.save(endpoint, token); !saved) {
-      core::log::warn("the command line will have to log in, because its token cannot be left: {}",
+      core::log::warn("the command line will have to log in, because its token cannot be saved: {}",
                       saved.error().detail);
       return;
     }

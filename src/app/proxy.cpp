@@ -16,7 +16,6 @@
 #include "core/spawn.hpp"
 #include "interface/console.hpp"
 #include "interface/i18n.hpp"
-#include "interface/sentences.hpp"
 #include "middleware/proxy/proxy.hpp"
 
 namespace kadenza::app {
@@ -50,7 +49,7 @@ int proxy(const interface::ProxyOptions& options) {
   signals.async_wait([&](const boost::system::error_code& error, int) {
     if (error) return;
     signals.clear();  // the next signal is the system's own again
-    core::log::info("stopping: requests under way may finish");
+    core::log::info("stopping: waiting for requests in progress to finish");
     core::spawn(loop.get_executor(), proxy.stop(), [&](const std::exception_ptr& thrown) {
       loop.stop();
       if (thrown) std::rethrow_exception(thrown);

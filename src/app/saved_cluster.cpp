@@ -40,9 +40,10 @@ core::Result<SavedDocument> read_saved_document(const std::filesystem::path& dat
   if (state) return SavedDocument(std::move(*state));
   return core::fail(
       core::Errc::kCorrupted,
-      fmt::format("{} is corrupt ({}). Copy it from another member or from a backup. If this is the only "
-                  "node, you can move it away instead: the music stays, and users must be created again.",
-                  file, state.error().detail));
+      core::message("cluster_document_corrupt",
+                    "{} is corrupt ({}). Copy it from another member or from a backup. If this is the only "
+                    "node, you can move it away instead: the music stays, and users must be created again.",
+                    file, state.error().detail));
 }
 
 void repair_seeds(std::vector<distributed::kademlia::Contact>& seeds, const std::optional<std::string>& token,
@@ -63,16 +64,20 @@ core::Result<void> check_may_leave(const SavedDocument& document, const core::No
   const bool alone = !document || document->members.entries().size() ==
                                       document->members.entries().count(distributed::cluster::key_of(self));
   if (!alone) {
-    return core::fail(core::Errc::kConflict,
+    return core::fail(
+        core::Errc::kConflict,
+        core::message("cluster_switch_has_members",
                       "The join token is from another cluster, and this node's cluster has other members. To "
                       "stay, start without --join. To move, start without --join, run “kadenza node drain”, "
-                      "then join with an empty data folder.");
+                      "then join with an empty data folder."));
   }
   if (has_songs) {
-    return core::fail(core::Errc::kConflict,
+    return core::fail(
+        core::Errc::kConflict,
+        core::message("cluster_switch_has_songs",
                       "The join token is from another cluster, and this node has songs. To stay, start "
                       "without --join. To move, start without --join, run “kadenza export DIR”, join with an "
-                      "empty data folder, then run “kadenza upload DIR”.");
+                      "empty data folder, then run “kadenza upload DIR”."));
   }
   return {};
 }
@@ -84,9 +89,10 @@ core::Result<void> check_document_present(const std::filesystem::path& data,
   if (standing.how != distributed::enrolment::Standing::How::kMember || exists(files.document, unknown))
     return {};
   if (!standing.identity.seeds.empty() || exists(files.contacts, unknown)) {
-    return core::fail(
-        core::Errc::kNotFound,
-        fmt::format("{} is missing. Copy it from another member or from a backup.", files.document.string()));
+    return core::fail(core::Errc::kNotFound,
+                      core::message("cluster_document_missing",
+                                    "{} is missing. Copy it from another member or from a backup.",
+                                    files.document.string()));
   }
   core::log::warn("{} is missing; creating a new one, without the previous users", files.document.string());
   return {};

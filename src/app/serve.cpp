@@ -23,7 +23,6 @@
 #include "core/log.hpp"
 #include "interface/console.hpp"
 #include "interface/i18n.hpp"
-#include "interface/sentences.hpp"
 
 namespace kadenza::app {
 namespace {
@@ -54,7 +53,7 @@ void announce(Node& node, const std::filesystem::path& data) {
   if (const auto endpoint = node.network_endpoint())
     say(trf("Other nodes reach it at {} (UDP and TCP)", *endpoint));
   if (node.began_cluster()) {
-    say(trf("It begins a new cluster; each further node needs a token: kadenza cluster invite --data {}",
+    say(trf("It has created a new cluster; each further node needs a token: kadenza cluster invite --data {}",
             data.string()));
   }
   show_generated_password(node);
@@ -97,7 +96,7 @@ void wait_for_signals(Node& node, const std::function<void()>& when_watching) {
       if (error) return;
       if (signal != SIGHUP) return;
       if (auto reloaded = node.reload_certificate(); reloaded) {
-        core::log::info("the certificate was read again");
+        core::log::info("the certificate was reloaded");
       } else {
         core::log::error("the old certificate stays in use: {}", reloaded.error().detail);
       }
@@ -140,7 +139,7 @@ int serve(const interface::ServeOptions& options) {
   });
   std::signal(SIGINT, SIG_DFL);
   std::signal(SIGTERM, SIG_DFL);
-  core::log::info("stopping: requests under way may finish");
+  core::log::info("stopping: waiting for requests in progress to finish");
   node.stop();
   core::log::info("stopped");
   return EXIT_SUCCESS;

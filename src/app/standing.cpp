@@ -44,7 +44,8 @@ Result<std::vector<asio::ip::tcp::endpoint>> resolve(const std::string& address)
   boost::system::error_code error;
   const auto found =
       asio::ip::tcp::resolver(resolving).resolve(parsed.host, std::to_string(parsed.port), error);
-  if (error) return core::fail(core::Errc::kUnavailable, "its address cannot be found: " + error.message());
+  if (error)
+    return core::fail(core::Errc::kUnavailable, "its address cannot be resolved: " + error.message());
   std::vector<asio::ip::tcp::endpoint> endpoints;
   for (const auto& entry : found) endpoints.push_back(entry.endpoint());
   return endpoints;
@@ -67,7 +68,7 @@ core::Task<Result<std::string>> join_at(const core::Clock& clock, interface::Lis
   if (listen.is_loopback() && !std::ranges::all_of(endpoints, is_here)) {
     co_return std::unexpected(interface::listens_to_itself(address));
   }
-  Result<std::string> answer = core::fail(core::Errc::kUnavailable, "its name has no address");
+  Result<std::string> answer = core::fail(core::Errc::kUnavailable, "its host name resolves to no address");
   boost::system::error_code is_a_name;
   const bool ipv4_only = asio::ip::make_address(listen.host, is_a_name).is_v4() && !is_a_name;
   for (const auto& endpoint : endpoints) {
@@ -99,14 +100,14 @@ void log_standing(const enrolment::Standing& standing, const interface::NetworkO
   switch (standing.how) {
     case enrolment::Standing::How::kBegan:
       core::log::info(
-          "this node begins a new cluster, {}; others join it with: kadenza cluster invite --data {}",
-          cluster, data.string());
+          "this node created a new cluster, {}; to add nodes, run: kadenza cluster invite --data {}", cluster,
+          data.string());
       break;
     case enrolment::Standing::How::kJoined:
       core::log::info("this node has joined the cluster {} as {}", cluster, standing.identity.name);
       break;
     case enrolment::Standing::How::kMember:
-      if (options.join) core::log::info("this node is a member already; the join token is not needed");
+      if (options.join) core::log::info("this node is already a member; the join token is not needed");
       break;
   }
 }
@@ -168,9 +169,10 @@ Result<void> check_confirmed(const interface::ClusterChoice& choice,
                     choice.partitions.value_or(agreed.partitions()) == agreed.partitions();
   if (same) return {};
   return core::fail(core::Errc::kInvalidArgument,
-                    fmt::format("this node's cluster was created with {}, which stay as they are; leave out "
-                                "--replicas, --write-quorum, --candidates and --partitions",
-                                agreed.text()));
+                    core::message("cluster_settings_mismatch",
+                                  "this node's cluster was created with {}, which cannot be changed at "
+                                  "startup; omit --replicas, --write-quorum, --candidates and --partitions",
+                                  agreed.text()));
 }
 
 std::vector<std::string> own_addresses(const interface::NetworkOptions& options, std::uint16_t port) {
@@ -204,8 +206,10 @@ std::vector<std::string> own_addresses(const interface::NetworkOptions& options,
 Result<std::string> recover(const interface::RecoverRequest& request) {
   KADENZA_TRY_VOID(prepare_data_folder(request.data));
   if (distributed::control::is_served(request.data)) {
-    return core::fail(core::Errc::kConflict,
-                      fmt::format("A node runs with the folder {}. Stop it first.", request.data.string()));
+    return core::fail(
+        core::Errc::kConflict,
+        core::message("recovery_folder_in_use", "A node is running with the folder {}. Stop it first.",
+                      request.data.string()));
   }
   const enrolment::IdentityFiles files(request.data);
   const core::SystemClock clock;

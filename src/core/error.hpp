@@ -7,6 +7,8 @@
 #include <string_view>
 #include <utility>
 
+#include "core/message.hpp"
+
 namespace kadenza::core {
 
 /// Why a call failed. One list for the whole project; each surface (HTTP, RPC, command line) maps it once.
@@ -37,7 +39,7 @@ std::optional<Errc> parse_errc(std::string_view name) noexcept;
 /// A code for programs and a sentence for people: what was wrong and, where it helps, what to do.
 struct Error {
   Errc code = Errc::kInternal;
-  std::string detail;
+  Message detail;
 
   friend bool operator==(const Error&, const Error&) = default;
 };
@@ -45,7 +47,7 @@ struct Error {
 template <class T = void>
 using Result = std::expected<T, Error>;
 
-[[nodiscard]] inline std::unexpected<Error> fail(Errc code, std::string detail = {}) {
+[[nodiscard]] inline std::unexpected<Error> fail(Errc code, Message detail = {}) {
   return std::unexpected(Error{code, std::move(detail)});
 }
 

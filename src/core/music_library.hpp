@@ -57,8 +57,8 @@ struct UploadOutcome {
   /// If the song was there with the same audio: the tag fields, "cover" and "lyrics" in which the upload
   /// differs from it. They were applied if `updated`. A removed song has `song.removed` set.
   std::vector<std::string> differences;
-  bool updated = false;               ///< the song was updated, restored or replaced as the overrides asked
-  std::vector<std::string> warnings;  ///< of the tag reader
+  bool updated = false;           ///< the song was updated, restored or replaced as the overrides asked
+  std::vector<Message> warnings;  ///< of the tag reader
 };
 
 /// An upload under way. Destroying it before finish() leaves nothing behind. One owner, one call at a time.

@@ -49,7 +49,7 @@ Result<void> replace_file(const std::filesystem::path& file, std::string_view co
   std::error_code ignored;
   const auto there = std::filesystem::status(file, ignored);
   if (std::filesystem::exists(there) && !std::filesystem::is_regular_file(there)) {
-    return fail(Errc::kInvalidArgument, file.string() + " is there already, and is no file.");
+    return fail(Errc::kInvalidArgument, file.string() + " already exists and is not a regular file.");
   }
   std::filesystem::path temporary = file;
   temporary += ".new";

@@ -199,9 +199,11 @@ Result<Tags> checked_tags(Tags tags) {
   // A name of only invisible characters normalises to nothing and would name no song.
   const bool no_title = normalise(tags.title).empty();
   const bool no_artist = normalise(tags.artist).empty();
-  if (no_title && no_artist) return fail(Errc::kMissingTags, "title and artist are missing");
-  if (no_title) return fail(Errc::kMissingTags, "title is missing");
-  if (no_artist) return fail(Errc::kMissingTags, "artist is missing");
+  if (no_title && no_artist)
+    return fail(Errc::kMissingTags,
+                core::message("title_and_artist_missing", "title and artist are missing"));
+  if (no_title) return fail(Errc::kMissingTags, core::message("title_missing", "title is missing"));
+  if (no_artist) return fail(Errc::kMissingTags, core::message("artist_missing", "artist is missing"));
   if (normalise(tags.album).empty()) tags.album.clear();
   if (normalise(tags.album_artist).empty()) tags.album_artist.clear();
   if (tags.album.empty()) tags.album_qualifier.clear();

@@ -40,7 +40,9 @@ Task<Result<core::Song>> DistributedLibrary::find_uploaded(core::Digest audio, c
   auto song = co_await local_.known_upload(audio, std::move(overrides), deadline);
   if (!song || song->removed) co_return song;
   const bool stored = co_await replicator_->is_stored(*song, deadline);
-  if (!stored) co_return core::fail(Errc::kNotFound, "too few nodes have this song now");
+  if (!stored)
+    co_return core::fail(Errc::kNotFound, core::message("song_replicas_insufficient",
+                                                        "too few replicas of this song are available"));
   co_return song;
 }
 
@@ -74,7 +76,9 @@ Task<Result<std::unique_ptr<core::AudioStream>>> DistributedLibrary::open(core::
   co_await remote_->look_around(id, deadline);
   remote = co_await remote_->open(id, audio, range, deadline);
   if (!remote && remote.error().code == Errc::kNotFound) {
-    co_return core::fail(Errc::kUnavailable, "no node that has this song can be reached now; try again soon");
+    co_return core::fail(Errc::kUnavailable,
+                         core::message("song_replicas_unreachable",
+                                       "no node that has this song can be reached now; try again soon"));
   }
   co_return remote;
 }
@@ -85,7 +89,8 @@ Task<Result<core::Image>> DistributedLibrary::cover(core::SongId id, std::uint32
   if (local) co_return local;
   const auto known = co_await song(id, deadline);
   if (!known) co_return std::unexpected(known.error());
-  if (!known->cover) co_return core::fail(Errc::kNotFound, "this song has no cover");
+  if (!known->cover)
+    co_return core::fail(Errc::kNotFound, core::message("song_cover_missing", "this song has no cover"));
   auto original = [this, song = *known, picture = *known->cover, deadline] {
     return read_cover(song, picture, deadline);
   };
@@ -134,7 +139,8 @@ Task<Result<std::string>> DistributedLibrary::lyrics(core::SongId id, core::Dead
   auto local = co_await local_.lyrics(id, deadline);
   if (local) co_return local;
   KADENZA_CO_TRY(const auto known, co_await song(id, deadline));
-  if (!known.lyrics) co_return core::fail(Errc::kNotFound, "this song has no lyrics");
+  if (!known.lyrics)
+    co_return core::fail(Errc::kNotFound, core::message("song_lyrics_missing", "this song has no lyrics"));
   KADENZA_CO_TRY(const auto bytes, co_await read_attachment(*known.lyrics, deadline));
   co_return std::string(bytes.begin(), bytes.end());
 }

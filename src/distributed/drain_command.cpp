@@ -31,17 +31,19 @@ Result<void> begin(const DrainParts& parts) {
   if (parts.member.repair_state().departure) return {};
   if (!parts.others_can_invite()) {
     return core::fail(Errc::kConflict,
-                      "no other node could invite new ones when this one has left; make one an issuer first "
-                      "(kadenza cluster issuer add NODE)");
+                      core::message("drain_last_issuer",
+                                    "no other node could invite new nodes after this one leaves; make "
+                                    "another node an issuer first (kadenza cluster issuer add NODE)"));
   }
   const auto others = others_that_store(parts.member);
   const auto needed = parts.member.settings().replicas;
   if (others < needed) {
-    return core::fail(Errc::kConflict,
-                      fmt::format("every song is kept by {} nodes, and {} others can store songs now; add "
-                                  "nodes first, or end this one without draining it: the others keep what "
-                                  "copies they have",
-                                  needed, others));
+    return core::fail(
+        Errc::kConflict,
+        core::message("drain_too_few_nodes",
+                      "every song needs {} replicas, but only {} other nodes can store songs now; add nodes "
+                      "first, or stop this one without draining it: the others keep their existing replicas",
+                      needed, others));
   }
   parts.member.leave();
   return {};
@@ -49,7 +51,8 @@ Result<void> begin(const DrainParts& parts) {
 
 Result<core::Departure> departure_of(const Member& member) {
   const auto departure = member.repair_state().departure;
-  if (!departure) return core::fail(Errc::kCancelled, "the node stays after all");
+  if (!departure)
+    return core::fail(Errc::kCancelled, core::message("drain_cancelled", "the drain was cancelled"));
   return *departure;
 }
 
@@ -82,7 +85,8 @@ Task<Result<json::value>> progress(const DrainParts& parts) {
 
 Result<json::value> cancel(Member& member) {
   const auto departure = member.repair_state().departure;
-  if (!departure) return core::fail(Errc::kConflict, "this node is not being drained");
+  if (!departure)
+    return core::fail(Errc::kConflict, core::message("node_not_draining", "this node is not being drained"));
   member.stay();
   return in_json(*departure);
 }

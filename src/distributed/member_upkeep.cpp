@@ -27,7 +27,8 @@ std::vector<core::NodeId> intermittent_members(const cluster::View& view, core::
   return ids;
 }
 
-std::string quorum_advice(const cluster::View& view, const placement::Directory& directory) {
+core::Message quorum_advice(core::Message refusal, const cluster::View& view,
+                            const placement::Directory& directory) {
   const auto known = directory.members();
   std::vector<std::string> offline;
   std::size_t online = 0;
@@ -41,13 +42,14 @@ std::string quorum_advice(const cluster::View& view, const placement::Directory&
       offline.push_back(member.record.name);
     }
   }
-  if (offline.empty()) return {};
-  auto advice = fmt::format(". Offline: {}. Start the missing nodes", fmt::join(offline, ", "));
-  if (online > 0 && online < view.settings.write_quorum) {
-    advice += fmt::format(
-        ", or accept uploads with fewer copies: kadenza cluster replication --write-quorum {}", online);
-  }
-  return advice;
+  if (offline.empty()) return refusal;
+  const std::string names = fmt::format("{}", fmt::join(offline, ", "));
+  if (online == 0 || online >= view.settings.write_quorum)
+    return core::message("start_offline_nodes", "{}. Offline: {}. Start the missing nodes", refusal, names);
+  return core::message("start_nodes_or_lower_quorum",
+                       "{}. Offline: {}. Start the missing nodes, or accept uploads with fewer copies: "
+                       "kadenza cluster replication --write-quorum {}",
+                       refusal, names, online);
 }
 
 MemberUpkeep::MemberUpkeep(Parts parts) : parts_(std::move(parts)) {

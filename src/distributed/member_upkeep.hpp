@@ -24,7 +24,8 @@ inline constexpr std::chrono::days kAbsenceMemory{30};
 std::vector<core::NodeId> intermittent_members(const cluster::View& view, core::WallTime now);
 
 /// For Member::Parts::quorum_advice: names the storing members that are offline, and says what can be done.
-std::string quorum_advice(const cluster::View& view, const placement::Directory& directory);
+core::Message quorum_advice(core::Message refusal, const cluster::View& view,
+                            const placement::Directory& directory);
 
 /// Connects a Member with the cluster document: applies changes of R and W, reports this node's progress with
 /// them, and records long absences of others. Its parts must outlive it.

@@ -23,7 +23,8 @@ core::Result<std::optional<std::uint32_t>> count_param(const boost::json::object
   boost::system::error_code error;
   const auto count = value->to_number<std::uint32_t>(error);
   if (error)
-    return core::fail(core::Errc::kInvalidArgument, fmt::format("{} must be a positive integer.", name));
+    return core::fail(core::Errc::kInvalidArgument,
+                      core::message("positive_integer_required", "{} must be a positive integer.", name));
   return count;
 }
 

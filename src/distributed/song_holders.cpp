@@ -22,7 +22,9 @@ core::Task<core::Result<std::vector<core::SongHolder>>> song_holders(
       if (byte && !byte->cached) holders.push_back({candidate.contact.id, false});
     }
   }
-  if (holders.empty()) co_return core::fail(core::Errc::kNotFound, "no node that answers has this song");
+  if (holders.empty())
+    co_return core::fail(core::Errc::kNotFound,
+                         core::message("song_replica_unavailable", "no reachable node has this song"));
   co_return holders;
 }
 

@@ -6,7 +6,7 @@ find_package(Gettext REQUIRED)
 
 kadenza_library(kadenza_interface
   SOURCES account_command.cpp account_options.cpp client_command.cpp cluster_command.cpp command_line.cpp completion.cpp console.cpp doctor_command.cpp get_command.cpp i18n.cpp
-          login_command.cpp network_command.cpp network_view.cpp node_command.cpp node_socket.cpp progress.cpp run.cpp search_command.cpp search_view.cpp secret_input.cpp sentences.cpp serve_options.cpp
+          login_command.cpp network_command.cpp network_view.cpp node_command.cpp node_socket.cpp progress.cpp run.cpp search_command.cpp search_view.cpp secret_input.cpp  serve_options.cpp
           replication_command.cpp settings.cpp song_file.cpp suggestion.cpp table.cpp usage_error.cpp
           export/destination.cpp export/export_command.cpp export/file_names.cpp export/selection.cpp
           listening/import_command.cpp listening/personal_export.cpp listening/playlist_command.cpp listening/requests.cpp

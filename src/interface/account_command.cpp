@@ -21,7 +21,7 @@ namespace json = boost::json;
 core::Result<std::string> new_password(const AccountOptions& options, Console& console) {
   if (options.password_from_stdin) return secret_from_stdin();
   return ask_new_secret(console, trf("New password of {}: ", printable(options.user)),
-                        tr("There is no terminal to ask for the password at; use --password-stdin."));
+                        tr("There is no terminal to prompt for the password; use --password-stdin."));
 }
 
 /// Asks the node, and shows its answer: as JSON, or by `tell`.
@@ -112,7 +112,7 @@ ExitCode AccountCommand::enable() const {
 }
 
 ExitCode AccountCommand::remove() const {
-  return change(*this, "account.remove", {}, tr("{} is removed for good."));
+  return change(*this, "account.remove", {}, tr("{} was removed permanently."));
 }
 
 ExitCode AccountCommand::link() const {

@@ -15,12 +15,12 @@ class AccountCommands {
   AccountCommands(CommandLine& line, CLI::App& account) : line_(line), account_(account) {}
 
   void add_users() {
-    command(account_, "list", tr("List who may log in"), &AccountCommand::list);
+    command(account_, "list", tr("List the users"), &AccountCommand::list);
     auto& add = command(account_, "add", tr("Create a user"), &AccountCommand::add);
     user(add)->required();
     role(add, "--role")->capture_default_str();
     password_flag(add);
-    auto& password = command(account_, "password", tr("Give a user a new password, and end their log-ins"),
+    auto& password = command(account_, "password", tr("Give a user a new password, and end their sessions"),
                              &AccountCommand::password);
     user(password)->capture_default_str();
     password_flag(password);
@@ -35,7 +35,7 @@ class AccountCommands {
     user(command(account_, "link", tr("Print a link that signs in a browser once, and its code"),
                  &AccountCommand::link))
         ->capture_default_str();
-    user(command(account_, "remove", tr("Remove a user for good, and end their log-ins"),
+    user(command(account_, "remove", tr("Remove a user permanently, and end their sessions"),
                  &AccountCommand::remove))
         ->required();
   }
@@ -98,7 +98,7 @@ class AccountCommands {
   CLI::Option* user(CLI::App& of) { return of.add_option("NAME", options_->user, tr("Name of the user")); }
 
   CLI::Option* role(CLI::App& of, const char* name) {
-    return of.add_option(name, options_->role, tr("What they may do"))
+    return of.add_option(name, options_->role, tr("The user's role"))
         ->check(CLI::IsMember({"listener", "uploader", "admin"}));
   }
 
@@ -115,7 +115,7 @@ class AccountCommands {
 }  // namespace
 
 void CommandLine::add_account() {
-  account = app.add_subcommand("account", tr("Choose who may use the network, and replace lost passwords"));
+  account = app.add_subcommand("account", tr("Manage users and reset passwords"));
   account->require_subcommand(1);
   account->footer(
       tr("Run this on the node's host, as the user that runs the node. It needs no login.\n"

@@ -34,7 +34,7 @@ void print_json(Console& console, const json::value& answer) {
 }
 
 core::Result<std::string> passphrase_for_export(const CommandLine& line, Console& console) {
-  const char* otherwise = tr("There is no terminal to ask for the passphrase at; use --passphrase-stdin.");
+  const char* otherwise = tr("There is no terminal to prompt for the passphrase; use --passphrase-stdin.");
   if (line.export_options.passphrase_from_stdin) return secret_from_stdin();
   return ask_new_secret(console, tr("Passphrase for the file: "), otherwise);
 }
@@ -42,7 +42,7 @@ core::Result<std::string> passphrase_for_export(const CommandLine& line, Console
 core::Result<std::string> passphrase_of_export(const CommandLine& line, Console& console) {
   if (line.recover_options.passphrase_from_stdin) return secret_from_stdin();
   return ask_secret(console, tr("Passphrase of the file: "),
-                    tr("There is no terminal to ask for the passphrase at; use --passphrase-stdin."));
+                    tr("There is no terminal to prompt for the passphrase; use --passphrase-stdin."));
 }
 
 core::Result<std::string> read_export(const std::string& file) {
@@ -78,7 +78,7 @@ ExitCode run_invite(const CommandLine& line, Console& console) {
   std::string command = text_of(*answer, "command");
   if (command.empty())  // the running node is of an older release
     command = "kadenza serve --rpc 0.0.0.0:4748 --join " + text_of(*answer, "token");
-  console.err << trf("Good for one node, until {}. On its machine, run:", text_of(*answer, "expires"))
+  console.err << trf("Valid for one node, until {}. On its machine, run:", text_of(*answer, "expires"))
               << "\n  " << command << '\n';
   if (std::ranges::all_of(list_of(*answer, "addresses"), names_loopback)) {
     console.err << tr("Only nodes on this machine can use it: others cannot reach this one. Start it with "
@@ -132,9 +132,11 @@ ExitCode run_remove(const CommandLine& line, Console& console) {
     print_json(console, *answer);
     return ExitCode::kOk;
   }
-  console.out << trf("{} is removed for good. The cluster has new keys.", text_of(*answer, "name")) << '\n';
+  console.out << trf("{} was removed permanently. The cluster has new keys.", text_of(*answer, "name"))
+              << '\n';
   for (const json::value& member : list_of(*answer, "unreached")) {
-    console.err << trf("{} could not be told; it gets the new keys when it is back.", text_of(member, "name"))
+    console.err << trf("{} could not be reached; it gets the new keys when it is back online.",
+                       text_of(member, "name"))
                 << '\n';
   }
   return ExitCode::kOk;
@@ -146,7 +148,7 @@ ExitCode run_authority(const CommandLine& line, Console& console) {
   const auto* object = answer->if_object();
   const auto* text = object != nullptr ? object->if_contains("pem") : nullptr;
   if (text == nullptr || !text->is_string()) {
-    return failed(console, {Errc::kUnavailable, tr("The node's answer cannot be read.")}, line.client.json);
+    return failed(console, {Errc::kUnavailable, tr("The node's response cannot be read.")}, line.client.json);
   }
   const std::string pem(text->get_string());
   const std::filesystem::path file = line.authority_options.output;
@@ -167,7 +169,7 @@ ExitCode run_authority(const CommandLine& line, Console& console) {
         << '\n';
     return ExitCode::kOk;
   }
-  console.err << trf("Fingerprint (SHA-256): {}\nGood until {}. This node's certificate is good until {}.",
+  console.err << trf("Fingerprint (SHA-256): {}\nValid until {}. This node's certificate is valid until {}.",
                      text_of(*answer, "fingerprint"), text_of(*answer, "expires"),
                      text_of(object->contains("certificate") ? object->at("certificate") : json::value(),
                              "expires"))
@@ -181,7 +183,7 @@ ExitCode run_export(const CommandLine& line, Console& console) {
   std::error_code unknown;
   if (std::filesystem::exists(file, unknown)) {
     return misused(
-        console, {Errc::kConflict, trf("{} is there already. Give another name.", printable(file.string()))},
+        console, {Errc::kConflict, trf("{} already exists. Choose another name.", printable(file.string()))},
         line.client.json);
   }
   const auto passphrase = passphrase_for_export(line, console);
@@ -191,7 +193,7 @@ ExitCode run_export(const CommandLine& line, Console& console) {
   const std::string encoded = text_of(*answer, "sealed");
   std::vector<std::uint8_t> sealed(encoded.size() * 5 / 8);
   if (!core::base32_decode(encoded, sealed)) {
-    return failed(console, {Errc::kUnavailable, tr("The node's answer cannot be read.")}, line.client.json);
+    return failed(console, {Errc::kUnavailable, tr("The node's response cannot be read.")}, line.client.json);
   }
   const auto written =
       core::replace_file(file, {reinterpret_cast<const char*>(sealed.data()), sealed.size()}, 0600);

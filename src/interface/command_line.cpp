@@ -22,6 +22,7 @@ void translate_labels(CLI::App& app) {
   formatter->label("SUBCOMMAND", tr("COMMAND"));
   formatter->label("SUBCOMMANDS", tr("COMMANDS"));
   formatter->label("REQUIRED", tr("(required)"));
+  formatter->label("Excludes", tr("not with"));
   formatter->column_width(30);
 }
 
@@ -134,10 +135,12 @@ void CommandLine::add_json(CLI::App& command) {
 
 void CommandLine::add_logging(CLI::App& command) {
   auto* level = command.add_option("--log-level", log_level_, tr("Log level"));
-  level->check(CLI::IsMember({"debug", "info", "warning", "error"}))->capture_default_str();
+  level->check(CLI::IsMember({"debug", "info", "warning", "error"}).description(""))->capture_default_str();
+  level->type_name("debug|info|warning|error");
   settings_.add(command, *level, command.get_name() + ".log-level");
   auto* format = command.add_option("--log-format", log_format_, tr("Log format"));
-  format->check(CLI::IsMember({"text", "json"}))->capture_default_str();
+  format->check(CLI::IsMember({"text", "json"}).description(""))->capture_default_str();
+  format->type_name("text|json");
   settings_.add(command, *format, command.get_name() + ".log-format");
 }
 
@@ -171,7 +174,7 @@ void CommandLine::add_serve() {
          "  kadenza serve --http 0.0.0.0:4747 --https --https-name attic.local\n"
          "  kadenza serve --standalone --http 0.0.0.0:4747 --tls-cert cert.pem --tls-key key.pem"));
   const auto setting = [this](CLI::Option* option, const char* type) { return serve_setting(option, type); };
-  setting(serve->add_option("--data", serve_.data, tr("Folder of the node's music and state")), tr("FOLDER"))
+  setting(serve->add_option("--data", serve_.data, tr("Folder for the node's music and state")), tr("FOLDER"))
       ->default_str(default_data_folder().string());
   setting(serve->add_option("--audio", serve_.audio,
                             tr("Keep the audio in this folder, such as on a NAS or USB disk")),
@@ -317,10 +320,8 @@ void CommandLine::add_cluster_choice() {
 void CommandLine::add_search() {
   search = app.add_subcommand("search", tr("Search songs, albums and artists"));
   search->footer(
-      tr("Accents, capitals and small typing errors do not matter; the last word may be unfinished.\n"
-         "Examples:\n"
-         "  kadenza search corazon\n"
-         "  kadenza search --json miles blue | jq -r '.songs[].id'"));
+      tr("Accents, case and small typos are ignored; the last word may be a prefix.\nExamples:\n  kadenza "
+         "search corazon\n  kadenza search --json miles blue | jq -r '.songs[].id'"));
   search->add_option("WORDS", search_options.words, tr("Words of title, artist or album"))->required();
   auto* limit = search->add_option("-n,--limit", search_options.limit, tr("Show at most this many songs"));
   limit->type_name(tr("N"))->check(CLI::Range(1U, 500U))->capture_default_str();
@@ -381,10 +382,8 @@ void CommandLine::add_network() {
 void CommandLine::add_lookup() {
   lookup = app.add_subcommand("lookup", tr("Trace a Kademlia lookup of a key"));
   lookup->footer(
-      tr("Examples:\n"
-         "  kadenza lookup ID                the id of a song, an album, a node: of anything\n"
-         "  kadenza lookup --hash \"any text\"\n"
-         "  kadenza lookup --json ID | jq -r '.nearest[].id'"));
+      tr("Examples:\n  kadenza lookup ID                the id of a song, an album or a node\n  kadenza "
+         "lookup --hash \"any text\"\n  kadenza lookup --json ID | jq -r '.nearest[].id'"));
   lookup->add_option("KEY", lookup_options.key, tr("An id of 52 letters and digits, or a text with --hash"))
       ->required();
   lookup->add_flag("--hash", lookup_options.hash, tr("The key is the SHA-256 of this text"));
@@ -570,11 +569,10 @@ core::Result<std::optional<NetworkOptions>> CommandLine::network_options() const
   if (serve_.standalone) {
     if (serve_.bootstrap.empty() && serve_.advertise.empty() && serve_.join.empty() && !serve_.cluster.any())
       return std::nullopt;
-    return core::fail(
-        core::Errc::kInvalidArgument,
-        tr("--standalone is a node without a network: it goes without --bootstrap, --advertise, "
-           "--join, --replicas, --write-quorum, --candidates and --partitions. Leave "
-           "--standalone out to join or to begin one."));
+    return core::fail(core::Errc::kInvalidArgument,
+                      tr("--standalone runs a node without a cluster and cannot be used with --bootstrap, "
+                         "--advertise, --join, --replicas, --write-quorum, --candidates and --partitions. "
+                         "Omit --standalone to join or create a cluster."));
   }
   if (!serve_.join.empty() && serve_.cluster.any()) {
     return core::fail(

@@ -12,8 +12,8 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
+#include "core/message_json.hpp"
 #include "interface/i18n.hpp"
-#include "interface/sentences.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -57,7 +57,7 @@ const char* category(core::Errc code) {
     case core::Errc::kUnavailable:
       return tr("server not reachable");
     case core::Errc::kDeadlineExceeded:
-      return tr("no answer in time");
+      return tr("timed out");
     case core::Errc::kCancelled:
       return tr("interrupted");
     case core::Errc::kCorrupted:
@@ -66,6 +66,12 @@ const char* category(core::Errc code) {
       return tr("internal error");
   }
   return tr("internal error");
+}
+
+core::Message as_valid_utf8(const core::Message& message) {
+  std::vector<core::Message> arguments;
+  for (const core::Message& argument : message.arguments()) arguments.push_back(as_valid_utf8(argument));
+  return {valid_utf8(message), std::string(message.id()), std::move(arguments)};
 }
 
 }  // namespace
@@ -107,7 +113,7 @@ std::string describe(const core::Error& error) {
 }
 
 boost::json::object error_json(const core::Error& error) {
-  return {{"code", core::to_string(error.code)}, {"detail", valid_utf8(error.detail)}};
+  return core::with_message({{"code", core::to_string(error.code)}}, as_valid_utf8(error.detail));
 }
 
 void print_error(Console& console, const core::Error& error, bool json) {

@@ -6,10 +6,10 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "core/message_json.hpp"
 #include "interface/command_line.hpp"
 #include "interface/i18n.hpp"
 #include "interface/node_socket.hpp"
-#include "interface/sentences.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -24,7 +24,7 @@ ExitCode run_doctor(const CommandLine& line, Console& console) {
     for (const auto& finding : findings) {
       const std::string severity = text_of(finding, "severity");
       const char* label = severity == "ok" ? tr("OK") : severity == "warning" ? tr("Warning") : tr("Error");
-      console.out << fitted(label, 9) << translated(text_of(finding, "detail")) << '\n';
+      console.out << fitted(label, 9) << printable(translated(core::message_in(finding))) << '\n';
     }
   }
   const auto is_error = [](const auto& finding) { return text_of(finding, "severity") == "error"; };

@@ -56,14 +56,14 @@ core::Result<std::filesystem::path> choose_target(const GetOptions& options,
   const auto there = std::filesystem::status(target, unreadable);
   if (std::filesystem::exists(there) && !is_directory(there) && !is_regular_file(there)) {
     return core::fail(core::Errc::kInvalidArgument,
-                      trf("{} is no file to keep a song in. To write there: kadenza get {} -o - > {}",
+                      trf("{} is not a regular file. To write there: kadenza get {} -o - > {}",
                           target.string(), options.id, target.string()));
   }
   if (!target.empty() && !is_directory(there)) return target;
   target /= file_name_for(song);
   if (std::filesystem::exists(target, unreadable)) {
     return core::fail(core::Errc::kConflict,
-                      trf("{} is there already. Name another file with -o.", target.string()));
+                      trf("{} already exists. Choose another file with -o.", target.string()));
   }
   return target;
 }

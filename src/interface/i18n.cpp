@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <string_view>
 #include <system_error>
+#include <vector>
 
 #include <libintl.h>
 
@@ -51,6 +52,15 @@ const char* tr(const char* message) {
 
 const char* trn(const char* one, const char* many, unsigned long count) {
   return ::dngettext(kDomain, one, many, count);
+}
+
+std::string translated(const core::Message& message) {
+  const std::string id(message.id());
+  const char* pattern = id.empty() ? id.c_str() : tr(id.c_str());
+  if (pattern == id.c_str()) return message;
+  std::vector<core::Message> arguments;
+  for (const core::Message& argument : message.arguments()) arguments.emplace_back(translated(argument));
+  return core::fill_in(pattern, arguments).value_or(message);
 }
 
 }  // namespace kadenza::interface

@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "core/message.hpp"
+
 namespace kadenza::interface {
 
 /// Chooses the language of texts for people, as gettext does (LANGUAGE, LC_ALL, LC_MESSAGES, LANG), and also
@@ -24,5 +26,8 @@ template <class... Args>
 std::string trf(const char* message, const Args&... args) {
   return fmt::vformat(tr(message), fmt::make_format_args(args...));
 }
+
+/// A message of a node or a lower layer in the person's language; its English text if the id is unknown.
+std::string translated(const core::Message& message);
 
 }  // namespace kadenza::interface

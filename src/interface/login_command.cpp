@@ -16,7 +16,7 @@ core::Result<std::string> read_password(const LoginOptions& options, Console& co
   } else {
     KADENZA_TRY(password,
                 ask_secret(console, trf("Password of {}: ", printable(options.user)),
-                           tr("There is no terminal to ask for the password at; use --password-stdin.")));
+                           tr("There is no terminal to prompt for the password; use --password-stdin.")));
   }
   if (password.empty()) return core::fail(core::Errc::kInvalidArgument, tr("No password was given."));
   return password;

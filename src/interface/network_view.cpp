@@ -129,9 +129,9 @@ void print_traffic(Console& console, const middleware::NetworkAnswer& answer) {
       trf("{} datagrams, {}", count["datagrams_in"], format_bytes(static_cast<double>(count["bytes_in"]))));
   row(tr("sent"),
       trf("{} datagrams, {}", count["datagrams_out"], format_bytes(static_cast<double>(count["bytes_out"]))));
-  row(tr("requests"), trf("{} sent, {} without an answer, {} received", count["requests_sent"],
+  row(tr("requests"), trf("{} sent, {} unanswered, {} received", count["requests_sent"],
                           count["requests_failed"], count["requests_received"]));
-  row(tr("lookups"), trf("{} begun, {} ended", count["lookups_started"], count["lookups_finished"]));
+  row(tr("lookups"), trf("{} started, {} finished", count["lookups_started"], count["lookups_finished"]));
   constexpr std::string_view kDropped = "dropped_";
   for (const auto& [name, dropped] : count) {
     if (name.starts_with(kDropped) && dropped > 0) {
@@ -158,17 +158,17 @@ void print_repair(Console& console, const middleware::RepairInfo& repair) {
   row(tr("to be copied"), std::move(left));
   row(tr("copied"), trf("{} songs, {}; {} attempts failed", repair.songs_copied,
                         format_bytes(static_cast<double>(repair.bytes_copied)), repair.copies_failed));
-  row(tr("for others"), trf("{} songs; {} handed over", repair.surplus, repair.handed_over));
-  row(tr("documents"), trf("{} held; {} brought up to date, {} handed over", repair.documents,
+  row(tr("for others"), trf("{} songs; {} handed off", repair.surplus, repair.handed_over));
+  row(tr("documents"), trf("{} held; {} brought up to date, {} handed off", repair.documents,
                            repair.documents_merged, repair.documents_handed_over));
   if (repair.departure) {
     row(tr("leaving"),
-        trf("{} of {} songs are safe with others; for {} there is no room", repair.departure->safe_songs,
+        trf("{} of {} songs are replicated elsewhere; there is no space for {}", repair.departure->safe_songs,
             repair.departure->songs, repair.departure->homeless_songs));
   }
   row(tr("scrubbing"), trf("{} % of pass {}", static_cast<int>(100 * repair.scrub_progress),
                            repair.scrub_passes + (repair.scrub_progress < 1 ? 1 : 0)));
-  row(tr("rotten"), trf("{} songs, {} healed", repair.rotten, repair.healed));
+  row(tr("rotten"), trf("{} songs, {} repaired", repair.rotten, repair.healed));
   table.print(console, Table::kGap);
 }
 
@@ -186,7 +186,7 @@ void print_network(Console& console, const middleware::NetworkAnswer& answer) {
              {fmt::format(fmt::runtime(trn("about {} node", "about {} nodes", answer.estimated_nodes)),
                           answer.estimated_nodes)}});
   table.add({{tr("state")},
-             {answer.link_suspected ? tr("nobody answers: this machine's own link may be down")
+             {answer.link_suspected ? tr("no node responds; this machine's network may be down")
               : answer.joined       ? tr("joined")
                                     : tr("alone so far")}});
   add_connectivity(table, answer.json, names);
@@ -194,7 +194,7 @@ void print_network(Console& console, const middleware::NetworkAnswer& answer) {
     table.add({{tr("copies")},
                {trf("{} of each song; an upload waits for {}", settings->replicas, settings->write_quorum)}});
     table.add({{tr("places")},
-               {trf("{} partitions, each held among the {} nodes nearest to it", settings->partitions,
+               {trf("{} partitions, each stored among its {} closest nodes", settings->partitions,
                     settings->candidates)}});
   }
   for (const auto& name : answer.leaving) table.add({{tr("leaving")}, {printable(name)}});
@@ -214,7 +214,7 @@ void print_network(Console& console, const middleware::NetworkAnswer& answer) {
 }
 
 void print_lookup(Console& console, const middleware::LookupAnswer& answer) {
-  console.out << styled(console, Style::kBold, trf("The way to {}", printable(answer.key))) << '\n';
+  console.out << styled(console, Style::kBold, trf("Lookup of {}", printable(answer.key))) << '\n';
   Table way({false, false, false, false, false, false, false});
   way.add({{tr("hop")},
            {tr("node")},
@@ -240,7 +240,7 @@ void print_lookup(Console& console, const middleware::LookupAnswer& answer) {
         {{printable(contact.id)}, {printable(contact.endpoint)}, {milliseconds(contact.round_trip_ms)}});
   }
   nearest.print(console, Table::kGap);
-  console.out << trf("{} nodes were asked in {}; {} are nearer to the key than the node that asked.",
+  console.out << trf("{} nodes were queried in {}; {} are closer to the key than this node.",
                      answer.hops.size(), milliseconds(answer.took_ms), answer.nearer_than_self)
               << '\n';
 }

@@ -55,10 +55,10 @@ core::Result<json::value> drain(const CommandLine& line, Console& console) {
 
 void print_outcome(Console& console, const json::value& answer) {
   const auto songs = number(answer, "songs");
-  console.out << fmt::format(fmt::runtime(trn("{} song is kept by other nodes now. The node ends; its data "
-                                              "folder is not needed any more.",
-                                              "{} songs are kept by other nodes now. The node ends; its data "
-                                              "folder is not needed any more.",
+  console.out << fmt::format(fmt::runtime(trn("{} song is stored on other nodes now. The node is stopping; "
+                                              "its data folder is no longer needed.",
+                                              "{} songs are stored on other nodes now. The node is stopping; "
+                                              "its data folder is no longer needed.",
                                               songs)),
                              songs)
               << '\n';
@@ -66,22 +66,21 @@ void print_outcome(Console& console, const json::value& answer) {
 
 core::Error no_room(const json::value& answer) {
   const auto homeless = number(answer, "homeless_songs");
-  return {
-      core::Errc::kNoSpace,
-      fmt::format(fmt::runtime(trn("for {} song too few other nodes have room. Add nodes or room (kadenza "
-                                   "serve --capacity). This node goes on trying until then; kadenza node "
-                                   "drain --cancel keeps it",
-                                   "for {} songs too few other nodes have room. Add nodes or room (kadenza "
-                                   "serve --capacity). This node goes on trying until then; kadenza node "
-                                   "drain --cancel keeps it",
-                                   homeless)),
-                  homeless)};
+  return {core::Errc::kNoSpace,
+          fmt::format(
+              fmt::runtime(trn(
+                  "for {} song too few other nodes have free space. Add nodes or capacity (kadenza serve "
+                  "--capacity). This node keeps retrying; kadenza node drain --cancel cancels the drain",
+                  "for {} songs too few other nodes have free space. Add nodes or capacity (kadenza serve "
+                  "--capacity). This node keeps retrying; kadenza node drain --cancel cancels the drain",
+                  homeless)),
+              homeless)};
 }
 
 ExitCode cancel(const CommandLine& line, Console& console) {
   const auto answer = ask_node(line.data_folder(), "drain.cancel", {});
   if (!answer) return failed(console, answer.error(), line.client.json);
-  console.out << (line.client.json ? json::serialize(*answer) : tr("The node stays.")) << '\n';
+  console.out << (line.client.json ? json::serialize(*answer) : tr("The drain is cancelled.")) << '\n';
   return ExitCode::kOk;
 }
 

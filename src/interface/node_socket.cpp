@@ -11,10 +11,10 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#include "core/message_json.hpp"
 #include "core/unique_fd.hpp"
 #include "interface/console.hpp"
 #include "interface/i18n.hpp"
-#include "interface/sentences.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -28,9 +28,8 @@ constexpr std::size_t kAnswerBytesMax = 64 << 20;
 
 std::unexpected<core::Error> no_node(const std::filesystem::path& data) {
   if (errno == EACCES || errno == EPERM) {
-    return fail(
-        Errc::kForbidden,
-        trf("The node of {} belongs to another account. Run this command as that one.", data.string()));
+    return fail(Errc::kForbidden,
+                trf("The node in {} runs as another user. Run this command as that user.", data.string()));
   }
   return fail(Errc::kUnavailable,
               trf("No node runs with the data folder {}. Start it (kadenza serve --data {}), or give the "
@@ -83,9 +82,9 @@ core::Result<json::value> parse_control_answer(const std::string& line) {
     if (auto* result = answer.as_object().if_contains("result")) return std::move(*result);
     const json::value& error = answer.at("error");
     return fail(core::parse_errc(error.at("code").as_string()).value_or(Errc::kInternal),
-                std::string(error.at("detail").as_string()));
+                core::message_in(error));
   } catch (const std::exception&) {
-    return fail(Errc::kUnavailable, tr("The node ended before it answered."));
+    return fail(Errc::kUnavailable, tr("The node stopped before it responded."));
   }
 }
 
@@ -96,7 +95,7 @@ core::Result<json::value> ask_node(const std::filesystem::path& data, std::strin
   KADENZA_TRY(const core::UniqueFd socket, connect_to(data));
   const json::value request{{"version", kVersion}, {"method", method}, {"params", std::move(params)}};
   if (!send_all(socket.get(), json::serialize(request) + "\n")) {
-    return fail(Errc::kUnavailable, tr("The node ended before it answered."));
+    return fail(Errc::kUnavailable, tr("The node stopped before it responded."));
   }
   return parse_control_answer(receive_line(socket.get()));
 }
@@ -118,7 +117,7 @@ const json::array& list_of(const json::value& answer, std::string_view key) {
 
 void print_warnings(const json::value& answer, std::ostream& out) {
   for (const json::value& warning : list_of(answer, "warnings")) {
-    out << trf("Warning: {}", translated(text_of(warning, "detail"))) << '\n';
+    out << trf("Warning: {}", printable(translated(core::message_in(warning)))) << '\n';
   }
   for (const json::value& member : list_of(answer, "unreached")) {
     out << trf("Warning: the change has not reached {} yet. It is retried automatically; check that node's "

@@ -65,6 +65,9 @@ void add_replication_command(CommandLine& line) {
   const auto options = std::make_shared<ReplicationOptions>();
   CLI::App* command =
       line.cluster->add_subcommand("replication", tr("Show or change the replicas and the write quorum"));
+  command->footer(
+      tr("Examples:\n  kadenza cluster replication\n  kadenza cluster replication --replicas 4\n  kadenza "
+         "cluster replication --write-quorum 1 --yes"));
   command->add_option("--replicas", options->replicas, tr("Copies of each song (1 to 16)"))
       ->type_name(tr("N"));
   command->add_option("--write-quorum", options->write_quorum, tr("Copies that an upload waits for"))

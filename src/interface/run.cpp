@@ -29,11 +29,11 @@ bool wants_json(const std::vector<std::string>& arguments) {
 ExitCode not_understood(Console& console, const CLI::App& app, const CLI::ParseError& error, bool json) {
   std::string message = usage_message(error.what());
   if (const auto meant = suggestion(app)) {
-    message = trf("Not understood: {}. Did you mean “{}”?",
+    message = trf("Unknown argument: {}. Did you mean “{}”?",
                   fmt::format("{}", fmt::join(app.remaining(true), " ")), *meant);
   }
   const ExitCode code = misused(console, {core::Errc::kInvalidArgument, message}, json);
-  if (!json) console.err << tr("kadenza --help and kadenza COMMAND --help say what is possible.") << '\n';
+  if (!json) console.err << tr("See kadenza --help or kadenza COMMAND --help.") << '\n';
   return code;
 }
 

@@ -90,7 +90,7 @@ void print_search(Console& console, const middleware::SearchAnswer& answer) {
     console.out << tr("Nothing was found.") << '\n';
   }
   if (answer.partial) {
-    console.err << tr("Some nodes did not answer in time; there may be more.") << '\n';
+    console.err << tr("Some nodes timed out; there may be more.") << '\n';
   }
 }
 

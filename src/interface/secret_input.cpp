@@ -47,8 +47,8 @@ core::Result<std::string> ask_secret(Console& console, std::string_view prompt, 
 core::Result<std::string> ask_new_secret(Console& console, std::string_view prompt,
                                          std::string_view otherwise) {
   KADENZA_TRY(std::string secret, ask_secret(console, prompt, otherwise));
-  KADENZA_TRY(const std::string again, ask_secret(console, tr("The same again: "), otherwise));
-  if (again != secret) return core::fail(core::Errc::kInvalidArgument, tr("The two are not the same."));
+  KADENZA_TRY(const std::string again, ask_secret(console, tr("Repeat it: "), otherwise));
+  if (again != secret) return core::fail(core::Errc::kInvalidArgument, tr("The two entries do not match."));
   return secret;
 }
 

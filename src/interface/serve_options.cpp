@@ -57,8 +57,8 @@ core::Result<void> check_network(const NetworkOptions& network) {
 
 core::Error listens_to_itself(std::string_view host) {
   return {core::Errc::kInvalidArgument,
-          trf("{} is on another machine, but this node speaks to its own machine only. Give an address that "
-              "others reach, for example --rpc 0.0.0.0:4748.",
+          trf("{} is on another machine, but this node listens on loopback only. Give an address that others "
+              "reach, for example --rpc 0.0.0.0:4748.",
               host)};
 }
 
@@ -72,8 +72,8 @@ core::Result<ListenAddress> parse_peer_address(std::string_view text) {
   const auto ip = boost::asio::ip::make_address(address.host, not_an_address);
   if (address.port == 0 || (!not_an_address && (ip.is_unspecified() || ip.is_multicast()))) {
     return core::fail(core::Errc::kInvalidArgument,
-                      trf("“{}” is not where a node can be reached: it needs the address of one machine and "
-                          "a port that is not 0, for example attic.example:4748.",
+                      trf("“{}” is not a valid node address: it needs the address of one machine and a port "
+                          "that is not 0, for example attic.example:4748.",
                           text));
   }
   return address;
@@ -81,16 +81,14 @@ core::Result<ListenAddress> parse_peer_address(std::string_view text) {
 
 core::Result<PublicUrl> parse_public_url(std::string_view text) {
   const auto bad = [&](std::string_view why) {
-    return core::fail(
-        core::Errc::kInvalidArgument,
-        trf("“{}” is not where listeners reach a node: {}. Write it like https://music.example or "
-            "http://192.168.1.7:4747.",
-            text, why));
+    return core::fail(core::Errc::kInvalidArgument, trf("“{}” is not a valid public URL: {}. Write it like "
+                                                        "https://music.example or http://192.168.1.7:4747.",
+                                                        text, why));
   };
   std::string url(text);
   while (url.ends_with('/')) url.pop_back();
   const auto parsed = middleware::parse_endpoint(url);
-  if (!parsed) return bad(tr("it is not such an address"));
+  if (!parsed) return bad(tr("it is not a valid URL"));
   boost::system::error_code is_a_name;
   const auto address = boost::asio::ip::make_address(parsed->host, is_a_name);
   if (!is_a_name && (address.is_unspecified() || address.is_multicast())) {
@@ -135,7 +133,7 @@ core::Result<std::chrono::seconds> parse_duration(std::string_view text) {
     if (error == std::errc() && number > 0 && unit == name) return std::chrono::seconds(number * seconds);
   }
   return core::fail(core::Errc::kInvalidArgument,
-                    trf("“{}” is not a time. Write it like 90s, 30m, 24h or 7d.", text));
+                    trf("“{}” is not a duration. Write it like 90s, 30m, 24h or 7d.", text));
 }
 
 core::Result<void> check_serve_options(const ServeOptions& options) {
@@ -150,9 +148,8 @@ core::Result<void> check_serve_options(const ServeOptions& options) {
            "the two."));
   }
   if (!options.https && !options.https_names.empty()) {
-    return core::fail(
-        core::Errc::kInvalidArgument,
-        tr("--https-name says what a certificate of the cluster is good for; it needs --https."));
+    return core::fail(core::Errc::kInvalidArgument,
+                      tr("--https-name sets a name in the cluster's certificate; it requires --https."));
   }
   const auto open = std::ranges::find_if_not(options.http, &ListenAddress::is_loopback);
   if (open != options.http.end() && !tls && !options.insecure_http) {

@@ -77,8 +77,9 @@ core::Result<Settings::Values> Settings::read(const std::filesystem::path& file)
     const toml::table table = toml::parse_file(file.string());
     std::string bad;
     if (!flatten(table, "", values, bad)) {
-      return invalid(trf("{}: the value of “{}” must be a text, a number, true or false, or a list of them.",
-                         file.string(), bad));
+      return invalid(
+          trf("{}: the value of “{}” must be a string, a number, true or false, or a list of them.",
+              file.string(), bad));
     }
   } catch (const toml::parse_error& error) {
     const std::string why(error.description());

@@ -154,7 +154,7 @@ core::Result<void> SongFile::finish(std::string_view audio_hash) {
   if (hash_.finish().text() != audio_hash) {
     KADENZA_TRY_VOID(clear());
     return core::fail(core::Errc::kCorrupted,
-                      tr("The bytes that arrived are not the song's; nothing was kept."));
+                      tr("The download does not match the song's hash; nothing was saved."));
   }
   if (::fsync(descriptor_) != 0) return io_error(partial_);
   const int renamed =

@@ -16,7 +16,7 @@ struct Wording {
 
 constexpr std::array kWordings{
     Wording{"The following arguments? (?:was|were) not expected: (.*)",
-            [](const std::smatch& m) { return trf("Not understood: {}", m.str(1)); }},
+            [](const std::smatch& m) { return trf("Unknown argument: {}", m.str(1)); }},
     Wording{"A subcommand is required",
             [](const std::smatch&) { return std::string(tr("A command is missing.")); }},
     Wording{"(.*) is required", [](const std::smatch& m) { return trf("{} is missing.", m.str(1)); }},
@@ -28,21 +28,21 @@ constexpr std::array kWordings{
             }},
     Wording{"(.*): (.*) not in \\{(.*)\\}",
             [](const std::smatch& m) {
-              return trf("{}: “{}” is none of {}.", m.str(1), m.str(2),
+              return trf("{}: “{}” is not one of {}.", m.str(1), m.str(2),
                          std::regex_replace(m.str(3), std::regex(","), ", "));
             }},
     Wording{"(.*): File does not exist: (.*)",
             [](const std::smatch& m) { return trf("{}: there is no file {}.", m.str(1), m.str(2)); }},
     Wording{"Could not convert: (.*) = (.*)",
-            [](const std::smatch& m) { return trf("{}: “{}” is not such a value.", m.str(1), m.str(2)); }},
+            [](const std::smatch& m) { return trf("{}: “{}” is not a valid value.", m.str(1), m.str(2)); }},
     Wording{"(.*): At Most ([0-9]+) required but received ([0-9]+)",
             [](const std::smatch& m) {
-              return trf("{} is given {} times, and may be at most {}.", m.str(1), m.str(3), m.str(2));
+              return trf("{} is given {} times; the limit is {}.", m.str(1), m.str(3), m.str(2));
             }},
     Wording{"(.*) requires (.*)",
-            [](const std::smatch& m) { return trf("{} is possible with {} only.", m.str(1), m.str(2)); }},
+            [](const std::smatch& m) { return trf("{} requires {}.", m.str(1), m.str(2)); }},
     Wording{"(.*) excludes (.*)",
-            [](const std::smatch& m) { return trf("{} is not possible with {}.", m.str(1), m.str(2)); }},
+            [](const std::smatch& m) { return trf("{} cannot be used with {}.", m.str(1), m.str(2)); }},
 };
 
 }  // namespace

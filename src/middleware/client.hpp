@@ -152,7 +152,7 @@ struct UploadAnswer {
   bool updated = false;
   bool removed = false;                    ///< the song exists, but was removed
   std::vector<std::string> differences{};  ///< fields in which the file differs from the stored song
-  std::vector<std::string> warnings{};
+  std::vector<core::Message> warnings{};
 };
 
 /// A body that is in memory.

@@ -22,8 +22,9 @@ namespace {
 namespace asio = boost::asio;
 using asio::ip::tcp;
 
-std::unexpected<core::Error> unreachable(const Endpoint& endpoint, std::string_view why) {
-  return core::fail(core::Errc::kUnavailable, fmt::format("Cannot reach {}: {}.", endpoint.url(), why));
+std::unexpected<core::Error> unreachable(const Endpoint& endpoint, const core::Message& why) {
+  return core::fail(core::Errc::kUnavailable,
+                    core::message("server_unreachable", "Cannot reach {}: {}.", endpoint.url(), why));
 }
 
 core::Task<core::Result<tcp::resolver::results_type>> resolve(const Endpoint& endpoint,
@@ -41,22 +42,25 @@ core::Task<core::Result<tcp::resolver::results_type>> resolve(const Endpoint& en
   const std::string port = std::to_string(endpoint.port);
   const auto outcome = co_await (resolver.async_resolve(endpoint.host, port, core::kAwaitTuple) ||
                                  timer.async_wait(core::kAwaitTuple));
-  if (outcome.index() == 1) co_return unreachable(endpoint, "its name was not resolved in time");
+  if (outcome.index() == 1)
+    co_return unreachable(endpoint, core::message("dns_lookup_timeout", "the DNS lookup timed out"));
   const auto& [error, results] = std::get<0>(outcome);
-  if (error) co_return unreachable(endpoint, "its name is not known");
+  if (error)
+    co_return unreachable(endpoint, core::message("host_not_found", "its host name cannot be resolved"));
   co_return results;
 }
 
 core::Task<core::Result<void>> connect(boost::beast::tcp_stream& stream,
                                        const tcp::resolver::results_type& targets, const Endpoint& endpoint,
                                        std::chrono::milliseconds limit, Leash* leash) {
-  if (leash != nullptr && leash->is_cut()) co_return unreachable(endpoint, "it was given up");
+  if (leash != nullptr && leash->is_cut()) co_return unreachable(endpoint, "the request was cancelled");
   const Leash::Hold hold(leash, stream);
   stream.expires_after(limit);
   const auto [error, target] = co_await stream.async_connect(targets, core::kAwaitTuple);
   if (!error) co_return core::Result<void>();
-  const std::string why =
-      error == boost::beast::error::timeout ? "it did not answer in time" : error.message();
+  const core::Message why = error == boost::beast::error::timeout
+                                ? core::message("peer_timeout", "it did not respond in time")
+                                : core::Message(error.message());
   co_return unreachable(endpoint, why);
 }
 
@@ -72,7 +76,8 @@ core::Result<std::shared_ptr<asio::ssl::context>> make_tls_context(
     if (error) {
       return core::fail(
           core::Errc::kInvalidArgument,
-          fmt::format("Cannot read certificates from {}: it must be a PEM file.", authorities->string()));
+          core::message("ca_file_unreadable", "Cannot read certificates from {}: it must be a PEM file.",
+                        authorities->string()));
     }
   } else {
     context->set_default_verify_paths(error);
@@ -94,9 +99,11 @@ Connection::Connection(Endpoint endpoint, Timeouts timeouts, boost::beast::tcp_s
 std::unexpected<core::Error> Connection::failure(std::string_view what,
                                                  const boost::system::error_code& error) const {
   if (error == asio::error::operation_aborted) return core::fail(core::Errc::kCancelled);
-  const std::string why =
-      error == boost::beast::error::timeout ? "it did not answer in time" : error.message();
-  return core::fail(core::Errc::kUnavailable, fmt::format("{} {} failed: {}.", what, endpoint_.url(), why));
+  const core::Message why = error == boost::beast::error::timeout
+                                ? core::message("peer_timeout", "it did not respond in time")
+                                : core::Message(error.message());
+  return core::fail(core::Errc::kUnavailable,
+                    core::message("connection_step_failed", "{} {} failed: {}.", what, endpoint_.url(), why));
 }
 
 core::Task<core::Result<std::unique_ptr<Connection>>> Connection::open(
@@ -127,11 +134,11 @@ core::Task<core::Result<void>> Connection::handshake() {
   if (!error) co_return core::Result<void>();
   const long verdict = SSL_get_verify_result(tls_->native_handle());
   if (verdict == X509_V_OK) co_return failure("Encrypting the connection to", error);
-  co_return core::fail(
-      core::Errc::kUnavailable,
-      fmt::format(
-          "The certificate of {} is not trusted: {}. If it is your own authority's, name its file with --ca.",
-          endpoint_.url(), X509_verify_cert_error_string(verdict)));
+  co_return core::fail(core::Errc::kUnavailable,
+                       core::message("server_certificate_untrusted",
+                                     "The certificate of {} is not trusted: {}. If your own certificate "
+                                     "authority issued it, pass the CA file with --ca.",
+                                     endpoint_.url(), X509_verify_cert_error_string(verdict)));
 }
 
 core::Task<core::Result<std::size_t>> Connection::read_some(asio::mutable_buffer into) {

@@ -22,7 +22,8 @@ core::Task<core::Result<void>> Download::connect() {
   if (!extent || extent->first != offset_) {
     co_return core::fail(
         core::Errc::kCorrupted,
-        fmt::format("{} does not say which part of the song it sends.", response.endpoint().url()));
+        core::message("content_range_invalid", "{} did not specify which byte range of the song it sent.",
+                      response.endpoint().url()));
   }
   stream_.emplace(nodes_, std::move(request), std::move(response), std::move(*extent));
   co_return core::Result<void>();

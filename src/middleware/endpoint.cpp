@@ -12,11 +12,13 @@ namespace {
 
 constexpr std::uint16_t kHttpsPort = 443;
 
-std::unexpected<core::Error> bad_url(std::string_view url, std::string_view why) {
+std::unexpected<core::Error> bad_url(std::string_view url, const core::Message& why) {
   return core::fail(
       core::Errc::kInvalidArgument,
-      fmt::format("“{}” is not a server's address: {}. Write it as http://HOST:PORT or https://HOST:PORT.",
-                  url, why));
+      core::message(
+          "server_address_invalid",
+          "“{}” is not a valid server address: {}. Write it as http://HOST:PORT or https://HOST:PORT.", url,
+          why));
 }
 
 std::string_view trimmed(std::string_view text) {
@@ -38,26 +40,28 @@ std::string Endpoint::url() const {
 
 core::Result<Endpoint> parse_endpoint(std::string_view text) {
   const auto parsed = boost::urls::parse_uri({text.data(), text.size()});
-  if (parsed.has_error()) return bad_url(text, "it is not a URL");
+  if (parsed.has_error()) return bad_url(text, core::message("url_malformed", "it is not a URL"));
   const boost::urls::url_view& url = *parsed;
 
   Endpoint endpoint;
   if (url.scheme_id() == boost::urls::scheme::https) {
     endpoint.tls = true;
   } else if (url.scheme_id() != boost::urls::scheme::http) {
-    return bad_url(text, "only http and https are known");
+    return bad_url(text, core::message("url_scheme_unsupported", "only http and https are supported"));
   }
   if (url.has_userinfo())
-    return bad_url(text, "a name or password does not belong in it (use kadenza login)");
-  if (url.has_query() || url.has_fragment()) return bad_url(text, "it has a query or a fragment");
+    return bad_url(text, core::message("url_has_credentials",
+                                       "it must not contain a user name or password (use kadenza login)"));
+  if (url.has_query() || url.has_fragment())
+    return bad_url(text, core::message("url_query_or_fragment", "it has a query or a fragment"));
   endpoint.host = url.host_address();
-  if (endpoint.host.empty()) return bad_url(text, "the host is missing");
+  if (endpoint.host.empty()) return bad_url(text, core::message("url_host_missing", "the host is missing"));
   endpoint.port = endpoint.tls ? kHttpsPort : kDefaultPort;
   if (url.has_port()) {
     const std::string port(url.port());
     const auto [end, error] = std::from_chars(port.data(), port.data() + port.size(), endpoint.port);
     if (error != std::errc() || end != port.data() + port.size() || endpoint.port == 0)
-      return bad_url(text, "the port must be 1 to 65535");
+      return bad_url(text, core::message("url_port_invalid", "the port must be 1 to 65535"));
   }
   endpoint.prefix = std::string(url.encoded_path());
   while (endpoint.prefix.ends_with('/')) endpoint.prefix.pop_back();
@@ -74,10 +78,12 @@ core::Result<std::vector<Endpoint>> parse_servers(std::string_view list) {
     KADENZA_TRY(Endpoint endpoint, parse_endpoint(item));
     if (std::ranges::find(servers, endpoint) == servers.end()) servers.push_back(std::move(endpoint));
   }
-  if (servers.empty()) return core::fail(core::Errc::kInvalidArgument, "No server's address is given.");
+  if (servers.empty())
+    return core::fail(core::Errc::kInvalidArgument,
+                      core::message("server_address_missing", "No server address was specified."));
   if (servers.size() > kServersMax) {
     return core::fail(core::Errc::kInvalidArgument,
-                      fmt::format("At most {} servers can be given.", kServersMax));
+                      core::message("too_many_servers", "At most {} servers can be specified.", kServersMax));
   }
   return servers;
 }

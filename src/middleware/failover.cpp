@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "core/copying_time.hpp"
+#include "core/message_json.hpp"
 #include "middleware/health.hpp"
 #include "middleware/hedged_ask.hpp"
 #include "middleware/retry.hpp"
@@ -86,13 +87,15 @@ bool needs_explanation(unsigned status) {
 
 core::Error no_node_at(const Endpoint& endpoint) {
   return {core::Errc::kUnavailable,
-          fmt::format("{} did not answer in Kadenza's JSON: is it a Kadenza node?", endpoint.url())};
+          core::message("json_response_invalid",
+                        "{} did not respond with the expected JSON. Check that it is a Kadenza node.",
+                        endpoint.url())};
 }
 
 core::Task<core::Result<core::Error>> read_problem(Response& response) {
-  core::Error problem{
-      code_of_status(response.status()),
-      fmt::format("{} answered with status {}.", response.endpoint().url(), response.status())};
+  core::Error problem{code_of_status(response.status()),
+                      core::message("http_status_unexpected", "{} responded with status {}.",
+                                    response.endpoint().url(), response.status())};
   KADENZA_CO_TRY(const std::string body, co_await response.read_all(kProblemBytesMax));
   boost::system::error_code malformed;
   const json::value value = json::parse(body, malformed);
@@ -104,7 +107,7 @@ core::Task<core::Result<core::Error>> read_problem(Response& response) {
     problem.code = core::parse_errc(std::string_view(code->get_string())).value_or(problem.code);
   }
   if (const json::value* detail = object->if_contains("detail"); detail != nullptr && detail->is_string()) {
-    problem.detail = std::string(detail->get_string());
+    problem.detail = core::message_in(value);
   }
   co_return problem;
 }
@@ -124,7 +127,8 @@ struct Failover::Outcome {
     const bool stranger = poor && poor->status() == 401 && logged_in_somewhere;
     if (error && (final || !poor || stranger)) return std::unexpected(std::move(*error));
     if (poor) return std::move(*poor);
-    return core::fail(core::Errc::kUnavailable, "No server is known.");
+    return core::fail(core::Errc::kUnavailable,
+                      core::message("no_known_servers", "No server is configured."));
   }
 };
 

@@ -22,8 +22,8 @@ namespace {
 std::unexpected<core::Error> cannot_read(const std::filesystem::path& file) {
   const int number = errno;
   const core::Errc code = number == ENOENT ? core::Errc::kNotFound : core::Errc::kInvalidArgument;
-  return core::fail(
-      code, fmt::format("Cannot read {}: {}.", file.string(), std::generic_category().message(number)));
+  return core::fail(code, core::message("path_unreadable", "Cannot read {}: {}.", file.string(),
+                                        std::generic_category().message(number)));
 }
 
 }  // namespace
@@ -35,7 +35,8 @@ core::Result<std::unique_ptr<FileBody>> FileBody::open(const std::filesystem::pa
   struct stat status {};
   if (::fstat(descriptor, &status) != 0) return cannot_read(file);
   if (!S_ISREG(status.st_mode)) {
-    return core::fail(core::Errc::kInvalidArgument, fmt::format("{} is not a file.", file.string()));
+    return core::fail(core::Errc::kInvalidArgument,
+                      core::message("not_a_file", "{} is not a file.", file.string()));
   }
   body->size_ = static_cast<std::uint64_t>(status.st_size);
   return body;

@@ -53,8 +53,9 @@ core::Task<core::Result<void>> send_request(Connection& connection, Request& req
     if (wanted > 0) {
       KADENZA_CO_TRY(count, co_await request.body->read(into));
       if (count == 0) {
-        co_return core::fail(core::Errc::kInvalidArgument,
-                             "The file became shorter while it was being sent.");
+        co_return core::fail(
+            core::Errc::kInvalidArgument,
+            core::message("upload_source_truncated", "The file was truncated while it was being sent."));
       }
     }
     const asio::const_buffer body(piece.data(), count);
@@ -66,17 +67,20 @@ core::Task<core::Result<void>> send_request(Connection& connection, Request& req
 }
 
 std::unexpected<core::Error> cut_short(const Endpoint& endpoint) {
-  return core::fail(core::Errc::kUnavailable,
-                    fmt::format("{} closed the connection too early.", endpoint.url()));
+  return core::fail(
+      core::Errc::kUnavailable,
+      core::message("connection_closed_early", "{} closed the connection unexpectedly.", endpoint.url()));
 }
 
 std::unexpected<core::Error> given_up(const Endpoint& endpoint) {
-  return core::fail(core::Errc::kUnavailable, fmt::format("{} stopped answering.", endpoint.url()));
+  return core::fail(core::Errc::kUnavailable,
+                    core::message("server_timeout", "{} stopped responding.", endpoint.url()));
 }
 
 std::unexpected<core::Error> nonsense(const Endpoint& endpoint, const boost::system::error_code& error) {
   return core::fail(core::Errc::kUnavailable,
-                    fmt::format("{} did not answer in proper HTTP: {}.", endpoint.url(), error.message()));
+                    core::message("http_response_invalid", "{} sent an invalid HTTP response: {}.",
+                                  endpoint.url(), error.message()));
 }
 
 /// Feeds what has arrived to the parser; reads more when it needs more. False at the end of the stream.
@@ -151,8 +155,9 @@ core::Task<core::Result<std::string>> Response::read_all(std::size_t limit) {
     KADENZA_CO_TRY(const std::size_t count, co_await read_some(piece));
     if (count == 0) co_return text;
     if (text.size() + count > limit) {
-      co_return core::fail(core::Errc::kTooLarge,
-                           fmt::format("{} sent an answer that is too long.", endpoint_.url()));
+      co_return core::fail(
+          core::Errc::kTooLarge,
+          core::message("response_too_large", "{} sent a response that is too large.", endpoint_.url()));
     }
     text.append(piece.begin(), piece.begin() + static_cast<std::ptrdiff_t>(count));
   }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "middleware/json_answers.hpp"
 
+#include "core/message_json.hpp"
+
 namespace kadenza::middleware {
 
 namespace json = boost::json;
@@ -34,6 +36,12 @@ std::vector<std::string> texts(const json::object& object, std::string_view key)
   for (const json::value& item : items(object, key)) {
     if (item.is_string()) found.emplace_back(item.get_string());
   }
+  return found;
+}
+
+std::vector<core::Message> messages(const json::object& object, std::string_view key) {
+  std::vector<core::Message> found;
+  for (const json::value& item : items(object, key)) found.push_back(core::message_in(item));
   return found;
 }
 
@@ -100,7 +108,8 @@ core::Result<SongInfo> read_song(const json::object& object) {
                 .duration = std::chrono::milliseconds(whole_number(object, "duration_ms")),
                 .json = object};
   if (song.id.empty())
-    return core::fail(core::Errc::kInvalidArgument, "The server sent a song without an id.");
+    return core::fail(core::Errc::kInvalidArgument,
+                      core::message("response_song_id_missing", "The server sent a song without an id."));
   return song;
 }
 
@@ -112,7 +121,9 @@ core::Result<SearchAnswer> read_search(json::object object) {
     complete = complete && song.has_value();
     if (song) answer.songs.push_back({std::move(*song), highlights(item)});
   });
-  if (!complete) return core::fail(core::Errc::kInvalidArgument, "The server sent a song without an id.");
+  if (!complete)
+    return core::fail(core::Errc::kInvalidArgument,
+                      core::message("response_song_id_missing", "The server sent a song without an id."));
   for_each_object(object, "albums", [&](const json::object& item) {
     answer.albums.push_back({text(item, "id"), text(item, "title"), text(item, "artist"),
                              whole_number(item, "year"), whole_number(item, "song_count"), highlights(item)});
@@ -210,7 +221,9 @@ LookupAnswer read_lookup(json::object object) {
 core::Result<UploadAnswer> read_upload(const json::object& object) {
   const json::value* song = object.if_contains("song");
   if (song == nullptr || !song->is_object()) {
-    return core::fail(core::Errc::kInvalidArgument, "The server's answer to the upload names no song.");
+    return core::fail(
+        core::Errc::kInvalidArgument,
+        core::message("upload_response_invalid", "The server's upload response contains no song."));
   }
   UploadAnswer answer;
   KADENZA_TRY(answer.song, read_song(song->get_object()));
@@ -221,14 +234,16 @@ core::Result<UploadAnswer> read_upload(const json::object& object) {
   answer.updated = flag(object, "updated", false);
   answer.removed = is_removed(answer.song);
   answer.differences = texts(object, "differences");
-  answer.warnings = texts(object, "warnings");
+  answer.warnings = messages(object, "warning_messages");
   return answer;
 }
 
 core::Result<LogIn> read_log_in(const json::object& object) {
   LogIn log_in{.token = text(object, "token"), .user = text(object, "user"), .role = text(object, "role")};
   if (log_in.token.empty()) {
-    return core::fail(core::Errc::kInvalidArgument, "The server's answer to the log-in holds no token.");
+    return core::fail(
+        core::Errc::kInvalidArgument,
+        core::message("login_response_invalid", "The server's login response contains no token."));
   }
   return log_in;
 }

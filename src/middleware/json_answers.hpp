@@ -12,6 +12,7 @@ std::string text(const boost::json::object& object, std::string_view key);
 std::uint64_t whole_number(const boost::json::object& object, std::string_view key);
 bool flag(const boost::json::object& object, std::string_view key, bool otherwise = false);
 std::span<const boost::json::value> items(const boost::json::object& object, std::string_view key);
+std::vector<core::Message> messages(const boost::json::object& object, std::string_view key);
 std::vector<std::string> texts(const boost::json::object& object, std::string_view key);
 
 bool is_removed(const SongInfo& song);

@@ -142,7 +142,8 @@ core::Result<void> NodeMemory::keep(const Lesson& lesson, const NodeBook& book, 
   std::filesystem::create_directories(file_.parent_path(), failed);
   if (failed) {
     return core::fail(core::Errc::kInternal,
-                      fmt::format("Cannot make the folder {}.", file_.parent_path().string()));
+                      core::message("client_folder_unusable", "Cannot create the folder {}.",
+                                    file_.parent_path().string()));
   }
   return core::replace_file(file_, text_of(all), kOwnerOnly);
 }

@@ -47,8 +47,9 @@ core::Task<core::Result<std::size_t>> Stream::read_here(std::span<std::uint8_t> 
   into = into.first(static_cast<std::size_t>(std::min<std::uint64_t>(into.size(), extent_.end - position_)));
   KADENZA_CO_TRY(const std::size_t count, co_await response_->read_some(into));
   if (count > 0) co_return count;
-  co_return core::fail(core::Errc::kUnavailable,
-                       fmt::format("{} ended its answer too early.", response_->endpoint().url()));
+  co_return core::fail(
+      core::Errc::kUnavailable,
+      core::message("response_truncated", "{} sent a truncated response.", response_->endpoint().url()));
 }
 
 core::Task<core::Result<void>> Stream::resume() {
@@ -66,7 +67,8 @@ core::Task<core::Result<void>> Stream::resume() {
   if (!is_the_rest(response)) {
     co_return core::fail(
         core::Errc::kCorrupted,
-        fmt::format("{} has another file under this song than the one before.", response.endpoint().url()));
+        core::message("stream_file_mismatch", "{} has a different file for this song than the previous node.",
+                      response.endpoint().url()));
   }
   response_ = std::move(response);
   co_return core::Result<void>();

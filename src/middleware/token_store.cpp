@@ -68,14 +68,20 @@ core::Result<void> TokenStore::save(const Endpoint& endpoint, std::string_view t
   constexpr mode_t kOwnerOnlyFile = 0600;
   constexpr mode_t kOwnerOnlyFolder = 0700;
   if (folder_.empty()) {
-    return core::fail(core::Errc::kInvalidArgument,
-                      "There is no folder to keep the log-in in: set HOME or XDG_CONFIG_HOME.");
+    return core::fail(
+        core::Errc::kInvalidArgument,
+        core::message("config_folder_unset",
+                      "There is no folder to save the session in: set HOME or XDG_CONFIG_HOME."));
   }
-  if (!is_token(token)) return core::fail(core::Errc::kInvalidArgument, "The server sent a malformed token.");
+  if (!is_token(token))
+    return core::fail(core::Errc::kInvalidArgument,
+                      core::message("session_token_malformed", "The server sent a malformed token."));
   std::error_code error;
   std::filesystem::create_directories(folder_, error);
   if (error || ::chmod(folder_.c_str(), kOwnerOnlyFolder) != 0) {
-    return core::fail(core::Errc::kInternal, fmt::format("Cannot prepare the folder {}.", folder_.string()));
+    return core::fail(core::Errc::kInternal,
+                      core::message("token_folder_unusable",
+                                    "Cannot create the folder {} or set its permissions.", folder_.string()));
   }
   return core::replace_file(file(endpoint.host, endpoint.port), std::string(token) + "\n", kOwnerOnlyFile);
 }

@@ -24,7 +24,7 @@ core::Result<core::PageRequest> page_of(const Request& request) {
   page.limit = static_cast<std::uint32_t>(limit);
   page.cursor = request.parameter("cursor").value_or("");
   if (page.cursor.size() > kCursorBytesMax)
-    return fail(Errc::kInvalidArgument, "cursor is none of this server's.");
+    return fail(Errc::kInvalidArgument, "cursor was not issued by this server.");
   return page;
 }
 
@@ -84,7 +84,7 @@ core::Result<core::AlbumListRequest> album_list(const Request& request) {
 core::Result<core::SearchRequest> search_of(const Request& request) {
   core::SearchRequest search;
   const auto query = request.parameter("q");
-  if (!query) return fail(Errc::kInvalidArgument, "q, the words to search for, is missing.");
+  if (!query) return fail(Errc::kInvalidArgument, "q (the search query) is missing.");
   if (query->size() > core::kQueryBytesMax)
     return fail(Errc::kInvalidArgument,
                 fmt::format("q must be at most {} bytes long.", core::kQueryBytesMax));
@@ -101,7 +101,7 @@ core::Result<core::SearchRequest> search_of(const Request& request) {
   KADENZA_TRY_VOID(count("artists", search.artists));
   search.cursor = request.parameter("cursor").value_or("");
   if (search.cursor.size() > kCursorBytesMax)
-    return fail(Errc::kInvalidArgument, "cursor is none of this server's.");
+    return fail(Errc::kInvalidArgument, "cursor was not issued by this server.");
   return search;
 }
 
@@ -118,7 +118,7 @@ core::Task<core::Result<core::Genre>> find_genre(Environment& environment, std::
       if (core::normalise(genre.name) == wanted) co_return std::move(genre);
     request.cursor = std::move(page->next);
   } while (!request.cursor.empty());
-  co_return fail(Errc::kNotFound, "There is no genre with this name.");
+  co_return fail(Errc::kNotFound, core::message("genre_not_found", "There is no genre with this name."));
 }
 
 }  // namespace

@@ -57,9 +57,12 @@ Response encrypted_address(const http::request_header<>& head) {
   const auto url = "https://" + std::string(head[http::field::host]);
   const bool is_browser = head[http::field::accept].find("text/html") != std::string_view::npos;
   const bool leads = is_browser && head.method() == http::verb::get && head.target().starts_with('/');
-  auto response = leads ? empty_response(http::status::permanent_redirect)
-                        : problem(http::status::upgrade_required, "https_needed",
-                                  fmt::format("This address speaks https with other machines: {}", url));
+  auto response =
+      leads ? empty_response(http::status::permanent_redirect)
+            : problem(
+                  http::status::upgrade_required, "https_needed",
+                  core::message("https_required",
+                                "This address requires https for connections from other machines: {}", url));
   if (leads) response.add("Location", url + std::string(head.target()));
   return response;
 }
@@ -155,7 +158,7 @@ core::Task<bool> Connection::answer_one() {
   }
 
   if (body_timed_out_)
-    done.response = problem(http::status::request_timeout, "request_timeout", kBodyTooSlow);
+    done.response = problem(http::status::request_timeout, "request_timeout", std::string(kBodyTooSlow));
 
   const bool ends_by_closing = message.version() == 10 && done.response.length() == kUnknownLength;
   const bool keep_alive = parser_->keep_alive() && !environment_.stopping && !unencrypted_ &&
@@ -220,8 +223,8 @@ core::Task<Connection::Head> Connection::read_head(Response& refusal) {
         static_cast<std::size_t>(std::distance(fields.begin(), fields.end())) > limits.header_fields) {
       fields.clear();
       refusal = problem(http::status::request_header_fields_too_large, "header_too_large",
-                        fmt::format("A request header may have {} fields and {} bytes.", limits.header_fields,
-                                    limits.header_bytes));
+                        fmt::format("Request headers are limited to {} fields and {} bytes.",
+                                    limits.header_fields, limits.header_bytes));
       co_return Head::kRefused;
     }
     if (error && error != http::error::need_more) {
@@ -234,7 +237,7 @@ core::Task<Connection::Head> Connection::read_head(Response& refusal) {
     if (got > 0) continue;
     if (read_error_ != asio::error::timed_out) co_return Head::kClosed;
     refusal = problem(http::status::request_timeout, "request_timeout",
-                      "The head of the request did not come in time.");
+                      "Timed out waiting for the request header.");
     co_return Head::kRefused;
   }
   parser_->eager(true);
@@ -260,42 +263,42 @@ void Connection::admit_long_head() {
 std::optional<Response> Connection::refusal_of(Transport::ErrorCode parse_error) const {
   if (parse_error == http::error::bad_version)
     return problem(http::status::http_version_not_supported, "version_not_supported",
-                   "Only HTTP/1.1 and 1.0 are spoken here.");
+                   "Only HTTP/1.1 and 1.0 are supported.");
   if (parse_error != http::error::header_limit)
     return problem(http::status::bad_request, "malformed_request",
-                   "The head of the request is malformed: " + parse_error.message() + ".");
+                   "The request line or headers are malformed: " + parse_error.message() + ".");
   const auto* text = static_cast<const char*>(buffer_.data().data());
   const bool in_first_line = std::find(text, text + buffer_.size(), '\n') == text + buffer_.size();
   if (in_first_line)
-    return problem(http::status::uri_too_long, "uri_too_long", "The address of the request is too long.");
+    return problem(http::status::uri_too_long, "uri_too_long", "The request URL is too long.");
   return problem(
       http::status::request_header_fields_too_large, "header_too_large",
-      fmt::format("The head of a request may have {} bytes.", environment_.options.limits.header_bytes));
+      fmt::format("The request header must be at most {} bytes.", environment_.options.limits.header_bytes));
 }
 
 /// What Beast's parser lets pass, but a careful server does not (RFC 9112, sections 3.2 and 6; request
 /// smuggling).
 std::optional<Response> Connection::refusal_of(const Parser::value_type& head) const {
-  const auto bad = [](std::string_view detail) {
+  const auto bad = [](const char* detail) {
     return problem(http::status::bad_request, "malformed_request", detail);
   };
   if (head.method() == http::verb::unknown)
-    return problem(http::status::not_implemented, "method_unknown", "This method is not known here.");
+    return problem(http::status::not_implemented, "method_unknown", "This method is not supported.");
   if (head.target().size() > environment_.options.limits.target_bytes && !head.target().starts_with("/rest/"))
-    return problem(http::status::uri_too_long, "uri_too_long", "The address of the request is too long.");
+    return problem(http::status::uri_too_long, "uri_too_long", "The request URL is too long.");
   const auto hosts = head.count(http::field::host);
   if (hosts > 1 || (hosts == 0 && head.version() == 11))
-    return bad("A request needs exactly one Host field.");
+    return bad("A request must have exactly one Host header.");
   const bool has_encoding = head.count(http::field::transfer_encoding) > 0;
   if (has_encoding && (head.version() == 10 || head.count(http::field::content_length) > 0))
-    return bad("Transfer-Encoding does not go with Content-Length or HTTP/1.0.");
+    return bad("Transfer-Encoding cannot be used with Content-Length or HTTP/1.0.");
   if (has_encoding && !boost::beast::iequals(head[http::field::transfer_encoding], "chunked"))
     return problem(http::status::not_implemented, "encoding_unknown",
-                   "The only Transfer-Encoding known here is chunked.");
+                   "The only supported Transfer-Encoding is chunked.");
   const auto expect = head.find(http::field::expect);
   if (expect != head.end() && !boost::beast::iequals(expect->value(), "100-continue"))
     return problem(http::status::expectation_failed, "expectation_failed",
-                   "The only expectation known here is 100-continue.");
+                   "The only supported Expect value is 100-continue.");
   return std::nullopt;
 }
 

@@ -65,7 +65,7 @@ class Connection final : public std::enable_shared_from_this<Connection>, privat
   std::uint64_t body_left() const;
   void log(unsigned status, std::string_view user, std::chrono::nanoseconds took) const;
 
-  static constexpr std::string_view kBodyTooSlow = "The body came too slowly, or not to its end.";
+  static constexpr std::string_view kBodyTooSlow = "The request body timed out or is incomplete.";
 
   Environment& environment_;
   boost::asio::ip::tcp::endpoint peer_;

@@ -60,7 +60,8 @@ core::Result<void> Connection::limit(std::uint64_t bytes) {
   body_limit_ = bytes;
   if (length().value_or(0) > bytes)
     return fail(Errc::kTooLarge,
-                fmt::format("The body has {} bytes; at most {} are accepted.", *length(), bytes));
+                core::message("request_body_too_large", "The body has {} bytes; at most {} are accepted.",
+                              *length(), bytes));
   return {};
 }
 
@@ -77,7 +78,7 @@ core::Result<std::size_t> Connection::parse_body(std::span<std::uint8_t> out) {
     buffer_.consume(used);
     filled = out.size() - body.size;
     if (error == http::error::need_more && buffer_.size() > kChunkHeadMax)
-      return fail(Errc::kInvalidArgument, "A chunk's head, or the trailer, is too long.");
+      return fail(Errc::kInvalidArgument, "A chunk header or the trailer is too long.");
     if (error == http::error::need_more) break;
     if (error && error != http::error::need_buffer)
       return fail(Errc::kInvalidArgument, "The body is malformed: " + error.message() + ".");
@@ -85,8 +86,8 @@ core::Result<std::size_t> Connection::parse_body(std::span<std::uint8_t> out) {
   }
   body_bytes_ += filled;
   if (body_bytes_ > body_limit_)
-    return fail(Errc::kTooLarge,
-                fmt::format("The body is longer than the {} bytes that are accepted.", body_limit_));
+    return fail(Errc::kTooLarge, core::message("request_body_over_limit",
+                                               "The body exceeds the limit of {} bytes.", body_limit_));
   return filled;
 }
 
@@ -95,7 +96,7 @@ core::Error Connection::why_body_stopped() {
   if (body_timed_out_) return {Errc::kDeadlineExceeded, std::string(kBodyTooSlow)};
   const auto whole = length() ? fmt::format(" of {}", *length()) : std::string();
   return {Errc::kInvalidArgument,
-          fmt::format("The body is cut: it ended after {}{} bytes.", body_bytes_, whole)};
+          fmt::format("The body is truncated: it ended after {}{} bytes.", body_bytes_, whole)};
 }
 
 /// Receives more of the body. The peer has so long for each piece and, so that a byte now and then does not
@@ -118,7 +119,7 @@ core::Task<core::Result<std::size_t>> Connection::read(std::span<std::uint8_t> o
     std::uint64_t ignored = 0;
     const auto error = co_await transport_.send({"HTTP/1.1 100 Continue\r\n\r\n", {}, {}},
                                                 environment_.options.timeouts.write, ignored);
-    if (error) co_return fail(Errc::kCancelled, "The peer has gone.");
+    if (error) co_return fail(Errc::kCancelled, "The peer disconnected.");
   }
   std::size_t filled = 0;
   for (;;) {

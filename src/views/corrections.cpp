@@ -90,15 +90,17 @@ core::Task<core::Result<Change>> read_tag_edits(Request& request) {
     if (OfAlbum && name == "sort_title") name = "album_sort";
     const auto* field = core::find_tag_field(name);
     if (field == nullptr || (OfAlbum && std::ranges::find(kPerTrackFields, name) != kPerTrackFields.end())) {
-      co_return core::fail(core::Errc::kInvalidArgument,
-                           fmt::format("\"{}\" is not a tag that can be edited here.", name));
+      co_return core::fail(
+          core::Errc::kInvalidArgument,
+          core::message("tag_not_editable", "\"{}\" is not a tag that can be edited here.", name));
     }
     KADENZA_CO_TRY(edits.values[std::string(name)], tag_value(*field, member.value()));
   }
   if (edits.values.empty())
     co_return core::fail(core::Errc::kInvalidArgument, "Name at least one tag to change.");
   if (OfAlbum && edits.values.contains("album") && core::normalise(edits.values["album"]).empty()) {
-    co_return core::fail(core::Errc::kInvalidArgument, "An album needs a title.");
+    co_return core::fail(core::Errc::kInvalidArgument,
+                         core::message("album_title_required", "An album needs a title."));
   }
   co_return Change(std::move(edits));
 }
@@ -131,7 +133,8 @@ core::Task<core::Result<Change>> read_new_lyrics(Request& request) {
   std::ranges::replace_if(
       one_line, [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
   if (!is_clean_utf8(one_line))
-    co_return core::fail(core::Errc::kInvalidArgument, "Lyrics must be UTF-8 text.");
+    co_return core::fail(core::Errc::kInvalidArgument,
+                         core::message("lyrics_not_utf8", "Lyrics must be UTF-8 text."));
   co_return Change(Correction::SetLyrics{std::move(text)});
 }
 
@@ -142,7 +145,7 @@ core::Task<core::Result<Change>> without_body(Request& /*request*/) {
 
 core::Result<core::SongEditor*> editor_of(Environment& environment) {
   if (auto* editor = environment.library.editor()) return editor;
-  return core::fail(core::Errc::kForbidden, "This library is read-only.");
+  return core::fail(core::Errc::kForbidden, core::message("library_read_only", "This library is read-only."));
 }
 
 /// The songs that the correction applied to.

@@ -37,7 +37,8 @@ core::Result<std::string_view> presented_token(const Route& route, const Request
   }
   if (takes(route, kTokenParameter))
     if (const auto parameter = request.parameter(kTokenParameter)) return *parameter;
-  return fail(Errc::kUnauthenticated, "A log-in is needed: send Authorization: Bearer TOKEN.");
+  return fail(Errc::kUnauthenticated,
+              core::message("bearer_token_required", "Login required: send Authorization: Bearer TOKEN."));
 }
 
 /// Whether somebody on this very machine asks. A reverse proxy on it says for whom it does, or passes on the
@@ -60,9 +61,11 @@ core::Result<void> authorise(Environment& environment, const Route& route, Reque
     return std::unexpected(std::move(principal).error());
   }
   if (route.access == Access::kUploader && principal->role < core::Role::kUploader)
-    return fail(Errc::kForbidden, "This user may listen, but not upload.");
+    return fail(Errc::kForbidden,
+                core::message("upload_not_permitted", "This user does not have permission to upload."));
   if (route.access == Access::kAdmin && principal->role < core::Role::kAdmin)
-    return fail(Errc::kForbidden, "Only an administrator can do this.");
+    return fail(Errc::kForbidden,
+                core::message("administrator_required", "Only an administrator can do this."));
   request.principal = std::move(*principal);
   return {};
 }
@@ -106,10 +109,10 @@ Response options_response(const Request& request, const std::string& allow) {
 }
 
 Response without_route(const Request& request, const std::string& allow) {
-  if (allow.empty()) return problem({Errc::kNotFound, "There is nothing at this address."});
+  if (allow.empty()) return problem({Errc::kNotFound, "There is nothing at this URL."});
   if (request.method == http::verb::options) return options_response(request, allow);
   auto response = problem(http::status::method_not_allowed, "method_not_allowed",
-                          "This address does not take the method; it takes " + allow + ".");
+                          "This URL does not allow the method; it allows " + allow + ".");
   response.add("Allow", allow);
   return response;
 }
@@ -125,7 +128,9 @@ void reserve_memory(Environment& environment, const Request& request, Response& 
   if (permit) {
     response.held = std::make_shared<core::Semaphore::Permit>(std::move(*permit));
   } else {
-    response = problem({Errc::kUnavailable, "Too many answers wait to be read; try again in a moment."});
+    response = problem({Errc::kUnavailable,
+                        core::message("too_many_pending_responses",
+                                      "Too many responses are waiting to be read; try again in a moment.")});
   }
 }
 
@@ -136,7 +141,7 @@ Response failure(const Request& request, std::string_view route, const std::exce
     return problem({Errc::kCancelled, "The node is stopping."});
   core::log::error("{} {} failed: {}", std::string_view(http::to_string(request.method)), route,
                    thrown.what());
-  return problem({Errc::kInternal, "The node failed to answer; its log says why."});
+  return problem({Errc::kInternal, "Internal server error; see the node's log."});
 }
 
 core::Task<Dispatched> dispatch_subsonic(Environment& environment, Request& request) {

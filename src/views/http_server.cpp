@@ -52,8 +52,8 @@ struct Acceptor {
 
 core::Error why_not(const ListenAddress& wanted, std::string_view what,
                     const boost::system::error_code& error) {
-  return {Errc::kUnavailable, fmt::format("Cannot listen on {} port {}: {}: {}.", wanted.host, wanted.port,
-                                          what, error.message())};
+  return {Errc::kUnavailable, core::message("http_listen_failed", "Cannot listen on {} port {}: {}: {}.",
+                                            wanted.host, wanted.port, what, error.message())};
 }
 
 }  // namespace
@@ -115,7 +115,7 @@ core::Result<void> HttpServer::State::listen(const ListenAddress& wanted) {
   asio::io_context resolving;
   const auto found = tcp::resolver(resolving).resolve(wanted.host, std::to_string(wanted.port),
                                                       tcp::resolver::passive, error);
-  if (error) return std::unexpected(why_not(wanted, "the address is not known", error));
+  if (error) return std::unexpected(why_not(wanted, "cannot resolve the address", error));
   auto port = wanted.port;
   for (const auto& entry : found) {
     KADENZA_TRY_VOID(listen(wanted, tcp::endpoint(entry.endpoint().address(), port)));
@@ -133,13 +133,13 @@ core::Result<void> HttpServer::State::listen(const ListenAddress& wanted, tcp::e
   if (!error && endpoint.protocol() == tcp::v6()) socket.set_option(asio::ip::v6_only(true), error);
   if (!error) socket.bind(endpoint, error);
   if (!error) socket.listen(asio::socket_base::max_listen_connections, error);
-  if (error) return std::unexpected(why_not(wanted, "the system refuses", error));
+  if (error) return std::unexpected(why_not(wanted, "cannot bind the socket", error));
   const auto bound = socket.local_endpoint(error);
   addresses.push_back({bound.address().to_string(), bound.port(), wanted.tls});
   for (const auto& loop : loops) {
     tcp::acceptor acceptor(loop);
     acceptor.assign(endpoint.protocol(), ::fcntl(socket.native_handle(), F_DUPFD_CLOEXEC, 0), error);
-    if (error) return std::unexpected(why_not(wanted, "the system refuses", error));
+    if (error) return std::unexpected(why_not(wanted, "cannot bind the socket", error));
     acceptors.push_back(std::make_unique<Acceptor>(Acceptor{std::move(acceptor), addresses.back()}));
   }
   return {};
@@ -267,7 +267,8 @@ core::Result<void> HttpServer::listen() {
   KADENZA_TRY_VOID(reload_tls());
   for (const auto& wanted : options.listen) {
     if (wanted.tls && !options.tls)
-      return fail(Errc::kInvalidArgument, "A listener with TLS needs a certificate and its key.");
+      return fail(Errc::kInvalidArgument, core::message("tls_certificate_required",
+                                                        "A TLS listener needs a certificate and its key."));
     if (auto listening = state_->listen(wanted); !listening) {
       state_->acceptors.clear();
       state_->addresses.clear();

@@ -5,6 +5,7 @@
 #include "core/identity.hpp"
 #include "core/song_editor.hpp"
 #include "views/http_date.hpp"
+#include "views/message_writer.hpp"
 #include "views/url.hpp"
 
 namespace kadenza::views {
@@ -263,7 +264,7 @@ std::string to_json(const core::UploadOutcome& outcome, bool guessed) {
   write(json, outcome.song);
   json.member("added", outcome.added).member("same_audio", outcome.same_audio);
   texts(json, "differences", outcome.differences);
-  texts(json, "warnings", outcome.warnings);
+  write_warnings(json, outcome.warnings);
   json.member("updated", outcome.updated).member("removed", outcome.song.removed.has_value());
   json.member("searchable", outcome.searchable).member("guessed", guessed).end_object();
   return json.take();

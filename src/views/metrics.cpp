@@ -54,24 +54,23 @@ Metrics::Metrics(std::shared_ptr<prometheus::Registry> registry, std::string_vie
     : registry_(std::move(registry)),
       requests_(prometheus::BuildCounter()
                     .Name("kadenza_http_requests_total")
-                    .Help("Requests answered, by method, route and status.")
+                    .Help("Requests served, by method, route and status.")
                     .Register(*registry_)),
-      latencies_(prometheus::BuildHistogram()
-                     .Name("kadenza_http_request_seconds")
-                     .Help("From the head of a request to the last byte of its answer, by method and route.")
-                     .Register(*registry_)),
+      latencies_(
+          prometheus::BuildHistogram()
+              .Name("kadenza_http_request_seconds")
+              .Help("Time from the request headers to the last byte of the response, by method and route.")
+              .Register(*registry_)),
       uploads_(prometheus::BuildCounter()
                    .Name("kadenza_uploads_total")
                    .Help("Uploads finished, by outcome.")
                    .Register(*registry_)),
-      library_(prometheus::BuildGauge()
-                   .Name("kadenza_library")
-                   .Help("What the library holds.")
-                   .Register(*registry_)),
-      bytes_sent_(counter(*registry_, "kadenza_http_sent_bytes_total", "Bytes of answers sent.")),
-      log_in_failures_(counter(*registry_, "kadenza_log_in_failures_total", "Log-ins and tokens refused.")),
-      refused_(
-          counter(*registry_, "kadenza_http_connections_refused_total", "Connections refused over a limit.")),
+      library_(prometheus::BuildGauge().Name("kadenza_library").Help("Library totals.").Register(*registry_)),
+      bytes_sent_(counter(*registry_, "kadenza_http_sent_bytes_total", "Response bytes sent.")),
+      log_in_failures_(
+          counter(*registry_, "kadenza_log_in_failures_total", "Failed logins and rejected tokens.")),
+      refused_(counter(*registry_, "kadenza_http_connections_refused_total",
+                       "Connections rejected because a limit was reached.")),
       connections_(gauge(*registry_, "kadenza_http_connections", "Connections open.")),
       cpu_seconds_(counter(*registry_, "process_cpu_seconds_total", "CPU time used, in seconds.")),
       resident_bytes_(gauge(*registry_, "process_resident_memory_bytes", "Resident memory.")),

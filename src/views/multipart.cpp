@@ -107,8 +107,7 @@ core::Result<MultipartParser::Event> MultipartParser::read_preamble() {
   const auto at = find(unread(), delimiter_);
   if (at == std::string_view::npos) {
     if (unread().size() > kPreambleBytesMax + delimiter_.size())
-      return fail(Errc::kInvalidArgument,
-                  "The form does not begin with the boundary that Content-Type names.");
+      return fail(Errc::kInvalidArgument, "The form does not begin with the boundary given in Content-Type.");
     return Event{};
   }
   begin_ += at + delimiter_.size();
@@ -129,8 +128,7 @@ core::Result<MultipartParser::Event> MultipartParser::read_after_boundary() {
     return Event{};
   }
   if (text.substr(line_end, 2) != "\r\n")
-    return fail(Errc::kInvalidArgument,
-                "A boundary of the form is followed by something else than a line break.");
+    return fail(Errc::kInvalidArgument, "A form boundary is not followed by a line break.");
   begin_ += line_end;  // the line break stays: an empty header is then CRLF CRLF as well
   state_ = State::kHeaders;
   return read_headers();

@@ -9,8 +9,9 @@ namespace kadenza::views {
 namespace {
 
 Response no_network() {
-  return problem({core::Errc::kNotFound,
-                  "This node runs alone (kadenza serve --standalone), so there is no network to show."});
+  return problem({core::Errc::kNotFound, core::message("node_standalone",
+                                                       "This node runs in standalone mode (kadenza serve "
+                                                       "--standalone), so there is no network to show.")});
 }
 
 template <class T>

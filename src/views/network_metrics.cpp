@@ -51,7 +51,7 @@ std::vector<MetricFamily> traffic(const core::NetworkSnapshot& snapshot) {
   constexpr std::string_view kDropped = "dropped_";
   std::vector<MetricFamily> families;
   MetricFamily dropped{"kadenza_network_dropped_total",
-                       "Datagrams and messages dropped unanswered, by reason.",
+                       "Datagrams and messages dropped without a response, by reason.",
                        MetricType::Counter,
                        {}};
   for (const auto& [name, count] : snapshot.traffic) {
@@ -59,7 +59,7 @@ std::vector<MetricFamily> traffic(const core::NetworkSnapshot& snapshot) {
       dropped.metric.push_back(counter(count, {{"reason", name.substr(kDropped.size())}}));
     } else {
       families.push_back({"kadenza_network_" + name + "_total",
-                          "Of the network of nodes, since the start.",
+                          "Node-to-node network counter, since startup.",
                           MetricType::Counter,
                           {counter(count)}});
     }
@@ -85,40 +85,40 @@ void add_repair(std::vector<MetricFamily>& families, const core::RepairState& re
   const auto counts = [&](const char* name, const char* help, std::uint64_t value) {
     families.push_back({name, help, MetricType::Counter, {counter(value)}});
   };
-  shows("kadenza_repair_songs", "Songs that this node holds.", static_cast<double>(repair.songs));
-  shows("kadenza_repair_under_replicated_songs",
-        "Songs that this node looks after and that have fewer copies than wanted.",
+  shows("kadenza_repair_songs", "Songs stored on this node.", static_cast<double>(repair.songs));
+  shows("kadenza_repair_under_replicated_songs", "Under-replicated songs that this node is responsible for.",
         static_cast<double>(repair.under_replicated));
-  shows("kadenza_repair_bytes_to_move", "Of songs that this node has yet to copy.",
+  shows("kadenza_repair_bytes_to_move", "Bytes of songs that this node has yet to copy.",
         static_cast<double>(repair.bytes_to_move));
-  shows("kadenza_repair_surplus_songs", "Songs held that other nodes shall hold.",
+  shows("kadenza_repair_surplus_songs", "Songs stored here that are assigned to other nodes.",
         static_cast<double>(repair.surplus));
   counts("kadenza_repair_songs_handed_over_total",
-         "Copies dropped once enough holders had promised to keep them.", repair.handed_over);
-  shows("kadenza_documents", "Listeners' documents that this node holds.",
+         "Song replicas dropped after handoff, once enough replicas had granted retention leases.",
+         repair.handed_over);
+  shows("kadenza_documents", "User documents stored on this node.",
         static_cast<double>(repair.documents.held));
-  shows("kadenza_documents_surplus", "Documents held that other nodes shall hold.",
+  shows("kadenza_documents_surplus", "Documents stored here that are assigned to other nodes.",
         static_cast<double>(repair.documents.surplus));
-  counts("kadenza_documents_merged_total", "Documents brought up to date from other holders.",
-         repair.documents.merged);
+  counts("kadenza_documents_merged_total", "Documents updated from other replicas.", repair.documents.merged);
   counts("kadenza_documents_handed_over_total",
-         "Documents dropped once enough holders had promised to keep them.", repair.documents.handed_over);
+         "Documents dropped after handoff, once enough replicas had granted retention leases.",
+         repair.documents.handed_over);
   const auto departure = repair.departure.value_or(core::Departure{});
-  shows("kadenza_drain_under_way", "1 while the node empties itself before it leaves.",
-        repair.departure ? 1 : 0);
-  shows("kadenza_drain_bytes_left", "Of songs that too few others have promised to keep yet.",
+  shows("kadenza_drain_under_way", "1 while the node is draining.", repair.departure ? 1 : 0);
+  shows("kadenza_drain_bytes_left",
+        "Bytes of songs that do not yet have enough retention leases from other nodes.",
         static_cast<double>(departure.bytes - departure.safe_bytes));
-  shows("kadenza_drain_homeless_songs", "Songs that too few others have room for.",
+  shows("kadenza_drain_homeless_songs", "Songs for which too few other nodes have free space.",
         static_cast<double>(departure.homeless_songs));
-  shows("kadenza_scrub_progress", "Of the present pass over all songs, 0 to 1.", repair.scrub_progress);
+  shows("kadenza_scrub_progress", "Progress of the current scrub pass, 0 to 1.", repair.scrub_progress);
   counts("kadenza_repair_songs_copied_total", "Songs copied from other nodes.", repair.songs_copied);
   counts("kadenza_repair_bytes_copied_total", "Bytes of audio copied from other nodes.", repair.bytes_copied);
-  counts("kadenza_repair_copies_failed_total", "Copies that failed and are tried again.",
+  counts("kadenza_repair_copies_failed_total", "Copies that failed and will be retried.",
          repair.copies_failed);
-  counts("kadenza_scrub_bytes_total", "Bytes read and found right.", repair.scrubbed_bytes);
-  counts("kadenza_scrub_passes_total", "Passes over all songs.", repair.scrub_passes);
-  counts("kadenza_scrub_rotten_total", "Songs of which the disk had lost bytes.", repair.rotten);
-  counts("kadenza_scrub_healed_total", "Such songs that were copied again.", repair.healed);
+  counts("kadenza_scrub_bytes_total", "Bytes read and verified by the scrub.", repair.scrubbed_bytes);
+  counts("kadenza_scrub_passes_total", "Scrub passes completed.", repair.scrub_passes);
+  counts("kadenza_scrub_rotten_total", "Corrupt songs found on disk.", repair.rotten);
+  counts("kadenza_scrub_healed_total", "Corrupt songs repaired from another replica.", repair.healed);
 }
 
 MetricFamily round_trips(const core::RoundTrips& trips) {
@@ -128,7 +128,7 @@ MetricFamily round_trips(const core::RoundTrips& trips) {
   for (const auto& [bound, count] : trips.at_most) metric.histogram.bucket.push_back({count, seconds(bound)});
   metric.histogram.bucket.push_back({trips.count, std::numeric_limits<double>::infinity()});
   return {"kadenza_network_round_trip_seconds",
-          "From a request to another node to its reply.",
+          "Round-trip time of requests to other nodes.",
           MetricType::Histogram,
           {std::move(metric)}};
 }
@@ -142,11 +142,11 @@ std::string metrics_text(const core::NetworkSnapshot& snapshot) {
                       MetricType::Gauge,
                       {gauge(snapshot.estimated_nodes)}});
   families.push_back({"kadenza_network_joined",
-                      "1 when the own neighbourhood is known.",
+                      "1 when this node has joined the network and knows its closest peers.",
                       MetricType::Gauge,
                       {gauge(snapshot.joined ? 1 : 0)}});
   families.push_back({"kadenza_network_link_suspected",
-                      "1 when nobody answers.",
+                      "1 when no peer responds.",
                       MetricType::Gauge,
                       {gauge(snapshot.link_suspected ? 1 : 0)}});
   families.push_back({"kadenza_relay_bytes_total",

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "views/json_writer.hpp"
+#include "views/message_writer.hpp"
 
 namespace kadenza::views {
 
@@ -62,7 +63,7 @@ std::string_view title_of(Errc code) {
     case Errc::kNotFound:
       return "Not found";
     case Errc::kUnauthenticated:
-      return "Log-in needed";
+      return "Login required";
     case Errc::kForbidden:
       return "Not allowed";
     case Errc::kConflict:
@@ -75,7 +76,7 @@ std::string_view title_of(Errc code) {
     case Errc::kCancelled:
       return "Not available at the moment";
     case Errc::kDeadlineExceeded:
-      return "No answer in time";
+      return "Timed out";
     case Errc::kCorrupted:
       return "Stored bytes are damaged";
     case Errc::kInternal:
@@ -85,10 +86,11 @@ std::string_view title_of(Errc code) {
 }
 
 JsonWriter members(http::status status, std::string_view code, std::string_view title,
-                   std::string_view detail) {
+                   const core::Message& detail) {
   JsonWriter json;
   json.begin_object().member("type", "urn:kadenza:problem:" + std::string(code)).member("title", title);
-  json.member("status", static_cast<unsigned>(status)).member("detail", detail).member("code", code);
+  json.member("status", static_cast<unsigned>(status));
+  write_message(json, detail).member("code", code);
   return json;
 }
 
@@ -125,7 +127,8 @@ std::vector<std::string_view> missing_tags(const core::Error& error) {
 Response missing_tags_problem(core::Error error, const std::optional<core::Tags>& from_path) {
   const auto missing = missing_tags(error);
   if (from_path && !from_path->title.empty() && !from_path->artist.empty())
-    error.detail += fmt::format("; its path tells “{}” by {}", from_path->title, from_path->artist);
+    error.detail = core::message("tags_suggested_by_path", "{}; its path suggests “{}” by {}", error.detail,
+                                 from_path->title, from_path->artist);
   auto json = members(error);
   json.key("missing").begin_array();
   for (const auto tag : missing) json.value(tag);
@@ -137,7 +140,7 @@ Response missing_tags_problem(core::Error error, const std::optional<core::Tags>
   return finished(to_status(error.code), std::move(json));
 }
 
-Response problem(http::status status, std::string_view code, std::string_view detail) {
+Response problem(http::status status, std::string_view code, const core::Message& detail) {
   return finished(status, members(status, code, http::obsolete_reason(status), detail));
 }
 

@@ -23,6 +23,6 @@ std::vector<std::string_view> missing_tags(const core::Error& error);
 Response missing_tags_problem(core::Error error, const std::optional<core::Tags>& from_path);
 
 /// problem() for what only HTTP knows (method_not_allowed, header_too_large…).
-Response problem(http::status status, std::string_view code, std::string_view detail);
+Response problem(http::status status, std::string_view code, const core::Message& detail);
 
 }  // namespace kadenza::views

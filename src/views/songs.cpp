@@ -49,7 +49,7 @@ std::optional<Response> settled(const Request& request, const Validators& valida
   auto response = outcome == Precondition::kNotModified
                       ? empty_response(http::status::not_modified)
                       : problem(http::status::precondition_failed, "precondition_failed",
-                                "The song's audio is not the one that the request's conditions name.");
+                                "The song's audio does not match the request's preconditions.");
   if (outcome == Precondition::kNotModified) add_validators(response, request, validators);
   return response;
 }
@@ -70,7 +70,7 @@ Response audio_head(const Request& request, const core::Song& song, const Valida
 
 Response unsatisfiable(const core::Song& song) {
   auto response = problem(http::status::range_not_satisfiable, "range_not_satisfiable",
-                          fmt::format("The range lies outside of the song's {} bytes.", song.size));
+                          fmt::format("The range is outside the song's {} bytes.", song.size));
   return std::move(
       response.add("Content-Range", fmt::format("bytes */{}", song.size)).add("Accept-Ranges", "bytes"));
 }

@@ -24,7 +24,8 @@ core::Task<Response> get_health(Environment&, Request&) {
 
 core::Task<Response> get_readiness(Environment& environment, Request&) {
   if (environment.ready && !environment.stopping) co_return plain(http::status::ok, "ready\n");
-  co_return problem({core::Errc::kUnavailable, "The node is starting or stopping."});
+  co_return problem(
+      {core::Errc::kUnavailable, core::message("node_not_ready", "The node is starting or stopping.")});
 }
 
 core::Task<Response> get_metrics(Environment& environment, Request& request) {
@@ -44,7 +45,7 @@ core::Task<Response> get_metrics(Environment& environment, Request& request) {
 }
 
 core::Task<Response> get_doctor(Environment& environment, Request&) {
-  if (!environment.doctor) co_return problem({core::Errc::kNotFound, "There is nothing at this address."});
+  if (!environment.doctor) co_return problem({core::Errc::kNotFound, "There is nothing at this URL."});
   auto findings = co_await environment.doctor();
   auto response = json_response(std::move(findings));
   response.add("Cache-Control", "no-store");
@@ -54,9 +55,9 @@ core::Task<Response> get_doctor(Environment& environment, Request&) {
 core::Task<Response> get_web_authority(Environment& environment, Request&) {
   std::string pem = environment.web_authority ? environment.web_authority() : std::string();
   if (pem.empty()) {
-    co_return problem({core::Errc::kNotFound,
-                       "This node has no certificate of the cluster's web authority: it was not started with "
-                       "--https."});
+    co_return problem(
+        {core::Errc::kNotFound,
+         "This node has no certificate from the cluster's web CA: it was not started with --https."});
   }
   auto response = text_response(http::status::ok, "application/x-x509-ca-cert", std::move(pem));
   response.add("Cache-Control", "no-cache");

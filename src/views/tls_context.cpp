@@ -53,12 +53,14 @@ core::Result<std::shared_ptr<SSL_CTX>> make_tls_context(const TlsFiles& files) {
   SSL_CTX_set_alpn_select_cb(context.get(), select_protocol, nullptr);
 
   if (SSL_CTX_use_certificate_chain_file(context.get(), files.certificate.c_str()) != 1)
-    return fail(Errc::kInvalidArgument, fmt::format("The TLS certificate {} cannot be used: {}.",
-                                                    files.certificate.string(), last_tls_error()));
+    return fail(Errc::kInvalidArgument,
+                core::message("tls_certificate_unusable", "The TLS certificate {} cannot be used: {}.",
+                              files.certificate.string(), last_tls_error()));
   if (SSL_CTX_use_PrivateKey_file(context.get(), files.key.c_str(), SSL_FILETYPE_PEM) != 1 ||
       SSL_CTX_check_private_key(context.get()) != 1)
     return fail(Errc::kInvalidArgument,
-                fmt::format("The TLS key {} cannot be used: {}.", files.key.string(), last_tls_error()));
+                core::message("tls_key_unusable", "The TLS key {} cannot be used: {}.", files.key.string(),
+                              last_tls_error()));
   return context;
 }
 

@@ -41,7 +41,7 @@ Response cached_response(const Request& request, const core::Encoding& encoding,
     wanted = select_range(*range_field, size);
   if (wanted.kind == RangeAnswer::Kind::kUnsatisfiable) {
     response = problem(http::status::range_not_satisfiable, "range_not_satisfiable",
-                       fmt::format("The range lies outside of the song's {} bytes.", size));
+                       fmt::format("The range is outside the song's {} bytes.", size));
     response.add("Content-Range", fmt::format("bytes */{}", size));
     return response;
   }
@@ -64,7 +64,8 @@ core::Result<core::TranscodeRequest> transcode_request_of(const Request& request
   wanted.encoding = core::find_encoding(request.parameter("format").value_or("opus"));
   if (wanted.encoding == nullptr) {
     return core::fail(core::Errc::kInvalidArgument,
-                      "The format must be opus, mp3, aac, flac, opus-mp4 or flac-mp4.");
+                      core::message("invalid_transcode_format",
+                                    "The format must be opus, mp3, aac, flac, opus-mp4 or flac-mp4."));
   }
   KADENZA_TRY(const auto kbit, request.number("bitrate", 0, kKbitMax, 0));
   KADENZA_TRY(const auto offset,
@@ -92,7 +93,8 @@ core::Task<core::Result<Response>> transcoded_response(Environment& environment,
                                                        const core::Song& song,
                                                        core::TranscodeRequest wanted) {
   if (environment.transcoder == nullptr)
-    co_return core::fail(core::Errc::kUnavailable, "This node cannot transcode.");
+    co_return core::fail(core::Errc::kUnavailable,
+                         core::message("transcoding_not_available", "This node cannot transcode."));
   if (auto cached = environment.transcoder->cached(song, wanted))
     co_return cached_response(request, *wanted.encoding, std::move(cached));
 

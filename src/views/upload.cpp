@@ -57,7 +57,7 @@ class Receiver {
 
     const auto boundary = multipart_boundary(request_.field(http::field::content_type).value_or(""));
     if (boundary && boundary->empty())
-      co_return fail(Errc::kInvalidArgument, "The Content-Type of the form names no valid boundary.");
+      co_return fail(Errc::kInvalidArgument, "The form's Content-Type has no valid boundary.");
     core::Result<void> received;
     if (boundary) {
       received = co_await receive_form(*boundary);
@@ -95,7 +95,8 @@ class Receiver {
     KADENZA_CO_TRY_VOID(co_await read_exactly(bytes));
     overrides_.lyrics.emplace(bytes.begin(), bytes.end());
     if (!core::ingest::is_utf8(*overrides_.lyrics))
-      co_return fail(Errc::kInvalidArgument, "The lyrics are not UTF-8.");
+      co_return fail(Errc::kInvalidArgument,
+                     core::message("upload_lyrics_not_utf8", "The lyrics are not UTF-8."));
     co_return core::Result<void>{};
   }
 
@@ -221,7 +222,8 @@ class Receiver {
       }
       auto got = co_await request_.body.read(parser.prepare(kSmallPieceBytes));
       if (!got) co_return std::unexpected(std::move(got).error());
-      if (*got == 0) co_return fail(Errc::kInvalidArgument, "The form is cut: its last boundary is missing.");
+      if (*got == 0)
+        co_return fail(Errc::kInvalidArgument, "The form is truncated: its closing boundary is missing.");
       parser.commit(*got);
     }
     co_return co_await skip_epilogue();
@@ -263,7 +265,7 @@ class Receiver {
   UploadParameters parameters_;
   core::TagOverrides& overrides_ = parameters_.overrides;
   std::optional<core::Semaphore::Permit> cover_memory_;
-  std::vector<std::string> warnings_;
+  std::vector<core::Message> warnings_;
   std::optional<core::Tags> from_path_;
   bool guessed_ = false;
   std::unique_ptr<core::Upload> upload_;
@@ -277,8 +279,9 @@ core::Task<Response> post_song(Environment& environment, Request& request) {
   const auto place = environment.uploads.take(request.principal->user);
   if (!place) {
     // 503: another node may have a place; the code tells those who know one node only to wait for theirs.
-    auto busy = problem(http::status::service_unavailable, core::to_string(Errc::kTooManyRequests),
-                        "Too many uploads are under way at once; try again in a moment.");
+    auto busy = problem(
+        http::status::service_unavailable, core::to_string(Errc::kTooManyRequests),
+        core::message("too_many_uploads", "Too many uploads are in progress; try again in a moment."));
     co_return std::move(busy.add("Retry-After", "2"));
   }
   Receiver receiver(environment, request);

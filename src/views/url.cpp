@@ -43,7 +43,7 @@ core::Result<Target> decoded(const boost::urls::url_view& url) {
   const auto clean = [](const auto& pair) { return is_clean_utf8(pair.first) && is_clean_utf8(pair.second); };
   if (!std::all_of(target.segments.begin(), target.segments.end(), is_clean_utf8) ||
       !std::all_of(target.query.begin(), target.query.end(), clean))
-    return fail(Errc::kInvalidArgument, "The address must be percent-encoded UTF-8 without NUL.");
+    return fail(Errc::kInvalidArgument, "The URL must be percent-encoded UTF-8 without NUL.");
   return target;
 }
 
@@ -93,8 +93,8 @@ std::string form_decoded(std::string_view text) {
 
 core::Result<void> parse_form(std::string_view text, Target& target) {
   if (static_cast<std::size_t>(std::ranges::count(text, '&')) >= kFormParametersMax)
-    return fail(Errc::kTooLarge,
-                fmt::format("A request may have {} parameters; split it into several.", kFormParametersMax));
+    return fail(Errc::kTooLarge, fmt::format("A request is limited to {} parameters; split it into several.",
+                                             kFormParametersMax));
   while (!text.empty()) {
     const auto part = text.substr(0, text.find('&'));
     text.remove_prefix(std::min(part.size() + 1, text.size()));
@@ -118,19 +118,17 @@ core::Result<Target> parse_target(std::string_view raw) {
   constexpr std::ptrdiff_t kPartsMax = 128;
   if (std::ranges::count_if(raw, [](char c) { return c == '/' || c == '&'; }) > kPartsMax)
     return fail(Errc::kInvalidArgument,
-                fmt::format("The address may have {} path segments and parameters.", kPartsMax));
+                fmt::format("The URL is limited to {} path segments and parameters.", kPartsMax));
   if (auto plain = split_plain_path(raw)) return std::move(*plain);
   const bool origin_form = raw.starts_with('/');
   const auto parsed =
       origin_form ? boost::urls::parse_origin_form(raw) : boost::urls::parse_absolute_uri(raw);
   if (!parsed)
-    return fail(
-        Errc::kInvalidArgument,
-        "The address of the request is malformed; characters outside of RFC 3986 must be percent-encoded.");
+    return fail(Errc::kInvalidArgument,
+                "The request URL is malformed; characters outside of RFC 3986 must be percent-encoded.");
   const bool is_http = parsed->scheme() == "http" || parsed->scheme() == "https";
   if (!origin_form && (!is_http || parsed->host().empty()))
-    return fail(Errc::kInvalidArgument,
-                "The address of the request must be a path, or an http or https URL.");
+    return fail(Errc::kInvalidArgument, "The request target must be a path, or an http or https URL.");
   return decoded(*parsed);
 }
 

@@ -189,7 +189,7 @@ def test_too_few_nodes_refuse_a_change_and_nothing_is_hidden(cluster):
     ({"name": ""}, "1 to 256 bytes"),
     ({"name": "x" * 257}, "1 to 256 bytes"),
     ({"name": NAME}, "1 to 1000 steps"),
-    ({"name": NAME, "steps": [{}]}, "says nothing"),
+    ({"name": NAME, "steps": [{}]}, "is empty"),
     ({"name": NAME, "steps": [{"addMember": ""}]}, "1 to 256 bytes"),
     ({"name": NAME, "steps": [{"removeItem": "zz"}]}, "32 hexadecimal digits"),
     ({"name": NAME, "steps": [{"moveItem": {"id": "0" * 32, "index": 0}}]}, "no item"),

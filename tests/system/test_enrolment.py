@@ -187,7 +187,7 @@ def test_another_cluster_is_not_joined(cluster):
     other.start()
     newcomer = cluster.make("--join", token, name="newcomer")
     said = refusal(newcomer)
-    assert first.rpc in said and "not of" in said
+    assert first.rpc in said and "not issued by this cluster" in said
     assert set(members(other)) == {"other"}
 
 
@@ -243,7 +243,7 @@ def test_a_node_cannot_pass_as_another(cluster):
     assert third.stop() == 0
     shutil.copy(second.data / "membership", third.data / "membership")
     third.options = ["--rpc", third.rpc]
-    assert "of two nodes" in refusal(third)
+    assert "belong to different nodes" in refusal(third)
 
 
 def test_a_removed_node_is_refused_everywhere(cluster):

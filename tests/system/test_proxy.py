@@ -80,7 +80,7 @@ def test_a_song_plays_on_when_its_node_dies(cluster, new_proxy, long_song, fault
     with fault(serving(proxy, cluster)):
         received += answer.read()
     assert received == audio
-    assert "goes on at byte" in proxy.log()
+    assert "resuming at byte" in proxy.log()
 
 
 def test_a_song_plays_on_while_nodes_die_one_after_another(cluster, new_proxy, long_song):
@@ -96,12 +96,12 @@ def test_a_song_plays_on_while_nodes_die_one_after_another(cluster, new_proxy, l
     for times in (1, 2, 3):
         died.append(serving(proxy, cluster))
         died[-1].kill()
-        listen(lambda: proxy.log().count("goes on at byte") >= times)  # noqa: B023
+        listen(lambda: proxy.log().count("resuming at byte") >= times)  # noqa: B023
         died[-1].start()
         cluster.wait_complete()
     listen(lambda: False)
     assert received == audio
-    assert proxy.log().count("goes on at byte") >= 3, proxy.log()
+    assert proxy.log().count("resuming at byte") >= 3, proxy.log()
 
 
 def test_uploads_and_searches_go_on_while_a_node_dies(cluster, proxy):

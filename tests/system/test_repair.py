@@ -378,7 +378,7 @@ def test_a_drain_is_refused_shown_and_taken_back(cluster, next_tune):
     wait_until(lambda: [node["name"] for node in nodes[0].json("/network")["nodes"] if node["leaving"]] == ["node1"],
                "the others know that it leaves")
     shown = nodes[1].cli("network")
-    assert "songs are safe with others" in shown.stdout, shown.stdout
+    assert "songs are replicated elsewhere" in shown.stdout, shown.stdout
     metrics = nodes[1].http.get(f"{nodes[1].url}/metrics").text
     assert "kadenza_drain_under_way 1" in metrics
     with paused(draining):  # it hears of it only when it asks again
@@ -386,7 +386,7 @@ def test_a_drain_is_refused_shown_and_taken_back(cluster, next_tune):
         taken_back = drain(nodes[1], "--cancel")
         assert taken_back.returncode == 0 and "stays" in taken_back.stdout, taken_back.stderr
     _, complaint = draining.communicate(timeout=30)
-    assert draining.returncode == 130 and "stays after all" in complaint, complaint
+    assert draining.returncode == 130 and "drain was cancelled" in complaint, complaint
     assert repair(nodes[1])["departure"] is None
     wait_until(lambda: not any(node["leaving"] for node in nodes[0].json("/network")["nodes"]),
                "the others know that it stays", 30)

@@ -53,7 +53,7 @@ def test_a_posted_stream_survives_the_only_node_that_the_proxy_was_given(new_nod
     serving = re.findall(r"stream.view: 200 from (\S+)", proxy.log())[-1]
     next(node for node in nodes if node.url == serving).kill()
     assert received + answer.read() == audio
-    assert "goes on at byte" in proxy.log()
+    assert "resuming at byte" in proxy.log()
     app.updatePlaylist(playlistId=playlist, songIndexToRemove=0)
     assert [one["songCount"] for one in app.getPlaylists()["playlists"]["playlist"]] == [499]
     assert app.password not in proxy.log()
@@ -75,7 +75,7 @@ def test_a_real_transcode_survives_its_node(new_node, new_proxy):
     serving = re.findall(r"stream: 200 from (\S+)", proxy.log())[-1]
     next(node for node in nodes if node.url == serving).kill()
     received += answer.read()
-    assert "goes on at byte" in proxy.log()
+    assert "resuming at byte" in proxy.log()
     assert received == app.at(proxy.url).raw("stream", id=song["id"], format="opus", maxBitRate=256).content
 
 

@@ -24,10 +24,10 @@ class Check {
  public:
   Check(std::vector<Finding>& all, std::string_view name) : all_(all), name_(name), before_(all.size()) {}
 
-  void error(std::string detail) { all_.push_back({name_, Finding::Severity::kError, std::move(detail)}); }
-  void warn(std::string detail) { all_.push_back({name_, Finding::Severity::kWarning, std::move(detail)}); }
-  void ok(std::string detail) { all_.push_back({name_, Finding::Severity::kOk, std::move(detail)}); }
-  void otherwise_ok(std::string detail) {
+  void error(core::Message detail) { all_.push_back({name_, Finding::Severity::kError, std::move(detail)}); }
+  void warn(core::Message detail) { all_.push_back({name_, Finding::Severity::kWarning, std::move(detail)}); }
+  void ok(core::Message detail) { all_.push_back({name_, Finding::Severity::kOk, std::move(detail)}); }
+  void otherwise_ok(core::Message detail) {
     if (all_.size() == before_) ok(std::move(detail));
   }
 
@@ -41,25 +41,30 @@ void check_disks(const NodeFacts& facts, Check check) {
   for (const DiskFacts& disk : facts.disks) {
     if (disk.available >= std::min(kDiskLowBytes, disk.size / 10) && disk.available >= kDiskFullBytes)
       continue;
-    auto detail = fmt::format("The disk of {} has only {} MB free. Free some space, or add a node.",
-                              disk.folder.string(), disk.available / 1'000'000);
+    auto detail =
+        core::message("disk_space_low", "The disk of {} has only {} MB free. Free some space, or add a node.",
+                      disk.folder.string(), disk.available / 1'000'000);
     disk.available < kDiskFullBytes ? check.error(std::move(detail)) : check.warn(std::move(detail));
   }
   if (facts.capacity && facts.stored_bytes > *facts.capacity - *facts.capacity / 10) {
-    check.warn("This node has used more than 90 % of its capacity. Raise --capacity, or add a node.");
+    check.warn(
+        core::message("node_capacity_low",
+                      "This node has used more than 90 % of its capacity. Raise --capacity, or add a node."));
   }
-  check.otherwise_ok("There is enough free disk space.");
+  check.otherwise_ok(core::message("disk_space_ok", "There is enough free disk space."));
 }
 
 void check_host(const NodeFacts& facts, std::vector<Finding>& all) {
   check_disks(facts, {all, "disk"});
   Check file_system(all, "file_system");
   if (facts.file_system_problem) file_system.warn(*facts.file_system_problem);
-  file_system.otherwise_ok("The file system is suitable for the database and keys.");
+  file_system.otherwise_ok(
+      core::message("file_system_ok", "The file system is suitable for the database and keys."));
   Check sandbox(all, "sandbox");
   if (facts.sandbox_problem)
-    sandbox.error(fmt::format("Uploads cannot be read: {}.", *facts.sandbox_problem));
-  sandbox.otherwise_ok("The media sandbox works.");
+    sandbox.error(
+        core::message("sandbox_check_failed", "Uploads cannot be read: {}.", *facts.sandbox_problem));
+  sandbox.otherwise_ok(core::message("sandbox_ok", "The media sandbox works."));
 }
 
 void add_warnings(const NodeFacts& facts, std::string_view code, Check& check) {
@@ -70,9 +75,10 @@ void add_warnings(const NodeFacts& facts, std::string_view code, Check& check) {
 }
 
 void check_clock(const NodeFacts& facts, Check check) {
-  if (!core::is_plausible(facts.now)) check.error("This machine's clock is not set. Enable NTP.");
+  if (!core::is_plausible(facts.now))
+    check.error(core::message("clock_not_set", "This machine's clock is not set. Enable NTP."));
   add_warnings(facts, "clock_skew", check);
-  check.otherwise_ok("No clock problem was found.");
+  check.otherwise_ok(core::message("clock_ok", "No clock problem was found."));
 }
 
 void check_certificates(const NodeFacts& facts, Check check) {
@@ -82,27 +88,29 @@ void check_certificates(const NodeFacts& facts, Check check) {
   if (facts.https_end) {
     const auto left = days_until(*facts.https_end);
     if (left.count() < 0) {
-      check.error(
-          "The HTTPS certificate has expired. Renew the file of --tls-cert or, with --https, start an "
-          "issuer.");
+      check.error(core::message(
+          "https_certificate_expired",
+          "The HTTPS certificate has expired. Renew the --tls-cert file or, with --https, start an issuer."));
     } else if (left < kHttpsOverdue) {
-      check.warn(
-          fmt::format("The HTTPS certificate expires in {} days. Renew the file of --tls-cert or, with "
-                      "--https, start an issuer.",
-                      left.count()));
+      check.warn(core::message("https_certificate_expiring",
+                               "The HTTPS certificate expires in {} days. Renew the --tls-cert file or, with "
+                               "--https, start an issuer.",
+                               left.count()));
     } else {
-      check.ok(fmt::format("The HTTPS certificate is valid for {} more days.", left.count()));
+      check.ok(core::message("https_certificate_valid", "The HTTPS certificate is valid for {} more days.",
+                             left.count()));
     }
   }
   if (!facts.cluster || !facts.cluster->certificate_end) return;
   const auto left = days_until(*facts.cluster->certificate_end);
   if (left < kNodeOverdue) {
-    check.error(
-        fmt::format("This node's certificate was not renewed, and the node stops working in {} days. Start "
-                    "an issuer, or restore one with “kadenza cluster recover”.",
-                    std::max(left, {}).count()));
+    check.error(core::message("node_certificate_expiring",
+                              "This node's certificate was not renewed, and the node stops working in {} "
+                              "days. Start an issuer, or restore one with “kadenza cluster recover”.",
+                              std::max(left, {}).count()));
   } else {
-    check.ok(fmt::format("This node's certificate is valid for {} more days.", left.count()));
+    check.ok(core::message("node_certificate_valid", "This node's certificate is valid for {} more days.",
+                           left.count()));
   }
 }
 
@@ -114,17 +122,17 @@ void check_issuers(const ClusterFacts& cluster, Check check) {
     (cluster.versions.contains(member.id) ? online : offline).push_back(member.name);
   }
   if (online.empty()) {
-    check.error(
-        fmt::format("No issuer is online, so no node can join and certificates will expire. Start {}, or "
-                    "restore an issuer with “kadenza cluster recover”.",
-                    fmt::join(offline, ", ")));
+    check.error(core::message("no_issuer_online",
+                              "No issuer is online, so no node can join and certificates will expire. Start "
+                              "{}, or restore an issuer with “kadenza cluster recover”.",
+                              fmt::join(offline, ", ")));
   } else if (online.size() == 1 && cluster.network.members.size() > 1) {
-    check.warn(
-        fmt::format("{} is the only issuer online. If it is lost, all nodes stop within a year. Run "
-                    "“kadenza cluster issuer add NODE” there.",
-                    online.front()));
+    check.warn(core::message("single_issuer_online",
+                             "{} is the only issuer online. If it is lost, all nodes stop within a year. Run "
+                             "“kadenza cluster issuer add NODE” there.",
+                             online.front()));
   } else {
-    check.ok(fmt::format("Issuers online: {}.", fmt::join(online, ", ")));
+    check.ok(core::message("issuers_online", "Issuers online: {}.", fmt::join(online, ", ")));
   }
 }
 
@@ -135,32 +143,34 @@ void check_versions(const NodeFacts& facts, Check check) {
   for (const auto& member : facts.cluster->network.members) {
     const auto theirs = versions.find(member.id);
     if (theirs == versions.end() || theirs->second == own) continue;
-    check.warn(fmt::format("{} runs version {} and this node runs {}. Upgrade the older one.", member.name,
-                           theirs->second, own));
+    check.warn(core::message("node_version_mismatch",
+                             "{} runs version {} and this node runs {}. Upgrade the older one.", member.name,
+                             theirs->second, own));
   }
-  check.otherwise_ok(fmt::format("All online nodes run version {}.", own));
+  check.otherwise_ok(core::message("node_versions_match", "All online nodes run version {}.", own));
 }
 
 void check_membership(const NodeFacts& facts, Check check) {
   add_warnings(facts, "duplicate_node", check);
   add_warnings(facts, "pending_join", check);
-  check.otherwise_ok("Every member has finished joining and runs only once.");
+  check.otherwise_ok(core::message("membership_ok", "Every member has finished joining and runs only once."));
 }
 
 void check_replication(const core::NetworkSnapshot& network, Check check) {
   if (network.repair.under_replicated > 0) {
-    check.warn(
-        fmt::format("Songs with too few replicas, of those that this node is responsible for: {}. Repair "
-                    "restores them. If the number stays, start the offline nodes or add capacity.",
-                    network.repair.under_replicated));
+    check.warn(core::message("songs_under_replicated",
+                             "Under-replicated songs that this node is responsible for: {}. Repair restores "
+                             "them. If the number does not fall, start the offline nodes or add capacity.",
+                             network.repair.under_replicated));
   }
   if (network.repair.rotten > network.repair.healed) {
-    check.error(
-        fmt::format("Corrupt songs on this node that are not repaired yet: {}. Check its disk. If no other "
-                    "node has them, upload them again.",
-                    network.repair.rotten - network.repair.healed));
+    check.error(core::message("corrupt_songs_unrepaired",
+                              "Corrupt songs on this node that are not repaired yet: {}. Check its disk. If "
+                              "no other node has them, upload them again.",
+                              network.repair.rotten - network.repair.healed));
   }
-  check.otherwise_ok("The songs that this node is responsible for have enough replicas.");
+  check.otherwise_ok(
+      core::message("replication_ok", "The songs that this node is responsible for have enough replicas."));
 }
 
 std::string name_of(const core::NetworkSnapshot& network, const core::NodeId& id) {
@@ -172,15 +182,15 @@ void check_paths(const ClusterFacts& cluster, Check check) {
   for (const auto& member : cluster.network.members) {
     if (member.self) continue;
     if (!cluster.versions.contains(member.id)) {
-      check.warn(
-          fmt::format("{} does not respond. Start it and check its connection, or remove it with “kadenza "
-                      "cluster remove”.",
-                      member.name));
+      check.warn(core::message("member_not_responding",
+                               "{} does not respond. Start it and check its connection, or remove it with "
+                               "“kadenza cluster remove”.",
+                               member.name));
     } else if (member.path.relay) {
-      check.ok(fmt::format("{} is reached through the relay {}.", member.name,
-                           name_of(cluster.network, *member.path.relay)));
+      check.ok(core::message("member_connection_relayed", "{} is reached through the relay {}.", member.name,
+                             name_of(cluster.network, *member.path.relay)));
     } else {
-      check.ok(fmt::format("{} is reached directly.", member.name));
+      check.ok(core::message("member_connection_direct", "{} is reached directly.", member.name));
     }
   }
 }
@@ -188,27 +198,29 @@ void check_paths(const ClusterFacts& cluster, Check check) {
 void check_reachability(const core::NetworkSnapshot& network, Check check) {
   const auto& own = network.connectivity;
   if (own.reachability == core::Reachability::kReachable)
-    return check.ok("Other nodes can connect to this node.");
+    return check.ok(core::message("node_reachable", "Other nodes can connect to this node."));
   if (own.reachability == core::Reachability::kUnknown) {
-    return check.ok("No other node has tested yet whether it can connect to this node.");
+    return check.ok(core::message("reachability_untested",
+                                  "No other node has tested yet whether it can connect to this node."));
   }
   if (own.port_mapping.state == core::PortMapping::State::kFailed) {
-    check.warn(
-        fmt::format("The router did not forward the RPC port ({}). For direct connections, enable UPnP or "
-                    "NAT-PMP on it, or forward the port by hand.",
-                    own.port_mapping.error));
+    check.warn(core::message("port_mapping_failed",
+                             "The router did not forward the RPC port ({}). For direct connections, enable "
+                             "UPnP or NAT-PMP on it, or forward the port by hand.",
+                             own.port_mapping.error));
   }
   if (own.relays.empty()) {
-    check.error(
-        "This node is behind NAT and no member is reachable. On one node, forward the RPC port (TCP and "
-        "UDP) on its router, or use --port-mapping.");
+    check.error(core::message("nat_no_reachable_member",
+                              "This node is behind NAT and no member is reachable. On one node, forward the "
+                              "RPC port (TCP and UDP) on its router, or use --port-mapping."));
   } else if (own.relays.size() == 1 && network.members.size() > 2) {
-    check.warn(
-        fmt::format("This node is behind NAT and depends on one relay, {}. Make a second node reachable by "
-                    "forwarding its RPC port.",
-                    name_of(network, own.relays.front())));
+    check.warn(core::message("nat_single_relay",
+                             "This node is behind NAT and depends on one relay, {}. Make a second node "
+                             "reachable by forwarding its RPC port.",
+                             name_of(network, own.relays.front())));
   } else {
-    check.ok("This node is behind NAT and is connected to reachable members.");
+    check.ok(
+        core::message("nat_connected", "This node is behind NAT and is connected to reachable members."));
   }
 }
 

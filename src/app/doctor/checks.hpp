@@ -11,6 +11,7 @@
 
 #include "core/clock.hpp"
 #include "core/ids.hpp"
+#include "core/message.hpp"
 #include "core/network.hpp"
 #include "distributed/cluster/warnings.hpp"
 
@@ -36,8 +37,8 @@ struct NodeFacts {
   std::vector<DiskFacts> disks;
   std::uint64_t stored_bytes = 0;
   std::optional<std::uint64_t> capacity;
-  std::optional<std::string> file_system_problem;
-  std::optional<std::string> sandbox_problem;
+  std::optional<core::Message> file_system_problem;
+  std::optional<core::Message> sandbox_problem;
   std::optional<core::WallTime> https_end;  ///< none: no HTTPS
   std::optional<ClusterFacts> cluster;      ///< none: --standalone
 };
@@ -47,7 +48,7 @@ struct Finding {
 
   std::string_view check;  ///< stable; points to a literal
   Severity severity = Severity::kOk;
-  std::string detail;  ///< what was found and, unless all is well, what to do
+  core::Message detail;  ///< what was found and, unless all is well, what to do
 };
 
 /// At least one finding for each check that applies, the worst first. Pure.

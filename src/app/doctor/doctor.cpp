@@ -16,6 +16,7 @@
 #include "app/data_folder.hpp"
 #include "core/await_on.hpp"
 #include "core/blocking.hpp"
+#include "core/message_json.hpp"
 #include "distributed/peers/node_methods.hpp"
 #include "distributed/repair/lanes.hpp"
 #include "services/library/song_store.hpp"
@@ -44,8 +45,7 @@ core::Task<boost::json::value> Doctor::examine() {
     boost::json::object shown;
     shown["check"] = finding.check;
     shown["severity"] = kSeverities.at(static_cast<std::size_t>(finding.severity));
-    shown["detail"] = finding.detail;
-    findings.push_back(std::move(shown));
+    findings.push_back(core::with_message(std::move(shown), finding.detail));
   }
   boost::json::object answer;
   answer["findings"] = std::move(findings);

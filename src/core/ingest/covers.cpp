@@ -95,9 +95,10 @@ class CoverChooser {
     auto stem = normalise(stem_of(file.path));
     const auto rank = rank_of(stem);
     if (file.size > kFolderCoverBytesMax) {
-      plan_.warnings.emplace_back(index,
-                                  fmt::format("the picture has more than {} MiB and is not used as a cover",
-                                              kFolderCoverBytesMax >> 20U));
+      plan_.warnings.emplace_back(
+          index,
+          core::message("cover_file_too_large", "the image is larger than {} MiB and is not used as a cover",
+                        kFolderCoverBytesMax >> 20U));
       return;
     }
     unnamed_ += rank == CoverRank::kUnnamed ? 1U : 0U;

@@ -126,7 +126,8 @@ class CueParser {
     const auto number = cue_number(take_keyword(line));
     KADENZA_TRY_VOID(end_track());
     if (files_.empty()) return wrong("TRACK comes before any FILE");
-    if (count_ == kCueTracksMax) return wrong(fmt::format("a sheet may have {} tracks", kCueTracksMax));
+    if (count_ == kCueTracksMax)
+      return wrong(fmt::format("a cue sheet can have at most {} tracks", kCueTracksMax));
     track_.emplace(OpenTrack{album_, !take_keyword(line).starts_with("mode"), std::nullopt, 0});
     track_->tags.track = number;
     return {};

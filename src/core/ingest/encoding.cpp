@@ -140,8 +140,10 @@ Result<void> check_encoding(const std::string& name) {
     if (!name.empty() && U_SUCCESS(status) != 0 && to_utf8(converted(kAscii, name.c_str())) == kAscii)
       return {};
   }
-  return fail(Errc::kInvalidArgument,
-              "The encoding is not known. Use a name such as windows-1251, gbk, shift_jis or iso-8859-1.");
+  return fail(
+      Errc::kInvalidArgument,
+      core::message("encoding_unknown",
+                    "Unknown encoding. Use a name such as windows-1251, gbk, shift_jis or iso-8859-1."));
 }
 
 std::optional<std::string> legacy_bytes(std::string_view text) {

@@ -136,11 +136,12 @@ class Planner {
     const bool embedded = roles_[file] == FileRole::kAudio;
     auto parsed = parse_cue_sheet(text_of(file));
     if (!parsed) {
-      auto detail = fmt::format("the CUE sheet is not used: {}", parsed.error().detail);
+      auto detail =
+          core::message("cue_sheet_ignored", "the CUE sheet is not used: {}", parsed.error().detail);
       const auto image = embedded ? std::nullopt : image_of(file, "", true);
       if (image)
-        broken_sheets_.emplace(*image,
-                               fmt::format("{}: {}", name_of(files_[file].path), parsed.error().detail));
+        broken_sheets_.emplace(
+            *image, core::message("file_error", "{}: {}", name_of(files_[file].path), parsed.error().detail));
       if (!image) plan_.warnings.emplace_back(file, std::move(detail));
       return;
     }
@@ -152,7 +153,8 @@ class Planner {
       } else if (!folder_.partial &&
                  audio_by_folder_.count(folder_of(files_[file].path)) < listed.tracks.size()) {
         plan_.warnings.emplace_back(
-            file, fmt::format("the CUE sheet names “{}”, which is not in its folder", listed.name));
+            file, core::message("cue_audio_file_missing",
+                                "the CUE sheet refers to “{}”, which is not in its folder", listed.name));
       }
     }
   }
@@ -189,8 +191,9 @@ class Planner {
       if (const auto sheet = sheets_.find(file); sheet != sheets_.end() && !facts.error) {
         if (apply_sheet(song, sheet->second)) return;
       } else if (const auto broken = broken_sheets_.find(file); broken != broken_sheets_.end()) {
-        song.error = Error{Errc::kInvalidArgument,
-                           fmt::format("its CUE sheet is invalid; fix or remove {}", broken->second)};
+        song.error = Error{
+            Errc::kInvalidArgument,
+            core::message("cue_sheet_invalid", "its CUE sheet is invalid; fix or remove {}", broken->second)};
       }
       const std::string& path = files_[file].path;
       const auto lyrics = find(path, fmt::format("{}.lrc", stem_of(path)));
@@ -208,7 +211,8 @@ class Planner {
     song.from_manifest = true;
     for (const std::string& name : {entry.cover, entry.lyrics}) {
       if (name.empty() || find(file.path, name)) continue;
-      song.warnings.push_back(fmt::format("“{}” is missing from its folder", name));
+      song.warnings.push_back(
+          core::message("manifest_file_missing", "“{}” is missing from its folder", name));
       song.from_manifest = false;
     }
     song.cover = find(file.path, entry.cover);
@@ -232,7 +236,8 @@ class Planner {
       names.title = first.album;
       if (!first.album_artist.empty()) names.artist = first.album_artist;
       whole.tags = completed(whole.tags, names);
-      whole.warnings.emplace_back("the file is lossy, so it is stored whole and not split by its CUE sheet");
+      whole.warnings.emplace_back(core::message(
+          "cue_audio_lossy", "the file is lossy, so it is stored whole and not split by its CUE sheet"));
       return false;
     }
     for (const CueTrack& track : sheet.tracks) {
@@ -253,8 +258,9 @@ class Planner {
     if (!encodings_[*file].candidates.empty()) {
       plan_.warnings.emplace_back(*file, describe_doubt(encodings_[*file]));
     } else if (text.size() > kLyricsBytesMax) {
-      plan_.warnings.emplace_back(*file,
-                                  fmt::format("the lyrics have more than {} KiB", kLyricsBytesMax / 1024));
+      plan_.warnings.emplace_back(
+          *file,
+          core::message("lyrics_too_large", "the lyrics are larger than {} KiB", kLyricsBytesMax / 1024));
     } else if (!trim(text).empty()) {
       song.lyrics = std::move(text);
     }
@@ -318,8 +324,8 @@ class Planner {
   std::map<std::string, std::size_t> by_name_, audio_by_stem_;
   std::multimap<std::string_view, std::size_t> audio_by_folder_;
   std::map<std::string, const ManifestEntry*> manifest_;
-  std::map<std::size_t, Sheet> sheets_;               ///< by audio file
-  std::map<std::size_t, std::string> broken_sheets_;  ///< by audio file
+  std::map<std::size_t, Sheet> sheets_;           ///< by audio file
+  std::map<std::size_t, Message> broken_sheets_;  ///< by audio file
   FolderPlan plan_;
 };
 

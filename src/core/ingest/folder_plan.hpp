@@ -61,16 +61,16 @@ struct PlannedSong {
   bool from_manifest = false;  ///< cover and lyrics replace the embedded ones, also if there are none
   bool guessed = false;
   std::optional<std::size_t> after;  ///< index of a song with the same names that must be stored first
-  std::vector<std::string> warnings;
+  std::vector<Message> warnings;
   std::optional<Error> error;  ///< do not upload
   std::vector<EncodingCandidate> encodings;
   std::optional<Error> expected_error;  ///< what the upload will probably answer
 };
 
 struct FolderPlan {
-  std::vector<PlannedSong> songs;                             ///< in upload order
-  std::set<std::size_t> used;                                 ///< texts and pictures
-  std::vector<std::pair<std::size_t, std::string>> warnings;  ///< about other files than songs
+  std::vector<PlannedSong> songs;                         ///< in upload order
+  std::set<std::size_t> used;                             ///< texts and pictures
+  std::vector<std::pair<std::size_t, Message>> warnings;  ///< about other files than songs
 };
 
 FolderPlan plan_folder(const Folder& folder);

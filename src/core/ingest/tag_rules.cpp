@@ -104,20 +104,20 @@ Tags usable_tags(const Tags& tags) {
   return usable;
 }
 
-std::optional<std::string> placeholder_warning(const Tags& tags) {
+std::optional<Message> placeholder_warning(const Tags& tags) {
   const bool in_title = is_placeholder_title(tags.title);
   if (!in_title && !is_placeholder_artist(tags.artist)) return std::nullopt;
-  return fmt::format("“{}” is a placeholder; --guess takes the name from the path",
-                     in_title ? tags.title : tags.artist);
+  return core::message("tag_is_placeholder", "“{}” is a placeholder; --guess takes the name from the path",
+                       in_title ? tags.title : tags.artist);
 }
 
-std::string describe_doubt(const DetectedEncoding& detected) {
+Message describe_doubt(const DetectedEncoding& detected) {
   std::vector<std::string> readings;
   readings.reserve(detected.candidates.size());
   for (const auto& [name, sample] : detected.candidates)
     readings.push_back(fmt::format("{} “{}”", name, sample));
-  return fmt::format("the text encoding is unclear: {}; choose one with --encoding",
-                     fmt::join(readings, ", "));
+  return core::message("encoding_ambiguous", "the text encoding is ambiguous: {}; choose one with --encoding",
+                       fmt::join(readings, ", "));
 }
 
 }  // namespace kadenza::core::ingest

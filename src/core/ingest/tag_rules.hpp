@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/ingest/encoding.hpp"
+#include "core/message.hpp"
 #include "core/song.hpp"
 
 // Rules for the tags of one file. Pure.
@@ -26,9 +27,9 @@ Tags without_placeholders(Tags tags);
 /// The same, but a placeholder title or artist stays if the other one is real, so that the song is accepted.
 Tags usable_tags(const Tags& tags);
 /// For tags whose title or artist is a placeholder.
-std::optional<std::string> placeholder_warning(const Tags& tags);
+std::optional<Message> placeholder_warning(const Tags& tags);
 
 /// Names the candidates and the remedy.
-std::string describe_doubt(const DetectedEncoding& detected);
+Message describe_doubt(const DetectedEncoding& detected);
 
 }  // namespace kadenza::core::ingest

@@ -57,7 +57,8 @@ core::Task<Result<v1::ChangesReply>> CatalogueService::changes(peers::Caller cal
   KADENZA_CO_TRY(const auto shards, unpack_shards(request.shards()));
   if (const auto there = waiting_.find(caller.id);
       there != waiting_.end() && there->second >= kWaitingPerPeer)
-    co_return core::fail(Errc::kTooManyRequests, "too many calls of this node wait for changes");
+    co_return core::fail(Errc::kTooManyRequests,
+                         "too many long polls from this node are waiting for changes");
   const Place place(waiting_, caller.id);
 
   KADENZA_CO_TRY(auto head, co_await parts_.rows.head());

@@ -37,7 +37,7 @@ Result<std::map<std::uint32_t, RowsDigest>> digests_in(const v1::DigestsReply& r
   for (const auto& digest : reply.digests()) {
     RowsDigest there{.count = digest.count()};
     if (digest.shard() >= kShards || digest.sum().size() != there.sum.size())
-      return core::fail(Errc::kUnavailable, "the other node answered with digests that cannot be");
+      return core::fail(Errc::kUnavailable, "the other node returned invalid digests");
     std::ranges::copy(digest.sum(), there.sum.begin());
     digests[digest.shard()] = there;
   }
@@ -93,9 +93,9 @@ core::Task<Result<void>> Reconciler::make_equal(kademlia::Contact with, std::uin
     KADENZA_CO_TRY(auto theirs, unpack_versions(reply.rows()));
     more = reply.more();
     if (!theirs.empty() && !(after < theirs.front().id))
-      co_return core::fail(Errc::kUnavailable, "the other node answered with a page of another place");
+      co_return core::fail(Errc::kUnavailable, "the other node returned a page out of order");
     if (more && theirs.empty())
-      co_return core::fail(Errc::kUnavailable, "the other node answered with an empty page and more behind");
+      co_return core::fail(Errc::kUnavailable, "the other node returned an empty page that is not the last");
     const auto from = after;
     if (more) after = theirs.back().id;
     KADENZA_CO_TRY(auto differences, co_await compare(shard, from, !more, std::move(theirs)));

@@ -34,7 +34,7 @@ Result<std::vector<Song>> RowIntake::checked(const Messages& messages) {
     }
     ++counters_.refused;
     core::log::debug("refused a row of another node: {}",
-                     row ? "it was stored in the future or never" : row.error().detail);
+                     row ? "its storage timestamp is missing or in the future" : row.error().detail);
   }
   return rows;
 }

@@ -31,7 +31,7 @@ std::string pack(const ShardSet& shards) {
 
 Result<ShardSet> unpack_shards(std::string_view packed) {
   if (packed.size() != kShards / 8)
-    return core::fail(Errc::kInvalidArgument, "a set of shards in a message does not have 32 bytes");
+    return core::fail(Errc::kInvalidArgument, "a shard set in a message is not 32 bytes long");
   ShardSet shards;
   for (std::size_t shard = 0; shard < kShards; ++shard)
     shards[shard] = (static_cast<unsigned char>(packed[shard / 8]) >> shard % 8 & 1U) != 0;
@@ -50,7 +50,7 @@ std::string pack(const std::vector<RowVersion>& rows) {
 
 Result<std::vector<RowVersion>> unpack_versions(std::string_view packed) {
   if (packed.size() % kVersionBytes != 0 || packed.size() / kVersionBytes > kVersionsPerPage)
-    return core::fail(Errc::kInvalidArgument, "a list of row versions in a message has a wrong length");
+    return core::fail(Errc::kInvalidArgument, "a list of row versions in a message has an invalid length");
   std::vector<RowVersion> rows;
   for (auto rest = messages::bytes_in(packed); !rest.empty(); rest = rest.subspan(kVersionBytes)) {
     const RowVersion row{*core::SongId::from_bytes(rest.first(core::SongId::kBytes)),
@@ -70,7 +70,7 @@ std::string pack(const std::vector<core::SongId>& ids) {
 
 Result<std::vector<core::SongId>> unpack_ids(std::string_view packed) {
   if (packed.size() % core::SongId::kBytes != 0 || packed.size() / core::SongId::kBytes > kRowsPerMessage)
-    return core::fail(Errc::kInvalidArgument, "a list of ids in a message has a wrong length");
+    return core::fail(Errc::kInvalidArgument, "a list of ids in a message has an invalid length");
   std::vector<core::SongId> ids;
   for (auto rest = messages::bytes_in(packed); !rest.empty(); rest = rest.subspan(core::SongId::kBytes))
     ids.push_back(*core::SongId::from_bytes(rest.first(core::SongId::kBytes)));

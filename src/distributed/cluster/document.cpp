@@ -44,10 +44,12 @@ std::string address_key(const core::NodeId& member) {
 }
 
 std::unexpected<core::Error> full() {
-  return core::fail(Errc::kNoSpace,
-                    fmt::format("The cluster document is full ({} bytes). Remove users or app passwords that "
-                                "are not needed.",
-                                kDocumentBytesMax));
+  return core::fail(
+      Errc::kNoSpace,
+      core::message(
+          "cluster_document_full",
+          "The cluster document is full ({} bytes). Remove users or app passwords that are not needed.",
+          kDocumentBytesMax));
 }
 
 }  // namespace
@@ -79,8 +81,9 @@ Result<void> View::require_level(core::FeatureLevel level) const {
   }
   return core::fail(
       Errc::kConflict,
-      fmt::format("This needs feature level {} on every node. Upgrade or remove these nodes first: {}.",
-                  level, fmt::join(behind, ", ")));
+      core::message("feature_level_required",
+                    "This needs feature level {} on every node. Upgrade or remove these nodes first: {}.",
+                    level, fmt::join(behind, ", ")));
 }
 
 ClusterDocument::ClusterDocument(Options options, ClusterState state)
@@ -108,9 +111,10 @@ Result<std::unique_ptr<ClusterDocument>> ClusterDocument::create(Options options
 Result<std::unique_ptr<ClusterDocument>> ClusterDocument::open(Options options, std::string_view bytes) {
   KADENZA_TRY(ClusterState state, ClusterState::decode(bytes));
   if (state.feature_level() > core::kFeatureLevel) {
-    return core::fail(Errc::kConflict, fmt::format("The cluster uses feature level {}, and this node "
-                                                   "supports only level {}. Upgrade Kadenza on this node.",
-                                                   state.feature_level(), core::kFeatureLevel));
+    return core::fail(Errc::kConflict, core::message("feature_level_unsupported",
+                                                     "The cluster uses feature level {}, and this node "
+                                                     "supports only level {}. Upgrade Kadenza on this node.",
+                                                     state.feature_level(), core::kFeatureLevel));
   }
   std::unique_ptr<ClusterDocument> document(new ClusterDocument(std::move(options), std::move(state)));
   KADENZA_TRY_VOID(document->save());
@@ -276,12 +280,14 @@ ClusterDocument::Write put_member(core::NodeId id, MemberRecord record) {
                                          ClusterState& delta) -> Result<void> {
     KADENZA_TRY_VOID(MemberRecord::decode(encoded));
     if (now.members.was_removed(key_of(id))) {
-      return core::fail(Errc::kForbidden, "This node was removed from the cluster, which is final.");
+      return core::fail(Errc::kForbidden,
+                        core::message("node_removed", "This node was permanently removed from the cluster."));
     }
     const bool known = now.members.find(key_of(id)) != nullptr;
     if (!known && now.members.entries().size() >= kMembersMax) {
       return core::fail(Errc::kNoSpace,
-                        fmt::format("A cluster has at most {} nodes. Remove one first.", kMembersMax));
+                        core::message("node_limit_reached",
+                                      "A cluster has at most {} nodes. Remove one first.", kMembersMax));
     }
     delta.members.put(key_of(id), encoded, stamp);
     return {};
@@ -291,7 +297,8 @@ ClusterDocument::Write put_member(core::NodeId id, MemberRecord record) {
 ClusterDocument::Write put_authority(core::NodeId id, std::string certificate) {
   return [id, certificate = std::move(certificate)](const ClusterState& now, crdt::Stamp stamp,
                                                     ClusterState& delta) -> Result<void> {
-    if (!now.members.find(key_of(id))) return core::fail(Errc::kNotFound, "This node is not a member.");
+    if (!now.members.find(key_of(id)))
+      return core::fail(Errc::kNotFound, core::message("node_not_member", "This node is not a member."));
     delta.authorities.put(key_of(id), certificate, stamp);
     return {};
   };
@@ -300,7 +307,8 @@ ClusterDocument::Write put_authority(core::NodeId id, std::string certificate) {
 ClusterDocument::Write remove_member(core::NodeId id) {
   return [id](const ClusterState& now, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
     if (now.members.was_removed(key_of(id))) return {};
-    if (!now.members.find(key_of(id))) return core::fail(Errc::kNotFound, "This node is not a member.");
+    if (!now.members.find(key_of(id)))
+      return core::fail(Errc::kNotFound, core::message("node_not_member", "This node is not a member."));
     delta.members.remove(key_of(id), stamp);
     delta.authorities.remove(key_of(id), stamp);
     // Notes, addresses and the like: their keys end with the id.

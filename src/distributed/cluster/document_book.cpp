@@ -143,16 +143,20 @@ Result<void> DocumentBook::add_user(StoredUser user) {
   return document_.write([&](const ClusterState& now, crdt::Stamp stamp,
                              ClusterState& delta) -> Result<void> {
     if (now.users.find(user.name)) {
-      return core::fail(Errc::kConflict, fmt::format("There is already a user called {}.", user.name));
+      return core::fail(Errc::kConflict, core::message("user_already_exists",
+                                                       "There is already a user called {}.", user.name));
     }
     if (now.users.was_removed(user.name)) {
-      return core::fail(Errc::kConflict, fmt::format("A user called {} was removed, which is final. Choose "
-                                                     "another name.",
-                                                     user.name));
+      return core::fail(
+          Errc::kConflict,
+          core::message("user_name_retired",
+                        "A user called {} was removed, and the name cannot be reused. Choose another name.",
+                        user.name));
     }
     if (now.users.entries().size() >= kUsersMax) {
       return core::fail(Errc::kNoSpace,
-                        fmt::format("A cluster has at most {} users. Remove one first.", kUsersMax));
+                        core::message("user_limit_reached",
+                                      "A cluster has at most {} users. Remove one first.", kUsersMax));
     }
     put_user(delta, user, stamp);
     return {};
@@ -277,23 +281,24 @@ std::optional<std::string> DocumentBook::app_password_owner(std::string_view id)
 }
 
 Result<void> DocumentBook::add_app_password(std::string_view user, core::AppPassword password) {
-  return document_.write([&](const ClusterState& now, crdt::Stamp stamp,
-                             ClusterState& delta) -> Result<void> {
-    if (!now.users.find(user)) return std::unexpected(unknown_user(user));
-    const auto count = [](const auto& records) {
-      const auto has_value = [](const auto& record) { return record.second.value.has_value(); };
-      return static_cast<std::size_t>(std::ranges::count_if(records, has_value));
-    };
-    if (count(app_password_records(now, user)) >= kAppPasswordRecordsPerUserMax ||
-        count(now.app_passwords.entries()) >= kAppPasswordRecordsMax) {
-      return core::fail(Errc::kNoSpace,
-                        fmt::format("A cluster records at most {} app passwords, and {} of one user, revoked "
-                                    "ones included. Removing a user frees theirs.",
-                                    kAppPasswordRecordsMax, kAppPasswordRecordsPerUserMax));
-    }
-    put_app_password(delta, *keys_, user, password, stamp);
-    return {};
-  });
+  return document_.write(
+      [&](const ClusterState& now, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
+        if (!now.users.find(user)) return std::unexpected(unknown_user(user));
+        const auto count = [](const auto& records) {
+          const auto has_value = [](const auto& record) { return record.second.value.has_value(); };
+          return static_cast<std::size_t>(std::ranges::count_if(records, has_value));
+        };
+        if (count(app_password_records(now, user)) >= kAppPasswordRecordsPerUserMax ||
+            count(now.app_passwords.entries()) >= kAppPasswordRecordsMax) {
+          return core::fail(Errc::kNoSpace,
+                            core::message("app_password_records_full",
+                                          "A cluster records at most {} app passwords, and {} per user, "
+                                          "including revoked ones. Removing a user frees theirs.",
+                                          kAppPasswordRecordsMax, kAppPasswordRecordsPerUserMax));
+        }
+        put_app_password(delta, *keys_, user, password, stamp);
+        return {};
+      });
 }
 
 Result<void> DocumentBook::remove_app_password(std::string_view user, std::string_view id) {

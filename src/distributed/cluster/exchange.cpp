@@ -91,7 +91,9 @@ void ClusterExchange::serve(peers::Handlers& handlers) {
 Task<Result<v1::ExchangeReply>> ClusterExchange::answer(core::NodeId caller, v1::ExchangeRequest request) {
   // A caller that is not known yet was enrolled elsewhere a moment ago, as its certificate proves.
   if (parts_.document.is_removed(caller)) {
-    co_return core::fail(Errc::kForbidden, "This node was removed from the cluster, which is final.");
+    co_return core::fail(
+        Errc::kForbidden,
+        core::message("node_removed", "This node was permanently removed from the cluster."));
   }
   if (!request.state().empty()) {
     KADENZA_CO_TRY(const bool brought, co_await take(request.state()));
@@ -244,7 +246,8 @@ Task<Result<void>> ClusterExchange::compare_with(kademlia::Contact member) {
   auto given =
       co_await peers::call(parts_.peers, member, std::move(give), parts_.clock.now() + parts_.patience);
   if (!given) co_return std::unexpected(std::move(given).error());
-  if (!whole) co_return core::fail(Errc::kUnavailable, "the node refuses changes stamped in its future");
+  if (!whole)
+    co_return core::fail(Errc::kUnavailable, "the node rejects changes with timestamps ahead of its clock");
   co_return Result<void>();
 }
 

@@ -41,7 +41,9 @@ ClusterDocument::Write change_quorums(QuorumRequest request) {
     if (is_lowered(current, next) && !request.confirmed) {
       return core::fail(
           core::Errc::kConflict,
-          "Fewer replicas or a lower write quorum make data loss more likely. Confirm with --yes.");
+          core::message(
+              "durability_reduction_unconfirmed",
+              "Fewer replicas or a lower write quorum make data loss more likely. Confirm with --yes."));
     }
     if (next != current) delta.set_quorums(next, stamp);
     return {};

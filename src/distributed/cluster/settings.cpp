@@ -21,8 +21,9 @@ using core::fail;
 core::Result<std::uint32_t> Settings::bits_for(std::uint32_t count) {
   if (!std::has_single_bit(count) || count > std::uint32_t{1} << kPartitionBitsMax) {
     return fail(Errc::kInvalidArgument,
-                fmt::format("{} partitions: their number is a power of 2 from 1 to {}", count,
-                            std::uint32_t{1} << kPartitionBitsMax));
+                core::message("partition_count_invalid",
+                              "{} partitions is invalid; specify a power of 2 from 1 to {}", count,
+                              std::uint32_t{1} << kPartitionBitsMax));
   }
   return static_cast<std::uint32_t>(std::countr_zero(count));
 }
@@ -49,18 +50,24 @@ std::string Settings::text() const {
 
 core::Result<void> Settings::check() const {
   if (replicas < 1 || replicas > kReplicasMax) {
-    return fail(Errc::kInvalidArgument,
-                fmt::format("{} replicas of each song; give 1 to {}", replicas, kReplicasMax));
+    return fail(
+        Errc::kInvalidArgument,
+        core::message("replica_count_invalid", "{} replicas of each song is out of range; specify 1 to {}",
+                      replicas, kReplicasMax));
   }
   if (write_quorum < 1 || write_quorum > replicas) {
     return fail(Errc::kInvalidArgument,
-                fmt::format("a write quorum of {} of {} replicas; give 1 to {}, or more replicas",
-                            write_quorum, replicas, replicas));
+                core::message(
+                    "write_quorum_invalid",
+                    "a write quorum of {} of {} replicas is out of range; specify 1 to {}, or more replicas",
+                    write_quorum, replicas, replicas));
   }
   if (candidates < replicas || candidates > kCandidatesMax) {
-    return fail(Errc::kInvalidArgument,
-                fmt::format("{} candidates for {} replicas; give {} (the replicas) to {}", candidates,
-                            replicas, replicas, kCandidatesMax));
+    return fail(
+        Errc::kInvalidArgument,
+        core::message("candidate_count_invalid",
+                      "{} candidates for {} replicas is out of range; specify {} (the replica count) to {}",
+                      candidates, replicas, replicas, kCandidatesMax));
   }
   if (partition_bits > kPartitionBitsMax) {
     return fail(Errc::kInvalidArgument, fmt::format("2^{} partitions; give an exponent of 0 to {}",

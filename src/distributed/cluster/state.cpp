@@ -39,7 +39,7 @@ constexpr std::size_t kUrlBytesMax = 256;
 constexpr std::chrono::hours kAfterlife{24};
 
 std::unexpected<core::Error> corrupted(std::string_view what) {
-  return core::fail(Errc::kCorrupted, fmt::format("the cluster document cannot be understood: {}", what));
+  return core::fail(Errc::kCorrupted, fmt::format("the cluster document cannot be parsed: {}", what));
 }
 
 core::WallTime wall(std::uint64_t milliseconds) {
@@ -227,7 +227,7 @@ void ClusterState::raise_feature_level(core::FeatureLevel level, crdt::Stamp sta
 
 Result<bool> ClusterState::merge(const ClusterState& other) {
   if (other.cluster != cluster || other.partition_bits != partition_bits) {
-    return core::fail(Errc::kConflict, "this is the document of another cluster");
+    return core::fail(Errc::kConflict, "the document belongs to another cluster");
   }
   bool changed = false;
   for (const auto part : kLwwParts) changed |= (this->*part).merge(other.*part);
@@ -354,7 +354,7 @@ Result<ClusterState> ClusterState::decode(std::string_view bytes) {
   if (!parse(message, bytes)) return corrupted("broken bytes");
   if (message.version() != kVersion) return corrupted("its version is unknown");
   const auto cluster = id_of<core::Digest>(message.cluster());
-  if (!cluster || message.partition_bits() > 24) return corrupted("which cluster it is of");
+  if (!cluster || message.partition_bits() > 24) return corrupted("invalid cluster id or partition count");
   ClusterState state;
   state.cluster = *cluster;
   state.partition_bits = message.partition_bits();

@@ -10,30 +10,35 @@ namespace kadenza::distributed::cluster {
 std::vector<Warning> member_warnings(const View& view, const PeerMonitor& monitor) {
   std::vector<Warning> warnings;
   for (const Member& member : view.members) {
-    const auto warn = [&](std::string_view code, std::string detail) {
+    const auto warn = [&](std::string_view code, core::Message detail) {
       warnings.push_back({code, member.id, std::move(detail)});
     };
     const std::string& name = member.record.name;
     const auto found = monitor.findings(member.id);
     if (found.skew) {
-      warn("clock_skew", fmt::format("The clock of {} differs from this node's by {:+} s. Synchronise both "
-                                     "clocks, for example with NTP.",
-                                     name, found.skew->count()));
+      warn("clock_skew", core::message("clock_skew",
+                                       "The clock of {} differs from this node's by {} s. Synchronise both "
+                                       "clocks, for example with NTP.",
+                                       name, fmt::format("{:+}", found.skew->count())));
     }
     if (!found.twin.empty()) {
       warn("duplicate_node",
-           fmt::format("The node {} is running twice from a copied data folder: at {} and at {}. Stop one of "
-                       "them. A new node needs an empty folder and its own join token.",
-                       name, found.location, found.twin));
+           core::message("node_identity_duplicated",
+                         "The node {} is running twice from a copied data folder: at {} and at {}. Stop one "
+                         "of them. A new node needs an empty folder and its own join token.",
+                         name, found.location, found.twin));
     }
     if (member.pending()) {
-      warn("pending_join", fmt::format("{} has not finished joining and does not count towards the write "
-                                       "quorum. Start it, or remove it with “kadenza cluster remove”.",
-                                       name));
+      warn("pending_join", core::message("member_join_incomplete",
+                                         "{} has not finished joining and does not count towards the write "
+                                         "quorum. Start it, or remove it with “kadenza cluster remove”.",
+                                         name));
     } else if (view.feature_level < core::kFeatureLevel &&
                member.record.feature_level < core::kFeatureLevel) {
       warn("old_release",
-           fmt::format("{} runs an older release. Upgrade or remove it to enable the newer features.", name));
+           core::message("member_release_outdated",
+                         "{} runs an older release. Upgrade or remove it to enable the newer features.",
+                         name));
     }
   }
   return warnings;

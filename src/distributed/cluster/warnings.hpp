@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/ids.hpp"
+#include "core/message.hpp"
 #include "distributed/cluster/document.hpp"
 #include "distributed/cluster/peer_monitor.hpp"
 
@@ -15,7 +16,7 @@ namespace kadenza::distributed::cluster {
 struct Warning {
   std::string_view code;  ///< stable (docs/control-socket.md); points to a literal
   core::NodeId node;
-  std::string detail;  ///< the cause and the remedy
+  core::Message detail;  ///< the cause and the remedy
 };
 
 std::vector<Warning> member_warnings(const View& view, const PeerMonitor& monitor);

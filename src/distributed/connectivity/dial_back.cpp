@@ -67,7 +67,7 @@ core::Task<core::Result<v1::DialBackReply>> DialBack::answer(core::NodeId caller
     co_return core::fail(core::Errc::kInvalidArgument, "more than 8 addresses, or a port above 65535");
   auto endpoints = co_await endpoints_to_try(caller, request);
   if (*races_ >= kDialBacksAtOnce)
-    co_return core::fail(core::Errc::kTooManyRequests, "too many nodes are being dialled back");
+    co_return core::fail(core::Errc::kTooManyRequests, "too many dial-backs are in progress");
   const auto verified = co_await dial(caller, std::move(endpoints));
   v1::DialBackReply reply;
   if (verified) reply.set_verified(verified->text());
@@ -115,7 +115,7 @@ core::Task<std::optional<kademlia::Endpoint>> DialBack::dial(core::NodeId node,
   };
   hooks.won = [verified](const rpc::ConnectionRace::Connection& connection) {
     *verified = connection->link().endpoint;
-    connection->close({core::Errc::kUnavailable, "the dial-back is over"});
+    connection->close({core::Errc::kUnavailable, "the dial-back has finished"});
   };
   hooks.lost = [](const core::Error&, std::optional<rpc::Refusal>) {};
   hooks.ended = [ended, races = races_] {

@@ -46,8 +46,10 @@ std::vector<core::NodeId> bridges_to(const AddressBook& book, const AddressRecor
 }
 
 core::Task<core::Result<rpc::OpenLink>> report_no_relay(rpc::TimePoint /*deadline*/) {
-  co_return core::fail(core::Errc::kUnavailable,
-                       "the node is behind NAT, and no member of the cluster is reachable to relay for it");
+  co_return core::fail(
+      core::Errc::kUnavailable,
+      core::message("no_relay_available",
+                    "the node is behind NAT, and no member of the cluster is reachable to relay for it"));
 }
 
 }  // namespace

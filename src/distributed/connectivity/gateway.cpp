@@ -67,7 +67,7 @@ class NatPmpGateway final : public Gateway {
     if (result == NATPMP_ERR_CANNOTGETGATEWAY) return gateway_error("this machine has no default gateway");
     if (result <= NATPMP_ERR_UNDEFINEDERROR && result != NATPMP_TRYAGAIN)
       return gateway_error(fmt::format("the router refused (error {})", result));
-    return gateway_error("the router does not answer");
+    return gateway_error("the router does not respond");
   }
 
   const std::uint16_t port_;
@@ -88,7 +88,7 @@ class UpnpGateway final : public Gateway {
     if (urls_.controlURL == nullptr) KADENZA_TRY_VOID(discover());
     std::array<char, 40> host{};
     if (UPNP_GetExternalIPAddress(urls_.controlURL, service(), host.data()) != UPNPCOMMAND_SUCCESS)
-      return gateway_error("the router does not tell its external address");
+      return gateway_error("the router does not report its external address");
     // Another node in the same home may have the port.
     std::uint16_t external = external_port_.value_or(port_);
     int result = add("TCP", external, lease);
@@ -133,7 +133,7 @@ class UpnpGateway final : public Gateway {
     freeUPNPDevlist(devices);
     if (found >= 1 && found <= kLastGatewayResult) return {};
     FreeUPNPUrls(&urls_);
-    return gateway_error("no router answers");
+    return gateway_error("no router responds");
   }
 
   int add(const char* protocol, std::uint16_t external, std::chrono::seconds lease) const {

@@ -114,7 +114,7 @@ core::Task<core::Result<v1::RelayListenReply>> Relay::listen(core::NodeId caller
   present_until(caller, relay_now() + kPollTime + kPollGap);
   if (!first && !closed_ && std::ranges::all_of(client.offers, &Offer::sent))
     co_await poll->async_wait(core::kAwaitTuple);
-  if (closed_) co_return core::fail(core::Errc::kUnavailable, "this node stops");
+  if (closed_) co_return core::fail(core::Errc::kUnavailable, "this node is shutting down");
   v1::RelayListenReply reply;
   if (client.poll.lock() != poll) co_return reply;  // a poll on a newer connection has taken over
   if (cancellation.cancelled() != boost::asio::cancellation_type::none) {
@@ -151,7 +151,7 @@ core::Task<core::Result<rpc::Socket>> Relay::summon(core::NodeId client, bool fo
   auto socket = co_await expected.wait(deadline);
   std::erase_if(clients_[client].offers,
                 [&](const Offer& made) { return made.message.ticket() == message.ticket(); });
-  if (!socket) co_return core::fail(core::Errc::kUnavailable, "the node does not answer its relay");
+  if (!socket) co_return core::fail(core::Errc::kUnavailable, "the node does not respond to its relay");
   co_return std::move(*socket);
 }
 
@@ -175,7 +175,7 @@ core::Task<core::Result<v1::RelayOpenReply>> Relay::open(core::NodeId caller, v1
   auto socket = co_await std::move(opening);
   if (!socket) co_return std::unexpected(std::move(socket).error());
   if (circuits_ >= kCircuitsMax || clients_[*target].circuits >= kCircuitsPerClientMax)
-    co_return core::fail(core::Errc::kTooManyRequests, "the relay forwards too many connections");
+    co_return core::fail(core::Errc::kTooManyRequests, "the relay has reached its connection limit");
   auto circuit = std::make_shared<Circuit>(*this, *target, std::move(*socket), caller);
   auto expected = std::make_unique<Rendezvous::Expected>(parts_.rendezvous);
   reply.set_ticket(expected->ticket());

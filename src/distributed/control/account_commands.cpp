@@ -56,7 +56,8 @@ Result<core::UserInfo> user_param(const AccountParts& parts, const json::object&
 Result<core::Role> role_param(const json::object& params) {
   KADENZA_TRY(const std::string name, text_param(params, "role"));
   if (const auto role = core::parse_role(name)) return *role;
-  return fail(Errc::kInvalidArgument, "a role is listener, uploader or admin");
+  return fail(Errc::kInvalidArgument,
+              core::message("role_invalid", "the role must be listener, uploader or admin"));
 }
 
 /// Adds the members that a change has not reached.
@@ -111,9 +112,13 @@ Reply remove_user(const AccountParts& parts, json::object params) {
 
 Reply sign_in_link(const AccountParts& parts, json::object params) {
   KADENZA_CO_TRY(const auto user, user_param(parts, params));
-  if (user.disabled) co_return fail(Errc::kConflict, "This account is disabled. Enable it first.");
+  if (user.disabled)
+    co_return fail(Errc::kConflict,
+                   core::message("target_account_disabled", "This account is disabled. Enable it first."));
   const std::vector<std::string> urls = parts.urls();
-  if (urls.empty()) co_return fail(Errc::kUnavailable, "The node is still starting; try again in a moment.");
+  if (urls.empty())
+    co_return fail(Errc::kUnavailable,
+                   core::message("node_starting", "The node is still starting; try again in a moment."));
   KADENZA_CO_TRY(const auto principal, parts.accounts.principal_of(user.name));
   KADENZA_CO_TRY(const std::string code,
                  co_await parts.accounts.one_time_code(principal, core::Deadline::max()));

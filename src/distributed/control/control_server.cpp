@@ -21,6 +21,7 @@
 
 #include "core/await_on.hpp"
 #include "core/await_tuple.hpp"
+#include "core/message_json.hpp"
 #include "core/spawn.hpp"
 #include "core/unique_fd.hpp"
 
@@ -54,7 +55,7 @@ Result<json::value> to_request(std::string_view line, std::string& method, json:
   try {
     json::value request = json::parse(line);
     if (request.at("version").as_int64() != kVersion) {
-      return fail(Errc::kInvalidArgument, "this node speaks version 1 of the control protocol");
+      return fail(Errc::kInvalidArgument, "this node supports version 1 of the control protocol");
     }
     method = request.at("method").as_string();
     if (auto* given = request.as_object().if_contains("params")) params = std::move(given->as_object());
@@ -69,7 +70,8 @@ json::object to_answer(Result<json::value> result) {
   if (result) {
     answer["result"] = std::move(*result);
   } else {
-    answer["error"] = {{"code", core::to_string(result.error().code)}, {"detail", result.error().detail}};
+    answer["error"] =
+        core::with_message({{"code", core::to_string(result.error().code)}}, result.error().detail);
   }
   return answer;
 }
@@ -118,14 +120,16 @@ struct ControlServer::State : std::enable_shared_from_this<State> {
 Result<void> ControlServer::State::listen(const std::filesystem::path& path) {
   const auto failed = [&](std::string_view what, const std::string& why) {
     return fail(Errc::kInternal,
-                fmt::format("The control socket in {} cannot be used ({}): {}.", path.string(), what, why));
+                core::message("control_socket_unusable", "The control socket in {} cannot be used ({}): {}.",
+                              path.string(), what, why));
   };
   folder = open_folder(path);
   if (!folder) return failed("open", std::generic_category().message(errno));
   if (is_served(path)) {
     return fail(
         Errc::kConflict,
-        fmt::format("Another node is running with the data folder {}. Stop it first.", path.string()));
+        core::message("node_already_running",
+                      "Another node is running with the data folder {}. Stop it first.", path.string()));
   }
   const stream_protocol::endpoint endpoint = endpoint_in(folder);
   boost::system::error_code error;
@@ -187,9 +191,10 @@ Task<Result<json::value>> ControlServer::State::answer(std::string_view line) {
 Task<Result<json::value>> ControlServer::State::call(std::string method, json::object params) {
   const auto found = handlers.find(method);
   if (found == handlers.end()) {
-    co_return fail(Errc::kNotFound, fmt::format("This node does not know the request “{}”: it runs alone "
-                                                "(--standalone), or its program is older.",
-                                                method));
+    co_return fail(Errc::kNotFound, core::message("control_request_unsupported",
+                                                  "This node does not support the request “{}”: it runs in "
+                                                  "standalone mode (--standalone), or runs an older version.",
+                                                  method));
   }
   try {
     co_return co_await found->second(std::move(params));

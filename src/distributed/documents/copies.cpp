@@ -19,8 +19,10 @@ using core::Result;
 constexpr std::size_t kPage = 100;
 
 std::unexpected<core::Error> out_of_date() {
-  return core::fail(Errc::kUnavailable,
-                    "this node does not know yet whether its documents are up to date; ask another one");
+  return core::fail(
+      Errc::kUnavailable,
+      core::message("documents_possibly_stale",
+                    "this node does not know yet whether its documents are up to date; try another node"));
 }
 
 }  // namespace
@@ -103,8 +105,9 @@ Result<Copies::State> Copies::merged(const core::DocumentId& id, const State& be
   document.forget_removals(moment);
   auto state = encode(document);
   if (state.size() <= kMergedBytesMax) return State(std::move(state));
-  return core::fail(Errc::kTooLarge, fmt::format("document {} would have {} bytes, and may have {}",
-                                                 id.text(), state.size(), kMergedBytesMax));
+  return core::fail(Errc::kTooLarge, core::message("merged_document_too_large",
+                                                   "document {} would be {} bytes; the limit is {}",
+                                                   id.text(), state.size(), kMergedBytesMax));
 }
 
 core::Task<Result<bool>> Copies::drop(core::DocumentId id, std::uint64_t version) {

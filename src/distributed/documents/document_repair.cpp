@@ -37,7 +37,7 @@ Result<core::DocumentId> id_from(const std::string& bytes) {
 
 std::unexpected<core::Error> was_away() {
   return core::fail(Errc::kUnavailable,
-                    "this node was away for long, and does not know yet what was removed meanwhile");
+                    "this node was offline for a long time and has not yet synced deletions");
 }
 
 }  // namespace
@@ -76,7 +76,7 @@ core::Task<Result<v1::MergeDocumentReply>> DocumentRepair::serve_merge(v1::Merge
                                                                        core::Deadline deadline) {
   KADENZA_CO_TRY(const auto id, id_from(request.id()));
   if (parts_.directory.self().capacity_class == 0) {
-    co_return core::fail(Errc::kUnavailable, "this node stores nothing");
+    co_return core::fail(Errc::kUnavailable, "this node does not store data");
   }
   auto theirs = decode(request.state());
   if (!theirs) co_return core::fail(Errc::kInvalidArgument, theirs.error().detail);
@@ -134,7 +134,7 @@ core::Task<void> DocumentRepair::run() {
     auto loaded = co_await parts_.copies.load();
     if (loaded) loaded = co_await look_at_absence();
     if (loaded) break;
-    core::log::error("the documents held here cannot be listed: {}", loaded.error().detail);
+    core::log::error("cannot list the local documents: {}", loaded.error().detail);
     co_await parts_.timers.sleep_until(parts_.clock.now() + kTryAgain);
   }
   background_.spawn([this] { return note_presence(); });
@@ -160,17 +160,17 @@ core::Task<Result<void>> DocumentRepair::look_at_absence() {
 /// Who was here when this node went knows better: then its documents are discarded. When nobody was, as when
 /// the whole cluster was switched off, nothing was forgotten meanwhile, and they stay.
 core::Task<void> DocumentRepair::settle_absence(core::WallTime since) {
-  core::log::warn("this node was away for more than {} days: its documents may be out of date",
+  core::log::warn("this node was offline for more than {} days: its documents may be out of date",
                   std::chrono::duration_cast<std::chrono::days>(kRemovalsKept).count());
   while (parts_.enrolled() > 1) {
     std::size_t absent = 0;
     if (co_await somebody_was_here(since, absent)) {
       if (co_await parts_.copies.discard_all()) {
-        core::log::warn("other nodes were here meanwhile: this node fetches its documents anew");
+        core::log::warn("other nodes stayed online: this node is fetching its documents again");
         co_return;
       }
     } else if (absent > 0 && absent == parts_.directory.members().size()) {
-      core::log::info("all nodes that can be reached were away, too: this node's documents stay");
+      core::log::info("all reachable nodes were offline too: this node keeps its documents");
       co_return;
     }
     co_await parts_.timers.sleep_until(parts_.clock.now() + kLook);
@@ -195,7 +195,7 @@ core::Task<bool> DocumentRepair::somebody_was_here(core::WallTime since, std::si
 core::Task<void> DocumentRepair::note_presence() {
   while (true) {
     const auto noted = co_await parts_.store.note_presence(parts_.clock.wall_now());
-    if (!noted) core::log::warn("it cannot be noted that this node takes part: {}", noted.error().detail);
+    if (!noted) core::log::warn("cannot record this node's last-online time: {}", noted.error().detail);
     co_await parts_.copies.forget_removed();
     co_await parts_.timers.sleep_until(parts_.clock.now() + kPresenceEvery);
   }
@@ -249,7 +249,7 @@ core::Task<bool> DocumentRepair::fetch(kademlia::Contact source, core::DocumentI
   if (!reply || reply->state().empty()) co_return false;
   auto document = decode(reply->state());
   if (!document) {
-    core::log::warn("node {} has a document that cannot be: {}", source.id.text(), document.error().detail);
+    core::log::warn("node {} has an invalid document: {}", source.id.text(), document.error().detail);
     co_return false;
   }
   const auto before = parts_.copies.held().find(key_of(id));

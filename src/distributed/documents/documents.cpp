@@ -34,13 +34,15 @@ core::Duration timeout_for(std::uint64_t document_bytes) {
 }
 
 std::unexpected<core::Error> was_removed() {
-  return core::fail(Errc::kNotFound, "the document was removed");
+  return core::fail(Errc::kNotFound, core::message("document_removed", "the document was removed"));
 }
 
 Result<core::DocumentId> id_of(const std::string& name) {
   if (!name.empty() && name.size() <= crdt::kKeyBytesMax) return document_id(name);
-  return core::fail(Errc::kInvalidArgument, fmt::format("a document's name has 1 to {} bytes, not {}",
-                                                        crdt::kKeyBytesMax, name.size()));
+  return core::fail(
+      Errc::kInvalidArgument,
+      core::message("document_name_length", "a document name must be 1 to {} bytes long, not {}",
+                    crdt::kKeyBytesMax, name.size()));
 }
 
 }  // namespace
@@ -101,9 +103,12 @@ core::Task<Result<Documents::Seen>> Documents::get_here(core::DocumentId id, cor
     return answer.value || parts_.enrolled() <= parts_.settings.replicas();
   });
   if (!quorum && !(below_quorum && informative)) {
-    co_return core::fail(Errc::kUnavailable,
-                         fmt::format("a document must be read from {} nodes, and {} answer now ({})", needed,
-                                     gathered.answers.size(), gathered.last_error.detail));
+    co_return core::fail(
+        Errc::kUnavailable,
+        core::message(
+            "document_read_quorum",
+            "read quorum not reached: a document must be read from {} nodes, but only {} responded ({})",
+            needed, gathered.answers.size(), gathered.last_error.detail));
   }
   Seen seen;
   seen.quorum = quorum;
@@ -195,11 +200,13 @@ core::Task<Result<std::size_t>> Documents::write(core::DocumentId id,
   const auto gathered =
       co_await gather<bool>(strand_, std::move(order), parts_.settings.replicas(), wanted, each, merge);
   if (gathered.answers.size() >= wanted) co_return gathered.answers.size();
-  co_return core::fail(Errc::kUnavailable,
-                       fmt::format("a change must be stored by {} nodes, and {} could store it now ({}); {}",
-                                   wanted, gathered.answers.size(), gathered.last_error.detail,
-                                   gathered.answers.empty() ? "try again when more nodes are up"
-                                                            : "it may come to be when more nodes are up"));
+  co_return core::fail(
+      Errc::kUnavailable,
+      fmt::format(
+          "write quorum not reached: a change must be stored by {} nodes, but only {} stored it ({}); {}",
+          wanted, gathered.answers.size(), gathered.last_error.detail,
+          gathered.answers.empty() ? "try again when more nodes are up"
+                                   : "it may still take effect when more nodes are up"));
 }
 
 core::Task<Result<Documents::Held>> Documents::read_copy(Candidate from, core::DocumentId id,
@@ -247,11 +254,14 @@ void Documents::add_methods(peers::Handlers& handlers) {
                                             -> core::Task<Result<v1::EditDocumentReply>> {
     KADENZA_CO_TRY(const auto id, id_of(request.name()));
     if (request.steps_size() < 1 || request.steps_size() > kStepsMax) {
-      co_return core::fail(Errc::kInvalidArgument, fmt::format("a change has 1 to {} steps", kStepsMax));
+      co_return core::fail(Errc::kInvalidArgument,
+                           core::message("change_step_count", "a change must have 1 to {} steps", kStepsMax));
     }
     auto change = [request = std::move(request)](Document& document, const NextStamp& next) -> Result<void> {
       for (const auto& step : request.steps()) {
-        if (document.removed) return core::fail(Errc::kInvalidArgument, "nothing can follow the removal");
+        if (document.removed)
+          return core::fail(Errc::kInvalidArgument,
+                            core::message("removal_not_last", "the removal must be the last step"));
         KADENZA_TRY_VOID(apply(step, document, next));
       }
       return {};

@@ -18,14 +18,15 @@ constexpr std::size_t kStampDigits = 16;
 
 Result<void> check_name(std::string_view what, const std::string& name) {
   if (!name.empty() && name.size() <= crdt::kKeyBytesMax) return {};
-  return core::fail(Errc::kInvalidArgument,
-                    fmt::format("{} has 1 to {} bytes, not {}", what, crdt::kKeyBytesMax, name.size()));
+  return core::fail(Errc::kInvalidArgument, fmt::format("{} must be 1 to {} bytes long, not {}", what,
+                                                        crdt::kKeyBytesMax, name.size()));
 }
 
 Result<void> check_value(const std::string& value) {
   if (value.size() <= crdt::kValueBytesMax) return {};
   return core::fail(Errc::kTooLarge,
-                    fmt::format("a value has at most {} bytes, not {}", crdt::kValueBytesMax, value.size()));
+                    core::message("document_value_too_large", "a value must be at most {} bytes long, not {}",
+                                  crdt::kValueBytesMax, value.size()));
 }
 
 Result<void> set_field(const v1::DocumentStep::SetField& step, Document& document, const NextStamp& next) {
@@ -69,7 +70,8 @@ Result<void> insert_item(const v1::DocumentStep::InsertItem& step, Document& doc
 Result<void> move_item(const v1::DocumentStep::MoveItem& step, Document& document, const NextStamp& next) {
   KADENZA_TRY(const auto id, parse_item_id(step.id()));
   if (document.items.move(id, step.index(), next())) return {};
-  return core::fail(Errc::kNotFound, fmt::format("the document has no item {}", step.id()));
+  return core::fail(Errc::kNotFound,
+                    core::message("document_item_missing", "the document has no item {}", step.id()));
 }
 
 Result<void> remove_item(const std::string& text, Document& document) {
@@ -112,7 +114,7 @@ Result<void> apply(const v1::DocumentStep& step, Document& document, const NextS
     case Step::STEP_NOT_SET:
       break;
   }
-  return core::fail(Errc::kInvalidArgument, "a step of the change says nothing that this version knows");
+  return core::fail(Errc::kInvalidArgument, "a step of the change is empty or not supported by this version");
 }
 
 std::string item_id(crdt::Stamp stamp) {
@@ -125,8 +127,9 @@ Result<crdt::Stamp> parse_item_id(std::string_view text) {
       parse_hex(text.substr(kStampDigits), stamp.writer)) {
     return stamp;
   }
-  return core::fail(Errc::kInvalidArgument,
-                    fmt::format("'{}' is no item's id: these are 32 hexadecimal digits", text));
+  return core::fail(
+      Errc::kInvalidArgument,
+      core::message("item_id_invalid", "'{}' is not a valid item id: expected 32 hexadecimal digits", text));
 }
 
 }  // namespace kadenza::distributed::documents

@@ -28,7 +28,8 @@ core::Result<void> set_cluster_aside(const std::filesystem::path& folder, const 
   if (error) {
     return core::fail(
         core::Errc::kInternal,
-        fmt::format("Cannot move the previous cluster's files to {}: {}.", aside.string(), error.message()));
+        core::message("cluster_files_move_failed", "Cannot move the previous cluster's files to {}: {}.",
+                      aside.string(), error.message()));
   }
   core::log::info("this node leaves its own empty cluster; its keys and users are kept in {}",
                   aside.string());

@@ -76,9 +76,10 @@ core::Error Enrolment::not_an_issuer() const {
     if (member.authority) issuers += (issuers.empty() ? "" : ", ") + member.name;
   }
   return {Errc::kForbidden,
-          fmt::format("Only issuers can do this, and this node is none. Do it at one of these: {}. Or have "
-                      "one of them make this node an issuer: kadenza cluster issuer add {}",
-                      issuers.empty() ? "(none is known)" : issuers, options_.key->id().text())};
+          core::message("node_not_issuer",
+                        "This node is not an issuer. Run the command on: {}. Or make this node an issuer by "
+                        "running this there: kadenza cluster issuer add {}",
+                        issuers.empty() ? "(none known)" : issuers, options_.key->id().text())};
 }
 
 Task<Enrolment::Standing> Enrolment::standing() {
@@ -123,7 +124,9 @@ Task<Result<identity::JoinToken>> Enrolment::invite(std::string name, std::chron
   if (!name.empty()) {
     const auto members = options_.membership->members();
     KADENZA_CO_TRY(const std::string free, free_name(members, core::NodeId{}, name));
-    if (free != name) co_return fail(Errc::kConflict, fmt::format("Another node is called “{}”.", name));
+    if (free != name)
+      co_return fail(Errc::kConflict,
+                     core::message("node_name_taken", "Another node is already called “{}”.", name));
   }
   const core::WallTime now = options_.clock->wall_now();
   KADENZA_CO_TRY_VOID(identity::check_clock(now, &issuer->authority->certificate()));
@@ -141,14 +144,16 @@ Task<Result<v1::JoinReply>> Enrolment::join(v1::JoinRequest request) {
   if (options_.membership->is_removed(node)) {
     co_return fail(
         Errc::kForbidden,
-        "This node was removed from the cluster, which is final. Start it with a new data folder.");
+        core::message(
+            "removed_node_cannot_rejoin",
+            "This node was permanently removed from the cluster. Start it with a new data folder."));
   }
   auto issuer = co_await issuer_standing();
   if (!issuer) co_return std::unexpected(std::move(issuer).error());
 
   identity::JoinToken::Secret secret{};
   if (request.secret().size() != secret.size()) {
-    co_return fail(Errc::kInvalidArgument, "the secret of the join token has another length");
+    co_return fail(Errc::kInvalidArgument, "the join token's secret has an invalid length");
   }
   std::ranges::copy(request.secret(), secret.begin());
   const core::WallTime now = options_.clock->wall_now();
@@ -190,7 +195,7 @@ Task<Result<v1::RenewReply>> Enrolment::renew(core::NodeId caller, v1::RenewRequ
   KADENZA_CO_TRY(const core::NodeId node, Authority::requester(request.certificate_request()));
   const auto members = options_.membership->members();
   if (node != caller || find(members, node) == nullptr) {
-    co_return fail(Errc::kForbidden, "a member renews its own certificate only");
+    co_return fail(Errc::kForbidden, "a member can renew only its own certificate");
   }
   const core::WallTime now = options_.clock->wall_now();
   KADENZA_CO_TRY(const Certificate certificate,
@@ -220,7 +225,7 @@ Task<Result<void>> Enrolment::learn(std::vector<Certificate> known) {
 Task<Result<void>> Enrolment::take_certificate(Certificate certificate, std::vector<Certificate> known) {
   KADENZA_CO_TRY(const core::NodeId node,
                  identity::check_certificate(certificate, known, options_.clock->wall_now()));
-  if (node != options_.key->id()) co_return fail(Errc::kForbidden, "the certificate is of another node");
+  if (node != options_.key->id()) co_return fail(Errc::kForbidden, "the certificate belongs to another node");
   auto take = [this, certificate = std::move(certificate), known = std::move(known)]() -> Result<void> {
     NodeIdentity next = *standing_.identity;
     next.certificate = certificate;
@@ -271,7 +276,7 @@ Task<Result<void>> Enrolment::refresh() {
     if (!renewed) co_return renewed;
     co_return co_await register_self();
   }
-  core::Error failure{Errc::kUnavailable, "no issuer is known that could renew this node's certificate"};
+  core::Error failure{Errc::kUnavailable, "no known issuer can renew this node's certificate"};
   for (const Member& member : members) {
     if (!member.authority) continue;
     auto renewed = co_await renew_at(member.id);
@@ -314,7 +319,7 @@ Task<Result<void>> Enrolment::make_issuer(core::NodeId member) {
   auto reply = co_await peers::call(*options_.peers, *contact, v1::BecomeIssuerRequest(), deadline);
   if (!reply) co_return std::unexpected(std::move(reply).error());
   KADENZA_CO_TRY(Certificate theirs, Certificate::from_der(reply->authority()));
-  if (!theirs.is_authority()) co_return fail(Errc::kUnavailable, "the node answered with no authority");
+  if (!theirs.is_authority()) co_return fail(Errc::kUnavailable, "the node did not return a CA certificate");
   co_return co_await options_.membership->set_authority(member, std::move(theirs));
 }
 
@@ -322,8 +327,10 @@ Task<Result<std::vector<core::NodeId>>> Enrolment::remove(core::NodeId member) {
   auto issuer = co_await issuer_standing();
   if (!issuer) co_return std::unexpected(std::move(issuer).error());
   if (member == options_.key->id()) {
-    co_return fail(Errc::kInvalidArgument,
-                   "A node does not remove itself. Do it at another issuer, or simply stop this one.");
+    co_return fail(
+        Errc::kInvalidArgument,
+        core::message("cannot_remove_self",
+                      "A node cannot remove itself. Run the command on another issuer, or stop this node."));
   }
   auto removed = co_await options_.membership->remove(member);
   if (!removed) co_return std::unexpected(std::move(removed).error());
@@ -360,7 +367,7 @@ void Enrolment::serve(peers::Handlers& handlers) {
         const auto members = options_.membership->members();
         const Member* asking = find(members, caller.id);
         if (asking == nullptr || !asking->authority) {
-          co_return fail(Errc::kForbidden, "only an issuer makes others issuers");
+          co_return fail(Errc::kForbidden, "only an issuer can make another node an issuer");
         }
         auto authority = co_await become_issuer();
         if (!authority) co_return std::unexpected(std::move(authority).error());

@@ -36,7 +36,7 @@ Result<std::vector<kademlia::Contact>> seeds_of(const Message& message) {
   std::vector<kademlia::Contact> seeds;
   for (const std::string& encoded : message.seeds()) {
     const auto contact = kademlia::Contact::from_field(encoded);
-    if (!contact) return fail(Errc::kInvalidArgument, "a bad contact");
+    if (!contact) return fail(Errc::kInvalidArgument, "invalid contact");
     seeds.push_back(*contact);
   }
   return seeds;
@@ -68,10 +68,10 @@ Result<Joined> check_reply(const v1::JoinReply& reply, const identity::NodeKey& 
   }
   const auto invited = std::ranges::find(authorities, token.authority, &Certificate::fingerprint);
   if (invited == authorities.end() || !certificate.signed_by(*invited)) {
-    return fail(Errc::kInvalidArgument, "the certificate is not from the authority of the token");
+    return fail(Errc::kInvalidArgument, "the certificate is not signed by the token's certificate authority");
   }
   KADENZA_TRY(const core::NodeId node, identity::check_certificate(certificate, authorities, now));
-  if (node != key.id()) return fail(Errc::kInvalidArgument, "the certificate is of another node");
+  if (node != key.id()) return fail(Errc::kInvalidArgument, "the certificate belongs to another node");
   KADENZA_TRY(ClusterKeys keys, ClusterKeys::parse(reply.keys()));
   KADENZA_TRY(auto seeds, seeds_of(reply));
   return Joined{{*cluster, reply.name(), std::move(certificate), std::move(authorities), std::move(seeds)},
@@ -121,11 +121,12 @@ Task<Result<IssuerReply>> call_issuer(const identity::JoinToken& token, const st
   if (refusal) co_return std::unexpected(std::move(*refusal));
   co_return fail(
       Errc::kUnavailable,
-      fmt::format("No member of the cluster is reachable from here. The node that made the join token "
-                  "was not found: {}. It has to run, and it or one other member has to accept TCP "
-                  "connections from this machine at its RPC port. Behind a router, start one with "
-                  "--port-mapping, or forward the port and give --advertise; then invite again.",
-                  silent));
+      core::message("join_cluster_unreachable",
+                    "No member of the cluster is reachable from here. The node that issued the join token "
+                    "was not found: {}. It must be running, and it or another member must accept TCP "
+                    "connections from this machine on its RPC port. Behind a router, start one with "
+                    "--port-mapping, or forward the port and set --advertise; then invite again.",
+                    silent));
 }
 
 /// The first seed is the issuer, which cannot know which of its addresses works from here.
@@ -190,13 +191,14 @@ Task<Result<NodeIdentity>> enrol(const IdentityFiles& files, const identity::Nod
   if (!answer) co_return std::unexpected(std::move(answer).error());
   v1::JoinReply reply;
   if (!reply.ParseFromString(answer->bytes)) {
-    co_return fail(Errc::kUnavailable,
-                   fmt::format("{} answered with something unreadable.", answer->address));
+    co_return fail(Errc::kUnavailable, core::message("join_response_malformed",
+                                                     "{} sent a malformed response.", answer->address));
   }
   auto joined = check_reply(reply, key, token, clock.wall_now());
   if (!joined) {
-    co_return fail(Errc::kUnavailable, fmt::format("{} gave an answer that does not fit: {}.",
-                                                   answer->address, joined.error().detail));
+    co_return fail(Errc::kUnavailable,
+                   core::message("join_response_invalid", "{} sent an invalid response: {}.", answer->address,
+                                 joined.error().detail));
   }
   use_issuer_address(joined->identity.seeds, answer->address);
   KADENZA_CO_TRY_VOID(save(files, *joined, save_document));
@@ -208,7 +210,9 @@ Result<NodeIdentity> recover_cluster(const IdentityFiles& files, std::string_vie
                                      const SaveDocument& save_document, core::WallTime now) {
   KADENZA_TRY(const std::string plain, identity::open_backup(exported, passphrase));
   v1::ExportedCluster content;
-  const auto damaged = [] { return fail(Errc::kCorrupted, "The export of the cluster is damaged."); };
+  const auto damaged = [] {
+    return fail(Errc::kCorrupted, core::message("export_content_corrupt", "The cluster export is corrupt."));
+  };
   if (!content.ParseFromString(plain)) return damaged();
   const auto cluster = core::Digest::from_bytes(as_bytes(content.cluster()));
   if (!cluster) return damaged();
@@ -216,9 +220,12 @@ Result<NodeIdentity> recover_cluster(const IdentityFiles& files, std::string_vie
   KADENZA_TRY(const auto present, Authority::load(files.authority));
   KADENZA_TRY(const auto member, NodeIdentity::load(files.membership));
   if (member && present)
-    return fail(Errc::kConflict, "This node is an issuer already; it needs no recovery.");
+    return fail(Errc::kConflict, core::message("node_already_issuer",
+                                               "This node is already an issuer and does not need recovery."));
   if (member && member->cluster != *cluster) {
-    return fail(Errc::kConflict, "This node is a member of another cluster. Give an empty data folder.");
+    return fail(Errc::kConflict,
+                core::message("member_of_other_cluster",
+                              "This node is a member of another cluster. Use an empty data folder."));
   }
 
   KADENZA_TRY(const auto key, identity::NodeKey::load_or_create(files.node_key));

@@ -54,7 +54,7 @@ Task<Result<ClusterKeys>> KeyKeeper::take_if_newer(ClusterKeys offered) {
   auto take = [this, offered = std::move(offered)]() mutable -> Result<ClusterKeys> {
     if (!offered.newer_than(keys_)) return keys_;
     if (offered.revision > crdt::hybrid_time(crdt::latest_accepted(options_.clock->wall_now()))) {
-      return core::fail(core::Errc::kInvalidArgument, "the revision of the keys is too far in the future");
+      return core::fail(core::Errc::kInvalidArgument, "the key revision is too far in the future");
     }
     KADENZA_TRY_VOID(set(std::move(offered)));
     return keys_;

@@ -37,21 +37,24 @@ core::Result<Member> named_member(std::span<const Member> members, std::string_v
   }
   if (fitting.size() == 1) return fitting.front();
   if (fitting.empty()) {
-    return fail(Errc::kNotFound,
-                fmt::format("No member is called “{}”, and no id begins with it (at least {} "
-                            "letters). “kadenza cluster members” lists them.",
-                            text, kPrefixMin));
+    return fail(Errc::kNotFound, core::message("member_not_found",
+                                               "No member has the name or id prefix “{}” (a prefix needs at "
+                                               "least {} characters). “kadenza cluster members” lists them.",
+                                               text, kPrefixMin));
   }
-  return fail(Errc::kConflict, fmt::format("{} members have ids that begin with “{}”. Give more letters.",
-                                           fitting.size(), text));
+  return fail(Errc::kConflict, core::message("member_id_ambiguous",
+                                             "{} members have ids that begin with “{}”. Use a longer prefix.",
+                                             fitting.size(), text));
 }
 
 core::Result<std::string> free_name(std::span<const Member> members, const core::NodeId& id,
                                     std::string_view wish) {
   const auto control = [](unsigned char c) { return c < 0x20 || c == 0x7f; };
   if (wish.empty() || wish.size() > kNameBytesMax || std::ranges::any_of(wish, control)) {
-    return fail(Errc::kInvalidArgument,
-                fmt::format("A node's name has 1 to {} bytes and no control characters.", kNameBytesMax));
+    return fail(
+        Errc::kInvalidArgument,
+        core::message("node_name_invalid", "A node name must have 1 to {} bytes and no control characters.",
+                      kNameBytesMax));
   }
   std::string name(wish);
   const auto taken = [&](const Member& member) { return member.name == name && member.id != id; };

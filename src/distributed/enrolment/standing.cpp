@@ -33,23 +33,27 @@ Result<void> check_key_present(const IdentityFiles& files) {
   std::error_code unknown;
   if (!exists(files.membership, unknown) || exists(files.node_key, unknown)) return {};
   return fail(Errc::kNotFound,
-              fmt::format("{} is missing. Restore it from a backup. Or move {} away to start as a new node "
-                          "with the same music; a node that is not an issuer then needs --join.",
-                          files.node_key.string(), files.membership.string()));
+              core::message("identity_file_missing",
+                            "{} is missing. Restore it from a backup. Or move {} away to start as a new node "
+                            "with the same music; a node that is not an issuer then needs --join.",
+                            files.node_key.string(), files.membership.string()));
 }
 
 Result<void> check_may_begin(const StartOptions& options, const IdentityFiles& files) {
   std::error_code unknown;
   if (std::filesystem::exists(files.keys, unknown) && !std::filesystem::exists(files.authority, unknown)) {
-    return fail(Errc::kConflict,
-                fmt::format("This node did not finish joining a cluster, or its membership file is missing. "
-                            "Start it with a token (--join), or with an empty folder instead of {}.",
-                            options.folder.string()));
+    return fail(
+        Errc::kConflict,
+        core::message("membership_missing",
+                      "This node did not finish joining a cluster, or its membership file is missing. Start "
+                      "it with a token (--join), or with an empty folder instead of {}.",
+                      options.folder.string()));
   }
   if (!options.may_begin) {
     return fail(Errc::kInvalidArgument,
-                "This node is not a member yet, and --bootstrap is for members. Make a token on an issuer "
-                "(kadenza cluster invite) and start with --join TOKEN.");
+                core::message("bootstrap_requires_membership",
+                              "This node is not a member yet, and --bootstrap is for members. Create a token "
+                              "on an issuer (kadenza cluster invite) and start with --join TOKEN."));
   }
   return {};
 }
@@ -77,9 +81,12 @@ Task<Result<Standing>> take_standing(StartOptions options, JoinCall call, SaveDo
   if (identity && !usable(*identity, now)) KADENZA_CO_TRY_VOID(renew_issuer(files, *key, *identity, now));
   Standing::How how = Standing::How::kMember;
   if (identity && !usable(*identity, now) && !options.join) {
-    co_return fail(Errc::kForbidden,
-                   "This node's certificate has expired. If this machine's clock is right, make a token on "
-                   "an issuer (kadenza cluster invite) and start once with --join TOKEN; nothing is lost.");
+    co_return fail(
+        Errc::kForbidden,
+        core::message(
+            "node_certificate_expired",
+            "This node's certificate has expired. If this machine's clock is right, create a token on an "
+            "issuer (kadenza cluster invite) and start once with --join TOKEN; nothing is lost."));
   }
   const auto may_leave = [&] { return options.may_leave(key->id()); };
   const bool changes =
@@ -108,9 +115,10 @@ Task<Result<Standing>> take_standing(StartOptions options, JoinCall call, SaveDo
   const auto certified = identity->certificate.node();
   if (!certified || *certified != key->id()) {
     co_return fail(Errc::kForbidden,
-                   fmt::format("The certificate in {} is not of the key in {}: these files are of two nodes. "
-                               "Restore those of one.",
-                               files.membership.string(), files.node_key.string()));
+                   core::message("certificate_key_mismatch",
+                                 "The certificate in {} does not match the key in {}: they belong to "
+                                 "different nodes. Restore both files from the same node.",
+                                 files.membership.string(), files.node_key.string()));
   }
   KADENZA_CO_TRY(auto keys, identity::ClusterKeys::load(files.keys));
   KADENZA_CO_TRY(auto authority, identity::Authority::load(files.authority));

@@ -77,20 +77,24 @@ std::vector<std::string> WebCertificates::missing(const Certificate& certificate
 Result<void> WebCertificates::take(WebCertificate fresh, const identity::WebKey& key) {
   if (!key.belongs_to(fresh.certificate) || !fresh.certificate.signed_by(fresh.authority) ||
       !fresh.authority.signed_by(fresh.root)) {
-    return fail(Errc::kUnavailable, "the issuer answered with a certificate that does not fit");
+    return fail(Errc::kUnavailable, "the issuer returned a certificate that does not match the request");
   }
   if (!fresh.certificate.valid_at(options_.clock->wall_now())) {
-    return fail(Errc::kUnavailable,
-                "the new certificate is not valid now; check the clocks of this node and the issuer");
+    return fail(
+        Errc::kUnavailable,
+        core::message(
+            "web_certificate_clock_skew",
+            "the new certificate is not currently valid; check the clocks of this node and the issuer"));
   }
   if (const auto left_out = missing(fresh.certificate); !left_out.empty()) {
     return fail(
         Errc::kForbidden,
-        fmt::format("the cluster's web authority may not certify {}. It certifies names and addresses of "
-                    "private networks, and the domains that were given to the issuer by --https-domain "
-                    "before it made the first certificate. For a public name use a certificate of a "
-                    "public authority: --tls-cert and --tls-key (docs/https.md)",
-                    fmt::join(left_out, ", ")));
+        core::message("web_name_not_permitted",
+                      "the cluster's web authority cannot issue a certificate for {}. It covers private "
+                      "network names and addresses, and the domains passed to the issuer with --https-domain "
+                      "before it issued its first certificate. For a public name, use a certificate from a "
+                      "public CA: --tls-cert and --tls-key (docs/https.md)",
+                      fmt::join(left_out, ", ")));
   }
   KADENZA_TRY(const std::string key_pem, key.pem());
   KADENZA_TRY_VOID(core::replace_file(options_.files.web_key, key_pem, 0600));
@@ -140,7 +144,9 @@ Task<Result<void>> WebCertificates::refresh() {
   const auto addresses = options_.addresses ? options_.addresses() : std::vector<std::string>();
   if (usable && good_until(*held, kRenewAfter) && !lacks_address(*held, addresses)) co_return Result<void>();
   const bool urgent = !usable || !good_until(*held, kUrgentAfter);
-  Result<void> asked = fail(Errc::kUnavailable, "no issuer is known that could certify this node");
+  Result<void> asked =
+      fail(Errc::kUnavailable,
+           core::message("web_issuer_unknown", "no known issuer can issue a certificate for this node"));
   for (const WebSource& source : sources) {
     asked = co_await ask(source, addresses);
     if (asked || !urgent) break;

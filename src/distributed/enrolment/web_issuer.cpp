@@ -20,7 +20,7 @@ using core::Task;
 
 namespace {
 
-const std::string kMakeAnew = ": then a new one is made, which every listener has to install anew.";
+const std::string kMakeAnew = ": a new one is then created, which every listener must install.";
 
 }  // namespace
 
@@ -37,9 +37,10 @@ Result<void> WebIssuer::load() {
   }
   for (const std::string& domain : options_.domains) {
     if (parsed->permits(domain)) continue;
-    return core::fail(Errc::kConflict, "The web authority was made without --https-domain " + domain +
-                                           " and cannot certify it. To make another one, move " +
-                                           options_.file.string() + " away" + kMakeAnew);
+    return core::fail(Errc::kConflict,
+                      "The web authority was created without --https-domain " + domain +
+                          " and cannot issue certificates for it. To replace the authority, move " +
+                          options_.file.string() + " away" + kMakeAnew);
   }
   authority_ = std::move(*parsed);
   return {};
@@ -52,7 +53,7 @@ Result<void> WebIssuer::make_if_missing() {
                                     : identity::WebAuthority::create(options_.self, options_.domains, now));
   if (authority_)
     core::log::warn(
-        "replacing the web authority, which was made while the clock was not set; install the new one on "
+        "replacing the web authority, which was created while the clock was not set; install the new one on "
         "each device");
   return replace(std::move(made));
 }
@@ -75,9 +76,9 @@ Task<Result<identity::Certificate>> WebIssuer::rotate() {
   if (!may) co_return std::unexpected(std::move(may).error());
   auto work = [this]() -> Result<std::optional<identity::Certificate>> {
     if (!authority_) {
-      return core::fail(
-          Errc::kNotFound,
-          "This issuer has no web authority. Run the command on the issuer that has been a member longest.");
+      return core::fail(Errc::kNotFound, core::message("web_authority_missing",
+                                                       "This issuer has no web authority. Run the command on "
+                                                       "the issuer that has been a member longest."));
     }
     KADENZA_TRY(auto made, authority_->successor(options_.self, options_.clock->wall_now()));
     KADENZA_TRY_VOID(replace(std::move(made)));

@@ -25,12 +25,12 @@ core::Result<core::NodeId> check_request(X509_REQ* request) {
   EVP_PKEY* const key = X509_REQ_get0_pubkey(request);
   KADENZA_TRY(const core::NodeId id, id_of_key(key));
   if (X509_REQ_verify(request, key) != 1) {
-    return fail(Errc::kInvalidArgument, "the certificate request is not signed with the key that it names");
+    return fail(Errc::kInvalidArgument, "the certificate request is not signed with the key it contains");
   }
   if (core::NodeId::parse(common_name(X509_REQ_get_subject_name(request))) != id) {
     return fail(Errc::kInvalidArgument,
-                "the certificate request claims an id that is not the hash of its key; a node is certified "
-                "under its own id only");
+                "the certificate request claims an id that is not the hash of its key; a node can get a "
+                "certificate only for its own id");
   }
   return id;
 }
@@ -73,8 +73,8 @@ core::Result<std::optional<Authority>> Authority::load(const std::filesystem::pa
   auto authority = parse(*text);
   if (!authority) {
     return fail(Errc::kCorrupted, file.string() + ": " + authority.error().detail +
-                                      ". Restore it from a backup, or move it away: the node then is a "
-                                      "member that no longer invites.");
+                                      ". Restore it from a backup, or move it away: the node then remains a "
+                                      "member but can no longer invite nodes.");
   }
   return std::optional(std::move(*authority));
 }

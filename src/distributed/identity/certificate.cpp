@@ -119,7 +119,7 @@ core::Result<std::vector<Certificate>> certificates_from_pem(std::string_view pe
     found.emplace_back(next);
   }
   if (found.empty() || BIO_pending(bio.get()) > 0) {
-    return fail(Errc::kInvalidArgument, "these are not certificates in PEM form");
+    return fail(Errc::kInvalidArgument, "these are not certificates in PEM format");
   }
   return found;
 }
@@ -143,7 +143,8 @@ core::Result<std::string> certificate_request(const NodeKey& key) {
   if (subject == nullptr || !set_common_name(subject, id) ||
       X509_REQ_set_pubkey(request.get(), key.handle()) != 1 ||
       X509_REQ_sign(request.get(), key.handle(), nullptr) == 0) {
-    return fail(Errc::kInternal, "OpenSSL cannot make a certificate request.");
+    return fail(Errc::kInternal,
+                core::message("csr_creation_failed", "OpenSSL cannot create a certificate request."));
   }
   return request_der(request.get());
 }
@@ -154,15 +155,17 @@ core::Result<void> check_clock(core::WallTime now, const Certificate* authority)
     return fmt::format("{}-{:02}-{:02}", int{day.year()}, unsigned{day.month()}, unsigned{day.day()});
   };
   if (!core::is_plausible(now)) {
-    return fail(Errc::kUnavailable, fmt::format("The clock shows {}, which cannot be right. No certificate "
-                                                "is issued until it is set, for example by NTP.",
-                                                date(now)));
+    return fail(Errc::kUnavailable, core::message("clock_implausible",
+                                                  "The clock shows {}, which cannot be right. No certificate "
+                                                  "is issued until it is set, for example by NTP.",
+                                                  date(now)));
   }
   if (authority != nullptr && !authority->valid_at(now)) {
     return fail(
         Errc::kUnavailable,
-        fmt::format(
-            "The issuer's clock shows {}, but its authority is valid from {} to {}. Check that clock.",
+        core::message(
+            "issuer_clock_invalid",
+            "The issuer's clock shows {}, but its CA certificate is valid from {} to {}. Check that clock.",
             date(now), date(authority->not_before()), date(authority->not_after())));
   }
   return {};

@@ -28,7 +28,8 @@ bool set_random_serial(X509* certificate) {
 }  // namespace
 
 std::unexpected<core::Error> openssl_failed() {
-  return fail(Errc::kInternal, "OpenSSL cannot make a certificate.");
+  return fail(Errc::kInternal,
+              core::message("certificate_creation_failed", "OpenSSL cannot create a certificate."));
 }
 
 bool set_common_name(X509_NAME* name, const std::string& text) {
@@ -71,7 +72,9 @@ core::Result<RequestHandle> parse_request(std::string_view der) {
 core::Result<std::string> request_der(X509_REQ* request) {
   unsigned char* bytes = nullptr;
   const int size = i2d_X509_REQ(request, &bytes);
-  if (size <= 0) return fail(Errc::kInternal, "OpenSSL cannot write a certificate request.");
+  if (size <= 0)
+    return fail(Errc::kInternal,
+                core::message("csr_encoding_failed", "OpenSSL cannot encode a certificate request."));
   std::string der(reinterpret_cast<char*>(bytes), static_cast<std::size_t>(size));
   OPENSSL_free(bytes);
   return der;
@@ -86,7 +89,7 @@ core::Result<std::string> key_and_certificate_pem(EVP_PKEY* key, std::string_vie
 }
 
 core::Result<KeyAndCertificate> parse_authority(std::string_view pem) {
-  const auto bad = [] { return fail(Errc::kCorrupted, "this is not the key of an authority"); };
+  const auto bad = [] { return fail(Errc::kCorrupted, "this is not a certificate authority key"); };
   const Bio bio(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
   if (!bio) return bad();
   std::shared_ptr<EVP_PKEY> key(PEM_read_bio_PrivateKey(bio.get(), nullptr, nullptr, nullptr), EVP_PKEY_free);

@@ -111,7 +111,7 @@ core::Result<ClusterKeys> ClusterKeys::parse(std::string_view text) {
   const bool settled = keys.stage == Stage::kSettled;
   if (!good || keys.account.keys.empty() || keys.cluster.keys.empty() ||
       (keys.cluster.keys.size() == 1) != settled) {
-    return fail(Errc::kCorrupted, "These are not the keys of a cluster.");
+    return fail(Errc::kCorrupted, core::message("cluster_keys_invalid", "The cluster keys are invalid."));
   }
   return keys;
 }
@@ -120,7 +120,8 @@ core::Result<ClusterKeys> ClusterKeys::load(const std::filesystem::path& file) {
   KADENZA_TRY(const std::optional<std::string> text, read_secret_file(file));
   if (!text) {
     return fail(Errc::kNotFound,
-                fmt::format("{} is missing. Copy it from another member or from a backup.", file.string()));
+                core::message("cluster_document_missing",
+                              "{} is missing. Copy it from another member or from a backup.", file.string()));
   }
   auto keys = parse(*text);
   if (!keys) {

@@ -44,21 +44,21 @@ core::Result<void> Invitations::parse(std::string_view text) {
     for (const json::value& entry : document.at("invitations").as_array()) {
       Invitation invitation;
       const auto hash = core::Digest::parse(entry.at("secret_hash").as_string());
-      if (!hash) throw std::runtime_error("a hash that is none");
+      if (!hash) throw std::runtime_error("invalid hash");
       invitation.secret_hash = *hash;
       invitation.name = entry.at("name").as_string();
       invitation.expires = core::WallTime(std::chrono::milliseconds(entry.at("expires_ms").as_int64()));
       if (const auto* node = entry.as_object().if_contains("taken_by")) {
         invitation.taken_by = core::NodeId::parse(node->as_string());
-        if (!invitation.taken_by) throw std::runtime_error("an id that is none");
+        if (!invitation.taken_by) throw std::runtime_error("invalid id");
       }
       all_.push_back(std::move(invitation));
     }
   } catch (const std::exception& error) {
-    return fail(Errc::kCorrupted,
-                fmt::format("{} cannot be read: {}. Restore it from a backup, or move it away: invitations "
-                            "that are outstanding are then void.",
-                            file_.string(), error.what()));
+    return fail(Errc::kCorrupted, core::message("invitations_file_unreadable",
+                                                "{} cannot be read: {}. Restore it from a backup, or move it "
+                                                "away, which invalidates pending invitations.",
+                                                file_.string(), error.what()));
   }
   return {};
 }
@@ -83,14 +83,17 @@ void Invitations::forget_old(core::WallTime now) {
 core::Result<JoinToken::Secret> Invitations::invite(std::string name, std::chrono::seconds lifetime,
                                                     core::WallTime now) {
   if (lifetime < std::chrono::seconds(1) || lifetime > kLifetimeMax) {
-    return fail(Errc::kInvalidArgument, "An invitation is good for one second to 30 days.");
+    return fail(Errc::kInvalidArgument, core::message("join_token_lifetime_invalid",
+                                                      "An invitation can be valid for 1 second to 30 days."));
   }
   forget_old(now);
   const auto outstanding =
       std::ranges::count_if(all_, [&](const Invitation& one) { return !one.taken_by && one.expires > now; });
   if (static_cast<std::size_t>(outstanding) >= kOutstandingMax || all_.size() >= 4 * kOutstandingMax) {
-    return fail(Errc::kTooManyRequests,
-                "Too many invitations are outstanding. Wait until some have been used or have expired.");
+    return fail(
+        Errc::kTooManyRequests,
+        core::message("too_many_join_tokens",
+                      "Too many invitations are pending. Wait until some have been used or have expired."));
   }
   const JoinToken::Secret secret = JoinToken::new_secret();
   all_.push_back({core::sha256(secret), std::move(name), now + lifetime, std::nullopt});
@@ -105,18 +108,22 @@ core::Result<std::string> Invitations::redeem(const JoinToken::Secret& secret, c
                                               core::WallTime now) {
   const auto found = std::ranges::find(all_, core::sha256(secret), &Invitation::secret_hash);
   if (found == all_.end()) {
-    return fail(Errc::kNotFound,
-                "This node did not make that join token, or long ago. Ask for a new one: kadenza cluster "
-                "invite.");
+    return fail(Errc::kNotFound, core::message("join_token_unknown",
+                                               "This node did not issue that join token, or it expired long "
+                                               "ago. Create a new one: kadenza cluster invite."));
   }
   if (found->taken_by && *found->taken_by != node) {
-    return fail(Errc::kConflict,
-                "The join token has been used already. Each node needs its own: kadenza cluster invite.");
+    return fail(
+        Errc::kConflict,
+        core::message(
+            "join_token_used",
+            "The join token has been used already. Each node needs its own: kadenza cluster invite."));
   }
   if (now >= found->expires) {
-    return fail(Errc::kForbidden, fmt::format("The join token expired at {}. Ask for a new one: kadenza "
-                                              "cluster invite.",
-                                              written(found->expires)));
+    return fail(Errc::kForbidden,
+                core::message("join_token_expired",
+                              "The join token expired at {}. Create a new one: kadenza cluster invite.",
+                              written(found->expires)));
   }
   if (!found->taken_by) {
     found->taken_by = node;

@@ -43,9 +43,9 @@ std::span<const std::uint8_t> take(std::span<const std::uint8_t>& bytes, std::si
 }
 
 core::Result<JoinToken> mistyped() {
-  return fail(Errc::kInvalidArgument,
-              "The join token is not complete or was mistyped. Copy all of it, as “kadenza cluster invite” "
-              "printed it.");
+  return fail(Errc::kInvalidArgument, core::message("join_token_malformed",
+                                                    "The join token is incomplete or was mistyped. Copy all "
+                                                    "of it, as “kadenza cluster invite” printed it."));
 }
 
 std::string_view trimmed(std::string_view text) {
@@ -105,8 +105,9 @@ core::Result<JoinToken> JoinToken::parse(std::string_view text) {
   text = trimmed(text);
   if (!text.starts_with(kPrefix) || text.size() > kTextMax) {
     return fail(Errc::kInvalidArgument,
-                "This is not a join token, which begins with kadenza-join-. A member makes one with "
-                "“kadenza cluster invite”.");
+                core::message("join_token_prefix_invalid",
+                              "This is not a join token: join tokens begin with kadenza-join-. Create one on "
+                              "an issuer with “kadenza cluster invite”."));
   }
   text.remove_prefix(kPrefix.size());
   Bytes bytes(text.size() * 5 / 8);
@@ -117,8 +118,11 @@ core::Result<JoinToken> JoinToken::parse(std::string_view text) {
     return mistyped();
   }
   if (content[0] != kTokenVersion) {
-    return fail(Errc::kInvalidArgument,
-                "The join token was made by a newer version of Kadenza. Update this node's program.");
+    return fail(
+        Errc::kInvalidArgument,
+        core::message(
+            "join_token_version_unsupported",
+            "The join token was created by a newer version of Kadenza. Upgrade Kadenza on this node."));
   }
   return decode(content.subspan(1));
 }

@@ -33,7 +33,7 @@ kademlia::Contact parse_contact(std::string_view text) {
   std::array<std::uint8_t, kademlia::Contact::kWireBytes> bytes{};
   std::optional<kademlia::Contact> contact;
   if (core::base32_decode(text, bytes)) contact = kademlia::Contact::decode(bytes);
-  if (!contact) throw std::runtime_error("a contact that is none");
+  if (!contact) throw std::runtime_error("invalid contact");
   return *contact;
 }
 
@@ -41,7 +41,7 @@ NodeIdentity parse(std::string_view text) {
   const json::value document = json::parse(text);
   if (document.at("version").as_int64() != kIdentityVersion) throw std::runtime_error("another version");
   const auto cluster = core::Digest::parse(document.at("cluster").as_string());
-  if (!cluster) throw std::runtime_error("a cluster that is none");
+  if (!cluster) throw std::runtime_error("invalid cluster id");
   NodeIdentity identity{*cluster,
                         std::string(document.at("name").as_string()),
                         expect(Certificate::from_pem(document.at("certificate").as_string())),

@@ -41,7 +41,8 @@ core::Result<std::string> NodeKey::pem() const {
   const Bio bio(BIO_new(BIO_s_mem()));
   if (!bio ||
       PEM_write_bio_PKCS8PrivateKey(bio.get(), key_.get(), nullptr, nullptr, 0, nullptr, nullptr) != 1) {
-    return fail(Errc::kInternal, "OpenSSL cannot write a node's key.");
+    return fail(Errc::kInternal,
+                core::message("node_key_encoding_failed", "OpenSSL cannot encode the node key."));
   }
   return content(bio.get());
 }
@@ -58,7 +59,7 @@ core::Result<NodeKey> NodeKey::load_or_create(const std::filesystem::path& file)
   Handle key(bio ? PEM_read_bio_PrivateKey(bio.get(), nullptr, nullptr, nullptr) : nullptr);
   if (!key || EVP_PKEY_get_id(key.get()) != EVP_PKEY_ED25519) {
     return fail(Errc::kCorrupted, file.string() +
-                                      " does not hold an Ed25519 key. Restore it from a backup, or move "
+                                      " does not contain an Ed25519 key. Restore it from a backup, or move "
                                       "it away to start as a new node.");
   }
   return from(std::move(key));

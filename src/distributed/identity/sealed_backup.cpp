@@ -37,7 +37,9 @@ core::Result<void> derive(Key& key, std::string_view passphrase, const unsigned 
                           std::uint32_t passes, std::uint32_t memory_kib) {
   if (crypto_pwhash(key.bytes.data(), key.bytes.size(), passphrase.data(), passphrase.size(), salt, passes,
                     std::size_t{memory_kib} * 1024, crypto_pwhash_ALG_ARGON2ID13) != 0) {
-    return fail(Errc::kUnavailable, "There is too little memory to make a key from the passphrase.");
+    return fail(Errc::kUnavailable,
+                core::message("key_derivation_memory_low",
+                              "There is not enough memory to derive a key from the passphrase."));
   }
   return {};
 }
@@ -61,7 +63,9 @@ const unsigned char* raw(std::string_view bytes) {
 core::Result<std::string> seal_backup(std::string_view plain, std::string_view passphrase) {
   KADENZA_CHECK(sodium_init() >= 0);
   if (passphrase.size() < kPassphraseMin) {
-    return fail(Errc::kInvalidArgument, "The passphrase is too short: give at least 8 characters.");
+    return fail(
+        Errc::kInvalidArgument,
+        core::message("passphrase_too_short", "The passphrase is too short: use at least 8 characters."));
   }
   std::array<char, kSaltBytes + kNonceBytes> random{};
   randombytes_buf(random.data(), random.size());
@@ -84,16 +88,20 @@ core::Result<std::string> seal_backup(std::string_view plain, std::string_view p
 core::Result<std::string> open_backup(std::string_view sealed, std::string_view passphrase) {
   KADENZA_CHECK(sodium_init() >= 0);
   if (!sealed.starts_with(kMagic) || sealed.size() < kHeaderBytes + kTagBytes) {
-    return fail(Errc::kInvalidArgument, "This is not an export of a cluster, or not a complete one.");
+    return fail(
+        Errc::kInvalidArgument,
+        core::message("export_format_invalid", "This file is not a cluster export, or it is incomplete."));
   }
   if (static_cast<std::uint8_t>(sealed[kMagic.size()]) != kBackupVersion) {
     return fail(Errc::kInvalidArgument,
-                "This export was made by a newer version of Kadenza. Update the program.");
+                core::message("export_version_unsupported",
+                              "This export was created by a newer version of Kadenza. Upgrade Kadenza."));
   }
   const std::uint32_t passes = u32_at(sealed, kMagic.size() + 1);
   const std::uint32_t memory_kib = u32_at(sealed, kMagic.size() + 5);
   if (passes < 1 || passes > kPassesMax || memory_kib < 8 || memory_kib > kMemoryKiBMax) {
-    return fail(Errc::kInvalidArgument, "This export of a cluster is damaged.");
+    return fail(Errc::kInvalidArgument,
+                core::message("export_header_corrupt", "The header of the cluster export is corrupt."));
   }
   Key key;
   KADENZA_TRY_VOID(derive(key, passphrase, raw(sealed.substr(kMagic.size() + 9)), passes, memory_kib));
@@ -104,7 +112,8 @@ core::Result<std::string> open_backup(std::string_view sealed, std::string_view 
           reinterpret_cast<unsigned char*>(plain.data()), nullptr, nullptr, raw(body), body.size(),
           raw(header), header.size(), raw(header) + kHeaderBytes - kNonceBytes, key.bytes.data()) != 0) {
     return fail(Errc::kForbidden,
-                "The passphrase does not open this file, or the file was changed since it was written.");
+                core::message("export_decryption_failed",
+                              "The passphrase is wrong, or the file was modified after it was written."));
   }
   return plain;
 }

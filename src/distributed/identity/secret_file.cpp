@@ -16,20 +16,20 @@ core::Result<std::optional<std::string>> read_secret_file(const std::filesystem:
   const auto status = std::filesystem::status(file, error);
   if (status.type() == std::filesystem::file_type::not_found) return std::nullopt;
   if (error)
-    return core::fail(core::Errc::kInternal,
-                      "Cannot look at " + file.string() + ": " + error.message() + ".");
+    return core::fail(core::Errc::kInternal, "Cannot access " + file.string() + ": " + error.message() + ".");
   using std::filesystem::perms;
   if ((status.permissions() & (perms::group_all | perms::others_all)) != perms::none) {
     if (const auto disk = core::file_system_of(file); disk.lacks_permissions()) {
       return core::fail(
           core::Errc::kForbidden,
-          fmt::format("{} holds a secret, but its file system ({}) has no permissions. Move the "
-                      "data folder to a Linux file system; the music can stay here with --audio.",
-                      file.string(), disk.type));
+          core::message("secret_file_unprotected",
+                        "{} holds a secret, but its file system ({}) has no permissions. Move the data "
+                        "folder to a Linux file system; the music can stay here with --audio.",
+                        file.string(), disk.type));
     }
-    return core::fail(core::Errc::kForbidden, "Others may read " + file.string() +
-                                                  ", which holds a secret. Make it yours alone: chmod 600 " +
-                                                  file.string());
+    return core::fail(core::Errc::kForbidden,
+                      "Other users can read " + file.string() +
+                          ", which contains a secret. Restrict its permissions: chmod 600 " + file.string());
   }
   std::ifstream stream(file, std::ios::binary);
   std::string content(bytes_max + 1, '\0');
@@ -39,7 +39,8 @@ core::Result<std::optional<std::string>> read_secret_file(const std::filesystem:
   }
   content.resize(static_cast<std::size_t>(stream.gcount()));
   if (content.size() > bytes_max)
-    return core::fail(core::Errc::kTooLarge, file.string() + " is longer than such a file can be.");
+    return core::fail(core::Errc::kTooLarge,
+                      file.string() + " exceeds the size limit for this type of file.");
   return content;
 }
 

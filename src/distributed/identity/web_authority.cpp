@@ -52,8 +52,9 @@ bool add_issuer(X509_NAME* name, const core::NodeId& issuer) {
 
 core::Result<std::vector<std::string>> checked(std::span<const std::string> names) {
   if (names.empty() || names.size() > kWebNamesMax) {
-    return fail(Errc::kInvalidArgument,
-                fmt::format("a node is certified under 1 to {} names, not {}", kWebNamesMax, names.size()));
+    return fail(Errc::kInvalidArgument, core::message("certificate_name_count",
+                                                      "a node's certificate must have 1 to {} names, not {}",
+                                                      kWebNamesMax, names.size()));
   }
   std::vector<std::string> good;
   for (const std::string& name : names) {
@@ -144,12 +145,12 @@ core::Result<Certificate> WebAuthority::certify(std::string_view request, std::s
   KADENZA_TRY(const RequestHandle parsed, parse_request(request));
   EVP_PKEY* const key = X509_REQ_get0_pubkey(parsed.get());
   if (key == nullptr || X509_REQ_verify(parsed.get(), key) != 1) {
-    return fail(Errc::kInvalidArgument, "the certificate request is not signed with the key that it names");
+    return fail(Errc::kInvalidArgument, "the certificate request is not signed with the key it contains");
   }
   KADENZA_TRY(std::vector<std::string> good, checked(names));
   std::erase_if(good, [this](const std::string& name) { return !permits(name); });
   if (good.empty()) {
-    return fail(Errc::kForbidden, "the web authority may certify none of these names: " +
+    return fail(Errc::kForbidden, "the web authority cannot issue a certificate for any of these names: " +
                                       fmt::format("{}", fmt::join(names, ", ")));
   }
   auto made = begin_certificate(key, "Kadenza node", now, kServerValidity);

@@ -17,7 +17,7 @@ core::Result<WebKey> WebKey::parse(std::string_view pem) {
   const Bio bio(BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())));
   std::shared_ptr<EVP_PKEY> key(bio ? PEM_read_bio_PrivateKey(bio.get(), nullptr, nullptr, nullptr) : nullptr,
                                 EVP_PKEY_free);
-  if (!key) return core::fail(core::Errc::kCorrupted, "this is not a private key in PEM form");
+  if (!key) return core::fail(core::Errc::kCorrupted, "this is not a private key in PEM format");
   return WebKey(std::move(key));
 }
 

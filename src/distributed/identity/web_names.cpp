@@ -76,9 +76,10 @@ core::Result<std::string> web_name(std::string_view text) {
   if (name.ends_with('.')) name.pop_back();
   if (is_dns_name(name)) return name;
   return core::fail(core::Errc::kInvalidArgument,
-                    fmt::format("“{}” is not a host's name or address. Write it like attic.example, "
-                                "192.168.1.7 or [fd00::7]; names with other letters in their xn-- form.",
-                                text));
+                    core::message("host_name_invalid",
+                                  "“{}” is not a valid host name or address. Write it like attic.example, "
+                                  "192.168.1.7 or [fd00::7]; use the xn-- form for non-ASCII names.",
+                                  text));
 }
 
 bool is_address(const std::string& name) {

@@ -63,20 +63,21 @@ bool has_wrong_id(const core::Song& song) {
 Result<void> check_limits(const core::Song& song, const v1::Song& message) {
   if (!tags_fit(song.tags) || !tags_fit(core::as_stored(song).tags) || !extensions_fit(song) ||
       !extensions_fit(core::as_stored(song)) || song.unknown_fields.size() > kUnknownBytesMax) {
-    return core::fail(Errc::kInvalidArgument, "a song's tags in a message are missing or over their limits");
+    return core::fail(Errc::kInvalidArgument,
+                      "a song's tags in a message are missing or exceed their limits");
   }
   if (message.duration_ms() > std::numeric_limits<std::uint32_t>::max()) {
     return core::fail(Errc::kInvalidArgument, "a song's audio properties in a message are out of range");
   }
   if (has_wrong_id(song)) {
     return core::fail(Errc::kInvalidArgument,
-                      "a song's id in a message is not that of its title, artist, album");
+                      "a song's id in a message does not match its title, artist and album");
   }
   if (song.size == 0 || song.size > kSongBytesMax) {
     return core::fail(Errc::kInvalidArgument, "a song's size in a message is out of range");
   }
   if (message.first_stored_ms() > static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max() / 2)) {
-    return core::fail(Errc::kInvalidArgument, "a song's time in a message is out of range");
+    return core::fail(Errc::kInvalidArgument, "a song's timestamp in a message is out of range");
   }
   return {};
 }

@@ -34,7 +34,7 @@ template <class Id>
 core::Result<Id> id_from(const std::string& bytes) {
   const auto* data = reinterpret_cast<const std::uint8_t*>(bytes.data());
   const auto id = Id::from_bytes({data, bytes.size()});
-  if (!id) return core::fail(core::Errc::kInvalidArgument, "an id in a message does not have 32 bytes");
+  if (!id) return core::fail(core::Errc::kInvalidArgument, "an id in a message is not 32 bytes long");
   return *id;
 }
 

@@ -36,7 +36,7 @@ class Handlers {
                                    std::string encoded) -> core::Task<core::Result<std::string>> {
       Request request;
       if (!request.ParseFromString(encoded)) {
-        co_return core::fail(core::Errc::kInvalidArgument, "the request cannot be read");
+        co_return core::fail(core::Errc::kInvalidArgument, "the request is malformed");
       }
       encoded = {};
       core::Result<Reply> reply = co_await serve(caller, std::move(request));

@@ -63,7 +63,7 @@ core::Task<core::Result<typename MethodOf<Request>::Reply>> call(Peers& peers, k
   if (!answer) co_return std::unexpected(std::move(answer).error());
   typename MethodOf<Request>::Reply reply;
   if (!reply.ParseFromString(*answer)) {
-    co_return core::fail(core::Errc::kUnavailable, "the other node answered with something unreadable");
+    co_return core::fail(core::Errc::kUnavailable, "the other node sent a malformed response");
   }
   co_return reply;
 }

@@ -21,7 +21,7 @@ namespace {
 constexpr auto kCallTime = std::chrono::seconds(10);
 
 std::unexpected<core::Error> nonsense() {
-  return core::fail(Errc::kUnavailable, "the other node answered a comparison with what was not asked");
+  return core::fail(Errc::kUnavailable, "the other node's comparison response does not match the request");
 }
 
 }  // namespace
@@ -105,7 +105,7 @@ Result<v1::CompareReply> answer_comparison(const v1::CompareRequest& request, co
                                            HeldCopies::Chosen shared) {
   if (request.branches_size() < 1 || request.branches_size() > static_cast<int>(kBranchesPerCall)) {
     return core::fail(Errc::kInvalidArgument,
-                      fmt::format("a comparison is of 1 to {} branches", kBranchesPerCall));
+                      fmt::format("a comparison must have 1 to {} branches", kBranchesPerCall));
   }
   v1::CompareReply reply;
   for (const auto& message : request.branches()) {

@@ -24,7 +24,7 @@ constexpr auto kCustodyLook = std::chrono::seconds(1);
 Result<std::vector<core::NodeId>> nodes_from(const v1::KeepRequest& request) {
   if (request.instead_of_size() > static_cast<int>(Custody::kInsteadOfMax)) {
     return core::fail(Errc::kInvalidArgument,
-                      fmt::format("at most {} nodes can have no room", Custody::kInsteadOfMax));
+                      fmt::format("at most {} nodes can be listed as out of space", Custody::kInsteadOfMax));
   }
   std::vector<core::NodeId> nodes;
   for (const auto& bytes : request.instead_of()) {

@@ -29,7 +29,7 @@ core::Task<Result<std::uint64_t>> Fetcher::fetch(HeldCopy wanted, kademlia::Cont
   if (!found) co_return std::unexpected(found.error());
   const auto& record = *found->record;
   if (held_song(record.song).version != wanted.version) {
-    co_return core::fail(Errc::kConflict, "the other node holds something else by now");
+    co_return core::fail(Errc::kConflict, "the other node now has a different version");
   }
   const auto ours = co_await parts_.songs.record(id);
   if (ours && !services::library::wins_over(record.song, (*ours)->song)) co_return std::uint64_t{0};

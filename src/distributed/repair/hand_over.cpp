@@ -145,7 +145,7 @@ core::Task<bool> HandOver::ask(const Batch& batch) {
       co_await peers::call(parts_.peers, batch.to.contact, std::move(request), asked + kHandOverCallTime);
   if (!reply || reply->songs_size() != static_cast<int>(batch.songs.size())) {
     core::log::debug("node {} takes no songs over: {}", batch.to.contact.id.text(),
-                     reply ? "it answered what was not asked" : reply.error().detail);
+                     reply ? "its response does not match the request" : reply.error().detail);
     co_return false;
   }
   bool moves = false;
@@ -189,7 +189,7 @@ core::Task<void> HandOver::drop(Offer offer) {
     core::log::debug("song {} is with its holders; the copy here is dropped", id.text());
   } else if (removed.error().code != core::Errc::kNotFound) {
     parts_.held.put_if_absent((*record)->song);
-    core::log::warn("the copy of song {} cannot be dropped: {}", id.text(), removed.error().detail);
+    core::log::warn("cannot delete the local replica of song {}: {}", id.text(), removed.error().detail);
   }
   parts_.promises.settled(id);
 }

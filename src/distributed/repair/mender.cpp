@@ -21,7 +21,7 @@ void Mender::note(const core::SongId& id) {
     if (!pending_.try_emplace(id, clock_.now(), kFirstPause).second) return;
   }
   book_.write([](auto& state) { ++state.rotten; });
-  core::log::error("the disk lost bytes of song {}; they are copied from another node", id.text());
+  core::log::error("song {} is corrupt on disk; repairing it from another node", id.text());
 }
 
 std::optional<core::SongId> Mender::due() {
@@ -47,9 +47,9 @@ core::Task<void> Mender::mend(core::SongId id) {
   const auto mended = co_await fetcher_.mend(id);
   if (mended) {
     book_.write([](auto& state) { ++state.healed; });
-    core::log::info("song {} is whole again", id.text());
+    core::log::info("song {} was repaired", id.text());
   } else if (mended.error().code != core::Errc::kNotFound) {
-    core::log::warn("song {} cannot be made whole yet: {}", id.text(), mended.error().detail);
+    core::log::warn("song {} cannot be repaired yet: {}", id.text(), mended.error().detail);
     co_return;
   }
   const std::lock_guard lock(mutex_);

@@ -31,7 +31,7 @@ Result<NamedSummary> branch_from(const v1::Branch& message) {
   named.branch.digits = message.digits();
   auto& songs = named.summary.songs;
   if (!named.branch.is_valid() || message.sum().size() != songs.sum.size()) {
-    return core::fail(Errc::kInvalidArgument, "a branch in a message cannot be");
+    return core::fail(Errc::kInvalidArgument, "a branch in a message is invalid");
   }
   std::ranges::copy(message.sum(), songs.sum.begin());
   songs.count = message.count();
@@ -52,7 +52,7 @@ std::string pack(const std::vector<HeldCopy>& songs) {
 
 Result<std::vector<HeldCopy>> unpack_songs(std::string_view packed, const Branch& branch) {
   if (packed.size() % kSongBytes != 0 || packed.size() / kSongBytes > kSongsPerLeaf) {
-    return core::fail(Errc::kInvalidArgument, "a list of songs in a message has a wrong length");
+    return core::fail(Errc::kInvalidArgument, "a list of songs in a message has an invalid length");
   }
   std::vector<HeldCopy> songs;
   for (auto rest = messages::bytes_in(packed); !rest.empty(); rest = rest.subspan(kSongBytes)) {

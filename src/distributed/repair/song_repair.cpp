@@ -123,7 +123,7 @@ core::Task<void> SongRepair::load() {
   while (true) {
     const auto page = co_await parts_.songs.held(after, kSongsPerPage);
     if (!page) {
-      core::log::error("the songs held here cannot be listed for repair: {}", page.error().detail);
+      core::log::error("cannot list the local songs for repair: {}", page.error().detail);
       co_await parts_.timers.sleep_until(parts_.clock.now() + kPostponed);
       continue;
     }

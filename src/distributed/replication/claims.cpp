@@ -22,7 +22,9 @@ core::Result<Claims::Outcome> Claims::claim(const core::SongId& song, const core
   }
   if (claims_.size() >= kClaimsMax) drop_ended();
   if (claims_.size() >= kClaimsMax) {
-    return core::fail(core::Errc::kTooManyRequests, "too many uploads are under way; try again soon");
+    return core::fail(
+        core::Errc::kTooManyRequests,
+        core::message("too_many_upload_claims", "too many uploads are in progress; try again soon"));
   }
   const auto first_stored = clock_.wall_now();
   claims_[song] = {upload, first_stored, now + kLease};

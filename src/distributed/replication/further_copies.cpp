@@ -116,7 +116,7 @@ Task<void> FurtherCopies::copy(core::SongId id) {
       co_return;
     }
   }
-  core::log::info("song {} is in demand; this node has a further copy of it in its cache", id.text());
+  core::log::info("song {} is in demand; this node cached a hot replica of it", id.text());
 }
 
 }  // namespace kadenza::distributed::replication

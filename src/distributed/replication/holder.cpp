@@ -35,14 +35,14 @@ constexpr auto kOtherAudioTimeout = std::chrono::seconds(2);
 
 Result<kademlia::Contact> source_from(const std::string& bytes) {
   const auto contact = kademlia::Contact::from_field(bytes);
-  if (!contact) return core::fail(Errc::kInvalidArgument, "a source is not a contact of 52 bytes");
+  if (!contact) return core::fail(Errc::kInvalidArgument, "a source is not a valid 52-byte contact");
   return *contact;
 }
 
 Result<std::vector<kademlia::Contact>> sources_from(const v1::StoreRequest& request) {
   if (request.sources_size() < 1 || request.sources_size() > static_cast<int>(Holder::kSourcesMax)) {
     return core::fail(Errc::kInvalidArgument,
-                      fmt::format("a song is copied from 1 to {} sources", Holder::kSourcesMax));
+                      fmt::format("a song must be copied from 1 to {} sources", Holder::kSourcesMax));
   }
   std::vector<kademlia::Contact> sources;
   for (const auto& bytes : request.sources()) {
@@ -62,14 +62,15 @@ std::string text_of(const std::vector<std::uint8_t>& bytes) {
 }
 
 std::unexpected<core::Error> not_held() {
-  return core::fail(Errc::kNotFound, "this node does not hold the song");
+  return core::fail(Errc::kNotFound, "this node has no replica of the song");
 }
 
 /// Bytes past the end are left out.
 Result<core::ByteRange> inside(core::ByteRange range, std::uint64_t size) {
   if (range.offset >= size) {
-    return core::fail(Errc::kInvalidArgument,
-                      fmt::format("the audio has {} bytes; there is none at {}", size, range.offset));
+    return core::fail(
+        Errc::kInvalidArgument,
+        fmt::format("the audio is {} bytes long; offset {} is out of range", size, range.offset));
   }
   return core::ByteRange{range.offset, std::min(range.length, size - range.offset)};
 }
@@ -87,7 +88,7 @@ v1::CoverReply cover_reply(const core::Image& image, const v1::CoverRequest& req
 
 /// A hint from older nodes, which follow it with a Store whatever comes of it.
 core::Task<Result<v1::ReceiveReply>> serve_receive(v1::ReceiveRequest request) {
-  if (request.size() == 0) co_return core::fail(Errc::kInvalidArgument, "an upload has a size");
+  if (request.size() == 0) co_return core::fail(Errc::kInvalidArgument, "the upload size must not be zero");
   if (const auto source = source_from(request.source()); !source) co_return std::unexpected(source.error());
   co_return v1::ReceiveReply();
 }
@@ -160,8 +161,10 @@ core::Task<Result<ClaimOutcome>> Holder::claim(core::SongId song, core::Digest u
 Result<void> Holder::check_time(core::WallTime first_stored) const {
   const bool to_come = first_stored > parts_.clock.wall_now() + kClockErrorMax;
   if (to_come && !core::planted(core::PlantedBug::kTrustsFutureClocks)) {
-    return core::fail(Errc::kInvalidArgument,
-                      "the song's time lies ahead of this node's clock; set the nodes' clocks right");
+    return core::fail(
+        Errc::kInvalidArgument,
+        core::message("song_timestamp_ahead",
+                      "the song's timestamp is ahead of this node's clock; synchronize the nodes' clocks"));
   }
   return {};
 }
@@ -186,7 +189,9 @@ core::Task<Result<HeldSong>> Holder::store(core::SongRecord record, std::vector<
     const auto begun = storing.begin(kStoresAtOnce);
     if (begun == Storing::Begin::kMine) break;
     if (begun == Storing::Begin::kTooMany) {
-      co_return core::fail(Errc::kTooManyRequests, "this node is storing as many songs as it can");
+      co_return core::fail(Errc::kTooManyRequests,
+                           core::message("concurrent_writes_limit",
+                                         "this node has reached its limit of concurrent song writes"));
     }
     if (transfers_.received(song.audio)) give_up = deadline;
     KADENZA_CO_TRY_VOID(co_await wait_for_another(std::min(deadline, give_up)));
@@ -213,7 +218,7 @@ core::Task<Result<HeldSong>> Holder::store(const Offer& offer, core::SongRecord 
 /// For a moment, if there is time for it.
 core::Task<Result<void>> Holder::wait_for_another(core::Deadline deadline) {
   if (parts_.clock.now() + kStoringPause >= deadline) {
-    co_return core::fail(Errc::kDeadlineExceeded, "the song is still being stored for another call");
+    co_return core::fail(Errc::kDeadlineExceeded, "the song is still being stored for another request");
   }
   co_await parts_.timers.sleep_until(parts_.clock.now() + kStoringPause);
   co_return Result<void>();
@@ -287,7 +292,8 @@ core::Task<Result<v1::ClaimReply>> Holder::serve_claim(v1::ClaimRequest request)
 
 core::Task<Result<v1::StoreReply>> Holder::serve_store(peers::Caller caller, v1::StoreRequest request) {
   if (parts_.directory && parts_.directory->is_leaving()) {
-    co_return core::fail(Errc::kUnavailable, "this node is about to leave; it stores nothing more");
+    co_return core::fail(Errc::kUnavailable,
+                         core::message("node_draining", "this node is draining and accepts no new data"));
   }
   KADENZA_CO_TRY(auto record, messages::record_from(request.record()));
   KADENZA_CO_TRY(auto sources, sources_from(request));
@@ -330,7 +336,7 @@ core::Task<Result<v1::ReadReply>> Holder::serve_read(v1::ReadRequest request) {
   KADENZA_CO_TRY(const auto audio, audio_from(request.audio()));
   if (request.length() == 0 || request.length() > peers::kPieceBytes) {
     co_return core::fail(Errc::kInvalidArgument,
-                         fmt::format("a read asks for 1 to {} bytes", peers::kPieceBytes));
+                         fmt::format("a read must request 1 to {} bytes", peers::kPieceBytes));
   }
   core::ByteRange range{request.offset(), request.length()};
   // An offer's record has no time yet.
@@ -390,7 +396,8 @@ core::Task<Result<v1::CoverReply>> Holder::serve_cover(v1::CoverRequest request)
   KADENZA_CO_TRY(const auto id, messages::id_from<core::SongId>(request.song()));
   KADENZA_CO_TRY(const auto audio, audio_from(request.audio()));
   if (const auto offer = audio ? parts_.offers.find(*audio) : nullptr) {
-    if (!offer->cover) co_return core::fail(Errc::kNotFound, "this song has no cover");
+    if (!offer->cover)
+      co_return core::fail(Errc::kNotFound, core::message("song_cover_missing", "this song has no cover"));
     co_return cover_reply(*offer->cover, request);
   }
   const auto image = co_await parts_.store.cover_of(id);

@@ -21,7 +21,7 @@ core::Task<void> find_lost_winners(services::library::SongStore& songs, services
   while (true) {
     const auto held = co_await songs.held(after, kAtATime);
     if (!held) {
-      core::log::warn("cannot compare the songs held with the catalogue: {}", held.error().detail);
+      core::log::warn("cannot compare the local songs with the catalogue: {}", held.error().detail);
       co_return;
     }
     std::unordered_map<core::SongId, const core::Song*> by_id;
@@ -32,7 +32,7 @@ core::Task<void> find_lost_winners(services::library::SongStore& songs, services
     }
     auto known = co_await rows.rows(std::move(ids));
     if (!known) {
-      core::log::warn("cannot compare the catalogue with the songs held: {}", known.error().detail);
+      core::log::warn("cannot compare the catalogue with the local songs: {}", known.error().detail);
       co_return;
     }
     for (auto& row : *known) {

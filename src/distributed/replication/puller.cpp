@@ -54,7 +54,7 @@ std::unexpected<core::Error> wrong_bytes() {
 }  // namespace
 
 core::Task<Result<void>> Puller::audio(const std::vector<kademlia::Contact>& sources) {
-  Result<void> result = core::fail(Errc::kUnavailable, "nobody was named who has the song");
+  Result<void> result = core::fail(Errc::kUnavailable, "no source was given for the song");
   while (true) {
     const auto before = transfer_.verified;
     for (const auto& source : sources) {
@@ -137,7 +137,7 @@ core::Task<Result<void>> Puller::write_chunks(Bytes& bytes) {
 
 core::Task<Result<std::optional<core::Image>>> Puller::cover(const std::vector<kademlia::Contact>& sources) {
   if (!record_.song.cover) co_return std::nullopt;
-  core::Error last{Errc::kUnavailable, "nobody was named who has the cover"};
+  core::Error last{Errc::kUnavailable, "no source was given for the cover"};
   for (const auto& source : sources) {
     auto image = co_await cover_from(source);
     if (image && core::sha256(image->bytes) == *record_.song.cover) co_return std::move(*image);

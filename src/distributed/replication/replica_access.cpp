@@ -18,7 +18,7 @@ constexpr auto kReplicaReadTimeout = std::chrono::seconds(60);
 /// Asks the candidates in turn. kNotFound only if each of them says so.
 template <class T>
 Task<Result<T>> from_any(placement::Order order, std::function<Task<Result<T>>(placement::Candidate)> ask) {
-  core::Error error{Errc::kNotFound, "no node has this song"};
+  core::Error error{Errc::kNotFound, core::message("replica_not_found", "no node has this song")};
   for (const auto& candidate : placement::by_liveness(std::move(order))) {
     auto answer = co_await ask(candidate);
     if (answer) co_return answer;
@@ -60,7 +60,9 @@ Task<Result<void>> Replicator::exchange_row(kademlia::Contact with, core::Song r
 Task<Result<void>> Replicator::synchronize(core::Song row, core::Deadline deadline) {
   auto replicas = co_await order_of(row.id, deadline);
   replicas.resize(std::min<std::size_t>(replicas.size(), parts_.settings.replicas()));
-  if (replicas.size() < quorum()) co_return core::fail(Errc::kUnavailable, "too few replicas can be reached");
+  if (replicas.size() < quorum())
+    co_return core::fail(Errc::kUnavailable,
+                         core::message("replicas_unreachable", "too few replicas are reachable"));
   for (const auto& replica : replicas) {
     if (!replica.self) KADENZA_CO_TRY_VOID(co_await exchange_row(replica.contact, row, deadline));
   }
@@ -102,7 +104,7 @@ Task<Result<core::Image>> Replicator::stored_cover(core::Song song, core::Deadli
                                   : parts_.replicas.cover(candidate.contact, song.id, by);
     KADENZA_CO_TRY(auto image, co_await std::move(reading));
     if (core::sha256(image.bytes) != song.cover)
-      co_return core::fail(Errc::kNotFound, "the node has another cover of this song");
+      co_return core::fail(Errc::kNotFound, "the node has a different cover for this song");
     co_return image;
   };
   auto order = co_await order_of(song.id, deadline);

@@ -153,12 +153,16 @@ class ReplicaWriter : public std::enable_shared_from_this<ReplicaWriter> {
   Result<HeldSong> outcome() const {
     if (winner_) return HeldSong{*winner_, false};
     if (copies_ >= write_.quorum) return HeldSong{write_.record.song, added_};
-    auto detail = fmt::format("an upload must be stored by {} nodes, and {} could store it now",
-                              write_.quorum, copies_);
-    if (!last_error_.detail.empty()) detail += fmt::format(" (another one: {})", last_error_.detail);
-    if (copies_ == 0) detail += "; nothing was added";
-    detail += "; try again when more nodes are up";
-    if (parts_->quorum_advice) detail += parts_->quorum_advice();
+    auto detail = core::message("write_quorum_missed",
+                                "an upload must be stored by {} nodes, but only {} could store it",
+                                write_.quorum, copies_);
+    if (!last_error_.detail.empty())
+      detail = core::message("with_last_error", "{} (last error: {})", detail, last_error_.detail);
+    detail = copies_ == 0
+                 ? core::message("nothing_added_retry",
+                                 "{}; nothing was added; try again when more nodes are online", detail)
+                 : core::message("retry_with_more_nodes", "{}; try again when more nodes are online", detail);
+    if (parts_->quorum_advice) detail = parts_->quorum_advice(std::move(detail));
     return core::fail(Errc::kUnavailable, std::move(detail));
   }
 

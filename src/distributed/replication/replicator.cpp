@@ -64,7 +64,7 @@ core::Task<Result<void>> Replicator::admit(core::Song song, OnConflict on_confli
   if (on_conflict == OnConflict::kKeep) co_return Result<void>();
   const auto row = co_await row_of(song.id);
   if (row && core::is_expired(*row) && !wins_over(song, *row))
-    co_return core::fail(Errc::kConflict, "the song was removed");
+    co_return core::fail(Errc::kConflict, core::message("song_removed", "the song was removed"));
   co_return Result<void>();
 }
 
@@ -96,12 +96,12 @@ core::Task<Result<void>> Replicator::check_quorum(core::Deadline deadline) {
   }
   const auto live = live_nodes();
   if (live >= quorum()) co_return Result<void>();
-  co_return core::fail(
-      Errc::kUnavailable,
-      fmt::format("an upload must be stored by {} nodes, and {} can be reached now; try again "
-                  "when more nodes are up",
-                  quorum(), live) +
-          (parts_.quorum_advice ? parts_.quorum_advice() : ""));
+  auto refusal = core::message("write_quorum_unreachable",
+                               "an upload must be stored by {} nodes, but only {} can be reached; try again "
+                               "when more nodes are online",
+                               quorum(), live);
+  if (parts_.quorum_advice) refusal = parts_.quorum_advice(std::move(refusal));
+  co_return core::fail(Errc::kUnavailable, std::move(refusal));
 }
 
 core::Task<Result<core::UploadOutcome>> Replicator::place(std::shared_ptr<const Offer> offer,

@@ -48,7 +48,7 @@ class Replicator final : public services::library::Replication,
     /// Tells the catalogue of a song that was stored; true when its row is durable there.
     std::function<core::Task<bool>(core::Song, core::Deadline)> announce;
     /// Appended to the error of an upload that lacks its quorum. May be empty.
-    std::function<std::string()> quorum_advice = {};
+    std::function<core::Message(core::Message refusal)> quorum_advice = {};
   };
   explicit Replicator(Parts parts);
 

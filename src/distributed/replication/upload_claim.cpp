@@ -27,7 +27,8 @@ constexpr auto kClaimPause = std::chrono::milliseconds(50);
 
 core::Task<Result<Claimed>> claim_song(const Replicator::Parts& parts, core::Song song, std::size_t quorum,
                                        core::Deadline deadline) {
-  core::Error last{Errc::kUnavailable, "no node of this network stores songs"};
+  core::Error last{Errc::kUnavailable,
+                   core::message("no_storage_nodes", "no node in this cluster stores songs")};
   Claimed claimed;
   const auto partition = placement::partition_of(song.id, parts.settings.partition_bits);
   auto order = co_await parts.directory.order(partition, deadline);
@@ -36,7 +37,9 @@ core::Task<Result<Claimed>> claim_song(const Replicator::Parts& parts, core::Son
     auto outcome = co_await claim_at(parts, candidate, song, deadline);
     while (outcome && std::holds_alternative<core::Digest>(*outcome)) {
       if (parts.clock.now() + kClaimPause >= deadline) {
-        co_return core::fail(Errc::kConflict, "another upload of this song is under way; try again soon");
+        co_return core::fail(Errc::kConflict,
+                             core::message("upload_in_progress",
+                                           "another upload of this song is in progress; try again soon"));
       }
       co_await parts.timers.sleep_until(parts.clock.now() + kClaimPause);
       outcome = co_await claim_at(parts, candidate, song, deadline);
@@ -51,7 +54,8 @@ core::Task<Result<Claimed>> claim_song(const Replicator::Parts& parts, core::Son
   }
   if (!claimed.at.empty()) co_return claimed;
   co_return core::fail(Errc::kUnavailable,
-                       fmt::format("no node that shall hold this song answers ({})", last.detail));
+                       core::message("replicas_not_responding",
+                                     "none of this song's replica nodes responded ({})", last.detail));
 }
 
 /// A copy may move meanwhile, but only to one of the candidates, where it stays for a while: they are asked
@@ -108,7 +112,7 @@ core::Task<Result<ClaimOutcome>> claim_at(const Replicator::Parts& parts, Candid
     case v1::ClaimReply::OUTCOME_NOT_SET:
       break;
   }
-  co_return core::fail(Errc::kUnavailable, "the other node answered a claim with nothing");
+  co_return core::fail(Errc::kUnavailable, "the other node sent an empty response to a claim");
 }
 
 }  // namespace kadenza::distributed::replication

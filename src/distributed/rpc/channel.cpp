@@ -176,7 +176,7 @@ void Channel::process() {
     if (progress == TlsEngine::Progress::kMore && engine_->outgoing().size() <= kUnsentMax) break;
     close(progress == TlsEngine::Progress::kDone
               ? Error{Errc::kUnavailable, "the other node closed the connection"}
-              : Error{Errc::kUnavailable, "the other node broke off: " + tls_reason()});
+              : Error{Errc::kUnavailable, "the other node aborted the connection: " + tls_reason()});
   }
   processing_ = false;
   flush();
@@ -221,7 +221,7 @@ void Channel::flush() {
     if (!fill()) {
       if (closed_) return;
       if (closing_) return close(*closing_);
-      if (session_->finished()) close({Errc::kUnavailable, "the connection has ended"});
+      if (session_->finished()) close({Errc::kUnavailable, "the connection is closed"});
       return;
     }
     if (send_now() != Sent::kAll) return;

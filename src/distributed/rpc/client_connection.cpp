@@ -44,13 +44,13 @@ core::Task<core::Result<void>> ClientConnection::open(TimePoint deadline) {
     const auto where =
         link_.kind == Link::Kind::kDialled ? "at " + link_.endpoint.text() : "through the relay";
     co_return fail(Errc::kUnavailable,
-                   fmt::format("whoever answers {} is not trusted: {}", where, tls::describe(*refusal_)));
+                   fmt::format("the peer {} is not trusted: {}", where, tls::describe(*refusal_)));
   }
   http2::ClientSession::Listener& listener = *this;
   session_ = std::make_unique<http2::ClientSession>(client_limits(), check_.id.text(), listener);
   last_call_ = std::chrono::steady_clock::now();
   Channel::start(*session_, times_.tick);
-  if (closed()) co_return fail(Errc::kUnavailable, "the connection was closed at once");
+  if (closed()) co_return fail(Errc::kUnavailable, "the connection was closed immediately");
   open_ = true;
   co_return core::Result<void>();
 }
@@ -128,7 +128,7 @@ void ClientConnection::ask_whether_alive(TimePoint now) {
   // TCP measures only the first hop of a relayed link.
   const int hops = link_.kind == Link::Kind::kRelayed ? 2 : 1;
   if (now - *asked_ > hops * times_.answer + timeout)
-    close({Errc::kUnavailable, "the other node does not react"});
+    close({Errc::kUnavailable, "the other node is not responding"});
 }
 
 }  // namespace kadenza::distributed::rpc

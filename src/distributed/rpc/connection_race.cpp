@@ -64,7 +64,7 @@ void ConnectionRace::cancel() {
   stagger_.cancel();
   for (Attempt& attempt : attempts_) {
     if (const Connection connection = attempt.handshaking) {
-      connection->close({core::Errc::kUnavailable, "the attempt to connect was cancelled"});
+      connection->close({core::Errc::kUnavailable, "the connection attempt was cancelled"});
     } else {
       attempt.signal.emit(boost::asio::cancellation_type::terminal);
     }
@@ -81,7 +81,7 @@ void ConnectionRace::attempt_ended(std::size_t number) {
     for (const Attempt& attempt : attempts_) {
       if (!errors.contains(attempt.error)) errors += (errors.empty() ? "" : "; ") + attempt.error;
     }
-    hooks_.lost({core::Errc::kUnavailable, errors.empty() ? "no address of the node is known" : errors},
+    hooks_.lost({core::Errc::kUnavailable, errors.empty() ? "the node has no known address" : errors},
                 refusal_);
   }
   hooks_.ended();

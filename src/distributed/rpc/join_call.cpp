@@ -50,11 +50,16 @@ core::Task<core::Result<OpenLink>> open_relayed(kademlia::Endpoint relay, core::
   auto status = JoinRelayStatus::kIssuerAbsent;
   const auto buffer = asio::buffer(&status, sizeof status);
   const auto [error, size] = co_await asio::async_read(*socket, buffer, core::kAwaitTuple);
-  if (error) co_return fail(Errc::kUnavailable, "the relay did not answer");
+  if (error)
+    co_return fail(Errc::kUnavailable, core::message("relay_not_responding", "the relay did not respond"));
   if (status == JoinRelayStatus::kRateLimited)
-    co_return fail(Errc::kUnavailable, "too many attempts to join through this relay; try again in a minute");
+    co_return fail(Errc::kUnavailable,
+                   core::message("relay_join_rate_limited",
+                                 "too many attempts to join through this relay; try again in a minute"));
   if (status != JoinRelayStatus::kConnected)
-    co_return fail(Errc::kUnavailable, "the relay answers, but the issuer is not connected to it");
+    co_return fail(
+        Errc::kUnavailable,
+        core::message("issuer_not_on_relay", "the relay responds, but the issuer is not connected to it"));
   OpenLink opened{std::move(*socket), {.kind = Link::Kind::kRelayed}};
   co_return opened;
 }
@@ -80,9 +85,10 @@ core::Task<core::Result<std::string>> run(Joining joining) {
       connection->start(joining.path, std::move(joining.request), joining.patience, std::move(answered));
   if (!*reply) co_await waiting.async_wait(core::kAwaitTuple);
   connection->cancel(stream);
-  connection->close({Errc::kUnavailable, "the call is over"});
+  connection->close({Errc::kUnavailable, "the request has finished"});
   if (*reply) co_return std::move(**reply);
-  co_return fail(Errc::kDeadlineExceeded, "the other node did not answer in time");
+  co_return fail(Errc::kDeadlineExceeded,
+                 core::message("join_request_timeout", "the request to the other node timed out"));
 }
 
 core::Task<core::Result<std::string>> join_by(Route route, asio::any_io_executor executor,

@@ -44,7 +44,7 @@ core::Task<core::Result<typename peers::MethodOf<Request>::Reply>> join_call(
   if (!answer) co_return std::unexpected(std::move(answer).error());
   typename peers::MethodOf<Request>::Reply reply;
   if (!reply.ParseFromString(*answer))
-    co_return core::fail(core::Errc::kUnavailable, "the other node answered with something unreadable");
+    co_return core::fail(core::Errc::kUnavailable, "the other node sent a malformed response");
   co_return reply;
 }
 

@@ -84,7 +84,7 @@ std::string no_such_method(std::string_view wanted, std::vector<std::string> nam
   };
   std::ranges::stable_sort(names, {}, distance);
   if (names.size() > kNearMax) names.resize(kNearMax);
-  return fmt::format("There is no method {}. Near it are: {}.", wanted, fmt::join(names, ", "));
+  return fmt::format("There is no method {}. Similar methods: {}.", wanted, fmt::join(names, ", "));
 }
 
 core::Result<std::string> encode(const pb::MethodDescriptor& method, std::string_view json) {
@@ -92,22 +92,23 @@ core::Result<std::string> encode(const pb::MethodDescriptor& method, std::string
       pb::MessageFactory::generated_factory()->GetPrototype(method.input_type())->New());
   const auto parsed = pb::util::JsonStringToMessage(json.empty() ? "{}" : std::string(json), request.get());
   if (parsed.ok()) return request->SerializeAsString();
-  return fail(Errc::kInvalidArgument, fmt::format("The JSON is not a {}: {}", method.input_type()->name(),
-                                                  parsed.message().as_string()));
+  return fail(Errc::kInvalidArgument,
+              core::message("rpc_json_invalid", "The JSON is not a valid {}: {}", method.input_type()->name(),
+                            parsed.message().as_string()));
 }
 
 core::Result<std::string> decode(const pb::MethodDescriptor& method, const std::string& encoded) {
   const std::unique_ptr<pb::Message> reply(
       pb::MessageFactory::generated_factory()->GetPrototype(method.output_type())->New());
   if (!reply->ParseFromString(encoded))
-    return fail(Errc::kUnavailable, "the other node answered with something unreadable");
+    return fail(Errc::kUnavailable, "the other node sent a malformed response");
   pb::util::JsonPrintOptions options;
   options.add_whitespace = true;
   options.always_print_primitive_fields = true;
   std::string json;
   const auto printed = pb::util::MessageToJsonString(*reply, &json, options);
   if (printed.ok()) return json;
-  return fail(Errc::kInternal, "The reply cannot be written as JSON: " + printed.message().as_string());
+  return fail(Errc::kInternal, "The response cannot be converted to JSON: " + printed.message().as_string());
 }
 
 }  // namespace

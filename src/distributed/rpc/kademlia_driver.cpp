@@ -46,7 +46,7 @@ std::vector<Contact> load_table(const std::filesystem::path& file) {
   bytes.resize(static_cast<std::size_t>(stream.gcount()));
   auto contacts = kademlia::decode_saved_table(bytes);
   if (contacts) return std::move(*contacts);
-  core::log::warn("{} is not a routing table that this version can read; others are found by the seeds.",
+  core::log::warn("{} is not a routing table that this version can read; bootstrapping from the seed nodes.",
                   file.string());
   return {};
 }
@@ -215,11 +215,15 @@ Task<Result<LookupResult>> KademliaDriver::lookup(kademlia::Key target, kademlia
 
 Task<Result<LookupResult>> KademliaDriver::lookup_on_strand(kademlia::Key target, kademlia::LookupGoal goal,
                                                             core::Deadline deadline) {
-  if (stopped_) co_return fail(Errc::kUnavailable, "This node is shutting down.");
+  if (stopped_)
+    co_return fail(Errc::kUnavailable, core::message("lookup_node_stopping", "This node is shutting down."));
   const Instant now = clock_.now();
-  if (deadline <= now) co_return fail(Errc::kDeadlineExceeded, "The lookup had no time at all.");
+  if (deadline <= now) co_return fail(Errc::kDeadlineExceeded, "The lookup timed out before it started.");
   const auto id = node_.start(target, goal, now, outbox_);
-  if (!id) co_return fail(Errc::kTooManyRequests, "Too many lookups are under way; try again in a moment.");
+  if (!id)
+    co_return fail(
+        Errc::kTooManyRequests,
+        core::message("too_many_lookups", "Too many lookups are in progress; try again in a moment."));
   auto waiting = std::make_shared<Waiting>(strand_);
   waiting->wake.expires_at(steady(deadline));
   waiting_.emplace(static_cast<std::uint64_t>(*id), waiting);
@@ -232,9 +236,10 @@ Task<Result<LookupResult>> KademliaDriver::lookup_on_strand(kademlia::Key target
   if (waiting->result) co_return std::move(*waiting->result);
   waiting_.erase(static_cast<std::uint64_t>(*id));
   node_.cancel(*id);
-  if (stopped_) co_return fail(Errc::kUnavailable, "This node is shutting down.");
+  if (stopped_)
+    co_return fail(Errc::kUnavailable, core::message("lookup_node_stopping", "This node is shutting down."));
   if (error) co_return fail(Errc::kCancelled);
-  co_return fail(Errc::kDeadlineExceeded, "The lookup did not end in time.");
+  co_return fail(Errc::kDeadlineExceeded, core::message("lookup_timeout", "The lookup timed out."));
 }
 
 // --------------------------------------------------------------------------------------- the node from

@@ -29,7 +29,7 @@ void Peer::call(const std::shared_ptr<PeerCall>& call) {
   ++shared_->calls;
   call->place = calls_.emplace(call->deadline, call);
   if (call->deadline <= shared_->clock.now()) return finish(call, fail(Errc::kDeadlineExceeded));
-  if (shared_->stopping) return finish(call, fail(Errc::kUnavailable, "this node stops"));
+  if (shared_->stopping) return finish(call, fail(Errc::kUnavailable, "this node is shutting down"));
   if (!shared_->identity->is_member(id_))
     return finish(call, fail(Errc::kUnavailable, std::string(tls::describe(Refusal::kRemoved))));
   arm();
@@ -227,7 +227,8 @@ void Peer::expire() {
   const auto now = shared_->clock.now();
   while (!calls_.empty() && calls_.begin()->first <= now) {
     const auto call = calls_.begin()->second;
-    withdraw(call, {Errc::kDeadlineExceeded, "the other node did not answer in time"});
+    withdraw(call, {Errc::kDeadlineExceeded,
+                    core::message("join_request_timeout", "the request to the other node timed out")});
   }
   arm();
 }

@@ -108,7 +108,7 @@ PeerConnections::~PeerConnections() = default;
 core::Task<peers::Answer> PeerConnections::call(kademlia::Contact to, std::string_view path,
                                                 std::string request, core::Deadline deadline) {
   if (request.size() > peers::kMessageBytesMax)
-    co_return core::fail(Errc::kTooLarge, "the request is longer than what may be sent");
+    co_return core::fail(Errc::kTooLarge, "the request exceeds the maximum message size");
   auto peer = state_->peer(to.id);
   auto call = std::make_shared<PeerCall>();
   call->endpoint = to.endpoint;
@@ -155,7 +155,9 @@ core::Task<void> PeerConnections::stop() {
   const auto state = state_;
   state->shared->stopping = true;
   for (const auto& peer : state->all())
-    asio::dispatch(peer->strand(), [peer] { peer->close({Errc::kUnavailable, "this node stops"}); });
+    asio::dispatch(peer->strand(), [peer] {
+      peer->close({Errc::kUnavailable, "this node is shutting down"});
+    });
   asio::steady_timer timer(co_await asio::this_coro::executor);
   while (state->shared->sockets > 0) {
     timer.expires_after(kDrainPoll);

@@ -37,8 +37,9 @@ core::Task<core::Result<Socket>> connect_to(kademlia::Endpoint to, TimePoint dea
   const auto [error] = co_await socket.async_connect(remote, core::kAwaitTuple);
   if (!error && socket.is_open()) co_return std::move(socket);
   const bool late = std::chrono::steady_clock::now() >= deadline;
-  co_return core::fail(core::Errc::kUnavailable, fmt::format("nobody answers at {} ({})", to.text(),
-                                                             late ? "timed out" : error.message()));
+  co_return core::fail(core::Errc::kUnavailable,
+                       core::message("node_connection_failed", "cannot connect to {} ({})", to.text(),
+                                     late ? "timed out" : error.message()));
 }
 
 Route direct_route(kademlia::Endpoint to, std::chrono::milliseconds delay) {

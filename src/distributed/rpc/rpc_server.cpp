@@ -51,7 +51,8 @@ core::Result<tcp::acceptor> open_acceptor(const asio::any_io_executor& executor,
   if (!error) acceptor.listen(asio::socket_base::max_listen_connections, error);
   if (!error) return acceptor;
   return fail(error == asio::error::address_in_use ? Errc::kConflict : Errc::kInvalidArgument,
-              fmt::format("Cannot listen for other nodes on {}: {}.", text(endpoint), error.message()));
+              core::message("rpc_listen_failed", "Cannot listen for other nodes on {}: {}.", text(endpoint),
+                            error.message()));
 }
 
 }  // namespace
@@ -122,7 +123,7 @@ core::Task<void> RpcServer::State::accept(tcp::acceptor& acceptor) {
     } else if (error == asio::error::operation_aborted || error == asio::error::bad_descriptor) {
       break;
     } else if (error != asio::error::connection_aborted) {  // out of descriptors or memory
-      core::log::warn("accepting connections of other nodes failed: {}", error.message());
+      core::log::warn("cannot accept connections from other nodes: {}", error.message());
       asio::steady_timer timer(acceptor.get_executor(), kAcceptBackOff);
       co_await timer.async_wait(core::kAwaitTuple);
     }
@@ -335,7 +336,7 @@ core::Task<void> RpcServer::stop(std::chrono::milliseconds patience) {
   const bool finished = co_await state->empty_by(std::chrono::steady_clock::now() + patience);
   if (finished) co_return;
   state->on_each_strand([](ServerConnection& connection) {
-    connection.close({Errc::kUnavailable, "this node stops"});
+    connection.close({Errc::kUnavailable, "this node is shutting down"});
   });
   co_await state->empty_by(std::chrono::steady_clock::time_point::max());
 }

@@ -130,19 +130,20 @@ void ServerConnection::on_call(ServerSession::Call call) {
     owner_->on_refused(*this, Refusal::kOldRelease);
     return session_->answer(
         call.stream,
-        fail(Errc::kForbidden, fmt::format("The cluster uses feature level {}, and this node supports only "
-                                           "level {}. Upgrade Kadenza on this node.",
-                                           required, check_.level)));
+        fail(Errc::kForbidden, core::message("feature_level_unsupported",
+                                             "The cluster uses feature level {}, and this node supports only "
+                                             "level {}. Upgrade Kadenza on this node.",
+                                             required, check_.level)));
   }
   const auto* handler = (joining_ ? *joining_ : shared_.handlers).find(call.path);
   if (handler == nullptr) {
     return session_->answer(
         call.stream, fail(Errc::kUnavailable,
-                          fmt::format("this node does not know the method {}", call.path.substr(0, 100))));
+                          fmt::format("this node does not support the method {}", call.path.substr(0, 100))));
   }
   // Calls that were cancelled may still be on their way out.
   if (alive_ >= 2 * shared_.limits.calls_per_connection)
-    return session_->answer(call.stream, fail(Errc::kTooManyRequests, "too many calls at once"));
+    return session_->answer(call.stream, fail(Errc::kTooManyRequests, "too many concurrent requests"));
   serve(*handler, std::move(call));
 }
 
@@ -173,8 +174,8 @@ void ServerConnection::served(Session::Stream stream, const std::shared_ptr<Runn
   if (const auto found = running_.find(stream); found != running_.end() && found->second == running) {
     running_.erase(found);
     if (reply && reply->size() > peers::kMessageBytesMax) {
-      core::log::error("a reply of {} bytes is longer than what may be sent", reply->size());
-      reply = fail(Errc::kInternal, "the reply is longer than what may be sent");
+      core::log::error("a response of {} bytes exceeds the maximum message size", reply->size());
+      reply = fail(Errc::kInternal, "the response exceeds the maximum message size");
     }
     session_->answer(stream, std::move(reply));
     flush();
@@ -218,13 +219,13 @@ void ServerConnection::on_tick(TimePoint now) {
   const bool half_request = session_->calls() > running_.size() && now - last_received() > times.stalled;
   const bool stalled = half_request || (stalled_since() && now - *stalled_since() > times.stalled);
   const bool over = joining_ && now - accepted_at_ > times.joining;
-  if (idle || stalled || over) close({Errc::kUnavailable, "nothing has moved for too long"});
+  if (idle || stalled || over) close({Errc::kUnavailable, "the connection timed out due to inactivity"});
 }
 
 void ServerConnection::finish() {
   if (closed() || finishing_) return;
   finishing_ = true;
-  if (!session_) return close({Errc::kUnavailable, "this node stops"});
+  if (!session_) return close({Errc::kUnavailable, "this node is shutting down"});
   session_->go_away();
   flush();
 }

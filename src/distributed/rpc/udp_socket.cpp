@@ -146,8 +146,8 @@ core::Result<UdpSocket> UdpSocket::open(boost::asio::any_io_executor executor, c
   if (error) {
     const auto code =
         error == boost::asio::error::address_in_use ? core::Errc::kConflict : core::Errc::kInvalidArgument;
-    return core::fail(code, fmt::format("Cannot listen on UDP port {} of {}: {}.", listen.port(),
-                                        listen.address().to_string(), error.message()));
+    return core::fail(code, core::message("udp_listen_failed", "Cannot listen on UDP port {} of {}: {}.",
+                                          listen.port(), listen.address().to_string(), error.message()));
   }
   // Larger buffers and news of dead ports are welcome but not needed: their failure is no error.
   boost::system::error_code ignored;

@@ -17,8 +17,8 @@ core::Task<core::Result<std::size_t>> FailoverStream::read(std::span<std::uint8_
   const bool ours =
       !got && (got.error().code == core::Errc::kCorrupted || got.error().code == core::Errc::kInternal);
   if (ours && others_) {
-    core::log::error("song {} cannot be read here at byte {} ({}); another replica carries on", id_.text(),
-                     left_.offset, got.error().detail);
+    core::log::error("song {} cannot be read locally at byte {} ({}); failing over to another replica",
+                     id_.text(), left_.offset, got.error().detail);
     auto remote = co_await std::exchange(others_, nullptr)->open(id_, audio_, left_, deadline);
     if (!remote) co_return got;
     current_ = std::move(*remote);

@@ -88,7 +88,7 @@ core::Task<Result<std::unique_ptr<core::AudioStream>>> RemoteSongs::open(core::S
   const auto size = record->song.size;
   if (range.offset > size || range.length > size - range.offset) {
     co_return core::fail(Errc::kInvalidArgument,
-                         fmt::format("the audio has {} bytes; bytes {} to {} are not in it", size,
+                         fmt::format("the audio is {} bytes long; bytes {} to {} are out of range", size,
                                      range.offset, range.offset + range.length));
   }
   if (cached && cached->holds(range)) {
@@ -192,7 +192,9 @@ template <class T, class Ask>
 core::Task<Result<T>> RemoteSongs::ask_any(core::SongId id, core::Deadline deadline, Ask ask) {
   auto sources = co_await ranked_sources(id, deadline);
   if (sources.empty()) {
-    co_return core::fail(Errc::kNotFound, "this node does not hold the song and knows no other node");
+    co_return core::fail(
+        Errc::kNotFound,
+        core::message("no_known_peers", "this node does not have the song and knows no other node"));
   }
   const auto attempts = sources.size();
   typename Hedge<T>::Patience patience = [self = shared_from_this(), sources](std::size_t index) {
@@ -209,13 +211,14 @@ core::Task<Result<T>> RemoteSongs::ask_any(core::SongId id, core::Deadline deadl
   auto result =
       co_await Hedge<T>::run(parts_.clock, parts_.timers, attempts, std::move(patience), std::move(attempt));
   if (!result && *not_found == attempts) {
-    co_return core::fail(Errc::kNotFound, "no node has this song");
+    co_return core::fail(Errc::kNotFound, core::message("replica_not_found", "no node has this song"));
   }
   if (!result && result.error().code == Errc::kNotFound) {
     co_return core::fail(
         Errc::kUnavailable,
-        fmt::format("{} of the {} nodes that may hold this song did not answer; try again soon",
-                    attempts - *not_found, attempts));
+        core::message("song_lookup_incomplete",
+                      "{} of the {} nodes that may have this song did not respond; try again soon",
+                      attempts - *not_found, attempts));
   }
   co_return result;
 }
@@ -238,7 +241,7 @@ core::Task<Result<Piece>> RemoteSongs::ask(std::shared_ptr<const Request> reques
   if (!right) {
     ++counters_.corrupt;
     sources_.slower_than(source.contact.id, kWrongBytesPenalty);
-    core::log::warn("node {} answered with wrong bytes for song {}; another replica serves it",
+    core::log::warn("node {} returned corrupt data for song {}; failing over to another replica",
                     source.contact.id.text(), request->id.text());
     co_return core::fail(Errc::kCorrupted, "a replica's bytes do not match their hashes");
   }
@@ -278,7 +281,7 @@ core::Task<Result<core::Image>> RemoteSongs::ask_for_cover(core::SongId id, core
                                                            core::Deadline deadline) {
   auto image = co_await parts_.replicas.cover(source.contact, id, deadline);
   if (image && core::sha256(image->bytes) != cover) {
-    co_return core::fail(Errc::kNotFound, "the node has another cover of this song");
+    co_return core::fail(Errc::kNotFound, "the node has a different cover for this song");
   }
   co_return image;
 }

@@ -64,8 +64,9 @@ core::Result<std::unique_ptr<SongCache>> SongCache::open(Options options) {
   std::filesystem::remove_all(options.folder, error);
   std::filesystem::create_directories(options.folder, error);
   if (error) {
-    return core::fail(core::Errc::kInternal, fmt::format("cannot create the folder {}: {}",
-                                                         options.folder.string(), error.message()));
+    return core::fail(core::Errc::kInternal,
+                      core::message("cache_folder_creation_failed", "cannot create the folder {}: {}",
+                                    options.folder.string(), error.message()));
   }
   if (rlimit limit{}; ::getrlimit(RLIMIT_NOFILE, &limit) == 0) {
     options.songs_max = std::min<std::size_t>(options.songs_max, limit.rlim_cur / kDescriptorShare);

@@ -213,7 +213,7 @@ class UploadRun {
     for (const PlannedUpload& song : plan.songs) {
       const std::string& path = song.file->path;
       const PlannedUpload* const twin = song.after ? &plan.songs[*song.after] : nullptr;
-      for (const std::string& warning : song.warnings) report.warn(path, warning);
+      for (const core::Message& warning : song.warnings) report.warn(path, warning);
       if (const auto& error = song.error ? song.error : song.expected_error) {
         report.add(path, std::unexpected(*error));
       } else if (twin != nullptr && twin->disc == song.disc && twin->track == song.track) {
@@ -259,7 +259,7 @@ class UploadRun {
       const bool is_foreign = !answer && answer.error().code == core::Errc::kForbidden &&
                               (batch_.options.update || batch_.options.restore);
       if (!answer && stops_batch(answer.error().code) && !is_foreign) co_return stop(answer.error());
-      for (const std::string& warning : song.warnings) {
+      for (const core::Message& warning : song.warnings) {
         if (!answer || std::ranges::count(answer->warnings, warning) == 0)
           batch_.report.warn(file.path, warning);
       }

@@ -134,14 +134,15 @@ void FolderScan::add_file(const std::string& path, bool loose) {
   } else if (S_ISREG(status.st_mode)) {
     files.push_back({path, root_length_, to_stamp(status), loose});
   } else {
-    excluded.refused[path] = {core::Errc::kInvalidArgument, trf("{} is not a file.", path)};
+    excluded.refused[path] = {core::Errc::kInvalidArgument,
+                              core::message("not_a_file", "{} is not a file.", path)};
   }
 }
 
 void FolderScan::unreadable(const std::string& path, const std::error_code& error) {
   excluded.refused[path] = {
       error == std::errc::no_such_file_or_directory ? core::Errc::kNotFound : core::Errc::kInvalidArgument,
-      trf("Cannot read {}: {}.", path, error.message())};
+      core::message("path_unreadable", "Cannot read {}: {}.", path, error.message())};
 }
 
 }  // namespace kadenza::interface

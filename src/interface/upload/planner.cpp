@@ -14,6 +14,7 @@
 #include "core/ingest/encoding.hpp"
 #include "core/ingest/file_roles.hpp"
 #include "core/ingest/media_reader.hpp"
+#include "core/message_json.hpp"
 #include "core/unique_fd.hpp"
 #include "interface/i18n.hpp"
 #include "middleware/json_answers.hpp"
@@ -90,7 +91,8 @@ core::Result<void> append_ranges(const InspectedFile& inspected, std::string& by
   const std::string& path = inspected.file->path;
   const auto failure = [&path](int number) {
     return core::fail(number == ENOENT ? core::Errc::kNotFound : core::Errc::kInvalidArgument,
-                      trf("Cannot read {}: {}.", path, std::generic_category().message(number)));
+                      core::message("path_unreadable", "Cannot read {}: {}.", path,
+                                    std::generic_category().message(number)));
   };
   const core::UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
   if (!file) return failure(errno);
@@ -174,8 +176,7 @@ std::optional<core::Error> planned_error(const boost::json::object& song, std::s
   const auto* error = song.if_contains(key);
   if (error == nullptr || !error->is_object()) return std::nullopt;
   const auto code = core::parse_errc(middleware::text(error->get_object(), "code"));
-  return core::Error{code.value_or(core::Errc::kInvalidArgument),
-                     middleware::text(error->get_object(), "detail")};
+  return core::Error{code.value_or(core::Errc::kInvalidArgument), core::message_in(*error)};
 }
 
 const UploadFile* file_at(std::span<const UploadFile* const> files, const boost::json::value* index) {
@@ -203,7 +204,7 @@ PlannedUpload read_planned_song(const boost::json::object& object, std::span<con
   song.guessed = middleware::flag(object, "guessed");
   song.cut = middleware::flag(object, "cut");
   if (object.contains("after")) song.after = whole_number(object, "after");
-  song.warnings = middleware::texts(object, "warnings");
+  song.warnings = middleware::messages(object, "warning_messages");
   song.error = planned_error(object, "error");
   song.expected_error = planned_error(object, "expected_error");
   if (const auto* tags = object.if_contains("tags"); tags != nullptr && tags->is_object()) {
@@ -226,7 +227,7 @@ GroupPlan read_plan(const boost::json::object& answer, std::span<const UploadFil
   }
   for (const auto& item : middleware::items(answer, "warnings")) {
     const auto* file = item.is_object() ? file_at(files, item.get_object().if_contains("file")) : nullptr;
-    if (file != nullptr) plan.warnings.emplace_back(file, middleware::text(item.get_object(), "detail"));
+    if (file != nullptr) plan.warnings.emplace_back(file, core::message_in(item));
   }
   return plan;
 }

@@ -25,14 +25,14 @@ struct PlannedUpload {
   core::TagValues tags;  ///< only if asked for
   bool guessed = false, cut = false;
   std::optional<std::size_t> after;  ///< index of the song that must be stored first
-  std::vector<std::string> warnings;
+  std::vector<core::Message> warnings;
   std::optional<core::Error> error, expected_error;
 };
 
 struct GroupPlan {
   std::vector<PlannedUpload> songs;
   std::vector<const UploadFile*> used_sidecars;
-  std::vector<std::pair<const UploadFile*, std::string>> warnings;
+  std::vector<std::pair<const UploadFile*, core::Message>> warnings;
   bool by_node = true;  ///< false: the node is too old, and each file is sent as it is
 };
 

@@ -49,7 +49,7 @@ void UploadReport::add(const std::string& path, const core::Result<middleware::U
   ++total_;
   if (outcome == kAlreadyThere && !answer->differences.empty()) ++differing_;
   if (answer && outcome != kAlreadyThere) {
-    for (const std::string& warning : answer->warnings) warn(path, warning);
+    for (const core::Message& warning : answer->warnings) warn(path, warning);
   }
   if (json_) return add_json(path, outcome, answer);
   if (answer) return add_text(path, outcome, *answer);
@@ -74,7 +74,7 @@ void UploadReport::add_text(const std::string& path, Outcome outcome,
   }
 }
 
-void UploadReport::warn(const std::string& path, const std::string& warning) {
+void UploadReport::warn(const std::string& path, const core::Message& warning) {
   if (json_) {
     warnings_.push_back(json::object{{"path", valid_utf8(path)}, {"detail", valid_utf8(warning)}});
   } else {
@@ -127,10 +127,9 @@ void UploadReport::print() const {
 
 void UploadReport::print_advice() const {
   if (tags_missing_) {
-    console_.err
-        << tr("Title and artist can be said with --title and --artist, or taken from the names of files and "
-              "folders with --guess.")
-        << '\n';
+    console_.err << tr("Set the title and artist with --title and --artist, or take them from file and "
+                       "folder names with --guess.")
+                 << '\n';
   }
   if (differing_ > 0)
     console_.err << tr("To apply the changed tags, run the command again with --update.") << '\n';
@@ -176,8 +175,8 @@ void UploadReport::print_text() const {
   if (!stopped) return;
   if (left > 0) {
     console_.err << fmt::format(
-                        fmt::runtime(trn("{} file is left; run the same command again to go on.",
-                                         "{} files are left; run the same command again to go on.", left)),
+                        fmt::runtime(trn("{} file is left; run the same command again to resume.",
+                                         "{} files are left; run the same command again to resume.", left)),
                         left)
                  << '\n';
   }

@@ -26,7 +26,7 @@ class UploadReport {
   UploadReport(Console& console, bool json) : console_(console), json_(json) {}
 
   void add(const std::string& path, const core::Result<middleware::UploadAnswer>& answer);
-  void warn(const std::string& path, const std::string& warning);
+  void warn(const std::string& path, const core::Message& warning);
   void exclude(Exclusions excluded);
 
   bool is_json() const { return json_; }

@@ -192,7 +192,9 @@ ExitCode run_upload_watch(const CommandLine& line, Console& console, const middl
   for (const std::string& path : line.upload_options.paths) {
     std::error_code error;
     if (std::filesystem::exists(std::filesystem::status(path, error))) continue;
-    return failed(console, {core::Errc::kNotFound, trf("Cannot read {}: {}.", path, error.message())},
+    return failed(console,
+                  {core::Errc::kNotFound,
+                   core::message("path_unreadable", "Cannot read {}: {}.", path, error.message())},
                   line.client.json);
   }
   FolderWatch watch(line, console, tokens);

@@ -29,8 +29,10 @@ core::Task<core::Result<void>> AppBody::begin() {
   size_ = app_.parser->content_length().value_or(0);
   keep_ = keep_ || size_ <= Spool::kInMemory;
   if (size_ > limit_) {
-    co_return core::fail(core::Errc::kTooLarge,
-                         fmt::format("The body has {} bytes; at most {} are forwarded.", size_, limit_));
+    co_return core::fail(
+        core::Errc::kTooLarge,
+        core::message("proxy_body_too_large", "The request body is {} bytes; the proxy's limit is {}.", size_,
+                      limit_));
   }
   if (app_.parser->get().count(http::field::expect) > 0 && !app_.parser->is_done()) {
     constexpr std::string_view kGoOn = "HTTP/1.1 100 Continue\r\n\r\n";
@@ -48,7 +50,9 @@ core::Task<core::Result<void>> AppBody::receive_all() {
     KADENZA_CO_TRY(const std::size_t count, co_await receive(piece));
     if (count == 0) break;
     if (spool_.size() + count > limit_) {
-      co_return core::fail(core::Errc::kTooLarge, fmt::format("At most {} bytes are forwarded.", limit_));
+      co_return core::fail(core::Errc::kTooLarge,
+                           core::message("proxy_body_limit_exceeded",
+                                         "The request body exceeds the proxy's limit of {} bytes.", limit_));
     }
     KADENZA_CO_TRY_VOID(spool_.append(std::span(piece).first(count)));
   }
@@ -66,7 +70,8 @@ core::Task<core::Result<std::size_t>> AppBody::receive(std::span<std::uint8_t> i
   const auto [error, read] =
       co_await http::async_read(app_.tcp, app_.buffer, *app_.parser, core::kAwaitTuple);
   if (error == boost::beast::error::timeout) {
-    co_return core::fail(core::Errc::kDeadlineExceeded, "Nothing more of the body came in time.");
+    co_return core::fail(core::Errc::kDeadlineExceeded,
+                         core::message("proxy_body_timeout", "Timed out waiting for the request body."));
   }
   if (error && error != http::error::need_buffer) co_return gone();
   co_return into.size() - body.size;
@@ -86,7 +91,7 @@ core::Task<core::Result<std::size_t>> AppBody::read(std::span<std::uint8_t> into
 
 core::Result<void> AppBody::rewind() {
   if (position_ > spool_.size()) {
-    return core::fail(core::Errc::kInternal, "What was not kept cannot be sent again.");
+    return core::fail(core::Errc::kInternal, "The request body was not fully buffered and cannot be resent.");
   }
   position_ = 0;
   return {};

@@ -42,16 +42,16 @@ std::optional<std::uint64_t> length_of(const Response& response) {
 std::optional<Refusal> refusal_of(const boost::system::error_code& error) {
   if (error == http::error::header_limit) {
     return Refusal{431, "header_too_large",
-                   fmt::format("The head of a request may have {} bytes.", kAppHeadBytesMax)};
+                   fmt::format("The request header must be at most {} bytes.", kAppHeadBytesMax)};
   }
   if (error == boost::beast::error::timeout) {
-    return Refusal{408, "request_timeout", "The head of the request did not come in time."};
+    return Refusal{408, "request_timeout", "Timed out waiting for the request header."};
   }
   const bool gone = error == http::error::end_of_stream || error == http::error::partial_message;
   if (gone || error.category() != http::make_error_code(http::error::bad_method).category())
     return std::nullopt;
   return Refusal{400, "malformed_request",
-                 fmt::format("The head of the request is malformed: {}.", error.message())};
+                 fmt::format("The request header is malformed: {}.", error.message())};
 }
 
 /// Some Subsonic apps POST the parameters of a stream.
@@ -204,7 +204,7 @@ core::Task<core::Result<AppConnection::Answer>> AppConnection::ask(Request& requ
     shared_.nodes.avoid(endpoint);
     request.sent = true;
     if (!request.repeatable || asked >= kAsksMax) co_return std::unexpected(std::move(text).error());
-    core::log::info("{}: {} broke off in its answer; another node is asked", what(), endpoint.url());
+    core::log::info("{}: {} aborted its response; retrying on another node", what(), endpoint.url());
   }
 }
 
@@ -297,7 +297,7 @@ core::Task<bool> AppConnection::copy(std::string head, ResumableBody& body, bool
       co_return false;
     }
     if (body.source() != source) {
-      core::log::info("{}: {} stopped; it goes on at byte {} from {}", what(), source.url(), position,
+      core::log::info("{}: {} stopped; resuming at byte {} from {}", what(), source.url(), position,
                       body.source().url());
       source = body.source();
     }

@@ -10,6 +10,8 @@
 #include <boost/json/serialize.hpp>
 #include <fmt/format.h>
 
+#include "core/message_json.hpp"
+
 namespace kadenza::middleware {
 namespace {
 
@@ -58,27 +60,27 @@ std::optional<Refusal> refusal_of(const AppHead& head, std::string_view name) {
     return Refusal{501, "method_unknown", "This method is not forwarded."};
   }
   if (head.target().size() > kTargetBytesMax && !head.target().starts_with("/rest/")) {
-    return Refusal{414, "uri_too_long", "The address of the request is too long."};
+    return Refusal{414, "uri_too_long", "The request URL is too long."};
   }
   if (!head.target().starts_with('/') && head.target() != "*") {
     return malformed(
-        "The address of a request must be a path. Give the app this proxy's address as its server, not as a "
-        "proxy for all addresses.");
+        "The request target must be a path. Set this proxy's address as the app's server, not as its HTTP "
+        "proxy.");
   }
   const auto hosts = head.count(http::field::host);
   if (hosts > 1 || (hosts == 0 && head.version() == 11))
-    return malformed("A request needs exactly one Host field.");
+    return malformed("A request must have exactly one Host header.");
   if (head.count(http::field::transfer_encoding) > 0) {
     if (head.version() == 10 || head.count(http::field::content_length) > 0) {
-      return malformed("Transfer-Encoding does not go with Content-Length or HTTP/1.0.");
+      return malformed("Transfer-Encoding cannot be used with Content-Length or HTTP/1.0.");
     }
     if (!iequals(head[http::field::transfer_encoding], "chunked")) {
-      return Refusal{501, "encoding_unknown", "The only Transfer-Encoding known here is chunked."};
+      return Refusal{501, "encoding_unknown", "The only supported Transfer-Encoding is chunked."};
     }
   }
   const auto expect = head.find(http::field::expect);
   if (expect != head.end() && !iequals(expect->value(), "100-continue")) {
-    return Refusal{417, "expectation_failed", "The only expectation known here is 100-continue."};
+    return Refusal{417, "expectation_failed", "The only supported Expect value is 100-continue."};
   }
   const auto [first, last] = head.equal_range(http::field::via);
   if (std::any_of(first, last,
@@ -106,11 +108,13 @@ Refusal refusal_for(const core::Error& error, bool may_be_done) {
   }
   if (may_be_done) {
     return {502, code,
-            fmt::format("{} It may have been done or not: look before you ask for it again.", error.detail)};
+            core::message("request_outcome_unknown",
+                          "{} The request may have succeeded: check before you retry it.", error.detail)};
   }
-  return {
-      503, code,
-      fmt::format("No node answers. {} Start a node, or name one that runs with --server.", error.detail)};
+  return {503, code,
+          core::message("all_nodes_unreachable",
+                        "No node is responding. {} Start a node, or specify a running one with --server.",
+                        error.detail)};
 }
 
 std::string answer_text(const Refusal& refusal, bool head_only) {
@@ -118,9 +122,8 @@ std::string answer_text(const Refusal& refusal, bool head_only) {
   const boost::json::object problem{{"type", "urn:kadenza:problem:" + refusal.code},
                                     {"title", title},
                                     {"status", refusal.status},
-                                    {"code", refusal.code},
-                                    {"detail", refusal.detail}};
-  const std::string body = boost::json::serialize(problem);
+                                    {"code", refusal.code}};
+  const std::string body = boost::json::serialize(core::with_message(problem, refusal.detail));
   return fmt::format(
       "HTTP/1.1 {} {}\r\nContent-Type: application/problem+json\r\nContent-Length: {}\r\nCache-Control: "
       "no-store\r\n{}Connection: close\r\n\r\n{}",

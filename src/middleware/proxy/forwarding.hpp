@@ -26,8 +26,8 @@ void copy_end_to_end(const boost::beast::http::fields& from, boost::beast::http:
 /// An answer of the proxy itself.
 struct Refusal {
   unsigned status;
-  std::string code;    ///< for programs
-  std::string detail;  ///< for people: what was wrong and what to do
+  std::string code;      ///< for programs
+  core::Message detail;  ///< for people: what was wrong and what to do
 };
 
 /// Why a request cannot be forwarded; none: it can. `name`: under which this proxy puts itself into Via.

@@ -49,9 +49,10 @@ core::Result<void> Proxy::start(const std::string& address, std::uint16_t port) 
   if (!error) acceptor_.bind(endpoint, error);
   if (!error) acceptor_.listen(asio::socket_base::max_listen_connections, error);
   if (error) {
-    return core::fail(core::Errc::kUnavailable,
-                      fmt::format("Cannot listen on {}:{}: {}. Choose another port with --listen.", address,
-                                  port, error.message()));
+    return core::fail(
+        core::Errc::kUnavailable,
+        core::message("proxy_listen_failed", "Cannot listen on {}:{}: {}. Choose another port with --listen.",
+                      address, port, error.message()));
   }
   memory_.recall(nodes_.book(), core::SystemClock().wall_now());
   background_.spawn([this] { return accept_all(); });
@@ -109,7 +110,7 @@ core::Task<void> Proxy::learn() {
   (void)memory_.keep(*lesson, nodes_.book(), core::SystemClock().wall_now());
   const auto& known = nodes_.book().nodes();
   for (std::size_t i = before; i < known.size(); ++i)
-    core::log::info("a further node: {}", known[i].endpoint.url());
+    core::log::info("discovered a node: {}", known[i].endpoint.url());
 }
 
 void Proxy::tell_changes() {
@@ -122,7 +123,7 @@ void Proxy::tell_changes() {
     if (well) {
       core::log::info("{} answers again", known[i].endpoint.url());
     } else {
-      core::log::warn("{} does not answer", known[i].endpoint.url());
+      core::log::warn("{} is not responding", known[i].endpoint.url());
     }
   }
 }

@@ -23,9 +23,10 @@ std::filesystem::path temporary_folder() {
 std::unexpected<core::Error> cannot_keep(int why) {
   return core::fail(
       core::Errc::kNoSpace,
-      fmt::format("Cannot keep the upload in {}: {}. Free some space there, or name another folder "
-                  "in TMPDIR.",
-                  temporary_folder().string(), std::generic_category().message(why)));
+      core::message(
+          "upload_buffer_failed",
+          "Cannot buffer the upload in {}: {}. Free some space there, or set TMPDIR to another folder.",
+          temporary_folder().string(), std::generic_category().message(why)));
 }
 
 core::Result<void> write_all(int file, std::span<const std::uint8_t> bytes, std::uint64_t position) {
@@ -53,8 +54,10 @@ core::Result<void> Spool::move_to_file() {
 
 core::Result<void> Spool::append(std::span<const std::uint8_t> bytes) {
   if (bytes.size() > budget_.left) {
-    return core::fail(core::Errc::kNoSpace,
-                      "Too many uploads pass this proxy at the same time. Try again when some have ended.");
+    return core::fail(
+        core::Errc::kNoSpace,
+        core::message("proxy_uploads_limit",
+                      "Too many concurrent uploads through this proxy. Try again when some have finished."));
   }
   if (!file_ && size_ + bytes.size() > kInMemory) KADENZA_TRY_VOID(move_to_file());
   if (file_) {
@@ -78,7 +81,7 @@ core::Result<std::size_t> Spool::read(std::uint64_t position, std::span<std::uin
     const ssize_t count =
         ::pread(file_.get(), into.data() + filled, wanted - filled, static_cast<off_t>(position + filled));
     if (count < 0 && errno == EINTR) continue;
-    if (count <= 0) return core::fail(core::Errc::kInternal, "The kept upload cannot be read again.");
+    if (count <= 0) return core::fail(core::Errc::kInternal, "The buffered upload cannot be read.");
     filled += static_cast<std::size_t>(count);
   }
   return filled;

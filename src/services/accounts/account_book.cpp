@@ -6,11 +6,12 @@
 namespace kadenza::services::accounts {
 
 core::Error unknown_user(std::string_view name) {
-  return {core::Errc::kNotFound, fmt::format("There is no user called {}.", name)};
+  return {core::Errc::kNotFound, core::message("user_not_found", "There is no user called {}.", name)};
 }
 
 core::Error user_changed() {
-  return {core::Errc::kUnauthenticated, "This account was changed a moment ago. Log in again."};
+  return {core::Errc::kUnauthenticated,
+          core::message("account_changed", "This account was changed a moment ago. Log in again.")};
 }
 
 }  // namespace kadenza::services::accounts

@@ -85,9 +85,10 @@ core::Result<AccountsData> parse_accounts(std::string_view text) {
     return data_of(json::parse({text.data(), text.size()}));
   } catch (const std::exception& error) {
     return core::fail(core::Errc::kCorrupted,
-                      fmt::format("The accounts file cannot be understood ({}). Restore it from a backup, or "
-                                  "move it away to start with a new administrator.",
-                                  error.what()));
+                      core::message("accounts_file_corrupt",
+                                    "The accounts file cannot be parsed ({}). Restore it from a backup, or "
+                                    "move it away to start with a new administrator.",
+                                    error.what()));
   }
 }
 
@@ -130,12 +131,13 @@ core::Result<std::optional<AccountsData>> load_accounts(const std::filesystem::p
   const auto size = std::filesystem::file_size(file, error);
   if (error == std::errc::no_such_file_or_directory) return std::nullopt;
   if (error) {
-    return core::fail(core::Errc::kInternal,
-                      fmt::format("Cannot read {}: {}.", file.string(), error.message()));
+    return core::fail(core::Errc::kInternal, core::message("path_unreadable", "Cannot read {}: {}.",
+                                                           file.string(), error.message()));
   }
   if (size > kFileBytesMax) {
-    return core::fail(core::Errc::kCorrupted,
-                      fmt::format("{} is too large to be an accounts file.", file.string()));
+    return core::fail(
+        core::Errc::kCorrupted,
+        core::message("accounts_file_too_large", "{} is too large to be an accounts file.", file.string()));
   }
   std::ifstream in(file, std::ios::binary);
   const std::string text{std::istreambuf_iterator<char>(in), {}};

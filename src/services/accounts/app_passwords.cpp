@@ -39,19 +39,24 @@ bool token_matches(const std::string& password, const core::AppCredentials& cred
 core::Result<core::AppPassword> create_app_password(AccountBook& book, std::string_view user,
                                                     std::string label, core::WallTime now) {
   if (label.empty())
-    return core::fail(core::Errc::kInvalidArgument, "An app password needs a label, such as the app's name.");
+    return core::fail(core::Errc::kInvalidArgument,
+                      core::message("app_password_label_missing",
+                                    "An app password needs a label, such as the app's name."));
   KADENZA_TRY_VOID(check_label(label));
   const auto existing = book.app_passwords(user);
   if (std::ranges::count(existing, label, &core::AppPassword::label) > 0) {
     return core::fail(
         core::Errc::kConflict,
-        fmt::format("There is already an app password labelled {}. Remove it or choose another label.",
-                    label));
+        core::message("app_password_label_taken",
+                      "There is already an app password labelled {}. Remove it or choose another label.",
+                      label));
   }
   if (existing.size() >= kAppPasswordsPerUserMax) {
-    return core::fail(core::Errc::kNoSpace,
-                      fmt::format("A user can have at most {} app passwords. Remove one that is not in use.",
-                                  kAppPasswordsPerUserMax));
+    return core::fail(
+        core::Errc::kNoSpace,
+        core::message("app_password_limit_reached",
+                      "A user can have at most {} app passwords. Remove one that is not in use.",
+                      kAppPasswordsPerUserMax));
   }
   core::AppPassword created{{}, std::move(label), now, random_secret(kAppPasswordBytes)};
   created.id = short_id(core::sha256(created.password));

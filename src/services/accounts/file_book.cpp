@@ -68,7 +68,9 @@ std::optional<StoredUser> FileBook::user(std::string_view name) const {
 core::Result<void> FileBook::add_user(StoredUser user) {
   return change([&](AccountsData& data) -> core::Result<void> {
     if (std::ranges::count(data.users, user.name, &StoredUser::name) > 0) {
-      return core::fail(core::Errc::kConflict, fmt::format("There is already a user called {}.", user.name));
+      return core::fail(
+          core::Errc::kConflict,
+          core::message("user_already_exists", "There is already a user called {}.", user.name));
     }
     if (data.removed.contains(user.name)) user.account_id = random_secret(kAccountIdBytes);
     data.users.push_back(std::move(user));

@@ -41,7 +41,8 @@ core::Result<std::vector<StoredInvitation>> load_invitations(const std::filesyst
   for (const auto& one : value.at("invitations").as_array()) invitations.push_back(invitation_of(one));
   return invitations;
 } catch (const std::exception& error) {
-  return core::fail(core::Errc::kCorrupted, fmt::format("Cannot read {}: {}.", file.string(), error.what()));
+  return core::fail(core::Errc::kCorrupted,
+                    core::message("path_unreadable", "Cannot read {}: {}.", file.string(), error.what()));
 }
 
 core::Result<void> save_invitations(const std::filesystem::path& file,

@@ -10,13 +10,14 @@ namespace kadenza::services::accounts {
 core::Result<void> check_name(std::string_view name) {
   const bool plain = std::ranges::all_of(name, [](unsigned char c) { return c > 0x20 && c != 0x7f; });
   if (name.empty() || name.size() > kNameBytesMax || !plain) {
-    return core::fail(
-        core::Errc::kInvalidArgument,
-        fmt::format("A user's name must have 1 to {} bytes and no white space.", kNameBytesMax));
+    return core::fail(core::Errc::kInvalidArgument,
+                      core::message("user_name_invalid",
+                                    "A user name must have 1 to {} bytes and no whitespace.", kNameBytesMax));
   }
   // Clients resolve these in a URL's path, so nobody could manage such a user.
   if (name == "." || name == "..")
-    return core::fail(core::Errc::kInvalidArgument, "A user's name cannot be one or two dots.");
+    return core::fail(core::Errc::kInvalidArgument,
+                      core::message("user_name_reserved", "A user name cannot be one or two dots."));
   return {};
 }
 
@@ -25,7 +26,8 @@ core::Result<void> check_label(std::string_view label) {
   if (plain && label.size() <= kLabelBytesMax) return {};
   return core::fail(
       core::Errc::kInvalidArgument,
-      fmt::format("A label can have at most {} bytes and no control characters.", kLabelBytesMax));
+      core::message("label_invalid", "A label can have at most {} bytes and no control characters.",
+                    kLabelBytesMax));
 }
 
 std::string client_label(std::string_view user_agent) {

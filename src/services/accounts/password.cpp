@@ -23,16 +23,18 @@ void require_sodium() {
 
 core::Result<std::string> hash_password(std::string_view password, const PasswordCost& cost) {
   if (password.size() < kPasswordBytesMin || password.size() > kPasswordBytesMax) {
-    return core::fail(core::Errc::kInvalidArgument, fmt::format("A password must have {} to {} bytes.",
-                                                                kPasswordBytesMin, kPasswordBytesMax));
+    return core::fail(core::Errc::kInvalidArgument,
+                      core::message("password_length_invalid", "A password must have {} to {} bytes.",
+                                    kPasswordBytesMin, kPasswordBytesMax));
   }
   require_sodium();
   std::array<char, crypto_pwhash_STRBYTES> text{};
   if (crypto_pwhash_str_alg(text.data(), password.data(), password.size(), cost.passes, cost.memory_bytes,
                             crypto_pwhash_ALG_ARGON2ID13) != 0) {
     return core::fail(core::Errc::kInternal,
-                      fmt::format("There is not enough memory to hash a password ({} MiB are needed).",
-                                  cost.memory_bytes >> 20));
+                      core::message("password_hash_memory_low",
+                                    "There is not enough memory to hash a password ({} MiB are needed).",
+                                    cost.memory_bytes >> 20));
   }
   return std::string(text.data());
 }

@@ -30,7 +30,7 @@ constexpr std::size_t kWaitingLogInsMax = 20;
 constexpr std::chrono::minutes kCodeLifetime = core::kOneTimeCodeLifetime;
 
 core::Error wrong_credentials() {
-  return {core::Errc::kUnauthenticated, "The name or the password is wrong."};
+  return {core::Errc::kUnauthenticated, core::message("credentials_invalid", "Wrong user name or password.")};
 }
 
 /// kConflict when `name` is the only enabled administrator.
@@ -39,7 +39,9 @@ core::Result<void> check_other_administrator(const AccountBook& book, std::strin
   std::erase_if(users,
                 [](const StoredUser& user) { return user.role != core::Role::kAdmin || user.disabled; });
   if (users.size() != 1 || users.front().name != name) return {};
-  return core::fail(core::Errc::kConflict, "There must be another administrator before this one can go.");
+  return core::fail(core::Errc::kConflict,
+                    core::message("last_administrator",
+                                  "This is the only active administrator. Add another administrator first."));
 }
 
 struct OneTimeCode {
@@ -51,7 +53,8 @@ struct OneTimeCode {
 }  // namespace
 
 core::Error account_disabled() {
-  return {core::Errc::kForbidden, "This account is disabled. Ask an administrator to enable it."};
+  return {core::Errc::kForbidden,
+          core::message("account_disabled", "This account is disabled. Ask an administrator to enable it.")};
 }
 
 struct PasswordAccounts::State : std::enable_shared_from_this<State> {
@@ -101,9 +104,10 @@ core::Result<StoredUser> PasswordAccounts::State::verify(const std::string& name
     const std::lock_guard lock(mutex);
     const core::Duration wait = backoff.wait(name, source, config.clock->now());
     if (wait > core::Duration::zero()) {
-      return core::fail(core::Errc::kTooManyRequests,
-                        fmt::format("Too many wrong passwords for this name. Try again in {} s.",
-                                    std::chrono::ceil<std::chrono::seconds>(wait).count()));
+      return core::fail(
+          core::Errc::kTooManyRequests,
+          core::message("login_rate_limited", "Too many failed logins for this user name. Try again in {} s.",
+                        std::chrono::ceil<std::chrono::seconds>(wait).count()));
     }
   }
   const std::optional<StoredUser> user = book->user(name);
@@ -188,13 +192,15 @@ core::Task<core::Result<StoredUser>> PasswordAccounts::verify(std::string name,
                                                               std::string source) {
   std::shared_ptr<State> state = state_;
   if (name.size() > kNameBytesMax || (password && password->size() > kPasswordBytesMax)) {
-    co_return core::fail(core::Errc::kInvalidArgument, "The name or the password is too long.");
+    co_return core::fail(core::Errc::kInvalidArgument,
+                         core::message("credentials_too_long", "The user name or password is too long."));
   }
   if (!password) co_return state->verify(name, password, source);
   const auto place = state->waiting_log_ins.take(source);
   if (!place) {
-    co_return core::fail(core::Errc::kTooManyRequests,
-                         "Too many people are logging in at this moment. Try again in a few seconds.");
+    co_return core::fail(
+        core::Errc::kTooManyRequests,
+        core::message("too_many_logins", "Too many logins are in progress. Try again in a few seconds."));
   }
   auto work = [state, place, name, password, source] { return state->verify(name, password, source); };
   co_return co_await core::run_on(state->hashing, std::move(work));
@@ -240,8 +246,10 @@ core::Task<core::Result<core::Session>> PasswordAccounts::redeem(std::string cod
     }
   }
   if (!principal) {
-    co_return core::fail(core::Errc::kUnauthenticated,
-                         "This sign-in code is wrong, was used already, or is older than 5 minutes.");
+    co_return core::fail(
+        core::Errc::kUnauthenticated,
+        core::message("login_code_invalid",
+                      "This sign-in code is wrong, was used already, or is older than 5 minutes."));
   }
   KADENZA_CO_TRY(const core::Principal current, principal_of(principal->user));
   if (current.account_id != principal->account_id) co_return std::unexpected(unknown_user(current.user));
@@ -267,7 +275,8 @@ core::Task<core::Result<void>> PasswordAccounts::log_out(std::string token, core
   std::shared_ptr<State> state = state_;
   const core::Digest hash = core::sha256(token);
   if (!state->book->check(token, hash, state->config.clock->wall_now()))
-    co_return core::fail(core::Errc::kUnauthenticated, "This log-in is not valid (any more).");
+    co_return core::fail(core::Errc::kUnauthenticated,
+                         core::message("session_invalid", "This session is invalid or has expired."));
   auto work = [state, hash] { return state->book->remove_sessions({hash}); };
   KADENZA_CO_TRY_VOID(co_await core::run_on(state->config.blocking, std::move(work)));
   co_await state->book->spread();
@@ -276,7 +285,7 @@ core::Task<core::Result<void>> PasswordAccounts::log_out(std::string token, core
 
 core::Result<core::Principal> PasswordAccounts::authenticate(std::string_view token) const {
   if (token.empty() || token.size() > kTokenTextMax) {
-    return core::fail(core::Errc::kUnauthenticated, "A log-in is needed.");
+    return core::fail(core::Errc::kUnauthenticated, core::message("login_required", "Login required."));
   }
   const core::Digest hash = core::sha256(token);
   if (hash == state_->local_token_hash) {
@@ -285,7 +294,9 @@ core::Result<core::Principal> PasswordAccounts::authenticate(std::string_view to
   }
   auto session = state_->book->check(token, hash, state_->config.clock->wall_now());
   if (!session) {
-    return core::fail(core::Errc::kUnauthenticated, "This log-in is not valid (any more). Log in again.");
+    return core::fail(
+        core::Errc::kUnauthenticated,
+        core::message("session_login_required", "This session is invalid or has expired. Log in again."));
   }
   if (session->worth_saving) state_->renew_later(hash);
   return std::move(session->principal);

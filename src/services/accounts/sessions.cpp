@@ -10,8 +10,10 @@
 namespace kadenza::services::accounts {
 
 core::Error Sessions::full() {
-  return {core::Errc::kNoSpace,
-          fmt::format("The limit of {} sessions is reached. Ask an administrator to end unused ones.", kMax)};
+  return {
+      core::Errc::kNoSpace,
+      core::message("session_limit_reached",
+                    "The limit of {} sessions is reached. Ask an administrator to end unused ones.", kMax)};
 }
 
 core::Result<void> Sessions::add(StoredSession session) {

@@ -43,7 +43,7 @@ UserManager::UserManager(PasswordAccounts& accounts, Config config)
   if (loaded) {
     invitations_ = std::move(*loaded);
   } else {
-    core::log::warn("open account invitations are lost; create new ones. {}", loaded.error().detail);
+    core::log::warn("pending account invitations were lost; create new ones. {}", loaded.error().detail);
   }
 }
 
@@ -88,7 +88,8 @@ Task<Result<core::Session>> UserManager::change_password(std::string name, std::
                                                          std::string client) {
   const auto user = co_await accounts_.verify(name, std::move(current), std::move(source));
   if (!user && user.error().code == Errc::kUnauthenticated)
-    co_return fail(Errc::kForbidden, "The current password is wrong.");
+    co_return fail(Errc::kForbidden,
+                   core::message("current_password_wrong", "The current password is wrong."));
   if (!user) co_return std::unexpected(user.error());
   Write work = [&] { return accounts_.set_password(name, next); };
   KADENZA_CO_TRY_VOID(co_await write(std::move(work)));
@@ -113,7 +114,8 @@ Task<Result<void>> UserManager::end_sessions(std::string user, std::vector<std::
   for (const StoredSession& session : book_.sessions(user, now())) {
     if (std::ranges::count(ids, short_id(session.token)) > 0) tokens.push_back(session.token);
   }
-  if (tokens.empty() && !ids.empty()) co_return fail(Errc::kNotFound, "There is no session with this id.");
+  if (tokens.empty() && !ids.empty())
+    co_return fail(Errc::kNotFound, core::message("session_not_found", "There is no session with this id."));
   Write work = [&] { return book_.remove_sessions(tokens); };
   co_return co_await write(std::move(work));
 }
@@ -141,7 +143,9 @@ Task<Result<void>> UserManager::remove_app_password(std::string user, std::strin
     KADENZA_TRY(auto named, app_passwords(user));
     // Two nodes may have given out the same label at once.
     std::erase_if(named, [&](const auto& one) { return one.id != id_or_label && one.label != id_or_label; });
-    if (named.empty()) return fail(Errc::kNotFound, "There is no app password with this id or label.");
+    if (named.empty())
+      return fail(Errc::kNotFound,
+                  core::message("app_password_not_found", "There is no app password with this id or label."));
     for (const auto& one : named) KADENZA_TRY_VOID(book_.remove_app_password(user, one.id));
     return {};
   };
@@ -162,15 +166,19 @@ Task<Result<core::Principal>> UserManager::authenticate_app(core::AppCredentials
   source = "app " + source;
   const auto user = co_await accounts_.verify(credentials.user, std::move(password), std::move(source));
   if (user) {
-    co_return fail(Errc::kForbidden,
-                   "This is your account password, but apps need an app password. Create one in the web "
-                   "player under Account, or with: kadenza account app-password add USER --label NAME");
+    co_return fail(
+        Errc::kForbidden,
+        core::message("app_password_required",
+                      "This is your account password, but apps need an app password. Create one in the web "
+                      "player under Account, or with: kadenza account app-password add USER --label NAME"));
   }
   if (user.error().code == Errc::kTooManyRequests) co_return std::unexpected(user.error());
-  co_return fail(Errc::kUnauthenticated,
-                 "Wrong user name or password. Apps need an app password, not your account password. Create "
-                 "one in the web player under Account, or with: kadenza account app-password add USER "
-                 "--label NAME");
+  co_return fail(
+      Errc::kUnauthenticated,
+      core::message(
+          "app_credentials_invalid",
+          "Wrong user name or password. Apps need an app password, not your account password. Create one in "
+          "the web player under Account, or with: kadenza account app-password add USER --label NAME"));
 }
 
 /// An invitation ends with its creator's right to invite.
@@ -204,11 +212,14 @@ Task<Result<core::Invitation>> UserManager::invite(core::Role role, std::string 
                                                    std::chrono::seconds lifetime) {
   KADENZA_CO_TRY_VOID(check_label(label));
   if (lifetime <= std::chrono::seconds::zero() || lifetime > core::kInvitationLifetimeMax) {
-    co_return fail(Errc::kInvalidArgument, fmt::format("An invitation can be valid for 1 to {} days.",
-                                                       core::kInvitationLifetimeMax.count()));
+    co_return fail(Errc::kInvalidArgument, core::message("invitation_lifetime_invalid",
+                                                         "An invitation can be valid for 1 to {} days.",
+                                                         core::kInvitationLifetimeMax.count()));
   }
   const std::vector<std::string> urls = config_.urls();
-  if (urls.empty()) co_return fail(Errc::kUnavailable, "The node is still starting; try again in a moment.");
+  if (urls.empty())
+    co_return fail(Errc::kUnavailable,
+                   core::message("node_starting", "The node is still starting; try again in a moment."));
   const std::string code = random_secret(kInvitationCodeBytes);
   const core::Digest hash = core::sha256(code);
   core::Invitation invitation{short_id(hash), role, std::move(label), std::move(created_by),
@@ -216,8 +227,10 @@ Task<Result<core::Invitation>> UserManager::invite(core::Role role, std::string 
   Write work = [&]() -> Result<void> {
     auto all = usable_invitations();
     if (all.size() >= kInvitationsMax) {
-      return fail(Errc::kNoSpace,
-                  fmt::format("A node keeps at most {} open invitations. Revoke some.", kInvitationsMax));
+      return fail(
+          Errc::kNoSpace,
+          core::message("invitation_limit_reached",
+                        "A node can have at most {} pending invitations. Revoke some.", kInvitationsMax));
     }
     all.push_back({hash, invitation});
     return store_invitations(std::move(all));
@@ -232,7 +245,8 @@ Task<Result<void>> UserManager::revoke_invitation(std::string id) {
   Write work = [&]() -> Result<void> {
     auto all = usable_invitations();
     if (std::erase_if(all, [&](const StoredInvitation& one) { return one.invitation.id == id; }) == 0)
-      return fail(Errc::kNotFound, "This node has no open invitation with this id.");
+      return fail(Errc::kNotFound,
+                  core::message("invitation_not_found", "This node has no pending invitation with this id."));
     return store_invitations(std::move(all));
   };
   co_return co_await write(std::move(work));
@@ -243,8 +257,9 @@ Result<core::Invitation> UserManager::find_invitation(std::string_view code) con
   const auto found = std::ranges::find(all, core::sha256(code), &StoredInvitation::code);
   if (found != all.end()) return found->invitation;
   return fail(Errc::kNotFound,
-              "This invitation was used, has expired, or was issued by another node. Open the exact link "
-              "that you were sent, or ask for a new one.");
+              core::message("invitation_invalid",
+                            "This invitation was used, has expired, or was issued by another node. Open the "
+                            "exact link that you were sent, or ask for a new one."));
 }
 
 Result<void> UserManager::create_invited(const std::string& code, const std::string& name,
@@ -254,7 +269,8 @@ Result<void> UserManager::create_invited(const std::string& code, const std::str
   const std::string normalised = core::normalise(name);
   for (const StoredUser& user : book_.users()) {
     if (core::normalise(user.name) == normalised)
-      return fail(Errc::kConflict, fmt::format("There is already a user called {}.", user.name));
+      return fail(Errc::kConflict,
+                  core::message("user_already_exists", "There is already a user called {}.", user.name));
   }
   // Spent first: a crash in between loses the invitation instead of letting it work twice.
   const auto before = usable_invitations();

@@ -78,14 +78,15 @@ core::Result<std::vector<std::uint8_t>> BlobStore::read_all(const core::Digest& 
   if (::fstat(file.get(), &status) != 0) return posix_failure(errno, "read the size of a stored file");
   if (static_cast<std::uint64_t>(status.st_size) > bytes_max) {
     return core::fail(core::Errc::kTooLarge,
-                      fmt::format("the stored file has {} bytes, more than the {} that "
-                                  "are read at once",
+                      fmt::format("the stored file is {} bytes, over the limit of {} for a single read",
                                   status.st_size, bytes_max));
   }
   std::vector<std::uint8_t> bytes(static_cast<std::size_t>(status.st_size));
   KADENZA_TRY(const auto got, read_at(file.get(), 0, bytes));
   if (got != bytes.size() || core::sha256(bytes) != digest)
-    return core::fail(core::Errc::kCorrupted, "a stored file differs from its hash; its disk may be failing");
+    return core::fail(core::Errc::kCorrupted,
+                      core::message("stored_file_corrupt",
+                                    "a stored file does not match its hash; its disk may be failing"));
   return bytes;
 }
 
@@ -115,7 +116,9 @@ core::Result<std::size_t> read_at(int file, std::uint64_t offset, std::span<std:
         ::pread(file, out.data() + filled, out.size() - filled, static_cast<off_t>(offset + filled));
     if (got < 0 && errno == EINTR) continue;
     if (got < 0 && errno == EIO)
-      return core::fail(core::Errc::kCorrupted, "a stored file cannot be read; its disk may be failing");
+      return core::fail(
+          core::Errc::kCorrupted,
+          core::message("stored_file_unreadable", "a stored file cannot be read; its disk may be failing"));
     if (got < 0) return posix_failure(errno, "read a stored file");
     if (got == 0) break;
     filled += static_cast<std::size_t>(got);
@@ -131,7 +134,8 @@ core::Result<std::size_t> read_verified_chunk(int blob, std::uint64_t index, con
   if (length == 0 || core::sha256(chunk.first(length)) != expected) {
     return core::fail(
         core::Errc::kCorrupted,
-        fmt::format("chunk {} of a stored file differs from its hash; its disk may be failing", index));
+        core::message("stored_chunk_corrupt",
+                      "chunk {} of a stored file does not match its hash; its disk may be failing", index));
   }
   return length;
 }
@@ -142,12 +146,13 @@ core::Result<std::vector<std::uint8_t>> read_range(int file, core::ByteRange ran
   const auto size = static_cast<std::uint64_t>(status.st_size);
   if (range.offset > size || range.length > size - range.offset) {
     return core::fail(core::Errc::kInvalidArgument,
-                      fmt::format("the file has {} bytes; bytes {} to {} are not in it", size, range.offset,
-                                  range.offset + range.length));
+                      fmt::format("the file is {} bytes long; bytes {} to {} are out of range", size,
+                                  range.offset, range.offset + range.length));
   }
   std::vector<std::uint8_t> bytes(range.length);
   KADENZA_TRY(const auto got, read_at(file, range.offset, bytes));
-  if (got != bytes.size()) return core::fail(core::Errc::kCorrupted, "the file became shorter meanwhile");
+  if (got != bytes.size())
+    return core::fail(core::Errc::kCorrupted, "the file was truncated while being read");
   return bytes;
 }
 

@@ -16,10 +16,10 @@ std::unexpected<core::Error> posix_failure(int error_number, std::string_view wh
       return core::fail(core::Errc::kNoSpace,
                         fmt::format("cannot {}: the disk or its quota is full; free some space", what));
     case EFBIG:
-      return core::fail(core::Errc::kTooLarge,
-                        fmt::format("cannot {}: the file system or a limit of this process allows no "
-                                    "larger file",
-                                    what));
+      return core::fail(
+          core::Errc::kTooLarge,
+          fmt::format("cannot {}: the file exceeds the size limit of the file system or of this process",
+                      what));
     default:
       return core::fail(core::Errc::kInternal, fmt::format("cannot {}: {}", what, reason));
   }

@@ -133,7 +133,7 @@ core::Result<BlobInfo> StagingFile::commit() {
   auto info = store_durably();
   if (info) name_.clear();
   discard();
-  failure_ = core::Error{core::Errc::kInternal, "this upload was finished before"};
+  failure_ = core::Error{core::Errc::kInternal, "this upload has already finished"};
   return info;
 }
 

@@ -100,10 +100,11 @@ core::Result<void> StoreState::open_folders(const std::filesystem::path& root) {
   if (!lock_) return posix_failure(errno, fmt::format("open the lock file in {}", root.string()));
   if (::flock(lock_.get(), LOCK_EX | LOCK_NB) != 0) {
     if (errno != EWOULDBLOCK) return posix_failure(errno, fmt::format("lock the folder {}", root.string()));
-    return core::fail(core::Errc::kConflict,
-                      fmt::format("the folder {} is in use by another node; stop that node, or give this one "
-                                  "a folder of its own",
-                                  root.string()));
+    return core::fail(
+        core::Errc::kConflict,
+        core::message("storage_folder_locked",
+                      "the folder {} is in use by another node; stop that node, or use a different folder",
+                      root.string()));
   }
   KADENZA_TRY(staging_, open_subfolder(root_.get(), "staging"));
   KADENZA_TRY(objects_, open_subfolder(root_.get(), "objects"));
@@ -115,7 +116,7 @@ core::Result<void> StoreState::clear_staging() {
   for_each_entry(root_.get(), "staging", [&](int folder, const char* name) {
     if (::unlinkat(folder, name, 0) != 0) failure = errno;
   });
-  if (failure != 0) return posix_failure(failure, "clear what an earlier run left in the staging folder");
+  if (failure != 0) return posix_failure(failure, "remove leftover files from the staging folder");
   return {};
 }
 
@@ -172,7 +173,7 @@ core::Result<void> StoreState::place(const std::string& staging_name, const core
     if (::fstat(present.get(), &status) == 0) size_before = status.st_size;
   }
   if (::renameat(staging_.get(), staging_name.c_str(), objects_.get(), path.c_str()) != 0)
-    return posix_failure(errno, "move a received file to its place");
+    return posix_failure(errno, "move a received file into place");
   add_stored(folder, static_cast<std::int64_t>(size) - size_before);
   return {};
 }
@@ -243,12 +244,13 @@ core::Result<void> StoreState::for_each(const std::function<bool(const core::Dig
 
 core::Result<void> StoreState::check_disk_space(std::uint64_t bytes) const {
   struct statvfs disk {};
-  if (::fstatvfs(root_.get(), &disk) != 0) return posix_failure(errno, "read how full the disk is");
+  if (::fstatvfs(root_.get(), &disk) != 0) return posix_failure(errno, "read the disk usage");
   const auto available = static_cast<std::uint64_t>(disk.f_bavail) * disk.f_frsize;
   if (bytes <= available) return {};
   return core::fail(
       core::Errc::kNoSpace,
-      fmt::format("the disk has {} bytes left, {} were asked for; free some space", available, bytes));
+      core::message("disk_full", "the disk has {} bytes left and {} are needed; free some space", available,
+                    bytes));
 }
 
 }  // namespace kadenza::services::blobs

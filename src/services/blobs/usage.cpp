@@ -17,9 +17,10 @@ core::Result<void> Usage::reserve(std::uint64_t bytes) {
     const auto taken = static_cast<std::uint64_t>(stored_) + reserved_;
     if (taken > capacity_ || bytes > capacity_ - taken) {
       return core::fail(core::Errc::kNoSpace,
-                        fmt::format("the node's configured capacity of {} bytes is used up: {} bytes are "
-                                    "stored or being received, {} more were asked for",
-                                    capacity_, taken, bytes));
+                        core::message("node_capacity_exceeded",
+                                      "the node's configured capacity of {} bytes is used up: {} bytes are "
+                                      "stored or being received, and {} more are needed",
+                                      capacity_, taken, bytes));
     }
   }
   reserved_ += bytes;

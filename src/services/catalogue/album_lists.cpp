@@ -94,7 +94,7 @@ Result<Place> former_place(Connection& connection, const AlbumListRequest& reque
   }
   KADENZA_TRY(const auto successor, successor_of(connection, id));
   if (successor && (request.order == Order::kNewest || request.order == Order::kYear)) return place;
-  return core::fail(Errc::kInvalidArgument, "the cursor names an album that is not here");
+  return core::fail(Errc::kInvalidArgument, "the cursor refers to an unknown album");
 }
 
 Result<Place> find_place(Connection& connection, const AlbumListRequest& request, const std::string& name) {

@@ -35,7 +35,7 @@ Result<std::vector<std::string>> genres_of(Connection& connection, std::int64_t 
   Query query(connection, "SELECT genres FROM albums WHERE position = ?1", album);
   query.step();
   auto genres = decode_texts(query.blob(0));
-  if (!genres) return core::fail(Errc::kCorrupted, "an album's row in library.db is damaged");
+  if (!genres) return core::fail(Errc::kCorrupted, "an album row in library.db is corrupt");
   return std::move(*genres);
 }
 
@@ -82,7 +82,7 @@ Result<std::int64_t> AlbumRows::add_song(const StoredSong& song, std::int64_t li
         "SELECT position, newest, genres, sort_title, release_id, compilation FROM albums WHERE id = ?1", id);
     if (known.step()) {
       auto decoded = decode_texts(known.blob(2));
-      if (!decoded) return core::fail(Errc::kCorrupted, "an album's row in library.db is damaged");
+      if (!decoded) return core::fail(Errc::kCorrupted, "an album row in library.db is corrupt");
       album = known.integer(0);
       newest = known.integer(1);
       genres = std::move(*decoded);

@@ -94,7 +94,8 @@ Result<Catalogue::Merged> Catalogue::merge(std::span<const core::Song> songs) {
 Result<core::Song> Catalogue::song(core::SongId id) const {
   return database_.read([&](Connection& connection) -> Result<core::Song> {
     KADENZA_TRY(auto song, find_song(connection, id));
-    if (!song) return core::fail(Errc::kNotFound, fmt::format("there is no song {}", id.text()));
+    if (!song)
+      return core::fail(Errc::kNotFound, core::message("song_not_found", "there is no song {}", id.text()));
     return std::move(*song);
   });
 }
@@ -102,7 +103,8 @@ Result<core::Song> Catalogue::song(core::SongId id) const {
 Result<core::Song> Catalogue::row(core::SongId id) const {
   return database_.read([&](Connection& connection) -> Result<core::Song> {
     KADENZA_TRY(auto song, find_row(connection, id));
-    if (!song) return core::fail(Errc::kNotFound, fmt::format("there is no song {}", id.text()));
+    if (!song)
+      return core::fail(Errc::kNotFound, core::message("song_not_found", "there is no song {}", id.text()));
     return std::move(*song);
   });
 }
@@ -170,7 +172,7 @@ Result<core::AlbumDetail> Catalogue::album(core::AlbumId id) const {
   return database_.read([&](Connection& connection) -> Result<core::AlbumDetail> {
     core::AlbumDetail detail;
     KADENZA_TRY(auto found, find_album(connection, id));
-    if (!found) return core::fail(Errc::kNotFound, "no album has this id");
+    if (!found) return core::fail(Errc::kNotFound, core::message("album_not_found", "no album has this id"));
     auto& row = *found;
     detail.album = std::move(row.item);
     Query query(connection,
@@ -197,8 +199,7 @@ Result<Page<core::Artist>> Catalogue::artists(const core::PageRequest& request) 
       KADENZA_TRY(const auto cursor, Cursor::parse(request.cursor, kList));
       const core::ArtistId id{cursor.id};
       Query last(connection, "SELECT name_key, position FROM artists WHERE id = ?1", id);
-      if (!last.step())
-        return core::fail(Errc::kInvalidArgument, "the cursor names an artist who is not here");
+      if (!last.step()) return core::fail(Errc::kInvalidArgument, "the cursor refers to an unknown artist");
       key.assign(last.blob(0).begin(), last.blob(0).end());
       position = last.integer(1);
     }
@@ -222,7 +223,8 @@ Result<core::ArtistDetail> Catalogue::artist(core::ArtistId id) const {
   return database_.read([&](Connection& connection) -> Result<core::ArtistDetail> {
     core::ArtistDetail detail;
     KADENZA_TRY(auto found, find_artist(connection, id));
-    if (!found) return core::fail(Errc::kNotFound, "no artist has this id");
+    if (!found)
+      return core::fail(Errc::kNotFound, core::message("artist_not_found", "no artist has this id"));
     auto& row = *found;
     detail.artist = std::move(row.item);
 
@@ -258,8 +260,7 @@ Result<Page<core::Genre>> Catalogue::genres(const core::PageRequest& request) co
       KADENZA_TRY(const auto cursor, Cursor::parse(request.cursor, kList));
       number = static_cast<std::int64_t>(cursor.value);
       Query last(connection, "SELECT name_key FROM genres WHERE genre = ?1", number);
-      if (!last.step())
-        return core::fail(Errc::kInvalidArgument, "the cursor names a genre that is not here");
+      if (!last.step()) return core::fail(Errc::kInvalidArgument, "the cursor refers to an unknown genre");
       key.assign(last.blob(0).begin(), last.blob(0).end());
     }
     Query query(connection,

@@ -76,7 +76,7 @@ class Query {
   template <class Id>
   static Id read_id(std::span<const std::uint8_t> raw) {
     const auto id = Id::from_bytes(raw);
-    if (!id) throw_corrupt("an id does not have 32 bytes");
+    if (!id) throw_corrupt("an id is not 32 bytes long");
     return *id;
   }
   [[noreturn]] static void throw_corrupt(const char* what);

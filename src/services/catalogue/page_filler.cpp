@@ -9,8 +9,8 @@ namespace kadenza::services::catalogue {
 
 core::Result<void> check_limit(const core::PageRequest& page) {
   if (page.limit >= 1 && page.limit <= core::kPageLimitMax) return {};
-  return core::fail(core::Errc::kInvalidArgument, fmt::format("the limit of a page must be 1 to {}, not {}",
-                                                              core::kPageLimitMax, page.limit));
+  return core::fail(core::Errc::kInvalidArgument,
+                    fmt::format("the page limit must be 1 to {}, not {}", core::kPageLimitMax, page.limit));
 }
 
 Cursor RandomPlace::cursor() const {
@@ -27,7 +27,7 @@ core::Result<RandomPlace> RandomPlace::of(const core::PageRequest& page, std::st
   std::memcpy(&found.size, cursor.id.data(), sizeof found.size);
   if (found.size > size || found.place > found.size)
     return core::fail(core::Errc::kInvalidArgument,
-                      "the cursor is not one of this library; start again without one");
+                      "the cursor does not belong to this library; start again without one");
   return found;
 }
 

@@ -28,7 +28,7 @@ Result<core::SongRecord> record_from(const Query& query) {
   const auto chunks = query.blob(1);
   if (!decoded || chunks.size() % core::Digest::kBytes != 0 ||
       checksum(query.blob(2), checksum(chunks)) != query.integer(3))
-    return core::fail(Errc::kCorrupted, "a record in library.db is damaged");
+    return core::fail(Errc::kCorrupted, "a record in library.db is corrupt");
   core::SongRecord record{.song = std::move(*decoded), .chunks = {}, .unknown_fields = query.text(2)};
   record.chunks.resize(chunks.size() / core::Digest::kBytes);
   for (std::size_t i = 0; i < record.chunks.size(); ++i)
@@ -250,7 +250,7 @@ Result<std::optional<core::DerivedFacts>> RecordStore::facts(core::SongId id) co
     Query query(connection, "SELECT facts FROM derived JOIN records USING (record) WHERE id = ?1", id);
     if (!query.step()) return std::nullopt;
     auto facts = decode_facts(query.blob(0));
-    if (!facts) return core::fail(Errc::kCorrupted, "the derived facts of a song in library.db are damaged");
+    if (!facts) return core::fail(Errc::kCorrupted, "a song's derived data in library.db is corrupt");
     return facts;
   });
 }

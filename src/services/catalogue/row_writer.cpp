@@ -24,7 +24,7 @@ Result<RowsDigest> read_digest(Connection& connection, std::int32_t shard) {
   Query query(connection, "SELECT row_count, sum FROM shards WHERE shard = ?1", shard);
   RowsDigest digest;
   if (!query.step() || query.blob(1).size() != digest.sum.size())
-    return core::fail(Errc::kCorrupted, "a shard's digest in library.db is damaged");
+    return core::fail(Errc::kCorrupted, "a shard digest in library.db is corrupt");
   digest.count = static_cast<std::uint64_t>(query.integer(0));
   std::ranges::copy(query.blob(1), digest.sum.begin());
   return digest;
@@ -130,7 +130,7 @@ Result<void> RowWriter::remove(const core::Song& song) {
     return {};
   }
   const auto inconsistent = [] {
-    return core::fail(Errc::kCorrupted, "a song's rows in library.db do not belong together");
+    return core::fail(Errc::kCorrupted, "a song's rows in library.db are inconsistent");
   };
   const auto position = find_integer(connection_, "SELECT position FROM songs WHERE id = ?1", song.id);
   if (!position) return inconsistent();
@@ -173,7 +173,7 @@ Result<void> RowWriter::invalidate(const core::SongId& id) {
 Result<void> RowWriter::set_version(const RowVersion& row) {
   const auto shard = find_integer(connection_, "SELECT shard FROM songs WHERE id = ?1", row.id);
   const auto before = find_integer(connection_, "SELECT version FROM songs WHERE id = ?1", row.id);
-  if (!shard || !before) return core::fail(Errc::kCorrupted, "a song's row in library.db is damaged");
+  if (!shard || !before) return core::fail(Errc::kCorrupted, "a song row in library.db is corrupt");
   KADENZA_TRY(auto* const digest, digest_of(static_cast<std::uint8_t>(*shard)));
   digest->remove({row.id, static_cast<std::uint64_t>(*before)});
   digest->add(row);
@@ -231,7 +231,8 @@ Result<Position> RowWriter::free_position(const core::Song& song) {
                    "(SELECT 1 FROM songs WHERE position = here.position + 1) ORDER BY position LIMIT 1",
                    from);
   if (!next || *next > kPositionMax)
-    return core::fail(Errc::kNoSpace, "the catalogue has no room for further songs");
+    return core::fail(Errc::kNoSpace,
+                      core::message("catalogue_full", "the catalogue is full; no more songs can be added"));
   taken_ = {from == lowest ? lowest : taken_.begin, *next + 1};
   return static_cast<Position>(*next);
 }

@@ -32,7 +32,7 @@ core::Result<std::optional<Row<T>>> find_or_successor(Connection& connection, st
 
 core::Result<Row<core::Song>> read_song(const Query& query) {
   auto song = decode_song(query.blob(1));
-  if (!song) return core::fail(core::Errc::kCorrupted, "a song's row in library.db is damaged");
+  if (!song) return core::fail(core::Errc::kCorrupted, "a song row in library.db is corrupt");
   const auto newest = song->first_stored;
   return Row<core::Song>{static_cast<Position>(query.integer(0)), newest, std::move(*song)};
 }
@@ -70,7 +70,7 @@ std::uint64_t change_number(Connection& connection) {
 
 core::Result<Row<core::Album>> read_album(const Query& query) {
   auto genres = decode_texts(query.blob(6));
-  if (!genres) return core::fail(core::Errc::kCorrupted, "an album's row in library.db is damaged");
+  if (!genres) return core::fail(core::Errc::kCorrupted, "an album row in library.db is corrupt");
   Row<core::Album> row{static_cast<Position>(query.integer(0)), wall_time(query.integer(10)), {}};
   auto& album = row.item;
   album.id = query.id<core::AlbumId>(1);

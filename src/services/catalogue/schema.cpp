@@ -117,7 +117,7 @@ core::Result<void> fill(Connection& connection, std::string_view update, Value v
   Query songs(connection, "SELECT position, song FROM songs");
   while (songs.step()) {
     const auto song = decode_legacy_song(songs.blob(1));
-    if (!song) return core::fail(core::Errc::kCorrupted, "a song's row in library.db is damaged");
+    if (!song) return core::fail(core::Errc::kCorrupted, "a song row in library.db is corrupt");
     Query(connection, update, songs.integer(0), value(*song)).run();
   }
   return {};
@@ -224,9 +224,10 @@ core::Result<void> migrate(Connection& connection) {
   if (found > schema_version() || found < 0) {
     return core::fail(
         core::Errc::kInvalidArgument,
-        fmt::format("library.db has schema version {}, this program knows versions up to {}: it was "
-                    "written by a newer Kadenza; run that version or a newer one",
-                    found, schema_version()));
+        core::message("library_schema_too_new",
+                      "library.db has schema version {}, but this program supports versions up to {}: it was "
+                      "written by a newer Kadenza; run that version or a newer one",
+                      found, schema_version()));
   }
   for (int version = found; version < schema_version(); ++version) {
     SQLite::Transaction step(connection.raw());

@@ -22,7 +22,7 @@ Result<std::vector<RowsDigest>> ShardReader::digests() const {
       const auto shard = static_cast<std::uint64_t>(query.integer(0));
       auto sum = query.blob(2);
       if (shard >= kShards || sum.size() != digests[shard].sum.size())
-        return core::fail(Errc::kCorrupted, "a shard's digest in library.db is damaged");
+        return core::fail(Errc::kCorrupted, "a shard digest in library.db is corrupt");
       digests[shard].count = static_cast<std::uint64_t>(query.integer(1));
       std::ranges::copy(sum, digests[shard].sum.begin());
     }

@@ -83,7 +83,8 @@ std::string describe(const SongListRequest& request) {
 Result<std::optional<SongList>> find_list(Connection& connection, const SongListRequest& request) {
   if (request.artist) {
     KADENZA_TRY(const auto artist, find_artist(connection, *request.artist));
-    if (!artist) return core::fail(Errc::kNotFound, "no artist has this id");
+    if (!artist)
+      return core::fail(Errc::kNotFound, core::message("artist_not_found", "no artist has this id"));
     return SongList{songs_of_artist(artist->position), artist->item.song_count};
   }
   if (request.genre) {
@@ -131,7 +132,7 @@ Result<Page<Song>> ordered(Connection& connection, const SongList& list, const S
     } else {
       // It may have been removed since: go on where it was.
       KADENZA_TRY(const auto removed, find_row(connection, id));
-      if (!removed) return core::fail(Errc::kInvalidArgument, "the cursor names a song that is not here");
+      if (!removed) return core::fail(Errc::kInvalidArgument, "the cursor refers to an unknown song");
       const auto older = find_integer(
           connection,
           "SELECT position FROM songs WHERE first_stored <= ?1 ORDER BY first_stored DESC, id LIMIT 1",

@@ -15,7 +15,7 @@ using core::Result;
 constexpr std::uint32_t kVersion = 1;
 
 std::unexpected<core::Error> corrupted(std::string what) {
-  return core::fail(core::Errc::kCorrupted, "a replicated state cannot be understood: " + std::move(what));
+  return core::fail(core::Errc::kCorrupted, "malformed replicated state: " + std::move(what));
 }
 
 template <class Message>
@@ -51,7 +51,7 @@ Result<LwwMap::Entries> entries_of(auto& message) {
   LwwMap::Entries entries;
   for (auto& in : *message.mutable_entries()) {
     if (in.key().size() > kKeyBytesMax || in.value().size() > kValueBytesMax)
-      return corrupted("a long entry");
+      return corrupted("an entry is too long");
     if (in.removed() && !in.value().empty()) return corrupted("a tombstone with a value");
     LwwMap::Entry entry{{in.time(), in.writer()}, std::nullopt};
     if (!in.removed()) entry.value = std::move(*in.mutable_value());
@@ -116,8 +116,8 @@ Result<FinalMap> decode(std::string_view bytes) {
   if (message.removals_size() > static_cast<int>(kEntriesMax)) return corrupted("too many removals");
   FinalMap::Removals removals;
   for (auto& in : *message.mutable_removals()) {
-    if (in.key().size() > kKeyBytesMax) return corrupted("a long key");
-    if (entries.contains(in.key())) return corrupted("an entry that was removed");
+    if (in.key().size() > kKeyBytesMax) return corrupted("a key is too long");
+    if (entries.contains(in.key())) return corrupted("an entry is both present and removed");
     if (!append(removals, std::move(*in.mutable_key()), {in.time(), in.writer()})) {
       return corrupted("unordered removals");
     }
@@ -147,13 +147,13 @@ Result<AddWinsSet> decode(std::string_view bytes) {
   KADENZA_TRY(auto context, context_of(message));
   AddWinsSet::Elements elements;
   for (auto& in : *message.mutable_elements()) {
-    if (in.name().size() > kKeyBytesMax) return corrupted("a long element");
+    if (in.name().size() > kKeyBytesMax) return corrupted("an element is too long");
     if (in.times_size() == 0 || in.times_size() != in.writers_size()) return corrupted("an element's dots");
     AddWinsSet::Dots dots;
     for (int i = 0; i < in.times_size(); ++i) {
       const Stamp dot{in.times(i), in.writers(i)};
       if (!dots.empty() && dot <= *dots.rbegin()) return corrupted("unordered dots");
-      if (!context.covers(dot)) return corrupted("a dot that was not seen");
+      if (!context.covers(dot)) return corrupted("a dot is outside the causal context");
       dots.insert(dots.end(), dot);
     }
     if (!append(elements, std::move(*in.mutable_name()), std::move(dots)))
@@ -211,7 +211,7 @@ Result<OrderedList> decode(std::string_view bytes) {
   for (auto& in : *message.mutable_items()) {
     const Stamp id{in.time(), in.writer()};
     if (in.value().size() > kValueBytesMax || !is_position(in.position())) return corrupted("an item");
-    if (!context.covers(id)) return corrupted("an item that was not seen");
+    if (!context.covers(id)) return corrupted("an item is outside the causal context");
     OrderedList::Item item{std::move(*in.mutable_value()),
                            std::move(*in.mutable_position()),
                            {in.moved_time(), in.moved_writer()}};

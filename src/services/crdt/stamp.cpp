@@ -34,7 +34,9 @@ Stamp HybridClock::tick(core::WallTime now) noexcept {
 core::Result<void> HybridClock::check(Stamp seen, core::WallTime now) {
   if (seen.wall() > now + kAheadMax) {
     return core::fail(core::Errc::kInvalidArgument,
-                      "it was written more than 60 s in this node's future: set the clocks of both nodes");
+                      core::message("timestamp_in_future",
+                                    "its timestamp is more than 60 s ahead of this node's clock: synchronise "
+                                    "the clocks of both nodes"));
   }
   return {};
 }

@@ -17,7 +17,7 @@ using core::Result;
 constexpr std::uint32_t kVersion = 1;
 
 std::unexpected<core::Error> corrupted(std::string what) {
-  return core::fail(core::Errc::kCorrupted, "a document cannot be understood: " + std::move(what));
+  return core::fail(core::Errc::kCorrupted, "malformed document: " + std::move(what));
 }
 
 Result<crdt::CausalContext> writes_of(const v1::Document& message) {
@@ -38,7 +38,7 @@ Result<crdt::CausalContext> writes_of(const v1::Document& message) {
 Result<Document::Counters> counters_of(const v1::Document& message) {
   Document::Counters counters;
   for (const auto& in : message.counters()) {
-    if (in.name().size() > crdt::kKeyBytesMax) return corrupted("a long name");
+    if (in.name().size() > crdt::kKeyBytesMax) return corrupted("a name is too long");
     if (!counters.empty() && in.name() <= counters.rbegin()->first) return corrupted("unordered counters");
     KADENZA_TRY(auto counter, crdt::decode<crdt::Counter>(in.counter()));
     counters.emplace_hint(counters.end(), in.name(), std::move(counter));
@@ -89,7 +89,8 @@ std::string encode(const Document& document) {
 Result<void> check_growth(std::size_t before, std::size_t after) {
   if (after <= std::max(before, kDocumentBytesMax)) return {};
   return core::fail(core::Errc::kTooLarge,
-                    fmt::format("a document has at most {} bytes, and would have more", kDocumentBytesMax));
+                    core::message("document_too_large", "the document would exceed the limit of {} bytes",
+                                  kDocumentBytesMax));
 }
 
 Result<Document> decode(std::string_view bytes) {

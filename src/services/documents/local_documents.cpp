@@ -38,7 +38,7 @@ DocumentStore::State state_in(const Query& query, const core::DocumentId& id,
                               const DocumentSnapshots& snapshots) {
   if (auto row = revision_in(query)) return std::move(row->state);
   if (auto snapshot = snapshots.read(id)) return std::move(snapshot->state);
-  core::log::warn("a document in library.db is damaged; it is fetched from another node");
+  core::log::warn("a document in library.db is corrupt; it will be fetched from another node");
   return std::nullopt;
 }
 

@@ -124,7 +124,8 @@ Result<std::shared_ptr<const core::SongRecord>> LocalLibrary::Parts::record(core
     if (auto sidecar = sidecars.read(id); sidecar && !sidecar->chunks.empty()) row = std::move(sidecar);
   }
   KADENZA_TRY(auto stored, std::move(row));
-  if (!stored) return core::fail(Errc::kNotFound, fmt::format("there is no song {}", id.text()));
+  if (!stored)
+    return core::fail(Errc::kNotFound, core::message("song_not_found", "there is no song {}", id.text()));
   auto shared = std::make_shared<const core::SongRecord>(std::move(*stored));
   record_cache.put_if_current(erasures, id, shared);
   return shared;
@@ -136,8 +137,8 @@ Result<std::unique_ptr<core::AudioStream>> LocalLibrary::Parts::stream(
   const auto size = record->song.size;
   if (range.offset > size || range.length > size - range.offset) {
     return core::fail(Errc::kInvalidArgument,
-                      fmt::format("the audio has {} bytes; bytes {} to {} are not in it", size, range.offset,
-                                  range.offset + range.length));
+                      fmt::format("the audio is {} bytes long; bytes {} to {} are out of range", size,
+                                  range.offset, range.offset + range.length));
   }
   auto marks = verified.of(record->song.audio, blob->get(), record->chunks.size(), options.clock->now());
   auto on_rotten = [this, id = record->song.id] { song_store.note_rotten(id); };
@@ -147,7 +148,9 @@ Result<std::unique_ptr<core::AudioStream>> LocalLibrary::Parts::stream(
 
 Result<void> LocalLibrary::Parts::in_time(core::Deadline deadline) const {
   if (options.clock->now() <= deadline) return {};
-  return core::fail(Errc::kDeadlineExceeded, "the node did not get to this request in time; try again");
+  return core::fail(
+      Errc::kDeadlineExceeded,
+      core::message("request_queue_timeout", "the request timed out in the node's queue; try again"));
 }
 
 Result<std::unique_ptr<LocalLibrary>> LocalLibrary::open(Options options) {
@@ -253,7 +256,7 @@ core::Task<Result<core::Song>> LocalLibrary::find_uploaded(core::Digest audio, c
   auto song = co_await known_upload(audio, std::move(overrides), deadline);
   if (!song || song->removed) co_return song;
   const bool whole = co_await has_whole_copy(parts_->song_store, *song, *parts_->options.clock, deadline);
-  if (!whole) co_return core::fail(Errc::kNotFound, "the stored copy of this song is not whole");
+  if (!whole) co_return core::fail(Errc::kNotFound, "the stored copy of this song is incomplete");
   co_return song;
 }
 
@@ -275,7 +278,7 @@ core::Task<Result<std::unique_ptr<core::AudioStream>>> LocalLibrary::Parts::open
     const auto erasures = open_blobs.erasures();
     KADENZA_TRY(auto found, record(id));
     if (found->song.audio != audio.value_or(found->song.audio)) {
-      return core::fail(Errc::kNotFound, "the song has other audio here");
+      return core::fail(Errc::kNotFound, "the song has different audio on this node");
     }
     auto opened = blobs.open_blob(found->song.audio);
     if (!opened) {
@@ -299,7 +302,8 @@ core::Task<Result<core::Image>> LocalLibrary::cover(core::SongId id, std::uint32
                                                     core::Deadline deadline) {
   KADENZA_CO_TRY(const auto found, co_await song(id, deadline));
   const auto stored = found.cover;
-  if (!stored) co_return core::fail(Errc::kNotFound, "this song has no cover");
+  if (!stored)
+    co_return core::fail(Errc::kNotFound, core::message("song_cover_missing", "this song has no cover"));
   auto original = [this, found, picture = *stored] { return read_cover(parts_->song_store, found, picture); };
   co_return co_await scaled_cover(*stored, pixels, deadline, std::move(original));
 }
@@ -390,7 +394,8 @@ core::Task<Result<core::LookupResult>> LocalLibrary::lookup(core::LookupRequest 
 
 core::Task<Result<std::string>> LocalLibrary::lyrics(core::SongId id, core::Deadline deadline) {
   KADENZA_CO_TRY(const auto found, co_await song(id, deadline));
-  if (!found.lyrics) co_return core::fail(Errc::kNotFound, "this song has no lyrics");
+  if (!found.lyrics)
+    co_return core::fail(Errc::kNotFound, core::message("song_lyrics_missing", "this song has no lyrics"));
   KADENZA_CO_TRY(const auto bytes, co_await read_attachment(parts_->song_store, *found.lyrics));
   co_return std::string(bytes.begin(), bytes.end());
 }

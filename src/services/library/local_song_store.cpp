@@ -35,8 +35,9 @@ core::Task<Result<std::unique_ptr<LocalUpload>>> LocalSongStore::start(
     KADENZA_TRY_VOID(library_.in_time(deadline));
     const auto limit = library_.options.upload_limit;
     if (expected_size.value_or(0) > limit) {
-      return core::fail(Errc::kTooLarge, fmt::format("the file has {} bytes; this node takes at most {}",
-                                                     *expected_size, limit));
+      return core::fail(Errc::kTooLarge, core::message("upload_limit_exceeded",
+                                                       "the file is {} bytes; this node's upload limit is {}",
+                                                       *expected_size, limit));
     }
     KADENZA_TRY(auto staging, library_.blobs.stage(expected_size));
     const auto to_examine = purpose.uploader ? expected_size : std::nullopt;
@@ -86,7 +87,8 @@ core::Task<Result<std::vector<std::uint8_t>>> LocalSongStore::read_file(core::Di
 core::Task<Result<core::Image>> LocalSongStore::cover_of(core::SongId id) {
   auto work = [this, id]() -> Result<core::Image> {
     KADENZA_TRY(const auto record, library_.record(id));
-    if (!record->song.cover) return core::fail(Errc::kNotFound, "this song has no cover");
+    if (!record->song.cover)
+      return core::fail(Errc::kNotFound, core::message("song_cover_missing", "this song has no cover"));
     core::Image image;
     KADENZA_TRY(image.bytes, library_.blobs.read_all(*record->song.cover, kCoverBytesMax));
     image.content_type = image_content_type(image.bytes);
@@ -100,7 +102,7 @@ core::Task<Result<core::DerivedFacts>> LocalSongStore::facts_of(core::SongId id)
     KADENZA_TRY(const auto record, library_.record(id));
     KADENZA_TRY(auto facts, library_.records.facts(id));
     if (!facts) {
-      return core::fail(Errc::kUnavailable, "loudness and waveform are not computed yet; ask again soon");
+      return core::fail(Errc::kUnavailable, "loudness and waveform are not computed yet; try again soon");
     }
     return std::move(*facts);
   };
@@ -111,7 +113,7 @@ core::Task<Result<std::vector<core::Song>>> LocalSongStore::held(std::optional<c
                                                                  std::size_t limit) {
   auto work = [this, after, limit] {
     return library_.records.songs(after, limit, [](const core::SongId& id) {
-      core::log::error("the record of song {} in library.db is damaged; it will be restored", id.text());
+      core::log::error("the record of song {} in library.db is corrupt; it will be restored", id.text());
     });
   };
   co_return co_await core::run_on(library_.options.blocking, std::move(work));
@@ -219,7 +221,9 @@ core::Task<Result<void>> LocalSongStore::check_cover(std::vector<std::uint8_t> i
                                                      core::Deadline deadline) {
   constexpr std::uint32_t kTrialPixels = 16;
   if (!image_content_type(image).starts_with("image/")) {
-    co_return core::fail(Errc::kUnsupportedMedia, "a cover must be a JPEG, PNG, GIF, BMP or WebP image");
+    co_return core::fail(
+        Errc::kUnsupportedMedia,
+        core::message("cover_upload_invalid", "a cover must be a JPEG, PNG, GIF, BMP or WebP image"));
   }
   KADENZA_CO_TRY_VOID(co_await library_.media.resize(std::move(image), kTrialPixels, deadline));
   co_return Result<void>();

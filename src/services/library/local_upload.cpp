@@ -51,8 +51,9 @@ core::Task<Result<void>> LocalUpload::write_verified(std::span<const std::uint8_
 Result<void> LocalUpload::check_room(std::size_t added, core::Deadline deadline) const {
   KADENZA_TRY_VOID(library_.in_time(deadline));
   if (staging_.size() + added > library_.options.upload_limit) {
-    return core::fail(Errc::kTooLarge, fmt::format("a file may have at most {} bytes on this node",
-                                                   library_.options.upload_limit));
+    return core::fail(Errc::kTooLarge,
+                      core::message("file_too_large", "the file exceeds this node's size limit of {} bytes",
+                                    library_.options.upload_limit));
   }
   return {};
 }
@@ -86,7 +87,8 @@ core::Task<Result<media::Probe>> LocalUpload::probe(core::Deadline deadline) {
 
 core::Task<Result<ExaminedSong>> LocalUpload::examine(core::TagOverrides overrides, core::Deadline deadline) {
   if (staging_.size() == 0) {
-    co_return core::fail(Errc::kUnsupportedMedia, "the file is empty: send the bytes of an audio file");
+    co_return core::fail(Errc::kUnsupportedMedia,
+                         core::message("upload_empty", "the file is empty: send the bytes of an audio file"));
   }
   staging_.write_back();
   auto info = co_await core::run_on(library_.options.blocking, [this, deadline]() -> Result<blobs::BlobInfo> {
@@ -176,10 +178,10 @@ Result<HeldSong> LocalUpload::store(const core::SongRecord& record, const std::o
                                     OnConflict on_conflict) {
   KADENZA_TRY(const auto info, staging_.describe());
   if (info.digest != record.song.audio || info.size != record.song.size || info.chunks != record.chunks) {
-    return core::fail(Errc::kCorrupted, "the bytes received are not those of the song's record");
+    return core::fail(Errc::kCorrupted, "the received bytes do not match the song's record");
   }
   if (record.song.cover && (!cover || core::sha256(cover->bytes) != *record.song.cover)) {
-    return core::fail(Errc::kCorrupted, "the cover received is not that of the song's record");
+    return core::fail(Errc::kCorrupted, "the received cover does not match the song's record");
   }
   KADENZA_TRY(auto there, library_.records.get(record.song.id));
   const bool same = there && there->song.audio == record.song.audio;

@@ -27,7 +27,7 @@ struct ExaminedSong {
   core::SongRecord record;
   std::optional<core::Image> cover;
   std::optional<std::string> lyrics;  ///< UTF-8, at most core::kLyricsBytesMax
-  std::vector<std::string> warnings;
+  std::vector<core::Message> warnings;
 };
 
 /// What is of a song after a node was asked to store it.

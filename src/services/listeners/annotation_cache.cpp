@@ -61,8 +61,10 @@ Task<Result<AnnotationCache::Snapshot>> AnnotationCache::current(core::Principal
     const std::lock_guard lock(user->mutex);
     if (complete || !user->known) co_return std::unexpected(refreshed.error());
   } else if (complete && !*refreshed) {
-    co_return core::fail(core::Errc::kUnavailable,
-                         "Too few nodes are online to read all of your data. Try again later.");
+    co_return core::fail(
+        core::Errc::kUnavailable,
+        core::message("personal_data_unavailable",
+                      "Too few nodes are online to read all of your data. Try again later."));
   }
   co_return snapshot_of(*user);
 }

@@ -61,7 +61,9 @@ Task<Result<void>> resolve_marks(std::vector<core::Mark>& marks, core::MusicLibr
                                  core::Deadline deadline) {
   core::LookupRequest request;
   for (const auto& mark : marks) {
-    if (mark.rating > kRatingMax) co_return core::fail(core::Errc::kInvalidArgument, "A rating is 0 to 5.");
+    if (mark.rating > kRatingMax)
+      co_return core::fail(core::Errc::kInvalidArgument,
+                           core::message("invalid_rating", "The rating must be 0 to 5."));
     if (sets_something(mark)) add_to_lookup(request, mark.item);
   }
   KADENZA_CO_TRY(const auto found, co_await library.lookup(std::move(request), deadline));
@@ -72,7 +74,8 @@ Task<Result<void>> resolve_marks(std::vector<core::Mark>& marks, core::MusicLibr
     if (!item) {
       co_return core::fail(
           core::Errc::kNotFound,
-          fmt::format("There is no song, album or artist with the id {}.", mark.item.id.text()));
+          core::message("library_item_not_found", "There is no song, album or artist with the id {}.",
+                        mark.item.id.text()));
     }
     mark.item = *item;
   }
@@ -174,7 +177,7 @@ Task<Result<void>> StoredListeners::add_plays(Principal who, std::vector<core::P
   for (const auto& play : plays) {
     if (play.time < kEarliestPlay) {
       co_return core::fail(core::Errc::kInvalidArgument,
-                           "The time of a play is before 1990. Give milliseconds since 1970, or no time.");
+                           "The play time is before 1990. Use milliseconds since 1970, or omit the time.");
     }
     ids.push_back(play.song);
   }

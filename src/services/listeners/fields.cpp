@@ -63,7 +63,8 @@ core::Result<void> check_text(std::string_view what, std::string_view text, std:
 
 core::Result<void> check_name(std::string_view name) {
   KADENZA_TRY_VOID(check_text("The name", name, core::kNameBytesMax));
-  if (core::normalise(name).empty()) return core::fail(core::Errc::kInvalidArgument, "A name is required.");
+  if (core::normalise(name).empty())
+    return core::fail(core::Errc::kInvalidArgument, core::message("name_required", "A name is required."));
   return {};
 }
 

@@ -27,7 +27,8 @@ Task<Result<Document>> LocalStore::edit(std::string name, Change change, core::D
     if (before) {
       KADENZA_TRY(document, documents::decode(*before));
     }
-    if (document.removed) return core::fail(core::Errc::kNotFound, "the document was removed");
+    if (document.removed)
+      return core::fail(core::Errc::kNotFound, core::message("document_removed", "the document was removed"));
     const auto now = clock_.wall_now();
     auto time = std::max(document.newest().time, crdt::hybrid_time(now));
     const NextStamp next = [&] { return crdt::Stamp{++time, writer_}; };

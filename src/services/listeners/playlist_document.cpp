@@ -49,8 +49,10 @@ std::vector<Wanted> replaced(const std::vector<Wanted>& old, const std::vector<c
 Result<void> remove_entries(std::vector<Wanted>& entries, const PlaylistEdit& edit) {
   for (const auto index : edit.remove_indexes) {
     if (index >= entries.size()) {
-      return core::fail(core::Errc::kInvalidArgument,
-                        fmt::format("The playlist has no song at index {}. Reload it and try again.", index));
+      return core::fail(
+          core::Errc::kInvalidArgument,
+          core::message("playlist_index_not_found",
+                        "The playlist has no song at index {}. Reload it and try again.", index));
     }
     entries[index].value.clear();
   }

@@ -43,7 +43,8 @@ std::string own_index(const v1::Owner& owner) {
 }
 
 std::unexpected<core::Error> no_such_playlist() {
-  return core::fail(core::Errc::kNotFound, "There is no playlist with this id.");
+  return core::fail(core::Errc::kNotFound,
+                    core::message("playlist_not_found", "There is no playlist with this id."));
 }
 
 Result<v1::PlaylistSummary> readable_header(const Document& document, const core::Principal& who) {
@@ -58,12 +59,15 @@ Result<void> check_may_edit(const Document& document, const core::Principal& who
   KADENZA_TRY(const auto header, readable_header(document, who));
   const auto info = playlist_info({}, header, who);
   if (!info.editable) {
-    return core::fail(core::Errc::kForbidden,
-                      "Only its owner can change this playlist. The owner can make it collaborative.");
+    return core::fail(
+        core::Errc::kForbidden,
+        core::message("playlist_edit_forbidden",
+                      "Only its owner can change this playlist. The owner can make it collaborative."));
   }
   if (!info.owned && (edit.name || edit.comment || edit.visibility)) {
     return core::fail(core::Errc::kForbidden,
-                      "Only its owner can change a playlist's name, comment or visibility.");
+                      core::message("playlist_settings_forbidden",
+                                    "Only its owner can change a playlist's name, comment or visibility."));
   }
   return {};
 }
@@ -239,7 +243,9 @@ Task<Result<void>> StoredListeners::remove_playlist(Principal who, PlaylistId id
   KADENZA_CO_TRY(const auto document, co_await documents_.read(playlist_document(id), deadline));
   KADENZA_CO_TRY(const auto header, readable_header(*document, who));
   if (!playlist_info(id, header, who).owned && who.role != core::Role::kAdmin)
-    co_return core::fail(core::Errc::kForbidden, "Only its owner or an administrator can remove a playlist.");
+    co_return core::fail(core::Errc::kForbidden,
+                         core::message("playlist_removal_forbidden",
+                                       "Only its owner or an administrator can remove a playlist."));
   // In this order, a failure never leaves a listed playlist that cannot be opened.
   KADENZA_CO_TRY_VOID(co_await unlist(documents_, std::string(kSharedIndex), id, deadline));
   KADENZA_CO_TRY_VOID(co_await unlist(documents_, own_index(header.owner()), id, deadline));

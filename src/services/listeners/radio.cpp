@@ -23,11 +23,14 @@ constexpr std::size_t kStationIdLength = 16;
 
 Result<void> check_radio_admin(const core::Principal& who) {
   if (who.role == core::Role::kAdmin) return {};
-  return core::fail(core::Errc::kForbidden, "Only an administrator can change radio stations.");
+  return core::fail(
+      core::Errc::kForbidden,
+      core::message("radio_edit_forbidden", "Only an administrator can change radio stations."));
 }
 
 std::unexpected<core::Error> no_such_station() {
-  return core::fail(core::Errc::kNotFound, "There is no radio station with this id.");
+  return core::fail(core::Errc::kNotFound,
+                    core::message("radio_station_not_found", "There is no radio station with this id."));
 }
 
 /// Clients open these, so other schemes (javascript:, file:) are refused. The node never does.

@@ -49,12 +49,13 @@ std::string link_document(const std::string& token) {
 }
 
 std::unexpected<core::Error> no_such_share() {
-  return core::fail(Errc::kNotFound, "There is no share with this id.");
+  return core::fail(Errc::kNotFound, core::message("share_not_found", "There is no share with this id."));
 }
 
 std::unexpected<core::Error> dead_link() {
   return core::fail(Errc::kNotFound,
-                    "This link does not exist or has expired. Ask its sender for a new one.");
+                    core::message("share_link_expired",
+                                  "This link does not exist or has expired. Ask its sender for a new one."));
 }
 
 Result<Share> read_share(const Document& document, const std::string& id, const core::Principal& owner) {
@@ -113,7 +114,9 @@ Task<Result<std::vector<Share>>> StoredListeners::shares(Principal who, Deadline
 
 Task<Result<Share>> StoredListeners::create_share(Principal who, std::vector<core::ItemRef> items,
                                                   core::ShareEdit settings, Deadline deadline) {
-  if (items.empty()) co_return core::fail(Errc::kInvalidArgument, "Name a song, album or playlist to share.");
+  if (items.empty())
+    co_return core::fail(Errc::kInvalidArgument,
+                         core::message("share_item_required", "Specify a song, album or playlist to share."));
   if (items.size() > core::kShareItemsMax)
     co_return over_limit(core::kShareItemsMax, "items in a share; share a playlist instead");
   v1::Share saved;
@@ -201,7 +204,9 @@ Task<Result<OpenedShare>> StoredListeners::shared_item(Principal who, core::Item
     content.title = std::move(list.info.name);
     for (auto& entry : list.entries) content.songs.push_back(std::move(entry.song));
   } else {
-    co_return core::fail(Errc::kInvalidArgument, "Only songs, albums and playlists can be shared.");
+    co_return core::fail(
+        Errc::kInvalidArgument,
+        core::message("item_not_shareable", "Only songs, albums and playlists can be shared."));
   }
   co_return content;
 }
@@ -259,7 +264,9 @@ Task<Result<std::shared_ptr<const OpenedShare>>> StoredListeners::open_share(std
   }
   const auto permit = co_await share_lookups_.acquire(deadline - clock_.now());
   if (!permit)
-    co_return core::fail(Errc::kUnavailable, "The node is busy with other visitors. Try again in a moment.");
+    co_return core::fail(
+        Errc::kUnavailable,
+        core::message("too_many_visitors", "The node is busy with other visitors. Try again in a moment."));
   const auto began = clock_.now();
   KADENZA_CO_TRY(auto resolved, co_await resolve_share(token, visit, deadline));
   const auto opened = std::make_shared<const OpenedShare>(std::move(resolved));

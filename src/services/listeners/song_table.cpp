@@ -22,7 +22,8 @@ core::Task<core::Result<void>> SongTable::require(std::vector<core::SongId> ids,
   KADENZA_CO_TRY_VOID(co_await load(ids, deadline));
   for (const auto& id : ids) {
     if (find(id) == nullptr)
-      co_return core::fail(core::Errc::kNotFound, fmt::format("There is no song with the id {}.", id.text()));
+      co_return core::fail(core::Errc::kNotFound,
+                           core::message("song_id_not_found", "There is no song with the id {}.", id.text()));
   }
   co_return core::Result<void>();
 }

@@ -39,7 +39,8 @@ void EarlyProbe::grown() {
 
 core::Task<core::Result<Probe>> EarlyProbe::result(core::Deadline deadline) {
   using namespace asio::experimental::awaitable_operators;
-  if (!reply_) co_return core::fail(Errc::kUnavailable, "the file came too slowly to be parsed meanwhile");
+  if (!reply_)
+    co_return core::fail(Errc::kUnavailable, "the file arrived too slowly to be parsed during the upload");
   asio::steady_timer timer(co_await asio::this_coro::executor);
   timer.expires_after(deadline == core::Deadline::max() ? kLongestProbe : deadline - clock_.now());
   auto reply = read_reply(std::move(reply_));
@@ -49,7 +50,7 @@ core::Task<core::Result<Probe>> EarlyProbe::result(core::Deadline deadline) {
   if (cancelled != asio::cancellation_type::none)
     co_return core::fail(Errc::kCancelled, "the call was cancelled");
   auto* const body = std::get_if<0>(&first);
-  if (body == nullptr) co_return core::fail(Errc::kDeadlineExceeded, "there was no time left for the file");
+  if (body == nullptr) co_return core::fail(Errc::kDeadlineExceeded, "parsing the file timed out");
   if (!*body) co_return std::unexpected(std::move(*body).error());
   auto probed = decode_probe(**body);
   // No verdict yet: after any failure here, the caller probes the whole file.

@@ -24,7 +24,7 @@ constexpr std::chrono::hours kImageLifetime{1};
 std::unexpected<core::Error> temporary_file_error() {
   const int number = errno;
   return core::fail(number == ENOSPC || number == EDQUOT ? core::Errc::kNoSpace : core::Errc::kInternal,
-                    fmt::format("cannot use a temporary file in the node's data folder: {}",
+                    fmt::format("cannot use a temporary file in the node's data directory: {}",
                                 std::generic_category().message(number)));
 }
 

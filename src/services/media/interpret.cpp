@@ -23,7 +23,8 @@ void interpret(Probe& probe, std::string encoding) {
       ingest::unify_text_file(probe.legacy_text ? ingest::recoded(*probe.lyrics, encoding) : *probe.lyrics);
   if (!ingest::is_utf8(*probe.lyrics) || probe.lyrics->size() > core::kLyricsBytesMax) {
     probe.lyrics.reset();
-    probe.warnings.emplace_back("the lyrics are invalid or too long and are left out");
+    probe.warnings.emplace_back(
+        core::message("lyrics_left_out", "the lyrics are invalid or too long and are left out"));
   }
 }
 

@@ -75,7 +75,7 @@ void MediaProcess::stop() noexcept {
 core::Result<void> MediaProcess::start() {
   stop();
   auto sockets = make_socket_pair(SOCK_SEQPACKET);
-  if (!sockets.ours) return unavailable("no descriptor is left for the media process", errno);
+  if (!sockets.ours) return unavailable("no file descriptor is available for the media process", errno);
   if (sockets.theirs.get() == kChildSocket) {
     // dup2() onto itself would leave it close-on-exec.
     sockets.theirs.reset(::fcntl(kChildSocket, F_DUPFD_CLOEXEC, kChildSocket + 1));
@@ -92,7 +92,7 @@ core::Result<void> MediaProcess::start() {
 
 core::Result<core::UniqueFd> MediaProcess::submit(const Job& job, int file) {
   auto reply = make_socket_pair(SOCK_STREAM);
-  if (!reply.ours) return unavailable("no descriptor is left for parsing a file", errno);
+  if (!reply.ours) return unavailable("no file descriptor is available for parsing a file", errno);
   const std::scoped_lock lock(mutex_);
   int error = EPIPE;
   if (socket_) error = send_job(socket_.get(), job, file, reply.theirs.get());
@@ -100,7 +100,7 @@ core::Result<core::UniqueFd> MediaProcess::submit(const Job& job, int file) {
     KADENZA_TRY_VOID(start());
     error = send_job(socket_.get(), job, file, reply.theirs.get());
   }
-  if (error != 0) return unavailable("the media process does not take a file", error);
+  if (error != 0) return unavailable("cannot send the file to the media process", error);
   return std::move(reply.ours);
 }
 

@@ -51,9 +51,10 @@ core::Result<core::UniqueFd> in_memory_file(std::span<const std::uint8_t> bytes)
 
 core::Error queue_error(Errc code) {
   if (code == Errc::kTooManyRequests)
-    return {code, "too many files are waiting to be parsed; try again in a moment"};
+    return {code, core::message("parser_queue_full",
+                                "too many files are waiting to be parsed; try again in a moment")};
   if (code == Errc::kCancelled) return {code, "the call was cancelled"};
-  return {code, "the file's turn to be parsed did not come in time"};
+  return {code, "the file timed out in the parsing queue"};
 }
 
 template <class T>
@@ -99,8 +100,7 @@ class MediaService::Impl {
     // had seen files before did not like this one: then by one that has seen none.
     for (int attempt = 0; attempt < 2; ++attempt) {
       const auto left = std::chrono::ceil<std::chrono::milliseconds>(time_left(deadline));
-      if (left.count() <= 0)
-        co_return core::fail(Errc::kDeadlineExceeded, "there was no time left for the file");
+      if (left.count() <= 0) co_return core::fail(Errc::kDeadlineExceeded, "parsing the file timed out");
       const auto limit = std::min(left, background ? options_.background_limit : options_.foreground_limit);
       auto job = job_of(kind, limit);
       job.pixels = pixels;
@@ -110,7 +110,7 @@ class MediaService::Impl {
       KADENZA_CO_TRY(auto body, co_await read_reply(std::move(socket)));
       if (!body.empty()) co_return body;
     }
-    co_return core::fail(Errc::kUnavailable, "the media process ends before it answers; its log may say why");
+    co_return core::fail(Errc::kUnavailable, "the media process exited without responding; check its log");
   }
 
   core::Task<core::Result<Bytes>> cut(int file, core::ingest::CueRange range, Sink sink,
@@ -125,17 +125,19 @@ class MediaService::Impl {
     KADENZA_CO_TRY(const auto socket, process_.submit(job, file));
     for (std::uint64_t size = 0; size <= kCutBytesMax;) {
       core::UniqueFd borrowed(::fcntl(socket.get(), F_DUPFD_CLOEXEC, 0));
-      if (!borrowed) co_return core::fail(Errc::kUnavailable, "the node has too many open files");
+      if (!borrowed)
+        co_return core::fail(Errc::kUnavailable,
+                             core::message("too_many_open_files", "the node has too many open files"));
       KADENZA_CO_TRY(const auto body, co_await read_reply(std::move(borrowed)));
       if (body.empty())
         co_return core::fail(Errc::kUnavailable,
-                             "the media process ends before it answers; its log may say why");
+                             "the media process exited without responding; check its log");
       KADENZA_CO_TRY(auto piece, decode_cut_piece(body));
       if (piece.last) co_return std::move(piece.bytes);
       size += piece.bytes.size();
       KADENZA_CO_TRY_VOID(co_await sink(piece.bytes));
     }
-    co_return core::fail(Errc::kTooLarge, "the track has more than 2 GiB");
+    co_return core::fail(Errc::kTooLarge, core::message("track_too_large", "the track is larger than 2 GiB"));
   }
 
   std::unique_ptr<EarlyProbe> probe_early(int file, std::uint64_t size, std::string_view uploader) {
@@ -172,10 +174,12 @@ class MediaService::Impl {
     if (!error) co_return core::Result<void>();
     if (error->code == Errc::kUnavailable) co_return std::unexpected(*error);
     if (error->code == Errc::kDeadlineExceeded)
-      co_return core::fail(Errc::kDeadlineExceeded, "there was no time left for the file");
-    co_return core::fail(Errc::kUnavailable,
-                         "this node's media sandbox fails even on a valid test file; check the system call "
-                         "filter and the memory limit of its service or container");
+      co_return core::fail(Errc::kDeadlineExceeded, "parsing the file timed out");
+    co_return core::fail(
+        Errc::kUnavailable,
+        core::message("sandbox_self_test_failed",
+                      "this node's media sandbox fails even on a valid test file; check the system call "
+                      "filter and the memory limit of its service or container"));
   }
 
   /// Decides whether a failed job is the file's fault. A timeout is, unless the caller's deadline caused it.

@@ -31,7 +31,7 @@ struct Probe {
   bool legacy_text = false;          ///< some text is not Unicode and was read as Latin-1: see interpret()
   std::optional<std::string> lyrics{};
   std::optional<core::Digest> stream{};  ///< of the audio alone, so retagging leaves it unchanged
-  std::vector<std::string> warnings{};
+  std::vector<core::Message> warnings{};
 };
 
 struct MediaOptions {

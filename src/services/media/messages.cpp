@@ -39,6 +39,12 @@ class Writer {
     number(static_cast<std::uint32_t>(count));
     for (std::size_t i = 0; i < count; ++i) text(texts[i]);
   }
+  void message(const core::Message& message) { text(core::pack(message), kLongTextBytesMax); }
+  void messages(const std::vector<core::Message>& messages) {
+    const auto count = std::min(messages.size(), kListMax);
+    number(static_cast<std::uint32_t>(count));
+    for (std::size_t i = 0; i < count; ++i) message(messages[i]);
+  }
   std::vector<std::uint8_t> take() { return std::move(bytes_); }
 
  private:
@@ -80,6 +86,18 @@ class Reader {
     for (std::uint32_t i = 0; ok_ && i < count; ++i) texts.push_back(text());
     return texts;
   }
+  core::Message message() {
+    auto message = core::unpack_message(text(kLongTextBytesMax));
+    if (!message) ok_ = false;
+    return std::move(message).value_or(core::Message());
+  }
+  std::vector<core::Message> messages() {
+    const auto count = number<std::uint32_t>();
+    if (count > kListMax) ok_ = false;
+    std::vector<core::Message> messages;
+    for (std::uint32_t i = 0; ok_ && i < count; ++i) messages.push_back(message());
+    return messages;
+  }
   void refuse() { ok_ = false; }
   bool finished() const { return ok_ && rest_.empty(); }
 
@@ -99,8 +117,10 @@ class Reader {
 };
 
 std::unexpected<core::Error> malformed() {
-  return core::fail(Errc::kDamagedMedia,
-                    "the file made its parser answer nonsense; it is broken or malicious");
+  return core::fail(
+      Errc::kDamagedMedia,
+      core::message("parser_response_invalid",
+                    "the parser returned an invalid response; the file is corrupt or malicious"));
 }
 
 using core::ReplayGain;
@@ -199,7 +219,7 @@ template <class T, class F>
 core::Result<T> decode(std::span<const std::uint8_t> body, F read_body) {
   Reader in(body);
   if (const auto outcome = in.number<std::uint8_t>(); outcome != kSuccess) {
-    auto detail = in.text();
+    auto detail = in.message();
     if (!in.finished() || outcome > kReportable.size()) return malformed();
     return core::fail(kReportable[outcome - 1u], std::move(detail));
   }
@@ -229,7 +249,7 @@ std::vector<std::uint8_t> encode_failure(const core::Error& error) {
   const auto place = known == kReportable.end() ? kReportable.size() - 1
                                                 : static_cast<std::size_t>(known - kReportable.begin());
   out.number(static_cast<std::uint8_t>(place + 1));
-  out.text(error.detail);
+  out.message(error.detail);
   return out.take();
 }
 
@@ -242,7 +262,7 @@ std::vector<std::uint8_t> encode_reply(const Probe& probe) {
   if (probe.cover) write(out, *probe.cover);
   out.flag(probe.legacy_text);
   out.text(probe.lyrics.value_or(""), kLongTextBytesMax);
-  out.texts(probe.warnings);
+  out.messages(probe.warnings);
   for (const auto byte : probe.stream.value_or(core::Digest{}).bytes) out.number(byte);
   return out.take();
 }
@@ -321,7 +341,7 @@ core::Result<Probe> decode_probe(std::span<const std::uint8_t> body) {
     if (in.flag()) probe.cover = read_image(in);
     probe.legacy_text = in.flag();
     if (auto lyrics = in.text(kLongTextBytesMax); !lyrics.empty()) probe.lyrics = std::move(lyrics);
-    probe.warnings = in.texts();
+    probe.warnings = in.messages();
     core::Digest stream;
     for (auto& byte : stream.bytes) byte = in.number<std::uint8_t>();
     if (stream != core::Digest{}) probe.stream = stream;

@@ -25,7 +25,9 @@ Result<void> guarded(const Work& work) {
   try {
     return work();
   } catch (const Xapian::DatabaseLockError&) {
-    return core::fail(Errc::kUnavailable, "the search index is open in another process; stop that first");
+    return core::fail(Errc::kUnavailable,
+                      core::message("search_index_locked",
+                                    "the search index is open in another process; stop that process first"));
   } catch (const Xapian::DatabaseError& error) {
     return core::fail(Errc::kCorrupted, fmt::format("search index: {}", error.get_description()));
   } catch (const Xapian::Error& error) {
@@ -109,8 +111,11 @@ Result<void> IndexStore::write(const std::vector<Xapian::docid>& removed, const 
   if (written || written.error().code != Errc::kCorrupted || has_room(directory_)) return written;
   writer_ = Xapian::WritableDatabase();  // it may have closed itself; what was committed before stays
   attached_ = false;
-  return core::fail(Errc::kNoSpace,
-                    "the disk has no room for it; what was uploaded last is found when there is some again");
+  return core::fail(
+      Errc::kNoSpace,
+      core::message(
+          "search_index_disk_full",
+          "no disk space for the search index; recent uploads will be searchable once space is freed"));
 }
 
 Result<void> IndexStore::read(const Read& work) const {
@@ -122,7 +127,9 @@ Result<void> IndexStore::read(const Read& work) const {
         read_once(work);
         return {};
       } catch (const Xapian::DatabaseModifiedError&) {
-        if (tries == kTries) return core::fail(Errc::kUnavailable, "the search index is too busy; try again");
+        if (tries == kTries)
+          return core::fail(Errc::kUnavailable,
+                            core::message("search_index_busy", "the search index is too busy; try again"));
       }
     }
   });

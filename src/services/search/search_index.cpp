@@ -39,11 +39,13 @@ struct Hits {
 Result<void> check(const SearchRequest& request) {
   if (request.query.size() > core::kQueryBytesMax) {
     return core::fail(Errc::kInvalidArgument,
-                      fmt::format("the query is longer than {} bytes; shorten it", core::kQueryBytesMax));
+                      core::message("search_query_too_long", "the query is longer than {} bytes; shorten it",
+                                    core::kQueryBytesMax));
   }
   if (std::max({request.songs, request.albums, request.artists}) > core::kPageLimitMax) {
     return core::fail(Errc::kInvalidArgument,
-                      fmt::format("at most {} results of a kind can be asked for", core::kPageLimitMax));
+                      core::message("search_limit_exceeded",
+                                    "at most {} results of each type can be requested", core::kPageLimitMax));
   }
   return {};
 }
@@ -110,7 +112,7 @@ Result<Start> find_start(const Catalogue& catalogue, const SearchRequest& reques
   KADENZA_TRY(const auto cursor, Cursor::parse(request.cursor, describe(query)));
   const auto* tier = tier_in(cursor.value);
   if (tier == nullptr)
-    return core::fail(Errc::kInvalidArgument, "the cursor is damaged; start again without one");
+    return core::fail(Errc::kInvalidArgument, "the cursor is invalid; start again without one");
   const core::SongId id{cursor.id};
   KADENZA_TRY(const auto position, catalogue.position_of(newest_in(cursor.value), id));
   return Start{Found{tier, position}, id};
@@ -176,7 +178,7 @@ Result<Hits> SearchIndex::State::find(const SearchRequest& request, const Start&
   if (done.error().code != Errc::kCorrupted) return std::unexpected(done.error());
   damaged = true;
   return core::fail(Errc::kUnavailable,
-                    "the search index is damaged and will be built anew: " + done.error().detail);
+                    "the search index is corrupt and will be rebuilt: " + done.error().detail);
 }
 
 Result<SearchResults> SearchIndex::State::load(const SearchRequest& request, const Query& query,

@@ -74,14 +74,16 @@ core::Task<core::Result<std::unique_ptr<core::AudioStream>>> SandboxTranscoder::
     core::Song song, core::TranscodeRequest request, std::string user, core::Deadline deadline) {
   if (request.offset.count() < 0 ||
       (request.offset.count() > 0 && request.offset >= song.properties.duration)) {
-    co_return core::fail(
-        core::Errc::kInvalidArgument,
-        fmt::format("The offset must lie within the song's {} ms.", song.properties.duration.count()));
+    co_return core::fail(core::Errc::kInvalidArgument,
+                         fmt::format("The offset must be within the song's duration of {} ms.",
+                                     song.properties.duration.count()));
   }
   auto slot = slots_.take(user);
   if (!slot) {
-    co_return core::fail(core::Errc::kTooManyRequests,
-                         "Too many songs are being transcoded. Try again in a moment, or play the original.");
+    co_return core::fail(
+        core::Errc::kTooManyRequests,
+        core::message("too_many_transcodes",
+                      "Too many songs are being transcoded. Try again in a moment, or play the original."));
   }
   const media::TranscodeJob job{static_cast<std::uint32_t>(request.encoding - core::kEncodings.data()),
                                 request.encoding->bit_rate(request.kbit),

@@ -23,7 +23,8 @@ using core::Errc;
 using media::TranscodeMessage;
 
 std::unexpected<core::Error> worker_lost() {
-  return core::fail(Errc::kUnavailable, "The transcoder stopped or timed out. Try again.");
+  return core::fail(Errc::kUnavailable,
+                    core::message("transcoder_stopped", "The transcoder stopped or timed out. Try again."));
 }
 
 std::unexpected<core::Error> worker_failure(std::span<const std::uint8_t> message) {

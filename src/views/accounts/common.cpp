@@ -22,7 +22,8 @@ core::Result<std::optional<core::Role>> role_member(const boost::json::object& o
   KADENZA_TRY(const auto name, text_member(object, "role"));
   if (!name) return std::nullopt;
   if (const auto role = core::parse_role(*name)) return role;
-  return core::fail(core::Errc::kInvalidArgument, "The role must be listener, uploader or admin.");
+  return core::fail(core::Errc::kInvalidArgument,
+                    core::message("invalid_user_role", "The role must be listener, uploader or admin."));
 }
 
 core::Result<std::int64_t> count_member(const boost::json::object& object, std::string_view name,
@@ -31,8 +32,9 @@ core::Result<std::int64_t> count_member(const boost::json::object& object, std::
   if (value == nullptr) return otherwise;
   if (value->is_int64() && value->get_int64() >= 1 && value->get_int64() <= largest)
     return value->get_int64();
-  return core::fail(core::Errc::kInvalidArgument,
-                    fmt::format("\"{}\" must be a whole number from 1 to {}.", name, largest));
+  return core::fail(
+      core::Errc::kInvalidArgument,
+      core::message("number_out_of_range", "\"{}\" must be a whole number from 1 to {}.", name, largest));
 }
 
 std::string user_agent(const Request& request) {

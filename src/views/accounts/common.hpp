@@ -23,7 +23,7 @@ using Outcome = core::Task<core::Result<Response>>;
 template <Outcome (*operation)(Environment&, Request&)>
 core::Task<Response> handle(Environment& environment, Request& request) {
   if (environment.users == nullptr)
-    co_return problem({core::Errc::kUnavailable, "This node manages no users."});
+    co_return problem({core::Errc::kUnavailable, "This node does not manage users."});
   auto response = co_await operation(environment, request);
   if (!response) co_return problem(response.error());
   co_return std::move(*response);

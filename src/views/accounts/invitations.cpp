@@ -67,8 +67,10 @@ Outcome post_signup(Environment& environment, Request& request) {
 Outcome post_node_invitation(Environment& environment, Request& request) {
   constexpr std::int64_t kHours = 24, kHoursMax = 168;
   if (!environment.invite_node) {
-    co_return core::fail(core::Errc::kConflict,
-                         "This node runs with --standalone. Restart it without that flag to invite nodes.");
+    co_return core::fail(
+        core::Errc::kConflict,
+        core::message("standalone_cannot_invite",
+                      "This node runs with --standalone. Restart it without that flag to invite nodes."));
   }
   KADENZA_CO_TRY(const auto object, co_await read_object(request));
   KADENZA_CO_TRY(const auto name, text_member(object, "name"));

@@ -37,7 +37,8 @@ core::Result<std::string> target_user(const Request& request) {
   const core::Principal& caller = *request.principal;
   const std::string_view named = request.parameter("user").value_or(caller.user);
   if (named != caller.user && caller.role != core::Role::kAdmin)
-    return core::fail(core::Errc::kForbidden, "Only an administrator can do this.");
+    return core::fail(core::Errc::kForbidden,
+                      core::message("administrator_required", "Only an administrator can do this."));
   return std::string(named);
 }
 

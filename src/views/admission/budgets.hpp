@@ -41,7 +41,8 @@ struct Budgets {
 
 /// The error for a request that got no permit in time.
 inline core::Error overloaded() {
-  return {core::Errc::kUnavailable, "The node is busy with other requests; try again in a moment."};
+  return {core::Errc::kUnavailable,
+          core::message("node_busy", "The node is busy with other requests; try again in a moment.")};
 }
 
 }  // namespace kadenza::views

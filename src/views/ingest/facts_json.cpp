@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "core/message_json.hpp"
+#include "views/message_writer.hpp"
 #include "views/request.hpp"
 
 namespace kadenza::views {
@@ -63,7 +65,7 @@ const boost::json::object& json_object(const boost::json::value* value) {
 
 void write_error(JsonWriter& json, std::string_view name, const core::Error& error) {
   json.key(name).begin_object().member("code", core::to_string(error.code));
-  json.member("detail", error.detail).end_object();
+  write_message(json, error.detail).end_object();
 }
 
 void write_facts(JsonWriter& json, const core::ingest::FileFacts& facts) {
@@ -87,7 +89,7 @@ core::ingest::FileFacts read_facts(const boost::json::object& object) {
   facts.has_cover = json_flag(object, "has_cover");
   const auto& error = json_object(object.if_contains("error"));
   if (const auto code = core::parse_errc(json_text(error, "code")))
-    facts.error = {*code, json_text(error, "detail")};
+    facts.error = {*code, core::message_in(error)};
   return facts;
 }
 

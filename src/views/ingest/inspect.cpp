@@ -48,7 +48,7 @@ core::Result<std::vector<core::ByteRange>> ranges_of(const boost::json::object& 
     ranges.push_back(range);
     if (total > kExcerptBytesMax || ranges.size() > kExcerptsMax)
       return bad_inspection(
-          fmt::format("a file may have {} ranges and {} MiB", kExcerptsMax, kExcerptBytesMax >> 20U));
+          fmt::format("a file is limited to {} ranges and {} MiB", kExcerptsMax, kExcerptBytesMax >> 20U));
   }
   return ranges;
 }
@@ -83,7 +83,7 @@ Finding inspect_text(Excerpts excerpts, FileRole role) {
   const auto limit = role == FileRole::kManifest ? kManifestBytesMax : kTextFileBytesMax;
   if (size > limit) {
     finding.facts.error = {core::Errc::kTooLarge,
-                           fmt::format("it has more than {} KiB and is not used", limit >> 10U)};
+                           fmt::format("it is larger than {} KiB and is ignored", limit >> 10U)};
     return finding;
   }
   const auto bytes = joined_start(std::move(excerpts));
@@ -124,7 +124,7 @@ class Inspector {
     KADENZA_CO_TRY(const auto prefix, co_await read(4));
     std::size_t length = 0;
     for (const auto byte : prefix) length = length << 8U | byte;
-    if (length > kInspectHeaderBytesMax) co_return bad_inspection("the JSON has more than 1 MiB");
+    if (length > kInspectHeaderBytesMax) co_return bad_inspection("the JSON is larger than 1 MiB");
     KADENZA_CO_TRY(const auto text, co_await read(length));
     co_return parse_json_object(std::string(text.begin(), text.end()));
   }

@@ -11,6 +11,7 @@
 #include "views/ingest/facts_json.hpp"
 #include "views/ingest/routes.hpp"
 #include "views/ingest/upload_parameters.hpp"
+#include "views/message_writer.hpp"
 #include "views/problem.hpp"
 
 namespace kadenza::views {
@@ -151,9 +152,7 @@ void write_planned_song(JsonWriter& json, const PlannedSong& song, bool full) {
       json.begin_object().member("name", name).member("sample", sample).end_object();
     json.end_array();
   }
-  json.key("warnings").begin_array();
-  for (const std::string& warning : song.warnings) json.value(warning);
-  json.end_array().end_object();
+  write_warnings(json, song.warnings).end_object();
 }
 
 std::string plan_json(const FolderPlan& plan, const std::vector<Release>& releases, bool full) {
@@ -164,7 +163,7 @@ std::string plan_json(const FolderPlan& plan, const std::vector<Release>& releas
   for (const std::size_t file : plan.used) json.value(file);
   json.end_array().key("warnings").begin_array();
   for (const auto& [file, detail] : plan.warnings)
-    json.begin_object().member("file", file).member("detail", detail).end_object();
+    write_message(json.begin_object().member("file", file), detail).end_object();
   json.end_array().key("albums").begin_array();
   for (const Release& release : releases) write_release(json, release);
   return json.end_array().end_object().take();

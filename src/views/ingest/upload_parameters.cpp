@@ -80,7 +80,8 @@ core::Result<void> UploadParameters::take(std::string_view name, std::string val
   }
   if (name == "replace") {
     overrides.replace = core::SongId::parse(value);
-    if (!overrides.replace) return fail(Errc::kNotFound, "There is no song with this id.");
+    if (!overrides.replace)
+      return fail(Errc::kNotFound, core::message("song_id_unknown", "There is no song with this id."));
   }
   return {};
 }

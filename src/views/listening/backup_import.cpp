@@ -63,12 +63,15 @@ Result<Backup> parse_backup(std::string_view bytes) {
   if (!parsed || input.text(*parsed, "format") != kBackupFormat) {
     return core::fail(
         core::Errc::kInvalidArgument,
-        "This is not a complete export of personal data. Import the personal-data.json of an export.");
+        core::message(
+            "incomplete_personal_export",
+            "This is not a complete export of personal data. Import the personal-data.json of an export."));
   }
   const auto& file = *parsed;
   if (input.number(file, "version", UINT32_MAX) > kBackupVersion)
-    return core::fail(core::Errc::kInvalidArgument,
-                      "A newer Kadenza wrote this file. Upgrade this node first.");
+    return core::fail(
+        core::Errc::kInvalidArgument,
+        core::message("export_too_new", "A newer Kadenza wrote this file. Upgrade this node first."));
   Backup backup;
   for (const auto kind : {ItemKind::kSong, ItemKind::kAlbum, ItemKind::kArtist}) {
     for (const auto* item : input.objects(file, std::string(to_string(kind)) + "s"))

@@ -18,7 +18,7 @@ using core::Task;
 
 Task<Response> run_operation(Operation operation, Environment& environment, Request& request) {
   if (environment.listeners == nullptr)
-    co_return problem({core::Errc::kUnavailable, "This node keeps no personal data."});
+    co_return problem({core::Errc::kUnavailable, "This node does not store personal data."});
   auto response = co_await operation(environment, request);
   if (!response) co_return problem(response.error());
   if (!response->fields.contains("Cache-Control:")) response->add("Cache-Control", "no-store");
@@ -76,7 +76,7 @@ Task<Result<JsonBody>> read_members(Environment& environment, Request& request,
   for (const auto& member : json.object) {
     if (std::ranges::find(known, std::string_view(member.key())) != known.end()) continue;
     co_return core::fail(core::Errc::kInvalidArgument,
-                         fmt::format("The body has an unknown member \"{:.40}\". Known are: {}.",
+                         fmt::format("The body has an unknown member \"{:.40}\". Valid members: {}.",
                                      std::string_view(member.key()), fmt::join(known, ", ")));
   }
   co_return json;
@@ -106,7 +106,9 @@ Result<core::Visibility> parse_visibility(std::string_view name) {
   for (const auto visibility : {kPrivate, kShared, kCollaborative}) {
     if (to_string(visibility) == name) return visibility;
   }
-  return core::fail(core::Errc::kInvalidArgument, "The visibility is private, shared or collaborative.");
+  return core::fail(core::Errc::kInvalidArgument,
+                    core::message("invalid_playlist_visibility",
+                                  "The visibility must be private, shared or collaborative."));
 }
 
 std::string_view to_string(core::ItemKind kind) {

@@ -74,13 +74,18 @@ bool is_directive(std::string_view line) {
 
 core::Result<void> check_is_m3u(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of(" \t\n"), text.size()));
-  if (text.empty()) return core::fail(core::Errc::kInvalidArgument, "The playlist file is empty.");
+  if (text.empty())
+    return core::fail(core::Errc::kInvalidArgument,
+                      core::message("playlist_file_empty", "The playlist file is empty."));
   const auto binary = [](unsigned char c) { return c < '\t' || (c > '\r' && c < ' ' && c != 0x1b); };
   if (text.starts_with('<') || text.starts_with("{\"") || text.starts_with("{\n") ||
       take_prefix(text, "[playlist]") || text.contains("\n#EXT-X-TARGETDURATION") ||
       std::ranges::any_of(text.substr(0, kLineBytesMax), binary)) {
-    return core::fail(core::Errc::kInvalidArgument,
-                      "This is not an M3U playlist. Save it as M3U or M3U8 in your player, and import that.");
+    return core::fail(
+        core::Errc::kInvalidArgument,
+        core::message(
+            "playlist_not_m3u",
+            "This is not an M3U playlist. Save it as M3U or M3U8 in your player, and import that."));
   }
   return {};
 }
@@ -127,8 +132,9 @@ core::Result<M3u> parse_m3u(std::string_view text) {
     }
     if (playlist.entries.size() == core::kPlaylistSongsMax) {
       return core::fail(core::Errc::kTooLarge,
-                        fmt::format("A playlist has at most {} songs. Split the file before line {}.",
-                                    core::kPlaylistSongsMax, number));
+                        core::message("playlist_file_too_long",
+                                      "A playlist is limited to {} songs. Split the file before line {}.",
+                                      core::kPlaylistSongsMax, number));
     }
     entry.line = number;
     entry.location = line;

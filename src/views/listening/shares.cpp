@@ -130,7 +130,8 @@ Reply if_shared(Environment& environment, Request& request) {
     KADENZA_CO_TRY(const auto opened, co_await open_link(environment, request, false));
     const auto id = core::SongId::parse(request.argument);
     if (std::ranges::none_of(opened->songs, [&](const core::Song& song) { return song.id == id; }))
-      co_return core::fail(core::Errc::kNotFound, "This link does not include that song.");
+      co_return core::fail(core::Errc::kNotFound,
+                           core::message("song_not_in_share", "This link does not include that song."));
   }
   co_return co_await handler(environment, request);
 }

@@ -31,7 +31,8 @@ template <class IdType>
 core::Result<IdType> parse_id(std::string_view text) {
   const auto kind = core::ItemRef::of(IdType{}).kind;
   KADENZA_TRY(const auto item, parse_item(text, kind));
-  if (item.kind != kind) return core::fail(core::Errc::kNotFound, "The id names another kind of item.");
+  if (item.kind != kind)
+    return core::fail(core::Errc::kNotFound, "The id refers to a different type of item.");
   return IdType{item.id.bytes};
 }
 

@@ -84,7 +84,9 @@ Outcome get_stations(Call& call) {
 core::Result<core::Principal> station_editor(const Call& call) {
   KADENZA_TRY(const auto user, call.environment.users->find(call.who().user));
   if (user.role != core::Role::kAdmin)
-    return core::fail(core::Errc::kForbidden, "Only an administrator can change radio stations.");
+    return core::fail(
+        core::Errc::kForbidden,
+        core::message("radio_edit_forbidden", "Only an administrator can change radio stations."));
   core::Principal editor = call.who();
   editor.role = user.role;
   return editor;

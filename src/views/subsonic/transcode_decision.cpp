@@ -200,7 +200,7 @@ void write_decision(Document& out, const json::value& client, const StreamDetail
   out.end();
   if (!transcode) {
     out.set("errorReason",
-            "No transcoding profile fits. Kadenza produces Opus, MP3, AAC and FLAC over HTTP.");
+            "No transcoding profile matches. Kadenza produces Opus, MP3, AAC and FLAC over HTTP.");
     return;
   }
   out.set("transcodeParams", fmt::format("{}.{}", transcode->encoding->name,
@@ -211,7 +211,7 @@ void write_decision(Document& out, const json::value& client, const StreamDetail
 core::Task<core::Result<core::Song>> requested_media(const Call& call) {
   KADENZA_CO_TRY(const auto id, required_id<core::SongId>(call, "mediaId"));
   KADENZA_CO_TRY(const auto type, call.required("mediaType"));
-  if (type != "song") co_return core::fail(core::Errc::kNotFound, "Kadenza has only songs.");
+  if (type != "song") co_return core::fail(core::Errc::kNotFound, "Kadenza supports only songs.");
   co_return co_await call.library().song(id, call.deadline());
 }
 

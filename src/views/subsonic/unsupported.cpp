@@ -13,7 +13,7 @@ Outcome get_videos(Call& call) {
 }
 
 Outcome get_podcasts(Call& call) {
-  if (call.text("id")) co_return core::fail(core::Errc::kNotFound, "Kadenza has no podcasts.");
+  if (call.text("id")) co_return core::fail(core::Errc::kNotFound, "Kadenza does not support podcasts.");
   call.out.object("podcasts").list("channel");
   co_return core::Result<void>();
 }

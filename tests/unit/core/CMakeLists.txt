@@ -1,5 +1,5 @@
 kadenza_test(core_test
-  SOURCES base32_test.cpp error_test.cpp file_system_test.cpp identity_test.cpp lru_cache_test.cpp path_tags_test.cpp
+  SOURCES base32_test.cpp error_test.cpp file_system_test.cpp identity_test.cpp lru_cache_test.cpp message_test.cpp path_tags_test.cpp
           quota_test.cpp sha256_test.cpp song_test.cpp source_test.cpp
   THREADED await_on_test.cpp background_test.cpp
   LINK kadenza_core fmt)

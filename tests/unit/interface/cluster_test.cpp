@@ -161,7 +161,7 @@ TEST_F(ClusterCommands, DrainEndsWhenTheNodeIsEmpty) {
     ScriptedNode node(data_.path(), "{\"result\":" + departure(9, 0, true) + "}\n");
     const Ended ended = run({"node", "drain"});
     EXPECT_EQ(ended.code, 0) << ended.err;
-    EXPECT_NE(ended.out.find("9 songs are kept by other nodes now"), std::string::npos) << ended.out;
+    EXPECT_NE(ended.out.find("9 songs are stored on other nodes now"), std::string::npos) << ended.out;
     EXPECT_EQ(node.seen(), json::parse(R"({"version":1,"method":"drain","params":{}})"));
   }
   std::filesystem::remove(data_.path() / "control.sock");
@@ -175,7 +175,8 @@ TEST_F(ClusterCommands, DrainSaysForHowManySongsThereIsNoRoom) {
     const Ended ended = run({"node", "drain"});
     EXPECT_EQ(ended.code, 1);
     EXPECT_TRUE(ended.out.empty()) << ended.out;
-    EXPECT_NE(ended.err.find("for 2 songs too few other nodes have room"), std::string::npos) << ended.err;
+    EXPECT_NE(ended.err.find("for 2 songs too few other nodes have free space"), std::string::npos)
+        << ended.err;
     EXPECT_NE(ended.err.find("--cancel"), std::string::npos) << ended.err;
   }
   std::filesystem::remove(data_.path() / "control.sock");

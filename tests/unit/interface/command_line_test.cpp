@@ -114,13 +114,13 @@ TEST(CommandLine, UsageErrorsSayWhatIsWrong) {
   const std::vector<std::pair<std::vector<std::string>, std::string>> cases{
       {{}, "A command is missing."},
       {{"get"}, "ID is missing."},
-      {{"rpc", "a", "b", "c", "d"}, "Not understood: d"},
+      {{"rpc", "a", "b", "c", "d"}, "Unknown argument: d"},
       {{"search", "x", "--limit"}, "--limit needs a value: N"},
       {{"serve", "--threads", "900"}, "--threads: “900” is not a number from 1 to 256."},
-      {{"serve", "--log-level", "loud"}, "--log-level: “loud” is none of debug, info, warning, error."},
+      {{"serve", "--log-level", "loud"}, "--log-level: “loud” is not one of debug, info, warning, error."},
       {{"serve", "--config", "/nowhere"}, "--config: there is no file /nowhere."},
-      {{"serve", "--standalone=perhaps"}, "--standalone: “perhaps” is not such a value."},
-      {{"login", "--code", "x", "--password-stdin"}, "is not possible with"}};
+      {{"serve", "--standalone=perhaps"}, "--standalone: “perhaps” is not a valid value."},
+      {{"login", "--code", "x", "--password-stdin"}, "cannot be used with"}};
   for (const auto& [arguments, text] : cases) {
     const Ended run = program(arguments);
     EXPECT_EQ(run.code, 2);

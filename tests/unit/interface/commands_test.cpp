@@ -193,7 +193,7 @@ TEST_F(UploadCommand, AnotherProgramGetsOneFileAtMost) {
   }));
   const Ended run = upload(server.url());
   EXPECT_EQ(run.code, 3);
-  EXPECT_NE(run.err.find("is it a Kadenza node?"), std::string::npos) << run.err;
+  EXPECT_NE(run.err.find("Check that it is a Kadenza node"), std::string::npos) << run.err;
   EXPECT_NE(run.err.find("5 files are left"), std::string::npos) << run.err;
 }
 

@@ -120,26 +120,27 @@ TEST_F(NetworkCommands, TheNetworkIsShownByBuckets) {
   ScriptedServer server(always(network_json()));
   const Ended run = program_({"network", "--server", server.url()});
   ASSERT_EQ(run.code, 0) << run.err;
-  for (const std::string& part : {"Node " + kSelf,
-                                  std::string("about 3 nodes"),
-                                  std::string("joined"),
-                                  std::string("2 shared bits"),
-                                  kNear + "  192.0.2.2:4748",
-                                  std::string("1.25 ms  1:05 ago"),
-                                  std::string("dead"),
-                                  std::string("5 of each song; an upload waits for 4"),
-                                  std::string("64 partitions, each held among the 30 nodes nearest to it"),
-                                  std::string("songs held      40"),
-                                  std::string("1 song\n"),
-                                  std::string("5.0 MB, about 1:05 left"),
-                                  std::string("8 songs, 9.0 kB; 2 attempts failed"),
-                                  std::string("6 songs; 5 handed over"),
-                                  std::string("leaving  attic\n"),
-                                  std::string("8 of 9 songs are safe with others; for 1 there is no room"),
-                                  std::string("25 % of pass 4"),
-                                  std::string("4 songs, 3 healed"),
-                                  std::string("12 datagrams, 1.5 kB"),
-                                  std::string("4 (unknown key)")}) {
+  for (const std::string& part :
+       {"Node " + kSelf,
+        std::string("about 3 nodes"),
+        std::string("joined"),
+        std::string("2 shared bits"),
+        kNear + "  192.0.2.2:4748",
+        std::string("1.25 ms  1:05 ago"),
+        std::string("dead"),
+        std::string("5 of each song; an upload waits for 4"),
+        std::string("64 partitions, each stored among its 30 closest nodes"),
+        std::string("songs held      40"),
+        std::string("1 song\n"),
+        std::string("5.0 MB, about 1:05 left"),
+        std::string("8 songs, 9.0 kB; 2 attempts failed"),
+        std::string("6 songs; 5 handed off"),
+        std::string("leaving  attic\n"),
+        std::string("8 of 9 songs are replicated elsewhere; there is no space for 1"),
+        std::string("25 % of pass 4"),
+        std::string("4 songs, 3 healed"),
+        std::string("12 datagrams, 1.5 kB"),
+        std::string("4 (unknown key)")}) {
     EXPECT_NE(run.out.find(part), std::string::npos) << part << " is not in " << run.out;
   }
   EXPECT_EQ(run.out.find('\x1b'), std::string::npos) << "a node commanded the terminal";
@@ -150,8 +151,8 @@ TEST_F(NetworkCommands, ALookupIsShownHopByHop) {
   const Ended run = program_({"lookup", kSelf, "--server", server.url()});
   ASSERT_EQ(run.code, 0) << run.err;
   for (const std::string& part :
-       {"The way to " + kSelf, std::string("own table"), std::string("no answer"), kNear.substr(0, 10),
-        kNear + "  192.0.2.2:4748  0.25 ms", std::string("2 nodes were asked in 2.50 ms; 1 are nearer")}) {
+       {"Lookup of " + kSelf, std::string("own table"), std::string("no answer"), kNear.substr(0, 10),
+        kNear + "  192.0.2.2:4748  0.25 ms", std::string("2 nodes were queried in 2.50 ms; 1 are closer")}) {
     EXPECT_NE(run.out.find(part), std::string::npos) << part << " is not in " << run.out;
   }
 }

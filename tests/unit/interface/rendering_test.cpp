@@ -8,7 +8,6 @@
 #include "interface/i18n.hpp"
 #include "interface/progress.hpp"
 #include "interface/search_view.hpp"
-#include "interface/sentences.hpp"
 #include "interface/upload/report.hpp"
 
 namespace kadenza::interface {
@@ -145,13 +144,15 @@ TEST_F(Rendering, SpanishIsSpoken) {
   set_up_language();
   EXPECT_STREQ(tr("Nothing was found."), "No se ha encontrado nada.");
   EXPECT_STREQ(trn("{} song", "{} songs", 2), "{} canciones");
-  const core::Error refused{core::Errc::kNotFound, "There is no user called ana."};
-  EXPECT_EQ(describe(refused), "No hay ningún usuario llamado ana.");
-  EXPECT_EQ(translated("Cannot reach http://a:1: its name is not known."),
-            "No se puede llegar a http://a:1: su nombre no se conoce.");
-  EXPECT_EQ(translated("the file is cut or broken: its end is missing"),
-            "el archivo está cortado o dañado: le falta el final");
-  EXPECT_EQ(translated("Nobody knows this sentence."), "Nobody knows this sentence.");
+  // The id decides, not the wording of the node that sent it.
+  const core::Error refused{core::Errc::kNotFound,
+                            core::message("user_not_found", "Unknown user {}.", "a{}")};
+  EXPECT_EQ(describe(refused), "No hay ningún usuario llamado a{}.");
+  EXPECT_EQ(translated(core::message("with_last_error", "{} ({})", "plain", refused.detail)),
+            "plain (último error: No hay ningún usuario llamado a{}.)");
+  EXPECT_EQ(translated("There is no user called ana."), "There is no user called ana.");
+  EXPECT_EQ(translated(core::message("of_a_later_release", "New: {}.", 1)), "New: 1.");
+  EXPECT_EQ(translated(core::message("user_not_found", "Two: {} {}.", 1, 2)), "Two: 1 2.");
   const Variable english("LANGUAGE", "en");
   set_up_language();
   EXPECT_EQ(describe(refused), refused.detail);

@@ -96,6 +96,6 @@ test('everything is there through another node, and the proxy keeps a song playi
   const serving = await until('the proxy names the node', () => /stream.view: 200 from (\S+)/.exec(proxy.log()));
   await nodes.find((node) => node.url === serving[1])!.kill();
   expect(await hashOf(playing)).toBe(sha256(audio[0]));
-  await until('the proxy has changed the node', () => proxy.log().includes('goes on at byte'));
+  await until('the proxy has changed the node', () => proxy.log().includes('resuming at byte'));
   await expectEverything(app, songs);
 });

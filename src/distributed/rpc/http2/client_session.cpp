@@ -44,7 +44,7 @@ void ClientSession::on_field(Stream stream, std::string_view name, std::string_v
   auto& reply = found->second;
   reply.header_bytes += name.size() + value.size() + 32;
   if (reply.header_bytes > limits().header_bytes) {
-    fail(found, {Errc::kUnavailable, "the other node's answer has too long a header"});
+    fail(found, {Errc::kUnavailable, "the other node's response header is too long"});
   } else if (name == ":status") {
     reply.http_ok = value == "200";
   } else if (name == "content-type") {
@@ -55,6 +55,9 @@ void ClientSession::on_field(Stream stream, std::string_view name, std::string_v
     if (error == std::errc() && end == value.data() + value.size()) reply.status = status;
   } else if (name == "grpc-message") {
     reply.detail = decode_detail(value);
+  } else if (name == kMessageField) {
+    // One that was cut to the limit is not readable; grpc-message stays then.
+    if (auto unpacked = core::unpack_message(decode_detail(value))) reply.detail = std::move(*unpacked);
   } else if (name == kErrorField) {
     reply.code = core::parse_errc(value);
   }
@@ -67,22 +70,22 @@ void ClientSession::on_data(Stream stream, std::span<const std::uint8_t> bytes) 
     case MessageReader::Fault::kNone:
       return;
     case MessageReader::Fault::kTooLong:
-      return fail(found, {Errc::kUnavailable, fmt::format("the other node's answer is longer than {} bytes",
+      return fail(found, {Errc::kUnavailable, fmt::format("the other node's response is longer than {} bytes",
                                                           limits().message_bytes)});
     default:
-      return fail(found, {Errc::kUnavailable, "the other node answered with something unreadable"});
+      return fail(found, {Errc::kUnavailable, "the other node sent a malformed response"});
   }
 }
 
 peers::Answer ClientSession::outcome(Reply& reply) {
   if (!reply.status)
-    return core::fail(Errc::kUnavailable, reply.http_ok && reply.grpc ? "the other node broke off its answer"
-                                                                      : "whoever answered is not a node");
+    return core::fail(Errc::kUnavailable, reply.http_ok && reply.grpc ? "the other node aborted its response"
+                                                                      : "the peer is not a Kadenza node");
   if (*reply.status != 0)
     return std::unexpected(peers::CallError(
         {reply.code.value_or(errc_of(*reply.status)), std::move(reply.detail)}, /*by_peer=*/true));
   if (!reply.message.complete())
-    return core::fail(Errc::kUnavailable, "the other node answered without a reply");
+    return core::fail(Errc::kUnavailable, "the other node's response contains no message");
   return reply.message.take();
 }
 
@@ -101,8 +104,8 @@ void ClientSession::on_close(Stream stream, std::uint32_t reason) {
   if (found == replies_.end()) return;
   replies_.erase(found);
   listener_.on_reply(stream, core::fail(Errc::kUnavailable, reason == NGHTTP2_REFUSED_STREAM
-                                                                ? "the other node takes no more calls"
-                                                                : "the other node broke off the call"));
+                                                                ? "the other node accepts no more requests"
+                                                                : "the other node aborted the request"));
 }
 
 void ClientSession::fail(Replies::iterator reply, Error error) {

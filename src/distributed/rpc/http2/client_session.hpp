@@ -41,7 +41,7 @@ class ClientSession final : public Session {
     bool grpc = false;
     std::optional<unsigned> status;
     std::optional<core::Errc> code;
-    std::string detail;
+    core::Message detail;
   };
   using Replies = std::unordered_map<Stream, Reply>;
 

@@ -17,6 +17,8 @@ namespace kadenza::distributed::rpc::http2 {
 inline constexpr std::string_view kContentType = "application/grpc";
 /// The field, beside gRPC's own, that carries the exact core::Errc of a failure.
 inline constexpr std::string_view kErrorField = "kadenza-error";
+/// The detail with its message id and arguments (core::pack), encoded like grpc-message.
+inline constexpr std::string_view kMessageField = "kadenza-message";
 /// Longest explanation that is sent or believed.
 inline constexpr std::size_t kDetailBytesMax = 1024;
 

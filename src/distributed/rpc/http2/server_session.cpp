@@ -16,11 +16,11 @@ namespace {
 Error describe(MessageReader::Fault fault, std::size_t bytes_max) {
   switch (fault) {
     case MessageReader::Fault::kCompressed:
-      return {Errc::kInvalidArgument, "compressed messages are not taken"};
+      return {Errc::kInvalidArgument, "compressed messages are not supported"};
     case MessageReader::Fault::kTooLong:
       return {Errc::kTooLarge, fmt::format("the request is longer than {} bytes", bytes_max)};
     default:
-      return {Errc::kInvalidArgument, "a call has exactly one message"};
+      return {Errc::kInvalidArgument, "a request must contain exactly one message"};
   }
 }
 
@@ -72,9 +72,9 @@ void ServerSession::on_end(Stream stream) {
   incoming.ended = true;
   if (!incoming.post) return refuse(stream, {Errc::kInvalidArgument, "calls are POST requests"}, "405");
   if (!incoming.grpc)
-    return refuse(stream, {Errc::kInvalidArgument, "calls have the content type application/grpc"}, "415");
+    return refuse(stream, {Errc::kInvalidArgument, "the content type must be application/grpc"}, "415");
   if (!incoming.message.complete())
-    return refuse(stream, {Errc::kInvalidArgument, "the request is not complete"});
+    return refuse(stream, {Errc::kInvalidArgument, "the request is incomplete"});
   receiving_ -= incoming.message.held();
   incoming.call.message = incoming.message.take();
   listener_.on_call(std::move(incoming.call));
@@ -114,13 +114,15 @@ void ServerSession::refuse(Stream stream, const Error& error, std::string_view h
   drop(found);
   const auto status = std::to_string(status_of(error.code));
   const auto detail = encode_detail(error.detail);
-  const std::array<Field, 5> fields = {{{":status", http_status},
+  const auto packed = error.detail.id().empty() ? std::string() : encode_detail(core::pack(error.detail));
+  const std::array<Field, 6> fields = {{{":status", http_status},
                                         {"content-type", kContentType},
                                         {"grpc-status", status},
                                         {"grpc-message", detail},
-                                        {kErrorField, core::to_string(error.code)}}};
+                                        {kErrorField, core::to_string(error.code)},
+                                        {kMessageField, packed}}};
   if (!ended) unread_.insert(stream);
-  respond(stream, fields);
+  respond(stream, std::span(fields).first(fields.size() - (packed.empty() ? 1 : 0)));
 }
 
 /// The rest of the request is not wanted. Not earlier: resetting a stream takes its answer back.

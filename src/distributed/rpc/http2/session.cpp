@@ -155,7 +155,7 @@ Session::~Session() = default;
 core::Result<void> Session::receive(std::span<const std::uint8_t> bytes) {
   const auto taken = nghttp2_session_mem_recv(session_.get(), bytes.data(), bytes.size());
   if (taken >= 0) return {};
-  return fail(Errc::kUnavailable, std::string("the other side does not speak HTTP/2: ") +
+  return fail(Errc::kUnavailable, std::string("the peer violated the HTTP/2 protocol: ") +
                                       nghttp2_strerror(static_cast<int>(taken)));
 }
 

@@ -144,29 +144,29 @@ Refusal refusal_of_failure(const PeerCheck& check) {
 std::string_view describe(Refusal reason) noexcept {
   switch (reason) {
     case Refusal::kPlainText:
-      return "it does not speak TLS";
+      return "it does not use TLS";
     case Refusal::kOldTls:
-      return "it does not speak TLS 1.3";
+      return "it does not support TLS 1.3";
     case Refusal::kNoCertificate:
-      return "it shows no certificate";
+      return "it presented no certificate";
     case Refusal::kUnknownAuthority:
-      return "its certificate is not of this cluster";
+      return "its certificate was not issued by this cluster";
     case Refusal::kExpired:
       return "its certificate is not valid at this time (check the clocks of both machines)";
     case Refusal::kWrongId:
-      return "it is another node than the one that was wanted";
+      return "it is not the expected node";
     case Refusal::kRemoved:
-      return "it is not a member of this cluster (any more)";
+      return "it is not a current member of this cluster";
     case Refusal::kNotJoining:
-      return "nobody can join there";
+      return "it does not accept join requests";
     case Refusal::kBadHandshake:
-      return "TLS could not be agreed on";
+      return "the TLS handshake failed";
     case Refusal::kHandshakeTimeout:
-      return "it did not answer in time";
+      return "it did not respond in time";
     case Refusal::kOverLimit:
       return "too many connections are open";
     case Refusal::kProtocol:
-      return "it does not keep to HTTP/2";
+      return "it violated the HTTP/2 protocol";
     case Refusal::kOldRelease:
       return "its release of Kadenza is too old for this cluster";
   }

@@ -98,7 +98,7 @@ core::Result<void> check_signed(SSL_CTX& context, const Certificates& own) {
   X509_STORE_CTX_set_flags(store.get(), X509_V_FLAG_NO_CHECK_TIME);
   if (X509_verify_cert(store.get()) == 1) return {};
   return fail(Errc::kInvalidArgument,
-              std::string("The node's certificate is not of one of the cluster's authorities: ") +
+              std::string("The node's certificate was not issued by any of the cluster's authorities: ") +
                   X509_verify_cert_error_string(X509_STORE_CTX_get_error(store.get())) + ".");
 }
 
@@ -133,7 +133,9 @@ core::Result<std::shared_ptr<const TlsContexts>> TlsIdentity::make(const Credent
   KADENZA_TRY(const auto own, parse(credentials.certificate, "The node's certificate"));
   KADENZA_TRY(auto authorities, parse(credentials.authorities, "The certificate of the cluster's authority"));
   if (own.front().node() != id_)
-    return fail(Errc::kInvalidArgument, "The node's certificate is not for this node's key and id.");
+    return fail(Errc::kInvalidArgument,
+                core::message("node_certificate_mismatch",
+                              "The node's certificate does not match this node's key and id."));
   KADENZA_TRY(auto server, make_server_context());
   KADENZA_TRY(auto client, make_client_context());
   KADENZA_TRY_VOID(equip(*server, *key_, own, authorities));

@@ -27,14 +27,17 @@ Result<void> check_permission(const Song& song, const core::Principal& by) {
   if (by.role == core::Role::kUploader && !song.owner.empty() && song.owner == core::owner_key(by)) return {};
   return core::fail(
       Errc::kForbidden,
-      fmt::format("only an admin or the user who uploaded it can change \"{}\"", song.tags.title));
+      core::message("edit_not_permitted", "only an admin or the user who uploaded it can change \"{}\"",
+                    song.tags.title));
 }
 
 Result<void> check_row_size(const Song& row) {
   constexpr std::size_t kRowBytesMax = 40'000;
   if (formats::serialize(row).size() <= kRowBytesMax) return {};
-  return core::fail(Errc::kTooLarge,
-                    fmt::format("the tags of a song may have at most {} bytes; shorten them", kRowBytesMax));
+  return core::fail(
+      Errc::kTooLarge,
+      core::message("tags_too_large", "the tags of a song may have at most {} bytes; shorten them",
+                    kRowBytesMax));
 }
 
 Song with_amendments(const Editing& editing, const Song& song, const core::TagValues& values) {
@@ -61,12 +64,15 @@ Task<Result<core::TagValues>> tag_amendments(const Editing& editing, Song song, 
     const auto* field = core::find_tag_field(name);
     core::Tags scratch;
     if (field == nullptr || !field->set(scratch, value)) {
-      co_return core::fail(Errc::kInvalidArgument,
-                           fmt::format("{} is not a tag, or cannot have this value", name));
+      co_return core::fail(
+          Errc::kInvalidArgument,
+          core::message("invalid_tag_edit", "{} is not a tag, or its value is invalid", name));
     }
   }
   const auto tags = core::checked_tags(core::with_values(song.tags, values));
-  if (!tags) co_return core::fail(Errc::kInvalidArgument, "a song needs a title and an artist");
+  if (!tags)
+    co_return core::fail(Errc::kInvalidArgument,
+                         core::message("song_tags_required", "a song needs a title and an artist"));
 
   if (const auto alias = core::alias_of(*tags); alias != core::alias_of(song.tags)) {
     const auto query = RowQuery::of(RowQuery::By::kAlias, alias);
@@ -75,8 +81,9 @@ Task<Result<core::TagValues>> tag_amendments(const Editing& editing, Song song, 
       if (other.id == song.id || other.hidden()) continue;
       co_return core::fail(
           Errc::kConflict,
-          fmt::format("song {} is already \"{}\" by {} on this album; remove it or choose another name",
-                      other.id.text(), other.tags.title, other.tags.artist));
+          core::message("song_name_conflict",
+                        "song {} is already \"{}\" by {} on this album; remove it or choose another name",
+                        other.id.text(), other.tags.title, other.tags.artist));
     }
   }
   // A value that is given but unchanged still overrides later re-reads and concurrent older edits.

@@ -52,7 +52,9 @@ Editor::Songs Editor::targets(const Correction& correction) {
   } else if (!restoring) {
     std::erase_if(songs, [](const Song& song) { return song.hidden(); });
   }
-  if (songs.empty()) co_return core::fail(Errc::kNotFound, "there is no song or album with this id");
+  if (songs.empty())
+    co_return core::fail(Errc::kNotFound,
+                         core::message("song_or_album_unknown", "there is no song or album with this id"));
   for (const auto& song : songs) KADENZA_CO_TRY_VOID(check_permission(song, correction.by));
   co_return songs;
 }
@@ -94,8 +96,9 @@ Editor::Songs Editor::set_tags(std::vector<Song> songs, core::TagValues values, 
     const auto alias = core::alias_of(song.tags);
     if (!aliases.insert(alias).second && alias != before) {
       co_return core::fail(Errc::kConflict,
-                           fmt::format("two songs of the album would be \"{}\" by {}; rename one first",
-                                       song.tags.title, song.tags.artist));
+                           core::message("album_song_name_conflict",
+                                         "two songs of the album would be \"{}\" by {}; rename one first",
+                                         song.tags.title, song.tags.artist));
     }
   }
   KADENZA_CO_TRY_VOID(co_await publish(*editing_, songs));
@@ -126,7 +129,8 @@ Editor::Songs Editor::restore(std::vector<Song> songs, core::Deadline deadline) 
     if (core::is_expired(song)) {
       co_return core::fail(
           Errc::kConflict,
-          fmt::format(
+          core::message(
+              "removed_audio_expired",
               "the audio of \"{}\" was deleted {} days after its removal; upload the file with --restore",
               song.tags.title, core::kRetention.count()));
     }
@@ -135,7 +139,8 @@ Editor::Songs Editor::restore(std::vector<Song> songs, core::Deadline deadline) 
     if (!confirmed) {
       co_return core::fail(
           Errc::kUnavailable,
-          fmt::format(
+          core::message(
+              "restore_replicas_unreachable",
               "no replica of \"{}\" can be reached; try again later, or upload the file with --restore",
               song.tags.title));
     }
@@ -152,7 +157,8 @@ Editor::Songs Editor::revert_audio(std::vector<Song> songs, core::Principal by, 
     const auto audio = core::Digest::parse(previous.substr(0, core::Digest::kTextLength));
     std::uint64_t size = 0;
     if (!audio || !parse_count(previous.substr(previous.find(' ') + 1), size)) {
-      co_return core::fail(Errc::kConflict, "the audio of this song was never replaced");
+      co_return core::fail(Errc::kConflict, core::message("audio_never_replaced",
+                                                          "the audio of this song was never replaced"));
     }
     RangeReader read = [this, id = song.id, file = *audio, deadline](core::ByteRange range) {
       return editing_->replication.read(id, file, range, deadline);
@@ -162,7 +168,9 @@ Editor::Songs Editor::revert_audio(std::vector<Song> songs, core::Principal by, 
     if (!copy && copy.error().code == Errc::kNotFound) {
       co_return core::fail(
           Errc::kConflict,
-          "the previous audio is no longer stored; replace the audio with the old file instead");
+          core::message(
+              "previous_audio_unavailable",
+              "the previous audio is no longer stored; replace the audio with the old file instead"));
     }
     if (!copy) co_return std::unexpected(copy.error());
     core::TagOverrides overrides{.replace = song.id, .by_admin = by.role == core::Role::kAdmin};
@@ -180,7 +188,7 @@ core::Task<Result<core::Page<Song>>> Editor::removed(core::Principal by, core::P
   if (by.role != core::Role::kAdmin) query.owner = core::owner_key(by);
   if (!page.cursor.empty() && !parse_count(page.cursor, query.offset)) {
     co_return core::fail(Errc::kInvalidArgument,
-                         "the cursor is not one of this library; start again without one");
+                         "the cursor does not belong to this library; start again without one");
   }
   core::Page<Song> found;
   KADENZA_CO_TRY(found.items, co_await editing_->rows.find(query));

@@ -56,7 +56,8 @@ FiledUpload::Outcome FiledUpload::finish(core::TagOverrides overrides, core::Dea
   if (overrides_.replace) {
     KADENZA_CO_TRY(target, co_await find_row(*editing_, *overrides_.replace));
     if (!target || target->hidden())
-      co_return core::fail(Errc::kNotFound, "there is no song with the id to replace");
+      co_return core::fail(Errc::kNotFound, core::message("replace_target_not_found",
+                                                          "there is no song with the id to replace"));
     KADENZA_CO_TRY_VOID(check_permission(*target, principal()));
     overrides_.title = target->tags.title;  // the new file needs no tags
     overrides_.artist = target->tags.artist;
@@ -191,8 +192,10 @@ FiledUpload::Outcome FiledUpload::replace(Song existing) {
   ++song.generation;
   KADENZA_CO_TRY(auto outcome, co_await store_as(song));
   if (!outcome.same_audio)
-    co_return core::fail(Errc::kConflict,
-                         "the song's audio was replaced by someone else just now; check it and try again");
+    co_return core::fail(
+        Errc::kConflict,
+        core::message("audio_replace_conflict",
+                      "the song's audio was replaced by someone else just now; check it and try again"));
 
   // Gains that were tagged for the old file do not fit the new one.
   auto tags = existing.tags;

@@ -124,7 +124,7 @@ core::Result<std::filesystem::path> DatabaseFile::set_aside() {
   for (const std::string suffix : {"-wal", "-shm", ""}) {
     std::filesystem::rename(data_ / (kDatabaseName + suffix), target.string() + suffix, error);
     if (error && error != std::errc::no_such_file_or_directory)
-      return blobs::posix_failure(error.value(), "set the corrupt library.db aside");
+      return blobs::posix_failure(error.value(), "move the corrupt library.db aside");
   }
   return target;
 }

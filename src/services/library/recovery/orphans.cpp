@@ -182,7 +182,7 @@ std::vector<core::Digest> Orphans::settle(const std::vector<core::Digest>& files
   }
   if (adopted > 0) core::log::warn("adopted {} audio files that had no record", adopted);
   if (!pending.empty())
-    core::log::warn("{} files without a record stay in place: {}", pending.size(), reason);
+    core::log::warn("{} files without a record are left in place: {}", pending.size(), reason);
   return pending;
 }
 

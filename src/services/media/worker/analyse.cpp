@@ -119,7 +119,7 @@ core::Result<void> decode_all(AudioFile& file, Decoder& decoder, Measurement& me
   KADENZA_TRY_VOID(file.check_complete());
   if (decoder.is_damaged()) {
     return core::fail(core::Errc::kDamagedMedia,
-                      fmt::format("{} of {} pieces cannot be decoded, the first at {:.1f} s",
+                      fmt::format("{} of {} packets cannot be decoded, the first at {:.1f} s",
                                   decoder.failures(), decoder.packets(), first_failure));
   }
   return {};

@@ -124,7 +124,9 @@ core::Result<void> AudioFile::open_container() {
   const int opened = avformat_open_input(&context, nullptr, demuxer, &options);
   av_dict_free(&options);
   context_.reset(opened < 0 ? nullptr : context);
-  if (opened < 0) return media_failure(opened, "the file is cut, or its headers are broken");
+  if (opened < 0)
+    return media_failure(
+        opened, core::message("file_headers_corrupt", "the file is truncated, or its headers are corrupt"));
   // FFmpeg's MP3 demuxer goes on to sum up the whole file when it finds no Xing header to check by the sum.
   context->pb->update_checksum = nullptr;
   return {};
@@ -146,21 +148,28 @@ core::Result<void> AudioFile::choose_stream() {
     auto* const stream = context_->streams[i];
     const auto type = stream->codecpar->codec_type;
     if (type == AVMEDIA_TYPE_VIDEO && (stream->disposition & AV_DISPOSITION_ATTACHED_PIC) == 0)
-      return core::fail(Errc::kUnsupportedMedia, "the file has moving pictures; only audio files are kept");
+      return core::fail(
+          Errc::kUnsupportedMedia,
+          core::message("video_not_supported", "the file contains video; only audio files are supported"));
     if (type == AVMEDIA_TYPE_AUDIO && stream_ == nullptr) stream_ = stream;
     stream->discard = stream == stream_ ? AVDISCARD_DEFAULT : AVDISCARD_ALL;
   }
-  if (stream_ == nullptr) return core::fail(Errc::kUnsupportedMedia, "there is no audio in the file");
-  if (is_encrypted()) return core::fail(Errc::kUnsupportedMedia, "the file is encrypted (copy protection)");
+  if (stream_ == nullptr)
+    return core::fail(Errc::kUnsupportedMedia,
+                      core::message("audio_stream_missing", "there is no audio in the file"));
+  if (is_encrypted())
+    return core::fail(Errc::kUnsupportedMedia,
+                      core::message("file_encrypted", "the file is encrypted (copy protection)"));
   // ASF counts its buffering time in; its size tells whether it is whole.
   if (stream_->duration != AV_NOPTS_VALUE && container_ != Container::kAsf)
     duration_announced_ = std::max<std::int64_t>(stream_->duration, 0);
   find_stream_parameters();
   const auto format = format_of(container_, stream_->codecpar->codec_id);
   if (!format) {
-    return core::fail(Errc::kUnsupportedMedia,
-                      fmt::format("audio of the kind {} is not supported in this kind of file",
-                                  avcodec_get_name(stream_->codecpar->codec_id)));
+    return core::fail(
+        Errc::kUnsupportedMedia,
+        core::message("codec_unsupported", "the audio codec {} is not supported in this container format",
+                      avcodec_get_name(stream_->codecpar->codec_id)));
   }
   format_ = *format;
   return {};
@@ -188,7 +197,9 @@ core::Result<bool> AudioFile::next(AVPacket& packet) {
     const int read = av_read_frame(context_.get(), &packet);
     if (read == AVERROR_EOF) return false;
     if (read < 0)
-      return media_failure(read, fmt::format("the file is cut or broken after {:.1f} s", seconds_read()));
+      return media_failure(
+          read, core::message("audio_stream_truncated", "the file is truncated or corrupt after {} s",
+                              in_tenths(seconds_read())));
     if (packet.stream_index != stream_->index) continue;
     account(packet);
     return true;
@@ -227,8 +238,9 @@ double AudioFile::seconds_read() const noexcept {
 
 core::Result<void> AudioFile::check_complete() const {
   const auto announced = static_cast<double>(duration_announced_) * av_q2d(stream_->time_base);
-  const auto cut = [](std::string what) {
-    return core::fail(Errc::kDamagedMedia, fmt::format("the file is cut or broken: {}", what));
+  const auto cut = [](const core::Message& what) {
+    return core::fail(Errc::kDamagedMedia,
+                      core::message("file_truncated", "the file is truncated or corrupt: {}", what));
   };
   if (is_streamed_wav(source_)) return {};
   // Editors cut MPEG audio at any byte, and trim silence without updating the header.
@@ -236,18 +248,22 @@ core::Result<void> AudioFile::check_complete() const {
       container_ == Container::kMpeg || container_ == Container::kMp2 || container_ == Container::kAdts;
   const double slack = mpeg ? std::clamp(announced * 0.05, kSlackSeconds, 3.0) : kSlackSeconds;
   if (announced > seconds_read() + slack)
-    return cut(
-        fmt::format("it says that it lasts {:.1f} s, but has only {:.1f} s", announced, seconds_read()));
-  if (last_packet_cut_ && !mpeg) return cut("its last piece of audio is incomplete");
-  if (promises_more(source_, container_)) return cut("its end is missing");
-  if (container_ == Container::kOgg && !has_last_ogg_page(source_)) return cut("its end is missing");
+    return cut(core::message("audio_shorter_than_declared",
+                             "its declared duration is {} s, but it has only {} s", in_tenths(announced),
+                             in_tenths(seconds_read())));
+  if (last_packet_cut_ && !mpeg)
+    return cut(core::message("last_packet_incomplete", "its last audio packet is incomplete"));
+  if (promises_more(source_, container_)) return cut(core::message("file_end_missing", "its end is missing"));
+  if (container_ == Container::kOgg && !has_last_ogg_page(source_))
+    return cut(core::message("file_end_missing", "its end is missing"));
   return {};
 }
 
-std::optional<std::string> AudioFile::length_warning() const {
+std::optional<core::Message> AudioFile::length_warning() const {
   const auto announced = static_cast<double>(duration_announced_) * av_q2d(stream_->time_base);
   if (announced <= seconds_read() + kSlackSeconds || is_streamed_wav(source_)) return std::nullopt;
-  return fmt::format("the file states {:.1f} s but has {:.1f} s of audio", announced, seconds_read());
+  return core::message("audio_duration_mismatch", "the file states {} s but has {} s of audio",
+                       in_tenths(announced), in_tenths(seconds_read()));
 }
 
 core::AudioProperties AudioFile::properties(const AVCodecContext& decoder) const {

@@ -44,7 +44,7 @@ class AudioFile {
   core::Result<void> check_complete() const;
 
   /// After the last packet: says so if the file is complete enough but shorter than it states.
-  std::optional<std::string> length_warning() const;
+  std::optional<core::Message> length_warning() const;
 
   /// After the last packet, once `decoder` has decoded some of it.
   core::AudioProperties properties(const AVCodecContext& decoder) const;
@@ -72,5 +72,10 @@ class AudioFile {
   std::uint64_t bytes_read_ = 0;
   bool last_packet_cut_ = false;
 };
+
+/// For messages, whose arguments take no format specification.
+inline std::string in_tenths(double seconds) {
+  return fmt::format("{:.1f}", seconds);
+}
 
 }  // namespace kadenza::services::media

@@ -98,7 +98,8 @@ std::optional<Container> find_mpeg_frames(FileSource& source, std::uint64_t offs
 }  // namespace
 
 core::Result<Container> recognise(FileSource& source) {
-  if (source.size() == 0) return core::fail(core::Errc::kUnsupportedMedia, "the file is empty");
+  if (source.size() == 0)
+    return core::fail(core::Errc::kUnsupportedMedia, core::message("file_empty", "the file is empty"));
   const auto content = skip_id3(source);
   std::array<std::uint8_t, 12> buffer{};
   const auto head = text_at(source, content, buffer);
@@ -123,8 +124,10 @@ core::Result<Container> recognise(FileSource& source) {
   if (const auto found = film ? std::nullopt : find_mpeg_frames(source, content)) return *found;
   return core::fail(
       core::Errc::kUnsupportedMedia,
-      "the file is none of the audio formats that Kadenza knows: MP3, FLAC, Ogg Vorbis, Opus, M4A "
-      "(AAC or ALAC), WAV, AIFF, WavPack, APE, WMA, Musepack, DSF, MP2, AAC, Ogg FLAC, WebM, Matroska");
+      core::message(
+          "audio_format_unsupported",
+          "the file is not in a supported audio format: MP3, FLAC, Ogg Vorbis, Opus, M4A (AAC or ALAC), WAV, "
+          "AIFF, WavPack, APE, WMA, Musepack, DSF, MP2, AAC, Ogg FLAC, WebM, Matroska"));
 }
 
 }  // namespace kadenza::services::media

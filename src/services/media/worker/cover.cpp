@@ -94,10 +94,13 @@ core::Result<core::Image> fit_cover(std::span<const std::uint8_t> bytes) {
   constexpr std::uint32_t kScaledPixels = 2000;  // fits the limit even as uncompressed RGBA
   const auto* const type = image_content_type(bytes);
   if (type == nullptr)
-    return core::fail(core::Errc::kUnsupportedMedia,
-                      "the cover is not a JPEG, PNG, GIF, BMP or WebP picture");
+    return core::fail(
+        core::Errc::kUnsupportedMedia,
+        core::message("cover_format_unsupported", "the cover is not a JPEG, PNG, GIF, BMP or WebP image"));
   if (stated_pixels(bytes) > kCoverPixelsMax)
-    return core::fail(core::Errc::kTooLarge, "the cover has more than 80 million pixels and is left out");
+    return core::fail(core::Errc::kTooLarge,
+                      core::message("cover_resolution_too_high",
+                                    "the cover has more than 80 million pixels and is skipped"));
   if (bytes.size() <= kPictureBytesMax) return core::Image{type, {bytes.begin(), bytes.end()}};
   return resize(bytes, kScaledPixels);
 }

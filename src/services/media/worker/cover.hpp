@@ -29,7 +29,7 @@ core::Result<core::Image> fit_cover(std::span<const std::uint8_t> bytes);
 
 struct EmbeddedCover {
   std::optional<core::Image> image;
-  std::string warning;  ///< why a picture was left out
+  core::Message warning;  ///< why a picture was left out
 };
 
 /// The front cover among the pictures of a file, or else the first one. Pictures that are no images do not

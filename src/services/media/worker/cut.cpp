@@ -18,7 +18,7 @@ namespace {
 std::unexpected<core::Error> cannot_split(std::string_view why) {
   return core::fail(
       core::Errc::kUnsupportedMedia,
-      fmt::format("the image cannot be split without loss: {}; upload it without its CUE sheet", why));
+      fmt::format("the image cannot be split losslessly: {}; upload it without its CUE sheet", why));
 }
 
 /// Encodes samples of one format. One owner.
@@ -147,14 +147,16 @@ class TrackCutter {
     if (!complete_ && status_) decode(nullptr);
     KADENZA_TRY_VOID(status_);
     if (decoder_.failures() > 0)
-      return core::fail(core::Errc::kDamagedMedia, "the image is damaged in this track");
+      return core::fail(core::Errc::kDamagedMedia,
+                        core::message("cue_track_corrupt", "the image is damaged in this track"));
     if (!complete_) KADENZA_TRY_VOID(file_.check_complete());
     if (!encoder_ || (!complete_ && range_.end > 0)) {
       return core::fail(
           core::Errc::kDamagedMedia,
-          fmt::format("the image ends after {:.1f} s, before the track does; check that the CUE "
-                      "sheet belongs to it",
-                      file_.seconds_read()));
+          core::message(
+              "cue_image_too_short",
+              "the image ends after {} s, before the track does; check that the CUE sheet belongs to it",
+              file_.seconds_read()));
     }
     return encoder_->finish();
   }

@@ -29,7 +29,9 @@ core::Result<Decoder> Decoder::open(const AudioFile& file) {
   context->err_recognition = AV_EF_CRCCHECK;
   if (status >= 0) status = avcodec_open2(context.get(), codec, nullptr);
   if (status < 0)
-    return media_failure(status, "the audio in the file cannot be decoded: its headers are broken");
+    return media_failure(status,
+                         core::message("codec_headers_corrupt",
+                                       "the audio in the file cannot be decoded: its headers are corrupt"));
   return Decoder(std::move(context), file.is_lossless());
 }
 

@@ -108,7 +108,8 @@ core::Result<void> Encoder::open_codec(const AVFrame& first, const Options& opti
   const AVCodec* const codec = avcodec_find_encoder_by_name(name);
   if (codec == nullptr) {
     return core::fail(core::Errc::kUnavailable,
-                      fmt::format("this node's FFmpeg has no {} encoder; choose another format", name));
+                      core::message("encoder_not_available",
+                                    "this node's FFmpeg has no {} encoder; choose another format", name));
   }
   codec_.reset(avcodec_alloc_context3(codec));
   if (!codec_) throw std::bad_alloc();
@@ -240,7 +241,7 @@ core::Result<void> Encoder::finish() {
   if (resampler_) KADENZA_TRY_VOID(resample(nullptr, 0));
   KADENZA_TRY_VOID(encode_queued(1));
   KADENZA_TRY_VOID(send(nullptr));
-  return encoder_status(av_write_trailer(muxer_.get()), "writing the end");
+  return encoder_status(av_write_trailer(muxer_.get()), "writing the trailer");
 }
 
 }  // namespace kadenza::services::media

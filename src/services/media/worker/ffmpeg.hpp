@@ -37,10 +37,11 @@ using Scaler = std::unique_ptr<SwsContext, FreeAv>;
 using IoContext = std::unique_ptr<AVIOContext, FreeAv>;
 
 /// What a failing FFmpeg call means for the file: `broken`, or that the worker's memory did not suffice.
-inline std::unexpected<core::Error> media_failure(int error, std::string broken) {
+inline std::unexpected<core::Error> media_failure(int error, core::Message broken) {
   if (error == AVERROR(ENOMEM)) {
     return core::fail(core::Errc::kDamagedMedia,
-                      "the file needs more memory to parse than is allowed; it is broken or malicious");
+                      core::message("parser_memory_exceeded",
+                                    "parsing the file exceeds the memory limit; it is corrupt or malicious"));
   }
   return core::fail(core::Errc::kDamagedMedia, std::move(broken));
 }

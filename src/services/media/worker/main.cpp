@@ -29,9 +29,8 @@ bool is_socket(int descriptor) {
 
 int main(int count, char** arguments) {
   if (count != 2 || !is_socket(kNodeDescriptor)) {
-    std::fputs(
-        "kadenza-media is started by kadenza serve, for parsing audio files; it is of no use by itself.\n",
-        stderr);
+    std::fputs("kadenza-media is started by kadenza serve to parse audio files; do not run it directly.\n",
+               stderr);
     return 2;
   }
   const std::chrono::seconds idle_exit(std::strtol(arguments[1], nullptr, 10));

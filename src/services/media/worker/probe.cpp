@@ -138,9 +138,10 @@ core::Result<Probe> probe(FileSource& source) {
   if (decoder.is_damaged()) {
     return core::fail(
         core::Errc::kDamagedMedia,
-        fmt::format("the audio in the file is damaged: {} of {} pieces at its start and end cannot "
-                    "be decoded",
-                    decoder.failures(), decoder.packets()));
+        core::message(
+            "audio_packets_corrupt",
+            "the audio in the file is corrupt: {} of {} packets at its start and end cannot be decoded",
+            decoder.failures(), decoder.packets()));
   }
   Probe probed;
   probed.properties = file->properties(decoder.context());
@@ -155,7 +156,8 @@ core::Result<Probe> probe(FileSource& source) {
   if (read.lyrics.size() <= core::kLyricsBytesMax) {
     probed.lyrics = std::move(read.lyrics);
   } else {
-    probed.warnings.push_back(fmt::format("the lyrics have more than {} KiB", core::kLyricsBytesMax / 1024));
+    probed.warnings.push_back(
+        core::message("lyrics_too_large", "the lyrics are larger than {} KiB", core::kLyricsBytesMax / 1024));
   }
   return probed;
 }

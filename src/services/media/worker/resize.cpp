@@ -23,8 +23,9 @@ constexpr std::int64_t kPixelsMax = 80'000'000;
 constexpr int kJpegQuality = 3;  ///< FFmpeg's scale, 2 (best) … 31
 
 std::unexpected<core::Error> broken_image() {
-  return core::fail(core::Errc::kDamagedMedia,
-                    "the cover picture is broken, or has more than 80 million pixels");
+  return core::fail(
+      core::Errc::kDamagedMedia,
+      core::message("invalid_cover_image", "the cover image is corrupt or has more than 80 million pixels"));
 }
 
 core::Result<Frame> decode_frame(std::span<const std::uint8_t> bytes) {
@@ -40,7 +41,8 @@ core::Result<Frame> decode_frame(std::span<const std::uint8_t> bytes) {
   if (type == nullptr) {
     return core::fail(
         core::Errc::kUnsupportedMedia,
-        "the cover is none of the picture formats that Kadenza knows: JPEG, PNG, GIF, BMP, WebP");
+        core::message("unsupported_cover_format",
+                      "the cover is not in a supported image format: JPEG, PNG, GIF, BMP, WebP"));
   }
   const auto* const known =
       std::ranges::find(kImageDecoders, std::string_view(type), [](auto& d) { return d.first; });
@@ -121,10 +123,10 @@ core::Result<core::Image> encoded(AVFrame& image, const char* encoder, const cha
   context->global_quality = FF_QP2LAMBDA * kJpegQuality;
   image.quality = context->global_quality;
   if (avcodec_open2(context.get(), codec, nullptr) < 0 || avcodec_send_frame(context.get(), &image) < 0)
-    return core::fail(core::Errc::kInternal, "the cover cannot be written in its new size");
+    return core::fail(core::Errc::kInternal, "cannot encode the resized cover");
   avcodec_send_frame(context.get(), nullptr);
   if (avcodec_receive_packet(context.get(), packet.get()) < 0)
-    return core::fail(core::Errc::kInternal, "the cover cannot be written in its new size");
+    return core::fail(core::Errc::kInternal, "cannot encode the resized cover");
   return core::Image{content_type, {packet->data, packet->data + packet->size}};
 }
 

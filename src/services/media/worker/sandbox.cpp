@@ -91,7 +91,7 @@ core::Result<Sandbox> Sandbox::prepare() {
   const core::UniqueFd exported(::memfd_create("filter", MFD_CLOEXEC));
   if (!context || !exported || !add_rules(context.get()) ||
       seccomp_export_bpf(context.get(), exported.get()) != 0) {
-    return core::fail(core::Errc::kUnavailable, "the filter of system calls cannot be built");
+    return core::fail(core::Errc::kUnavailable, "cannot build the seccomp filter");
   }
   Sandbox sandbox;
   // Both calls name no process, so they change nothing: a child at idle priority could take long to exit.
@@ -103,7 +103,7 @@ core::Result<Sandbox> Sandbox::prepare() {
   const auto bytes = ::lseek(exported.get(), 0, SEEK_END);
   sandbox.program_.resize(static_cast<std::size_t>(bytes) / sizeof(sock_filter));
   if (::pread(exported.get(), sandbox.program_.data(), static_cast<std::size_t>(bytes), 0) != bytes)
-    return core::fail(core::Errc::kUnavailable, "the filter of system calls cannot be built");
+    return core::fail(core::Errc::kUnavailable, "cannot build the seccomp filter");
   return sandbox;
 }
 
@@ -126,10 +126,11 @@ core::Result<void> Sandbox::enter(const SandboxLimits& limits) const {
   }
   return core::fail(
       core::Errc::kUnavailable,
-      fmt::format("this machine cannot confine the process that parses audio files (seccomp: {}); "
-                  "use a kernel with CONFIG_SECCOMP_FILTER, and let the service or container call "
-                  "prctl(PR_SET_SECCOMP)",
-                  std::generic_category().message(errno)));
+      core::message(
+          "seccomp_unavailable",
+          "this machine cannot sandbox the process that parses audio files (seccomp: {}); use a kernel with "
+          "CONFIG_SECCOMP_FILTER, and let the service or container call prctl(PR_SET_SECCOMP)",
+          std::generic_category().message(errno)));
 }
 
 }  // namespace kadenza::services::media

@@ -40,13 +40,16 @@ void report(int reply, const core::Error& error) {
 
 core::Error cause_of_death(int status) {
   if (!WIFSIGNALED(status))
-    return {core::Errc::kUnavailable, "the process for the file has ended; try again"};
+    return {core::Errc::kUnavailable, "the worker process for the file exited; try again"};
   const int signal = WTERMSIG(status);
   switch (signal) {
     case SIGSYS:
-      return {kParserFailed, "the file made its parser try what it may not do, and so it was stopped"};
+      return {kParserFailed,
+              core::message("parser_sandbox_violation",
+                            "the parser was stopped because the file triggered a forbidden system call")};
     case SIGXCPU:
-      return {core::Errc::kDeadlineExceeded, "the file takes too long to parse"};
+      return {core::Errc::kDeadlineExceeded,
+              core::message("parser_timeout", "the file takes too long to parse")};
     case SIGABRT:
     case SIGBUS:
     case SIGFPE:
@@ -54,10 +57,12 @@ core::Error cause_of_death(int status) {
     case SIGSEGV:
     case SIGTRAP:
       return {kParserFailed,
-              fmt::format("the file made its parser crash (signal {}); it is broken or malicious", signal)};
+              core::message("parser_crashed",
+                            "the file crashed the parser (signal {}); it is corrupt or malicious", signal)};
     default:
       return {core::Errc::kUnavailable,
-              fmt::format(
+              core::message(
+                  "media_worker_killed",
                   "this node's media worker was killed (signal {}), perhaps for lack of memory; try again",
                   signal)};
   }
@@ -67,8 +72,10 @@ core::Error cause_of_death(int status) {
 core::Error cause_of_timeout(std::chrono::milliseconds time_limit, const rusage& usage) {
   const std::chrono::seconds cpu_rounded_up(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec + 1);
   if (2 * cpu_rounded_up < time_limit)
-    return {core::Errc::kUnavailable, "this node is too busy to parse the file in time; try again later"};
-  return {core::Errc::kDeadlineExceeded, "the file takes too long to parse"};
+    return {core::Errc::kUnavailable,
+            core::message("media_worker_overloaded",
+                          "this node is too busy to parse the file in time; try again later")};
+  return {core::Errc::kDeadlineExceeded, core::message("parser_timeout", "the file takes too long to parse")};
 }
 
 }  // namespace
@@ -158,13 +165,14 @@ void Supervisor::dispatch(ReceivedJob received) {
   if (worker == workers_.end()) {
     if (!fork_worker()) {
       report(received.reply.get(),
-             {core::Errc::kUnavailable, "the machine has no process left to parse the file"});
+             {core::Errc::kUnavailable, "cannot start a worker process to parse the file"});
       return;
     }
     worker = std::prev(workers_.end());
   }
   if (send_job(worker->jobs.get(), received.job, received.file.get(), received.reply.get()) != 0) {
-    report(received.reply.get(), {core::Errc::kUnavailable, "the process for the file has ended; try again"});
+    report(received.reply.get(),
+           {core::Errc::kUnavailable, "the worker process for the file exited; try again"});
     return;
   }
   worker->reply = std::move(received.reply);

@@ -104,7 +104,9 @@ class Transcoding {
       KADENZA_TRY_VOID(status_);
       if (encoder_ && more && std::exchange(may_seek, false)) seek();
     }
-    if (!encoder_) return core::fail(core::Errc::kDamagedMedia, "the song's audio cannot be decoded");
+    if (!encoder_)
+      return core::fail(core::Errc::kDamagedMedia,
+                        core::message("audio_not_decodable", "the song's audio cannot be decoded"));
     return encoder_->finish();
   }
 

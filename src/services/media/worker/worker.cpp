@@ -47,7 +47,7 @@ struct Done {
   std::vector<std::uint8_t> body;
 };
 
-Done refusal(core::Errc code, std::string detail) {
+Done refusal(core::Errc code, core::Message detail) {
   return {false, encode_failure({code, std::move(detail)})};
 }
 
@@ -88,12 +88,14 @@ Done parse(const Job& job, FileSource& source) try {
     case JobKind::kCut:
       return done(cut(source, job.range, send_cut_piece));
   }
-  return refusal(core::Errc::kInternal, "this kind of job is not known");
+  return refusal(core::Errc::kInternal, "unknown job type");
 } catch (const std::bad_alloc&) {
   return refusal(kParserFailed,
-                 "the file needs more memory to parse than is allowed; it is broken or malicious");
+                 core::message("parser_memory_exceeded",
+                               "parsing the file exceeds the memory limit; it is corrupt or malicious"));
 } catch (const std::exception&) {
-  return refusal(kParserFailed, "the file's parser gave up; it is broken or malicious");
+  return refusal(kParserFailed,
+                 core::message("parser_failed", "the file could not be parsed; it is corrupt or malicious"));
 }
 
 Done do_job(const Job& job) {
@@ -103,8 +105,9 @@ Done do_job(const Job& job) {
   // strerror() may open a message catalogue, which the sandbox forbids.
   const char* const cause = ::strerrordesc_np(source.read_error());
   return refusal(core::Errc::kUnavailable,
-                 fmt::format("this node cannot read its copy of the file ({}); check its disk",
-                             cause != nullptr ? cause : "?"));
+                 core::message("media_file_unreadable",
+                               "this node cannot read its copy of the file ({}); check its disk",
+                               cause != nullptr ? cause : "?"));
 }
 
 /// The processor time that this process has used.

@@ -271,7 +271,8 @@ TEST_F(EnrolmentTest, AnAnswerThatIsNotFromTheTokensAuthorityIsNotTaken) {
   TestNode& second = world_.add_stranger("second");
   const auto refused = world_.join(second, impostor, token);
   ASSERT_FALSE(refused);
-  EXPECT_NE(refused.error().detail.find("not from the authority of the token"), std::string::npos);
+  EXPECT_NE(refused.error().detail.find("not signed by the token's certificate authority"),
+            std::string::npos);
   EXPECT_FALSE(std::filesystem::exists(second.files.membership));
 }
 

@@ -40,7 +40,7 @@ TEST(JoinToken, EveryTypingErrorIsNoticed) {
     EXPECT_NE(refusal(wrong).find("mistyped"), std::string::npos) << i;
   }
   for (std::size_t length = JoinToken::kPrefix.size(); length < text.size(); ++length) {
-    EXPECT_NE(refusal(text.substr(0, length)).find("not complete"), std::string::npos) << length;
+    EXPECT_NE(refusal(text.substr(0, length)).find("incomplete"), std::string::npos) << length;
   }
 }
 

@@ -71,7 +71,8 @@ class MutationTest : public MediaTest {
       const auto& detail = probed.error().detail;
       crashed_ += detail.find("crash") != std::string::npos ? 1 : 0;
       // A parser of good faith never tries anything: this would be a hole in the list of what is allowed.
-      EXPECT_EQ(detail.find("may not do"), std::string::npos) << "mutant " << number << " of seed " << kSeed;
+      EXPECT_EQ(detail.find("forbidden system call"), std::string::npos)
+          << "mutant " << number << " of seed " << kSeed;
     }
   }
 

@@ -224,7 +224,8 @@ TEST_F(Calls, OfThoseWhoWantToJoin) {
       here_.join(there_, identity::Certificate::from_pem(TestAuthority().pem())->fingerprint(), "/test/Echo");
   ASSERT_FALSE(other) << "another cluster";
   EXPECT_EQ(other.error().code, Errc::kForbidden);
-  EXPECT_NE(other.error().detail.find("not of this cluster"), std::string::npos) << other.error().detail;
+  EXPECT_NE(other.error().detail.find("not issued by this cluster"), std::string::npos)
+      << other.error().detail;
 }
 
 TEST_F(Calls, EndWhenTheServerStopsAndGoOnWhenItIsBack) {

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <boost/json.hpp>
+
+#include "core/message.hpp"
+
+/// A message as the members `detail`, `message_id` and `message_args` of a JSON object. Inline, so that the
+/// media process links no JSON library.
+namespace kadenza::core {
+
+inline boost::json::object with_message(boost::json::object object, const Message& message) {
+  object["detail"] = std::string_view(message);
+  if (message.id().empty()) return object;
+  object["message_id"] = message.id();
+  auto& arguments = object["message_args"].emplace_array();
+  for (const Message& argument : message.arguments()) {
+    if (argument.id().empty()) {
+      arguments.emplace_back(std::string_view(argument));
+    } else {
+      arguments.emplace_back(with_message({}, argument));
+    }
+  }
+  return object;
+}
+
+/// Of a string, or an object with those members. What is missing or over the limits is left out.
+inline Message message_in(const boost::json::value& value, int depth = 1) {
+  if (const auto* text = value.if_string()) return std::string(*text);
+  const auto* object = value.if_object();
+  if (object == nullptr) return {};
+  const auto text_at = [object](std::string_view key) {
+    const auto* member = object->if_contains(key);
+    return member != nullptr && member->is_string() ? std::string(member->get_string()) : std::string();
+  };
+  const auto* listed = object->if_contains("message_args");
+  const auto* list = listed != nullptr ? listed->if_array() : nullptr;
+  if (list == nullptr || list->size() > kMessageArgumentsMax || depth >= kMessageDepthMax)
+    return text_at("detail");
+  std::vector<Message> arguments;
+  for (const auto& argument : *list) arguments.push_back(message_in(argument, depth + 1));
+  return {text_at("detail"), text_at("message_id"), std::move(arguments)};
+}
+
+}  // namespace kadenza::core
