@@ -23,6 +23,16 @@ def megabits(listener: HostNode, song: dict[str, str]) -> float:
     return size * 8 / 1e6 / (time.monotonic() - began)
 
 
+def limited_row() -> Row:
+    with tempfile.TemporaryDirectory() as scratch, contextlib.closing(Hosts(scratch, [])) as hosts:
+        internet = Internet(hosts)
+        relay = found(internet.host(), "--replicas", 1, "--relay-rate", "1MB")
+        holder, friend = join(relay, internet.router().host(), internet.router().host())
+        wait_connected([relay, holder, friend])
+        rate = megabits(friend, song_only_on(holder, 5_000_000)[0])
+    return Row("song through a relay limited to 8 Mbit/s", "Mbit/s", [rate], target="≤ 8.4", reached=rate <= 8.4)
+
+
 def rows(_bench: object) -> Iterator[Row]:
     if reason := why_unavailable():
         yield Row("relay", "", [], note=f"not measured: no network namespaces ({reason})")
@@ -44,3 +54,4 @@ def rows(_bench: object) -> Iterator[Row]:
     yield Row(f"song over {LINK / 1e6:g} Mbit/s, direct", "Mbit/s", direct)
     yield Row(f"song over {LINK / 1e6:g} Mbit/s, relayed", "Mbit/s", relayed, peer=f"{ratio:.2f} × direct",
               target=f"≥ {TARGET} ×", reached=ratio >= TARGET)
+    yield limited_row()

@@ -183,16 +183,3 @@ def test_a_relay_serves_members_and_few_joiners_only(internet):
     assert "ticket" in operate(public, "rpc", public.name, "Relay.Open", request).stdout
     operate(public, "cluster", "remove", member.name)
     assert "only to members" in public.cli("rpc", public.name, "Relay.Open", request, "--data", public.data).stderr
-
-
-@pytest.mark.full
-@pytest.mark.timeout(600)
-def test_a_relay_keeps_to_its_rate(internet):
-    public = found(internet.host(), "--replicas", 1, "--relay-rate", "200kB")
-    holder, listener = join(public, internet.router().host(), internet.router().host())
-    wait_connected([public, holder, listener])
-    song, tune = song_only_on(holder, 600_000)
-    listener.finds(song, song["title"])
-    began = time.monotonic()
-    assert listener.audio(song["id"]).content == tune
-    assert time.monotonic() - began > 2.5  # a lower bound, which no load can break

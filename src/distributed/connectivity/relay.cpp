@@ -20,7 +20,6 @@ constexpr std::chrono::seconds kPollGap{12};
 constexpr std::chrono::seconds kOfferTime{5};
 constexpr std::chrono::seconds kCircuitIdle{90};
 constexpr std::chrono::seconds kCircuitCheck{5};
-constexpr std::chrono::milliseconds kRateBurst{50};
 constexpr std::size_t kOffersMax = 64;
 constexpr std::size_t kCircuitsMax = 1024;
 constexpr std::size_t kCircuitsPerClientMax = 128;
@@ -260,10 +259,8 @@ core::Task<void> Relay::supervise(std::shared_ptr<Circuit> circuit) {
 }
 
 core::Task<void> Relay::throttle(std::size_t bytes) {
-  const auto now = relay_now();
-  const std::chrono::nanoseconds cost(bytes * std::uint64_t{1'000'000'000} / parts_.bytes_per_second);
-  busy_until_ = std::max(busy_until_, now - kRateBurst) + cost;
-  if (busy_until_ > now) co_await sleep_for(busy_until_ - now);
+  const auto delay = rate_limiter_.delay(bytes, relay_now());
+  if (delay.count() > 0) co_await sleep_for(delay);
 }
 
 }  // namespace kadenza::distributed::connectivity
