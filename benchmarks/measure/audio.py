@@ -56,6 +56,6 @@ def login_rows(bench):
                                   lambda: load(bench.node.url, "/readyz", seconds=1, headers=login), bench.rounds)
     cost = [(a["latency_us"]["p50"] - b["latency_us"]["p50"]) / 1000 for a, b in zip(with_check, without, strict=True)]
     median = max(0.0, statistics.median(cost))
-    yield Row("log-in check of a request", "ms", cost, median=median, n=sum(a["requests"] for a in with_check),
+    yield Row("authentication of a request", "ms", cost, median=median, n=sum(a["requests"] for a in with_check),
               peer=f"request without {number(statistics.median(b['latency_us']['p50'] for b in without) / 1000)} ms",
               target="≤ 0.05 ms", reached=median <= 0.05)

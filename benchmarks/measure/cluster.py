@@ -150,7 +150,7 @@ def upload_rows(bench, measured, entry):
     ratio = statistics.median(ours) / statistics.median(disk)
     yield Row("cluster of 5: upload of 4 MB, acknowledged", "ms", ours,
               peer=f"write+fsync of {QUORUM} copies {number(statistics.median(disk))}; ratio {ratio:.2f}")
-    yield Row("cluster of 5: processor time of all nodes for it", "ms", [busy * 1000 / len(ours)])
+    yield Row("cluster of 5: CPU time of all nodes for it", "ms", [busy * 1000 / len(ours)])
     folder = bench.library / "small" / "00"
     busy_before = measured.busy_seconds()
     files, seconds = timed_upload(entry, folder)
@@ -164,7 +164,7 @@ def upload_rows(bench, measured, entry):
         lone.destroy()
     yield Row("cluster of 5: upload of 2,000 small files, command line", "songs/s", [rate],
               peer=f"one node without others {number(alone)}; ratio {rate / alone:.2f}; "
-              f"{number(busy * 1000 / files)} ms of processor time per song", target="≥ 100", reached=rate >= 100)
+              f"{number(busy * 1000 / files)} ms of CPU time per song", target="≥ 100", reached=rate >= 100)
 
 
 def rate_rows(measured, entry):
@@ -178,7 +178,7 @@ def rate_rows(measured, entry):
     rates = [measured.megabytes_per_second(entry, turn) for turn in turns]
     faults = memory.page_faults(entry) - faults_before
     yield Row(f"cluster of 5: songs of 20 MB from others, {LISTENERS} listeners, each song once", "MB/s", rates,
-              p99=min(rates), peer=f"the asked node: {number(faults / megabytes)} page faults per MB, memory then "
+              p99=min(rates), peer=f"entry node: {number(faults / megabytes)} page faults per MB, memory then "
               f"{number(entry.memory())} MB", target="≥ 150", reached=statistics.median(rates) >= 150)
 
 
@@ -187,7 +187,7 @@ def first_byte_rows(measured, entry):
     holders = measured.holders(songs)
     here, _ = measured.first_bytes(entry, [song for song in songs if entry in holders[song["id"]]])
     median = statistics.median(here)
-    yield Row("cluster of 5: first byte of a song held here", "ms", here, target="p50 ≤ 1 ms", reached=median <= 1)
+    yield Row("cluster of 5: first byte of a local song", "ms", here, target="p50 ≤ 1 ms", reached=median <= 1)
 
     to_stop, to_kill = measured.cluster.nodes[1:3]
     remote = {node: measured.remote(node, songs) for node in measured.cluster.nodes if node not in (to_stop, to_kill)}
@@ -199,13 +199,13 @@ def first_byte_rows(measured, entry):
 
     healthy, _ = third(0)
     p99 = percentile(healthy, 0.99)
-    yield Row("cluster of 5: first byte of a song held by others", "ms", healthy, target="p50 ≤ 3 ms, p99 ≤ 15 ms",
+    yield Row("cluster of 5: first byte of a remote song", "ms", healthy, target="p50 ≤ 3 ms, p99 ≤ 15 ms",
               reached=statistics.median(healthy) <= 3 and p99 <= 15)
 
     def with_a_bad_one(what, which):
         times, longest = third(which)
         worst = percentile(times, 0.99)
-        return Row(f"cluster of 5: the same, a holder {what}", "ms", times, peer=f"longest stall {number(longest)} ms",
+        return Row(f"cluster of 5: the same, a replica {what}", "ms", times, peer=f"longest stall {number(longest)} ms",
                    target="p99 ≤ 3 × healthy and ≤ 40 ms, no stall > 200 ms",
                    reached=worst <= 3 * p99 and worst <= 40 and longest <= 200)
 

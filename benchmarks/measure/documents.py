@@ -120,6 +120,6 @@ def dying_rows(nodes):
         time.sleep(SECONDS)
         writer.stop()
         gaps = [(after - before) * 1000 for before, after in zip(writer.acknowledged, writer.acknowledged[1:], strict=False)]
-        yield Row(f"cluster of 5: between two changes acknowledged, node {turn + 1} killed meanwhile", "ms", gaps,
+        yield Row(f"cluster of 5: interval between changes while node {turn + 1} is killed", "ms", gaps,
                   peer=f"longest {number(max(gaps))} ms; {writer.refused} refused", target="none refused",
                   reached=writer.refused == 0)

@@ -16,8 +16,8 @@ sys.path[:0] = [str(REPOSITORY / "benchmarks"), str(REPOSITORY / "tests"), str(R
 import urllib3  # noqa: E402
 from fixtures import library  # noqa: E402
 from kadenza import Node, wait_until  # noqa: E402
-from measure import (audio, cluster, documents, failover, idle, machine, memory, million, nginx, overload, relay, repair,  # noqa: E402
-                     reupload, search, slow_links, subsonic_api, table, transcode, upload, web)
+from measure import (audio, cluster, documents, failover, idle, machine, manual, memory, million, nginx, overload, relay,  # noqa: E402
+                     repair, reupload, search, slow_links, subsonic_api, table, transcode, upload, web)
 
 GROUPS = {"import": None, "audio": audio.rows, "login": audio.login_rows, "search": search.rows, "lists": search.list_rows,
           "million": million.rows, "upload": upload.small_rows, "large": upload.large_rows, "idle": memory.idle_rows,
@@ -26,7 +26,6 @@ GROUPS = {"import": None, "audio": audio.rows, "login": audio.login_rows, "searc
           "relay": relay.rows, "idle-cluster": idle.rows, "reupload": reupload.rows, "subsonic": subsonic_api.rows,
           "transcode": transcode.rows}
 OF_A_CLUSTER = {"cluster", "documents", "repair", "failover", "slow-links", "relay", "idle-cluster", "subsonic"}
-# What is written where, when all of it was measured.
 DOCUMENTS = {"docs/benchmarks.md": set(GROUPS) - OF_A_CLUSTER, "docs/benchmarks-cluster.md": OF_A_CLUSTER}
 NEEDS_LIBRARY = {"import", "search", "lists", "idle", "listeners", "web"}
 
@@ -124,7 +123,7 @@ def parse_arguments():
                         help="only these rows; may be repeated: " + ", ".join(GROUPS))
     parser.add_argument("--rounds", metavar="N", type=int, default=5, help="how often each pair is measured (5)")
     parser.add_argument("--json", action="store_true", help="print JSON instead of the table")
-    parser.add_argument("--write-docs", action="store_true", help=f"write {' or '.join(DOCUMENTS)}, too, if all of its rows are measured")
+    parser.add_argument("--write-docs", action="store_true", help=f"replace the measured sections of {' and '.join(DOCUMENTS)}")
     parser.add_argument("--cache", metavar="DIR", type=Path,
                         default=Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "kadenza-bench",
                         help="where the measured library is kept (%(default)s)")
@@ -135,21 +134,6 @@ def parse_arguments():
 
 def of_groups(rows, groups):
     return [row for name in GROUPS if name in groups for row in rows.get(name, [])]
-
-
-def write_document(path, rows, described):
-    machine_lines = "\n".join(f"- {key}: {value}" for key, value in described.items())
-    title = "Benchmarks of a cluster" if "cluster" in path else "Benchmarks"
-    (REPOSITORY / path).write_text(f"""# {title}
-
-Written by `./bench --write-docs`; nobody edits figures by hand. Client and server share the processors of one machine,
-over loopback, with warm caches. Where nginx stands beside, both served the same file in the same run, measured in turn;
-the ratio is the median of the ratios of neighbouring measurements. For rates, the column p99 holds the worst measurement.
-
-{machine_lines}
-
-{table.markdown(rows, targets=False)}
-""")
 
 
 def main():
@@ -163,8 +147,8 @@ def main():
     everything = of_groups(rows, GROUPS)
     print(table.as_json(everything, described) if arguments.json else table.markdown(everything))
     for path, groups in DOCUMENTS.items():
-        if arguments.write_docs and groups <= chosen:
-            write_document(path, of_groups(rows, groups), described)
+        if arguments.write_docs:
+            manual.update(REPOSITORY / path, [name for name in GROUPS if name in groups], rows)
     return 0 if all(row.reached is not False for row in everything) else 1
 
 

@@ -68,12 +68,12 @@ def lost_node_rows(measured):
     songs = measured.upload("Repaired", SONGS, SECONDS)
     losses = [Loss(measured, songs, nodes[0], nodes[:NODES - lost], nodes[NODES - 1 - lost]) for lost in range(LOSSES)]
     shares = [loss.measure() for loss in losses]
-    yield Row(f"cluster of {NODES}: copies of a lost node made again, share of the configured rate", "", shares,
+    yield Row(f"cluster of {NODES}: repair after a node is lost, share of the configured rate", "", shares,
               peer="; ".join(loss.summary() for loss in losses),
               target="≥ 0.8", reached=min(shares) >= 0.8, p99=min(shares))
     calm = [first for loss in losses for first in loss.calm]
     ratios = [percentile(loss.meanwhile, 0.99) / percentile(loss.calm, 0.99) for loss in losses]
-    yield Row(f"cluster of {NODES}: first byte of a song held by others, meanwhile", "ms",
+    yield Row(f"cluster of {NODES}: first byte of a remote song during repair", "ms",
               [first for loss in losses for first in loss.meanwhile],
               peer=f"before: median {number(statistics.median(calm))}, p99 {number(percentile(calm, 0.99))}; ratios of p99 "
                    + ", ".join(f"{ratio:.2f}" for ratio in ratios),

@@ -41,7 +41,7 @@ def number(value):
     return f"{value:.3g}" if value < 100 else f"{value:.0f}"
 
 
-HEADINGS = ("what", "n", "median", "p99", "unit", "beside", "target", "reached")
+HEADINGS = ("what", "n", "median", "p99", "unit", "comparison", "target", "reached")
 
 
 def cells(row):
@@ -52,7 +52,7 @@ def cells(row):
 
 def markdown(rows, targets=True):
     lines = [line if targets else line[:-2] for line in (HEADINGS, *map(cells, rows))]
-    widths = [max(map(len, column)) for column in zip(*lines)]
+    widths = [max(map(len, column)) if targets else 3 for column in zip(*lines)]
     text = ["| " + " | ".join(cell.ljust(width) for cell, width in zip(line, widths)) + " |" for line in lines]
     text.insert(1, "|" + "|".join("-" * (width + 2) for width in widths) + "|")
     notes = [f"- {row.name}: {row.note}" for row in rows if row.note]
