@@ -4,13 +4,13 @@ info:
   version: 0.1.0
   license: { name: AGPL-3.0-or-later, identifier: AGPL-3.0-or-later }
   description: |
-    Listen, upload, search: what every node of Kadenza answers over HTTP.
+    The HTTP API of every Kadenza node.
 
-    Lists are read page by page: hand `next` back as `cursor` until it is null. `partial: true` means that some nodes
-    did not answer and something may be missing. Texts that are absent are "", numbers and ids null. Errors are
-    `application/problem+json` (RFC 9457); `code` is for programs, `detail` for people. Every answer carries
-    `X-Request-Id`. HEAD is answered wherever GET is. Pages of any origin may use what lies under /api/v1: nothing rests
-    on cookies. Every other address belongs to the web player.
+    Lists are paginated: pass `next` as `cursor` until it is null. `partial: true` means that some nodes
+    did not respond and something may be missing. Texts that are absent are "", numbers and ids null. Errors are
+    `application/problem+json` (RFC 9457); `code` is for programs, `detail` is English text for people, and `message_id`
+    with `message_args` lets a client translate it. Every response has `X-Request-Id`. HEAD works wherever GET does.
+    /api/v1 allows any origin and uses no cookies. Every other path belongs to the web player.
 
     An overloaded node queues requests or answers 503 with `Retry-After`. http-limits.md lists the limits and timeouts.
 servers:
@@ -1128,6 +1128,20 @@ components:
               check: { enum: [reachability, path, membership, version, issuer, replication, certificate, clock, disk, file_system, sandbox] }
               severity: { enum: [error, warning, ok] }
               detail: { type: string, description: What was found and what to do. }
+              message_id: { $ref: "#/components/schemas/MessageId" }
+              message_args: { $ref: "#/components/schemas/MessageArgs" }
+    MessageId: { type: string, examples: [song_not_found], description: "The stable id of `detail`, if it has one. po/es.po lists the ids with their texts." }
+    MessageArgs:
+      type: array
+      description: The values of the message's {} placeholders, in order.
+      items: { oneOf: [{ type: string }, { $ref: "#/components/schemas/Message" }] }
+    Message:
+      type: object
+      required: [detail]
+      properties:
+        detail: { type: string }
+        message_id: { $ref: "#/components/schemas/MessageId" }
+        message_args: { $ref: "#/components/schemas/MessageArgs" }
     Id: { type: string, pattern: "^[a-z2-7]{52}$", description: "256 bits in lower-case base32." }
     Problem:
       type: object
@@ -1137,6 +1151,8 @@ components:
         title: { type: string }
         status: { type: integer }
         detail: { type: string }
+        message_id: { $ref: "#/components/schemas/MessageId" }
+        message_args: { $ref: "#/components/schemas/MessageArgs" }
         code:
           type: string
           description: What went wrong, for programs. A later version may know further ones; the status says enough then.
@@ -1381,6 +1397,7 @@ components:
         updated: { type: boolean, description: "true: the song was updated, restored or replaced." }
         removed: { type: boolean, description: "true: the song was removed and stays so." }
         warnings: { type: array, items: { type: string }, description: "About the file, such as a cover that was left out." }
+        warning_messages: { type: array, items: { $ref: "#/components/schemas/Message" }, description: The same with message ids. }
         guessed: { type: boolean, description: "true: its title or artist was taken from `path`." }
     Found:
       type: object
@@ -1584,7 +1601,7 @@ components:
     PlanError:
       type: object
       required: [code, detail]
-      properties: { code: { type: string }, detail: { type: string } }
+      properties: { code: { type: string }, detail: { type: string }, message_id: { $ref: "#/components/schemas/MessageId" }, message_args: { $ref: "#/components/schemas/MessageArgs" } }
     PlannedSong:
       type: object
       required: [file, query, title, artist, album, album_artist, album_qualifier, disc, track, year, guessed, cut, warnings]
@@ -1606,6 +1623,7 @@ components:
         lyrics: { type: string }
         after: { type: integer, description: Index of the song that must be stored first. }
         warnings: { type: array, items: { type: string } }
+        warning_messages: { type: array, items: { $ref: "#/components/schemas/Message" }, description: The same with message ids. }
         error: { $ref: "#/components/schemas/PlanError", description: Do not upload it. }
         expected_error: { $ref: "#/components/schemas/PlanError", description: What its upload will probably answer. }
         encodings: { type: array, description: "Candidates, if the encoding is in doubt.", items: { type: object, properties: { name: { type: string }, sample: { type: string } } } }
@@ -1615,7 +1633,7 @@ components:
       properties:
         songs: { type: array, items: { $ref: "#/components/schemas/PlannedSong" } }
         used: { type: array, items: { type: integer }, description: Indexes of the texts and pictures that are used. }
-        warnings: { type: array, items: { type: object, properties: { file: { type: integer }, detail: { type: string } } } }
+        warnings: { type: array, items: { type: object, properties: { file: { type: integer }, detail: { type: string }, message_id: { $ref: "#/components/schemas/MessageId" }, message_args: { $ref: "#/components/schemas/MessageArgs" } } } }
         albums: { type: array, items: { type: object }, description: Opaque except for `name`. }
     Visibility: { enum: [private, shared, collaborative] }
     PlaylistInfo:

@@ -161,7 +161,7 @@ def test_spanish(node, next_tune, tmp_path):
     (tmp_path / "untagged.mp3").write_bytes(next_tune(title="", artist=""))
     result = node.cli("upload", tmp_path, env=spanish)
     assert "2 rechazadas" in result.stdout
-    assert "el archivo no es de ningún formato de audio" in result.stderr
+    assert "el archivo no tiene un formato de audio compatible" in result.stderr
     assert "faltan el título y el artista" in result.stderr
     assert "Ejemplos" in node.cli("--help", env={"LC_ALL": "", "LANG": "C", "LANGUAGE": "es", "LC_MESSAGES": "es_AR.UTF-8"}).stdout
     assert "Examples" in node.cli("--help", env={"LC_ALL": "C", "LANG": "es_ES.UTF-8"}).stdout
