@@ -42,6 +42,13 @@ def test_a_single_issuer_and_a_dead_one(new_node, next_tune):
     wait_until(lambda: findings(third, "issuer", "ok"), "two issuers are online")
 
 
+def test_a_cluster_with_fewer_nodes_than_replicas(new_node):
+    first, second = Cluster(new_node).grow(2)
+    assert "Add nodes, or lower the replicas" in findings(second, "replication", "warning")[0]
+    assert at_node(first, "cluster", "replication", "--replicas", "2", "--yes").returncode == 0
+    wait_until(lambda: findings(second, "replication", "ok"), "two nodes are enough")
+
+
 def test_an_expiring_certificate_and_a_nearly_used_capacity(new_node, next_tune, tmp_path):
     key, certificate = tmp_path / "key.pem", tmp_path / "cert.pem"
     subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",

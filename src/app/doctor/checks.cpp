@@ -156,8 +156,14 @@ void check_membership(const NodeFacts& facts, Check check) {
   check.otherwise_ok(core::message("membership_ok", "Every member has finished joining and runs only once."));
 }
 
-void check_replication(const core::NetworkSnapshot& network, Check check) {
-  if (network.repair.under_replicated > 0) {
+void check_replication(const ClusterFacts& cluster, Check check) {
+  const core::NetworkSnapshot& network = cluster.network;
+  if (cluster.storing_members < network.settings.replicas) {
+    check.warn(core::message("fewer_nodes_than_replicas",
+                             "Each song should have {} replicas, but the number of nodes that store songs is "
+                             "{}. Add nodes, or lower the replicas with “kadenza cluster replication”.",
+                             network.settings.replicas, cluster.storing_members));
+  } else if (network.repair.under_replicated > 0) {
     check.warn(core::message("songs_under_replicated",
                              "Under-replicated songs that this node is responsible for: {}. Repair restores "
                              "them. If the number does not fall, start the offline nodes or add capacity.",
@@ -234,7 +240,7 @@ std::vector<Finding> diagnose(const NodeFacts& facts) {
     check_membership(facts, {all, "membership"});
     check_versions(facts, {all, "version"});
     check_issuers(*facts.cluster, {all, "issuer"});
-    check_replication(facts.cluster->network, {all, "replication"});
+    check_replication(*facts.cluster, {all, "replication"});
   }
   check_certificates(facts, {all, "certificate"});
   check_clock(facts, {all, "clock"});

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <filesystem>
 #include <map>
@@ -27,6 +28,7 @@ struct ClusterFacts {
   core::NetworkSnapshot network;
   std::map<core::NodeId, std::string> versions;  ///< of the members that answered just now, this one included
   std::vector<core::NodeId> issuers;
+  std::size_t storing_members = 0;
   std::vector<distributed::cluster::Warning> warnings;
   std::optional<core::WallTime> certificate_end;
 };

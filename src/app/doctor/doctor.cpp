@@ -98,6 +98,7 @@ core::Task<ClusterFacts> Doctor::gather_cluster() {
   const auto view = document.view();
   for (const auto& member : view->members) {
     if (!member.authority.empty()) facts.issuers.push_back(member.id);
+    if (member.stores()) ++facts.storing_members;
   }
   facts.warnings = member_warnings(*view, parts_.cluster->exchange().monitor());
   co_return facts;
