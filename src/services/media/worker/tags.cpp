@@ -43,6 +43,15 @@ TagLib::String utf8_or_latin1(const TagLib::ByteVector& bytes, bool& legacy) {
   return latin1;
 }
 
+template <class File>
+File open_with_id3(TagLib::IOStream& stream) {
+#if TAGLIB_MAJOR_VERSION >= 2
+  return File(&stream, false);
+#else
+  return File(&stream, id3::FrameFactory::instance(), false);
+#endif
+}
+
 /// TagLib drops RIFF INFO values that are not UTF-8. Installed for its lifetime.
 class InfoStrings final : public TagLib::RIFF::Info::StringHandler {
  public:
@@ -102,14 +111,13 @@ class TagReader {
   void read_with_taglib() {
     TagStream stream(source_);
     const InfoStrings strings(result_.legacy_text);
-    auto* const frames = id3::FrameFactory::instance();
     switch (container_) {
       case Container::kMpeg:
       case Container::kMp2:
       case Container::kAdts:
-        return take(TagLib::MPEG::File(&stream, frames, false));
+        return take(open_with_id3<TagLib::MPEG::File>(stream));
       case Container::kFlac:
-        return take(TagLib::FLAC::File(&stream, frames, false));
+        return take(open_with_id3<TagLib::FLAC::File>(stream));
       case Container::kOgg:
         return read_ogg(stream);
       case Container::kMp4:
