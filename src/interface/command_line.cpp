@@ -136,11 +136,11 @@ void CommandLine::add_json(CLI::App& command) {
 void CommandLine::add_logging(CLI::App& command) {
   auto* level = command.add_option("--log-level", log_level_, tr("Log level"));
   level->check(CLI::IsMember({"debug", "info", "warning", "error"}).description(""))->capture_default_str();
-  level->type_name("debug|info|warning|error");
+  level->type_name("{debug,info,warning,error}");
   settings_.add(command, *level, command.get_name() + ".log-level");
   auto* format = command.add_option("--log-format", log_format_, tr("Log format"));
   format->check(CLI::IsMember({"text", "json"}).description(""))->capture_default_str();
-  format->type_name("text|json");
+  format->type_name("{text,json}");
   settings_.add(command, *format, command.get_name() + ".log-format");
 }
 

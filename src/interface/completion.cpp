@@ -34,7 +34,7 @@ struct CommandWords {
   Values arguments;
 };
 
-/// CLI11 shows a choice as "TEXT:{debug,info}".
+/// The type name of a choice has "{debug,info}".
 Values values_of(const CLI::Option& option) {
   const std::string type = option.get_type_name();
   if (const auto open = type.find('{'); open != std::string::npos) {

@@ -35,6 +35,8 @@ void set_up_language() {
     // gettext translates nothing in the C locale; LANGUAGE alone decides in this one, which is always there.
     std::setlocale(LC_ALL, "C.UTF-8");
     std::setlocale(LC_NUMERIC, "C");
+    // Since glibc 2.39 it also skips names that begin with "C.". This is the same locale under another name.
+    std::setlocale(LC_MESSAGES, "/C.utf8");
     if (!wanted.empty()) ::setenv("LANGUAGE", std::string(wanted).c_str(), 0);
   }
   std::error_code unknown;

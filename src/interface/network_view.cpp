@@ -147,9 +147,9 @@ void print_repair(Console& console, const middleware::RepairInfo& repair) {
   console.out << styled(console, Style::kBold, tr("Repair")) << '\n';
   Table table({false, false});
   const auto row = [&](const char* name, std::string text) { table.add({{name}, {std::move(text)}}); };
-  row(tr("songs held"), std::to_string(repair.songs));
-  row(tr("too few copies"), fmt::format(fmt::runtime(trn("{} song", "{} songs", repair.under_replicated)),
-                                        repair.under_replicated));
+  row(tr("songs stored"), std::to_string(repair.songs));
+  row(tr("under-replicated"), fmt::format(fmt::runtime(trn("{} song", "{} songs", repair.under_replicated)),
+                                          repair.under_replicated));
   auto left = format_bytes(static_cast<double>(repair.bytes_to_move));
   if (repair.time_left_ms) {
     left = trf("{}, about {} left", left,
@@ -158,7 +158,7 @@ void print_repair(Console& console, const middleware::RepairInfo& repair) {
   row(tr("to be copied"), std::move(left));
   row(tr("copied"), trf("{} songs, {}; {} attempts failed", repair.songs_copied,
                         format_bytes(static_cast<double>(repair.bytes_copied)), repair.copies_failed));
-  row(tr("for others"), trf("{} songs; {} handed off", repair.surplus, repair.handed_over));
+  row(tr("surplus"), trf("{} songs; {} handed off", repair.surplus, repair.handed_over));
   row(tr("documents"), trf("{} held; {} brought up to date, {} handed off", repair.documents,
                            repair.documents_merged, repair.documents_handed_over));
   if (repair.departure) {
@@ -168,7 +168,7 @@ void print_repair(Console& console, const middleware::RepairInfo& repair) {
   }
   row(tr("scrubbing"), trf("{} % of pass {}", static_cast<int>(100 * repair.scrub_progress),
                            repair.scrub_passes + (repair.scrub_progress < 1 ? 1 : 0)));
-  row(tr("rotten"), trf("{} songs, {} repaired", repair.rotten, repair.healed));
+  row(tr("corrupt"), trf("{} songs, {} repaired", repair.rotten, repair.healed));
   table.print(console, Table::kGap);
 }
 
@@ -191,9 +191,9 @@ void print_network(Console& console, const middleware::NetworkAnswer& answer) {
                                     : tr("alone so far")}});
   add_connectivity(table, answer.json, names);
   if (const auto& settings = answer.settings) {
-    table.add({{tr("copies")},
+    table.add({{tr("replicas")},
                {trf("{} of each song; an upload waits for {}", settings->replicas, settings->write_quorum)}});
-    table.add({{tr("places")},
+    table.add({{tr("placement")},
                {trf("{} partitions, each stored among its {} closest nodes", settings->partitions,
                     settings->candidates)}});
   }
@@ -220,9 +220,9 @@ void print_lookup(Console& console, const middleware::LookupAnswer& answer) {
            {tr("node")},
            {tr("address")},
            {tr("shared bits")},
-           {tr("asked after")},
+           {tr("sent after")},
            {tr("round trip")},
-           {tr("named by")}});
+           {tr("referred by")}});
   for (const auto& hop : answer.hops) {
     way.add({{std::to_string(hop.hop)},
              {short_id(hop.id)},

@@ -267,7 +267,7 @@ def test_a_removed_node_is_refused_everywhere(cluster):
     assert third.stop() == 0
     (third.data / "membership").unlink()
     third.options = ["--rpc", third.rpc, "--join", invite(first)]
-    assert "final" in refusal(third)
+    assert "permanently removed" in refusal(third)
 
 
 def test_a_member_that_was_away_gets_the_new_keys(cluster):

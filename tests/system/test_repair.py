@@ -229,7 +229,7 @@ def test_flipped_bits_are_found_by_scrubbing_and_healed(cluster, next_tune):
     metrics = nodes[1].http.get(f"{nodes[1].url}/metrics").text
     assert "kadenza_scrub_rotten_total 1" in metrics and "kadenza_scrub_healed_total 1" in metrics
     shown = nodes[1].cli("network")
-    assert shown.returncode == 0 and "1 songs, 1 healed" in shown.stdout, shown.stdout
+    assert shown.returncode == 0 and "1 songs, 1 repaired" in shown.stdout, shown.stdout
     assert repair(nodes[0])["rotten"] == repair(nodes[2])["rotten"] == 0
 
 
@@ -384,7 +384,7 @@ def test_a_drain_is_refused_shown_and_taken_back(cluster, next_tune):
     with paused(draining):  # it hears of it only when it asks again
         wait_until(lambda: waiting_at_control_socket(nodes[1]) == 0, "what it asked is answered")
         taken_back = drain(nodes[1], "--cancel")
-        assert taken_back.returncode == 0 and "stays" in taken_back.stdout, taken_back.stderr
+        assert taken_back.returncode == 0 and "drain is cancelled" in taken_back.stdout, taken_back.stderr
     _, complaint = draining.communicate(timeout=30)
     assert draining.returncode == 130 and "drain was cancelled" in complaint, complaint
     assert repair(nodes[1])["departure"] is None
@@ -397,7 +397,7 @@ def test_a_drain_is_refused_shown_and_taken_back(cluster, next_tune):
 def test_nothing_is_placed_on_a_node_that_leaves_and_a_restart_takes_it_back(cluster, next_tune):
     nodes = grow(cluster, 3)
     refused = drain(nodes[1])
-    assert refused.returncode == 1 and "2 others" in refused.stderr, refused.stderr
+    assert refused.returncode == 1 and "only 2 other nodes" in refused.stderr, refused.stderr
     grow(cluster, 4)
     text = run_cli("node", "drain", "--data", nodes[1].data, env=nodes[1].environment(LC_ALL="", LANG="es_ES.UTF-8"))
     assert text.returncode == 0 and "0 canciones" in text.stdout, text.stdout + text.stderr

@@ -130,7 +130,7 @@ TEST_F(NetworkCommands, TheNetworkIsShownByBuckets) {
         std::string("dead"),
         std::string("5 of each song; an upload waits for 4"),
         std::string("64 partitions, each stored among its 30 closest nodes"),
-        std::string("songs held      40"),
+        std::string("songs stored      40"),
         std::string("1 song\n"),
         std::string("5.0 MB, about 1:05 left"),
         std::string("8 songs, 9.0 kB; 2 attempts failed"),
@@ -138,7 +138,7 @@ TEST_F(NetworkCommands, TheNetworkIsShownByBuckets) {
         std::string("leaving  attic\n"),
         std::string("8 of 9 songs are replicated elsewhere; there is no space for 1"),
         std::string("25 % of pass 4"),
-        std::string("4 songs, 3 healed"),
+        std::string("4 songs, 3 repaired"),
         std::string("12 datagrams, 1.5 kB"),
         std::string("4 (unknown key)")}) {
     EXPECT_NE(run.out.find(part), std::string::npos) << part << " is not in " << run.out;

@@ -210,9 +210,10 @@ void AudioFile::account(const AVPacket& packet) {
   // In an Ogg file of one page, FFmpeg reports a negative length as an unsigned 32-bit number.
   const std::int64_t duration = packet.duration > 0 && packet.duration <= INT32_MAX ? packet.duration : 0;
   duration_read_ += duration;
-  const bool has_timestamps = container_ == Container::kOgg || container_ == Container::kMp4 ||
-                              container_ == Container::kAsf || container_ == Container::kApe ||
-                              container_ == Container::kWebM || container_ == Container::kMatroska;
+  const bool has_timestamps = container_ == Container::kFlac || container_ == Container::kOgg ||
+                              container_ == Container::kMp4 || container_ == Container::kAsf ||
+                              container_ == Container::kApe || container_ == Container::kWebM ||
+                              container_ == Container::kMatroska;
   if (has_timestamps && packet.pts > -kTimestampMax && packet.pts < kTimestampMax) {
     // Packets do not all know how long they last; where the next one begins tells.
     if (!first_time_) first_time_ = packet.pts;

@@ -156,7 +156,7 @@ class TrackCutter {
           core::message(
               "cue_image_too_short",
               "the image ends after {} s, before the track does; check that the CUE sheet belongs to it",
-              file_.seconds_read()));
+              in_tenths(file_.seconds_read())));
     }
     return encoder_->finish();
   }
