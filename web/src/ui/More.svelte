@@ -7,7 +7,8 @@
   let end: HTMLElement;
 
   $effect(() => {
-    const observer = new IntersectionObserver(([entry]) => entry.isIntersecting && void pager.more(), { rootMargin: '800px' });
+    // A busy page gets several changes at once, the newest last.
+    const observer = new IntersectionObserver((entries) => entries.at(-1)!.isIntersecting && void pager.more(), { rootMargin: '800px' });
     // Observed anew after each page: one that does not fill the window must be followed by another.
     void pager.items.length;
     observer.observe(end);
