@@ -2,11 +2,13 @@
 import { SvelteMap } from 'svelte/reactivity';
 
 import { audioPath, coverUrl, downloadUrl } from '../api/client';
+import type { Playlist } from '../api/personal';
 import type { Song } from '../api/types';
 import { t } from '../i18n/index.svelte';
 import { middleware } from '../middleware.svelte';
 import { downloadTranscoding } from '../player/transcoding';
-import { keptSongs, putKept, removeKept, type KeptSong } from '../storage/database';
+import { downloadedPlaylists } from '../playlists/downloaded.svelte';
+import { keptSongs, putKept, removeKept, setSetting, setting, type KeptSong } from '../storage/database';
 import { putBytes, removeBytes } from '../storage/kept';
 import { toast } from '../ui/toasts.svelte';
 import { hashOf } from './base32';
@@ -23,9 +25,13 @@ class Kept {
   readonly fetching = new SvelteMap<string, number>();
   #byId = $derived(new Map(this.songs.map((kept) => [kept.id, kept])));
   #transfers = new Map<string, AbortController>();
+  /** These songs go with the last downloaded playlist that has them. */
+  #playlistOnly = $state.raw<ReadonlySet<string>>(new Set());
 
   async start(): Promise<void> {
-    this.songs = await keptSongs().catch(() => []);
+    const [songs, playlistOnly] = await Promise.all([keptSongs(), setting('playlistOnly')]).catch(() => []);
+    this.songs = songs ?? [];
+    this.#playlistOnly = new Set(playlistOnly);
   }
 
   has(id: string): boolean {
@@ -40,8 +46,43 @@ class Kept {
     return this.songs.reduce((sum, kept) => sum + (kept.transcodedBytes ?? kept.song.size), 0);
   }
 
-  /** Fetches songs one after the other; each original is checked against the hash that names its audio. */
+  isPlaylistOnly(id: string): boolean {
+    return this.#playlistOnly.has(id);
+  }
+
   async keep(songs: Song[]): Promise<void> {
+    await Promise.all([this.#mark(songs.map(({ id }) => id), false), this.#fetchMissing(songs)]);
+  }
+
+  /** Removes downloads, except those that a downloaded playlist needs. */
+  async release(ids: string[]): Promise<void> {
+    await Promise.all([this.#mark(ids, true), this.#dropUnneeded()]);
+  }
+
+  /** Downloads a playlist, or follows its changes. */
+  async keepPlaylist(playlist: Playlist): Promise<void> {
+    const songs = playlist.entries.map(({ song }) => song);
+    const added = songs.map(({ id }) => id).filter((id) => !this.has(id) && !this.fetching.has(id));
+    await Promise.all([downloadedPlaylists.put(playlist), this.#mark(added, true), this.#dropUnneeded(), this.#fetchMissing(songs)]);
+  }
+
+  async releasePlaylist(id: string): Promise<void> {
+    await Promise.all([downloadedPlaylists.remove(id), this.#dropUnneeded()]);
+  }
+
+  #mark(ids: string[], playlistOnly: boolean): Promise<void> {
+    const changed = new Set(ids);
+    this.#playlistOnly = new Set([...this.#playlistOnly].filter((id) => !changed.has(id)).concat(playlistOnly ? ids : []));
+    return setSetting('playlistOnly', [...this.#playlistOnly]);
+  }
+
+  #dropUnneeded(): Promise<void> {
+    const needed = new Set(downloadedPlaylists.songIds);
+    return this.drop([...this.#playlistOnly].filter((id) => !needed.has(id)));
+  }
+
+  /** Fetches songs one after the other; each original is checked against the hash that names its audio. */
+  async #fetchMissing(songs: Song[]): Promise<void> {
     void navigator.storage?.persist?.();
     const wanted = songs.filter((song) => this.get(song.id)?.song.audio_hash !== song.audio_hash && !this.fetching.has(song.id));
     for (const song of wanted) this.fetching.set(song.id, 0);
@@ -73,7 +114,7 @@ class Kept {
   async refresh(song: Song): Promise<void> {
     const before = this.get(song.id);
     if (!before) return;
-    if (before.song.audio_hash !== song.audio_hash) return this.keep([song]);
+    if (before.song.audio_hash !== song.audio_hash) return this.#fetchMissing([song]);
     const one = { ...before, song };
     await putKept(one);
     this.songs = this.songs.map((kept) => (kept === before ? one : kept));
@@ -87,6 +128,7 @@ class Kept {
     }
     const dropped = new Set(ids.filter((id) => this.has(id)));
     for (const id of dropped) await Promise.all([removeKept(id), removeBytes(id)]);
+    await this.#mark(ids, false);
     this.songs = this.songs.filter((kept) => !dropped.has(kept.id));
   }
 

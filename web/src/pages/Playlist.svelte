@@ -37,9 +37,7 @@
   $effect(() => {
     if (!playlist) return;
     untrack(() => {
-      if (!connection.reachable || !downloadedPlaylists.has(id)) return;
-      void downloadedPlaylists.put(playlist);
-      void kept.keep(songs);
+      if (connection.reachable && downloadedPlaylists.has(id)) void kept.keepPlaylist(playlist);
     });
   });
 
@@ -60,7 +58,7 @@
   function deleteIt(name: string) {
     confirmAction(t('action.delete_named', { name }), t('playlist.delete.why'), t('action.delete'), async () => {
       await api.deletePlaylist(id);
-      await downloadedPlaylists.remove(id);
+      await kept.releasePlaylist(id);
       go('/playlists', { replace: true });
     });
   }
@@ -74,8 +72,7 @@
     {#if playlist.comment}<p>{playlist.comment}</p>{/if}
     <p class="muted">{joined(t(`playlist.${playlist.visibility}`), playlist.owner, songCount(songs.length),
       songs.length > 0 && span(songs.reduce((sum, song) => sum + song.duration_ms, 0)))}</p>
-    <SongsActions {songs} name={playlist.name} item={{ type: 'playlist', id }} stored={downloadedPlaylists.has(id)}
-      ondownload={(on) => (on ? downloadedPlaylists.put(playlist) : downloadedPlaylists.remove(id))}>
+    <SongsActions {songs} name={playlist.name} item={{ type: 'playlist', id }} {playlist}>
       {#snippet icons()}
         <button class="icon narrow" aria-pressed={editing} aria-label={t('playlist.edit_songs')} title={t('playlist.edit_songs')}
           onclick={() => (editing = !editing)}><ListChecks size={21} /></button>

@@ -20,6 +20,11 @@ class DownloadedPlaylists {
     return this.mine.some((playlist) => playlist.id === id);
   }
 
+  /** Of all users, since they share the downloads. */
+  get songIds(): string[] {
+    return this.#all.flatMap(({ playlist }) => playlist.entries.map(({ song }) => song.id));
+  }
+
   put(playlist: Playlist): Promise<void> {
     return this.#store([...this.#without(playlist.id), { user: session.current!.user, playlist }]);
   }

@@ -25,6 +25,8 @@ export interface KeptPlaylist {
 
 interface Settings {
   playlists: KeptPlaylist[];
+  /** Ids of the songs that were downloaded only as part of a playlist. */
+  playlistOnly: string[];
   session: Session;
   nodes: RememberedNode[];
 }
@@ -54,21 +56,26 @@ async function store(name: string, mode: IDBTransactionMode): Promise<IDBObjectS
   return (await database()).transaction(name, mode).objectStore(name);
 }
 
+/** Commits at once: a transaction that waits for the page is lost if the page is left meanwhile. */
+async function write(name: string, change: (store: IDBObjectStore) => IDBRequest): Promise<void> {
+  const request = change(await store(name, 'readwrite'));
+  request.transaction!.commit?.();
+  await settled(request);
+}
+
 export async function setting<K extends keyof Settings>(name: K): Promise<Settings[K] | undefined> {
   return settled((await store('settings', 'readonly')).get(name));
 }
 export async function setSetting<K extends keyof Settings>(name: K, value: Settings[K] | undefined): Promise<void> {
-  const settings = await store('settings', 'readwrite');
-  if (value === undefined) await settled(settings.delete(name));
-  else await settled(settings.put(value, name));
+  await write('settings', (settings) => (value === undefined ? settings.delete(name) : settings.put(value, name)));
 }
 
 export async function keptSongs(): Promise<KeptSong[]> {
   return settled((await store('kept', 'readonly')).getAll());
 }
 export async function putKept(kept: KeptSong): Promise<void> {
-  await settled((await store('kept', 'readwrite')).put(kept));
+  await write('kept', (songs) => songs.put(kept));
 }
 export async function removeKept(id: string): Promise<void> {
-  await settled((await store('kept', 'readwrite')).delete(id));
+  await write('kept', (songs) => songs.delete(id));
 }

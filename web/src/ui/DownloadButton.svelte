@@ -4,30 +4,37 @@
   import Check from '@lucide/svelte/icons/circle-check-big';
   import Down from '@lucide/svelte/icons/circle-arrow-down';
   import Stop from '@lucide/svelte/icons/circle-stop';
+  import type { Playlist } from '../api/personal';
   import type { Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
   import { kept } from '../library/kept.svelte';
   import { middleware } from '../middleware.svelte';
+  import { downloadedPlaylists } from '../playlists/downloaded.svelte';
 
   interface Props {
     songs: Song[];
-    /** A menu item instead of an icon. */
+    /** A song's menu item instead of an icon. It removes the song even from downloaded playlists. */
     item?: boolean;
-    /** For a playlist, which is stored besides its songs: whether it is. */
-    stored?: boolean;
-    onchange?: (downloaded: boolean) => void;
+    /** The playlist that the songs make up. */
+    playlist?: Playlist;
   }
-  let { songs, item = false, stored = true, onchange }: Props = $props();
+  let { songs, item = false, playlist }: Props = $props();
 
-  const pending = $derived(songs.filter(({ id }) => kept.fetching.has(id)));
-  const done = $derived(stored && songs.length > 0 && songs.every(({ id }) => kept.has(id)));
+  /** The songs whose download this button can undo. */
+  const own = $derived.by(() => {
+    if (playlist) return downloadedPlaylists.has(playlist.id) ? songs : [];
+    return songs.filter(({ id }) => item || !kept.isPlaylistOnly(id));
+  });
+  const pending = $derived(own.filter(({ id }) => kept.fetching.has(id)));
+  const done = $derived(songs.length > 0 && own.length === songs.length && own.every(({ id }) => kept.has(id)));
   const label = $derived(t(pending.length > 0 ? 'kept.cancel' : done ? 'kept.drop' : 'kept.keep'));
   const Icon = $derived(pending.length > 0 ? Stop : done ? Check : Down);
 
   function toggle() {
-    const download = pending.length === 0 && !done;
-    onchange?.(download);
-    void (download ? kept.keep(songs) : kept.drop((done ? songs : pending).map(({ id }) => id)));
+    if (pending.length === 0 && !done) return playlist ? kept.keepPlaylist(playlist) : kept.keep(songs);
+    if (playlist) return kept.releasePlaylist(playlist.id);
+    const ids = (done ? songs : pending).map(({ id }) => id);
+    return item ? kept.drop(ids) : kept.release(ids);
   }
 </script>
 

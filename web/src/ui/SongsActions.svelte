@@ -10,7 +10,7 @@
   import Share from '@lucide/svelte/icons/share-2';
   import Shuffle from '@lucide/svelte/icons/shuffle';
   import type { Snippet } from 'svelte';
-  import type { ShareItem } from '../api/personal';
+  import type { Playlist, ShareItem } from '../api/personal';
   import type { Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
   import { player } from '../player/player.svelte';
@@ -24,12 +24,11 @@
     songs: Song[];
     name: string;
     item: ShareItem;
-    stored?: boolean;
-    ondownload?: (downloaded: boolean) => void;
+    playlist?: Playlist;
     icons: Snippet;
     children: Snippet;
   }
-  let { songs, name, item, stored, ondownload, icons, children }: Props = $props();
+  let { songs, name, item, playlist, icons, children }: Props = $props();
 
   function queue(where: 'next' | 'last') {
     player.add(songs, where);
@@ -41,7 +40,7 @@
 <div class="actions">
   <button class="button primary" disabled={songs.length === 0} onclick={() => player.playSongs(songs)}><Play size={18} fill="currentColor" /> {t('album.play_button')}</button>
   <button class="icon" disabled={songs.length === 0} aria-label={t('album.shuffle')} title={t('album.shuffle')} onclick={() => player.playShuffled(songs)}><Shuffle size={21} /></button>
-  <DownloadButton {songs} {stored} onchange={ondownload} />
+  <DownloadButton {songs} {playlist} />
   {@render icons()}
   <Menu label={t('song.more', { title: name })}>
     {#snippet button()}<Ellipsis size={22} />{/snippet}
