@@ -17,6 +17,8 @@
   import SongRow from '../ui/SongRow.svelte';
   import States from '../ui/States.svelte';
 
+  const repeatMs = 3_000;
+
   const words = $derived((current().query.get('q') ?? '').trim());
   let results = $state.raw<SearchResults | null>(null);
   let error = $state.raw<ApiError | null>(null);
@@ -39,6 +41,22 @@
       },
     );
     return () => controller.abort();
+  });
+
+  // The index may lag behind an import. The results stay as they are until a complete answer replaces them.
+  $effect(() => {
+    if (!results?.partial || searched !== words) return;
+    const controller = new AbortController();
+    let timer = setTimeout(async function repeat() {
+      const found = await api.search(words, controller.signal).catch(() => null);
+      if (controller.signal.aborted) return;
+      if (found && !found.partial) results = found;
+      else timer = setTimeout(repeat, repeatMs);
+    }, repeatMs);
+    return () => {
+      controller.abort();
+      clearTimeout(timer);
+    };
   });
 
   const more = $derived.by(() => {
@@ -67,13 +85,13 @@
   {#if results.artists.length > 0}
     <section>
       <h2>{t('nav.artists')}</h2>
-      <Grid row>{#each results.artists as artist (artist.id)}<ArtistCard {artist} />{/each}</Grid>
+      <Grid row small>{#each results.artists as artist (artist.id)}<ArtistCard {artist} />{/each}</Grid>
     </section>
   {/if}
   {#if results.albums.length > 0}
     <section>
       <h2>{t('nav.albums')}</h2>
-      <Grid row>{#each results.albums as album (album.id)}<AlbumCard {album} />{/each}</Grid>
+      <Grid row small>{#each results.albums as album (album.id)}<AlbumCard {album} />{/each}</Grid>
     </section>
   {/if}
   {#if results.songs.length > 0}
@@ -96,7 +114,7 @@
 
 <style>
   section {
-    margin: 16px 0 34px;
+    margin: 16px 0 22px;
   }
   h2 {
     margin-bottom: 14px;

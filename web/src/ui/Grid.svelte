@@ -3,16 +3,19 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
 
-  let { row = false, children }: { row?: boolean; children: Snippet } = $props();
+  let { row = false, small = false, children }: { row?: boolean; small?: boolean; children: Snippet } = $props();
 </script>
 
-<div class:row>{@render children()}</div>
+<div class:row class:small>{@render children()}</div>
 
 <style>
   div {
     display: grid;
     grid-template-columns: repeat(auto-fill, minmax(min(168px, 42vw), 1fr));
     gap: 28px 20px;
+  }
+  .small {
+    grid-template-columns: repeat(auto-fill, minmax(120px, 1fr));
   }
   .row {
     grid-template-rows: auto;
@@ -37,6 +40,9 @@
       margin-inline: calc(-1 * var(--gutter));
       padding-inline: var(--gutter);
       scroll-padding-inline: var(--gutter);
+    }
+    .row.small {
+      grid-auto-columns: 30vw;
     }
     .row > :global(*) {
       scroll-snap-align: start;
