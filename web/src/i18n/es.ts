@@ -115,7 +115,7 @@ export const messages: Messages = {
   'order.frequent': 'Más escuchado',
 
   'search.label': 'Buscar',
-  'search.placeholder': 'Canciones, álbumes, artistas',
+  'search.placeholder': 'Buscar música',
   'search.clear': 'Borrar búsqueda',
   'search.for': 'Búsqueda: {words}',
   'search.hint': 'Busca canciones, álbumes y artistas.',

@@ -18,3 +18,9 @@ export function movements(titles: string[]): Movement[] {
     return { heading: same(index - 1) ? undefined : found[1], title: found[2] };
   });
 }
+
+/** For a title that gets one short line: a numbered movement goes before its work, so that it is not cut off. */
+export function movementFirst(title: string): string {
+  const [, work, movement = ''] = workOf(title) ?? [];
+  return /^[IVX]+\.\s/.test(movement) ? `${movement} · ${work}` : title;
+}

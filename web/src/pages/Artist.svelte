@@ -44,7 +44,7 @@
   <Hero song={artist.cover_song} seed={artist.id} round>
     <span class="muted">{t('artist.label')}</span>
     <PageTitle title={artist.name} inline />
-    <p class="muted">{joined(albumCount(artist.album_count), songCount(artist.song_count))}</p>
+    <p class="muted">{joined(artist.album_count > 0 && albumCount(artist.album_count), songCount(artist.song_count))}</p>
     <div class="actions">
       <button class="button primary" disabled={mine.length === 0} onclick={() => player.playSongs(mine)}><Play size={18} fill="currentColor" /> {t('album.play_button')}</button>
       <button class="icon" disabled={mine.length === 0} aria-label={t('album.shuffle')} title={t('album.shuffle')} onclick={() => player.playShuffled(mine)}><Shuffle size={21} /></button>

@@ -50,7 +50,7 @@
       <audio bind:this={audio} controls preload="metadata" src={source(song)} aria-label={song.title} onended={() => play(index + 1)} onerror={() => (failed = true)}></audio>
       {#if failed}<p class="problem" role="alert">{t('trouble.unplayable')}</p>{/if}
     {/if}
-    <VirtualList items={songs} rowHeight={56} label={t('nav.songs')}>
+    <VirtualList items={songs} rowHeight={68} label={t('nav.songs')}>
       {#snippet row(one: Song, at: number)}
         <div class="row">
           <button aria-current={at === index || undefined} onclick={() => play(at)}>
@@ -94,7 +94,7 @@
     display: flex;
     align-items: center;
     gap: 10px;
-    height: 56px;
+    height: 68px;
   }
   button {
     display: grid;

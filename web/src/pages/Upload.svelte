@@ -57,9 +57,9 @@
   <p class="panel">{t('upload.not_allowed')}</p>
 {:else}
   <div class="drop" class:over class:small={uploads.all.length > 0}>
-    <Up size={36} strokeWidth={1.4} />
+    {#if uploads.all.length === 0}<Up size={36} strokeWidth={1.4} />{/if}
     <p class="big">{t('upload.drop')}</p>
-    <p class="muted">{t('upload.formats')}</p>
+    {#if uploads.all.length === 0}<p class="muted">{t('upload.formats')}</p>{/if}
     <p class="buttons">
       <button class="button primary" onclick={() => files?.click()}><Files size={18} /> {t('upload.files')}</button>
       <button class="button" onclick={() => folder?.click()}><Folder size={18} /> {t('upload.folder')}</button>
@@ -128,7 +128,12 @@
     transition: 0.2s;
   }
   .drop.small {
-    padding-block: 26px;
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    justify-content: center;
+    column-gap: 28px;
+    padding-block: 12px;
   }
   .drop.over {
     border-color: var(--accent);
@@ -143,7 +148,7 @@
     justify-content: center;
     gap: 10px;
   }
-  .drop .buttons {
+  .drop:not(.small) .buttons {
     margin-top: 14px;
   }
   .more {

@@ -6,6 +6,7 @@
   import VolumeOff from '@lucide/svelte/icons/volume-x';
   import { clock } from '../format';
   import { t } from '../i18n/index.svelte';
+  import { movementFirst } from '../library/works';
   import Favorite from '../personal/Favorite.svelte';
   import { player } from '../player/player.svelte';
   import ArtistLinks from '../ui/ArtistLinks.svelte';
@@ -32,7 +33,7 @@
       <span><ChevronUp size={22} /></span>
     </button>
     <div class="names">
-      <button class="title cut" onclick={onopen}>{song.title}</button>
+      <button class="title cut" onclick={onopen}>{movementFirst(song.title)}</button>
       <span class="cut small" role="status">
         {#if player.trouble !== 'none'}<span class="trouble">{t(`trouble.${player.trouble}`)}</span>
         {:else}<span class="artist"><ArtistLinks {song} /></span>{/if}

@@ -6,6 +6,7 @@
   import X from '@lucide/svelte/icons/x';
   import { clock, joined, songCount, span } from '../format';
   import { t } from '../i18n/index.svelte';
+  import { movementFirst } from '../library/works';
   import { player } from '../player/player.svelte';
   import Cover from '../ui/Cover.svelte';
   import { openDialog } from '../ui/dialogs.svelte';
@@ -47,7 +48,7 @@
       </span>
       <span class="names">
         <button class="cut" class:playing aria-current={playing || undefined} onclick={() => player.playEntry(entry.key)}
-          aria-label={t('song.play', { title: entry.song.title, artist: entry.song.artist })}>{entry.song.title}</button>
+          aria-label={t('song.play', { title: entry.song.title, artist: entry.song.artist })}>{movementFirst(entry.song.title)}</button>
         <span class="cut muted small">{entry.song.artist}</span>
       </span>
       <span class="tools">

@@ -140,5 +140,8 @@
     kbd {
       display: none;
     }
+    input:placeholder-shown {
+      padding-right: 12px;
+    }
   }
 </style>

@@ -1,7 +1,7 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
 <script lang="ts">
   import type { Artist, Highlight } from '../api/types';
-  import { albumCount } from '../format';
+  import { albumCount, songCount } from '../format';
   import Cover from './Cover.svelte';
   import Highlighted from './Highlighted.svelte';
 
@@ -13,7 +13,7 @@
 <a href="artist/{artist.id}">
   <Cover song={artist.cover_song} seed={artist.id} size={200} round />
   <span class="name cut"><Highlighted text={artist.name} field="artist" {highlights} /></span>
-  <span class="muted">{albumCount(artist.album_count)}</span>
+  <span class="muted">{artist.album_count > 0 ? albumCount(artist.album_count) : songCount(artist.song_count)}</span>
 </a>
 
 <style>

@@ -5,7 +5,7 @@ import type { AlbumDetail, SearchResults } from '../../src/api/types';
 import { changesOf, formOf, songFields } from '../../src/edit/fields';
 import { offlineAnswer } from '../../src/library/offline';
 import { transfer } from '../../src/library/transfer';
-import { movements } from '../../src/library/works';
+import { movementFirst, movements } from '../../src/library/works';
 import { fileNames } from '../../src/library/zip';
 import { PlayCounter, recordPlay, sendPlays } from '../../src/personal/plays';
 import { itunesLength } from '../../src/player/gapless/padding';
@@ -64,6 +64,11 @@ it('names a work once and its movements apart', () => {
   expect(movements([`${work}: I. Allegro`, `${work}: II. Molto vivace`, 'Overture: Egmont', 'Encore'])).toEqual([
     { heading: work, title: 'I. Allegro' }, { heading: undefined, title: 'II. Molto vivace' }, {}, {},
   ]);
+});
+
+it('puts a numbered movement before its work', () => {
+  expect(['Symphony No. 9: III. Adagio', 'Symphony No. 9, IV. Finale', 'Overture: Egmont', 'Encore'].map(movementFirst))
+    .toEqual(['III. Adagio · Symphony No. 9', 'IV. Finale · Symphony No. 9', 'Overture: Egmont', 'Encore']);
 });
 
 it('sends moves that give the order it shows, for every selection and target', () => {
