@@ -151,6 +151,7 @@
     box-shadow: 0 20px 60px #0007;
   }
   .names {
+    position: relative; /* above the cover's shadow */
     display: grid;
     grid-template-columns: minmax(0, 1fr);
     gap: 5px;

@@ -48,7 +48,7 @@
       </span>
       <span class="names">
         <button class="cut" class:playing aria-current={playing || undefined} onclick={() => player.playEntry(entry.key)}
-          aria-label={t('song.play', { title: entry.song.title, artist: entry.song.artist })}>{movementFirst(entry.song.title)}</button>
+          aria-label={t('song.play', { title: movementFirst(entry.song.title), artist: entry.song.artist })}>{movementFirst(entry.song.title)}</button>
         <span class="cut muted small">{entry.song.artist}</span>
       </span>
       <span class="tools">
