@@ -10,6 +10,7 @@ export default defineConfig({
     maxWorkers: 2,
     testTimeout: 420_000,
     hookTimeout: 420_000,
+    expect: { poll: { timeout: 60_000 } },
     sequence: { concurrent: false },
   },
 });

@@ -9,10 +9,17 @@ import { repository } from './node';
 
 const axe = readFileSync(join(repository, 'web/node_modules/axe-core/axe.min.js'), 'utf8');
 
+/** Waits until a page shows its content and has stopped moving. */
+export async function loaded(page: Page): Promise<void> {
+  await page.locator('h1').first().waitFor({ state: 'attached' });
+  await page.getByText('Loading…').first().waitFor({ state: 'detached' });
+  await page.waitForFunction(() => document.fonts.status === 'loaded' &&
+    document.getAnimations().every(({ playState, effect }) => playState !== 'running' || effect!.getTiming().iterations === Infinity));
+}
+
 /** The serious accessibility faults of a page, once it has loaded. The context needs `bypassCSP`. */
 export async function violations(page: Page): Promise<string[]> {
-  await page.waitForTimeout(400);
-  await page.getByText('Loading…').first().waitFor({ state: 'detached' });
+  await loaded(page);
   return page.evaluate(async (source) => {
     (0, eval)(source);
     const found = await (window as unknown as { axe: { run(options: object): Promise<AxeResults> } }).axe.run({ resultTypes: ['violations'] });

@@ -2,7 +2,7 @@
 // Debian's Chromium, and what listeners do in it.
 import { chromium, type Browser, type BrowserContext, type BrowserContextOptions, type Page } from 'playwright-core';
 
-import { sleep, type KadenzaNode } from './node';
+import { until, type KadenzaNode } from './node';
 
 export const launch = (...more: string[]): Promise<Browser> => launchAt(process.env.HOME ?? '/', ...more);
 
@@ -109,13 +109,13 @@ export const fetchedSeconds = (page: Page) =>
 export const ends = (page: Page) => page.evaluate(() => (window as unknown as { ends: number[] }).ends);
 
 export async function playsFor(page: Page, seconds: number): Promise<void> {
-  const from = (await playing(page)).time;
-  for (let i = 0; i < 400; i += 1) {
-    const now = await playing(page);
-    if (!now.paused && now.time >= from + seconds) return;
-    await sleep(50);
-  }
-  throw new Error(`does not play: ${JSON.stringify(await playing(page))}`);
+  let from = Infinity;
+  await until(`${seconds} s of playback`, async () => {
+    const { time, paused } = await playing(page);
+    // The time starts again with another song.
+    from = Math.min(from, time);
+    return !paused && time >= from + seconds;
+  });
 }
 
 export const visibleText = (page: Page, selector = 'main') => page.locator(selector).innerText();

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 
-import { violations } from './axe';
+import { loaded, violations } from './axe';
 import { launch, listen, playing, playsFor, recordStarts, signIn, visitor, visibleText } from './browser';
 import { findAlbum } from './music';
 import { KadenzaNode, sha256, tone, until } from './node';
@@ -115,7 +115,7 @@ describe('uploading', () => {
     const uploadAt = (bytesPerSecond: number) =>
       line.send('Network.emulateNetworkConditions', { offline: false, latency: 0, downloadThroughput: -1, uploadThroughput: bytesPerSecond });
     await line.send('Network.enable');
-    await uploadAt(100_000);
+    await uploadAt(20_000);
     const file = join(mkdtempSync(join(tmpdir(), 'kadenza-upload-')), 'Band - Retried.wav');
     writeFileSync(file, tone(330, 40));
     await page.locator('input[type=file]').first().setInputFiles(file);
@@ -158,7 +158,7 @@ describe('finding and playing', () => {
     const { page, context, complaints } = await visitor(browser);
     await listen(page);
     const tones = await Promise.all([440, 660, 880].map((hertz, index) =>
-      node.upload(tone(hertz, 20), { title: `Tone ${hertz}`, artist: 'Test', album: 'Long Tones', track: String(index + 1) })));
+      node.upload(tone(hertz, 100), { title: `Tone ${hertz}`, artist: 'Test', album: 'Long Tones', track: String(index + 1) })));
     await signIn(page, node);
     const { album_id } = await node.api<{ album_id: string }>(`/songs/${tones[0].id}`);
     await page.goto(`${node.url}/album/${album_id}`);
@@ -170,17 +170,17 @@ describe('finding and playing', () => {
       const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', whole));
       return [...digest].map((byte) => byte.toString(16).padStart(2, '0')).join('');
     }, tones[0].id);
-    expect(bytes).toBe(sha256(tone(440, 20)));
+    expect(bytes).toBe(sha256(tone(440, 100)));
 
     const seek = page.getByRole('region', { name: 'Player' }).getByRole('slider', { name: 'Seek' });
-    const box = (await seek.boundingBox())!;
-    await page.mouse.click(box.x + box.width * 0.5, box.y + box.height / 2);
-    await until('the middle', async () => Math.abs((await playing(page)).time - 10) < 1.5);
     await page.keyboard.press('Space');
     await until('a pause', async () => (await playing(page)).paused);
+    const box = (await seek.boundingBox())!;
+    await page.mouse.click(box.x + box.width * 0.5, box.y + box.height / 2);
+    await until('the middle', async () => Math.abs((await playing(page)).time - 50) < 1.5);
     await seek.focus();
     await page.keyboard.press('ArrowRight');
-    await until('five seconds on', async () => Math.abs((await playing(page)).time - 15) < 1.9);
+    await until('five seconds on', async () => Math.abs((await playing(page)).time - 55) < 1.9);
     await page.keyboard.press('n');
     await until('the next song', async () => /Tone 660/.test(await visibleText(page, '.dock')));
     expect(await page.evaluate(() => navigator.mediaSession.metadata?.title)).toBe('Tone 660');
@@ -202,13 +202,23 @@ describe('finding and playing', () => {
     await listen(page);
     const starts = await recordStarts(page);
     const songs = await Promise.all([0, 1, 2].map((index) =>
-      node.upload(tone([500, 700, 900][index], 5), { title: `Part ${index + 1}`, artist: 'Gapless', album: 'One Piece', track: String(index + 1) })));
+      node.upload(tone([500, 700, 900][index], 29), { title: `Part ${index + 1}`, artist: 'Gapless', album: 'One Piece', track: String(index + 1) })));
     await signIn(page, node);
     const { album_id } = await node.api<{ album_id: string }>(`/songs/${songs[0].id}`);
     await page.goto(`${node.url}/album/${album_id}`);
     await page.getByRole('button', { name: 'Play Part 1' }).click();
-    await until('the last part', async () => /Part 3/.test(await visibleText(page, '.dock')), 60_000);
-    await playsFor(page, 1);
+    for (const index of [1, 2]) {
+      // Holds the song until the next one is buffered, however long that takes, then skips to its last seconds.
+      await page.waitForFunction((id) => {
+        const { decks } = window as unknown as { decks: HTMLAudioElement[] };
+        const [current, next] = [decks.find((deck) => !deck.paused && !deck.src.includes(id)), decks.find((deck) => deck.src.includes(id))];
+        if (!current || !(current.currentTime > 0)) return false;
+        const ready = next !== undefined && next.readyState >= next.HAVE_FUTURE_DATA;
+        if (ready || current.currentTime > 5) current.currentTime = ready ? 27 : 0;
+        return ready;
+      }, songs[index].id);
+      await page.locator('.dock', { hasText: `Part ${index + 1}` }).waitFor();
+    }
     // The moment of the handover is tested in virtual time (tests/unit/player.test.ts); ./bench measures the silence.
     const [first, second, third] = await starts(songs.map((song) => song.id));
     expect(second).toEqual({ deck: 1 - first.deck, buffered: true });
@@ -223,12 +233,12 @@ describe('finding and playing', () => {
     const { page, context } = await visitor(browser);
     await listen(page);
     const songs = await Promise.all([['Quiet', 3_000], ['Loud', 24_000]].map(([title, amplitude]) =>
-      node.upload(tone(1_000, 12, { amplitude: Number(amplitude) }), { title: String(title), artist: 'Level', album: `${title} Album` })));
+      node.upload(tone(1_000, 60, { amplitude: Number(amplitude) }), { title: String(title), artist: 'Level', album: `${title} Album` })));
     for (const song of songs)
-      await until('its loudness is known', () => node.api(`/songs/${song.id}/waveform`).then(() => true, () => false), 30_000);
+      await until('its loudness is known', () => node.api(`/songs/${song.id}/waveform`).then(() => true, () => false));
     const albums = await Promise.all(songs.map((song) => node.api<{ album_id: string }>(`/songs/${song.id}`)));
     await signIn(page, node);
-    /** Decibels of what is heard of it, in the third second. */
+    /** Decibels of what is heard of it, after three seconds. A busy machine puts silence into some blocks. */
     const levelOf = async (index: number) => {
       await page.goto(`${node.url}/album/${albums[index].album_id}`);
       await page.getByRole('button', { name: /^Play (Quiet|Loud)/ }).first().click();
@@ -236,8 +246,8 @@ describe('finding and playing', () => {
       await playsFor(page, 3);
       return page.evaluate(() => {
         const { heard } = window as unknown as { heard: Float32Array[] };
-        const samples = heard.slice(-10).flatMap((block) => [...block]);
-        return 10 * Math.log10(samples.reduce((sum, one) => sum + one * one, 0) / samples.length);
+        const peaks = heard.map((block) => Math.max(...block)).filter(Boolean);
+        return 20 * Math.log10(Math.max(...peaks.slice(-5)));
       });
     };
     const levelled = [await levelOf(0), await levelOf(1)];
@@ -253,10 +263,14 @@ describe('finding and playing', () => {
     const { page, context } = await visitor(browser);
     await signIn(page, node, '/songs');
     await page.getByRole('button', { name: 'Play Part 1' }).click();
+    const dock = page.getByRole('region', { name: 'Player' });
+    const play = { name: 'Play', exact: true };
+    await dock.getByRole('button', { name: 'Pause' }).click();
     await page.getByRole('button', { name: 'Sleep timer' }).click();
     await page.getByRole('menuitem', { name: 'End of song' }).click();
-    await until('asleep', () => page.getByRole('region', { name: 'Player' }).getByRole('button', { name: 'Play', exact: true }).count(), 15_000);
-    expect(await visibleText(page, '.dock')).not.toMatch(/Part 1/);
+    for (const key of ['End', 'ArrowLeft']) await dock.getByRole('slider', { name: 'Seek' }).press(key);
+    await dock.getByRole('button', play).click();
+    await dock.filter({ hasText: 'Part 2' }).getByRole('button', play).waitFor();
     await page.keyboard.press('r');
     await page.getByRole('button', { name: 'Repeat: all' }).waitFor();
     await context.close();
@@ -286,7 +300,7 @@ describe('everywhere', () => {
     for (const path of ['/', '/albums', `/album/${album_id}`, '/artists', '/songs', '/genres', '/search?q=tone', '/kept', '/upload', '/network', '/settings', '/certificate']) {
       await page.goto(node.url + path);
       await page.waitForSelector('.dock');
-      await page.waitForTimeout(150);
+      await loaded(page);
       expect(await page.evaluate(() => document.documentElement.scrollWidth), path).toBeLessThanOrEqual(360);
     }
     await page.locator('.dock button.cover').click();
@@ -371,9 +385,11 @@ describe('without the node', () => {
     await page.getByRole('button', { name: 'Play Tone 880' }).click();
     await playsFor(page, 0.5);
     const seek = page.getByRole('region', { name: 'Player' }).getByRole('slider', { name: 'Seek' });
-    await seek.focus();
-    await page.keyboard.press('PageUp');
-    await until('near the end', async () => (await playing(page)).time > 15);
+    await page.getByRole('button', { name: 'Pause' }).click();
+    for (const key of ['Home', 'PageUp']) await seek.press(key);
+    await expect.poll(async () => (await playing(page)).time).toBeCloseTo(30);
+    await page.getByRole('region', { name: 'Player' }).getByRole('button', { name: 'Play', exact: true }).click();
+    await playsFor(page, 0.5);
     await context.close();
   });
 });
