@@ -10,7 +10,7 @@ import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import type { Song } from '../../src/api/types';
 import { launch, listen, playing, signIn, visitor } from './browser';
 import { encode, picture } from './encode';
-import { inspect, laptop } from './inspect';
+import { inspect, laptop, phone } from './inspect';
 import { KadenzaNode, tone, until } from './node';
 
 const root = mkdtempSync(join(tmpdir(), 'kadenza-collection-'));
@@ -45,7 +45,7 @@ afterAll(async () => {
   rmSync(root, { recursive: true });
 });
 
-const button = (name: string) => page.getByRole('button', { name, exact: true });
+const button = (name: string, on = page) => on.getByRole('button', { name, exact: true });
 const songs = async () => (await node.api<{ items: Song[] }>('/songs?limit=100')).items;
 const stored = async (title: string) => (await songs()).find((song) => song.title === title)!;
 async function choose(about: string, item: string): Promise<void> {
@@ -96,6 +96,7 @@ it('links each artist, and follows synced lyrics', async () => {
   await until('the last line', async () => (await playing(page)).time >= 50);
   await page.getByRole('dialog').getByRole('link', { name: 'Luis', exact: true }).click();
   await page.getByRole('heading', { level: 1, name: 'Luis' }).waitFor();
+  await page.getByText('1 song', { exact: true }).waitFor();
   await inspect(page, 'artist');
 });
 
@@ -155,13 +156,88 @@ it('offers to update a song from a retagged file', async () => {
   expect((await songs()).filter(({ album }) => album === 'Singles').map(({ title }) => title)).toEqual(['Fixed']);
 });
 
-it('shows more than the first 30 search results', async () => {
+it('asks which text encoding is right, and stores the chosen reading', async () => {
+  const id3v1 = Buffer.alloc(128);
+  for (const [at, text] of [[0, 'TAG'], [3, 'K\xfdz'], [33, 'Ali'], [63, 'Y'], [127, '\xff']] as const) id3v1.write(text, at, 'latin1');
+  rmSync(music, { recursive: true });
+  write({ '1.mp3': Buffer.concat([encode(tone(710, 1), 'mp3'), id3v1]) });
+  await uploadFolder('1 with unknown encoding');
+  await button('Kýz').waitFor();
+  await inspect(page, 'upload_encoding');
+  await button('Kız').click();
+  await page.getByText('Done: 1 song added').waitFor();
+  expect(await stored('Kız')).toMatchObject({ artist: 'Ali' });
+});
+
+it('tags untagged files from their file and folder names', async () => {
+  rmSync(music, { recursive: true });
+  write({ 'Marta/2001 - Tides/01 Ebb.flac': flac(720, {}), 'Marta/2001 - Tides/02 Flow.flac': flac(730, {}) });
+  await uploadFolder('2 missing tags');
+  await inspect(page, 'upload_untagged');
+  await button('Use file and folder names').click();
+  await page.getByText('Done: 2 songs added').waitFor();
+  for (const [index, title] of ['Ebb', 'Flow'].entries())
+    expect(await stored(title)).toMatchObject({ artist: 'Marta', album: 'Tides', year: 2001, track: index + 1 });
+});
+
+it('shows more than the first 30 search results, also on a busy page', async () => {
   for (let n = 0; n < 35; n += 1) await node.upload(tone(900 + n, 0.2), { title: `Etude ${n}`, artist: 'Pianist', album: 'Studies', track: String(n + 1) });
-  await page.goto(`${node.url}/search?q=etude`);
-  await until('all results', async () => {
-    await page.keyboard.press('End');
-    return (await page.locator('.row').count()) === 35;
+  const busy = await visitor(browser, laptop);
+  // As on a busy page, an observer hears that its target is out of view only together with the next change.
+  await busy.page.addInitScript(() => {
+    window.IntersectionObserver = class extends IntersectionObserver {
+      constructor(report: IntersectionObserverCallback, options?: IntersectionObserverInit) {
+        const queued: IntersectionObserverEntry[] = [];
+        super((entries, observer) => {
+          queued.push(...entries);
+          if (queued.at(-1)!.isIntersecting) report(queued.splice(0), observer);
+          else document.body.dataset.observed = '';
+        }, options);
+      }
+    };
   });
+  await signIn(busy.page, node, '/search?q=etude');
+  await busy.page.waitForSelector('[data-observed]');
+  expect(await busy.page.locator('.row').count()).toBe(30);
+  await busy.page.keyboard.press('End');
+  await expect.poll(() => busy.page.locator('.row').count()).toBe(35);
+  await busy.context.close();
+});
+
+it('searches again while the index is behind', async () => {
+  await page.goto(`${node.url}/search`);
+  await page.evaluate(() => {
+    const { fetch: real } = window;
+    const behind = { songs: [], albums: [], artists: [], next: null, partial: true };
+    let answers = 0;
+    window.fetch = async (url, init) => (String(url).includes('/search?') && (answers += 1) <= 2 ? Response.json(behind) : real(url, init));
+  });
+  await page.fill('#search', 'etude');
+  await page.locator('.row').first().waitFor();
+  expect(await page.getByText('results may be incomplete').count()).toBe(0);
+});
+
+it('keeps the songs that another download needs when one is removed', async () => {
+  const all = await songs();
+  const [album, shared, alone] = ['Harbor', 'Live', 'Singles'].map((name) => all.filter((song) => song.album === name));
+  const create = async (name: string, entries: Song[]) =>
+    `/playlist/${(await node.api<{ id: string }>('/playlists', { method: 'POST', body: JSON.stringify({ name, songs: entries.map(({ id }) => id) }) })).id}`;
+  const [first, second] = [await create('First', [album[0], shared[0], alone[0]]), await create('Second', [album[1], shared[0]])];
+  const albumPath = `/album/${album[0].album_id}`;
+  const downloaded = () => page.evaluate(async () => (await (await caches.open('kadenza-kept-1')).keys()).flatMap(({ url }) => /(\w+)\/audio$/.exec(url)?.[1] ?? []).sort());
+  async function toggle(path: string, name: string, left: Song[]): Promise<void> {
+    await page.goto(node.url + path);
+    await button(name).click();
+    await button(name === 'Download' ? 'Remove download' : 'Download').waitFor();
+    await expect.poll(downloaded).toEqual(left.map(({ id }) => id).sort());
+  }
+  const everything = [...album, shared[0], alone[0]];
+  await toggle(first, 'Download', [album[0], shared[0], alone[0]]);
+  await toggle(second, 'Download', everything);
+  await toggle(albumPath, 'Download', everything);
+  await toggle(first, 'Remove download', [...album, shared[0]]);
+  await toggle(albumPath, 'Remove download', [album[1], shared[0]]);
+  await toggle(second, 'Remove download', []);
 });
 
 it('cuts a long right-to-left title at its end', async () => {
@@ -177,6 +253,22 @@ it('cuts a long right-to-left title at its end', async () => {
     return { cut: text.width > box.width, startShown: text.right <= box.right + 1 };
   });
   expect([cut, startShown]).toEqual([true, true]);
+});
+
+it.each([['laptop', laptop], ['phone', phone]])('fits every page on a %s', async (_, screen) => {
+  const { page, context } = await visitor(browser, screen);
+  await page.goto(node.url);
+  await inspect(page, 'page_sign_in');
+  await signIn(page, node, `/album/${(await stored('Duet')).album_id}`);
+  await page.getByRole('button', { name: 'Play Duet' }).click();
+  await button('Pause', page).click();
+  const paths = ['', 'albums', 'artists', 'songs', 'genres', 'search?q=ana', 'playlists', 'favorites', 'history', 'kept', 'upload', 'removed',
+    'network', 'settings', 'account', 'admin', 'certificate', 'nowhere'];
+  for (const path of paths) {
+    await page.goto(`${node.url}/${path}`);
+    await inspect(page, `page_${path.split('?')[0] || 'home'}`);
+  }
+  await context.close();
 });
 
 it('draws only the visible part of a playlist of 10,000 songs, and moves a song to its end', async () => {

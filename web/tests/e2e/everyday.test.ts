@@ -16,6 +16,8 @@ import { KadenzaNode, tone, until } from './node';
 const work = 'Symphony No. 9 in D minor, Op. 125';
 const titles = ['I. Allegro', 'II. Molto vivace', 'III. Adagio', 'IV. Finale'].map((movement) => `${work}: ${movement}`);
 const password = 'a long password';
+/** Of each movement: long enough not to end while a test looks at it. */
+const seconds = 120;
 
 let browser: Browser;
 let node: KadenzaNode;
@@ -29,7 +31,7 @@ beforeAll(async () => {
   [browser, node] = await Promise.all([launch(), KadenzaNode.start()]);
   for (const [index, format] of ['alac', 'aiff', 'flac', 'mp3'].entries()) {
     const tags = { title: titles[index], artist: 'City Orchestra', album: 'Ninth', track: String(index + 1) };
-    album = (await node.api<Song>(`/songs/${(await node.upload(encode(tone(300 + 100 * index, 40), format), tags)).id}`)).album_id!;
+    album = (await node.api<Song>(`/songs/${(await node.upload(encode(tone(300 + 100 * index, seconds), format), tags)).id}`)).album_id!;
   }
   await node.upload(tone(800, 8), { title: 'Short', artist: 'City Orchestra', album: 'Encores' });
   admin = (await visitor(browser, laptop)).page;
@@ -92,7 +94,7 @@ it('plays formats that the browser lacks, and seeks in them', async () => {
   for (const title of titles.slice(0, 3)) {
     await friend.getByRole('button', { name: `Play ${title}` }).click();
     await playsFor(friend, 0.5);
-    expect(await friend.locator('.dock .title').innerText()).toBe(title);
+    expect(await friend.locator('.dock .title').innerText()).toBe(`${title.slice(work.length + 2)} · ${work}`);
   }
   expect(await friend.locator('.row .title').allInnerTexts()).toEqual(['I. Allegro', 'II. Molto vivace', 'III. Adagio', 'IV. Finale']);
   await inspect(friend, 'album');
@@ -101,8 +103,8 @@ it('plays formats that the browser lacks, and seeks in them', async () => {
   await friend.getByRole('button', { name: `Play ${titles[0]}` }).click();
   await friend.locator('.dock .title').click();
   const seek = friend.getByRole('dialog').getByRole('slider');
-  await seek.press('PageUp');
-  await until('playback from 0:30', async () => Number(await seek.getAttribute('aria-valuenow')) > 31);
+  for (const key of ['Home', 'PageUp', 'PageUp', 'PageUp']) await seek.press(key);
+  await until('playback from 1:30', async () => Number(await seek.getAttribute('aria-valuenow')) > 90);
   await friend.keyboard.press('Escape');
 });
 
@@ -111,6 +113,8 @@ it('shows the controls of Now playing without scrolling, and Space pauses there'
     await page.goto(`${node.url}/album/${album}`);
     await page.getByRole('button', { name: `Play ${titles[2]}` }).click();
     if (page === admin) await inspect(page, 'album');
+    const tops = await page.locator('main .actions > button').evaluateAll((all) => all.map((one) => one.getBoundingClientRect().top));
+    expect(Math.max(...tops) - Math.min(...tops), 'the buttons are in one row').toBeLessThan(10);
     await page.locator('.dock .title').click();
     const now = page.getByRole('dialog', { name: 'Now playing' });
     await inspect(page, 'now_playing');
@@ -120,6 +124,20 @@ it('shows the controls of Now playing without scrolling, and Space pauses there'
     await now.getByRole('button', { name: 'Play', exact: true }).waitFor();
     await page.keyboard.press('Escape');
   }
+});
+
+it('shows four tracks of an album on a laptop, and mutes with the speaker icon', async () => {
+  await admin.goto(`${node.url}/album/${album}`);
+  await admin.getByRole('button', { name: `Play ${titles[2]}` }).click();
+  const [last, dock] = await Promise.all([admin.locator('.row').nth(3).boundingBox(), admin.locator('.dock').boundingBox()]);
+  expect(last!.y + last!.height).toBeLessThanOrEqual(dock!.y);
+  const volume = admin.getByRole('slider', { name: 'Volume' });
+  await volume.fill('0.2');
+  await button(admin, 'Mute').click();
+  await expect.poll(() => volume.inputValue()).toBe('0');
+  await button(admin, 'Unmute').click();
+  await expect.poll(() => volume.inputValue()).toBe('0.2');
+  await button(admin, 'Pause').click();
 });
 
 it('streams at a lower quality when asked to', async () => {
@@ -153,17 +171,17 @@ it('builds a playlist and reorders it by dragging, by keyboard and by selection'
   await friend.mouse.down();
   await friend.mouse.move(x + 20, y + 110, { steps: 3 });
   await friend.mouse.up();
-  await expect.poll(storedOrder, { timeout: 20_000 }).toEqual([2, 1, 3, 4]);
+  await expect.poll(storedOrder).toEqual([2, 1, 3, 4]);
 
   await handle(3).press('ArrowUp');
   await friend.getByText('position 3 of 4').waitFor({ state: 'attached' });
   await friend.keyboard.press('Home');
-  await expect.poll(storedOrder, { timeout: 20_000 }).toEqual([4, 2, 1, 3]);
+  await expect.poll(storedOrder).toEqual([4, 2, 1, 3]);
 
   for (const index of [1, 2]) await friend.getByLabel(`Select ${titles[index]}`).check();
   await inspect(friend, 'playlist');
   await button(friend, 'Remove').click();
-  await expect.poll(storedOrder, { timeout: 20_000 }).toEqual([4, 1]);
+  await expect.poll(storedOrder).toEqual([4, 1]);
 });
 
 it('imports a playlist and lists the lines that it did not find', async () => {
@@ -189,22 +207,33 @@ it('keeps favourites, ratings and plays on the server, and starts a radio', asyn
   await choose(friend, 'Short', 'Start radio');
   await friend.locator('.dock', { hasText: work }).waitFor();
   const annotations = async () => (await asFriend<{ items: { annotation: object }[] }>('/me/songs?order=starred')).items[0]?.annotation;
-  await expect.poll(annotations, { timeout: 20_000 }).toMatchObject({ rating: 4, plays: 1 });
+  await expect.poll(annotations).toMatchObject({ rating: 4, plays: 1 });
   for (const path of ['favorites', 'history']) {
     await friend.goto(`${node.url}/${path}`);
     await friend.getByRole('button', { name: 'Play Short by' }).waitFor();
     await inspect(friend, path);
   }
+  await button(friend, 'Most played').click();
+  await friend.getByRole('list', { name: 'Most played' }).getByRole('button', { name: 'Play Short by' }).waitFor();
+});
+
+it('starts a radio from an artist', async () => {
+  await friend.goto(`${node.url}/album/${album}`);
+  await friend.getByRole('main').getByRole('link', { name: 'City Orchestra' }).first().click();
+  await button(friend, 'Start radio').click();
+  await playsFor(friend, 0.5);
+  await inspect(friend, 'artist');
+  await button(friend, 'Pause').click();
 });
 
 it('continues a queue from another device', async () => {
   const songs = (await node.api<{ songs: Song[] }>(`/albums/${album}`)).songs.map(({ id }) => id);
-  await asFriend('/me/queue', { method: 'PUT', body: JSON.stringify({ songs, current: 3, position_ms: 20_000, client: 'Kitchen' }) });
+  await asFriend('/me/queue', { method: 'PUT', body: JSON.stringify({ songs, current: 3, position_ms: 70_000, client: 'Kitchen' }) });
   await friend.goto(node.url);
   await friend.getByText('From another device · Kitchen').waitFor();
   await inspect(friend, 'home');
   await button(friend, 'Continue').click();
-  await until('playback from 0:20', async () => (await playing(friend)).time > 20.2);
+  await until('playback from 1:10', async () => (await playing(friend)).time > 70.2);
   await button(friend, 'Pause').click();
   await until('this device has saved the queue', async () => (await asFriend<{ client: string }>('/me/queue')).client.startsWith('Chrome'));
 });
@@ -236,7 +265,7 @@ it('saves an album as a ZIP file with the original audio', async () => {
   await choose(admin, 'Ninth', 'Save as ZIP');
   const zip = readFileSync(await (await saved).path());
   expect(zip.includes('Ninth/02 Symphony No. 9 in D minor, Op. 125_ II. Molto vivace.aiff')).toBe(true);
-  expect(zip.includes(encode(tone(400, 40), 'aiff'))).toBe(true);
+  expect(zip.includes(encode(tone(400, seconds), 'aiff'))).toBe(true);
 });
 
 it('makes an app password with which a Subsonic app signs in', async () => {
@@ -268,6 +297,36 @@ it('changes the password, stays signed in and ends the other sessions', async ()
   ({ token } = await logIn('ana', 'another password'));
 });
 
+it('signs out the other devices', async () => {
+  await friend.goto(`${node.url}/account`);
+  await button(friend, 'Sign out other devices').click();
+  await button(friend, 'Sign out other devices').waitFor({ state: 'detached' });
+  await expect(asFriend('/totals')).rejects.toThrow('401');
+});
+
+it('lets the admin revoke an invitation, and reset, disable and delete an account', async () => {
+  await node.api('/users', { method: 'POST', body: JSON.stringify({ user: 'guest', password }) });
+  await admin.goto(`${node.url}/admin`);
+  await button(admin, 'Invite a friend').click();
+  await button(admin, 'Create invitation').click();
+  await admin.getByRole('textbox', { name: 'Invitation link' }).waitFor();
+  await button(admin, 'Close').click();
+  await button(admin, 'Revoke').click();
+  await admin.getByText('No pending invitations').waitFor();
+
+  await choose(admin, 'guest', 'Reset password');
+  for (const label of ['New password', 'Confirm password']) await admin.getByLabel(label).fill('a reset password');
+  await button(admin, 'Save').click();
+  await admin.getByRole('dialog').waitFor({ state: 'detached' });
+  await logIn('guest', 'a reset password');
+  await choose(admin, 'guest', 'Disable');
+  await admin.getByText('Disabled').waitFor();
+  await expect(logIn('guest', 'a reset password')).rejects.toThrow(/40[13]/);
+  await choose(admin, 'guest', 'Delete');
+  await button(admin, 'Delete').click();
+  await button(admin, 'More options for guest').waitFor({ state: 'detached' });
+});
+
 it('gives the friend the Upload tab when the admin changes the role', async () => {
   await admin.goto(`${node.url}/admin`);
   await button(admin, 'More options for ana').click();
@@ -292,17 +351,21 @@ it('plays, browses and searches downloads while the node is down, and removes an
   await friend.getByRole('button', { name: `Play ${titles[0]}` }).click();
   await playsFor(friend, 0.5);
   await friend.fill('#search', 'adagio');
-  await expect.poll(() => friend.locator('.row .title').allInnerTexts(), { timeout: 20_000 }).toEqual([titles[2]]);
+  await expect.poll(() => friend.locator('.row .title').allInnerTexts()).toEqual([titles[2]]);
   await friend.goto(`${node.url}/kept`);
   await friend.getByRole('heading', { name: 'Songs' }).waitFor();
   await inspect(friend, 'downloads');
   await friend.getByRole('heading', { name: 'Songs' }).scrollIntoViewIfNeeded();
-  await expect.poll(() => friend.locator('.row .title').allInnerTexts(), { timeout: 20_000 }).toEqual(titles);
+  await expect.poll(() => friend.locator('.row .title').allInnerTexts()).toEqual(titles);
   await friend.locator('article').getByRole('link', { name: 'Ninth' }).click();
   await friend.getByRole('button', { name: `Play ${titles[2]}` }).click();
   await playsFor(friend, 0.5);
   await button(friend, 'Remove download').click();
   await button(friend, 'Download').waitFor();
+  await expect.poll(() => friend.locator('.row .title').allInnerTexts()).toEqual(['I. Allegro', 'II. Molto vivace', 'III. Adagio', 'IV. Finale']);
+  await expect.poll(() => friend.getByRole('img', { name: 'Downloaded' }).count(), { message: 'the songs of the playlist' }).toBe(2);
   await friend.goto(`${node.url}/kept`);
+  await button(friend, 'Remove all downloads').click();
+  await button(friend, 'Remove').click();
   await friend.getByText('To listen offline').waitFor();
 });
