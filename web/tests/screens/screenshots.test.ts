@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, beforeAll, it } from 'vitest';
 
+import { loaded } from '../e2e/axe';
 import { launch, listen, playsFor, signIn, visitor } from '../e2e/browser';
 import { Cluster } from '../e2e/cluster';
 import { findAlbum } from '../e2e/music';
@@ -41,13 +42,14 @@ beforeAll(async () => {
   // Nodes compute waveforms after uploads, one song after another.
   for (const id of songs)
     await until('its waveform is known', () => node.api(`/songs/${id}/waveform`).then(() => true, () => false), 60_000);
-}, 300_000);
+}, 900_000);
 afterAll(async () => {
   await browser?.close();
   await cluster.destroy();
 });
 
 const picture = async (page: Page, name: string) => {
+  await loaded(page);
   await page.waitForFunction(() =>
     [...document.images]
       .filter((image) => image.checkVisibility() && image.getBoundingClientRect().top < innerHeight)
