@@ -3,7 +3,7 @@
 find_program(NODE node REQUIRED)
 find_program(NPM npm REQUIRED)
 
-file(GLOB_RECURSE sources CONFIGURE_DEPENDS src/* public/* tools/*)
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS src/* public/* tools/* ${CMAKE_SOURCE_DIR}/po/*.po)
 set(project_files
   ${CMAKE_CURRENT_SOURCE_DIR}/index.html ${CMAKE_CURRENT_SOURCE_DIR}/svelte.config.js
   ${CMAKE_CURRENT_SOURCE_DIR}/tsconfig.json ${CMAKE_CURRENT_SOURCE_DIR}/vite.config.ts)

@@ -2,7 +2,9 @@
 import { svelte } from '@sveltejs/vite-plugin-svelte';
 import { defineConfig } from 'vitest/config';
 
+import { serverMessages } from './tools/server_messages';
+
 export default defineConfig({
-  plugins: [svelte()],
+  plugins: [svelte(), serverMessages()],
   test: { include: ['tests/unit/**/*.test.ts'], environment: 'node', testTimeout: 60_000, hookTimeout: 60_000 },
 });

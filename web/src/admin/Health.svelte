@@ -7,6 +7,7 @@
   import { date } from '../format';
   import type { Messages } from '../i18n/en';
   import { t } from '../i18n/index.svelte';
+  import { serverText } from '../i18n/server';
   import { errorText } from '../ui/attempt';
   import { openDialog } from '../ui/dialogs.svelte';
   import Panel from '../ui/Panel.svelte';
@@ -40,7 +41,7 @@
   <button class="button" onclick={invite}>{t('nodes.invite')}</button>
 </Panel>
 <Panel title={t('doctor.title')}>
-  <Records answer={found} nothing={t('state.empty')} name={(one) => checkName(one.check)} detail={(one) => one.detail}>
+  <Records answer={found} nothing={t('state.empty')} name={(one) => checkName(one.check)} detail={serverText}>
     {#snippet actions({ severity })}<span class={severity}>{t(`doctor.${severity}`)}</span>{/snippet}
   </Records>
   <button class="button" onclick={checkAgain}>{t('doctor.again')}</button>

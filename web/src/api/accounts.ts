@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Accounts, sessions, invitations and administration.
 import { get, request } from './client';
-import type { Role, Session } from './types';
+import type { Role, ServerMessage, Session } from './types';
 
 export interface User {
   user: string;
@@ -25,10 +25,9 @@ export interface Invitation {
   label: string;
   expires: string;
 }
-export interface Finding {
+export interface Finding extends ServerMessage {
   check: string;
   severity: 'ok' | 'warning' | 'error';
-  detail: string;
 }
 
 export const roles: Role[] = ['listener', 'uploader', 'admin'];

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
+import { serverText } from '../i18n/server';
 import type * as api from './types';
 
 /** A request that failed: `code` is the node's, or "unreachable" when no node answered. */
@@ -32,7 +33,7 @@ export async function problemOf(response: Response): Promise<ApiError> {
   return new ApiError(
     problem.code ?? `http_${response.status}`,
     response.status,
-    problem.detail ?? response.statusText,
+    serverText({ detail: response.statusText, ...problem }),
     Number.isFinite(retryAfter) ? retryAfter : null,
   );
 }

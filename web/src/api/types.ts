@@ -139,7 +139,7 @@ export interface Uploaded {
   updated?: boolean;
   /** The fields in which the file differs from the stored song with the same audio. */
   differences?: string[];
-  warnings?: string[];
+  warning_messages?: ServerMessage[];
 }
 
 export type ContactState = 'live' | 'suspected' | 'dead' | 'candidate';
@@ -177,11 +177,16 @@ export interface Holders {
   source: string | null;
 }
 
+export interface ServerMessage {
+  detail: string;
+  message_id?: string;
+  message_args?: (ServerMessage | string)[];
+}
+
 /** RFC 9457. */
-export interface Problem {
+export interface Problem extends ServerMessage {
   status: number;
   title: string;
-  detail: string;
   code: string;
   missing?: ('title' | 'artist')[];
   guess?: { title: string; artist: string; album: string };

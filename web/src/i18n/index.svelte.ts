@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import { preferences } from '../preferences.svelte';
 import type { Messages } from './en';
+import { setServerTexts } from './server';
 
 export const languages = { en: 'English', es: 'Español' } as const;
 export type Language = keyof typeof languages;
@@ -27,7 +28,9 @@ export function language(): Language {
 }
 
 export async function speak(wanted: Language): Promise<void> {
-  messages = (await load[wanted]()).messages;
+  const [own, server] = await Promise.all([load[wanted](), wanted === 'es' ? import('../../../po/es.po') : { default: {} }]);
+  setServerTexts(server.default);
+  messages = own.messages;
   current = wanted;
   document.documentElement.lang = wanted;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Has the node apply the folder rules (covers, lyrics, CUE sheets, compilations, encodings) before anything is uploaded.
 import { ApiError, request } from '../api/client';
+import type { ServerMessage } from '../api/types';
 import { fullPath, type Located } from './files';
 import { isAlbumSubfolder, isPicture, isSidecarText } from './names';
 
@@ -31,15 +32,15 @@ export interface PlannedSong {
   lyrics?: string;
   /** Index of the song that has to be uploaded first. */
   after?: number;
-  warnings?: string[];
-  error?: { code: string; detail: string };
+  warning_messages?: ServerMessage[];
+  error?: ServerMessage & { code: string };
   encodings?: { name: string; sample: string }[];
 }
 
 export interface Plan {
   songs: PlannedSong[];
   used: number[];
-  warnings: { file: number; detail: string }[];
+  warnings: (ServerMessage & { file: number })[];
 }
 
 /** Pure. Sidecars without any audio beside them are in no folder. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import { access, ApiError, findUploaded } from '../api/client';
 import type { Problem, Uploaded } from '../api/types';
+import { serverText } from '../i18n/server';
 import { hashOf } from '../library/base32';
 
 /** Smaller files are sent as quickly as they are asked for; larger ones would fill the memory to be hashed. */
@@ -15,7 +16,7 @@ export interface Tags {
 /** What a node refused, with the tags that it lacks and what the file's name tells of them. */
 export class Refused extends ApiError {
   constructor(problem: Partial<Problem>, status: number) {
-    super(problem.code ?? `http_${status}`, status, problem.detail ?? '');
+    super(problem.code ?? `http_${status}`, status, serverText({ detail: '', ...problem }));
     this.missing = problem.missing ?? [];
     this.guess = problem.guess ?? {};
   }

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
+import { serverText } from '../i18n/server';
 import { SvelteMap } from 'svelte/reactivity';
 
 import { ApiError } from '../api/client';
@@ -140,15 +141,15 @@ class Uploads {
       if (upload.planned) continue;
       upload.planned = song;
       upload.after = [previous, ordered[song.after ?? -1]].filter((one) => one !== undefined);
-      upload.warnings = [...(song.warnings ?? []), ...plan.warnings.filter(({ file }) => file === song.file && !previous).map(({ detail }) => detail)];
-      if (song.error && !upload.over) Object.assign(upload, { outcome: song.encodings?.length ? 'encoding' : 'refused', why: song.encodings?.length ? '' : song.error.detail });
+      upload.warnings = [...(song.warning_messages ?? []), ...plan.warnings.filter(({ file }) => file === song.file && !previous)].map(serverText);
+      if (song.error && !upload.over) Object.assign(upload, { outcome: song.encodings?.length ? 'encoding' : 'refused', why: song.encodings?.length ? '' : serverText(song.error) });
     }
     for (const [index, left] of spare.entries())
       for (const upload of left.filter((one) => !one.over))
-        Object.assign(upload, { outcome: 'refused', why: plan.warnings.find(({ file }) => file === index)?.detail ?? t('upload.unreadable') });
+        Object.assign(upload, { outcome: 'refused', why: serverText(plan.warnings.find(({ file }) => file === index) ?? t('upload.unreadable')) });
     batch.uploads = [...ordered, ...spare.flat()];
     for (const index of plan.used) this.ignored.delete(fullPath(files[index]));
-    for (const { file, detail } of plan.warnings) if (file >= batch.audio.length) this.ignored.set(fullPath(files[file]), detail);
+    for (const warning of plan.warnings) if (warning.file >= batch.audio.length) this.ignored.set(fullPath(files[warning.file]), serverText(warning));
   }
 
   /** A further track of the CUE image that `previous` is cut from. */
@@ -169,7 +170,7 @@ class Uploads {
       upload.outcome = 'sending';
       try {
         const answer = (await this.#known(upload)) ?? (await this.#sendSomewhere(upload));
-        const warnings = [...upload.warnings, ...(answer.warnings ?? []).filter((text) => !upload.warnings.includes(text))];
+        const warnings = [...upload.warnings, ...(answer.warning_messages ?? []).map(serverText).filter((text) => !upload.warnings.includes(text))];
         Object.assign(upload, { song: answer.song, searchable: answer.searchable, differences: answer.differences ?? [], warnings, outcome: outcomeOf(answer) });
       } catch (error) {
         this.#settle(upload, error);

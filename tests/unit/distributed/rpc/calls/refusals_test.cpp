@@ -309,7 +309,7 @@ TEST(Credentials, ThatDoNotFitAreRefusedWithAReason) {
   const auto anybody = [](const core::NodeId&) { return true; };
   const auto create = [&](const tls::Credentials& credentials) {
     const auto made = tls::TlsIdentity::create(key, credentials, anybody);
-    return made ? std::string() : made.error().detail;
+    return made ? core::Message() : made.error().detail;
   };
   EXPECT_EQ(create(authority.credentials(key)), "");
   EXPECT_NE(create(authority.credentials(other)).find("key and id"), std::string::npos);
