@@ -190,7 +190,7 @@ TEST_F(ClusterCommands, ADrainIsTakenBack) {
   ScriptedNode node(data_.path(), "{\"result\":" + departure(3, 0, false) + "}\n");
   const Ended ended = run({"node", "drain", "--cancel"});
   EXPECT_EQ(ended.code, 0) << ended.err;
-  EXPECT_NE(ended.out.find("stays"), std::string::npos) << ended.out;
+  EXPECT_NE(ended.out.find("drain is cancelled"), std::string::npos) << ended.out;
   EXPECT_EQ(node.seen(), json::parse(R"({"version":1,"method":"drain.cancel","params":{}})"));
 }
 

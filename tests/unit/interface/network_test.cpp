@@ -135,7 +135,7 @@ TEST_F(NetworkCommands, TheNetworkIsShownByBuckets) {
         std::string("5.0 MB, about 1:05 left"),
         std::string("8 songs, 9.0 kB; 2 attempts failed"),
         std::string("6 songs; 5 handed off"),
-        std::string("leaving  attic\n"),
+        std::string("leaving    attic\n"),
         std::string("8 of 9 songs are replicated elsewhere; there is no space for 1"),
         std::string("25 % of pass 4"),
         std::string("4 songs, 3 repaired"),

@@ -30,6 +30,8 @@ constexpr std::int64_t kTimestampMax = std::int64_t{1} << 60;
 
 /// Headers may count the encoder's padding or not: about two frames.
 constexpr double kSlackSeconds = 0.12;
+/// FFmpeg 7 drops up to three FLAC frames around one corrupt spot. The analysis reports those later.
+constexpr double kFlacGapSeconds = 0.35;
 
 struct CodecFormat {
   Container container;
@@ -210,10 +212,9 @@ void AudioFile::account(const AVPacket& packet) {
   // In an Ogg file of one page, FFmpeg reports a negative length as an unsigned 32-bit number.
   const std::int64_t duration = packet.duration > 0 && packet.duration <= INT32_MAX ? packet.duration : 0;
   duration_read_ += duration;
-  const bool has_timestamps = container_ == Container::kFlac || container_ == Container::kOgg ||
-                              container_ == Container::kMp4 || container_ == Container::kAsf ||
-                              container_ == Container::kApe || container_ == Container::kWebM ||
-                              container_ == Container::kMatroska;
+  const bool has_timestamps = container_ == Container::kOgg || container_ == Container::kMp4 ||
+                              container_ == Container::kAsf || container_ == Container::kApe ||
+                              container_ == Container::kWebM || container_ == Container::kMatroska;
   if (has_timestamps && packet.pts > -kTimestampMax && packet.pts < kTimestampMax) {
     // Packets do not all know how long they last; where the next one begins tells.
     if (!first_time_) first_time_ = packet.pts;
@@ -223,6 +224,7 @@ void AudioFile::account(const AVPacket& packet) {
     const auto* const last = avformat_index_get_entry(stream_, avformat_index_get_entries_count(stream_) - 1);
     if (last != nullptr && packet.pts == last->timestamp) duration_read_ = duration_announced_;
   }
+  reached_end_ = packet.pts > 0 && packet.pts < kTimestampMax && packet.pts + duration >= duration_announced_;
   bytes_read_ += static_cast<std::uint64_t>(packet.size);
   last_packet_cut_ = (packet.flags & AV_PKT_FLAG_CORRUPT) != 0;
 
@@ -247,7 +249,8 @@ core::Result<void> AudioFile::check_complete() const {
   // Editors cut MPEG audio at any byte, and trim silence without updating the header.
   const bool mpeg =
       container_ == Container::kMpeg || container_ == Container::kMp2 || container_ == Container::kAdts;
-  const double slack = mpeg ? std::clamp(announced * 0.05, kSlackSeconds, 3.0) : kSlackSeconds;
+  double slack = mpeg ? std::clamp(announced * 0.05, kSlackSeconds, 3.0) : kSlackSeconds;
+  if (container_ == Container::kFlac && reached_end_) slack = kFlacGapSeconds;
   if (announced > seconds_read() + slack)
     return cut(core::message("audio_shorter_than_declared",
                              "its declared duration is {} s, but it has only {} s", in_tenths(announced),

@@ -71,6 +71,7 @@ class AudioFile {
   std::int64_t samples_trimmed_ = 0;        ///< padding of the encoder at the start and end
   std::uint64_t bytes_read_ = 0;
   bool last_packet_cut_ = false;
+  bool reached_end_ = false;  ///< by the timestamp of the last packet
 };
 
 /// For messages, whose arguments take no format specification.

@@ -32,7 +32,7 @@ TEST(SealedBackup, RefusesShortPassphrasesAndOtherFiles) {
   EXPECT_NE(open_backup(newer, "long enough").error().detail.find("newer"), std::string::npos);
   std::string greedy = sealed;
   greedy[20] = 0x7f;  // asks for two terabytes of memory
-  EXPECT_NE(open_backup(greedy, "long enough").error().detail.find("damaged"), std::string::npos);
+  EXPECT_NE(open_backup(greedy, "long enough").error().detail.find("corrupt"), std::string::npos);
 }
 
 }  // namespace

@@ -15,8 +15,9 @@ TEST_P(CutTest, IsDamagedAndSaysSo) {
   const auto probed = probe(GetParam());
   ASSERT_FALSE(probed.has_value());
   EXPECT_EQ(probed.error().code, Errc::kDamagedMedia) << probed.error().detail;
-  EXPECT_NE(probed.error().detail.find(std::string_view(GetParam()) == "short-tone.flac" ? "damaged" : "cut"),
-            std::string::npos)
+  EXPECT_NE(
+      probed.error().detail.find(std::string_view(GetParam()) == "short-tone.flac" ? "corrupt" : "truncated"),
+      std::string::npos)
       << probed.error().detail;
 }
 
