@@ -28,6 +28,8 @@ class Middleware {
     const look = () => (this.missing = container.controller === null);
     // A browser may forbid workers, or not trust the certificate.
     container.register('sw.js', { updateViaCache: 'none' }).then(() => setTimeout(look, patienceMs), look);
+    // A page that was loading while the worker activated, or that was force-reloaded, is not controlled by it.
+    void container.ready.then(({ active }) => container.controller ?? active?.postMessage({ type: 'claim' } satisfies ToWorker));
   }
 
   /** The nodes to send uploads to, best first; these do not pass through the worker. */

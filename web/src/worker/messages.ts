@@ -3,6 +3,7 @@
 
 export type ToWorker =
   | { type: 'session' } // somebody logged in or out
+  | { type: 'claim' } // the page has no controller
   | { type: 'keep-alive' } // restarts the browser's idle timer
   | { type: 'nodes' }; // asks for FromWorker's "nodes"
 

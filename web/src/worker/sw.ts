@@ -182,6 +182,7 @@ worker.addEventListener('fetch', (event) => {
 });
 worker.addEventListener('message', (event) => {
   const message = event.data as ToWorker;
+  if (message.type === 'claim') event.waitUntil(worker.clients.claim());
   if (message.type === 'session') event.waitUntil((remembering = remember()));
   if (message.type === 'nodes') event.waitUntil(tellNodes(event.source));
 });

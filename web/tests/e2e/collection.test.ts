@@ -255,6 +255,16 @@ it('cuts a long right-to-left title at its end', async () => {
   expect([cut, startShown]).toEqual([true, true]);
 });
 
+it('uses the service worker after a forced reload', async () => {
+  const { page, context } = await visitor(browser);
+  await signIn(page, node);
+  const devtools = await context.newCDPSession(page);
+  await Promise.all([page.waitForEvent('load'), devtools.send('Page.reload', { ignoreCache: true })]);
+  await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
+  expect(await page.evaluate(() => (performance.getEntriesByType('navigation')[0] as PerformanceNavigationTiming).workerStart)).toBe(0);
+  await context.close();
+});
+
 it.each([['laptop', laptop], ['phone', phone]])('fits every page on a %s', async (_, screen) => {
   const { page, context } = await visitor(browser, screen);
   await page.goto(node.url);
