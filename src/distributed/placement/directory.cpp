@@ -31,6 +31,15 @@ std::size_t lookup_bytes(std::size_t nodes) {
          (kExchangeBytes + kademlia::Contact::kWireBytes * std::min(nodes, kademlia::kAnswerContactsMax));
 }
 
+/// A lookup for `count` nodes should have found every live one that is nearer than this.
+kademlia::Distance radius_of(const kademlia::Key& key, const std::vector<Found>& found, std::size_t count) {
+  return found.size() < count ? kademlia::Distance::max() : kademlia::distance(found.back().contact.id, key);
+}
+
+bool has(const std::vector<Found>& found, const core::NodeId& id) {
+  return std::ranges::any_of(found, [&id](const Found& one) { return one.contact.id == id; });
+}
+
 /// All nodes whose distance from the key can matter to its order: those that share as many bits with it as
 /// the farthest of its candidates. With fewer than `candidates`, everybody matters.
 Region region_of(const Partition& partition, const Order& order, std::size_t candidates) {
@@ -207,9 +216,29 @@ core::Task<void> Directory::look_up(kademlia::Key key, core::Deadline deadline) 
   const auto patience = std::min(deadline, clock_.now() + kLookupPatience);
   const auto found = co_await routing_.nearest(key, options_.candidates, patience);
   if (!found) co_return;
+  // Replies name only the 20 nearest, so a lookup often misses a live node beyond them. Marking it offline
+  // would start repair rounds with every member; a lookup of its own id tells.
+  std::vector<core::NodeId> missed;
+  if (found->size() > kademlia::kAnswerContactsMax) {
+    const std::lock_guard lock(mutex_);
+    const auto certain = kademlia::distance((*found)[kademlia::kAnswerContactsMax - 1].contact.id, key);
+    const auto radius = radius_of(key, *found, options_.candidates);
+    for (const auto& [id, member] : members_) {
+      const auto distance = kademlia::distance(id, key);
+      if (!member.failing_since && certain < distance && distance < radius && !has(*found, id))
+        missed.push_back(id);
+    }
+  }
+  std::ranges::sort(missed);
+  std::vector<Found> confirmed;
+  for (const core::NodeId& id : missed) {
+    const auto own = co_await routing_.nearest(id, 1, patience);
+    if (own && has(*own, id)) confirmed.push_back(own->front());
+  }
   const std::lock_guard lock(mutex_);
   const auto now = clock_.now();
   note_live(*found, now);
+  note_live(confirmed, now);
   note_missing(key, *found, now);
   note_seen(key, *found, now);
   last_found_ = found->size();
@@ -267,8 +296,7 @@ void Directory::note_live(const std::vector<Found>& found, core::Instant now) {
 
 /// Who should have been found and was not is silent.
 void Directory::note_missing(const kademlia::Key& key, const std::vector<Found>& found, core::Instant now) {
-  const auto radius = found.size() < options_.candidates ? kademlia::Distance::max()
-                                                         : kademlia::distance(found.back().contact.id, key);
+  const auto radius = radius_of(key, found, options_.candidates);
   for (auto& [id, member] : members_) {
     if (member.answered > now - options_.fresh) continue;  // a busy link loses datagrams first
     if (member.heard != now && kademlia::distance(id, key) < radius) set_silent(member);

@@ -30,6 +30,8 @@ class FakeRouting final : public Routing {
     if (broken) co_return core::fail(core::Errc::kDeadlineExceeded);
     auto found = alive;
     std::ranges::sort(found, {}, [&](const Contact& c) { return kademlia::distance(c.id, key); });
+    if (overlooked > 0 && count > overlooked && found.size() > overlooked)
+      found.erase(found.begin() + static_cast<std::ptrdiff_t>(overlooked));
     if (found.size() > count) found.resize(count);
     std::vector<Found> result;
     for (const auto& contact : found) result.emplace_back(contact, round_trip);
@@ -37,6 +39,7 @@ class FakeRouting final : public Routing {
   }
   std::vector<Contact> alive;
   std::optional<core::Duration> round_trip;
+  std::size_t overlooked = 0;  ///< the rank of a live node that lookups miss; 0: none
   int lookups = 0;
   bool broken = false;
 };
@@ -191,6 +194,22 @@ TEST_F(DirectoryTest, ASilentMemberKeepsItsPlaceForTheGracePeriod) {
   order = order_of();
   EXPECT_EQ(order.size(), 3u);
   EXPECT_EQ(find(order, dead.id), nullptr);
+}
+
+TEST_F(DirectoryTest, AFarMemberThatALookupMissesIsSilentOnlyIfItsOwnLookupFails) {
+  others(30);
+  order_of();
+  const auto silent = [this] {
+    engine.run_for(5min);
+    order_of();  // starts a lookup in the background
+    return std::ranges::count_if(order_of(), &Candidate::silent);
+  };
+  routing.overlooked = 25;
+  EXPECT_EQ(silent(), 0);
+  routing.overlooked = 0;
+  std::ranges::sort(routing.alive, {}, &Contact::id);
+  routing.alive.pop_back();
+  EXPECT_EQ(silent(), 1);
 }
 
 TEST_F(DirectoryTest, ACallThatFailsMakesItsMemberSilentAtOnceAndAnAnswerMakesItHeard) {
