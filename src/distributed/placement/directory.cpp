@@ -159,8 +159,14 @@ void Directory::note_table(std::vector<kademlia::Contact> table) {
   const auto appeared = [&](const kademlia::Contact& contact) {
     return lacks(table_, contact) && !is_live(contact);
   };
+  const auto bucket_of = [this](const kademlia::Contact& contact) {
+    return kademlia::distance(contact.id, options_.self.id).leading_zeros();
+  };
+  // A full bucket swaps live contacts for faster ones, so a gap that was filled is no sign of a failure.
   const auto vanished = [&](const kademlia::Contact& contact) {
-    return lacks(table, contact) && is_live(contact);
+    return lacks(table, contact) && is_live(contact) &&
+           std::ranges::count(table, bucket_of(contact), bucket_of) <
+               std::ranges::count(table_, bucket_of(contact), bucket_of);
   };
   if (std::ranges::any_of(table, appeared) || std::ranges::any_of(table_, vanished)) changed_at_ = now;
   table_ = std::move(table);

@@ -37,7 +37,9 @@ class FakeRouting final : public Routing {
     for (const auto& contact : found) result.emplace_back(contact, round_trip);
     co_return result;
   }
+  core::Task<std::vector<Contact>> table() override { co_return contacts; }
   std::vector<Contact> alive;
+  std::vector<Contact> contacts;
   std::optional<core::Duration> round_trip;
   std::size_t overlooked = 0;  ///< the rank of a live node that lookups miss; 0: none
   int lookups = 0;
@@ -210,6 +212,25 @@ TEST_F(DirectoryTest, AFarMemberThatALookupMissesIsSilentOnlyIfItsOwnLookupFails
   std::ranges::sort(routing.alive, {}, &Contact::id);
   routing.alive.pop_back();
   EXPECT_EQ(silent(), 1);
+}
+
+TEST_F(DirectoryTest, AContactThatIsSwappedForAnotherCausesNoLookup) {
+  others(30);
+  auto far = routing.alive;
+  std::erase_if(
+      far, [this](const Contact& one) { return kademlia::distance(one.id, self.id).leading_zeros() > 0; });
+  const auto lookups_with = [this](std::vector<Contact> table) {
+    routing.contacts = std::move(table);
+    routing.lookups = 0;
+    for (int second = 0; second < 30; ++second) {
+      core::spawn(coroutines.context().get_executor(), directory->maintain(clock.now() + 1s));
+      engine.run_for(1s);
+    }
+    return routing.lookups;
+  };
+  lookups_with({far.at(0)});
+  EXPECT_EQ(lookups_with({far.at(1)}), 0);
+  EXPECT_GT(lookups_with({}), 0);
 }
 
 TEST_F(DirectoryTest, ACallThatFailsMakesItsMemberSilentAtOnceAndAnAnswerMakesItHeard) {
