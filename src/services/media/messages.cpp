@@ -39,7 +39,13 @@ class Writer {
     number(static_cast<std::uint32_t>(count));
     for (std::size_t i = 0; i < count; ++i) text(texts[i]);
   }
-  void message(const core::Message& message) { text(core::pack(message), kLongTextBytesMax); }
+  /// One that does not fit with its arguments goes as plain text, truncated.
+  void message(const core::Message& message) {
+    constexpr std::size_t kPackingBytes = 16;
+    const std::string packed = core::pack(message);
+    text(packed.size() <= kTextBytesMax ? packed
+                                        : core::pack(message.substr(0, kTextBytesMax - kPackingBytes)));
+  }
   void messages(const std::vector<core::Message>& messages) {
     const auto count = std::min(messages.size(), kListMax);
     number(static_cast<std::uint32_t>(count));
@@ -87,7 +93,7 @@ class Reader {
     return texts;
   }
   core::Message message() {
-    auto message = core::unpack_message(text(kLongTextBytesMax));
+    auto message = core::unpack_message(text());
     if (!message) ok_ = false;
     return std::move(message).value_or(core::Message());
   }

@@ -56,6 +56,17 @@ TEST(MessagesTest, TextsAndListsAreBounded) {
   EXPECT_EQ(got->tags.genres.size(), kListMax);
 }
 
+TEST(MessagesTest, AnErrorKeepsItsIdUnlessItIsOverTheTextLimit) {
+  const auto received = [](std::size_t bytes) {
+    const auto sent = core::message("example", "bad: {}", std::string(bytes, 'x'));
+    return decode_probe(encode_failure({core::Errc::kDamagedMedia, sent})).error().detail;
+  };
+  EXPECT_EQ(received(10).id(), "example");
+  const core::Message truncated = received(2 * kTextBytesMax);
+  EXPECT_TRUE(truncated.starts_with("bad: xxx"));
+  EXPECT_LE(truncated.size(), kTextBytesMax);
+}
+
 TEST(MessagesTest, NonsenseIsRefused) {
   auto probe = example();
   probe.cover->content_type = "text/html";
