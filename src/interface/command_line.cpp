@@ -32,11 +32,15 @@ void group_help_flags(CLI::App& app) {
   for (CLI::App* command : app.get_subcommands({})) group_help_flags(*command);
 }
 
-/// CLI11 would print "N:UINT in [1 - 256]" and "FILE:FILE".
+/// CLI11 would print "N:UINT in [1 - 256]", "FILE:FILE" and "TEXT:{a,b}".
 void simplify_types(CLI::App& app) {
   for (CLI::Option* option : app.get_options()) {
     const std::string type = option->get_type_name();
     if (type.ends_with(":FILE")) option->get_validator(0)->description("");
+    if (type.starts_with("TEXT:{")) {
+      option->get_validator(0)->description("");
+      option->type_name(type.substr(type.find('{')));
+    }
     const auto range = type.find(" in [");
     const auto dash = type.find(" - ", range);
     if (range == std::string::npos || dash == std::string::npos) continue;
@@ -135,12 +139,10 @@ void CommandLine::add_json(CLI::App& command) {
 
 void CommandLine::add_logging(CLI::App& command) {
   auto* level = command.add_option("--log-level", log_level_, tr("Log level"));
-  level->check(CLI::IsMember({"debug", "info", "warning", "error"}).description(""))->capture_default_str();
-  level->type_name("{debug,info,warning,error}");
+  level->check(CLI::IsMember({"debug", "info", "warning", "error"}))->capture_default_str();
   settings_.add(command, *level, command.get_name() + ".log-level");
   auto* format = command.add_option("--log-format", log_format_, tr("Log format"));
-  format->check(CLI::IsMember({"text", "json"}).description(""))->capture_default_str();
-  format->type_name("{text,json}");
+  format->check(CLI::IsMember({"text", "json"}))->capture_default_str();
   settings_.add(command, *format, command.get_name() + ".log-format");
 }
 
