@@ -66,7 +66,7 @@ class Member {
     repair::SongRepair::Options repair = {};
     std::function<bool(const core::NodeId&)> is_member;
     std::function<std::size_t()> enrolled;  ///< members that count towards quorums
-    /// What to do about too few online nodes, appended to the error of an upload. May be empty.
+    /// Returns the error of an upload with what to do about too few online nodes. May be empty.
     std::function<core::Message(core::Message refusal)> quorum_advice = {};
     /// Runs after each look at the members, about once a second, counted from 0; none: nothing more is done.
     std::function<core::Task<void>(unsigned round)> on_round;

@@ -47,7 +47,7 @@ class Replicator final : public services::library::Replication,
     std::function<std::size_t()> enrolled;  ///< M: members of the cluster, this one included
     /// Tells the catalogue of a song that was stored; true when its row is durable there.
     std::function<core::Task<bool>(core::Song, core::Deadline)> announce;
-    /// Appended to the error of an upload that lacks its quorum. May be empty.
+    /// Returns the error of an upload that lacks its quorum, with advice added. May be empty.
     std::function<core::Message(core::Message refusal)> quorum_advice = {};
   };
   explicit Replicator(Parts parts);

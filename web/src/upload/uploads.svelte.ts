@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-import { serverText } from '../i18n/server';
 import { SvelteMap } from 'svelte/reactivity';
 
 import { ApiError } from '../api/client';
 import type { Uploaded } from '../api/types';
 import { t } from '../i18n/index.svelte';
+import { serverText } from '../i18n/server';
 import { middleware } from '../middleware.svelte';
 import { errorText } from '../ui/attempt';
 import { fullPath, type Scan } from './files';
