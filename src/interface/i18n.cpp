@@ -35,10 +35,11 @@ void set_up_language() {
     // gettext translates nothing in the C locale; LANGUAGE alone decides in this one, which is always there.
     std::setlocale(LC_ALL, "C.UTF-8");
     std::setlocale(LC_NUMERIC, "C");
-    // Since glibc 2.39 it also skips names that begin with "C.". This is the same locale under another name.
-    std::setlocale(LC_MESSAGES, "/C.utf8");
     if (!wanted.empty()) ::setenv("LANGUAGE", std::string(wanted).c_str(), 0);
   }
+  // Since glibc 2.39 gettext also ignores LANGUAGE in C.UTF-8. This is the same locale under another name.
+  if (std::string_view(std::setlocale(LC_MESSAGES, nullptr)).starts_with("C."))
+    std::setlocale(LC_MESSAGES, "/C.utf8");
   std::error_code unknown;
   const auto program = std::filesystem::read_symlink("/proc/self/exe", unknown);
   if (!unknown) {
