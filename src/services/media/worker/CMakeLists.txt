@@ -17,13 +17,6 @@ kadenza_library(kadenza_services_media_transcode
   SOURCES encoder.cpp transcode.cpp
   LINK kadenza_services_media_jobs kadenza_core fmt PkgConfig::FFMPEG)
 
-if(KADENZA_SANITIZE)
-  # This check finds out with pipe2(), which a worker may not call, whether an object is readable.
-  target_compile_options(kadenza_services_media_sandbox PRIVATE -fno-sanitize=vptr)
-  target_compile_options(kadenza_services_media_jobs PRIVATE -fno-sanitize=vptr)
-  target_compile_options(kadenza_services_media_transcode PRIVATE -fno-sanitize=vptr)
-endif()
-
 add_executable(kadenza-media main.cpp supervisor.cpp worker.cpp)
 target_link_libraries(kadenza-media PRIVATE
   kadenza_services_media_messages kadenza_services_media_jobs kadenza_services_media_sandbox kadenza_services_media_transcode)

@@ -18,6 +18,13 @@
 
 #include "core/unique_fd.hpp"
 
+#if defined(__SANITIZE_ADDRESS__) && !defined(__clang__)
+// Turns UBSan's vptr check off in programs with the sandbox: it calls pipe2(), which a worker may not. A
+// compiler flag would miss the code that is linked from other libraries.
+// NOLINTNEXTLINE(bugprone-reserved-identifier)
+extern "C" void __ubsan_handle_dynamic_type_cache_miss_abort(void*, void*, void*) {}
+#endif
+
 namespace kadenza::services::media {
 namespace {
 

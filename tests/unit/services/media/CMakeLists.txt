@@ -32,4 +32,4 @@ kadenza_test(media_messages_test
 
 kadenza_test(media_sandbox_test
   SOURCES sandbox_test.cpp
-  LINK kadenza_services_media_sandbox seccomp fmt)
+  LINK kadenza_services_media_sandbox seccomp)

@@ -6,7 +6,6 @@
 #include <csignal>
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <gtest/gtest.h>
 #include <seccomp.h>
 #include <sys/mman.h>
@@ -111,8 +110,6 @@ TEST(SandboxTest, LimitsAreInForce) {
     }
     check();
   };
-  // UBSan needs a pipe the first time it checks fmt's buffer, and the sandbox leaves no descriptor for one.
-  ASSERT_EQ(fmt::format("a {} text", "short"), "a short text");
   EXPECT_EXIT(enter_without_filter(), testing::ExitedWithCode(0), "");
 }
 
