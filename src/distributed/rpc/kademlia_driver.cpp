@@ -16,6 +16,7 @@
 #include "core/log.hpp"
 #include "core/replace_file.hpp"
 #include "core/spawn.hpp"
+#include "distributed/rpc/saved_contacts.hpp"
 
 namespace kadenza::distributed::rpc {
 namespace {
@@ -335,7 +336,7 @@ Task<void> KademliaDriver::save() {
   if (contacts.empty() || options_.saved_table.empty()) co_return;
   auto sorted = contacts;
   std::ranges::sort(sorted, {}, &Contact::id);
-  if (sorted == in_file_) co_return;
+  if (stopped_ ? sorted == in_file_ : !needs_saving(in_file_, sorted)) co_return;
   auto write = [file = options_.saved_table, bytes = kademlia::encode_saved_table(contacts)] {
     return core::replace_file(
         file, std::string_view(reinterpret_cast<const char*>(bytes.data()), bytes.size()), 0600);

@@ -1,5 +1,5 @@
 kadenza_test(distributed_rpc_test
-  SOURCES fair_places_test.cpp hostile_traffic_test.cpp kademlia_driver_test.cpp udp_seal_test.cpp udp_socket_test.cpp
+  SOURCES fair_places_test.cpp hostile_traffic_test.cpp kademlia_driver_test.cpp saved_contacts_test.cpp udp_seal_test.cpp udp_socket_test.cpp
   LINK kadenza_distributed_rpc PRECOMPILED_ASIO)
 target_include_directories(distributed_rpc_test PRIVATE ${CMAKE_SOURCE_DIR}/tests)
 
