@@ -118,10 +118,9 @@ Response problem(const core::Error& error) {
 
 /// core::checked_tags names what is missing in its sentence ("title and artist are missing").
 std::vector<std::string_view> missing_tags(const core::Error& error) {
-  std::vector<std::string_view> missing;
-  for (const std::string_view tag : {"title", "artist"})
-    if (error.detail.find(tag) != std::string::npos) missing.push_back(tag);
-  return missing;
+  if (error.detail.id() == "title_missing") return {"title"};
+  if (error.detail.id() == "artist_missing") return {"artist"};
+  return {"title", "artist"};
 }
 
 Response missing_tags_problem(core::Error error, const std::optional<core::Tags>& from_path) {

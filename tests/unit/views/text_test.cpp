@@ -150,7 +150,8 @@ TEST(ParseJsonObject, HasLimits) {
 }
 
 TEST(Problem, NamesWhatIsMissing) {
-  const auto response = missing_tags_problem({core::Errc::kMissingTags, "artist is missing"}, std::nullopt);
+  const auto response = missing_tags_problem(
+      {core::Errc::kMissingTags, core::message("artist_missing", "artist is missing")}, std::nullopt);
   EXPECT_EQ(static_cast<unsigned>(response.status), 422U);
   const auto object = boost::json::parse(std::get<std::string>(response.body)).as_object();
   EXPECT_EQ(object.at("missing"), boost::json::parse(R"(["artist"])"));
