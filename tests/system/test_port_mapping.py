@@ -39,6 +39,18 @@ def test_homes_without_a_public_node(internet, next_tune, protocol):
     assert home.mappings() == []
 
 
+@pytest.mark.timeout(600)
+def test_a_relayed_path_becomes_direct_when_the_router_maps_the_port(internet):
+    home = internet.router()
+    public = found(internet.host())
+    mapped, friend = join(public, home.host(), internet.router().host())
+    wait_path(friend, mapped, "relayed")
+    wait_until(lambda: "SYN-SENT" not in friend.host.run("ss -tn"), "the first direct attempts have timed out")
+    home.offer_port_mapping(upnp=True)
+    wait_mapped(mapped)
+    wait_path(friend, mapped, "direct")
+
+
 def test_no_router_is_asked_without_the_flag_or_on_loopback(internet):
     home = internet.router()
     home.offer_port_mapping(upnp=True, nat_pmp=True)

@@ -88,7 +88,9 @@ struct Connectivity::State {
 };
 
 Connectivity::Connectivity(Parts parts) : state_(std::make_unique<State>(std::move(parts))) {
-  state_->parts.peers.set_routes([this](const kademlia::Contact& to) { return state_->dialer.routes(to); });
+  state_->parts.peers.set_routes(
+      [this](const kademlia::Contact& to) { return state_->dialer.routes(to); },
+      [this](const core::NodeId& to) { return state_->dialer.routes_version(to); });
 }
 
 Connectivity::~Connectivity() = default;

@@ -77,6 +77,13 @@ std::vector<rpc::Route> Dialer::routes(const kademlia::Contact& to) const {
   return routes;
 }
 
+std::uint64_t Dialer::routes_version(const core::NodeId& to) const {
+  const auto sequence = [this](const core::NodeId& id) {
+    return parts_.book.find(id).value_or(AddressRecord{}).sequence;
+  };
+  return sequence(to) + sequence(parts_.book.self());
+}
+
 std::vector<std::string> Dialer::addresses_of(const kademlia::Contact& to,
                                               const AddressRecord& record) const {
   const auto own = parts_.book.find(parts_.book.self()).value_or(AddressRecord{}).addresses;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <utility>
 #include <vector>
@@ -33,6 +34,8 @@ class Dialer {
 
   /// The contact's endpoint is one more address to try; it may be unspecified.
   std::vector<rpc::Route> routes(const kademlia::Contact& to) const;
+  /// Grows when this node or `to` publishes a new address record.
+  std::uint64_t routes_version(const core::NodeId& to) const;
   /// The other members that may relay to a node, those that answered last first.
   std::vector<core::NodeId> relays_of(const core::NodeId& node, const AddressRecord& record) const;
 

@@ -20,6 +20,11 @@ namespace {
 constexpr std::chrono::seconds kResendTime{20};
 constexpr std::chrono::milliseconds kResendInterval{250};
 
+Error request_timeout() {
+  return {Errc::kDeadlineExceeded,
+          core::message("join_request_timeout", "the request to the other node timed out")};
+}
+
 }  // namespace
 
 Peer::Peer(const core::NodeId& id, std::shared_ptr<Shared> shared)
@@ -33,7 +38,10 @@ void Peer::call(const std::shared_ptr<PeerCall>& call) {
   if (!shared_->identity->is_member(id_))
     return finish(call, fail(Errc::kUnavailable, std::string(tls::describe(Refusal::kRemoved))));
   arm();
-  if (!connecting_ && connection_ && connection_->usable()) return start(call);
+  if (!connecting_ && connection_ && connection_->usable()) {
+    retry_direct(call->endpoint);
+    return start(call);
+  }
   if (!connecting_ && backing_off(call->endpoint)) return give_up(call, last_error_);
   waiting_.push_back(call);
   if (!connecting_) connect(call->endpoint);
@@ -45,13 +53,8 @@ bool Peer::backing_off(const kademlia::Endpoint& endpoint) const {
 
 void Peer::connect(kademlia::Endpoint to) {
   connecting_ = true;
-  ++shared_->sockets;
   if (connection_) retiring_.push_back(std::exchange(connection_, nullptr));
-  const auto self = shared_from_this();
-  ConnectionRace::Hooks hooks;
-  hooks.make = [self, to](OpenLink link) { return self->make_connection(std::move(link), to); };
-  hooks.won = [self](const Connection& connection) { self->connected(connection); };
-  hooks.lost = [self, to](const Error& why, std::optional<Refusal> refusal) {
+  race(to, [self = shared_from_this(), to](const Error& why, std::optional<Refusal> refusal) {
     if (refusal) {
       self->shared_->refusals.add(*refusal);
     } else {
@@ -60,14 +63,30 @@ void Peer::connect(kademlia::Endpoint to) {
     if (self->connection_) return;  // a late route of an earlier race has connected
     self->connecting_ = false;
     self->failed(to, why);
-  };
+  });
+}
+
+/// A busy connection never closes, so it would stay on its relay after either node has become reachable.
+void Peer::retry_direct(kademlia::Endpoint to) {
+  if (connection_->link().kind != Link::Kind::kRelayed || !shared_->routes_version) return;
+  if (shared_->routes_version(id_) != routes_version_) race(to, [](const Error&, std::optional<Refusal>) {});
+}
+
+void Peer::race(kademlia::Endpoint to, decltype(ConnectionRace::Hooks::lost) lost) {
+  ++shared_->sockets;
+  const auto self = shared_from_this();
+  ConnectionRace::Hooks hooks;
+  hooks.make = [self, to](OpenLink link) { return self->make_connection(std::move(link), to); };
+  hooks.won = [self](const Connection& connection) { self->connected(connection); };
+  hooks.lost = std::move(lost);
   hooks.ended = [shared = shared_] { --shared->sockets; };
+  if (shared_->routes_version) routes_version_ = shared_->routes_version(id_);
   auto routes = shared_->routes ? shared_->routes({id_, to}) : std::vector{direct_route(to)};
-  const auto race =
+  const auto attempt =
       std::make_shared<ConnectionRace>(strand_, std::move(routes), shared_->times.connect, std::move(hooks));
   std::erase_if(races_, [](const auto& old) { return old.expired(); });
-  races_.push_back(race);
-  race->start();
+  races_.push_back(attempt);
+  attempt->start();
 }
 
 Peer::Connection Peer::make_connection(OpenLink link, kademlia::Endpoint to) {
@@ -156,6 +175,8 @@ void Peer::answered(const std::shared_ptr<PeerCall>& call, peers::Answer reply) 
   const bool broke = !reply && !reply.error().answered && call->connection && call->connection->proven() &&
                      !call->connection->usable();
   const auto now = shared_->clock.now();
+  // The server cancels its handler at the deadline, and that reply can arrive before our own timer fires.
+  if (now >= call->deadline) return finish(call, std::unexpected(request_timeout()));
   if (!broke || !peers::is_resent(call->path) || now > call->resend_until.value_or(now))
     return finish(call, std::move(reply));
   const bool dialled = call->connection->link().kind == Link::Kind::kDialled;
@@ -227,8 +248,7 @@ void Peer::expire() {
   const auto now = shared_->clock.now();
   while (!calls_.empty() && calls_.begin()->first <= now) {
     const auto call = calls_.begin()->second;
-    withdraw(call, {Errc::kDeadlineExceeded,
-                    core::message("join_request_timeout", "the request to the other node timed out")});
+    withdraw(call, request_timeout());
   }
   arm();
 }

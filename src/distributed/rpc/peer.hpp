@@ -67,6 +67,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
     std::atomic<std::uint64_t> broken = 0;
     RefusalCounters refusals;
     PeerConnections::Routes routes;
+    PeerConnections::RoutesVersion routes_version;
   };
 
   Peer(const core::NodeId& id, std::shared_ptr<Shared> shared);
@@ -87,6 +88,8 @@ class Peer : public std::enable_shared_from_this<Peer> {
 
   bool backing_off(const kademlia::Endpoint& endpoint) const;
   void connect(kademlia::Endpoint to);
+  void retry_direct(kademlia::Endpoint to);
+  void race(kademlia::Endpoint to, decltype(ConnectionRace::Hooks::lost) lost);
   Connection make_connection(OpenLink link, kademlia::Endpoint to);
   void connected(const Connection& connection);
   void answered(const std::shared_ptr<PeerCall>& call, peers::Answer reply);
@@ -111,6 +114,7 @@ class Peer : public std::enable_shared_from_this<Peer> {
   Connection connection_;                          ///< takes calls
   std::vector<std::weak_ptr<ConnectionRace>> races_;
   std::vector<std::weak_ptr<ClientConnection>> retiring_;  ///< finish their calls, take no more
+  std::uint64_t routes_version_ = 0;                       ///< at the start of the latest race
   bool connecting_ = false;
   unsigned failures_ = 0;  ///< in a row
   std::optional<kademlia::Endpoint> failed_at_;

@@ -119,8 +119,9 @@ core::Task<peers::Answer> PeerConnections::call(kademlia::Contact to, std::strin
       kBegin, asio::use_awaitable, peer, call);
 }
 
-void PeerConnections::set_routes(Routes routes) {
+void PeerConnections::set_routes(Routes routes, RoutesVersion version) {
   state_->shared->routes = std::move(routes);
+  state_->shared->routes_version = std::move(version);
 }
 
 void PeerConnections::reset_back_off(const core::NodeId& node) {

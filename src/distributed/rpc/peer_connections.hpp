@@ -64,8 +64,10 @@ class PeerConnections final : public peers::Peers {
 
   /// The routes to a node, the best first. Called on any thread.
   using Routes = std::function<std::vector<Route>(const kademlia::Contact&)>;
+  /// Changes when the routes to a node may have; a relayed connection then races them again. Any thread.
+  using RoutesVersion = std::function<std::uint64_t(const core::NodeId&)>;
   /// Before the first call. Without it the only route is the contact's endpoint.
-  void set_routes(Routes routes);
+  void set_routes(Routes routes, RoutesVersion version = {});
 
   /// As Peers::call(). A node to which a connection is open is called on it, whatever `to` says of its
   /// endpoint. Cancelled: kCancelled, at once.

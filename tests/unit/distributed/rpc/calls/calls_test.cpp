@@ -380,6 +380,34 @@ TEST(Routes, AreRacedUntilOneProvesTheNodesId) {
   EXPECT_EQ(here.peers.status(there.contact().id).link->endpoint, there.contact().endpoint);
 }
 
+TEST(Routes, ReplaceARelayedConnectionOnceADirectOneExists) {
+  const TestAuthority authority;
+  ServingNode there(authority);
+  std::atomic<std::uint64_t> version = 0;
+  CallingNode here(authority, CallingNode::patient_times());
+  const auto contact = there.contact();
+  const auto relayed = [&](TimePoint deadline) -> Task<Result<OpenLink>> {
+    auto socket = co_await connect_to(contact.endpoint, deadline);
+    if (!socket) co_return std::unexpected(socket.error());
+    OpenLink opened{std::move(*socket), {.kind = Link::Kind::kRelayed}};
+    co_return opened;
+  };
+  here.peers.set_routes(
+      [&](const kademlia::Contact&) {
+        return std::vector{version == 0 ? Route{{}, relayed} : direct_route(contact.endpoint)};
+      },
+      [&](const core::NodeId&) { return version.load(); });
+  const auto link = [&] { return here.peers.status(contact.id).link->kind; };
+  for (int call = 0; call < 3; ++call) ASSERT_EQ(here.call(contact, "/test/Echo", "x"), "x");
+  ASSERT_EQ(link(), Link::Kind::kRelayed);
+
+  version = 1;
+  ASSERT_EQ(here.call(contact, "/test/Echo", "x"), "x");
+  EXPECT_TRUE(eventually([&] { return link() == Link::Kind::kDialled; }));
+  EXPECT_EQ(here.call(contact, "/test/Echo", "x"), "x");
+  EXPECT_EQ(there.server->snapshot().accepted, 2u);
+}
+
 TEST(PeerBackOff, PreventsASecondConnectionAttempt) {
   const TestAuthority authority;
   ServingNode there(authority);
