@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""Prints kadenza(1), made from the help of the program named on the command line."""
+"""Prints kadenza(1), made from the help of the command given as arguments."""
 import re
 import subprocess
 import sys
@@ -18,8 +18,8 @@ FOOT = """.SH FILES
 .BR kadenza-setup (8)"""
 
 
-def pages(program: str, words: list[str]) -> Iterator[str]:
-    text = subprocess.run([program, *words, "--help"], env={"LC_ALL": "C.UTF-8", "HOME": "/HOME"}, check=True,
+def pages(program: list[str], words: list[str]) -> Iterator[str]:
+    text = subprocess.run([*program, *words, "--help"], env={"LC_ALL": "C.UTF-8", "HOME": "/HOME"}, check=True,
                           stdout=subprocess.PIPE, encoding="utf-8").stdout.replace("/HOME", "~")
     if words:
         yield f".SS kadenza {' '.join(words)}"
@@ -33,4 +33,4 @@ def pages(program: str, words: list[str]) -> Iterator[str]:
 
 
 if __name__ == "__main__":
-    print(HEAD, *pages(sys.argv[1], []), FOOT, sep="\n")
+    print(HEAD, *pages(sys.argv[1:], []), FOOT, sep="\n")
