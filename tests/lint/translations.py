@@ -47,7 +47,9 @@ def catalogue(po):
 def strings_in(files, *keywords):
     """The texts in C++ that stand in calls of `keywords`, or all of them; however a value is written, its place is {}."""
     chosen = ["--keyword", *(f"--keyword={keyword}" for keyword in keywords)] if keywords else ["--extract-all"]
-    pot = subprocess.run(["xgettext", "--language=C++", "--from-code=UTF-8", *chosen, "--output=-", *files],
+    # gettext 0.23 refuses literals that are not UTF-8, such as the signature of a PNG file.
+    source = re.sub(r"\\x[89a-fA-F][0-9a-fA-F]", "?", "\n".join(file.read_text() for file in files))
+    pot = subprocess.run(["xgettext", "--language=C++", "--from-code=UTF-8", *chosen, "--output=-", "-"], input=source,
                          capture_output=True, text=True, check=True).stdout
     return {re.sub(r"\{:[^}]+\}", "{}", one) for one in catalogue(pot)}
 
