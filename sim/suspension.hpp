@@ -34,12 +34,17 @@ class Suspension {
         [](auto handler, Store keep, Cancel on_cancel) {
           Suspension suspension;
           suspension.cancellation_ = boost::asio::get_associated_cancellation_slot(handler);
+          // Frames that are destroyed with their io_context may cancel each other after the owner is gone.
+          std::shared_ptr<Cancel> canceller;
           if (suspension.cancellation_.is_connected()) {
+            canceller = std::make_shared<Cancel>(std::move(on_cancel));
             suspension.cancellation_.assign(
-                [on_cancel](boost::asio::cancellation_type) mutable { on_cancel(); });
+                [weak = std::weak_ptr(canceller)](boost::asio::cancellation_type) {
+                  if (const auto alive = weak.lock()) (*alive)();
+                });
           }
           auto executor = boost::asio::get_associated_executor(handler);
-          suspension.resume_ = [executor, waiting = std::move(handler)](T value) mutable {
+          suspension.resume_ = [executor, canceller, waiting = std::move(handler)](T value) mutable {
             boost::asio::post(executor, [waiting = std::move(waiting), value = std::move(value)]() mutable {
               std::move(waiting)(std::move(value));
             });

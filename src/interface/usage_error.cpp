@@ -22,7 +22,7 @@ constexpr std::array kWordings{
     Wording{"(.*) is required", [](const std::smatch& m) { return trf("{} is missing.", m.str(1)); }},
     Wording{"(.*): [0-9]+ required (.*) missing",
             [](const std::smatch& m) { return trf("{} needs a value: {}", m.str(1), m.str(2)); }},
-    Wording{"(.*): Value (.*) not in range (.*) to (.*)",
+    Wording{"(.*): Value (.*) not in range \\[?([^ ]*) (?:to|-) ([^\\]]*)\\]?",
             [](const std::smatch& m) {
               return trf("{}: “{}” is not a number from {} to {}.", m.str(1), m.str(2), m.str(3), m.str(4));
             }},

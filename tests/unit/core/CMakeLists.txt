@@ -1,7 +1,7 @@
 kadenza_test(core_test
   SOURCES base32_test.cpp error_test.cpp file_system_test.cpp identity_test.cpp lru_cache_test.cpp message_test.cpp path_tags_test.cpp
           quota_test.cpp sha256_test.cpp song_test.cpp source_test.cpp
-  THREADED await_on_test.cpp background_test.cpp
+  THREADED await_on_test.cpp background_test.cpp spawn_test.cpp
   LINK kadenza_core fmt)
 
 kadenza_test(ingest_test
