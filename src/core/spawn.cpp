@@ -15,6 +15,7 @@ namespace kadenza::core {
 namespace {
 
 /// In Boost 1.83, a coroutine that is cancelled before its first suspension throws out of io_context::run().
+/// Boost 1.81 is not affected; every later version is treated like 1.83.
 constexpr bool kEarlyCancellationEscapes = BOOST_VERSION >= 108200;
 
 /// Holds a cancellation back from Asio until the coroutine has started.

@@ -116,7 +116,7 @@ Response problem(const core::Error& error) {
   return response;
 }
 
-/// core::checked_tags names what is missing in its sentence ("title and artist are missing").
+/// The ids are those of core::checked_tags.
 std::vector<std::string_view> missing_tags(const core::Error& error) {
   if (error.detail.id() == "title_missing") return {"title"};
   if (error.detail.id() == "artist_missing") return {"artist"};
