@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(kadenza VERSION 0.1.0 LANGUAGES C CXX)
+project(kadenza VERSION 0.3.0 LANGUAGES C CXX)
 
 if(POLICY CMP0167)
   cmake_policy(SET CMP0167 NEW)  # Boost's own package files

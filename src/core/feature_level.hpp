@@ -11,7 +11,9 @@ using FeatureLevel = std::uint32_t;
 inline constexpr FeatureLevel kFirstFeatureLevel = 1;
 /// Unknown fields survive, and HTTPS certificates may have an intermediate.
 inline constexpr FeatureLevel kExtensibleFormats = 2;
+/// Writes made during a partition or a long absence merge without loss.
+inline constexpr FeatureLevel kPartitionTolerance = 3;
 /// The highest level that this program supports.
-inline constexpr FeatureLevel kFeatureLevel = kExtensibleFormats;
+inline constexpr FeatureLevel kFeatureLevel = kPartitionTolerance;
 
 }  // namespace kadenza::core
