@@ -9,6 +9,7 @@
 
 #include "core/clock.hpp"
 #include "core/error.hpp"
+#include "core/receipt.hpp"
 #include "core/task.hpp"
 
 namespace kadenza::core {
@@ -33,6 +34,7 @@ struct Principal {
   Role role = Role::kListener;
   /// Tells apart accounts that had the same name one after the other. Empty for the first.
   std::string account_id = {};
+  Receipt receipt = {};  ///< of the request that is being served
 };
 
 /// A log-in: a random bearer token, shown once.

@@ -67,6 +67,7 @@ core::Result<void> authorise(Environment& environment, const Route& route, Reque
     return fail(Errc::kForbidden,
                 core::message("administrator_required", "Only an administrator can do this."));
   request.principal = std::move(*principal);
+  request.principal->receipt = request.receipt;
   return {};
 }
 
@@ -92,8 +93,26 @@ void add_cors(const Environment& environment, const Request& request, Response& 
   response.add("Access-Control-Allow-Origin", *origin);
   response.add(
       "Access-Control-Expose-Headers",
-      "Accept-Ranges, Content-Disposition, Content-Range, ETag, Last-Modified, Location, Retry-After, "
-      "X-Request-Id");
+      "Accept-Ranges, Content-Disposition, Content-Range, ETag, Kadenza-Replicated, Last-Modified, Location, "
+      "Retry-After, X-Request-Id");
+}
+
+/// Whether a Prefer header (RFC 7240) lists respond-async.
+bool prefers_async(const Request& request) {
+  for (auto [field, end] = request.fields.equal_range("Prefer"); field != end; ++field) {
+    for (std::string_view rest = field->value(); !rest.empty();) {
+      auto name = rest.substr(0, rest.find(','));
+      rest.remove_prefix(std::min(name.size() + 1, rest.size()));
+      name.remove_prefix(std::min(name.find_first_not_of(" \t"), name.size()));
+      if (boost::beast::iequals(name.substr(0, name.find_first_of(" \t;=")), "respond-async")) return true;
+    }
+  }
+  return false;
+}
+
+void add_replication(const Request& request, Response& response) {
+  if (request.receipt.unreplicated() && response.status < http::status::bad_request)
+    response.add("Kadenza-Replicated", "false");
 }
 
 Response options_response(const Request& request, const std::string& allow) {
@@ -102,8 +121,8 @@ Response options_response(const Request& request, const std::string& allow) {
   if (!request.field(http::field::access_control_request_method)) return response;
   response.add("Access-Control-Allow-Methods", allow);
   response.add("Access-Control-Allow-Headers",
-               "Authorization, Content-Type, If-Match, If-Modified-Since, If-None-Match, If-Range, Range, "
-               "X-Request-Id");
+               "Authorization, Content-Type, If-Match, If-Modified-Since, If-None-Match, If-Range, Prefer, "
+               "Range, X-Request-Id");
   response.add("Access-Control-Max-Age", "600");
   return response;
 }
@@ -146,6 +165,7 @@ Response failure(const Request& request, std::string_view route, const std::exce
 
 core::Task<Dispatched> dispatch_subsonic(Environment& environment, Request& request) {
   using http::verb;
+  request.receipt = core::Receipt(true);  // apps cannot send Prefer, and most never retry
   Dispatched done{{}, "none"};
   if (request.method == verb::get || request.method == verb::head || request.method == verb::post) {
     try {
@@ -153,6 +173,7 @@ core::Task<Dispatched> dispatch_subsonic(Environment& environment, Request& requ
     } catch (const std::exception& error) {
       done.response = failure(request, "/rest", error);
     }
+    add_replication(request, done.response);
     reserve_memory(environment, request, done.response);
   } else {
     done.response = without_route(request, "GET, HEAD, POST, OPTIONS");
@@ -175,6 +196,7 @@ core::Task<Dispatched> dispatch_route(Environment& environment, Request& request
     request.argument = found.argument;
     request.second_argument = found.second_argument;
     std::erase_if(request.target.query, [&](const auto& pair) { return !takes(*found.route, pair.first); });
+    request.receipt = core::Receipt(prefers_async(request));
     const auto authorised = authorise(environment, *found.route, request);
     if (authorised) {
       try {
@@ -182,6 +204,7 @@ core::Task<Dispatched> dispatch_route(Environment& environment, Request& request
       } catch (const std::exception& error) {
         done.response = failure(request, done.route, error);
       }
+      add_replication(request, done.response);
       reserve_memory(environment, request, done.response);
     } else {
       done.response = problem(authorised.error());

@@ -16,6 +16,7 @@
 #include "core/accounts.hpp"
 #include "core/clock.hpp"
 #include "core/error.hpp"
+#include "core/receipt.hpp"
 #include "core/task.hpp"
 #include "views/url.hpp"
 
@@ -53,6 +54,7 @@ struct Request {
   boost::asio::ip::address peer;
   bool from_loopback = false;
   bool over_tls = false;
+  core::Receipt receipt = {};  ///< also in `principal`; decides the header Kadenza-Replicated
 
   /// Whom it counts as coming from (core::source_of()). Behind a reverse proxy on this machine that is the
   /// last address of X-Forwarded-For: the proxy wrote that one, the client may have made up those before it.

@@ -163,6 +163,7 @@ core::Task<std::optional<Failure>> handle(Call& call, const Endpoint* endpoint) 
   if (endpoint->kind != Endpoint::Kind::kPublic) {
     auto failure = co_await authenticate(call);
     if (failure) co_return failure;
+    call.request.principal->receipt = call.request.receipt;
   }
   auto done = co_await run_handler(call, *endpoint);
   if (done) co_return std::nullopt;
