@@ -118,6 +118,7 @@ void Cluster::build_transport() {
       .io = options_.io,
       .blocking = options_.blocking,
       .clock = *options_.clock,
+      .timers = timers_,
       .key = options_.standing.key,
       .identity = identity_,
       .document = *document_,

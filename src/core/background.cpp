@@ -1,41 +1,99 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "core/background.hpp"
 
+#include <chrono>
 #include <exception>
+#include <string>
+#include <vector>
 
-#include <boost/asio/bind_cancellation_slot.hpp>
-#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/cancellation_signal.hpp>
 #include <boost/asio/dispatch.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
 #include "core/await_on.hpp"
+#include "core/log.hpp"
 
 namespace kadenza::core {
 
 namespace asio = boost::asio;
 
-void Background::spawn(std::function<Task<void>()> body) {
-  asio::dispatch(strand_, [this, body = std::move(body)]() mutable { begin(std::move(body)); });
+namespace {
+
+constexpr auto kRestartDelay = std::chrono::seconds(1);
+
+std::string exception_text(const std::exception_ptr& thrown) {
+  try {
+    std::rethrow_exception(thrown);
+  } catch (const std::exception& error) {
+    return error.what();
+  }
 }
 
-void Background::begin(std::function<Task<void>()> body) {
-  if (stopping_) return;
-  auto& signal = signals_.emplace_back();
-  ++running_;
-  auto finished = [this](std::exception_ptr thrown) {
-    const bool cancelled = stopping_;
-    --running_;
-    ended_.try_send(boost::system::error_code());
-    if (thrown && !cancelled) std::rethrow_exception(std::move(thrown));
+Task<void> run_restarting(std::function<Task<void>()> body, const Clock& clock, Timers& timers) {
+  while (true) {
+    std::exception_ptr thrown;
+    try {
+      co_await body();
+    } catch (const std::exception&) {
+      thrown = std::current_exception();
+    }
+    const auto state = co_await asio::this_coro::cancellation_state;
+    if (!thrown || state.cancelled() != asio::cancellation_type::none) co_return;
+    log::error("a background loop failed and will restart: {}", exception_text(thrown));
+    co_await timers.sleep_until(clock.now() + kRestartDelay);
+  }
+}
+
+}  // namespace
+
+struct Background::Running {
+  asio::cancellation_signal signal;
+  bool cancelled = false;
+};
+
+Background::Handle Background::spawn(TaskBody body) {
+  const auto running = std::make_shared<Running>();
+  asio::dispatch(strand_,
+                 [this, running, task = std::move(body)]() mutable { begin(running, std::move(task)); });
+  return running;
+}
+
+Background::Handle Background::spawn_restarting(std::function<Task<void>()> body, const Clock& clock,
+                                                Timers& timers) {
+  return spawn([loop = std::move(body), &clock, &timers] { return run_restarting(loop, clock, timers); });
+}
+
+void Background::begin(const std::shared_ptr<Running>& running, TaskBody body) {
+  if (stopping_ || running->cancelled) return;
+  const auto place = running_.insert(running_.end(), running);
+  auto finished = [this, place, running](const std::exception_ptr& thrown) {
+    running_.erase(place);
+    // The signal has to outlive the frame from which this is called.
+    asio::post(strand_, [running] { (void)running; });
+    const bool rethrow = on_exception_ == OnException::kRethrow;
+    if (stopping_) ended_.try_send(boost::system::error_code());
+    if (!thrown || running->cancelled) return;
+    if (rethrow) std::rethrow_exception(thrown);
+    log::error("a background task failed: {}", exception_text(thrown));
   };
-  asio::co_spawn(strand_, std::move(body), asio::bind_cancellation_slot(signal.slot(), std::move(finished)));
+  core::spawn(strand_, std::move(body), std::move(finished), running->signal.slot());
+}
+
+void Background::cancel(const Handle& handle) {
+  const auto running = handle.lock();
+  if (!running) return;
+  running->cancelled = true;
+  running->signal.emit(asio::cancellation_type::terminal);
 }
 
 Task<void> Background::stop() {
   auto end_all = [this]() -> Task<void> {
     stopping_ = true;
-    for (auto& signal : signals_) signal.emit(asio::cancellation_type::terminal);
-    while (running_ > 0) co_await ended_.async_receive(asio::use_awaitable);
+    const std::vector<Handle> all(running_.begin(), running_.end());
+    for (const auto& handle : all) cancel(handle);
+    while (!running_.empty()) co_await ended_.async_receive(asio::use_awaitable);
   };
   co_await await_on(strand_, end_all);
 }

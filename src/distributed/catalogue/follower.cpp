@@ -3,13 +3,9 @@
 
 #include <algorithm>
 #include <chrono>
-#include <functional>
 #include <utility>
 
-#include <boost/asio/error.hpp>
-
 #include "core/log.hpp"
-#include "core/spawn.hpp"
 #include "distributed/catalogue/catalogue_methods.hpp"
 #include "distributed/catalogue/limits.hpp"
 
@@ -25,44 +21,20 @@ constexpr auto kAnswerTime = std::chrono::seconds(5);
 /// In intervals between comparisons with a neighbour: this one needs a connection of its own.
 constexpr int kRandomComparisonEvery = 10;
 
-constexpr auto kTerminal = boost::asio::cancellation_type::terminal;
-
-/// A cancelled coroutine leaves by an exception; any other one is a fault of this program.
-void rethrow_unless_cancelled(std::exception_ptr thrown) {
-  if (!thrown) return;
-  try {
-    std::rethrow_exception(std::move(thrown));
-  } catch (const boost::system::system_error& error) {
-    if (error.code() != boost::asio::error::operation_aborted) throw;
-  }
-}
-
 }  // namespace
 
 Follower::Follower(Parts parts)
-    : parts_(std::move(parts)), review_(parts_.strand, parts_.timers), ended_(parts_.strand, parts_.timers) {}
-
-std::shared_ptr<boost::asio::cancellation_signal> Follower::spawn(std::function<core::Task<void>()> body) {
-  auto signal = std::make_shared<boost::asio::cancellation_signal>();
-  ++running_;
-  auto finished = [this, owner = owner_, signal](std::exception_ptr thrown) {
-    --running_;
-    ended_.raise();
-    rethrow_unless_cancelled(std::move(thrown));
-  };
-  core::spawn(parts_.strand, std::move(body), std::move(finished), signal->slot());
-  return signal;
-}
+    : parts_(std::move(parts)), review_(parts_.strand, parts_.timers), background_(parts_.strand) {}
 
 void Follower::start(std::shared_ptr<const void> owner) {
   owner_ = std::move(owner);
-  loops_ = {spawn([this] { return run(); }), spawn([this] { return anti_entropy(); })};
+  background_.spawn([this] { return run(); });
+  background_.spawn([this] { return anti_entropy(); });
 }
 
 core::Task<void> Follower::stop() {
-  for (const auto& loop : loops_) loop->emit(kTerminal);
-  for (const auto& [id, session] : std::exchange(sessions_, {})) session->signal->emit(kTerminal);
-  while (running_ > 0) co_await ended_.wait(ended_.count(), core::Instant::max());
+  co_await background_.stop();
+  sessions_.clear();
   owner_.reset();
 }
 
@@ -92,7 +64,7 @@ void Follower::apply(const std::vector<kademlia::Contact>& neighbours) {
     const auto& [id, session] = entry;
     if (std::ranges::find(neighbours, id, &kademlia::Contact::id) != neighbours.end()) return false;
     ++session->run;
-    session->signal->emit(kTerminal);
+    core::Background::cancel(session->task);
     return true;
   });
   for (const auto& neighbour : neighbours) {
@@ -105,9 +77,9 @@ void Follower::apply(const std::vector<kademlia::Contact>& neighbours) {
 }
 
 void Follower::restart(const std::shared_ptr<Session>& session) {
-  if (session->signal) session->signal->emit(kTerminal);
+  core::Background::cancel(session->task);
   const auto number = ++session->run;
-  session->signal = spawn([this, session, number] { return follow(session, number); });
+  session->task = background_.spawn([this, session, number] { return follow(session, number); });
 }
 
 core::Task<void> Follower::follow(std::shared_ptr<Session> session, std::uint64_t run) {

@@ -2,15 +2,14 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <memory>
 #include <string>
 #include <vector>
 
 #include <boost/asio/any_io_executor.hpp>
-#include <boost/asio/cancellation_signal.hpp>
 
+#include "core/background.hpp"
 #include "core/clock.hpp"
 #include "core/error.hpp"
 #include "core/ids.hpp"
@@ -67,7 +66,7 @@ class Follower {
     std::string database;
     std::uint64_t last = 0;
     std::uint64_t run = 0;
-    std::shared_ptr<boost::asio::cancellation_signal> signal;
+    core::Background::Handle task;
   };
 
   core::Task<void> run();
@@ -78,15 +77,12 @@ class Follower {
   core::Task<core::Result<void>> follow_once(std::shared_ptr<Session> session, std::uint64_t run);
   core::Task<core::Result<void>> compare(std::shared_ptr<Session> session, std::uint64_t run);
   core::Duration until_next_comparison();
-  std::shared_ptr<boost::asio::cancellation_signal> spawn(std::function<core::Task<void>()> body);
 
   const Parts parts_;
   std::shared_ptr<const void> owner_;
   std::map<core::NodeId, std::shared_ptr<Session>> sessions_;
   ChangeSignal review_;
-  ChangeSignal ended_;
-  std::size_t running_ = 0;
-  std::vector<std::shared_ptr<boost::asio::cancellation_signal>> loops_;
+  core::Background background_;
 };
 
 }  // namespace kadenza::distributed::catalogue

@@ -7,8 +7,10 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/udp.hpp>
 #include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
 
-#include "distributed/connectivity/task_group.hpp"
 #include "distributed/rpc/udp_socket.hpp"
 
 namespace kadenza::distributed::connectivity {
@@ -64,8 +66,11 @@ core::Task<std::vector<kademlia::Endpoint>> Resolver::resolve(std::string addres
     co_return endpoints;
   }
   const Query answer = query(address);
-  while (!is_ready(answer) && std::chrono::steady_clock::now() < deadline)
-    co_await sleep_for(std::chrono::milliseconds(10));
+  const auto executor = co_await boost::asio::this_coro::executor;
+  while (!is_ready(answer) && std::chrono::steady_clock::now() < deadline) {
+    boost::asio::steady_timer poll(executor, std::chrono::milliseconds(10));
+    co_await poll.async_wait(boost::asio::use_awaitable);
+  }
   if (is_ready(answer)) endpoints = answer.get();
   co_return endpoints;
 }

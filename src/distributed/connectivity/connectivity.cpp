@@ -51,7 +51,7 @@ core::NetworkPath path_of(const rpc::PeerStatus& status) {
 struct Connectivity::State {
   explicit State(Parts given)
       : parts(std::move(given)),
-        tasks(boost::asio::make_strand(parts.io)),
+        tasks(boost::asio::make_strand(parts.io), core::Background::OnException::kLog),
         book(parts.document),
         resolver(parts.blocking),
         rendezvous(tasks.strand()),
@@ -74,7 +74,7 @@ struct Connectivity::State {
 
   // In the order of construction: what is below uses what is above it.
   const Parts parts;
-  TaskGroup tasks;
+  core::Background tasks;
   AddressBook book;
   Resolver resolver;
   Rendezvous rendezvous;

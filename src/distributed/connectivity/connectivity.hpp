@@ -13,6 +13,7 @@
 #include "core/clock.hpp"
 #include "core/network.hpp"
 #include "core/task.hpp"
+#include "core/timers.hpp"
 #include "distributed/cluster/document.hpp"
 #include "distributed/identity/node_key.hpp"
 #include "distributed/peers/handlers.hpp"
@@ -31,6 +32,7 @@ class Connectivity {
     boost::asio::any_io_executor io;
     boost::asio::any_io_executor blocking;
     const core::Clock& clock;
+    core::Timers& timers;
     std::shared_ptr<const identity::NodeKey> key;
     std::shared_ptr<rpc::tls::TlsIdentity> identity;
     const cluster::ClusterDocument& document;

@@ -3,6 +3,7 @@
 
 #include <string>
 
+#include "core/background.hpp"
 #include "core/clock.hpp"
 #include "distributed/connectivity/dialer.hpp"
 #include "distributed/connectivity/methods.hpp"
@@ -15,7 +16,7 @@ namespace kadenza::distributed::connectivity {
 class KademliaTunnel final : public rpc::KademliaDriver::Tunnel {
  public:
   struct Parts {
-    TaskGroup& tasks;
+    core::Background& tasks;
     const AddressBook& book;
     const Dialer& dialer;
     const Relay& relay;

@@ -38,13 +38,21 @@ void Presence::start() {
   no_relay_since_ = parts_.node.clock.now();
   // The first record is published at once: whoever joins now has no other way to learn a name.
   if (record_.sequence == 0) record_.addresses = current_addresses();
-  parts_.tasks.spawn([this] { return follow_addresses(); });
-  parts_.tasks.spawn([this] { return follow_changes(); });
-  parts_.tasks.spawn([this] { return test_reachability(); });
-  parts_.tasks.spawn([this] { return publish(); });
-  parts_.tasks.spawn([this] { return rejoin_kademlia(); });
-  if (parts_.port_mapper.state().state != core::PortMapping::State::kOff)
-    parts_.tasks.spawn([this] { return map_port(); });
+  start_loop(&Presence::follow_addresses);
+  start_loop(&Presence::follow_changes);
+  start_loop(&Presence::test_reachability);
+  start_loop(&Presence::publish);
+  start_loop(&Presence::rejoin_kademlia);
+  if (parts_.port_mapper.state().state != core::PortMapping::State::kOff) start_loop(&Presence::map_port);
+}
+
+void Presence::start_loop(core::Task<void> (Presence::*loop)()) {
+  parts_.tasks.spawn_restarting([this, loop] { return (this->*loop)(); }, parts_.node.clock,
+                                parts_.node.timers);
+}
+
+core::Task<void> Presence::sleep_for(core::Duration time) const {
+  return parts_.node.timers.sleep_until(parts_.node.clock.now() + time);
 }
 
 AddressRecord Presence::record() const {
@@ -134,6 +142,7 @@ void Presence::follow_relays() {
 
 core::Task<void> Presence::test_reachability() {
   core::Duration back_off{};
+  test_at_ = {};
   for (;; co_await sleep_for(kPresenceTick)) {
     if (!addresses_known_ || parts_.node.clock.now() < test_at_ || parts_.book.ranked().empty()) continue;
     if (searching_router() || current_addresses() != record_.addresses) continue;

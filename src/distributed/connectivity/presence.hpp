@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "core/background.hpp"
 #include "distributed/connectivity/address_book.hpp"
 #include "distributed/connectivity/connectivity.hpp"
 #include "distributed/connectivity/dial_back.hpp"
@@ -20,7 +21,7 @@ class Presence {
  public:
   struct Parts {
     const Connectivity::Parts& node;
-    TaskGroup& tasks;
+    core::Background& tasks;
     const AddressBook& book;
     Resolver& resolver;
     DialBack& dial_back;
@@ -34,6 +35,8 @@ class Presence {
   AddressRecord record() const;
 
  private:
+  void start_loop(core::Task<void> (Presence::*loop)());
+  core::Task<void> sleep_for(core::Duration time) const;
   core::Task<void> follow_changes();
   core::Task<void> follow_addresses();
   core::Task<void> test_reachability();

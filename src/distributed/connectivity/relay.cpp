@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/write.hpp>
 
 #include "core/await_on.hpp"
@@ -260,7 +261,9 @@ core::Task<void> Relay::supervise(std::shared_ptr<Circuit> circuit) {
 
 core::Task<void> Relay::throttle(std::size_t bytes) {
   const auto delay = rate_limiter_.delay(bytes, relay_now());
-  if (delay.count() > 0) co_await sleep_for(delay);
+  if (delay.count() <= 0) co_return;
+  boost::asio::steady_timer timer(parts_.tasks.strand(), delay);
+  co_await timer.async_wait(boost::asio::use_awaitable);
 }
 
 }  // namespace kadenza::distributed::connectivity

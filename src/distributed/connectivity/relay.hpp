@@ -17,12 +17,12 @@
 #include <boost/asio/ip/address.hpp>
 #include <boost/asio/steady_timer.hpp>
 
+#include "core/background.hpp"
 #include "core/error.hpp"
 #include "core/ids.hpp"
 #include "distributed/connectivity/methods.hpp"
 #include "distributed/connectivity/rate_limiter.hpp"
 #include "distributed/connectivity/rendezvous.hpp"
-#include "distributed/connectivity/task_group.hpp"
 #include "distributed/peers/handlers.hpp"
 
 namespace kadenza::distributed::connectivity {
@@ -34,7 +34,7 @@ namespace kadenza::distributed::connectivity {
 class Relay {
  public:
   struct Parts {
-    TaskGroup& tasks;
+    core::Background& tasks;
     Rendezvous& rendezvous;
     std::uint64_t bytes_per_second = 0;  ///< of all circuits together
     std::function<bool(const core::NodeId&)> is_member;

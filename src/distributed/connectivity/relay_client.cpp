@@ -25,7 +25,7 @@ void RelayClient::update(bool wanted) {
     if (candidate.session.expired()) continue;
     ++sessions;
     if (std::ranges::find(usable, relay) != usable.end()) continue;
-    TaskGroup::cancel(candidate.session);
+    core::Background::cancel(candidate.session);
     disconnected(relay);
   }
   // Those that have not failed go first, so that a few dead ones cannot take all turns.

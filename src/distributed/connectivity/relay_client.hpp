@@ -8,11 +8,11 @@
 #include <utility>
 #include <vector>
 
+#include "core/background.hpp"
 #include "core/clock.hpp"
 #include "core/ids.hpp"
 #include "distributed/connectivity/address_book.hpp"
 #include "distributed/connectivity/methods.hpp"
-#include "distributed/connectivity/task_group.hpp"
 #include "distributed/rpc/peer_connections.hpp"
 #include "distributed/rpc/rpc_server.hpp"
 
@@ -23,7 +23,7 @@ namespace kadenza::distributed::connectivity {
 class RelayClient {
  public:
   struct Parts {
-    TaskGroup& tasks;
+    core::Background& tasks;
     const AddressBook& book;
     rpc::PeerConnections& peers;
     rpc::RpcServer& server;
@@ -43,7 +43,7 @@ class RelayClient {
 
  private:
   struct Candidate {
-    TaskGroup::Handle session;
+    core::Background::Handle session;
     core::Instant retry_at{};
     core::Duration back_off{};
   };

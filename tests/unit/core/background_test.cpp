@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "core/background.hpp"
 
+#include <chrono>
 #include <stdexcept>
 
 #include <boost/asio/experimental/awaitable_operators.hpp>
@@ -87,6 +88,51 @@ TEST_F(BackgroundTest, AFaultIsNotSilent) {
     co_return;
   });
   EXPECT_THROW(io_.run(), std::logic_error);
+}
+
+TEST_F(BackgroundTest, CancelsOneAndForgetsIt) {
+  const auto first = background_.spawn([this] { return forever(io_.get_executor()); });
+  const auto second = background_.spawn([this] { return forever(io_.get_executor()); });
+  io_.poll();
+  Background::cancel(first);
+  io_.poll();
+  EXPECT_TRUE(first.expired());
+  EXPECT_FALSE(second.expired());
+  stop();
+  EXPECT_TRUE(second.expired());
+}
+
+TEST_F(BackgroundTest, ALoopThatThrowsRestartsAfterADelay) {
+  struct VirtualTime final : Clock, Timers {
+    Instant now() const noexcept override { return time; }
+    WallTime wall_now() const noexcept override { return {}; }
+    Task<void> sleep_until(Instant when) override {
+      time = when;
+      co_return;
+    }
+    Instant time;
+  } time;
+  int starts = 0;
+  auto body = [&]() -> Task<void> {
+    if (++starts < 3) throw std::runtime_error("fault");
+    co_await forever(io_.get_executor());
+  };
+  background_.spawn_restarting(body, time, time);
+  io_.poll();
+  stop();
+  EXPECT_EQ(starts, 3);
+  EXPECT_EQ(time.now(), Instant(std::chrono::seconds(2)));
+}
+
+TEST(Background, CanLogAnExceptionAndGoOn) {
+  asio::io_context io;
+  Background background(asio::make_strand(io), Background::OnException::kLog);
+  const auto failing = background.spawn([]() -> Task<void> {
+    throw std::runtime_error("fault");
+    co_return;
+  });
+  EXPECT_NO_THROW(io.run());
+  EXPECT_TRUE(failing.expired());
 }
 
 TEST(Background, IsUsedFromAnyThread) {
