@@ -99,15 +99,6 @@ class MemberProcess::Documents final : public services::documents::DocumentStore
   Task<Result<std::vector<Stored>>> page(std::optional<core::DocumentId> after, std::size_t limit) override {
     return store().page(after, limit);
   }
-  Task<Result<void>> discard_all() override {
-    if (!process_.alive_) co_return process_ended();
-    co_return co_await store().discard_all();
-  }
-  Task<Result<std::optional<Presence>>> presence() override { return store().presence(); }
-  Task<Result<void>> note_presence(core::WallTime now) override {
-    if (!process_.alive_) co_return process_ended();
-    co_return co_await store().note_presence(now);
-  }
 
  private:
   MemoryDocumentStore& store() const { return process_.parts_.documents; }

@@ -40,26 +40,13 @@ class MemoryDocumentStore final : public services::documents::DocumentStore {
       page.push_back({next->first, next->second});
     co_return page;
   }
-  core::Task<core::Result<void>> discard_all() override {
-    states_.clear();
-    co_return core::Result<void>();
-  }
-  core::Task<core::Result<std::optional<Presence>>> presence() override { co_return presence_; }
-  core::Task<core::Result<void>> note_presence(core::WallTime now) override {
-    presence_ = Presence{presence_ ? presence_->first : now, now};
-    co_return core::Result<void>();
-  }
 
   const std::map<core::DocumentId, std::string>& states() const { return states_; }
-  /// As if the node had taken part then.
-  void set_presence(Presence presence) { presence_ = presence; }
-  core::WallTime last_present() const { return presence_->last; }
   /// Loses everything, as when the disk was replaced.
   void lose_all() { *this = {}; }
 
  private:
   std::map<core::DocumentId, std::string> states_;
-  std::optional<Presence> presence_;
 };
 
 }  // namespace kadenza::sim

@@ -11,6 +11,7 @@
 
 #include "core/random.hpp"
 #include "services/crdt/stamp.hpp"
+#include "support/stamp_sequence.hpp"
 
 /// What every replicated state must keep, over random histories. A failure prints its seed; seeds count up
 /// from 1 and histories are short, so the smallest failing one is easily read. `write(state, random, stamp)`
@@ -23,10 +24,9 @@ inline constexpr std::size_t kReplicas = 3;
 /// are.
 template <class State, class Write>
 std::array<State, kReplicas> history(std::uint64_t seed, Write write) {
-  using services::crdt::HybridClock;
   core::SeededRandom random(seed);
   std::array<State, kReplicas> replicas;
-  std::array<HybridClock, kReplicas> clocks{HybridClock(1), HybridClock(2), HybridClock(3)};
+  std::array<StampSequence, kReplicas> clocks{StampSequence(1), StampSequence(2), StampSequence(3)};
   core::WallTime now{std::chrono::days(20000)};
   for (auto steps = random.below(24); steps > 0; --steps) {
     const auto at = random.below(kReplicas);

@@ -9,7 +9,6 @@
 
 #include <fmt/format.h>
 
-#include "core/plausible_time.hpp"
 #include "core/replace_file.hpp"
 #include "core/sha256.hpp"
 #include "services/accounts/session_journal.hpp"
@@ -182,11 +181,8 @@ void ClusterDocument::journal_locked(const ClusterState& delta, const View& next
   if (rest == shown->state && options_.append(sessions.encode())) saved_ = next.digest;
 }
 
-/// Follows the newest stamp unless that is from the future: one wrong clock must not drag later writes along.
 crdt::Stamp ClusterDocument::next_stamp(core::WallTime now) const {
-  const crdt::Stamp newest = view()->newest;
-  const bool follow = !core::is_plausible(now) || newest.wall() <= now + crdt::HybridClock::kAheadMax;
-  return {std::max(crdt::hybrid_time(now), follow ? newest.time + 1 : 0), crdt::writer_of(options_.self)};
+  return crdt::next_stamp(now, crdt::writer_of(options_.self), view()->newest);
 }
 
 Result<void> ClusterDocument::write(const Write& write) {

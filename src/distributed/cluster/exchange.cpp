@@ -74,7 +74,7 @@ void ClusterExchange::observe(const core::NodeId& member, const v1::NodeStatus& 
 
 /// A node that sends no status is of level 1, and would refuse the whole document for one future stamp.
 std::string ClusterExchange::state_for(const View& view, bool sends_status) const {
-  const core::WallTime limit = parts_.clock.wall_now() + crdt::HybridClock::kAheadMax / 2;
+  const core::WallTime limit = parts_.clock.wall_now() + crdt::kClockSkewMax / 2;
   if (sends_status || view.newest.wall() <= limit) return view.bytes;
   auto state = ClusterState::decode(view.bytes);
   if (!state) return view.bytes;

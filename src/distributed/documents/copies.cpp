@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "distributed/documents/copies.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
@@ -9,6 +10,7 @@
 #include "core/sha256.hpp"
 #include "distributed/documents/document.hpp"
 #include "distributed/messages/packed.hpp"
+#include "services/crdt/codec.hpp"
 
 namespace kadenza::distributed::documents {
 namespace {
@@ -69,42 +71,42 @@ core::Task<Result<std::optional<Document>>> Copies::read(core::DocumentId id) {
 
 core::Task<Result<repair::RowVersion>> Copies::merge(core::DocumentId id, Document theirs) {
   if (!current_) co_return out_of_date();
-  KADENZA_CO_TRY_VOID(crdt::HybridClock::check(theirs.newest(), parts_.clock.wall_now()));
+  if (theirs.newest().wall() > crdt::latest_accepted(parts_.clock.wall_now())) {
+    co_return core::fail(Errc::kInvalidArgument,
+                         core::message("timestamp_in_future",
+                                       "its timestamp is more than a century ahead of this node's clock: "
+                                       "correct the clocks of both nodes"));
+  }
   repair::RowVersion version{key_of(id), 0};
   auto change = [&, this](const State& before) -> Result<State> {
     KADENZA_TRY(auto after, merged(id, before, theirs));
     // Noted here, because changes are made one after another.
-    if (after) {
-      const auto held = held_document(id, *after);
-      version = held.version;
-      held_.put(held);
-    } else {
-      note_absence(id);
-    }
-    return after;
+    const auto held = held_document(id, after);
+    version = held.version;
+    held_.put(held);
+    return State(std::move(after));
   };
   const auto done = co_await parts_.store.update(id, std::move(change));
   if (!done) {
-    co_await note_what_is_there(id);
+    co_await refresh(id);
     co_return std::unexpected(done.error());
   }
-  if (on_merged_ && version.version != 0) on_merged_(version);
+  if (on_merged_) on_merged_(version);
   co_return version;
 }
 
-Result<Copies::State> Copies::merged(const core::DocumentId& id, const State& before,
-                                     const Document& theirs) {
+Result<std::string> Copies::merged(const core::DocumentId& id, const State& before, const Document& theirs) {
   Document document;
   if (before && !core::planted(core::PlantedBug::kStatesReplaced)) {
     // A copy whose bytes are none of ours any more is worth less than the one that comes.
     if (auto ours = decode(*before)) document = std::move(*ours);
   }
   document.merge(theirs);
-  const auto moment = parts_.clock.wall_now() - kRemovalsKept;
-  if (document.is_forgotten(moment)) return State();
-  document.forget_removals(moment);
+  document.bound_history();
   auto state = encode(document);
-  if (state.size() <= kMergedBytesMax) return State(std::move(state));
+  const auto entries =
+      std::max({document.fields.entries().size(), document.members.elements().size(), document.items.size()});
+  if (state.size() <= kMergedBytesMax && entries <= crdt::kEntriesMax) return state;
   return core::fail(Errc::kTooLarge, core::message("merged_document_too_large",
                                                    "document {} would be {} bytes; the limit is {}",
                                                    id.text(), state.size(), kMergedBytesMax));
@@ -120,38 +122,17 @@ core::Task<Result<bool>> Copies::drop(core::DocumentId id, std::uint64_t version
   };
   const auto done = co_await parts_.store.update(id, std::move(change));
   if (!done) {
-    co_await note_what_is_there(id);
+    co_await refresh(id);
     co_return std::unexpected(done.error());
   }
   co_return dropped;
-}
-
-core::Task<Result<void>> Copies::discard_all() {
-  KADENZA_CO_TRY_VOID(co_await parts_.store.discard_all());
-  for (const auto& partition : held_.partitions()) {
-    for (const auto& copy : held_.songs(partition)) held_.erase(copy.version);
-  }
-  co_return Result<void>();
-}
-
-core::Task<void> Copies::forget_removed() {
-  for (const auto& partition : held_.partitions()) {
-    for (const auto& held : held_.songs(partition)) {
-      const auto id = document_of(held.version.id);
-      const auto document = co_await read(id);
-      if (!document || !*document || !(*document)->is_forgotten(parts_.clock.wall_now() - kRemovalsKept))
-        continue;
-      (void)co_await drop(id, held.version.version);  // otherwise the next time
-    }
-  }
 }
 
 void Copies::note_absence(const core::DocumentId& id) {
   if (const auto held = held_.find(key_of(id))) held_.erase(held->version);
 }
 
-/// After a change that failed when it had been noted already.
-core::Task<void> Copies::note_what_is_there(core::DocumentId id) {
+core::Task<void> Copies::refresh(core::DocumentId id) {
   const auto state = co_await parts_.store.find(id);
   if (!state) co_return;
   if (*state) {

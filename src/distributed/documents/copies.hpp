@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <string>
 #include <string_view>
 
 #include "core/clock.hpp"
@@ -25,8 +26,8 @@ repair::HeldCopy held_document(const core::DocumentId& id, std::string_view stat
 core::SongId key_of(const core::DocumentId& id);
 core::DocumentId document_of(const core::SongId& key);
 
-/// The copies that this node holds. They cannot be read or written before set_current(true): until it is
-/// known whether they are out of date. Thread-safe.
+/// The copies that this node holds. They cannot be read or written before set_current(true), which follows
+/// load(). Thread-safe.
 class Copies {
  public:
   /// All outlive it.
@@ -53,23 +54,20 @@ class Copies {
   /// kCorrupted when the store's bytes are none of ours.
   core::Task<core::Result<std::optional<Document>>> read(core::DocumentId id);
 
-  /// Merges `theirs` into the copy here, durably, and answers the copy's version; 0 when it was removed so
-  /// long ago that nothing is kept. kInvalidArgument: it was written in this node's future. kTooLarge: the
-  /// two together are.
+  /// Merges `theirs` into the copy here, durably, and answers the copy's version. kInvalidArgument: it is
+  /// stamped after crdt::latest_accepted(). kTooLarge: the two together are.
   core::Task<core::Result<repair::RowVersion>> merge(core::DocumentId id, Document theirs);
 
   /// Drops the copy unless it has changed: false.
   core::Task<core::Result<bool>> drop(core::DocumentId id, std::uint64_t version);
-  /// Drops documents whose removal needs no memory any more.
-  core::Task<void> forget_removed();
-  core::Task<core::Result<void>> discard_all();
+  /// Makes held() agree with the store about this document.
+  core::Task<void> refresh(core::DocumentId id);
 
   const repair::HeldCopies& held() const noexcept { return held_; }
 
  private:
-  core::Result<State> merged(const core::DocumentId& id, const State& before, const Document& theirs);
+  core::Result<std::string> merged(const core::DocumentId& id, const State& before, const Document& theirs);
   void note_absence(const core::DocumentId& id);
-  core::Task<void> note_what_is_there(core::DocumentId id);
 
   const Parts parts_;
   repair::HeldCopies held_;

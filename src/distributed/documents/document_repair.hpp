@@ -3,8 +3,7 @@
 
 #include <atomic>
 #include <cstdint>
-#include <functional>
-#include <optional>
+#include <mutex>
 #include <vector>
 
 #include <boost/asio/any_io_executor.hpp>
@@ -19,12 +18,14 @@
 #include "core/timers.hpp"
 #include "distributed/cluster/settings.hpp"
 #include "distributed/documents/copies.hpp"
+#include "distributed/documents/document_handoff.hpp"
 #include "distributed/kademlia/contact.hpp"
 #include "distributed/peers/handlers.hpp"
 #include "distributed/peers/peers.hpp"
 #include "distributed/placement/directory.hpp"
 #include "distributed/repair/comparison.hpp"
 #include "distributed/repair/duties.hpp"
+#include "distributed/repair/hand_over.hpp"
 #include "distributed/repair/occasions.hpp"
 #include "distributed/repair/promises.hpp"
 
@@ -52,14 +53,12 @@ class DocumentRepair {
     placement::Directory& directory;
     peers::Peers& peers;
     Copies& copies;
-    services::documents::DocumentStore& store;
     const core::Clock& clock;
     core::Timers& timers;
     core::Random& random;  ///< used on the strand only
     boost::asio::any_io_executor executor;
     cluster::LiveSettings settings;
     repair::Schedule schedule;
-    std::function<std::size_t()> enrolled;  ///< members of the cluster, this one included
   };
   explicit DocumentRepair(Parts parts);
   DocumentRepair(const DocumentRepair&) = delete;
@@ -75,6 +74,13 @@ class DocumentRepair {
 
  private:
   using Held = repair::HeldCopy;
+  /// The outcome of a round of handoff.
+  struct Handoff {
+    repair::Summary held;  ///< all copies, when it began
+    std::uint64_t surplus = 0;
+    std::uint64_t safe = 0;  ///< copies with R leases, while this node drains
+  };
+
   core::Task<core::Result<v1::ReadDocumentReply>> serve_read(v1::ReadDocumentRequest request);
   core::Task<core::Result<v1::MergeDocumentReply>> serve_merge(v1::MergeDocumentRequest request,
                                                                core::Deadline deadline);
@@ -82,25 +88,22 @@ class DocumentRepair {
                                                                     v1::CompareDocumentsRequest request);
 
   core::Task<void> run();
-  core::Task<core::Result<void>> look_at_absence();
-  core::Task<void> settle_absence(core::WallTime since);
-  core::Task<bool> somebody_was_here(core::WallTime since, std::size_t& absent);
-  core::Task<void> note_presence();
   core::Task<bool> compare_with(std::vector<kademlia::Contact> others);
   core::Task<bool> compare_with(kademlia::Contact other);
-  core::Task<bool> fetch(kademlia::Contact source, core::DocumentId id);
-  core::Task<void> hand_over();
-  core::Task<bool> hand_over_one(Held held);
+  core::Task<core::Result<bool>> fetch(kademlia::Contact source, Held theirs);
+  core::Task<bool> hand_over();
   core::Task<repair::Duty> duty_for(core::DocumentId id, core::Deadline deadline);
 
   const Parts parts_;
   repair::Duties duties_;
   repair::Promises promises_;
+  DocumentHandoff handoff_source_;
+  repair::HandOver hand_over_;
   repair::Occasions occasions_;
   core::Background background_;
-  std::atomic<core::WallTime::rep> present_since_{0};  ///< in milliseconds since 1970
-  std::atomic<std::uint64_t> merged_{0}, handed_over_{0}, surplus_{0};
-  std::atomic<std::uint64_t> safe_{0};  ///< of this node's copies, while it leaves
+  std::atomic<std::uint64_t> merged_{0};
+  mutable std::mutex mutex_;  // guards the one below
+  Handoff last_handoff_;
 };
 
 }  // namespace kadenza::distributed::documents

@@ -130,7 +130,8 @@ void Documents::write_back(core::DocumentId id, const Document& merged,
     if (!answer.value || answer.value == merged || answer.from.leaving) continue;
     if (!document) document = outgoing(merged);
     auto merge = [self = shared_from_this(), to = answer.from, id, document]() -> core::Task<void> {
-      (void)co_await self->merge_copy(to, id, document, self->parts_.clock.now() + kPatience);
+      const auto by = self->parts_.clock.now() + transfer_timeout(document->state.size());
+      (void)co_await self->send_copy(to, id, document, by);
     };
     core::spawn(strand_, std::move(merge));
   }
@@ -153,28 +154,13 @@ core::Task<Result<Documents::Seen>> Documents::edit_locked(core::DocumentId id, 
                                                            core::Deadline deadline) {
   KADENZA_CO_TRY(auto seen, co_await get_here(id, deadline));
   if (seen.document.removed) co_return was_removed();
-  KADENZA_CO_TRY_VOID(clock_.observe(seen.document.newest(), parts_.clock.wall_now()));
-  const auto size_before = encode(seen.document).size();
-  KADENZA_CO_TRY(const auto last, apply_change(id, change, seen.document));
+  const auto writer = writer_for(id, seen.document);
+  KADENZA_CO_TRY(const auto last, apply_edit(seen.document, change, writer, parts_.clock.wall_now()));
   auto changed = outgoing(seen.document);
-  KADENZA_CO_TRY_VOID(services::documents::check_growth(size_before, changed->state.size()));
   if (last_writes_.size() >= kWritersMax) last_writes_.clear();
   last_writes_[id] = last;
   KADENZA_CO_TRY(seen.copies, co_await write(id, std::move(changed), deadline));
   co_return seen;
-}
-
-/// The stamp of its last write.
-Result<crdt::Stamp> Documents::apply_change(core::DocumentId id, const Change& change, Document& document) {
-  const auto writer = writer_for(id, document);
-  crdt::Stamp last;
-  const NextStamp next = [&] {
-    last = {clock_.tick(parts_.clock.wall_now()).time, writer};
-    return last;
-  };
-  KADENZA_TRY_VOID(change(document, next));
-  if (!document.removed) document.writes.add(next());
-  return last;
 }
 
 /// Merging knows what a writer has removed by what it has seen, and what it has counted by its sum, so each
@@ -225,6 +211,13 @@ core::Task<Result<Documents::Held>> Documents::read_copy(Candidate from, core::D
 core::Task<Result<bool>> Documents::merge_copy(Candidate to, core::DocumentId id,
                                                std::shared_ptr<const Outgoing> document,
                                                core::Deadline deadline) {
+  const auto by =
+      std::min<core::Deadline>(deadline, parts_.clock.now() + timeout_for(document->state.size()));
+  return send_copy(std::move(to), id, std::move(document), by);
+}
+
+core::Task<Result<bool>> Documents::send_copy(Candidate to, core::DocumentId id,
+                                              std::shared_ptr<const Outgoing> document, core::Deadline by) {
   if (to.self) {
     KADENZA_CO_TRY_VOID(co_await parts_.copies.merge(id, document->document));
     co_return true;
@@ -232,8 +225,6 @@ core::Task<Result<bool>> Documents::merge_copy(Candidate to, core::DocumentId id
   v1::MergeDocumentRequest request;
   request.set_id(messages::bytes_of(id));
   request.set_state(document->state);
-  const auto by =
-      std::min<core::Deadline>(deadline, parts_.clock.now() + timeout_for(document->state.size()));
   KADENZA_CO_TRY_VOID(co_await peers::call(parts_.peers, to.contact, std::move(request), by));
   co_return true;
 }

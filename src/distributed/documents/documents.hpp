@@ -90,7 +90,6 @@ class Documents : public std::enable_shared_from_this<Documents> {
   core::Task<core::Result<Seen>> edit_here(core::DocumentId id, Change change, core::Deadline deadline);
   core::Task<core::Result<Seen>> edit_locked(core::DocumentId id, Change change, core::Deadline deadline);
   core::Task<placement::Order> order_of(core::DocumentId id, core::Deadline deadline);
-  core::Result<crdt::Stamp> apply_change(core::DocumentId id, const Change& change, Document& document);
   core::Task<core::Result<std::size_t>> write(core::DocumentId id, std::shared_ptr<const Outgoing> document,
                                               core::Deadline deadline);
   core::Task<core::Result<Held>> read_copy(placement::Candidate from, core::DocumentId id,
@@ -98,6 +97,8 @@ class Documents : public std::enable_shared_from_this<Documents> {
   core::Task<core::Result<bool>> merge_copy(placement::Candidate to, core::DocumentId id,
                                             std::shared_ptr<const Outgoing> document,
                                             core::Deadline deadline);
+  core::Task<core::Result<bool>> send_copy(placement::Candidate to, core::DocumentId id,
+                                           std::shared_ptr<const Outgoing> document, core::Deadline by);
   void write_back(core::DocumentId id, const Document& merged, const std::vector<Answer<Held>>& answers);
 
   crdt::Writer writer_for(core::DocumentId id, const Document& base);
@@ -106,7 +107,6 @@ class Documents : public std::enable_shared_from_this<Documents> {
   const Strand strand_;
   // On the strand:
   core::SeededRandom random_;
-  crdt::HybridClock clock_{0};
   std::map<core::DocumentId, crdt::Stamp> last_writes_;  ///< of this node's writers
   std::array<std::unique_ptr<Lock>, kLocks> locks_;
 };

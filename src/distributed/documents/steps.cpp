@@ -38,7 +38,7 @@ Result<void> set_field(const v1::DocumentStep::SetField& step, Document& documen
 
 Result<void> remove_field(const std::string& name, Document& document, const NextStamp& next) {
   KADENZA_TRY_VOID(check_name("a field's name", name));
-  if (document.fields.find(name) != nullptr) document.fields.remove(name, next());
+  document.fields.remove(name, next());
   return {};
 }
 
@@ -76,6 +76,10 @@ Result<void> move_item(const v1::DocumentStep::MoveItem& step, Document& documen
 
 Result<void> remove_item(const std::string& text, Document& document) {
   KADENZA_TRY(const auto id, parse_item_id(text));
+  if (!document.items.context().covers(id)) {
+    return core::fail(Errc::kNotFound,
+                      core::message("document_item_missing", "the document has no item {}", text));
+  }
   document.items.remove(id);
   return {};
 }

@@ -14,8 +14,9 @@ class DocumentStep;
 
 namespace kadenza::distributed::documents {
 
-/// Carries out one step of proto/documents.proto. kInvalidArgument, kNotFound (an item to move): the
-/// document may have changed, and is to be thrown away. Removing what is not there is no error.
+/// Carries out one step of proto/documents.proto. kInvalidArgument, kNotFound (an item to move, or one
+/// to remove that this copy has never seen): the document may have changed, and is to be thrown away.
+/// Removing something twice is no error.
 core::Result<void> apply(const v1::DocumentStep& step, Document& document, const NextStamp& next);
 
 /// How items are named to people: time and writer of the insertion, 32 hexadecimal digits.

@@ -12,16 +12,13 @@
 
 #include "core/log.hpp"
 #include "core/planted_bugs.hpp"
-#include "distributed/messages/song_message.hpp"
 #include "distributed/placement/partition.hpp"
 #include "distributed/repair/duties.hpp"
-#include "distributed/repair/methods.hpp"
 #include "distributed/repair/repair_messages.hpp"
 
 namespace kadenza::distributed::repair {
 namespace {
 
-constexpr auto kHandOverCallTime = std::chrono::seconds(5);
 constexpr auto kNextHoldersTime = std::chrono::seconds(5);
 /// Others get the thread after so many songs.
 constexpr std::size_t kSongsAtOnce = 200;
@@ -136,15 +133,10 @@ core::Task<std::vector<HandOver::Batch>> HandOver::batches(const std::vector<Off
 }
 
 core::Task<bool> HandOver::ask(const Batch& batch) {
-  v1::KeepRequest request;
-  request.set_songs(pack(batch.songs));
-  for (const auto& node : batch.to.instead_of) request.add_instead_of(messages::bytes_of(node));
-  request.set_leaving(parts_.directory.is_leaving());
   const auto asked = parts_.clock.now();
-  auto reply =
-      co_await peers::call(parts_.peers, batch.to.contact, std::move(request), asked + kHandOverCallTime);
+  auto reply = co_await parts_.source.request_leases(batch.to.contact, batch.songs, batch.to.instead_of);
   if (!reply || reply->songs_size() != static_cast<int>(batch.songs.size())) {
-    core::log::debug("node {} takes no songs over: {}", batch.to.contact.id.text(),
+    core::log::debug("node {} accepts no handoff: {}", batch.to.contact.id.text(),
                      reply ? "its response does not match the request" : reply.error().detail);
     co_return false;
   }
@@ -175,33 +167,13 @@ core::Task<void> HandOver::let_go(const std::vector<Offer>& offers) {
 
 core::Task<void> HandOver::drop(Offer offer) {
   const auto& id = offer.song.version.id;
-  const auto record = co_await parts_.songs.record(id);
-  if (!record || held_song((*record)->song).version != offer.song.version) co_return;
   const auto order = co_await order_of(id);
   // All that the removal rests on is looked at now, with nothing awaited until it is begun.
   forget_silent(id, order);
   const bool holder = duty_of(order, parts_.settings, without_room(offer)).keeps(parts_.directory.self().id);
   if (holder || parts_.settings.changing() || !is_safe(id) || !parts_.promises.let_go(id)) co_return;
-  parts_.held.erase(offer.song.version);  // before: what is stored again meanwhile is noted after it
-  const auto removed = co_await parts_.songs.remove(id, (*record)->song.audio);
-  if (removed) {
-    parts_.book.write([](auto& state) { ++state.handed_over; });
-    core::log::debug("song {} is with its holders; the copy here is dropped", id.text());
-  } else if (removed.error().code != core::Errc::kNotFound) {
-    parts_.held.put_if_absent((*record)->song);
-    core::log::warn("cannot delete the local replica of song {}: {}", id.text(), removed.error().detail);
-  }
+  co_await parts_.source.delete_copy(offer.song);
   parts_.promises.settled(id);
-}
-
-core::Task<void> HandOver::announce_leaving() {
-  for (const auto& other : parts_.directory.nearby()) {
-    if (other.silent) continue;
-    v1::KeepRequest request;
-    request.set_leaving(true);
-    (void)co_await peers::call(parts_.peers, other.contact, std::move(request),
-                               parts_.clock.now() + kHandOverCallTime);  // whoever is missed is told again
-  }
 }
 
 }  // namespace kadenza::distributed::repair

@@ -7,39 +7,49 @@
 #include <vector>
 
 #include "core/clock.hpp"
+#include "core/error.hpp"
 #include "core/ids.hpp"
 #include "core/task.hpp"
 #include "distributed/cluster/settings.hpp"
-#include "distributed/peers/peers.hpp"
+#include "distributed/kademlia/contact.hpp"
 #include "distributed/placement/directory.hpp"
 #include "distributed/repair/branch.hpp"
-#include "distributed/repair/held_copies.hpp"
 #include "distributed/repair/promises.hpp"
-#include "distributed/repair/repair_book.hpp"
 #include "repair.pb.h"
-#include "services/library/song_store.hpp"
 
 namespace kadenza::distributed::repair {
 
-/// A song that others shall have.
+/// A song or document that others shall have.
 struct Offer {
   HeldCopy song;
   std::vector<core::NodeId> have;  ///< holders that are thought to have it; not asked without need
   bool no_room_here = false;       ///< this node shall hold it, and another one has to in its place
 };
 
-/// This node as one that hands songs over: offers those that it holds without being a holder or having room,
-/// or that a holder lacks, to the holders, and lets go of what R of them have promised to keep. A holder
-/// without room is passed over: the next one in the order takes its place. One coroutine at a time.
+/// What differs between handing off songs and documents.
+class HandoffSource {
+ public:
+  virtual ~HandoffSource() = default;
+
+  /// Asks `to` to store these copies, in place of the full nodes `instead_of`, and to lease them. The reply
+  /// has an answer for each copy; its lease time counts from this call.
+  virtual core::Task<core::Result<v1::KeepReply>> request_leases(kademlia::Contact to,
+                                                                 std::vector<HeldCopy> copies,
+                                                                 std::vector<core::NodeId> instead_of) = 0;
+  /// Deletes the local copy unless its version has changed.
+  virtual core::Task<void> delete_copy(HeldCopy copy) = 0;
+};
+
+/// Handoff of songs or of documents, and the one rule for deleting a copy of either. Offers the copies that
+/// this node holds without being a replica or having room, or that a replica lacks, to the replicas, and
+/// deletes those that R of them have leased. A replica without room is passed over: the next one in the
+/// preference list takes its place. One coroutine at a time; all parts outlive it.
 class HandOver {
  public:
   struct Parts {
     placement::Directory& directory;
-    peers::Peers& peers;
-    services::library::SongStore& songs;
-    HeldCopies& held;
+    HandoffSource& source;
     Promises& promises;
-    RepairBook& book;
     const core::Clock& clock;
     cluster::LiveSettings settings;
   };
@@ -49,8 +59,6 @@ class HandOver {
   core::Task<bool> offer(const std::vector<Offer>& offers);
   /// Drops those of them that R others have promised to keep, unless this node has promised so, too.
   core::Task<void> let_go(const std::vector<Offer>& offers);
-  /// Tells every other member that this node leaves.
-  core::Task<void> announce_leaving();
 
   /// How many others have promised to keep it, for a while from now, and answered since.
   std::size_t promises_for(const core::SongId& id) const;

@@ -56,8 +56,8 @@ SongRepair::SongRepair(Parts parts)
                 [this](kademlia::Contact source, HeldCopy song) -> core::Task<void> {
                   (void)co_await copy(source, song);
                 }}),
-      hand_over_({parts_.directory, parts_.peers, parts_.songs, held_, promises_, book_, parts_.clock,
-                  parts_.settings}),
+      handoff_source_({parts_.directory, parts_.peers, parts_.songs, held_, book_, parts_.clock}),
+      hand_over_({parts_.directory, handoff_source_, promises_, parts_.clock, parts_.settings}),
       retention_(parts_.options.retention, parts_.settings, parts_.clock, parts_.options.scrub_every),
       occasions_({parts_.directory, parts_.clock, parts_.timers, parts_.random, parts_.options.schedule}),
       background_(asio::make_strand(parts_.executor)) {}
@@ -241,7 +241,7 @@ core::Task<std::uint64_t> SongRepair::copy(kademlia::Contact source, HeldCopy wa
 /// True when it goes on soon.
 core::Task<bool> SongRepair::hand_over(const Round& round) {
   const bool leaving = parts_.directory.is_leaving();
-  if (leaving) co_await hand_over_.announce_leaving();
+  if (leaving) co_await handoff_source_.announce_leaving();
   auto here_too_many = surplus();
   const auto surplus_songs = here_too_many.size();
   const auto unconfirmed = co_await take_retained(here_too_many);

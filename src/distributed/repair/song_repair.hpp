@@ -34,6 +34,7 @@
 #include "distributed/repair/repair_book.hpp"
 #include "distributed/repair/retention.hpp"
 #include "distributed/repair/scrubber.hpp"
+#include "distributed/repair/song_handoff.hpp"
 #include "distributed/replication/holder.hpp"
 #include "services/library/song_store.hpp"
 
@@ -123,6 +124,7 @@ class SongRepair {
   Scrubber scrubber_;
   Promises promises_;
   Custody custody_;
+  SongHandoff handoff_source_;
   HandOver hand_over_;
   Retention retention_;
   Occasions occasions_;

@@ -66,12 +66,13 @@ Stamp AddWinsSet::newest() const {
   return newest;
 }
 
-void AddWinsSet::forget_removals(core::WallTime moment) {
+void AddWinsSet::forget_writers_beyond(std::size_t count) {
+  if (context_.times().size() <= count) return;
   std::set<Writer> needed;
   for (const auto& [element, dots] : elements_) {
     for (const Stamp dot : dots) needed.insert(dot.writer);
   }
-  context_.forget(moment, needed);
+  context_.keep_latest(count, needed);
 }
 
 }  // namespace kadenza::services::crdt

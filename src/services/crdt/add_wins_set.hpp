@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstddef>
 #include <map>
 #include <set>
 #include <string>
@@ -35,8 +36,8 @@ class AddWinsSet {
 
   bool merge(const AddWinsSet& other);
   Stamp newest() const;
-  /// Drops what is remembered of writers who have nothing in the set and wrote last before `moment`.
-  void forget_removals(core::WallTime moment);
+  /// Of the writers who have nothing left in the set, remembers only the latest `count`.
+  void forget_writers_beyond(std::size_t count);
 
   friend bool operator==(const AddWinsSet&, const AddWinsSet&) = default;
 

@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <algorithm>
+#include <cstddef>
+#include <functional>
 #include <map>
 #include <set>
+#include <vector>
 
 #include "services/crdt/stamp.hpp"
 
@@ -34,11 +38,14 @@ class CausalContext {
     for (const auto& [writer, time] : other.times_) changed |= add({time, writer});
     return changed;
   }
-  /// Drops the writers of whom nothing is left and who wrote last before `moment`.
-  void forget(core::WallTime moment, const std::set<Writer>& needed) {
-    std::erase_if(times_, [&](const auto& entry) {
-      return !needed.contains(entry.first) && Stamp{entry.second, 0}.wall() < moment;
-    });
+  /// Keeps the writers in `needed`, and of the others the `count` that wrote last.
+  void keep_latest(std::size_t count, const std::set<Writer>& needed) {
+    std::vector<Stamp> others;
+    for (const auto& [writer, time] : times_) {
+      if (!needed.contains(writer)) others.push_back({time, writer});
+    }
+    std::ranges::sort(others, std::greater());
+    for (std::size_t i = count; i < others.size(); ++i) times_.erase(others[i].writer);
   }
 
   const Times& times() const noexcept { return times_; }

@@ -196,10 +196,11 @@ Stamp OrderedList::newest() const {
   return newest;
 }
 
-void OrderedList::forget_removals(core::WallTime moment) {
+void OrderedList::forget_writers_beyond(std::size_t count) {
+  if (context_.times().size() <= count) return;
   std::set<Writer> needed;
   for (const auto& [id, item] : items_) needed.insert(id.writer);
-  context_.forget(moment, needed);
+  context_.keep_latest(count, needed);
 }
 
 }  // namespace kadenza::services::crdt

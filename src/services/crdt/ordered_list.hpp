@@ -60,8 +60,8 @@ class OrderedList {
 
   bool merge(const OrderedList& other);
   Stamp newest() const;
-  /// Drops what is remembered of writers who have nothing in the list and inserted last before `moment`.
-  void forget_removals(core::WallTime moment);
+  /// Of the writers who have nothing left in the list, remembers only the latest `count`.
+  void forget_writers_beyond(std::size_t count);
 
   friend bool operator==(const OrderedList&, const OrderedList&) = default;
 

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/plausible_time.hpp"
+
 namespace kadenza::services::crdt {
 namespace {
 
@@ -25,26 +27,14 @@ core::WallTime Stamp::wall() const noexcept {
   return core::WallTime(std::chrono::milliseconds(time >> kCounterBits));
 }
 
-Stamp HybridClock::tick(core::WallTime now) noexcept {
+bool is_ahead(Stamp stamp, core::WallTime now) noexcept {
+  return core::is_plausible(now) && stamp.wall() > now + kClockSkewMax;
+}
+
+Stamp next_stamp(core::WallTime now, Writer writer, Stamp newest, Stamp replaced) noexcept {
+  const Stamp after = is_ahead(newest, now) ? replaced : std::max(newest, replaced);
   // A counter that overflows runs into the next millisecond, which keeps the order.
-  last_ = std::max(last_ + 1, hybrid_time(now));
-  return {last_, writer_};
-}
-
-core::Result<void> HybridClock::check(Stamp seen, core::WallTime now) {
-  if (seen.wall() > now + kAheadMax) {
-    return core::fail(core::Errc::kInvalidArgument,
-                      core::message("timestamp_in_future",
-                                    "its timestamp is more than 60 s ahead of this node's clock: synchronise "
-                                    "the clocks of both nodes"));
-  }
-  return {};
-}
-
-core::Result<void> HybridClock::observe(Stamp seen, core::WallTime now) {
-  KADENZA_TRY_VOID(check(seen, now));
-  last_ = std::max(last_, seen.time);
-  return {};
+  return {std::max(hybrid_time(now), after.time + 1), writer};
 }
 
 }  // namespace kadenza::services::crdt

@@ -6,7 +6,6 @@
 #include <cstdint>
 
 #include "core/clock.hpp"
-#include "core/error.hpp"
 #include "core/ids.hpp"
 
 namespace kadenza::services::crdt {
@@ -15,9 +14,9 @@ namespace kadenza::services::crdt {
 using Writer = std::uint64_t;
 Writer writer_of(const core::NodeId& id) noexcept;
 
-/// When something was written, and by whom: no two writes have the same. `time` is that of a hybrid logical
-/// clock (Kulkarni et al. 2014), 48 bits of milliseconds since 1970 above a 16-bit counter. Ordered by time,
-/// then by writer. Zero is before every write.
+/// When something was written, and by whom: no two writes of a key have the same. `time` is that of a hybrid
+/// logical clock (Kulkarni et al. 2014), 48 bits of milliseconds since 1970 above a 16-bit counter. Ordered
+/// by time, then by writer. Zero is before every write.
 struct Stamp {
   std::uint64_t time = 0;
   Writer writer = 0;
@@ -35,27 +34,16 @@ inline core::WallTime latest_accepted(core::WallTime now) noexcept {
   return now + std::chrono::days(36'500);
 }
 
-/// Gives stamps that follow everything this node has seen. Pure; one owner.
-class HybridClock {
- public:
-  /// A stamp further ahead of the receiver's clock is refused: one wrong clock must not drag all others
-  /// along, or win over every later write.
-  static constexpr std::chrono::seconds kAheadMax{60};
+/// A stamp further ahead of a node's clock than this came from a wrong clock.
+inline constexpr std::chrono::seconds kClockSkewMax{60};
 
-  /// kInvalidArgument for what would have to be refused at `now`.
-  static core::Result<void> check(Stamp seen, core::WallTime now);
+/// Whether `stamp` is more than kClockSkewMax ahead of a clock that has been set.
+bool is_ahead(Stamp stamp, core::WallTime now) noexcept;
 
-  explicit HybridClock(Writer writer) noexcept : writer_(writer) {}
-
-  /// Greater than every stamp given or observed before.
-  Stamp tick(core::WallTime now) noexcept;
-
-  /// What another node wrote. As check(); nothing has happened then.
-  core::Result<void> observe(Stamp seen, core::WallTime now);
-
- private:
-  Writer writer_;
-  std::uint64_t last_ = 0;
-};
+/// The stamp rule of all replicated state. A write is stamped with the current time, but always after
+/// `replaced`, the stamp of the value that it overwrites: so it beats what it saw, whatever the clocks say.
+/// It also follows `newest`, the latest stamp of the whole object, unless that is_ahead(): one wrong clock
+/// must not drag the other keys along. Stamps order writes; they are not dates.
+Stamp next_stamp(core::WallTime now, Writer writer, Stamp newest, Stamp replaced = {}) noexcept;
 
 }  // namespace kadenza::services::crdt

@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/documents/codec.hpp"
 
-#include <algorithm>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "document.pb.h"
 #include "services/crdt/codec.hpp"
@@ -84,13 +81,6 @@ std::string encode(const Document& document) {
   auto bytes = message.SerializeAsString();
   for (const auto& field : document.unknown_fields) bytes += field;
   return bytes;
-}
-
-Result<void> check_growth(std::size_t before, std::size_t after) {
-  if (after <= std::max(before, kDocumentBytesMax)) return {};
-  return core::fail(core::Errc::kTooLarge,
-                    core::message("document_too_large", "the document would exceed the limit of {} bytes",
-                                  kDocumentBytesMax));
 }
 
 Result<Document> decode(std::string_view bytes) {

@@ -2,10 +2,41 @@
 #include "services/documents/document.hpp"
 
 #include <algorithm>
+#include <utility>
+#include <vector>
 
 #include "core/sha256.hpp"
+#include "services/crdt/codec.hpp"
 
 namespace kadenza::services::documents {
+namespace {
+
+// What the encoding adds to names and values, at least.
+constexpr std::size_t kEncodedFieldBytes = 22;
+constexpr std::size_t kEncodedItemBytes = 40;
+constexpr std::size_t kEncodedSumBytes = 13;
+
+void bound_tombstones(crdt::LwwMap& fields) {
+  std::vector<std::pair<crdt::Stamp, std::string_view>> tombstones;
+  std::size_t bytes = 0;
+  for (const auto& [name, entry] : fields.entries()) {
+    if (entry.value) continue;
+    tombstones.emplace_back(entry.stamp, name);
+    bytes += kEncodedFieldBytes + name.size();
+  }
+  const auto fits = [&] {
+    return bytes <= kTombstoneBytesMax && fields.entries().size() <= crdt::kEntriesMax;
+  };
+  if (fits()) return;
+  std::ranges::sort(tombstones);
+  for (const auto& [stamp, name] : tombstones) {
+    if (fits()) return;
+    bytes -= kEncodedFieldBytes + name.size();
+    fields.drop(name);
+  }
+}
+
+}  // namespace
 
 core::DocumentId document_id(std::string_view name) {
   core::Sha256 hash;
@@ -42,14 +73,25 @@ crdt::Stamp Document::newest() const {
   return newest;
 }
 
-void Document::forget_removals(core::WallTime moment) {
-  // Sets and lists do not know when something was removed from them, but each removal is a write.
-  if (newest().wall() < moment) {
-    members.forget_removals(moment);
-    items.forget_removals(moment);
+std::size_t Document::live_bytes() const {
+  std::size_t bytes = 0;
+  for (const auto& [name, entry] : fields.entries()) {
+    if (entry.value) bytes += kEncodedFieldBytes + name.size() + entry.value->size();
   }
-  fields.forget_removals(moment);
-  writes.forget(moment, {});
+  for (const auto& [name, dots] : members.elements()) bytes += kEncodedFieldBytes + name.size();
+  for (const auto& [name, counter] : counters)
+    bytes += name.size() + kEncodedSumBytes * counter.by_writer().size();
+  for (const auto& [id, item] : items.items())
+    bytes += kEncodedItemBytes + item.value.size() + item.position.size();
+  for (const auto& field : unknown_fields) bytes += field.size();
+  return bytes;
+}
+
+void Document::bound_history() {
+  bound_tombstones(fields);
+  members.forget_writers_beyond(kPastWritersMax);
+  items.forget_writers_beyond(kPastWritersMax);
+  writes.keep_latest(kRecentWritersMax, {});
 }
 
 }  // namespace kadenza::services::documents

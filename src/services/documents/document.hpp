@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
-#include <chrono>
 #include <cstddef>
 #include <functional>
 #include <map>
@@ -10,7 +9,6 @@
 #include <string>
 #include <string_view>
 
-#include "core/clock.hpp"
 #include "core/ids.hpp"
 #include "services/crdt/add_wins_set.hpp"
 #include "services/crdt/causal_context.hpp"
@@ -24,12 +22,16 @@ namespace kadenza::services::documents {
 /// The next stamp of whoever writes; each one is later than the ones before.
 using NextStamp = std::function<crdt::Stamp()>;
 
-/// No edit makes an encoded document grow past this.
+/// No edit makes a document's live_bytes() grow past this.
 inline constexpr std::size_t kDocumentBytesMax = 1u << 20;
 /// Room for merging concurrent edits of a full document. It travels in one message.
 inline constexpr std::size_t kMergedBytesMax = 7u << 19;
-/// How long a removal is remembered, and how long a node may be away and still merge what it holds.
-inline constexpr std::chrono::hours kRemovalsKept{24 * 90};
+/// Of the tombstones of one document's fields: enough for deleting all of a full document.
+inline constexpr std::size_t kTombstoneBytesMax = kDocumentBytesMax;
+/// Writers of a set or list whose additions have all been removed; their entries are its tombstones.
+inline constexpr std::size_t kPastWritersMax = 8192;
+/// Of `Document::writes`. Forgetting one is harmless: that writer takes a new name.
+inline constexpr std::size_t kRecentWritersMax = 256;
 
 /// SHA-256 of "kadenza document " and the name: where it is placed.
 core::DocumentId document_id(std::string_view name);
@@ -56,10 +58,11 @@ struct Document {
   bool merge(const Document& other);
   void remove(crdt::Stamp stamp);
   crdt::Stamp newest() const;
-  /// Drops what is remembered of removals before `moment`.
-  void forget_removals(core::WallTime moment);
-  /// It was removed before `moment`: nothing of it needs to be remembered.
-  bool is_forgotten(core::WallTime moment) const { return removed && removed->wall() < moment; }
+  /// About its encoded size without tombstones and past writers.
+  std::size_t live_bytes() const;
+  /// Drops the oldest tombstones and past writers beyond their limits, so that they cannot make it too large
+  /// to send. Age alone never drops one, and the removal of the whole document stays for ever.
+  void bound_history();
 
   friend bool operator==(const Document&, const Document&) = default;
 };

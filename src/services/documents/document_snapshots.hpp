@@ -7,8 +7,9 @@
 #include <string>
 #include <vector>
 
+#include "core/error.hpp"
+#include "core/ids.hpp"
 #include "services/blobs/sidecar_folder.hpp"
-#include "services/documents/document_store.hpp"
 
 namespace kadenza::services::documents {
 
@@ -31,13 +32,7 @@ class DocumentSnapshots {
   core::Result<void> remove(const core::DocumentId& id) const { return files_.remove(id.text()); }
   core::Result<std::vector<core::DocumentId>> ids() const { return files_.ids<core::DocumentId>(); }
 
-  /// Kept with the documents, so that restored ones cannot pass for recent and undo forgotten removals.
-  std::optional<DocumentStore::Presence> read_presence() const;
-  void write_presence(const DocumentStore::Presence& presence) const;
-
  private:
-  void save(const std::string& name, const std::string& payload) const;
-
   blobs::SidecarFolder files_;
 };
 

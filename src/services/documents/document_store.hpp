@@ -7,7 +7,6 @@
 #include <string>
 #include <vector>
 
-#include "core/clock.hpp"
 #include "core/error.hpp"
 #include "core/ids.hpp"
 #include "core/task.hpp"
@@ -37,15 +36,6 @@ class DocumentStore {
   /// Those with ids above `after` (none: from the start), ascending.
   virtual core::Task<core::Result<std::vector<Stored>>> page(std::optional<core::DocumentId> after,
                                                              std::size_t limit) = 0;
-  virtual core::Task<core::Result<void>> discard_all() = 0;
-
-  /// When this node first and last noted that it takes part; none: never.
-  struct Presence {
-    core::WallTime first;
-    core::WallTime last;
-  };
-  virtual core::Task<core::Result<std::optional<Presence>>> presence() = 0;
-  virtual core::Task<core::Result<void>> note_presence(core::WallTime now) = 0;
 };
 
 }  // namespace kadenza::services::documents

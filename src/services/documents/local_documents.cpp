@@ -2,7 +2,6 @@
 #include "services/documents/local_documents.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <set>
 #include <span>
 #include <utility>
@@ -150,54 +149,6 @@ core::Task<Result<std::vector<DocumentStore::Stored>>> LocalDocuments::page(
         page.push_back({id, state_in(query, id, snapshots_)});
       }
       return page;
-    });
-  };
-  co_return co_await core::run_on(blocking_, std::move(work));
-}
-
-core::Task<Result<void>> LocalDocuments::discard_all() {
-  auto work = [this]() -> Result<void> {
-    const std::vector<std::unique_lock<std::mutex>> held(locks_.begin(), locks_.end());
-    KADENZA_TRY(const auto ids, snapshots_.ids());
-    for (const auto& id : ids) KADENZA_TRY_VOID(snapshots_.remove(id));
-    return database_.write([](catalogue::Transaction& transaction) -> Result<void> {
-      Query(transaction.connection(), "DELETE FROM documents").run();
-      return {};
-    });
-  };
-  co_return co_await core::run_on(blocking_, std::move(work));
-}
-
-Result<std::optional<DocumentStore::Presence>> LocalDocuments::read_presence() const {
-  return database_.read([this](Connection& connection) -> Result<std::optional<Presence>> {
-    Query query(connection,
-                "SELECT first.value, last.value FROM meta AS first, meta AS last "
-                "WHERE first.key = 'first_present_ms' AND last.key = 'last_present_ms'");
-    if (!query.step()) return snapshots_.read_presence();
-    return Presence{core::WallTime(std::chrono::milliseconds(query.integer(0))),
-                    core::WallTime(std::chrono::milliseconds(query.integer(1)))};
-  });
-}
-
-core::Task<Result<std::optional<DocumentStore::Presence>>> LocalDocuments::presence() {
-  auto work = [this] { return read_presence(); };
-  co_return co_await core::run_on(blocking_, std::move(work));
-}
-
-core::Task<Result<void>> LocalDocuments::note_presence(core::WallTime now) {
-  auto work = [this, now]() -> Result<void> {
-    KADENZA_TRY(const auto before, read_presence());
-    const auto first = before ? before->first : now;
-    return database_.write([&](catalogue::Transaction& transaction) -> Result<void> {
-      auto& connection = transaction.connection();
-      Query(connection, "INSERT OR IGNORE INTO meta VALUES ('first_present_ms', ?1)",
-            catalogue::milliseconds(first))
-          .run();
-      Query(connection, "INSERT OR REPLACE INTO meta VALUES ('last_present_ms', ?1)",
-            catalogue::milliseconds(now))
-          .run();
-      snapshots_.write_presence({first, now});
-      return {};
     });
   };
   co_return co_await core::run_on(blocking_, std::move(work));

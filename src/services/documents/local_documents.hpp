@@ -28,9 +28,6 @@ class LocalDocuments final : public DocumentStore {
   core::Task<core::Result<void>> update(core::DocumentId id, Change change) override;
   core::Task<core::Result<std::vector<Stored>>> page(std::optional<core::DocumentId> after,
                                                      std::size_t limit) override;
-  core::Task<core::Result<void>> discard_all() override;
-  core::Task<core::Result<std::optional<Presence>>> presence() override;
-  core::Task<core::Result<void>> note_presence(core::WallTime now) override;
 
   /// Brings rows and snapshots into agreement; the later revision wins. Blocks. Returns how many rows were
   /// restored.
@@ -39,7 +36,6 @@ class LocalDocuments final : public DocumentStore {
  private:
   core::Result<void> update_now(const core::DocumentId& id, const Change& change);
   core::Result<bool> reconcile_one(const core::DocumentId& id);
-  core::Result<std::optional<Presence>> read_presence() const;
   std::mutex& lock_of(const core::DocumentId& id) { return locks_[id.bytes[0] % locks_.size()]; }
 
   catalogue::Database& database_;

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/listeners/local_store.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include "services/documents/codec.hpp"
+#include "services/documents/edit.hpp"
 
 namespace kadenza::services::listeners {
 
@@ -29,15 +29,8 @@ Task<Result<Document>> LocalStore::edit(std::string name, Change change, core::D
     }
     if (document.removed)
       return core::fail(core::Errc::kNotFound, core::message("document_removed", "the document was removed"));
-    const auto now = clock_.wall_now();
-    auto time = std::max(document.newest().time, crdt::hybrid_time(now));
-    const NextStamp next = [&] { return crdt::Stamp{++time, writer_}; };
-    KADENZA_TRY_VOID(change(document, next));
-    if (!document.removed) document.writes.add(next());
-    document.forget_removals(now - documents::kRemovalsKept);
-    auto after = documents::encode(document);
-    KADENZA_TRY_VOID(documents::check_growth(before ? before->size() : 0, after.size()));
-    return State(std::move(after));
+    KADENZA_TRY_VOID(documents::apply_edit(document, change, writer_, clock_.wall_now()));
+    return State(documents::encode(document));
   };
   KADENZA_CO_TRY_VOID(co_await documents_.update(documents::document_id(name), std::move(update)));
   co_return document;

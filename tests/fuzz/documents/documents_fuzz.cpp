@@ -22,6 +22,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   ab.merge(*other);
   ba.merge(*one);
   KADENZA_CHECK(ab == ba);
-  ab.forget_removals(kadenza::core::WallTime(std::chrono::days(20'000)));
+  ab.bound_history();
   return 0;
 }

@@ -21,6 +21,7 @@
 #include "services/accounts/local_accounts.hpp"
 #include "services/accounts/sessions.hpp"
 #include "sim/peer_network.hpp"
+#include "support/stamp_sequence.hpp"
 #include "tests/support/temporary_folder.hpp"
 
 namespace kadenza::distributed::cluster {
@@ -582,7 +583,7 @@ TEST(ClusterState, NoSessionIsDroppedForAnotherUsers) {
   ClusterState state;
   state.cluster = kCluster;
   const core::WallTime now{std::chrono::days(20000)};
-  crdt::HybridClock clock(1);
+  kadenza::testing::StampSequence clock(1);
   const crdt::Stamp stamp = clock.tick(now);
   state.users.put("ana", std::string(100, 'h'), stamp);
   for (std::size_t i = 0; i < Sessions::kMax + 100; ++i) {
@@ -607,7 +608,7 @@ TEST(ClusterState, NoSessionIsDroppedForAnotherUsers) {
 TEST(ClusterState, NobodyCanLogOthersOutOrStayForEver) {
   ClusterState state;
   const core::WallTime now{std::chrono::days(20000)};
-  crdt::HybridClock clock(1);
+  kadenza::testing::StampSequence clock(1);
   const crdt::Stamp stamp = clock.tick(now);
   const auto log_in = [&](const std::string& token, const std::string& user, core::WallTime expires) {
     const SessionRecord record{user, expires, stamp};

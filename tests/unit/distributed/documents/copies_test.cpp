@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "distributed/documents/copies.hpp"
 
+#include <array>
 #include <optional>
 #include <string>
 
@@ -9,7 +10,9 @@
 
 #include "core/spawn.hpp"
 #include "distributed/documents/document.hpp"
+#include "services/crdt/codec.hpp"
 #include "sim/memory_document_store.hpp"
+#include "support/stamp_sequence.hpp"
 
 namespace kadenza::distributed::documents {
 namespace {
@@ -38,9 +41,6 @@ class FullDisk final : public services::documents::DocumentStore {
                                                std::size_t limit) override {
     return kept.page(after, limit);
   }
-  core::Task<Result<void>> discard_all() override { return kept.discard_all(); }
-  core::Task<Result<std::optional<Presence>>> presence() override { return kept.presence(); }
-  core::Task<Result<void>> note_presence(core::WallTime now) override { return kept.note_presence(now); }
 
   sim::MemoryDocumentStore kept;
   bool full = false;
@@ -59,12 +59,6 @@ class CopiesTest : public ::testing::Test {
     io.run();
     return std::move(*result);
   }
-  void forget() {
-    run([](Copies& all) -> core::Task<bool> {
-      co_await all.forget_removed();
-      co_return true;
-    }(copies));
-  }
   /// As somebody who has written nothing before.
   crdt::Stamp stamp() { return {hybrid.tick(clock.wall).time, ++writers}; }
   Document with(const std::string& member) {
@@ -76,7 +70,7 @@ class CopiesTest : public ::testing::Test {
   SetClock clock;
   FullDisk store;
   Copies copies{{store, clock, 16}};
-  crdt::HybridClock hybrid{0};
+  kadenza::testing::StampSequence hybrid{0};
   crdt::Writer writers = 0;
   const core::DocumentId id = document_id("playlist/summer");
 };
@@ -102,12 +96,24 @@ TEST_F(CopiesTest, NothingIsShownBeforeItIsKnownWhetherItIsUpToDate) {
   EXPECT_EQ(run(copies.merge(id, with("b"))).error().code, Errc::kUnavailable);
 }
 
-TEST_F(CopiesTest, WhatComesFromTheFutureIsRefused) {
-  clock.wall += 61s;
-  const auto document = with("a");
-  clock.wall -= 61s;
-  EXPECT_EQ(run(copies.merge(id, document)).error().code, Errc::kInvalidArgument);
+TEST_F(CopiesTest, AStampFromTheFutureIsAcceptedUpToACentury) {
+  const auto stamped = [](core::WallTime time) {
+    Document document;
+    document.members.add("a", {crdt::hybrid_time(time), 1});
+    return document;
+  };
+  EXPECT_EQ(run(copies.merge(id, stamped(clock.wall + std::chrono::days(40'000)))).error().code,
+            Errc::kInvalidArgument);
   EXPECT_EQ(copies.held().total().songs.count, 0U);
+  EXPECT_TRUE(run(copies.merge(id, stamped(clock.wall + std::chrono::days(20)))));
+}
+
+TEST_F(CopiesTest, AMergeThatCouldNotBeDecodedIsRefused) {
+  std::array<Document, 2> halves;
+  for (std::size_t i = 0; i <= crdt::kEntriesMax; ++i)
+    halves.at(i % 2).fields.put(std::to_string(i), {}, {1, 1});
+  ASSERT_TRUE(run(copies.merge(id, halves[0])));
+  EXPECT_EQ(run(copies.merge(id, halves[1])).error().code, Errc::kTooLarge);
 }
 
 TEST_F(CopiesTest, AChangeThatTheDiskRefusesIsNotHeld) {
@@ -129,20 +135,30 @@ TEST_F(CopiesTest, OnlyWhatHasNotChangedIsDropped) {
   EXPECT_EQ(copies.held().total().songs.count, 0U);
 }
 
-TEST_F(CopiesTest, ARemovalIsRememberedForNinetyDays) {
+TEST_F(CopiesTest, ARemovedDocumentStaysRemovedForYears) {
+  const auto stale = with("a");
   Document removed;
   removed.remove(stamp());
   ASSERT_TRUE(run(copies.merge(id, removed)));
-  clock.wall += kRemovalsKept;
-  forget();
-  EXPECT_EQ(copies.held().total().songs.count, 1U);
-  clock.wall += 1s;
-  forget();
-  EXPECT_EQ(copies.held().total().songs.count, 0U);
-  const auto again = run(copies.merge(id, removed));
-  ASSERT_TRUE(again);
-  EXPECT_EQ(again->version, 0U);
-  EXPECT_FALSE(store.kept.states().contains(id));
+  clock.wall += std::chrono::days(3650);
+  ASSERT_TRUE(run(copies.merge(id, stale)));
+  EXPECT_EQ(run(copies.read(id)).value(), removed);
+}
+
+TEST_F(CopiesTest, DeletedEntriesStayDeletedForYears) {
+  auto stale = with("song");
+  const auto item = stamp();
+  stale.items.insert(0, "song", item);
+  stale.fields.put("star", "", stamp());
+  auto emptied = stale;
+  emptied.members.remove("song");
+  emptied.items.remove(item);
+  emptied.fields.remove("star", stamp());
+  ASSERT_TRUE(run(copies.merge(id, emptied)));
+  clock.wall += std::chrono::days(3650);
+  ASSERT_TRUE(run(copies.merge(id, emptied)));
+  ASSERT_TRUE(run(copies.merge(id, stale)));
+  EXPECT_EQ(run(copies.read(id)).value(), emptied);
 }
 
 TEST_F(CopiesTest, WhatWasAddedLongAgoAndIsRemovedWhileAHolderIsAwayDoesNotComeBack) {
@@ -155,7 +171,7 @@ TEST_F(CopiesTest, WhatWasAddedLongAgoAndIsRemovedWhileAHolderIsAwayDoesNotComeB
   ASSERT_TRUE(run(copies.merge(id, document)));
   ASSERT_TRUE(run(away.merge(id, document)));
 
-  clock.wall += kRemovalsKept + 1h;
+  clock.wall += std::chrono::days(91);
   document.members.remove("song");
   document.items.remove(item);
   document.writes.add(stamp());

@@ -98,24 +98,6 @@ TEST(Document, ARemovalIsFinalAndWinsOverLaterChanges) {
   EXPECT_TRUE(changed.merge(removed));
   EXPECT_EQ(changed, removed);
   EXPECT_EQ(changed.fields.find("title"), nullptr);
-  EXPECT_FALSE(changed.is_forgotten(core::WallTime(std::chrono::days(2))));
-  EXPECT_TRUE(changed.is_forgotten(core::WallTime(std::chrono::days(2)) + std::chrono::seconds(1)));
-}
-
-TEST(Document, ForgettingRemovalsKeepsWhatIsThere) {
-  for (std::uint64_t seed = 1; seed <= 500; ++seed) {
-    auto document = kadenza::testing::history<Document>(seed, write)[0];
-    if (document.removed) continue;
-    const auto before = document;
-    document.forget_removals(core::WallTime(std::chrono::days(30'000)));
-    EXPECT_EQ(document.members.elements(), before.members.elements()) << "seed " << seed;
-    EXPECT_EQ(document.items.items(), before.items.items()) << "seed " << seed;
-    EXPECT_EQ(document.counters, before.counters) << "seed " << seed;
-    for (const auto& [key, entry] : before.fields.entries()) {
-      EXPECT_EQ(document.fields.find(key) != nullptr, entry.value.has_value()) << "seed " << seed;
-    }
-    EXPECT_TRUE(document.writes.times().empty()) << "seed " << seed;
-  }
 }
 
 }  // namespace

@@ -70,12 +70,6 @@ class DocumentsTest : public ::testing::Test {
     for (const auto end = world.now() + time; world.now() < end && !condition();) world.run_for(1s);
     return condition();
   }
-  /// `i` was away for so long that removals are forgotten; the others for `others`.
-  void was_away(std::size_t i, core::Duration time) {
-    const auto now = sim::SimClock(world.engine()).wall_now();
-    const auto last = now - std::chrono::duration_cast<std::chrono::milliseconds>(time);
-    host(i).documents.set_presence({last - std::chrono::hours(24), last});
-  }
 
   sim::LibraryWorld world;
   const core::DocumentId id = document_id("playlist/summer");
@@ -217,39 +211,6 @@ TEST_F(DocumentsTest, WhoeverReadsACopyThatIsBehindBringsItUpToDate) {
     return host(1).documents.states().at(id) != old;
   };
   EXPECT_TRUE(comes_true(20s, is_up_to_date));
-}
-
-TEST_F(DocumentsTest, ANodeThatWasAwayTooLongTakesTheOthersWord) {
-  start(0, 3);
-  ASSERT_TRUE(add(0, "a"));
-  ASSERT_TRUE(comes_true(60s, [&] { return copies() == 3; }));
-  world.crash(host(2));
-  // Meanwhile it was removed, and the removal forgotten.
-  for (std::size_t i = 0; i < 2; ++i) {
-    host(i).documents.lose_all();
-    was_away(i, 0h);
-    host(i).documents.set_presence({core::WallTime{}, host(i).documents.last_present()});
-    world.crash(host(i));
-    world.start(host(i));
-  }
-  was_away(2, kRemovalsKept + 24h);
-  world.start(host(2));
-  world.run_for(2min);
-  EXPECT_EQ(copies(), 0U);
-}
-
-TEST_F(DocumentsTest, WhenAllWereAwayNothingIsDiscarded) {
-  start(0, 3);
-  ASSERT_TRUE(add(0, "a"));
-  ASSERT_TRUE(comes_true(60s, [&] { return copies() == 3; }));
-  for (std::size_t i = 0; i < 3; ++i) world.crash(host(i));
-  for (std::size_t i = 0; i < 3; ++i) was_away(i, kRemovalsKept + 24h);
-  // A node whose disk is new is no witness.
-  start(0, 4);
-  ASSERT_TRUE(comes_true(60s, [&] {
-    const auto seen = get(0);
-    return seen && members(seen->document) == "a";
-  }));
 }
 
 }  // namespace

@@ -8,6 +8,7 @@
 #include "distributed/documents/view.hpp"
 #include "documents.pb.h"
 #include "services/crdt/codec.hpp"
+#include "support/stamp_sequence.hpp"
 
 namespace kadenza::distributed::documents {
 namespace {
@@ -45,7 +46,7 @@ class StepsTest : public ::testing::Test {
   }
 
   Document document;
-  crdt::HybridClock clock{7};
+  kadenza::testing::StampSequence clock{7};
   NextStamp next = [this] { return clock.tick(core::WallTime(std::chrono::days(20'000))); };
 };
 
@@ -83,6 +84,22 @@ TEST_F(StepsTest, CountersGoUpAndDown) {
   count.mutable_count()->set_by(std::numeric_limits<std::int64_t>::min());
   must(count);
   EXPECT_LT(view().counters(0).value(), -2);
+}
+
+TEST_F(StepsTest, RemovingAFieldBeatsAnEarlierWriteThatHasNotArrived) {
+  Document elsewhere;
+  elsewhere.fields.put("title", "Summer", next());
+  v1::DocumentStep remove;
+  remove.set_remove_field("title");
+  must(remove);
+  document.merge(elsewhere);
+  EXPECT_EQ(view().fields_size(), 0);
+}
+
+TEST_F(StepsTest, RemovingAnItemThatHasNotArrivedIsRefused) {
+  v1::DocumentStep remove;
+  remove.set_remove_item(item_id(next()));
+  refused(remove, Errc::kNotFound);
 }
 
 TEST_F(StepsTest, ItemsAreInsertedMovedAndRemoved) {

@@ -21,35 +21,25 @@ Stamp at(std::uint64_t time, Writer writer = 1) {
   return {hybrid_time(kNow) + time, writer};
 }
 
-TEST(HybridClock, FollowsTheWallClockAndNeverRepeats) {
-  HybridClock clock(7);
-  const Stamp first = clock.tick(kNow);
-  EXPECT_EQ(first.wall(), kNow);
-  EXPECT_EQ(first.writer, 7U);
-  Stamp last = first;
-  for (int i = 0; i < 100'000; ++i) {
-    const Stamp next = clock.tick(i % 2 == 0 ? kNow : kNow - 1h);  // a wall clock that is set back
-    ASSERT_GT(next, last);
-    last = next;
-  }
-  EXPECT_LT(last.wall(), kNow + 3ms) << "an overflowing counter must run on into the next millisecond only";
-  EXPECT_EQ(clock.tick(kNow + 1min).wall(), kNow + 1min);
+const core::WallTime kToday{std::chrono::days(21000)};
+
+TEST(NextStamp, IsTheCurrentTimeAfterOlderWrites) {
+  EXPECT_EQ(next_stamp(kToday, 7, at(5), at(1)), (Stamp{hybrid_time(kToday), 7}));
 }
 
-TEST(HybridClock, FollowsWhatItHasSeen) {
-  HybridClock slow(1);
-  const Stamp seen{hybrid_time(kNow + 30s) + 5, 2};
-  ASSERT_TRUE(slow.observe(seen, kNow));
-  EXPECT_GT(slow.tick(kNow), seen);
+TEST(NextStamp, FollowsAClockThatIsALittleAhead) {
+  const Stamp seen{hybrid_time(kToday + 60s) + 5, 9};
+  EXPECT_EQ(next_stamp(kToday, 1, seen), (Stamp{seen.time + 1, 1}));
 }
 
-TEST(HybridClock, RefusesTheFarFuture) {
-  HybridClock clock(1);
-  EXPECT_TRUE(clock.observe({hybrid_time(kNow + 60s), 2}, kNow));
-  const auto refused = clock.observe({hybrid_time(kNow + 60s + 1ms), 2}, kNow);
-  ASSERT_FALSE(refused);
-  EXPECT_EQ(refused.error().code, core::Errc::kInvalidArgument);
-  EXPECT_LE(clock.tick(kNow).wall(), kNow + 60s);
+TEST(NextStamp, BeatsAWrongClockOnlyOnTheKeyThatItWrote) {
+  const Stamp wrong{hybrid_time(kToday + std::chrono::days(20)), 9};
+  EXPECT_GT(next_stamp(kToday, 1, wrong, wrong), wrong);
+  EXPECT_EQ(next_stamp(kToday, 1, wrong, at(1)).wall(), kToday);
+}
+
+TEST(NextStamp, AClockThatWasNeverSetFollowsTheObject) {
+  EXPECT_GT(next_stamp(core::WallTime(1h), 1, at(5, 9)), at(5, 9));
 }
 
 TEST(LwwMap, ARemovalIsAWriteAndItsTombstoneCanGo) {
@@ -115,8 +105,11 @@ TEST(AddWinsSet, WritersWithNothingLeftAreForgotten) {
   set.add("stays", at(1, 1));
   set.add("goes", at(2, 2));
   set.remove("goes");
-  set.forget_removals(kNow + 1h);
-  EXPECT_EQ(set.context().times().size(), 1U);
+  set.add("goes later", at(3, 3));
+  set.remove("goes later");
+  set.forget_writers_beyond(1);
+  EXPECT_EQ(set.context().times().size(), 2U);
+  EXPECT_TRUE(set.context().covers(at(3, 3)));
   EXPECT_TRUE(set.context().covers(at(1, 1)));
 }
 

@@ -116,42 +116,16 @@ TEST_F(LocalDocumentsTest, SpoiltBytesCountAsNone) {
   EXPECT_EQ(find(1), "c");
 }
 
-TEST_F(LocalDocumentsTest, RemembersWhenItFirstAndLastTookPart) {
-  const auto none = wait(documents->presence());
-  ASSERT_TRUE(none);
-  EXPECT_FALSE(*none);
-  const core::WallTime first(std::chrono::milliseconds(1000)), last(std::chrono::milliseconds(5000));
-  ASSERT_TRUE(wait(documents->note_presence(first)));
-  ASSERT_TRUE(wait(documents->note_presence(last)));
-  open();
-  const auto presence = wait(documents->presence());
-  ASSERT_TRUE(presence && *presence);
-  EXPECT_EQ((*presence)->first, first);
-  EXPECT_EQ((*presence)->last, last);
-}
-
 TEST_F(LocalDocumentsTest, SnapshotsRestoreALostDatabaseButNothingThatWasDropped) {
-  const core::WallTime present(std::chrono::seconds(5));
   put(1, "a");
   put(2, "b");
   ASSERT_TRUE(wait(documents->update(id(2), [](const State&) -> Result<State> { return State(); })));
-  ASSERT_TRUE(wait(documents->note_presence(present)));
   documents.reset();
   database.reset();
   std::filesystem::remove(folder.path() / "library.db");
   open();
   EXPECT_EQ(documents->reconcile(), 1U);
   EXPECT_EQ(find(1), "a");
-  EXPECT_EQ(find(2), std::nullopt);
-  EXPECT_EQ(wait(documents->presence()).value().value().last, present);
-}
-
-TEST_F(LocalDocumentsTest, AllCanBeDiscarded) {
-  put(1, "a");
-  put(2, "b");
-  ASSERT_TRUE(wait(documents->discard_all()));
-  EXPECT_EQ(documents->reconcile(), 0U);
-  EXPECT_EQ(find(1), std::nullopt);
   EXPECT_EQ(find(2), std::nullopt);
 }
 

@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// Repair and handoff of documents between whole members in the simulator.
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <gtest/gtest.h>
+
+#include "distributed/documents/documents.hpp"
+#include "distributed/documents/methods.hpp"
+#include "distributed/messages/song_message.hpp"
+#include "sim/library_world.hpp"
+
+namespace kadenza::distributed::documents {
+namespace {
+
+using core::Result;
+using namespace std::chrono_literals;
+
+class DocumentRepairTest : public ::testing::Test {
+ protected:
+  static constexpr std::size_t kHosts = 5;
+
+  DocumentRepairTest() {
+    for (auto& host : world.hosts()) world.start(host);
+    world.run_for(10s);
+  }
+  static sim::LibraryOptions options() {
+    sim::LibraryOptions chosen;
+    chosen.hosts = kHosts;
+    chosen.grace = 15min;
+    chosen.compare = 10min;
+    chosen.promise = 1h;
+    return chosen;
+  }
+
+  /// By the preference list of `id`, as it was when all ran.
+  sim::LibraryHost& ranked(std::size_t rank) {
+    if (order.empty()) order = world.order_of(key_of(id));
+    return *std::ranges::find(world.hosts(), order.at(rank)->id, &sim::LibraryHost::id);
+  }
+  template <class T>
+  T run(std::function<core::Task<T>()> body) {
+    std::optional<T> result;
+    world.spawn([&]() -> core::Task<void> { result.emplace(co_await body()); });
+    while (!result) world.engine().run_for(10ms);
+    return std::move(*result);
+  }
+  bool eventually(core::Duration time, const std::function<bool()>& condition) {
+    for (const auto end = world.now() + time; world.now() < end && !condition();) world.run_for(1s);
+    return condition();
+  }
+  Result<Documents::Seen> edit(sim::LibraryHost& entry, const core::DocumentId& which,
+                               const Documents::Change& change) {
+    return run<Result<Documents::Seen>>(
+        [&] { return entry.running()->member().documents().edit(which, change, world.now() + 10s); });
+  }
+  /// Merges it into the copy of this host alone.
+  void give(sim::LibraryHost& host, const Document& document) {
+    v1::MergeDocumentRequest request;
+    request.set_id(messages::bytes_of(id));
+    request.set_state(encode(document));
+    auto& from = &host == &ranked(4) ? ranked(3) : ranked(4);
+    ASSERT_TRUE(run<Result<v1::MergeDocumentReply>>(
+        [&] { return peers::call(*from.peers, host.contact, request, world.now() + 10s); }));
+  }
+  bool has(const sim::LibraryHost& host, const Document& document) const {
+    const auto found = host.documents.states().find(id);
+    return found != host.documents.states().end() && decode(found->second) == document;
+  }
+  bool is_on_all_replicas(const Document& document) {
+    const auto state = encode(document);
+    for (std::size_t rank = 0; rank < 3; ++rank) {
+      const auto& states = ranked(rank).documents.states();
+      if (!states.contains(id) || states.at(id) != state) return false;
+    }
+    return true;
+  }
+  void switch_all_off_for(std::chrono::days time) {
+    for (auto* host : world.running()) world.crash(*host);
+    world.engine().run_for(time);
+  }
+  void slow_down_links() {
+    for (const auto& host : world.hosts()) world.network().set_line(host.address, {62'500, 62'500});
+  }
+
+  static Documents::Change names(const std::string& name) {
+    return [name](Document& document, const NextStamp& next) {
+      document.fields.put("name", name, next());
+      return Result<void>();
+    };
+  }
+  Document named(const std::string& name, std::chrono::days clock_error = {}) {
+    Document document;
+    EXPECT_TRUE(apply_edit(document, names(name), 1, sim::SimClock(world.engine()).wall_now() + clock_error));
+    return document;
+  }
+  /// As large as a playlist of 10,000 songs.
+  static Document large() {
+    Document document;
+    for (int i = 0; i < 50; ++i) document.fields.put(std::to_string(i), std::string(16'000, 'x'), {1, 1});
+    return document;
+  }
+
+  sim::LibraryWorld world{7, options()};
+  const core::DocumentId id = document_id("playlist/summer");
+  std::vector<const sim::LibraryHost*> order;
+};
+
+TEST_F(DocumentRepairTest, NodesThatReturnOneByOneAfterMonthsLoseNothing) {
+  constexpr int kPlaylists = 40;
+  for (int i = 0; i < kPlaylists; ++i)
+    ASSERT_TRUE(edit(ranked(0), document_id(std::to_string(i)), names("Mix")));
+  world.run_for(5s);
+  switch_all_off_for(std::chrono::days(91));
+  for (auto& host : world.hosts()) {
+    const auto before = host.documents.states();
+    world.start(host);
+    world.run_for(20s);
+    for (const auto& [kept, state] : before) EXPECT_TRUE(host.documents.states().contains(kept));
+  }
+  for (int i = 0; i < kPlaylists; ++i)
+    EXPECT_NE(world.document_on_disks(document_id(std::to_string(i))).fields.find("name"), nullptr) << i;
+}
+
+TEST_F(DocumentRepairTest, AReplicaThatMissedARemovalLearnsOfItMonthsLater) {
+  const auto created = edit(ranked(0), id, names("Mix"));
+  ASSERT_TRUE(created);
+  ASSERT_TRUE(eventually(1min, [&] { return is_on_all_replicas(created->document); }));
+  world.crash(ranked(2));
+  const auto removed = edit(ranked(0), id, [](Document& document, const NextStamp& next) {
+    document.remove(next());
+    return Result<void>();
+  });
+  ASSERT_TRUE(removed);
+  switch_all_off_for(std::chrono::days(100));
+  for (auto& host : world.hosts()) world.start(host);
+  EXPECT_TRUE(eventually(2min, [&] { return is_on_all_replicas(removed->document); }));
+}
+
+TEST_F(DocumentRepairTest, EditsWorkEverywhereAfterAWriteFromAClockWeeksAhead) {
+  const auto wrong = named("wrong", std::chrono::days(20));
+  give(ranked(0), wrong);
+  ASSERT_TRUE(eventually(2min, [&] { return is_on_all_replicas(wrong); }));
+  for (std::size_t rank = 0; rank < kHosts; ++rank) {
+    const auto name = std::to_string(rank);
+    ASSERT_TRUE(edit(ranked(rank), id, names(name))) << rank;
+    EXPECT_EQ(*world.document_on_disks(id).fields.find("name"), name);
+  }
+}
+
+TEST_F(DocumentRepairTest, ALargeDocumentIsRepairedOverASlowLink) {
+  give(ranked(0), large());
+  slow_down_links();
+  EXPECT_TRUE(eventually(5min, [&] { return is_on_all_replicas(large()); }));
+}
+
+TEST_F(DocumentRepairTest, ALargeDocumentIsHandedOffOverASlowLink) {
+  give(ranked(4), large());
+  slow_down_links();
+  EXPECT_TRUE(eventually(5min, [&] { return is_on_all_replicas(large()); }));
+}
+
+TEST_F(DocumentRepairTest, ACopyHeldForAbsentReplicasIsDeliveredWhenTheyReturn) {
+  const auto hint = named("written while cut off");
+  give(ranked(4), hint);
+  world.network().set_group(ranked(4).address, 1);
+  world.network().cut(0, 1);
+  world.network().cut(1, 0);
+  world.run_for(5min);
+  ASSERT_FALSE(has(ranked(0), hint));
+  ASSERT_TRUE(has(ranked(4), hint));
+  world.network().heal();
+  EXPECT_TRUE(eventually(1min, [&] { return is_on_all_replicas(hint); }));
+}
+
+TEST_F(DocumentRepairTest, ADrainCountsAChangeThatCameAfterItsLastHandoff) {
+  auto& member = ranked(4).running()->member();
+  const auto left = [&] { return member.repair_state().documents.unsafe; };
+  give(ranked(4), named("first"));
+  member.leave();
+  EXPECT_EQ(left(), 1U);
+  ASSERT_TRUE(eventually(1min, [&] { return left() == 0; }));
+  const auto second = named("second");
+  give(ranked(4), second);
+  EXPECT_EQ(left(), 1U);
+  ASSERT_TRUE(eventually(1min, [&] { return left() == 0; }));
+  EXPECT_TRUE(is_on_all_replicas(second));
+}
+
+}  // namespace
+}  // namespace kadenza::distributed::documents
