@@ -1357,13 +1357,14 @@ components:
     Session:
       type: object
       required: [user, role]
-      properties: { user: { type: string }, role: { type: string, enum: [listener, uploader, admin] } }
+      properties: { user: { type: string }, role: { type: string, enum: [listener, uploader, admin] }, renamed_from: { type: string, description: "The name that the account was created with, if another account keeps it." } }
     NewSession:
       type: object
       required: [token, user, role, expires]
       properties:
         token: { type: string }
         user: { type: string }
+        renamed_from: { type: string, description: "The name that the account was created with, if another account keeps it." }
         role: { type: string, enum: [listener, uploader, admin] }
         expires: { type: string, format: date-time }
     Code:
@@ -1557,7 +1558,7 @@ components:
         genres: { type: integer }
         bytes: { type: integer }
         duration_ms: { type: integer }
-    User: { type: object, required: [user, role, disabled], properties: { user: { type: string }, role: { type: string, enum: [listener, uploader, admin] }, disabled: { type: boolean } } }
+    User: { type: object, required: [user, role, disabled], properties: { user: { type: string }, role: { type: string, enum: [listener, uploader, admin] }, disabled: { type: boolean }, renamed_from: { type: string, description: "The name that the account was created with, if another account keeps it." } } }
     SessionInfo: { type: object, required: [id, client, created, last_used, expires, current], properties: { id: { type: string }, client: { type: string, description: The User-Agent of the login. }, created: { type: [string, "null"], format: date-time }, last_used: { type: string, format: date-time, description: Accurate to a day. }, expires: { type: string, format: date-time }, current: { type: boolean } } }
     AppPassword: { type: object, required: [id, label, created], properties: { id: { type: string }, label: { type: string }, created: { type: string, format: date-time }, password: { type: string } } }
     Invitation: { type: object, required: [id, role, label, created_by, expires], properties: { id: { type: string }, role: { type: string, enum: [listener, uploader, admin] }, label: { type: string }, created_by: { type: [string, "null"] }, expires: { type: string, format: date-time }, code: { type: string }, url: { type: string } } }

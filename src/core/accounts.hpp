@@ -28,13 +28,28 @@ constexpr std::optional<Role> parse_role(std::string_view name) noexcept {
   return std::nullopt;
 }
 
+/// An account's permanent identity: the name it was created with and its id. Names have no spaces.
+inline std::string account_key(std::string_view name, std::string_view id) {
+  return id.empty() ? std::string(name) : std::string(name).append(1, ' ').append(id);
+}
+constexpr std::string_view account_name_of(std::string_view key) noexcept {
+  return key.substr(0, key.find(' '));
+}
+constexpr std::string_view account_id_of(std::string_view key) noexcept {
+  const auto space = key.find(' ');
+  return space == std::string_view::npos ? std::string_view() : key.substr(space + 1);
+}
+
 /// Who is asking.
 struct Principal {
-  std::string user;
+  std::string user;  ///< the name at creation, which another account may share; people see login()
   Role role = Role::kListener;
-  /// Tells apart accounts that had the same name one after the other. Empty for the first.
-  std::string account_id = {};
-  Receipt receipt = {};  ///< of the request that is being served
+  std::string account_id = {};  ///< tells apart accounts that were created with the same name; may be empty
+  std::string renamed_to = {};  ///< set if another account keeps the name `user`
+  Receipt receipt = {};         ///< of the request that is being served
+
+  std::string key() const { return account_key(user, account_id); }
+  const std::string& login() const noexcept { return renamed_to.empty() ? user : renamed_to; }
 };
 
 /// A log-in: a random bearer token, shown once.
@@ -61,11 +76,11 @@ class Accounts {
   virtual Task<Result<Session>> redeem(std::string code, Deadline deadline, std::string client = {}) = 0;
   /// A new one-time sign-in code for the principal, valid for kOneTimeCodeLifetime.
   virtual Task<Result<std::string>> one_time_code(Principal principal, Deadline deadline) = 0;
-  virtual Task<Result<void>> log_out(std::string token, Deadline deadline) = 0;
+  virtual Task<Result<void>> log_out(std::string token, Deadline deadline, Receipt receipt = {}) = 0;
 
   /// Answers at once, from memory (the log-in check of every request).
   virtual Result<Principal> authenticate(std::string_view token) const = 0;
-  /// From memory. kNotFound for an unknown or disabled user.
+  /// From memory, by login name or key. kNotFound for an unknown or disabled user.
   virtual Result<Principal> principal_of(std::string_view user) const = 0;
 };
 

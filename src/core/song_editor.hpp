@@ -19,12 +19,11 @@ inline constexpr std::chrono::days kRetention{30};
 inline constexpr std::size_t kCoverUploadBytesMax = std::size_t{16} << 20;
 
 /// What Song::owner holds for this account. A later account with the same name does not inherit the songs.
-/// User names have no spaces.
 inline std::string owner_key(const Principal& principal) {
-  return principal.account_id.empty() ? principal.user : principal.user + ' ' + principal.account_id;
+  return principal.key();
 }
 inline std::string_view owner_name(std::string_view owner) {
-  return owner.substr(0, owner.find(' '));
+  return account_name_of(owner);
 }
 
 /// One change to a song or to all songs of an album.

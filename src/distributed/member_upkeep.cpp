@@ -94,7 +94,7 @@ core::Task<void> MemberUpkeep::record_absences() {
     const cluster::Member* member = view->find(id);
     if (member == nullptr) continue;
     if (member->last_absence && parts_.clock.wall_now() - *member->last_absence < kAbsenceRenewal) continue;
-    auto note = cluster::put_note(id, cluster::MemberNote::kAbsence);
+    auto note = cluster::put_absence(id, parts_.clock.wall_now());
     co_await write(std::move(note));
   }
 }

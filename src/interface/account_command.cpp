@@ -79,7 +79,10 @@ ExitCode AccountCommand::list() const {
     for (const json::value& user : list_of(answer, "users")) {
       const std::string granted = text_of(user, "role");
       const bool disabled = user.is_object() && user.get_object().contains("disabled");
-      table.add({{text_of(user, "user")}, {disabled ? trf("{} (disabled)", granted) : granted}});
+      std::string name = text_of(user, "user");
+      if (user.is_object() && user.get_object().contains("renamed_from"))
+        name = trf("{} (renamed from {})", name, text_of(user, "renamed_from"));
+      table.add({{name}, {disabled ? trf("{} (disabled)", granted) : granted}});
     }
     table.print(console, 0);
   });

@@ -171,7 +171,7 @@ core::Task<bool> Connection::answer_one() {
   const auto took = environment_.clock.now() - began;
   environment_.metrics.request_done(std::string_view(http::to_string(message.method())), done.route, status,
                                     took, sent_bytes_);
-  log(status, request.principal ? request.principal->user : "-", took);
+  log(status, request.principal ? request.principal->login() : "-", took);
   if (failed) co_return false;
   if (!keep_alive) {
     co_await linger();

@@ -65,14 +65,13 @@ core::Task<Response> post_session(Environment& environment, Request& request) {
 
 core::Task<Response> get_session(Environment&, Request& request) {
   JsonWriter json;
-  json.begin_object()
-      .member("user", request.principal->user)
-      .member("role", core::to_string(request.principal->role));
+  accounts::write_principal(json.begin_object(), *request.principal);
   co_return json_response(json.end_object().take());
 }
 
 core::Task<Response> delete_session(Environment& environment, Request& request) {
-  const auto done = co_await environment.accounts.log_out(std::string(request.token), request.deadline);
+  const auto done =
+      co_await environment.accounts.log_out(std::string(request.token), request.deadline, request.receipt);
   co_return done ? empty_response(http::status::no_content) : problem(done.error());
 }
 

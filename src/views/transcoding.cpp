@@ -100,7 +100,7 @@ core::Task<core::Result<Response>> transcoded_response(Environment& environment,
 
   StreamBody body{nullptr, kUnknownLength};
   if (request.method != http::verb::head) {
-    std::string user = request.principal ? request.principal->user : request.source();
+    std::string user = request.principal ? request.principal->key() : request.source();
     auto stream = co_await environment.transcoder->start(song, wanted, std::move(user), request.deadline);
     if (!stream && stream.error().code == core::Errc::kTooManyRequests) co_return problem(stream.error());
     if (!stream) co_return std::unexpected(std::move(stream).error());

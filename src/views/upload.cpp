@@ -107,7 +107,7 @@ class Receiver {
     std::vector<std::uint8_t> picture(parameters_.cover_bytes);
     KADENZA_CO_TRY_VOID(co_await read_exactly(picture));
     auto cover =
-        co_await media->prepare_cover(std::move(picture), request_.principal->user, piece_deadline());
+        co_await media->prepare_cover(std::move(picture), request_.principal->key(), piece_deadline());
     if (cover) {
       overrides_.cover = std::move(*cover);
     } else if (is_fault_of_file(cover.error())) {
@@ -134,7 +134,7 @@ class Receiver {
     KADENZA_CO_TRY_VOID(co_await start(std::nullopt));
     core::ingest::CueTrack track{std::move(tags), parameters_.range};
     const auto deadline = environment_.clock.now() + kCutTimeout;
-    KADENZA_CO_TRY(size_, co_await media->cut(parameters_.image, request_.principal->user, std::move(track),
+    KADENZA_CO_TRY(size_, co_await media->cut(parameters_.image, request_.principal->key(), std::move(track),
                                               *upload_, deadline));
     co_return core::Result<void>{};
   }
@@ -276,7 +276,7 @@ class Receiver {
 }  // namespace
 
 core::Task<Response> post_song(Environment& environment, Request& request) {
-  const auto place = environment.uploads.take(request.principal->user);
+  const auto place = environment.uploads.take(request.principal->key());
   if (!place) {
     // 503: another node may have a place; the code tells those who know one node only to wait for theirs.
     auto busy = problem(

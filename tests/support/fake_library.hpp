@@ -299,7 +299,7 @@ class FakeAccounts final : public core::Accounts {
   core::Task<core::Result<std::string>> one_time_code(core::Principal, core::Deadline) override {
     co_return "code";
   }
-  core::Task<core::Result<void>> log_out(std::string token, core::Deadline) override {
+  core::Task<core::Result<void>> log_out(std::string token, core::Deadline, core::Receipt) override {
     logged_out = token;
     co_return core::Result<void>{};
   }

@@ -19,7 +19,7 @@
     document.documentElement.dataset.theme = theme;
   });
 
-  const user = $derived(session.current?.user);
+  const user = $derived(session.originalName);
   const path = $derived(current().path);
   const found = $derived(pageFor(path));
 

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import { access, get, logIn, logOut, redeem } from './api/client';
 import type { Session } from './api/types';
+import { t } from './i18n/index.svelte';
 import { setSetting, setting } from './storage/database';
 import { middleware } from './middleware.svelte';
+import { toast } from './ui/toasts.svelte';
 
 const invitationOfLink = () => /^#invite=([^&]+)$/.exec(location.hash)?.[1];
 const codeOfLink = () => /^#code=([^&]+)$/.exec(location.hash)?.[1];
@@ -15,6 +17,16 @@ class CurrentSession {
 
   /** The code of an invitation link (#invite=…) that is not used yet. */
   invitation = $state<string | null>(null);
+
+  /** The name that the account was created with. Its songs and the data on this device are stored under it. */
+  get originalName(): string | undefined {
+    return this.current?.renamed_from ?? this.current?.user;
+  }
+
+  /** Why the username is not the one that was chosen; empty if it is. */
+  get renameNotice(): string {
+    return this.current?.renamed_from ? t('account.renamed', { user: this.current.user, name: this.current.renamed_from }) : '';
+  }
 
   get isAdmin(): boolean {
     return this.current?.role === 'admin';
@@ -33,6 +45,7 @@ class CurrentSession {
 
   async logIn(user: string, password: string): Promise<void> {
     await this.#take(await logIn(user, password));
+    if (this.renameNotice && user !== this.current?.user) toast(this.renameNotice);
   }
 
   /** Continues with the session that signing up or a password change returned. */
@@ -46,11 +59,13 @@ class CurrentSession {
     history.replaceState(history.state, '', location.pathname + location.search);
   }
 
-  /** Takes up a role that an admin has changed since the login. */
+  /** Takes up a role or username that has changed since the login. */
   async refresh(): Promise<void> {
     const before = this.current;
-    const now = before && (await get<Pick<Session, 'role'>>('/session').catch(() => null));
-    if (now && this.current === before && now.role !== before.role) await this.#take({ ...before, role: now.role });
+    const now = before && (await get<Pick<Session, 'user' | 'role' | 'renamed_from'>>('/session').catch(() => null));
+    if (!now || this.current !== before || (now.role === before.role && now.user === before.user)) return;
+    await this.#take({ ...before, ...now });
+    if (this.renameNotice && now.user !== before.user) toast(this.renameNotice);
   }
 
   async logOut(): Promise<void> {

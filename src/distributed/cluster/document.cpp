@@ -3,6 +3,9 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
+#include <chrono>
+#include <cstdint>
 #include <fstream>
 #include <iterator>
 #include <utility>
@@ -11,6 +14,7 @@
 
 #include "core/replace_file.hpp"
 #include "core/sha256.hpp"
+#include "distributed/cluster/account_entries.hpp"
 #include "services/accounts/session_journal.hpp"
 
 namespace kadenza::distributed::cluster {
@@ -35,7 +39,12 @@ void read_notes(const crdt::LwwMap& settings, Member& member) {
   if (const auto* repaired = settings.find(note_key(member.id, MemberNote::kRepairedChange)))
     member.repaired_change = *repaired;
   const auto absence = settings.entries().find(note_key(member.id, MemberNote::kAbsence));
-  if (absence != settings.entries().end()) member.last_absence = absence->second.stamp.wall();
+  if (absence == settings.entries().end() || !absence->second.value) return;
+  // Older nodes leave the note empty.
+  std::int64_t milliseconds = absence->second.stamp.wall().time_since_epoch().count();
+  const std::string& note = *absence->second.value;
+  std::from_chars(note.data(), note.data() + note.size(), milliseconds);
+  member.last_absence = core::WallTime(std::chrono::milliseconds(milliseconds));
 }
 
 std::string address_key(const core::NodeId& member) {
@@ -154,11 +163,12 @@ std::shared_ptr<const View> ClusterDocument::arranged() const {
   for (const auto& [name, entry] : state_.users.entries()) {
     view->users[name] = {name, *entry.value, state_.role_of(name), entry.stamp};
   }
+  view->renamed = renamed_accounts(state_.users);
   for (const auto& [key, entry] : state_.sessions.entries()) {
     const auto session = *SessionRecord::decode(*entry.value);
     const auto user = view->users.find(session.user);
     if (user == view->users.end() || user->second.password != session.password) continue;
-    view->sessions[*id_of<core::Digest>(key)] = {{session.user, user->second.role}, session.expires};
+    view->sessions[*id_of<core::Digest>(key)] = {session.user, session.expires};
   }
   return view;
 }
@@ -224,6 +234,7 @@ Result<bool> ClusterDocument::merge(std::string_view bytes) {
   const std::lock_guard lock(writing_);
   const core::WallTime now = options_.clock->wall_now();
   other.drop_after(crdt::latest_accepted(now));
+  revoke_stale_credentials(state_, other, next_stamp(now), now);
   ClusterState merged = state_;
   KADENZA_TRY(const bool brought, merged.merge(other));
   if (!brought) return false;
@@ -337,6 +348,10 @@ ClusterDocument::Write put_note(core::NodeId id, MemberNote note, std::string va
     if (now.members.find(key_of(id)) != nullptr) delta.settings.put(note_key(id, note), value, stamp);
     return {};
   };
+}
+
+ClusterDocument::Write put_absence(core::NodeId id, core::WallTime when) {
+  return put_note(id, MemberNote::kAbsence, std::to_string(when.time_since_epoch().count()));
 }
 
 ClusterDocument::Write raise_feature_level(core::FeatureLevel level) {

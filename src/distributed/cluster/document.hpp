@@ -16,6 +16,7 @@
 #include "core/clock.hpp"
 #include "core/error.hpp"
 #include "core/ids.hpp"
+#include "distributed/cluster/login_names.hpp"
 #include "distributed/cluster/settings.hpp"
 #include "distributed/cluster/state.hpp"
 #include "distributed/crdt.hpp"
@@ -49,7 +50,7 @@ struct User {
 
 /// A log-in that is worth asking about: its user exists and has the same password still.
 struct Session {
-  core::Principal principal;
+  std::string account;  ///< a key of View::users
   core::WallTime expires{};
 };
 
@@ -64,7 +65,8 @@ struct View {
   std::vector<Member> members;  ///< in the order of ids
   std::unordered_set<core::NodeId> member_ids;
   std::unordered_set<core::NodeId> removed;
-  std::unordered_map<std::string, User> users;
+  std::unordered_map<std::string, User> users;  ///< by account key
+  RenamedAccounts renamed;
   std::unordered_map<core::Digest, Session> sessions;
   ClusterState state;  ///< what the members above were derived from
 
@@ -156,6 +158,7 @@ ClusterDocument::Write put_web_authority(core::NodeId id, core::Digest fingerpri
 /// Sets one of a member's notes (Member::applied_change and below) in the settings.
 enum class MemberNote : std::uint8_t { kAppliedChange, kRepairedChange, kAbsence };
 ClusterDocument::Write put_note(core::NodeId id, MemberNote note, std::string value = {});
+ClusterDocument::Write put_absence(core::NodeId id, core::WallTime when);
 ClusterDocument::Write raise_feature_level(core::FeatureLevel level);
 
 }  // namespace kadenza::distributed::cluster

@@ -9,6 +9,9 @@
 
 #include "cluster.pb.h"
 #include "core/sha256.hpp"
+#include "distributed/cluster/account_entries.hpp"
+#include "distributed/cluster/login_names.hpp"
+#include "services/accounts/names.hpp"
 #include "services/accounts/signed_token.hpp"
 
 namespace kadenza::distributed::cluster {
@@ -26,27 +29,14 @@ using services::accounts::UserChange;
 
 namespace {
 
-/// Before a disabled user's hash, as in /etc/shadow: no password matches it, even on a node of level 1.
+/// Before a disabled user's hash, as in /etc/shadow, for nodes of level 1, which know no disabled users.
 constexpr char kLocked = '!';
-constexpr std::size_t kAppPasswordRecordsMax = 8192;
-/// Revocations are kept for ever, so one user must not be able to fill the document with them.
+constexpr std::size_t kAppPasswordsMax = 8192;
+/// Below level 3 all revocations are kept, so one user must not be able to fill the document with them.
 constexpr std::size_t kAppPasswordRecordsPerUserMax = 1024;
 
-std::string disabled_key(std::string_view user) {
-  return fmt::format("disabled/{}", user);
-}
-
-std::string account_id_key(std::string_view user) {
-  return fmt::format("account-id/{}", user);
-}
-
-std::string app_password_key(std::string_view user, std::string_view id) {
-  return std::string(user).append(1, '\0').append(id);
-}
-
-/// A value under its own key: a tombstone would be forgotten, or lose against a concurrent reseal.
-std::string revocation_key(std::string_view password_key) {
-  return std::string(password_key).append(1, '\0');
+bool has_account_keys(const ClusterState& state) {
+  return state.feature_level() >= core::kPartitionTolerance;
 }
 
 /// The user's app passwords and revocations, with tombstones.
@@ -74,31 +64,94 @@ void put_app_password(ClusterState& delta, const AccountKeys& keys, std::string_
   delta.app_passwords.put(key, record.SerializeAsString(), stamp);
 }
 
-/// The setting keeps a user disabled who changes the password on a node that has not heard of it yet.
-std::optional<StoredUser> stored_user(const ClusterState& state, std::string_view name) {
-  const std::string* hash = state.users.find(name);
-  if (hash == nullptr) return std::nullopt;
-  const bool locked = hash->starts_with(kLocked);
-  const std::string* account_id = state.settings.find(account_id_key(name));
-  return StoredUser{std::string(name), hash->substr(locked ? 1 : 0), state.role_of(name),
-                    locked || state.settings.find(disabled_key(name)) != nullptr,
-                    account_id != nullptr ? *account_id : ""};
+/// The keys of `users` that were created with this name and an id.
+auto accounts_with_id(const ClusterState& state, std::string_view name) {
+  const auto& entries = state.users.entries();
+  return std::ranges::subrange(entries.lower_bound(std::string(name) + ' '),
+                               entries.lower_bound(std::string(name) + '!'));
+}
+
+/// `account` is in `users`. One that came from a standalone node has its id in a setting, not in its key.
+StoredUser stored_user(const View& view, std::string_view account) {
+  const ClusterState& state = view.state;
+  const std::string& hash = *state.users.find(account);
+  const std::string* imported_id = state.settings.find(account_id_key(account));
+  const auto renamed = view.renamed.find(account);
+  return {std::string(core::account_name_of(account)),
+          hash.substr(hash.starts_with(kLocked) ? 1 : 0),
+          state.role_of(account),
+          state.settings.find(disabled_key(account)) != nullptr,
+          imported_id != nullptr ? *imported_id : std::string(core::account_id_of(account)),
+          renamed != view.renamed.end() ? renamed->second : ""};
+}
+
+/// The key in `users` for a login name or a Principal::key().
+std::optional<std::string> find_account(const View& view, std::string_view user) {
+  if (view.state.users.find(user) != nullptr) return std::string(user);
+  if (const std::string_view name = core::account_name_of(user); name != user) {
+    const bool imported = view.state.users.find(name) != nullptr && stored_user(view, name).key() == user;
+    return imported ? std::optional<std::string>(name) : std::nullopt;
+  }
+  for (const auto& [account, entry] : accounts_with_id(view.state, user)) {
+    if (!view.renamed.contains(account)) return account;
+  }
+  for (const auto& [account, login] : view.renamed) {
+    if (login == user) return account;
+  }
+  return std::nullopt;
+}
+
+Result<std::string> known_account(const View& view, std::string_view user) {
+  auto account = find_account(view, user);
+  if (!account) return std::unexpected(unknown_user(user));
+  return std::move(*account);
 }
 
 /// This ends the user's sessions.
-void put_password(ClusterState& delta, const StoredUser& user, crdt::Stamp stamp) {
-  delta.users.put(user.name, user.disabled ? kLocked + user.password_hash : user.password_hash, stamp);
+void put_password(ClusterState& delta, std::string_view account, const std::string& hash, bool locked,
+                  crdt::Stamp stamp) {
+  delta.users.put(account, locked ? kLocked + hash : hash, stamp);
 }
 
-void put_user(ClusterState& delta, const StoredUser& user, crdt::Stamp stamp) {
-  put_password(delta, user, stamp);
-  delta.roles.put(user.name, encode_role(user.role), stamp);
-  if (user.disabled) delta.settings.put(disabled_key(user.name), "", stamp);
-  if (!user.account_id.empty()) delta.settings.put(account_id_key(user.name), user.account_id, stamp);
+/// Later than `replaced`, even if that came from a clock that ran ahead.
+crdt::Stamp after(crdt::Stamp replaced, crdt::Stamp stamp) {
+  return {std::max(stamp.time, replaced.time + 1), stamp.writer};
 }
 
-TokenSubject token_subject(std::string_view user, crdt::Stamp password) {
-  const core::Digest hash = core::sha256(fmt::format("{} {} {}", user, password.time, password.writer));
+void end_session(const ClusterState& now, ClusterState& delta, std::string_view token, crdt::Stamp stamp) {
+  const auto known = now.sessions.entries().find(token);
+  delta.sessions.remove(token,
+                        known == now.sessions.entries().end() ? stamp : after(known->second.stamp, stamp));
+}
+
+void end_sessions(const View& view, ClusterState& delta, std::string_view account, std::string_view kept,
+                  crdt::Stamp stamp) {
+  for (const auto& [token, session] : view.sessions) {
+    if (session.account == account && key_of(token) != kept)
+      end_session(view.state, delta, key_of(token), stamp);
+  }
+  if (has_account_keys(view.state)) delta.settings.put(sessions_ended_key(account), std::string(kept), stamp);
+}
+
+/// Below level 3 only a new stamp on the password ends the sessions that this node has not heard of. It is
+/// the smallest possible, so that a password change which this node has missed still wins.
+void restamp_password(const View& view, ClusterState& delta, const std::string& account, bool locked,
+                      crdt::Writer writer) {
+  const crdt::Stamp stamp{view.users.at(account).password.time + 1, writer};
+  put_password(delta, account, stored_user(view, account).password_hash, locked, stamp);
+}
+
+void put_user(ClusterState& delta, std::string_view account, const StoredUser& user, crdt::Stamp stamp) {
+  put_password(delta, account, user.password_hash, false, stamp);
+  delta.roles.put(account, encode_role(user.role), stamp);
+  if (user.disabled) delta.settings.put(disabled_key(account), "", stamp);
+}
+
+TokenSubject token_subject(const ClusterState& state, const std::string& account) {
+  const crdt::Stamp password = state.users.entries().at(account).stamp;
+  std::string text = fmt::format("{} {} {}", account, password.time, password.writer);
+  if (const auto epoch = session_epoch(state, account); epoch != 0) text += fmt::format(" {}", epoch);
+  const core::Digest hash = core::sha256(text);
   TokenSubject subject{};
   std::copy_n(hash.bytes.begin(), subject.size(), subject.begin());
   return subject;
@@ -110,19 +163,57 @@ std::optional<std::string> signed_for(const ClusterState& state, const AccountKe
   const auto subject = services::accounts::subject_of(keys, token, now);
   if (!subject) return std::nullopt;
   for (const auto& [name, entry] : state.users.entries()) {
-    if (token_subject(name, entry.stamp) == *subject) return name;
+    if (token_subject(state, name) == *subject) return name;
   }
   return std::nullopt;
 }
 
-std::vector<StoredSession> sessions_of(const View& view, std::string_view user, core::WallTime now) {
+std::vector<StoredSession> sessions_of(const View& view, std::string_view account, core::WallTime now) {
+  const core::Principal principal = stored_user(view, account).principal();
   std::vector<StoredSession> found;
   for (const auto& [token, session] : view.sessions) {
-    if (session.principal.user != user || session.expires <= now) continue;
+    if (session.account != account || session.expires <= now) continue;
     const auto record = SessionRecord::decode(*view.state.sessions.find(key_of(token)));
-    found.push_back({token, session.principal, session.expires, record->created, record->client});
+    found.push_back({token, principal, session.expires, record->created, record->client});
   }
   return found;
+}
+
+Result<void> check_not_retired(const ClusterState& state, std::string_view name) {
+  using services::accounts::comparable_name;
+  const std::string wanted = comparable_name(name);
+  for (const auto& [account, stamp] : state.users.removals()) {
+    if (comparable_name(core::account_name_of(account)) != wanted) continue;
+    return core::fail(
+        Errc::kConflict,
+        core::message("user_name_retired",
+                      "A user called {} was removed, and the name cannot be reused. Choose another name.",
+                      core::account_name_of(account)));
+  }
+  return {};
+}
+
+Result<void> check_app_password_space(const ClusterState& state, std::string_view account) {
+  const auto count = [live_only = has_account_keys(state)](const auto& records) {
+    return static_cast<std::size_t>(std::ranges::count_if(records, [&](const auto& record) {
+      return record.second.value && !(live_only && record.first.ends_with('\0'));
+    }));
+  };
+  const bool full = count(state.app_passwords.entries()) >= kAppPasswordsMax;
+  if (!full && count(app_password_records(state, account)) < kAppPasswordRecordsPerUserMax) return {};
+  if (has_account_keys(state)) {
+    return core::fail(
+        Errc::kNoSpace,
+        core::message("cluster_app_password_limit_reached",
+                      "A cluster can have at most {} app passwords. Revoke some that are not in use.",
+                      kAppPasswordsMax));
+  }
+  return core::fail(
+      Errc::kNoSpace,
+      core::message("app_password_records_full",
+                    "Until every node is upgraded, a cluster records at most {} app passwords, and {} "
+                    "per user, including revoked ones. Upgrade or remove the older nodes.",
+                    kAppPasswordsMax, kAppPasswordRecordsPerUserMax));
 }
 
 }  // namespace
@@ -130,51 +221,81 @@ std::vector<StoredSession> sessions_of(const View& view, std::string_view user, 
 std::vector<StoredUser> DocumentBook::users() const {
   const auto view = document_.view();
   std::vector<StoredUser> users;
-  for (const auto& [name, entry] : view->state.users.entries())
-    users.push_back(*stored_user(view->state, name));
+  for (const auto& [account, entry] : view->state.users.entries())
+    users.push_back(stored_user(*view, account));
   return users;
 }
 
 std::optional<StoredUser> DocumentBook::user(std::string_view name) const {
-  return stored_user(document_.view()->state, name);
+  const auto view = document_.view();
+  const auto account = find_account(*view, name);
+  return account ? std::optional(stored_user(*view, *account)) : std::nullopt;
 }
 
-Result<void> DocumentBook::add_user(StoredUser user) {
-  return document_.write([&](const ClusterState& now, crdt::Stamp stamp,
-                             ClusterState& delta) -> Result<void> {
-    if (now.users.find(user.name)) {
-      return core::fail(Errc::kConflict, core::message("user_already_exists",
-                                                       "There is already a user called {}.", user.name));
-    }
-    if (now.users.was_removed(user.name)) {
-      return core::fail(
-          Errc::kConflict,
-          core::message("user_name_retired",
-                        "A user called {} was removed, and the name cannot be reused. Choose another name.",
-                        user.name));
-    }
+std::vector<StoredUser> DocumentBook::users_called(std::string_view name) const {
+  if (core::account_name_of(name) != name) return {};
+  const auto view = document_.view();
+  std::vector<StoredUser> users;
+  if (const auto account = find_account(*view, name)) users.push_back(stored_user(*view, *account));
+  for (const auto& [account, entry] : accounts_with_id(view->state, name)) {
+    if (view->renamed.contains(account)) users.push_back(stored_user(*view, account));
+  }
+  return users;
+}
+
+std::vector<std::string> DocumentBook::removed_accounts() const {
+  const auto view = document_.view();
+  std::vector<std::string> keys;
+  for (const auto& [account, stamp] : view->state.users.removals()) {
+    keys.push_back(account);
+    if (const std::string* imported_id = view->state.settings.find(account_id_key(account)))
+      keys.push_back(core::account_key(account, *imported_id));
+  }
+  return keys;
+}
+
+Result<StoredUser> DocumentBook::add_user(StoredUser user) {
+  const ClusterDocument::Write write = [&](const ClusterState& now, crdt::Stamp stamp,
+                                           ClusterState& delta) -> Result<void> {
+    KADENZA_TRY_VOID(services::accounts::check_name_free(user.name, users()));
+    KADENZA_TRY_VOID(check_not_retired(now, user.name));
     if (now.users.entries().size() >= kUsersMax) {
       return core::fail(Errc::kNoSpace,
                         core::message("user_limit_reached",
                                       "A cluster has at most {} users. Remove one first.", kUsersMax));
     }
-    put_user(delta, user, stamp);
+    // Nobody can compete with a node that is alone. Without an id, users who are created again after it has
+    // lost the document get their data back.
+    const bool alone = now.users.entries().empty() ||
+                       (now.members.entries().size() == 1 && document_.is_member(document_.self()));
+    user.account_id = has_account_keys(now) && !alone ? new_account_id(stamp) : "";
+    put_user(delta, user.key(), user, stamp);
     return {};
-  });
+  };
+  KADENZA_TRY_VOID(document_.write(write));
+  return user;
 }
 
 Result<void> DocumentBook::update_user(std::string_view name, const UserChange& wanted) {
   return document_.write(
       [&](const ClusterState& now, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
-        auto user = stored_user(now, name);
-        if (!user) return std::unexpected(unknown_user(name));
-        const bool toggled = wanted.disabled && *wanted.disabled != user->disabled;
-        if (toggled) user->disabled = *wanted.disabled;
-        if (toggled && user->disabled) delta.settings.put(disabled_key(name), "", stamp);
-        if (toggled && !user->disabled) delta.settings.remove(disabled_key(name), stamp);
-        if (wanted.password_hash) user->password_hash = *wanted.password_hash;
-        if (wanted.password_hash || toggled) put_password(delta, *user, stamp);
-        if (wanted.role) delta.roles.put(name, encode_role(*wanted.role), stamp);
+        const auto view = document_.view();
+        KADENZA_TRY(const std::string account, known_account(*view, name));
+        const bool was_disabled = stored_user(*view, account).disabled;
+        const bool disabled = wanted.disabled.value_or(was_disabled);
+        const bool locked = disabled && now.feature_level() < core::kExtensibleFormats;
+        if (wanted.role) delta.roles.put(account, encode_role(*wanted.role), stamp);
+        if (wanted.disabled && disabled) delta.settings.put(disabled_key(account), "", stamp);
+        if (wanted.disabled && !disabled) delta.settings.remove(disabled_key(account), stamp);
+        // Enabling ends sessions too: a node that had missed the disabling may have opened some.
+        const bool ends_sessions = wanted.disabled && (disabled || was_disabled);
+        if (ends_sessions) end_sessions(*view, delta, account, {}, stamp);
+        if (wanted.password_hash) {
+          put_password(delta, account, *wanted.password_hash, locked, stamp);
+        } else if (wanted.disabled && !has_account_keys(now) &&
+                   (ends_sessions || now.users.find(account)->starts_with(kLocked))) {
+          restamp_password(*view, delta, account, locked, stamp.writer);
+        }
         return {};
       });
 }
@@ -182,13 +303,12 @@ Result<void> DocumentBook::update_user(std::string_view name, const UserChange& 
 Result<void> DocumentBook::remove_user(std::string_view name) {
   return document_.write(
       [&](const ClusterState& now, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
-        if (!now.users.find(name)) return std::unexpected(unknown_user(name));
-        delta.users.remove(name, stamp);
-        delta.roles.remove(name, stamp);
-        for (const std::string& key : {disabled_key(name), account_id_key(name)}) {
-          if (now.settings.find(key)) delta.settings.remove(key, stamp);
-        }
-        for (const auto& [key, entry] : app_password_records(now, name))
+        KADENZA_TRY(const std::string account, known_account(*document_.view(), name));
+        delta.users.remove(account, stamp);
+        if (has_account_keys(now)) return {};  // pruning drops the account's other entries
+        delta.roles.remove(account, stamp);
+        if (now.settings.find(disabled_key(account))) delta.settings.remove(disabled_key(account), stamp);
+        for (const auto& [key, entry] : app_password_records(now, account))
           delta.app_passwords.remove(key, stamp);
         return {};
       });
@@ -197,21 +317,24 @@ Result<void> DocumentBook::remove_user(std::string_view name) {
 std::optional<Sessions::Check> DocumentBook::check(std::string_view token, const core::Digest& hash,
                                                    core::WallTime now) const {
   const auto view = document_.view();
-  std::optional<std::string> name;
+  std::optional<std::string> account;
   bool worth_saving = false;
   if (const auto found = view->sessions.find(hash); found != view->sessions.end()) {
-    if (found->second.expires > now) name = found->second.principal.user;
+    if (found->second.expires > now) account = found->second.account;
     worth_saving = now + Sessions::kLifetime - found->second.expires >= Sessions::kWorthSaving;
   } else if (!view->state.sessions.was_removed(key_of(hash))) {
-    name = signed_for(view->state, *keys_, token, now);
+    account = signed_for(view->state, *keys_, token, now);
   }
-  const auto user = name ? stored_user(view->state, *name) : std::nullopt;
-  if (!user || user->disabled) return std::nullopt;
-  return Sessions::Check{user->principal(), worth_saving};
+  if (!account) return std::nullopt;
+  const StoredUser user = stored_user(*view, *account);
+  if (user.disabled) return std::nullopt;
+  return Sessions::Check{user.principal(), worth_saving};
 }
 
 std::vector<StoredSession> DocumentBook::sessions(std::string_view user, core::WallTime now) const {
-  return sessions_of(*document_.view(), user, now);
+  const auto view = document_.view();
+  const auto account = find_account(*view, user);
+  return account ? sessions_of(*view, *account, now) : std::vector<StoredSession>();
 }
 
 Result<std::string> DocumentBook::add_session(const StoredUser& checked, std::string client,
@@ -219,17 +342,21 @@ Result<std::string> DocumentBook::add_session(const StoredUser& checked, std::st
   std::string token;
   const ClusterDocument::Write write = [&](const ClusterState& state, crdt::Stamp stamp,
                                            ClusterState& delta) -> Result<void> {
-    const auto user = stored_user(state, checked.name);
-    if (!user || user->disabled || user->password_hash != checked.password_hash)
+    const auto view = document_.view();
+    const auto account = find_account(*view, checked.key());
+    if (!account) return std::unexpected(services::accounts::user_changed());
+    const StoredUser user = stored_user(*view, *account);
+    if (user.disabled || user.password_hash != checked.password_hash)
       return std::unexpected(services::accounts::user_changed());
-    const auto own = sessions(user->name, now);
+    const auto own = sessions_of(*view, *account, now);
     if (own.size() >= Sessions::kPerUserMax || state.sessions.entries().size() >= Sessions::kMax) {
       if (own.empty()) return std::unexpected(Sessions::full());
-      delta.sessions.remove(key_of(std::ranges::min(own, {}, &StoredSession::expires).token), stamp);
+      end_session(state, delta, key_of(std::ranges::min(own, {}, &StoredSession::expires).token), stamp);
     }
-    const crdt::Stamp password = state.users.entries().at(user->name).stamp;
-    token = services::accounts::signed_token(*keys_, token_subject(user->name, password), now);
-    const SessionRecord record{user->name, now + Sessions::kLifetime, password, now, client};
+    token = services::accounts::signed_token(*keys_, token_subject(state, *account), now);
+    const SessionRecord record{
+        *account, now + Sessions::kLifetime,     view->users.at(*account).password, now,
+        client,   session_epoch(state, *account)};
     delta.sessions.put(key_of(core::sha256(token)), record.encode(), stamp);
     return {};
   };
@@ -238,19 +365,29 @@ Result<std::string> DocumentBook::add_session(const StoredUser& checked, std::st
 }
 
 Result<void> DocumentBook::remove_sessions(const std::vector<core::Digest>& tokens) {
+  return document_.write(
+      [&](const ClusterState& now, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
+        for (const core::Digest& token : tokens) end_session(now, delta, key_of(token), stamp);
+        return {};
+      });
+}
+
+Result<void> DocumentBook::remove_other_sessions(std::string_view user, const core::Digest& kept) {
   return document_.write([&](const ClusterState&, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
-    for (const core::Digest& token : tokens) delta.sessions.remove(key_of(token), stamp);
+    const auto view = document_.view();
+    KADENZA_TRY(const std::string account, known_account(*view, user));
+    end_sessions(*view, delta, account, key_of(kept), stamp);
     return {};
   });
 }
 
-Result<void> DocumentBook::renew_session(const core::Digest& token) {
+Result<void> DocumentBook::renew_session(const core::Digest& token, core::WallTime now) {
   return document_.write(
-      [&](const ClusterState& now, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
-        const std::string* known = now.sessions.find(key_of(token));
+      [&](const ClusterState& state, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
+        const std::string* known = state.sessions.find(key_of(token));
         if (!known) return {};
         KADENZA_TRY(SessionRecord record, SessionRecord::decode(*known));
-        const core::WallTime later = stamp.wall() + Sessions::kLifetime;
+        const core::WallTime later = now + Sessions::kLifetime;
         if (later - record.expires < Sessions::kWorthSaving) return {};  // another request was first
         record.expires = later;
         delta.sessions.put(key_of(token), record.encode(), stamp);
@@ -260,11 +397,13 @@ Result<void> DocumentBook::renew_session(const core::Digest& token) {
 
 std::vector<core::AppPassword> DocumentBook::app_passwords(std::string_view user) const {
   const auto view = document_.view();
+  const auto account = find_account(*view, user);
+  if (!account) return {};
   std::vector<core::AppPassword> found;
-  for (const auto& [key, entry] : app_password_records(view->state, user)) {
+  for (const auto& [key, entry] : app_password_records(view->state, *account)) {
     const auto record = live_app_password(view->state, key);
     if (!record) continue;
-    found.push_back({key.substr(user.size() + 1), record->label(),
+    found.push_back({key.substr(account->size() + 1), record->label(),
                      core::WallTime(std::chrono::milliseconds(record->created_ms())),
                      keys_->unseal(record->sealed(), key).value_or(AccountKeys::Unsealed()).text});
   }
@@ -283,40 +422,40 @@ std::optional<std::string> DocumentBook::app_password_owner(std::string_view id)
 Result<void> DocumentBook::add_app_password(std::string_view user, core::AppPassword password) {
   return document_.write(
       [&](const ClusterState& now, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
-        if (!now.users.find(user)) return std::unexpected(unknown_user(user));
-        const auto count = [](const auto& records) {
-          const auto has_value = [](const auto& record) { return record.second.value.has_value(); };
-          return static_cast<std::size_t>(std::ranges::count_if(records, has_value));
-        };
-        if (count(app_password_records(now, user)) >= kAppPasswordRecordsPerUserMax ||
-            count(now.app_passwords.entries()) >= kAppPasswordRecordsMax) {
-          return core::fail(Errc::kNoSpace,
-                            core::message("app_password_records_full",
-                                          "A cluster records at most {} app passwords, and {} per user, "
-                                          "including revoked ones. Removing a user frees theirs.",
-                                          kAppPasswordRecordsMax, kAppPasswordRecordsPerUserMax));
-        }
-        put_app_password(delta, *keys_, user, password, stamp);
+        KADENZA_TRY(const std::string account, known_account(*document_.view(), user));
+        KADENZA_TRY_VOID(check_app_password_space(now, account));
+        put_app_password(delta, *keys_, account, password, stamp);
         return {};
       });
 }
 
 Result<void> DocumentBook::remove_app_password(std::string_view user, std::string_view id) {
-  return document_.write([&](const ClusterState&, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
-    const std::string key = app_password_key(user, id);
-    delta.app_passwords.remove(key, stamp);
-    delta.app_passwords.put(revocation_key(key), "", stamp);
-    return {};
-  });
+  return document_.write(
+      [&](const ClusterState& now, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
+        KADENZA_TRY(const std::string account, known_account(*document_.view(), user));
+        const std::string key = app_password_key(account, id);
+        const auto known = now.app_passwords.entries().find(key);
+        if (known != now.app_passwords.entries().end()) stamp = after(known->second.stamp, stamp);
+        delta.app_passwords.remove(key, stamp);
+        delta.app_passwords.put(revocation_key(key), "", stamp);
+        return {};
+      });
 }
 
 core::Task<void> DocumentBook::spread() {
   return exchange_.spread();
 }
 
+core::Task<bool> DocumentBook::replicate() {
+  return exchange_.replicate();
+}
+
 Result<void> DocumentBook::take_along(const AccountsData& alone) {
   return document_.write([&](const ClusterState&, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
-    for (const StoredUser& user : alone.users) put_user(delta, user, stamp);
+    for (const StoredUser& user : alone.users) {
+      put_user(delta, user.name, user, stamp);
+      if (!user.account_id.empty()) delta.settings.put(account_id_key(user.name), user.account_id, stamp);
+    }
     for (const std::string& name : alone.removed) {
       if (!delta.users.find(name)) delta.users.remove(name, stamp);
     }

@@ -26,7 +26,9 @@ class DocumentBook final : public services::accounts::AccountBook {
 
   std::vector<services::accounts::StoredUser> users() const override;
   std::optional<services::accounts::StoredUser> user(std::string_view name) const override;
-  core::Result<void> add_user(services::accounts::StoredUser user) override;
+  std::vector<services::accounts::StoredUser> users_called(std::string_view name) const override;
+  std::vector<std::string> removed_accounts() const override;
+  core::Result<services::accounts::StoredUser> add_user(services::accounts::StoredUser user) override;
   core::Result<void> update_user(std::string_view name,
                                  const services::accounts::UserChange& wanted) override;
   core::Result<void> remove_user(std::string_view name) override;
@@ -38,7 +40,8 @@ class DocumentBook final : public services::accounts::AccountBook {
   core::Result<std::string> add_session(const services::accounts::StoredUser& checked, std::string client,
                                         core::WallTime now) override;
   core::Result<void> remove_sessions(const std::vector<core::Digest>& tokens) override;
-  core::Result<void> renew_session(const core::Digest& token) override;
+  core::Result<void> remove_other_sessions(std::string_view user, const core::Digest& kept) override;
+  core::Result<void> renew_session(const core::Digest& token, core::WallTime now) override;
 
   std::vector<core::AppPassword> app_passwords(std::string_view user) const override;
   std::optional<std::string> app_password_owner(std::string_view id) const override;
@@ -46,6 +49,7 @@ class DocumentBook final : public services::accounts::AccountBook {
   core::Result<void> remove_app_password(std::string_view user, std::string_view id) override;
 
   core::Task<void> spread() override;
+  core::Task<bool> replicate() override;
 
   /// The accounts of a node that was alone.
   core::Result<void> take_along(const services::accounts::AccountsData& alone);

@@ -174,7 +174,24 @@ Task<void> ClusterExchange::spread() {
   co_await flood(std::move(request), parts_.push_patience);
 }
 
-Task<void> ClusterExchange::flood(v1::ExchangeRequest request, core::Duration timeout) {
+Task<bool> ClusterExchange::replicate() {
+  const auto view = parts_.document.view();
+  const std::size_t quorum = view->settings.write_quorum_of(view->active_members(parts_.document.self()));
+  if (auto delta = parts_.document.take_delta()) {
+    v1::ExchangeRequest request;
+    request.set_state(std::move(*delta));
+    const std::size_t reached = co_await flood(std::move(request), parts_.push_patience);
+    if (1 + reached >= quorum) co_return true;
+  }
+  if (quorum == 1) co_return true;
+  // The neighbours were slow, or a concurrent call took the delta and only it knows the outcome.
+  std::vector<Task<Result<void>>> comparisons;
+  for (const auto& neighbour : neighbours()) comparisons.push_back(compare_with(neighbour));
+  const auto equal = co_await run_all(std::move(comparisons));
+  co_return 1 + static_cast<std::size_t>(std::ranges::count(equal, true)) >= quorum;
+}
+
+Task<std::size_t> ClusterExchange::flood(v1::ExchangeRequest request, core::Duration timeout) {
   // Nodes of level 1 do not forward, so the writer sends to everybody.
   const bool forwarded = parts_.document.view()->feature_level >= core::kExtensibleFormats;
   auto targets = forwarded || !request.informed().empty() ? neighbours() : parts_.contacts();
@@ -189,7 +206,8 @@ Task<void> ClusterExchange::flood(v1::ExchangeRequest request, core::Duration ti
   }
   std::vector<Task<Result<void>>> pushes;
   for (const auto& target : targets) pushes.push_back(push(target, request, timeout));
-  (void)co_await run_all(std::move(pushes));
+  const auto taken = co_await run_all(std::move(pushes));
+  co_return static_cast<std::size_t>(std::ranges::count(taken, true));
 }
 
 Task<std::vector<Member>> ClusterExchange::unreached() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -70,6 +71,8 @@ class ClusterExchange {
   /// Sends what was written here to the neighbours, and waits until they have forwarded it or `push_patience`
   /// is over.
   core::Task<void> spread();
+  /// The same, and tells whether a write quorum of nodes, this one included, has what was written here.
+  core::Task<bool> replicate();
 
   /// Compares with one member, both ways. kUnavailable and whatever else the call may answer.
   core::Task<core::Result<void>> compare_with(kademlia::Contact member);
@@ -80,8 +83,9 @@ class ClusterExchange {
 
  private:
   core::Task<core::Result<v1::ExchangeReply>> answer(core::NodeId caller, v1::ExchangeRequest request);
-  /// Sends the delta in `request` to the neighbours that it does not list as informed.
-  core::Task<void> flood(v1::ExchangeRequest request, core::Duration timeout);
+  /// Sends the delta in `request` to the neighbours that it does not list as informed. Returns how many
+  /// took it.
+  core::Task<std::size_t> flood(v1::ExchangeRequest request, core::Duration timeout);
   core::Task<core::Result<void>> push(kademlia::Contact member, v1::ExchangeRequest request,
                                       core::Duration timeout);
   core::Task<core::Result<void>> exchange_buckets(kademlia::Contact member,

@@ -45,7 +45,17 @@ ClusterDocument::Write change_quorums(QuorumRequest request) {
               "durability_reduction_unconfirmed",
               "Fewer replicas or a lower write quorum make data loss more likely. Confirm with --yes."));
     }
-    if (next != current) delta.set_quorums(next, stamp);
+    // Written even if nothing seems to change, because this node may have missed a change.
+    if (next != current || current.changing() || now.quorum_change().empty()) {
+      delta.set_quorums(next, stamp);
+      return {};
+    }
+    Settings repeated = current;
+    repeated.previous_replicas = current.replicas;
+    repeated.previous_write_quorum = current.write_quorum;
+    delta.set_quorums(repeated, stamp);
+    delta.supersede(now);  // the final stamp names the change
+    delta.finish_quorum_change(delta.quorum_change(), stamp);
     return {};
   };
 }

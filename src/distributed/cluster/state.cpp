@@ -14,6 +14,7 @@
 
 #include "cluster.pb.h"
 #include "core/sha256.hpp"
+#include "distributed/cluster/account_entries.hpp"
 #include "distributed/kademlia/distance.hpp"
 #include "services/accounts/sessions.hpp"
 #include "services/crdt/codec.hpp"
@@ -131,6 +132,7 @@ std::string SessionRecord::encode() const {
   message.set_password_writer(password.writer);
   message.set_created_ms(milliseconds(created));
   message.set_client(client);
+  message.set_epoch(epoch);
   return message.SerializeAsString() + unknown;
 }
 
@@ -142,6 +144,7 @@ Result<SessionRecord> SessionRecord::decode(std::string_view bytes) {
                        {message.password_time(), message.password_writer()},
                        wall(message.created_ms()),
                        message.client(),
+                       message.epoch(),
                        unknown_fields(message)};
 }
 
@@ -262,7 +265,7 @@ void ClusterState::prune(core::WallTime now) {
     const auto user = session ? users.entries().find(session->user) : users.entries().end();
     const bool over = !session || session->expires + kAfterlife < today ||
                       session->expires > entry.stamp.wall() + Sessions::kLifetime + kAfterlife ||
-                      users.was_removed(session->user) ||
+                      users.was_removed(session->user) || is_before_epoch(*this, token, *session) ||
                       (user != users.entries().end() && user->second.stamp > session->password);
     if (over) {
       ended.push_back(token);
@@ -277,9 +280,11 @@ void ClusterState::prune(core::WallTime now) {
   }
   for (const std::string& token : ended) sessions.drop(token);
 
+  sessions.forget_removals_beyond(kEndedSessionsMax);
+  if (feature_level() >= core::kPartitionTolerance) return prune_account_entries(*this);
+  // Older nodes drop these. Keeping them here would make every comparison with such a node differ.
   const core::WallTime forgotten = today - kMemory;
   sessions.forget_removals(forgotten);
-  sessions.forget_removals_beyond(kEndedSessionsMax);
   for (const auto part : kLwwParts) (this->*part).forget_removals(forgotten);
 }
 

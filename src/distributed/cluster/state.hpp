@@ -25,9 +25,9 @@ namespace kadenza::distributed::cluster {
 /// A document longer than this is refused: it fits one message between nodes with room to spare.
 inline constexpr std::size_t kDocumentBytesMax = 3'500'000;
 inline constexpr std::size_t kMembersMax = 1024;        ///< removed ones do not count
-inline constexpr std::size_t kUsersMax = 2048;          ///< those that were removed included
+inline constexpr std::size_t kUsersMax = 2048;          ///< likewise
 inline constexpr std::size_t kEndedSessionsMax = 8192;  ///< log-outs that are remembered
-/// How long removals that can be forgotten are remembered, and how long a node may be away.
+/// How long tombstones are kept below feature level 3, as the older nodes do.
 inline constexpr std::chrono::days kMemory{90};
 
 /// An enrolled node.
@@ -47,12 +47,13 @@ struct MemberRecord {
 
 /// A log-in, named by the SHA-256 of its token.
 struct SessionRecord {
-  std::string user;
+  std::string user;  ///< a key of ClusterState::users
   core::WallTime expires{};
   crdt::Stamp password;  ///< of the password with which it was opened: it ends when that changes
   core::WallTime created{};
   std::string client = {};
-  std::string unknown;  ///< encoded fields of later releases
+  std::uint64_t epoch = 0;  ///< session_epoch() at the login
+  std::string unknown;      ///< encoded fields of later releases
 
   std::string encode() const;
   static core::Result<SessionRecord> decode(std::string_view bytes);
@@ -68,7 +69,7 @@ struct ClusterState {
   crdt::LwwMap settings;
   crdt::FinalMap members;  ///< by the 32 bytes of the node's id
   crdt::LwwMap authorities;
-  crdt::FinalMap users;  ///< name -> password hash
+  crdt::FinalMap users;  ///< account key -> password hash
   crdt::LwwMap roles;
   crdt::LwwMap app_passwords;
   crdt::FinalMap sessions;  ///< by the 32 bytes of the token's SHA-256
@@ -96,8 +97,8 @@ struct ClusterState {
   void supersede(const ClusterState& current);
   void drop_after(core::WallTime moment);
   /// Drops what has ended by itself, alike on every node: expired sessions, those of removed users or changed
-  /// passwords, those beyond a user's limit, and removals older than kMemory (by whole
-  /// days, so that nodes do it at the same moment). Removals of members and users are never forgotten.
+  /// passwords, those beyond a user's limit, and old revocations (account_entries.hpp). It counts whole days,
+  /// so that nodes do it at the same moment. Removals of members and users are never forgotten.
   void prune(core::WallTime now);
 
   /// For anti-entropy, entries fall into buckets by a hash of their key.

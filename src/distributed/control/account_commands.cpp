@@ -16,6 +16,9 @@ using core::Result;
 using core::Task;
 using Reply = Task<Result<json::value>>;
 
+/// These commands name the nodes that a change has not reached instead.
+const core::Receipt no_receipt;
+
 std::string utc(core::WallTime time) {
   return fmt::format("{:%FT%TZ}", fmt::gmtime(std::chrono::system_clock::to_time_t(time)));
 }
@@ -23,6 +26,7 @@ std::string utc(core::WallTime time) {
 json::object in_json(const core::UserInfo& user) {
   json::object object{{"user", user.name}, {"role", core::to_string(user.role)}};
   if (user.disabled) object["disabled"] = true;
+  if (!user.renamed_from.empty()) object["renamed_from"] = user.renamed_from;
   return object;
 }
 
@@ -77,13 +81,13 @@ Reply add(const AccountParts& parts, json::object params) {
   KADENZA_CO_TRY(const std::string name, text_param(params, "user"));
   KADENZA_CO_TRY(const std::string password, text_param(params, "password"));
   KADENZA_CO_TRY(const core::Role role, role_param(params));
-  KADENZA_CO_TRY(const auto user, co_await parts.users.add(name, password, role));
+  KADENZA_CO_TRY(const auto user, co_await parts.users.add(name, password, role, no_receipt));
   co_return co_await changed(parts, in_json(user));
 }
 
 Reply update(const AccountParts& parts, json::object params, core::UserUpdate wanted) {
   KADENZA_CO_TRY(const auto before, user_param(parts, params));
-  KADENZA_CO_TRY(const auto user, co_await parts.users.update(before.name, std::move(wanted)));
+  KADENZA_CO_TRY(const auto user, co_await parts.users.update(before.name, std::move(wanted), no_receipt));
   co_return co_await changed(parts, in_json(user));
 }
 
@@ -106,7 +110,7 @@ Reply set_disabled(const AccountParts& parts, json::object params) {
 
 Reply remove_user(const AccountParts& parts, json::object params) {
   KADENZA_CO_TRY(const auto user, user_param(parts, params));
-  KADENZA_CO_TRY_VOID(co_await parts.users.remove(user.name));
+  KADENZA_CO_TRY_VOID(co_await parts.users.remove(user.name, no_receipt));
   co_return co_await changed(parts, in_json(user));
 }
 
@@ -138,15 +142,17 @@ Reply list_sessions(const AccountParts& parts, json::object params) {
 
 Reply end_sessions(const AccountParts& parts, json::object params) {
   KADENZA_CO_TRY(const auto user, user_param(parts, params));
-  std::vector<std::string> ids;
+  json::object answer{{"user", user.name}, {"ended", 1}};
   if (params.contains("id")) {
-    KADENZA_CO_TRY(ids.emplace_back(), text_param(params, "id"));
+    std::vector<std::string> ids(1);
+    KADENZA_CO_TRY(ids.front(), text_param(params, "id"));
+    KADENZA_CO_TRY_VOID(co_await parts.users.end_sessions(user.name, ids, no_receipt));
   } else {
     KADENZA_CO_TRY(const auto sessions, parts.users.sessions(user.name, ""));
-    for (const auto& session : sessions) ids.push_back(session.id);
+    answer["ended"] = sessions.size();
+    const std::string no_token;
+    KADENZA_CO_TRY_VOID(co_await parts.users.end_other_sessions(user.name, no_token, no_receipt));
   }
-  KADENZA_CO_TRY_VOID(co_await parts.users.end_sessions(user.name, ids));
-  json::object answer{{"user", user.name}, {"ended", ids.size()}};
   co_return co_await changed(parts, std::move(answer));
 }
 
@@ -159,7 +165,7 @@ Reply list_app_passwords(const AccountParts& parts, json::object params) {
 Reply add_app_password(const AccountParts& parts, json::object params) {
   KADENZA_CO_TRY(const auto user, user_param(parts, params));
   KADENZA_CO_TRY(const std::string label, text_param(params, "label"));
-  KADENZA_CO_TRY(const auto created, co_await parts.users.add_app_password(user.name, label));
+  KADENZA_CO_TRY(const auto created, co_await parts.users.add_app_password(user.name, label, no_receipt));
   json::object answer = in_json(created);
   answer["user"] = user.name;
   answer["password"] = created.password;
@@ -169,7 +175,7 @@ Reply add_app_password(const AccountParts& parts, json::object params) {
 Reply remove_app_password(const AccountParts& parts, json::object params) {
   KADENZA_CO_TRY(const auto user, user_param(parts, params));
   KADENZA_CO_TRY(const std::string id, text_param(params, "id"));
-  KADENZA_CO_TRY_VOID(co_await parts.users.remove_app_password(user.name, id));
+  KADENZA_CO_TRY_VOID(co_await parts.users.remove_app_password(user.name, id, no_receipt));
   co_return co_await changed(parts, in_json(user));
 }
 

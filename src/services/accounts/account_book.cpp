@@ -3,10 +3,24 @@
 
 #include <fmt/format.h>
 
+#include "services/accounts/names.hpp"
+
 namespace kadenza::services::accounts {
 
 core::Error unknown_user(std::string_view name) {
-  return {core::Errc::kNotFound, core::message("user_not_found", "There is no user called {}.", name)};
+  return {core::Errc::kNotFound,
+          core::message("user_not_found", "There is no user called {}.", core::account_name_of(name))};
+}
+
+core::Result<void> check_name_free(std::string_view name, const std::vector<StoredUser>& users) {
+  const std::string wanted = comparable_name(name);
+  for (const StoredUser& user : users) {
+    if (comparable_name(user.login()) != wanted) continue;
+    return core::fail(
+        core::Errc::kConflict,
+        core::message("user_already_exists", "There is already a user called {}.", user.login()));
+  }
+  return {};
 }
 
 core::Error user_changed() {

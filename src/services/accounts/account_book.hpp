@@ -16,13 +16,16 @@
 namespace kadenza::services::accounts {
 
 struct StoredUser {
-  std::string name;
+  std::string name;  ///< at creation
   std::string password_hash;
   core::Role role = core::Role::kListener;
   bool disabled = false;
   std::string account_id = {};  ///< as in core::Principal
+  std::string renamed_to = {};  ///< likewise
 
-  core::Principal principal() const { return {name, role, account_id}; }
+  core::Principal principal() const { return {name, role, account_id, renamed_to}; }
+  std::string key() const { return core::account_key(name, account_id); }
+  const std::string& login() const noexcept { return renamed_to.empty() ? name : renamed_to; }
   friend bool operator==(const StoredUser&, const StoredUser&) = default;
 };
 
@@ -34,19 +37,26 @@ struct UserChange {
 };
 
 core::Error unknown_user(std::string_view name);
+/// kConflict if `name` is the same as the login name of one of `users` by comparable_name().
+core::Result<void> check_name_free(std::string_view name, const std::vector<StoredUser>& users);
 /// For a login whose user was changed while the password was being checked.
 core::Error user_changed();
 
 /// Where users, log-ins and app passwords are written down: a file, or what many nodes share. Thread-safe.
 /// Questions are answered from memory; writes block, and are durable on this node when they return.
+/// A user is named by login name or by key.
 class AccountBook {
  public:
   virtual ~AccountBook() = default;
 
   virtual std::vector<StoredUser> users() const = 0;
   virtual std::optional<StoredUser> user(std::string_view name) const = 0;
-  /// kConflict when the name is taken, or was taken by somebody who was removed.
-  virtual core::Result<void> add_user(StoredUser user) = 0;
+  /// Whom a login with this name can mean: the user who has it, then those who were renamed from it.
+  virtual std::vector<StoredUser> users_called(std::string_view name) const = 0;
+  /// The keys of the accounts that were removed. They are never used again.
+  virtual std::vector<std::string> removed_accounts() const = 0;
+  /// Chooses the account id. kConflict when the name is taken, or in a cluster was that of a removed user.
+  virtual core::Result<StoredUser> add_user(StoredUser user) = 0;
   /// A new password, or disabling, ends the user's sessions. kNotFound.
   virtual core::Result<void> update_user(std::string_view name, const UserChange& change) = 0;
   /// With the user's sessions and app passwords. kNotFound.
@@ -61,8 +71,10 @@ class AccountBook {
   virtual core::Result<std::string> add_session(const StoredUser& user, std::string client,
                                                 core::WallTime now) = 0;
   virtual core::Result<void> remove_sessions(const std::vector<core::Digest>& tokens) = 0;
+  /// All but `kept`, including those that have not reached this node. kNotFound.
+  virtual core::Result<void> remove_other_sessions(std::string_view user, const core::Digest& kept) = 0;
   /// Writes down that the session was used; check() said that this is worth it.
-  virtual core::Result<void> renew_session(const core::Digest& token) = 0;
+  virtual core::Result<void> renew_session(const core::Digest& token, core::WallTime now) = 0;
 
   /// With their secrets. One that this node cannot unseal has an empty secret.
   virtual std::vector<core::AppPassword> app_passwords(std::string_view user) const = 0;
@@ -73,6 +85,8 @@ class AccountBook {
 
   /// Waits until whoever else can be reached knows what was written here; not for long.
   virtual core::Task<void> spread() = 0;
+  /// The same, and tells whether a write quorum has it. Otherwise it is delivered when the nodes return.
+  virtual core::Task<bool> replicate() = 0;
 };
 
 }  // namespace kadenza::services::accounts

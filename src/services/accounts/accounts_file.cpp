@@ -75,6 +75,8 @@ AccountsData data_of(const json::value& value) {
   }
   const json::value removed = member_or(object, "removed", json::array());
   for (const json::value& name : removed.as_array()) data.removed.insert(text_of(name));
+  const json::value removed_keys = member_or(object, "removed_keys", json::array());
+  for (const json::value& key : removed_keys.as_array()) data.removed_keys.insert(text_of(key));
   return data;
 }
 
@@ -123,7 +125,8 @@ std::string serialise_accounts(const AccountsData& data) {
                                       {"users", std::move(users)},
                                       {"sessions", std::move(sessions)},
                                       {"app_passwords", std::move(app_passwords)},
-                                      {"removed", json::value_from(data.removed)}});
+                                      {"removed", json::value_from(data.removed)},
+                                      {"removed_keys", json::value_from(data.removed_keys)}});
 }
 
 core::Result<std::optional<AccountsData>> load_accounts(const std::filesystem::path& file) {

@@ -21,7 +21,8 @@ struct AccountsData {
   std::vector<StoredUser> users;
   std::vector<StoredSession> sessions;
   std::map<std::string, std::vector<core::AppPassword>, std::less<>> app_passwords = {};  ///< by user
-  std::set<std::string, std::less<>> removed = {};  ///< names that a removed user had
+  std::set<std::string, std::less<>> removed = {};       ///< names that a removed user had
+  std::set<std::string, std::less<>> removed_keys = {};  ///< of the removed accounts that had an id
 };
 
 /// The file's JSON, version 1. kCorrupted says what is wrong with it.

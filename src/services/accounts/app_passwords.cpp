@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 #include <openssl/evp.h>
@@ -67,17 +68,22 @@ core::Result<core::AppPassword> create_app_password(AccountBook& book, std::stri
 std::optional<StoredUser> match_app_password(const AccountBook& book,
                                              const core::AppCredentials& credentials) {
   const bool by_key = !credentials.api_key.empty();
-  const auto name =
-      by_key ? book.app_password_owner(short_id(core::sha256(credentials.api_key))) : credentials.user;
-  if (!name) return std::nullopt;
+  std::vector<StoredUser> candidates;
+  if (!by_key) {
+    candidates = book.users_called(credentials.user);
+  } else if (const auto owner = book.app_password_owner(short_id(core::sha256(credentials.api_key)))) {
+    if (auto user = book.user(*owner)) candidates.push_back(std::move(*user));
+  }
   const auto matches = [&](const core::AppPassword& stored) {
     if (stored.password.empty()) return false;
     if (by_key) return same_secret(stored.password, credentials.api_key);
     if (!credentials.token.empty()) return token_matches(stored.password, credentials);
     return same_secret(stored.password, credentials.password);
   };
-  if (std::ranges::none_of(book.app_passwords(*name), matches)) return std::nullopt;
-  return book.user(*name);
+  for (StoredUser& user : candidates) {
+    if (std::ranges::any_of(book.app_passwords(user.key()), matches)) return std::move(user);
+  }
+  return std::nullopt;
 }
 
 }  // namespace kadenza::services::accounts

@@ -17,6 +17,15 @@ namespace {
 constexpr std::size_t kTokenBytes = 32;
 constexpr std::size_t kAccountIdBytes = 10;
 
+template <class Users>
+auto find_user(Users& users, std::string_view name_or_key) {
+  const std::string_view name = core::account_name_of(name_or_key);
+  const std::string_view id = core::account_id_of(name_or_key);
+  return std::ranges::find_if(users, [&](const StoredUser& user) {
+    return user.name == name && (id.empty() || user.account_id == id);
+  });
+}
+
 }  // namespace
 
 core::Result<FileBook::Opened> FileBook::open(std::filesystem::path file, const core::Clock& clock) {
@@ -61,43 +70,60 @@ std::vector<StoredUser> FileBook::users() const {
 
 std::optional<StoredUser> FileBook::user(std::string_view name) const {
   const std::shared_lock lock(mutex_);
-  const auto user = std::ranges::find(data_.users, name, &StoredUser::name);
+  const auto user = find_user(data_.users, name);
   return user == data_.users.end() ? std::nullopt : std::optional(*user);
 }
 
-core::Result<void> FileBook::add_user(StoredUser user) {
-  return change([&](AccountsData& data) -> core::Result<void> {
-    if (std::ranges::count(data.users, user.name, &StoredUser::name) > 0) {
-      return core::fail(
-          core::Errc::kConflict,
-          core::message("user_already_exists", "There is already a user called {}.", user.name));
-    }
+std::vector<StoredUser> FileBook::users_called(std::string_view name) const {
+  auto found = user(name);
+  if (!found || found->name != name) return {};
+  return {std::move(*found)};
+}
+
+std::vector<std::string> FileBook::removed_accounts() const {
+  const std::shared_lock lock(mutex_);
+  std::vector<std::string> keys(data_.removed_keys.begin(), data_.removed_keys.end());
+  // The first account with a name has no id, so the name is its key.
+  for (const std::string& name : data_.removed) {
+    const auto user = find_user(data_.users, name);
+    if (user == data_.users.end() || !user->account_id.empty()) keys.push_back(name);
+  }
+  return keys;
+}
+
+core::Result<StoredUser> FileBook::add_user(StoredUser user) {
+  const auto added = change([&](AccountsData& data) -> core::Result<void> {
+    KADENZA_TRY_VOID(check_name_free(user.name, data.users));
     if (data.removed.contains(user.name)) user.account_id = random_secret(kAccountIdBytes);
-    data.users.push_back(std::move(user));
+    data.users.push_back(user);
     return {};
   });
+  if (!added) return std::unexpected(added.error());
+  return user;
 }
 
 core::Result<void> FileBook::update_user(std::string_view name, const UserChange& wanted) {
   return change([&](AccountsData& data) -> core::Result<void> {
-    const auto user = std::ranges::find(data.users, name, &StoredUser::name);
+    const auto user = find_user(data.users, name);
     if (user == data.users.end()) return std::unexpected(unknown_user(name));
     user->password_hash = wanted.password_hash.value_or(user->password_hash);
     user->role = wanted.role.value_or(user->role);
     user->disabled = wanted.disabled.value_or(user->disabled);
     if (wanted.password_hash || user->disabled)
-      std::erase_if(data.sessions, [&](const auto& session) { return session.principal.user == name; });
+      std::erase_if(data.sessions, [&](const auto& session) { return session.principal.user == user->name; });
     return {};
   });
 }
 
 core::Result<void> FileBook::remove_user(std::string_view name) {
   return change([&](AccountsData& data) -> core::Result<void> {
-    if (std::erase_if(data.users, [&](const StoredUser& user) { return user.name == name; }) == 0)
-      return std::unexpected(unknown_user(name));
-    std::erase_if(data.sessions, [&](const auto& session) { return session.principal.user == name; });
-    data.app_passwords.erase(std::string(name));
-    data.removed.emplace(name);
+    const auto user = find_user(data.users, name);
+    if (user == data.users.end()) return std::unexpected(unknown_user(name));
+    std::erase_if(data.sessions, [&](const auto& session) { return session.principal.user == user->name; });
+    data.app_passwords.erase(user->name);
+    data.removed.insert(user->name);
+    if (!user->account_id.empty()) data.removed_keys.insert(user->key());
+    data.users.erase(user);
     return {};
   });
 }
@@ -115,7 +141,9 @@ std::optional<Sessions::Check> FileBook::check(std::string_view, const core::Dig
 
 std::vector<StoredSession> FileBook::sessions(std::string_view user, core::WallTime now) const {
   auto all = sessions_.all(now);
-  std::erase_if(all, [&](const StoredSession& session) { return session.principal.user != user; });
+  std::erase_if(all, [&](const StoredSession& session) {
+    return session.principal.user != core::account_name_of(user);
+  });
   return all;
 }
 
@@ -143,13 +171,22 @@ core::Result<void> FileBook::remove_sessions(const std::vector<core::Digest>& to
   return save();
 }
 
-core::Result<void> FileBook::renew_session(const core::Digest&) {
+core::Result<void> FileBook::remove_other_sessions(std::string_view user, const core::Digest& kept) {
+  if (!this->user(user)) return std::unexpected(unknown_user(user));
+  std::vector<core::Digest> tokens;
+  for (const StoredSession& session : sessions(user, clock_.wall_now())) {
+    if (session.token != kept) tokens.push_back(session.token);
+  }
+  return remove_sessions(tokens);
+}
+
+core::Result<void> FileBook::renew_session(const core::Digest&, core::WallTime) {
   return save();  // check() moved the expiry in memory
 }
 
 std::vector<core::AppPassword> FileBook::app_passwords(std::string_view user) const {
   const std::shared_lock lock(mutex_);
-  const auto found = data_.app_passwords.find(user);
+  const auto found = data_.app_passwords.find(core::account_name_of(user));
   return found == data_.app_passwords.end() ? std::vector<core::AppPassword>() : found->second;
 }
 
@@ -163,22 +200,27 @@ std::optional<std::string> FileBook::app_password_owner(std::string_view id) con
 
 core::Result<void> FileBook::add_app_password(std::string_view user, core::AppPassword password) {
   return change([&](AccountsData& data) -> core::Result<void> {
-    if (std::ranges::count(data.users, user, &StoredUser::name) == 0)
-      return std::unexpected(unknown_user(user));
-    data.app_passwords[std::string(user)].push_back(std::move(password));
+    const auto owner = find_user(data.users, user);
+    if (owner == data.users.end()) return std::unexpected(unknown_user(user));
+    data.app_passwords[owner->name].push_back(std::move(password));
     return {};
   });
 }
 
 core::Result<void> FileBook::remove_app_password(std::string_view user, std::string_view id) {
   return change([&](AccountsData& data) -> core::Result<void> {
-    std::erase_if(data.app_passwords[std::string(user)], [&](const auto& one) { return one.id == id; });
+    std::erase_if(data.app_passwords[std::string(core::account_name_of(user))],
+                  [&](const auto& one) { return one.id == id; });
     return {};
   });
 }
 
 core::Task<void> FileBook::spread() {
   co_return;
+}
+
+core::Task<bool> FileBook::replicate() {
+  co_return true;
 }
 
 }  // namespace kadenza::services::accounts

@@ -30,7 +30,9 @@ class FileBook final : public AccountBook {
 
   std::vector<StoredUser> users() const override;
   std::optional<StoredUser> user(std::string_view name) const override;
-  core::Result<void> add_user(StoredUser user) override;
+  std::vector<StoredUser> users_called(std::string_view name) const override;
+  std::vector<std::string> removed_accounts() const override;
+  core::Result<StoredUser> add_user(StoredUser user) override;
   core::Result<void> update_user(std::string_view name, const UserChange& wanted) override;
   core::Result<void> remove_user(std::string_view name) override;
 
@@ -40,7 +42,8 @@ class FileBook final : public AccountBook {
   core::Result<std::string> add_session(const StoredUser& checked, std::string client,
                                         core::WallTime now) override;
   core::Result<void> remove_sessions(const std::vector<core::Digest>& tokens) override;
-  core::Result<void> renew_session(const core::Digest& token) override;
+  core::Result<void> remove_other_sessions(std::string_view user, const core::Digest& kept) override;
+  core::Result<void> renew_session(const core::Digest& token, core::WallTime now) override;
 
   std::vector<core::AppPassword> app_passwords(std::string_view user) const override;
   std::optional<std::string> app_password_owner(std::string_view id) const override;
@@ -48,6 +51,7 @@ class FileBook final : public AccountBook {
   core::Result<void> remove_app_password(std::string_view user, std::string_view id) override;
 
   core::Task<void> spread() override;
+  core::Task<bool> replicate() override;
 
   core::Result<void> save();
 

@@ -13,7 +13,7 @@ namespace kadenza::services::accounts {
 /// An account invitation as it is stored: the code's SHA-256, never the code.
 struct StoredInvitation {
   core::Digest code;
-  core::Invitation invitation;
+  core::Invitation invitation;  ///< `created_by` is an account key
 };
 
 /// Blocking. Empty when there is no such file; kCorrupted when it cannot be parsed.

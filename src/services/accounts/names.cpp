@@ -2,14 +2,19 @@
 #include "services/accounts/names.hpp"
 
 #include <algorithm>
+#include <cstdint>
 
 #include <fmt/format.h>
+#include <unicode/uchar.h>
+#include <unicode/unistr.h>
+
+#include "core/identity.hpp"
 
 namespace kadenza::services::accounts {
 
 core::Result<void> check_name(std::string_view name) {
   const bool plain = std::ranges::all_of(name, [](unsigned char c) { return c > 0x20 && c != 0x7f; });
-  if (name.empty() || name.size() > kNameBytesMax || !plain) {
+  if (name.empty() || name.size() > kNameBytesMax || !plain || comparable_name(name).empty()) {
     return core::fail(core::Errc::kInvalidArgument,
                       core::message("user_name_invalid",
                                     "A user name must have 1 to {} bytes and no whitespace.", kNameBytesMax));
@@ -19,6 +24,21 @@ core::Result<void> check_name(std::string_view name) {
     return core::fail(core::Errc::kInvalidArgument,
                       core::message("user_name_reserved", "A user name cannot be one or two dots."));
   return {};
+}
+
+std::string comparable_name(std::string_view name) {
+  constexpr UChar32 kBrailleBlank = 0x2800;
+  // normalise() has removed the characters that Unicode calls ignorable.
+  const auto folded = icu::UnicodeString::fromUTF8(core::normalise(name));
+  icu::UnicodeString visible;
+  for (std::int32_t at = 0; at < folded.length(); at = folded.moveIndex32(at, 1)) {
+    const UChar32 character = folded.char32At(at);
+    if (!u_isUWhiteSpace(character) && !u_iscntrl(character) && character != kBrailleBlank)
+      visible.append(character);
+  }
+  std::string text;
+  visible.toUTF8String(text);
+  return text;
 }
 
 core::Result<void> check_label(std::string_view label) {

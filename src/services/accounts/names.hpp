@@ -15,6 +15,8 @@ inline constexpr std::size_t kLabelBytesMax = 64;
 
 /// For new users. kInvalidArgument.
 core::Result<void> check_name(std::string_view name);
+/// Equal for names that differ only by case, compatibility forms or invisible characters.
+std::string comparable_name(std::string_view name);
 /// A label may be empty. kInvalidArgument.
 core::Result<void> check_label(std::string_view label);
 /// The printable ASCII of a User-Agent, cut to what is stored with a session.

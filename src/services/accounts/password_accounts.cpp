@@ -33,12 +33,12 @@ core::Error wrong_credentials() {
   return {core::Errc::kUnauthenticated, core::message("credentials_invalid", "Wrong user name or password.")};
 }
 
-/// kConflict when `name` is the only enabled administrator.
-core::Result<void> check_other_administrator(const AccountBook& book, std::string_view name) {
+/// kConflict when the account is the only enabled administrator.
+core::Result<void> check_other_administrator(const AccountBook& book, std::string_view key) {
   auto users = book.users();
   std::erase_if(users,
                 [](const StoredUser& user) { return user.role != core::Role::kAdmin || user.disabled; });
-  if (users.size() != 1 || users.front().name != name) return {};
+  if (users.size() != 1 || users.front().key() != key) return {};
   return core::fail(core::Errc::kConflict,
                     core::message("last_administrator",
                                   "This is the only active administrator. Add another administrator first."));
@@ -69,9 +69,9 @@ struct PasswordAccounts::State : std::enable_shared_from_this<State> {
   core::Result<StoredUser> verify(const std::string& name, const std::optional<std::string>& password,
                                   const std::string& source);
   std::string any_hash() const;
-  void drop_codes(std::string_view user) {
+  void drop_codes(std::string_view key) {
     const std::lock_guard lock(mutex);
-    std::erase_if(codes, [&](const OneTimeCode& code) { return code.principal.user == user; });
+    std::erase_if(codes, [&](const OneTimeCode& code) { return code.principal.key() == key; });
   }
 
   const std::shared_ptr<AccountBook> book;
@@ -88,8 +88,9 @@ struct PasswordAccounts::State : std::enable_shared_from_this<State> {
 
 void PasswordAccounts::State::renew_later(const core::Digest& token) {
   // One that fails here loses only how far an expiry had moved; the next use brings it along.
-  boost::asio::post(config.blocking,
-                    [state = shared_from_this(), token] { (void)state->book->renew_session(token); });
+  boost::asio::post(config.blocking, [state = shared_from_this(), token] {
+    (void)state->book->renew_session(token, state->config.clock->wall_now());
+  });
 }
 
 std::string PasswordAccounts::State::any_hash() const {
@@ -110,12 +111,15 @@ core::Result<StoredUser> PasswordAccounts::State::verify(const std::string& name
                         std::chrono::ceil<std::chrono::seconds>(wait).count()));
     }
   }
-  const std::optional<StoredUser> user = book->user(name);
+  const std::vector<StoredUser> candidates = book->users_called(name);
   // An unknown name takes as long as a known one: its password is compared with somebody's all the same.
-  const bool right = password && password_matches(*password, user ? user->password_hash : any_hash());
+  if (password && candidates.empty()) (void)password_matches(*password, any_hash());
+  const auto user = std::ranges::find_if(candidates, [&](const StoredUser& candidate) {
+    return password && password_matches(*password, candidate.password_hash);
+  });
   {
     const std::lock_guard lock(mutex);
-    if (!user || !right) {
+    if (user == candidates.end()) {
       backoff.failed(name, source, config.clock->now());
       return std::unexpected(wrong_credentials());
     }
@@ -146,8 +150,8 @@ const PasswordAccounts::Config& PasswordAccounts::config() const {
   return state_->config;
 }
 
-core::Result<void> PasswordAccounts::create_user(std::string_view name, std::string_view password,
-                                                 core::Role role) {
+core::Result<StoredUser> PasswordAccounts::create_user(std::string_view name, std::string_view password,
+                                                       core::Role role) {
   KADENZA_TRY_VOID(check_name(name));
   KADENZA_TRY(std::string hash, hash_password(password, state_->config.cost));
   return state_->book->add_user({std::string(name), std::move(hash), role});
@@ -158,23 +162,27 @@ core::Result<void> PasswordAccounts::set_password(std::string_view name, std::st
 }
 
 core::Result<void> PasswordAccounts::update_user(std::string_view name, const core::UserUpdate& update) {
+  const auto user = state_->book->user(name);
+  if (!user) return std::unexpected(unknown_user(name));
   if (update.disabled.value_or(false) || update.role.value_or(core::Role::kAdmin) != core::Role::kAdmin) {
-    KADENZA_TRY_VOID(check_other_administrator(*state_->book, name));
+    KADENZA_TRY_VOID(check_other_administrator(*state_->book, user->key()));
   }
   UserChange change{.role = update.role, .disabled = update.disabled};
   if (update.password) {
     KADENZA_TRY(change.password_hash, hash_password(*update.password, state_->config.cost));
   }
-  KADENZA_TRY_VOID(state_->book->update_user(name, change));
-  if (update.password || update.disabled.value_or(false)) state_->drop_codes(name);
+  KADENZA_TRY_VOID(state_->book->update_user(user->key(), change));
+  if (update.password || update.disabled.value_or(false)) state_->drop_codes(user->key());
   const std::lock_guard lock(state_->mutex);
-  if (update.password) state_->backoff.forget(std::string(name));
+  if (update.password) state_->backoff.forget(user->login());
   return {};
 }
 
 core::Result<void> PasswordAccounts::remove_user(std::string_view name) {
-  KADENZA_TRY_VOID(check_other_administrator(*state_->book, name));
-  return state_->book->remove_user(name);
+  const auto user = state_->book->user(name);
+  if (!user) return std::unexpected(unknown_user(name));
+  KADENZA_TRY_VOID(check_other_administrator(*state_->book, user->key()));
+  return state_->book->remove_user(user->key());
 }
 
 core::Result<core::Principal> PasswordAccounts::principal_of(std::string_view name) const {
@@ -251,9 +259,9 @@ core::Task<core::Result<core::Session>> PasswordAccounts::redeem(std::string cod
         core::message("login_code_invalid",
                       "This sign-in code is wrong, was used already, or is older than 5 minutes."));
   }
-  KADENZA_CO_TRY(const core::Principal current, principal_of(principal->user));
+  KADENZA_CO_TRY(const core::Principal current, principal_of(principal->key()));
   if (current.account_id != principal->account_id) co_return std::unexpected(unknown_user(current.user));
-  co_return co_await open_session(principal->user, std::move(client));
+  co_return co_await open_session(principal->key(), std::move(client));
 }
 
 core::Task<core::Result<std::string>> PasswordAccounts::one_time_code(core::Principal principal,
@@ -263,7 +271,7 @@ core::Task<core::Result<std::string>> PasswordAccounts::one_time_code(core::Prin
   const std::lock_guard lock(state_->mutex);
   auto& codes = state_->codes;
   std::erase_if(codes, [now](const OneTimeCode& old) { return old.expires <= now; });
-  const auto is_theirs = [&](const OneTimeCode& old) { return old.principal.user == principal.user; };
+  const auto is_theirs = [&](const OneTimeCode& old) { return old.principal.key() == principal.key(); };
   if (std::cmp_greater_equal(std::ranges::count_if(codes, is_theirs), kCodesPerUserMax)) {
     codes.erase(std::ranges::find_if(codes, is_theirs));
   }
@@ -271,7 +279,8 @@ core::Task<core::Result<std::string>> PasswordAccounts::one_time_code(core::Prin
   co_return code;
 }
 
-core::Task<core::Result<void>> PasswordAccounts::log_out(std::string token, core::Deadline) {
+core::Task<core::Result<void>> PasswordAccounts::log_out(std::string token, core::Deadline,
+                                                         core::Receipt receipt) {
   std::shared_ptr<State> state = state_;
   const core::Digest hash = core::sha256(token);
   if (!state->book->check(token, hash, state->config.clock->wall_now()))
@@ -279,7 +288,8 @@ core::Task<core::Result<void>> PasswordAccounts::log_out(std::string token, core
                          core::message("session_invalid", "This session is invalid or has expired."));
   auto work = [state, hash] { return state->book->remove_sessions({hash}); };
   KADENZA_CO_TRY_VOID(co_await core::run_on(state->config.blocking, std::move(work)));
-  co_await state->book->spread();
+  const bool replicated = co_await state->book->replicate();
+  if (!replicated) receipt.note_unreplicated();
   co_return core::Result<void>();
 }
 
@@ -290,7 +300,8 @@ core::Result<core::Principal> PasswordAccounts::authenticate(std::string_view to
   const core::Digest hash = core::sha256(token);
   if (hash == state_->local_token_hash) {
     const auto first = state_->book->user(kFirstUser);
-    return core::Principal{std::string(kFirstUser), core::Role::kAdmin, first ? first->account_id : ""};
+    // Once that user is removed, whatever is stored under its key is erased.
+    return core::Principal{std::string(kFirstUser), core::Role::kAdmin, first ? first->account_id : "local"};
   }
   auto session = state_->book->check(token, hash, state_->config.clock->wall_now());
   if (!session) {

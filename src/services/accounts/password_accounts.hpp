@@ -46,7 +46,7 @@ class PasswordAccounts : public core::Accounts {
 
   /// Blocking, for the operator's commands. kConflict when the name is taken, kInvalidArgument for a name or
   /// password that cannot be accepted.
-  core::Result<void> create_user(std::string_view name, std::string_view password, core::Role role);
+  core::Result<StoredUser> create_user(std::string_view name, std::string_view password, core::Role role);
   /// Blocking. Ends the user's sessions, and the wait after wrong passwords. kNotFound for an unknown name.
   core::Result<void> set_password(std::string_view name, std::string_view password);
   /// Blocking. kNotFound; kConflict when no enabled administrator would be left.
@@ -70,7 +70,8 @@ class PasswordAccounts : public core::Accounts {
                                                  std::string client = {}) override;
   core::Task<core::Result<std::string>> one_time_code(core::Principal principal,
                                                       core::Deadline deadline) override;
-  core::Task<core::Result<void>> log_out(std::string token, core::Deadline deadline) override;
+  core::Task<core::Result<void>> log_out(std::string token, core::Deadline deadline,
+                                         core::Receipt receipt = {}) override;
   core::Result<core::Principal> authenticate(std::string_view token) const override;
   core::Result<core::Principal> principal_of(std::string_view user) const override;
 

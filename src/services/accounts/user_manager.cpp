@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 
 #include "core/blocking.hpp"
-#include "core/identity.hpp"
 #include "core/log.hpp"
 #include "core/sha256.hpp"
 #include "services/accounts/app_passwords.hpp"
@@ -29,7 +28,12 @@ constexpr std::size_t kInvitationsMax = 256;
 constexpr std::size_t kInvitationCodeBytes = 20;
 
 core::UserInfo info_of(const StoredUser& user) {
-  return {user.name, user.role, user.disabled};
+  return {user.login(), user.role, user.disabled, user.renamed_to.empty() ? "" : user.name};
+}
+
+core::Invitation with_creator_login(const AccountBook& book, core::Invitation invitation) {
+  if (const auto creator = book.user(invitation.created_by)) invitation.created_by = creator->login();
+  return invitation;
 }
 
 }  // namespace
@@ -47,9 +51,11 @@ UserManager::UserManager(PasswordAccounts& accounts, Config config)
   }
 }
 
-Task<Result<void>> UserManager::write(Write work) {
+Task<Result<void>> UserManager::write(Write work, core::Receipt receipt) {
   const auto written = co_await core::run_on(writer_, std::move(work));
-  if (written) co_await book_.spread();
+  if (!written) co_return written;
+  const bool replicated = co_await book_.replicate();
+  if (!replicated) receipt.note_unreplicated();
   co_return written;
 }
 
@@ -66,34 +72,52 @@ Result<core::UserInfo> UserManager::find(std::string_view name) const {
   return info_of(*user);
 }
 
-Task<Result<core::UserInfo>> UserManager::add(std::string name, std::string password, core::Role role) {
-  Write work = [&] { return accounts_.create_user(name, password, role); };
-  KADENZA_CO_TRY_VOID(co_await write(std::move(work)));
-  co_return find(name);
+Task<Result<core::UserInfo>> UserManager::add(std::string name, std::string password, core::Role role,
+                                              core::Receipt receipt) {
+  StoredUser created;
+  Write work = [&]() -> Result<void> {
+    KADENZA_TRY(created, accounts_.create_user(name, password, role));
+    return {};
+  };
+  KADENZA_CO_TRY_VOID(co_await write(std::move(work), receipt));
+  co_return find(created.key());
 }
 
-Task<Result<core::UserInfo>> UserManager::update(std::string name, core::UserUpdate update) {
-  Write work = [&] { return accounts_.update_user(name, update); };
-  KADENZA_CO_TRY_VOID(co_await write(std::move(work)));
-  co_return find(name);
+Task<Result<core::UserInfo>> UserManager::update(std::string name, core::UserUpdate update,
+                                                 core::Receipt receipt) {
+  const auto user = book_.user(name);
+  if (!user) co_return std::unexpected(unknown_user(name));
+  Write work = [&]() -> Result<void> {
+    drop_ended_invitations();
+    return accounts_.update_user(user->key(), update);
+  };
+  KADENZA_CO_TRY_VOID(co_await write(std::move(work), receipt));
+  co_return find(user->key());
 }
 
-Task<Result<void>> UserManager::remove(std::string name) {
-  Write work = [&] { return accounts_.remove_user(name); };
-  co_return co_await write(std::move(work));
+Task<Result<void>> UserManager::remove(std::string name, core::Receipt receipt) {
+  Write work = [&]() -> Result<void> {
+    KADENZA_TRY_VOID(accounts_.remove_user(name));
+    drop_ended_invitations();
+    return {};
+  };
+  co_return co_await write(std::move(work), receipt);
 }
 
 Task<Result<core::Session>> UserManager::change_password(std::string name, std::string current,
                                                          std::string next, std::string source,
-                                                         std::string client) {
-  const auto user = co_await accounts_.verify(name, std::move(current), std::move(source));
-  if (!user && user.error().code == Errc::kUnauthenticated)
+                                                         std::string client, core::Receipt receipt) {
+  const auto own = book_.user(name);
+  if (!own) co_return std::unexpected(unknown_user(name));
+  const std::string key = own->key();
+  const auto user = co_await accounts_.verify(own->login(), std::move(current), std::move(source));
+  if (user ? user->key() != key : user.error().code == Errc::kUnauthenticated)
     co_return fail(Errc::kForbidden,
                    core::message("current_password_wrong", "The current password is wrong."));
   if (!user) co_return std::unexpected(user.error());
-  Write work = [&] { return accounts_.set_password(name, next); };
-  KADENZA_CO_TRY_VOID(co_await write(std::move(work)));
-  co_return co_await accounts_.open_session(name, std::move(client));
+  Write work = [&] { return accounts_.set_password(key, next); };
+  KADENZA_CO_TRY_VOID(co_await write(std::move(work), receipt));
+  co_return co_await accounts_.open_session(key, std::move(client));
 }
 
 Result<std::vector<core::SessionInfo>> UserManager::sessions(std::string_view user,
@@ -109,7 +133,8 @@ Result<std::vector<core::SessionInfo>> UserManager::sessions(std::string_view us
   return found;
 }
 
-Task<Result<void>> UserManager::end_sessions(std::string user, std::vector<std::string> ids) {
+Task<Result<void>> UserManager::end_sessions(std::string user, std::vector<std::string> ids,
+                                             core::Receipt receipt) {
   std::vector<core::Digest> tokens;
   for (const StoredSession& session : book_.sessions(user, now())) {
     if (std::ranges::count(ids, short_id(session.token)) > 0) tokens.push_back(session.token);
@@ -117,7 +142,13 @@ Task<Result<void>> UserManager::end_sessions(std::string user, std::vector<std::
   if (tokens.empty() && !ids.empty())
     co_return fail(Errc::kNotFound, core::message("session_not_found", "There is no session with this id."));
   Write work = [&] { return book_.remove_sessions(tokens); };
-  co_return co_await write(std::move(work));
+  co_return co_await write(std::move(work), receipt);
+}
+
+Task<Result<void>> UserManager::end_other_sessions(std::string user, std::string token,
+                                                   core::Receipt receipt) {
+  Write work = [&] { return book_.remove_other_sessions(user, core::sha256(token)); };
+  co_return co_await write(std::move(work), receipt);
 }
 
 Result<std::vector<core::AppPassword>> UserManager::app_passwords(std::string_view user) const {
@@ -128,17 +159,19 @@ Result<std::vector<core::AppPassword>> UserManager::app_passwords(std::string_vi
   return passwords;
 }
 
-Task<Result<core::AppPassword>> UserManager::add_app_password(std::string user, std::string label) {
+Task<Result<core::AppPassword>> UserManager::add_app_password(std::string user, std::string label,
+                                                              core::Receipt receipt) {
   core::AppPassword created;
   Write work = [&]() -> Result<void> {
     KADENZA_TRY(created, create_app_password(book_, user, label, now()));
     return {};
   };
-  KADENZA_CO_TRY_VOID(co_await write(std::move(work)));
+  KADENZA_CO_TRY_VOID(co_await write(std::move(work), receipt));
   co_return created;
 }
 
-Task<Result<void>> UserManager::remove_app_password(std::string user, std::string id_or_label) {
+Task<Result<void>> UserManager::remove_app_password(std::string user, std::string id_or_label,
+                                                    core::Receipt receipt) {
   Write work = [&]() -> Result<void> {
     KADENZA_TRY(auto named, app_passwords(user));
     // Two nodes may have given out the same label at once.
@@ -149,7 +182,7 @@ Task<Result<void>> UserManager::remove_app_password(std::string user, std::strin
     for (const auto& one : named) KADENZA_TRY_VOID(book_.remove_app_password(user, one.id));
     return {};
   };
-  co_return co_await write(std::move(work));
+  co_return co_await write(std::move(work), receipt);
 }
 
 Task<Result<core::Principal>> UserManager::authenticate_app(core::AppCredentials credentials,
@@ -202,9 +235,17 @@ Result<void> UserManager::store_invitations(std::vector<StoredInvitation> invita
   return {};
 }
 
+void UserManager::drop_ended_invitations() {
+  auto usable = usable_invitations();
+  if (usable.size() == invitations_.size()) return;  // only the writer changes them
+  if (const auto stored = store_invitations(std::move(usable)); !stored)
+    core::log::warn("ended invitations cannot be deleted: {}", stored.error().detail);
+}
+
 std::vector<core::Invitation> UserManager::invitations() const {
   std::vector<core::Invitation> found;
-  for (auto& stored : usable_invitations()) found.push_back(std::move(stored.invitation));
+  for (auto& stored : usable_invitations())
+    found.push_back(with_creator_login(book_, std::move(stored.invitation)));
   return found;
 }
 
@@ -235,10 +276,10 @@ Task<Result<core::Invitation>> UserManager::invite(core::Role role, std::string 
     all.push_back({hash, invitation});
     return store_invitations(std::move(all));
   };
-  KADENZA_CO_TRY_VOID(co_await write(std::move(work)));
+  KADENZA_CO_TRY_VOID(co_await core::run_on(writer_, std::move(work)));
   invitation.code = code;
   invitation.url = fmt::format("{}/#invite={}", urls.front(), code);
-  co_return invitation;
+  co_return with_creator_login(book_, std::move(invitation));
 }
 
 Task<Result<void>> UserManager::revoke_invitation(std::string id) {
@@ -249,29 +290,24 @@ Task<Result<void>> UserManager::revoke_invitation(std::string id) {
                   core::message("invitation_not_found", "This node has no pending invitation with this id."));
     return store_invitations(std::move(all));
   };
-  co_return co_await write(std::move(work));
+  co_return co_await core::run_on(writer_, std::move(work));
 }
 
 Result<core::Invitation> UserManager::find_invitation(std::string_view code) const {
   const auto all = usable_invitations();
   const auto found = std::ranges::find(all, core::sha256(code), &StoredInvitation::code);
-  if (found != all.end()) return found->invitation;
+  if (found != all.end()) return with_creator_login(book_, found->invitation);
   return fail(Errc::kNotFound,
               core::message("invitation_invalid",
                             "This invitation was used, has expired, or was issued by another node. Open the "
                             "exact link that you were sent, or ask for a new one."));
 }
 
-Result<void> UserManager::create_invited(const std::string& code, const std::string& name,
-                                         const std::string& password) {
+Result<StoredUser> UserManager::create_invited(const std::string& code, const std::string& name,
+                                               const std::string& password) {
   KADENZA_TRY(const core::Invitation invitation, find_invitation(code));
   KADENZA_TRY_VOID(check_name(name));
-  const std::string normalised = core::normalise(name);
-  for (const StoredUser& user : book_.users()) {
-    if (core::normalise(user.name) == normalised)
-      return fail(Errc::kConflict,
-                  core::message("user_already_exists", "There is already a user called {}.", user.name));
-  }
+  KADENZA_TRY_VOID(check_name_free(name, book_.users()));
   // Spent first: a crash in between loses the invitation instead of letting it work twice.
   const auto before = usable_invitations();
   auto after = before;
@@ -283,11 +319,16 @@ Result<void> UserManager::create_invited(const std::string& code, const std::str
 }
 
 Task<Result<core::Session>> UserManager::accept_invitation(std::string code, std::string name,
-                                                           std::string password, std::string client) {
+                                                           std::string password, std::string client,
+                                                           core::Receipt receipt) {
   KADENZA_CO_TRY_VOID(find_invitation(code));  // strangers do not get to queue for the writer
-  Write work = [&] { return create_invited(code, name, password); };
-  KADENZA_CO_TRY_VOID(co_await write(std::move(work)));
-  co_return co_await accounts_.open_session(name, std::move(client));
+  StoredUser created;
+  Write work = [&]() -> Result<void> {
+    KADENZA_TRY(created, create_invited(code, name, password));
+    return {};
+  };
+  KADENZA_CO_TRY_VOID(co_await write(std::move(work), receipt));
+  co_return co_await accounts_.open_session(created.key(), std::move(client));
 }
 
 }  // namespace kadenza::services::accounts

@@ -31,21 +31,28 @@ class UserManager final : public core::Users {
 
   std::vector<core::UserInfo> list() const override;
   core::Result<core::UserInfo> find(std::string_view name) const override;
-  core::Task<core::Result<core::UserInfo>> add(std::string name, std::string password,
-                                               core::Role role) override;
-  core::Task<core::Result<core::UserInfo>> update(std::string name, core::UserUpdate update) override;
-  core::Task<core::Result<void>> remove(std::string name) override;
+  core::Task<core::Result<core::UserInfo>> add(std::string name, std::string password, core::Role role,
+                                               core::Receipt receipt = {}) override;
+  core::Task<core::Result<core::UserInfo>> update(std::string name, core::UserUpdate update,
+                                                  core::Receipt receipt = {}) override;
+  core::Task<core::Result<void>> remove(std::string name, core::Receipt receipt = {}) override;
   core::Task<core::Result<core::Session>> change_password(std::string name, std::string current,
                                                           std::string next, std::string source,
-                                                          std::string client) override;
+                                                          std::string client,
+                                                          core::Receipt receipt = {}) override;
 
   core::Result<std::vector<core::SessionInfo>> sessions(std::string_view user,
                                                         std::string_view token) const override;
-  core::Task<core::Result<void>> end_sessions(std::string user, std::vector<std::string> ids) override;
+  core::Task<core::Result<void>> end_sessions(std::string user, std::vector<std::string> ids,
+                                              core::Receipt receipt = {}) override;
+  core::Task<core::Result<void>> end_other_sessions(std::string user, std::string token,
+                                                    core::Receipt receipt = {}) override;
 
   core::Result<std::vector<core::AppPassword>> app_passwords(std::string_view user) const override;
-  core::Task<core::Result<core::AppPassword>> add_app_password(std::string user, std::string label) override;
-  core::Task<core::Result<void>> remove_app_password(std::string user, std::string id_or_label) override;
+  core::Task<core::Result<core::AppPassword>> add_app_password(std::string user, std::string label,
+                                                               core::Receipt receipt = {}) override;
+  core::Task<core::Result<void>> remove_app_password(std::string user, std::string id_or_label,
+                                                     core::Receipt receipt = {}) override;
   core::Task<core::Result<core::Principal>> authenticate_app(core::AppCredentials credentials,
                                                              std::string source) override;
 
@@ -56,19 +63,21 @@ class UserManager final : public core::Users {
   core::Task<core::Result<void>> revoke_invitation(std::string id) override;
   core::Result<core::Invitation> find_invitation(std::string_view code) const override;
   core::Task<core::Result<core::Session>> accept_invitation(std::string code, std::string name,
-                                                            std::string password,
-                                                            std::string client) override;
+                                                            std::string password, std::string client,
+                                                            core::Receipt receipt = {}) override;
 
  private:
   using Write = std::function<core::Result<void>()>;
 
   /// Runs `work` on `writer_`, then sends what it wrote to the other nodes.
-  core::Task<core::Result<void>> write(Write work);
+  core::Task<core::Result<void>> write(Write work, core::Receipt receipt);
   core::WallTime now() const { return accounts_.config().clock->wall_now(); }
   std::vector<StoredInvitation> usable_invitations() const;
   core::Result<void> store_invitations(std::vector<StoredInvitation> invitations);
-  core::Result<void> create_invited(const std::string& code, const std::string& name,
-                                    const std::string& password);
+  /// Makes the end of invitations final once their creator may not invite.
+  void drop_ended_invitations();
+  core::Result<StoredUser> create_invited(const std::string& code, const std::string& name,
+                                          const std::string& password);
 
   PasswordAccounts& accounts_;
   AccountBook& book_;

@@ -51,7 +51,7 @@ Task<Result<void>> StoredListeners::report_playing(Principal who, core::NowPlayi
   const std::chrono::milliseconds shown =
       playing.paused ? kShownPaused : duration - position + kShownAfterEnd;
   v1::NowPlaying entry;
-  entry.set_user(who.user);
+  entry.set_user(who.login());
   entry.set_client(playing.client);
   entry.set_song(raw(playing.song));
   entry.set_position_ms(position.count());

@@ -187,6 +187,7 @@ core::PlaylistInfo playlist_info(const core::PlaylistId& id, const v1::PlaylistS
     if (summary.visibility() == std::to_underlying(known)) info.visibility = known;
   }
   info.owned = info.owner == who.user && summary.owner().account_id() == who.account_id;
+  if (info.owned) info.owner = who.login();
   info.editable = info.owned || info.visibility == kCollaborative;
   info.song_count = summary.song_count();
   info.duration = std::chrono::milliseconds(summary.duration_ms());

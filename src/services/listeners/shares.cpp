@@ -64,7 +64,7 @@ Result<Share> read_share(const Document& document, const std::string& id, const 
   Share share;
   share.id = id;
   share.token = saved->token();
-  share.owner = owner.user;
+  share.owner = owner.login();
   share.description = saved->description();
   for (const auto& bytes : saved->items()) {
     if (const auto item = item_from(bytes)) share.items.push_back(*item);
@@ -234,7 +234,7 @@ Task<Result<OpenedShare>> StoredListeners::resolve_share(std::string token, bool
     if (!pointer->removed) documents_.forget(link_document(token));
     co_return dead_link();
   }
-  const auto who = principal_of_(owner->user());
+  const auto who = principal_of_(core::account_key(owner->user(), owner->account_id()));
   if (!who || who->account_id != owner->account_id()) co_return dead_link();
   KADENZA_CO_TRY(auto list, co_await documents_.read(user_document("shares", *who), deadline));
   const auto id = share_id(token);

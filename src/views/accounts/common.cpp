@@ -47,10 +47,15 @@ Response secret_response(std::string json, http::status status) {
   return response;
 }
 
+void write_principal(JsonWriter& json, const core::Principal& principal) {
+  json.member("user", principal.login()).member("role", core::to_string(principal.role));
+  if (!principal.renamed_to.empty()) json.member("renamed_from", principal.user);
+}
+
 Response session_response(const core::Session& session, http::status status) {
   JsonWriter json;
-  json.begin_object().member("token", session.token).member("user", session.principal.user);
-  json.member("role", core::to_string(session.principal.role)).member("expires", rfc3339(session.expires));
+  write_principal(json.begin_object().member("token", session.token), session.principal);
+  json.member("expires", rfc3339(session.expires));
   return secret_response(json.end_object().take(), status);
 }
 

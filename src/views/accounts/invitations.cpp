@@ -31,7 +31,7 @@ Outcome post_invitation(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto days, count_member(object, "days", core::kInvitationLifetimeMax.count(),
                                                core::kInvitationLifetime.count()));
   auto invite = environment.users->invite(role.value_or(core::Role::kListener), label.value_or(""),
-                                          request.principal->user, std::chrono::days(days));
+                                          request.principal->key(), std::chrono::days(days));
   KADENZA_CO_TRY(const auto invitation, co_await std::move(invite));
   JsonWriter json;
   write_invitation(json.begin_object(), invitation);
@@ -59,7 +59,8 @@ Outcome post_signup(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto code, required_text(object, "code"));
   KADENZA_CO_TRY(const auto name, required_text(object, "user"));
   KADENZA_CO_TRY(const auto password, required_text(object, "password"));
-  auto accept = environment.users->accept_invitation(code, name, password, user_agent(request));
+  auto accept =
+      environment.users->accept_invitation(code, name, password, user_agent(request), request.receipt);
   KADENZA_CO_TRY(const auto session, co_await std::move(accept));
   co_return session_response(session, http::status::created);
 }

@@ -13,6 +13,7 @@ namespace {
 
 void write_user(JsonWriter& json, const core::UserInfo& user) {
   json.member("user", user.name).member("role", core::to_string(user.role)).member("disabled", user.disabled);
+  if (!user.renamed_from.empty()) json.member("renamed_from", user.renamed_from);
 }
 
 void write_session(JsonWriter& json, const core::SessionInfo& session) {
@@ -35,8 +36,9 @@ Response user_response(const core::UserInfo& user, http::status status) {
 /// The caller, or the user whom an administrator names with ?user=.
 core::Result<std::string> target_user(const Request& request) {
   const core::Principal& caller = *request.principal;
-  const std::string_view named = request.parameter("user").value_or(caller.user);
-  if (named != caller.user && caller.role != core::Role::kAdmin)
+  const std::string_view named = request.parameter("user").value_or(caller.login());
+  if (named == caller.login()) return caller.key();
+  if (caller.role != core::Role::kAdmin)
     return core::fail(core::Errc::kForbidden,
                       core::message("administrator_required", "Only an administrator can do this."));
   return std::string(named);
@@ -66,7 +68,7 @@ Outcome post_user(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto password, required_text(object, "password"));
   KADENZA_CO_TRY(const auto given_role, role_member(object));
   const core::Role role = given_role.value_or(core::Role::kListener);
-  KADENZA_CO_TRY(const auto user, co_await environment.users->add(name, password, role));
+  KADENZA_CO_TRY(const auto user, co_await environment.users->add(name, password, role, request.receipt));
   co_return user_response(user, http::status::created);
 }
 
@@ -74,13 +76,13 @@ Outcome patch_user(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto object, co_await read_object(request));
   KADENZA_CO_TRY(const auto update, update_of(object));
   const std::string name(request.argument);
-  KADENZA_CO_TRY(const auto user, co_await environment.users->update(name, update));
+  KADENZA_CO_TRY(const auto user, co_await environment.users->update(name, update, request.receipt));
   co_return user_response(user, http::status::ok);
 }
 
 Outcome delete_user(Environment& environment, Request& request) {
   const std::string name(request.argument);
-  KADENZA_CO_TRY_VOID(co_await environment.users->remove(name));
+  KADENZA_CO_TRY_VOID(co_await environment.users->remove(name, request.receipt));
   co_return empty_response(http::status::no_content);
 }
 
@@ -88,8 +90,8 @@ Outcome put_password(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto object, co_await read_object(request));
   KADENZA_CO_TRY(const auto current, required_text(object, "current_password"));
   KADENZA_CO_TRY(const auto next, required_text(object, "password"));
-  auto change = environment.users->change_password(request.principal->user, current, next, request.source(),
-                                                   user_agent(request));
+  auto change = environment.users->change_password(request.principal->key(), current, next, request.source(),
+                                                   user_agent(request), request.receipt);
   KADENZA_CO_TRY(const auto session, co_await std::move(change));
   co_return session_response(session, http::status::ok);
 }
@@ -102,19 +104,15 @@ Outcome get_sessions(Environment& environment, Request& request) {
 
 Outcome delete_other_sessions(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto user, target_user(request));
-  KADENZA_CO_TRY(const auto sessions, environment.users->sessions(user, request.token));
-  std::vector<std::string> ids;
-  for (const auto& session : sessions) {
-    if (!session.current) ids.push_back(session.id);
-  }
-  KADENZA_CO_TRY_VOID(co_await environment.users->end_sessions(user, ids));
+  const std::string token(request.token);
+  KADENZA_CO_TRY_VOID(co_await environment.users->end_other_sessions(user, token, request.receipt));
   co_return empty_response(http::status::no_content);
 }
 
 Outcome delete_one_session(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto user, target_user(request));
   const std::vector<std::string> ids{std::string(request.argument)};
-  KADENZA_CO_TRY_VOID(co_await environment.users->end_sessions(user, ids));
+  KADENZA_CO_TRY_VOID(co_await environment.users->end_sessions(user, ids, request.receipt));
   co_return empty_response(http::status::no_content);
 }
 
@@ -127,8 +125,8 @@ Outcome get_app_passwords(Environment& environment, Request& request) {
 Outcome post_app_password(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto object, co_await read_object(request));
   KADENZA_CO_TRY(const auto label, required_text(object, "label"));
-  KADENZA_CO_TRY(const auto created,
-                 co_await environment.users->add_app_password(request.principal->user, label));
+  KADENZA_CO_TRY(const auto created, co_await environment.users->add_app_password(request.principal->key(),
+                                                                                  label, request.receipt));
   JsonWriter json;
   write_app_password(json.begin_object(), created);
   co_return secret_response(json.member("password", created.password).end_object().take(),
@@ -138,7 +136,7 @@ Outcome post_app_password(Environment& environment, Request& request) {
 Outcome delete_app_password(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto user, target_user(request));
   const std::string id(request.argument);
-  KADENZA_CO_TRY_VOID(co_await environment.users->remove_app_password(user, id));
+  KADENZA_CO_TRY_VOID(co_await environment.users->remove_app_password(user, id, request.receipt));
   co_return empty_response(http::status::no_content);
 }
 

@@ -157,7 +157,7 @@ class Inspector {
 
   core::Task<core::Result<Finding>> inspect_audio(Excerpts excerpts) {
     const auto deadline = environment_.clock.now() + environment_.options.timeouts.store;
-    auto found = co_await media_->inspect(std::move(excerpts), request_.principal->user, deadline);
+    auto found = co_await media_->inspect(std::move(excerpts), request_.principal->key(), deadline);
     if (!found && !is_fault_of_file(found.error())) co_return std::unexpected(found.error());
     Finding finding;
     if (!found) {
@@ -200,7 +200,7 @@ class Inspector {
 }  // namespace
 
 core::Task<Response> post_inspect(Environment& environment, Request& request) {
-  const auto slot = environment.uploads.take(request.principal->user);
+  const auto slot = environment.uploads.take(request.principal->key());
   if (!slot) co_return problem(overloaded());
   Inspector inspector(environment, request);
   auto answer = co_await inspector.run();

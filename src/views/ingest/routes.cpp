@@ -17,7 +17,7 @@ core::Task<core::Result<std::string>> receive_image(Environment& environment, Re
   KADENZA_CO_TRY(auto* const media, media_reader(environment));
   KADENZA_CO_TRY_VOID(request.body.limit(environment.options.limits.upload_bytes));
   request.body.allow_any_rate();
-  KADENZA_CO_TRY(const auto image, co_await media->receive_image(request.principal->user));
+  KADENZA_CO_TRY(const auto image, co_await media->receive_image(request.principal->key()));
   std::vector<std::uint8_t> piece(std::size_t{256} * 1024);
   for (;;) {
     KADENZA_CO_TRY(const auto got, co_await request.body.read(piece));
@@ -27,7 +27,7 @@ core::Task<core::Result<std::string>> receive_image(Environment& environment, Re
 }
 
 core::Task<Response> post_image(Environment& environment, Request& request) {
-  const auto slot = environment.uploads.take(request.principal->user);
+  const auto slot = environment.uploads.take(request.principal->key());
   if (!slot) co_return problem(overloaded());
   const auto id = co_await receive_image(environment, request);
   if (!id) co_return problem(id.error());
@@ -39,7 +39,7 @@ core::Task<Response> post_image(Environment& environment, Request& request) {
 core::Task<Response> delete_image(Environment& environment, Request& request) {
   const auto media = media_reader(environment);
   if (!media) co_return problem(media.error());
-  (*media)->release_image(std::string(request.argument), request.principal->user);
+  (*media)->release_image(std::string(request.argument), request.principal->key());
   co_return empty_response(http::status::no_content);
 }
 

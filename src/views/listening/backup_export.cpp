@@ -156,7 +156,7 @@ Reply export_backup(Environment& environment, Request& request) {
   json.begin_object()
       .member("format", kBackupFormat)
       .member("version", kBackupVersion)
-      .member("user", who.user);
+      .member("user", who.login());
   KADENZA_CO_TRY_VOID(co_await export_playlists(environment, who, json, mentions));
   KADENZA_CO_TRY_VOID(co_await export_positions(environment, who, json, mentions));
   KADENZA_CO_TRY_VOID(co_await export_links(environment, who, json));

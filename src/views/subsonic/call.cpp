@@ -23,7 +23,7 @@ core::Result<std::int64_t> parse_integer(std::string_view name, std::string_view
 
 bool Call::names_another_user() const {
   const auto name = text("username");
-  return name && !boost::beast::iequals(*name, who().user);
+  return name && !boost::beast::iequals(*name, who().user) && !boost::beast::iequals(*name, who().login());
 }
 
 std::optional<std::string_view> Call::text(std::string_view name) const {

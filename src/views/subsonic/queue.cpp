@@ -16,7 +16,7 @@ template <bool by_index>
 Outcome get_play_queue(Call& call) {
   KADENZA_CO_TRY(const auto queue, co_await call.listeners().queue(call.who(), call.deadline()));
   KADENZA_CO_TRY(const auto songs, co_await find_songs(call, queue.songs));
-  call.out.object(by_index ? "playQueueByIndex" : "playQueue").set("username", call.who().user);
+  call.out.object(by_index ? "playQueueByIndex" : "playQueue").set("username", call.who().login());
   call.out.set("changed", queue.changed).set("changedBy", queue.client).list("entry");
   std::size_t written = 0;
   std::optional<std::pair<std::size_t, core::SongId>> current;
@@ -75,7 +75,7 @@ Outcome get_bookmarks(Call& call) {
   for (const auto& bookmark : bookmarks) {
     const auto found = songs.find(bookmark.song);
     if (found == songs.end()) continue;
-    call.out.item().set("position", bookmark.position.count()).set("username", call.who().user);
+    call.out.item().set("position", bookmark.position.count()).set("username", call.who().login());
     call.out.set("comment", bookmark.comment)
         .set("created", bookmark.created)
         .set("changed", bookmark.changed);

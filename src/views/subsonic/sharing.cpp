@@ -82,7 +82,7 @@ Outcome get_stations(Call& call) {
 /// The caller with the account's own role. Radio stations give no access to anything, so an administrator's
 /// app password may edit them.
 core::Result<core::Principal> station_editor(const Call& call) {
-  KADENZA_TRY(const auto user, call.environment.users->find(call.who().user));
+  KADENZA_TRY(const auto user, call.environment.users->find(call.who().key()));
   if (user.role != core::Role::kAdmin)
     return core::fail(
         core::Errc::kForbidden,

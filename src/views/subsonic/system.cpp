@@ -43,14 +43,14 @@ Outcome get_extensions(Call& call) {
 }
 
 Outcome token_info(Call& call) {
-  call.out.object("tokenInfo").set("username", call.who().user);
+  call.out.object("tokenInfo").set("username", call.who().login());
   co_return core::Result<void>();
 }
 
 Outcome get_user(Call& call) {
   if (call.names_another_user())
     co_return core::fail(core::Errc::kForbidden, "An app password can only read its own account.");
-  call.out.object("user").set("username", call.who().user);
+  call.out.object("user").set("username", call.who().login());
   for (const auto* granted :
        {"scrobblingEnabled", "streamRole", "downloadRole", "playlistRole", "commentRole", "shareRole"})
     call.out.set(granted, true);

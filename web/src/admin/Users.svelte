@@ -25,7 +25,7 @@
 </script>
 
 <Panel title={t('users.title')}>
-  <Records answer={users} name={(one) => one.user} detail={(one) => joined(t(`role.${one.role}`), one.disabled && t('users.disabled'))}>
+  <Records answer={users} name={(one) => one.user} detail={(one) => joined(t(`role.${one.role}`), one.disabled && t('users.disabled'), one.renamed_from && t('users.renamed', { name: one.renamed_from }))}>
     {#snippet actions({ user, role, disabled })}
       <Menu label={t('song.more', { title: user })}>
         {#snippet button()}<Ellipsis size={20} />{/snippet}

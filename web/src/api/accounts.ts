@@ -7,6 +7,7 @@ export interface User {
   user: string;
   role: Role;
   disabled: boolean;
+  renamed_from?: string;
 }
 export interface ActiveSession {
   id: string;

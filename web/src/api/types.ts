@@ -126,6 +126,8 @@ export type Role = 'listener' | 'uploader' | 'admin';
 export interface Session {
   token: string;
   user: string;
+  /** The name that the account was created with, if another account keeps it. */
+  renamed_from?: string;
   role: Role;
   expires: string;
 }

@@ -18,7 +18,7 @@
   let { item }: { item: Song | AlbumDetail } = $props();
 
   const songs = $derived('songs' in item ? item.songs : [item]);
-  const allowed = $derived(session.isAdmin || (session.mayUpload && songs.every(({ owner }) => owner === session.current?.user)));
+  const allowed = $derived(session.isAdmin || (session.mayUpload && songs.every(({ owner }) => owner === session.originalName)));
 
   function askToRemove() {
     const { id, title } = item;

@@ -60,6 +60,7 @@ export const messages = {
 
   'account.menu': 'Account of {user}',
   'account.log_out': 'Sign out',
+  'account.renamed': 'Your username is now {user}, because someone else chose {name} first.',
   'account.data': 'Your data',
   'account.data.about': 'Your playlists, favorites, ratings and history in one JSON file.',
   'account.export': 'Export',
@@ -405,6 +406,7 @@ export const messages = {
 
   'users.title': 'Users',
   'users.role': 'Role',
+  'users.renamed': 'Renamed from {name}',
   'users.disabled': 'Disabled',
   'users.disable': 'Disable',
   'users.enable': 'Enable',

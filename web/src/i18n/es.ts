@@ -57,6 +57,7 @@ export const messages: Messages = {
 
   'account.menu': 'Cuenta de {user}',
   'account.log_out': 'Cerrar sesión',
+  'account.renamed': 'Tu nombre de usuario ahora es {user}, porque otra persona eligió {name} antes.',
   'account.data': 'Tus datos',
   'account.data.about': 'Tus listas, favoritos, valoraciones e historial en un archivo JSON.',
   'account.export': 'Exportar',
@@ -402,6 +403,7 @@ export const messages: Messages = {
 
   'users.title': 'Usuarios',
   'users.role': 'Rol',
+  'users.renamed': 'Antes se llamaba {name}',
   'users.disabled': 'Desactivado',
   'users.disable': 'Desactivar',
   'users.enable': 'Activar',

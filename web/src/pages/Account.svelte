@@ -30,6 +30,7 @@
 </script>
 
 <PageTitle title={t('nav.account')} />
+{#if session.renameNotice}<p role="status">{session.renameNotice}</p>{/if}
 <div class="panels">
   <Panel title={t('apps.title')} about={t('apps.about')}>
     <Records answer={apps} nothing={t('apps.none')} name={(app) => app.label} detail={(app) => t('time.created', { date: date(app.created) })}>

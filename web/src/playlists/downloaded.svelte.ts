@@ -13,7 +13,7 @@ class DownloadedPlaylists {
 
   /** Those of the signed-in user. */
   get mine(): Playlist[] {
-    return this.#all.filter(({ user }) => user === session.current?.user).map(({ playlist }) => playlist);
+    return this.#all.filter(({ user }) => user === session.originalName).map(({ playlist }) => playlist);
   }
 
   has(id: string): boolean {
@@ -26,7 +26,7 @@ class DownloadedPlaylists {
   }
 
   put(playlist: Playlist): Promise<void> {
-    return this.#store([...this.#without(playlist.id), { user: session.current!.user, playlist }]);
+    return this.#store([...this.#without(playlist.id), { user: session.originalName!, playlist }]);
   }
 
   remove(id: string): Promise<void> {
@@ -38,7 +38,7 @@ class DownloadedPlaylists {
   }
 
   #without(id: string): KeptPlaylist[] {
-    return this.#all.filter(({ user, playlist }) => playlist.id !== id || user !== session.current?.user);
+    return this.#all.filter(({ user, playlist }) => playlist.id !== id || user !== session.originalName);
   }
 
   #store(all: KeptPlaylist[]): Promise<void> {

@@ -20,7 +20,7 @@
   let open = $state(false);
   const dialog = $derived(currentDialog());
 
-  startSync(session.current!.user);
+  startSync(session.originalName!);
 </script>
 
 <svelte:window onkeydown={(event) => shortcuts(event, { nowPlaying: () => (open = !open) })} onclick={releaseClicked} />

@@ -12,6 +12,7 @@
 
 #include "core/sha256.hpp"
 #include "core/spawn.hpp"
+#include "distributed/cluster/account_entries.hpp"
 #include "distributed/cluster/cluster_accounts.hpp"
 #include "distributed/cluster/cluster_methods.hpp"
 #include "distributed/cluster/document.hpp"
@@ -19,7 +20,9 @@
 #include "distributed/cluster/exchange.hpp"
 #include "distributed/cluster/quorum_change.hpp"
 #include "services/accounts/local_accounts.hpp"
+#include "services/accounts/names.hpp"
 #include "services/accounts/sessions.hpp"
+#include "services/accounts/user_manager.hpp"
 #include "sim/peer_network.hpp"
 #include "support/stamp_sequence.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -96,8 +99,9 @@ struct Node {
 
 class Cluster {
  public:
-  explicit Cluster(std::size_t count, std::uint64_t seed = 1, core::Duration wall_error_of_last = 0s)
-      : world(seed) {
+  explicit Cluster(std::size_t count, std::uint64_t seed = 1, core::Duration wall_error_of_last = 0s,
+                   core::FeatureLevel level = core::kFeatureLevel)
+      : world(seed), level_(level) {
     for (std::size_t i = 0; i < count; ++i) {
       nodes.push_back(std::make_unique<Node>(world, i, i + 1 == count ? wall_error_of_last : 0s));
     }
@@ -135,6 +139,25 @@ class Cluster {
   Result<core::Session> log_in(std::size_t i, std::string user, std::string secret) {
     return world.wait(node(i).accounts->log_in(std::move(user), std::move(secret), "home", kNever));
   }
+  /// Cuts the last node off from the others.
+  void partition() {
+    ASSERT_TRUE(time_to_converge());
+    world.network.set_group(nodes.back()->host, 1);
+    world.network.cut(0, 1);
+    world.network.cut(1, 0);
+  }
+  void heal() {
+    world.network.heal();
+    ASSERT_TRUE(time_to_converge());
+  }
+  /// Moves the clock without running months of comparisons. From then on only sync() exchanges documents.
+  void skip(core::Duration time) {
+    for (auto& signal : world.stops) signal->emit(boost::asio::cancellation_type::terminal);
+    world.engine.run_for(time);
+  }
+  void sync(std::size_t from, std::size_t to) { ASSERT_TRUE(node(to).document->merge(view(from)->bytes)); }
+  ClusterAccounts& accounts(std::size_t i) { return *node(i).accounts; }
+  services::accounts::UserManager users(std::size_t i) { return {accounts(i), {folder_.path(), nullptr}}; }
 
   World world;
   std::vector<std::unique_ptr<Node>> nodes;
@@ -145,6 +168,11 @@ class Cluster {
     Node& one = node(i);
     one.document = std::move(i == 0 ? *ClusterDocument::create(one.options(), kCluster, Settings{})
                                     : *ClusterDocument::open(one.options(), view(0)->bytes));
+    if (i == 0 && level_ < core::kFeatureLevel) {
+      ClusterState older = view(0)->state.nothing();
+      older.raise_feature_level(level_, {1, 1});
+      one.document = *ClusterDocument::open(one.options(), older.encode());
+    }
     one.peers = world.peers.peers_of(one.host);
     const auto executor = world.coroutines.context().get_executor();
     one.exchange = std::make_unique<ClusterExchange>(ClusterExchange::Parts{
@@ -166,6 +194,7 @@ class Cluster {
     if (i == 0) password = one.accounts->take_generated_password().value_or("");
   }
 
+  core::FeatureLevel level_;
   kadenza::testing::TemporaryFolder folder_;
 };
 
@@ -509,6 +538,248 @@ TEST(ClusterAccounts, AConcurrentPasswordChangeDoesNotEnableAUser) {
   }
   ASSERT_TRUE(cluster.time_to_converge());
   EXPECT_EQ(cluster.log_in(1, "ana", "a later one").error().code, Errc::kForbidden);
+}
+
+TEST(ClusterAccounts, OneNameChosenOnBothSidesOfAPartitionGivesTwoAccounts) {
+  Cluster cluster(2);
+  cluster.partition();
+  ASSERT_TRUE(cluster.accounts(0).create_user("ana", "the first one", core::Role::kAdmin));
+  cluster.world.engine.run_for(1s);
+  ASSERT_TRUE(cluster.accounts(1).create_user("ana", "the second one", core::Role::kListener));
+  const auto first = cluster.log_in(0, "ana", "the first one").value();
+  const auto second = cluster.log_in(1, "ana", "the second one").value();
+  auto users = cluster.users(1);
+  const auto phone = cluster.world.wait(users.add_app_password("ana", "phone")).value();
+  cluster.heal();
+
+  const auto kept = cluster.accounts(1).authenticate(first.token).value();
+  const auto renamed = cluster.accounts(0).authenticate(second.token).value();
+  EXPECT_EQ(kept.login(), "ana");
+  EXPECT_TRUE(renamed.login().starts_with("ana-"));
+  EXPECT_EQ(kept.key(), first.principal.key());
+  EXPECT_EQ(renamed.key(), second.principal.key());
+  EXPECT_NE(kept.key(), renamed.key());
+  EXPECT_EQ(kept.role, core::Role::kAdmin);
+  EXPECT_EQ(renamed.role, core::Role::kListener);
+  EXPECT_EQ(users.find(renamed.login()).value().renamed_from, "ana");
+  EXPECT_TRUE(users.app_passwords("ana").value().empty());
+  EXPECT_FALSE(cluster.log_in(0, renamed.login(), "the first one"));
+  for (const std::string& name : {renamed.login(), renamed.user}) {
+    EXPECT_EQ(cluster.log_in(0, name, "the second one").value().principal.key(), renamed.key());
+    const auto app =
+        cluster.world.wait(users.authenticate_app({.user = name, .password = phone.password}, "home"));
+    EXPECT_EQ(app.value().key(), renamed.key());
+  }
+  const auto with_the_others =
+      cluster.world.wait(users.change_password(kept.key(), "the second one", "a third one", "home", ""));
+  EXPECT_EQ(with_the_others.error().code, Errc::kForbidden);
+  EXPECT_EQ(
+      cluster.accounts(0).create_user(renamed.login(), "long enough", core::Role::kListener).error().code,
+      Errc::kConflict);
+
+  ASSERT_TRUE(cluster.accounts(0).remove_user("ana"));
+  EXPECT_EQ(cluster.accounts(0).book().removed_accounts(), std::vector{kept.key()});
+  EXPECT_EQ(cluster.accounts(0).authenticate(second.token).value().login(), renamed.login());
+  EXPECT_EQ(cluster.accounts(0).remove_user("ana").error().code, Errc::kNotFound);
+}
+
+TEST(ClusterAccounts, AnAccountFromBeforeTheUpgradeKeepsItsNameAndKey) {
+  Cluster cluster(2, 1, 0s, core::kExtensibleFormats);
+  cluster.partition();
+  cluster.write(0, raise_feature_level(core::kPartitionTolerance));
+  const auto newer = cluster.accounts(0).create_user("ANA", "the first one", core::Role::kListener).value();
+  cluster.world.engine.run_for(1s);
+  ASSERT_TRUE(cluster.accounts(1).create_user("ana", "the second one", core::Role::kListener));
+  EXPECT_TRUE(cluster.view(1)->state.users.find("ana")) << "older nodes look users up by name";
+  cluster.heal();
+  EXPECT_EQ(cluster.accounts(0).principal_of("ana").value().key(), "ana");
+  EXPECT_TRUE(cluster.accounts(1).principal_of(newer.key()).value().login().starts_with("ANA-"));
+}
+
+TEST(ClusterAccounts, ALoneNodeCreatesKeysThatSurviveTheLossOfItsDocument) {
+  Cluster cluster(1);
+  cluster.write(0, put_member(node_id(0), {}));
+  EXPECT_EQ(cluster.accounts(0).create_user("ana", "long enough", core::Role::kListener)->key(), "ana");
+  cluster.write(0, put_member(node_id(1), {}));
+  EXPECT_NE(cluster.accounts(0).create_user("bea", "long enough", core::Role::kListener)->key(), "bea");
+}
+
+TEST(LoginNames, ANewNameIsValidAndDistinct) {
+  std::string name;
+  while (name.size() < services::accounts::kNameBytesMax) name += "ñ";
+  crdt::FinalMap users;
+  for (const char* id : {"1", "2"}) users.put(core::account_key(name, id), "hash", {1, 1});
+  const std::string login = renamed_accounts(users).at(name + " 2");
+  EXPECT_TRUE(services::accounts::check_name(login));
+  EXPECT_TRUE(login.contains("ñ-"));
+  users.put(login, "hash", {1, 1});
+  EXPECT_NE(renamed_accounts(users).at(name + " 2"), login);
+  EXPECT_EQ(renamed_accounts(users).size(), 1U);
+}
+
+TEST(ClusterAccounts, DisablingOnAStaleNodeKeepsANewerPasswordAtEveryLevel) {
+  for (core::FeatureLevel level = 1; level <= core::kFeatureLevel; ++level) {
+    SCOPED_TRACE(level);
+    Cluster cluster(2, 1, 0s, level);
+    ASSERT_TRUE(cluster.accounts(0).create_user("ana", "the old one", core::Role::kListener));
+    cluster.world.engine.run_for(1s);
+    cluster.partition();
+    ASSERT_TRUE(
+        cluster.accounts(0).update_user("ana", {.password = "the new one", .role = core::Role::kUploader}));
+    const auto session = cluster.log_in(0, "ana", "the new one").value();
+    cluster.world.engine.run_for(1s);
+    ASSERT_TRUE(cluster.accounts(1).update_user("ana", {.disabled = true}));
+    if (level == 1) {
+      EXPECT_TRUE(cluster.view(1)->state.users.find("ana")->starts_with('!'));
+    }
+    cluster.heal();
+    EXPECT_FALSE(cluster.accounts(0).authenticate(session.token));
+    ASSERT_TRUE(cluster.accounts(0).update_user("ana", {.disabled = false}));
+    EXPECT_FALSE(cluster.accounts(0).authenticate(session.token));
+    EXPECT_FALSE(cluster.log_in(0, "ana", "the old one"));
+    EXPECT_EQ(cluster.log_in(0, "ana", "the new one").value().principal.role, core::Role::kUploader);
+  }
+}
+
+TEST(ClusterAccounts, DisablingAndEnablingApplyOnANodeThatMissedTheOpposite) {
+  for (core::FeatureLevel level = 1; level <= core::kFeatureLevel; ++level) {
+    for (const bool disabled : {true, false}) {
+      Cluster cluster(2, 1, 0s, level);
+      ASSERT_TRUE(cluster.accounts(0).create_user("ana", "long enough", core::Role::kListener));
+      ASSERT_TRUE(cluster.accounts(0).update_user("ana", {.disabled = disabled}));
+      cluster.partition();
+      ASSERT_TRUE(cluster.accounts(0).update_user("ana", {.disabled = !disabled}));
+      cluster.world.engine.run_for(1s);
+      ASSERT_TRUE(cluster.accounts(1).update_user("ana", {.disabled = disabled}));
+      cluster.heal();
+      EXPECT_EQ(cluster.log_in(0, "ana", "long enough").has_value(), !disabled) << "level " << level;
+    }
+  }
+}
+
+TEST(ClusterAccounts, EndingOtherSessionsEndsThoseThatTheNodeHasMissed) {
+  Cluster cluster(2);
+  const auto mine = cluster.log_in(0, "admin", cluster.password).value();
+  cluster.partition();
+  const auto missed = cluster.log_in(0, "admin", cluster.password).value();
+  auto users = cluster.users(1);
+  ASSERT_TRUE(cluster.world.wait(users.end_other_sessions("admin", mine.token)));
+  const auto later = cluster.log_in(1, "admin", cluster.password).value();
+  cluster.heal();
+  for (std::size_t i = 0; i < 2; ++i) {
+    EXPECT_FALSE(cluster.accounts(i).authenticate(missed.token));
+    EXPECT_TRUE(cluster.accounts(i).authenticate(mine.token));
+    EXPECT_TRUE(cluster.accounts(i).authenticate(later.token));
+  }
+}
+
+TEST(ClusterAccounts, ARevocationOnACutOffNodeIsReportedAndDeliveredLater) {
+  Cluster cluster(3);
+  for (std::size_t i = 0; i < 3; ++i) cluster.write(i, put_member(node_id(i), {"n", {"http://n"}, {}, 1}));
+  const auto session = cluster.log_in(0, "admin", cluster.password).value();
+  auto majority = cluster.users(0);
+  auto minority = cluster.users(2);
+  ASSERT_TRUE(cluster.world.wait(majority.add_app_password("admin", "phone")));
+  cluster.partition();
+  const core::Receipt added(false);
+  const core::Receipt revoked(false);
+  const core::Receipt logged_out(false);
+  ASSERT_TRUE(cluster.world.wait(majority.add("ana", "long enough", core::Role::kListener, added)));
+  ASSERT_TRUE(cluster.world.wait(minority.remove_app_password("admin", "phone", revoked)));
+  ASSERT_TRUE(cluster.world.wait(cluster.accounts(2).log_out(session.token, kNever, logged_out)));
+  EXPECT_FALSE(added.unreplicated());
+  EXPECT_TRUE(revoked.unreplicated());
+  EXPECT_TRUE(logged_out.unreplicated());
+  EXPECT_EQ(cluster.node(2).disk, cluster.view(2)->bytes);
+  cluster.heal();
+  EXPECT_TRUE(majority.app_passwords("admin").value().empty());
+  EXPECT_FALSE(cluster.accounts(0).authenticate(session.token));
+}
+
+TEST(ClusterAccounts, ANodeThatWasCutOffForMonthsRevivesNothing) {
+  Cluster cluster(2);
+  const auto session = cluster.log_in(0, "admin", cluster.password).value();
+  ASSERT_TRUE(cluster.accounts(0).create_user("ana", "long enough", core::Role::kListener));
+  ASSERT_TRUE(cluster.accounts(0).update_user("ana", {.disabled = true}));
+  cluster.partition();
+  ASSERT_TRUE(cluster.world.wait(cluster.accounts(0).log_out(session.token, kNever)));
+  ASSERT_TRUE(cluster.accounts(0).update_user("ana", {.disabled = false}));
+  for (int i = 0; i < 2; ++i) {
+    cluster.skip(std::chrono::days(60));
+    ASSERT_TRUE(cluster.accounts(1).authenticate(session.token));
+    cluster.skip(1s);
+  }
+  cluster.write(0, put_member(node_id(0), {}));  // prunes
+  cluster.sync(1, 0);
+  EXPECT_FALSE(cluster.accounts(0).authenticate(session.token));
+  EXPECT_TRUE(cluster.accounts(0).principal_of("ana"));
+}
+
+TEST(ClusterAccounts, RevocationsNeitherFillTheDocumentNorLoseTheirEffect) {
+  Cluster cluster(2);
+  auto& book = cluster.accounts(0).book();
+  const auto add_app_password = [&](const std::string& id) {
+    return book.add_app_password("admin", {id, id, cluster.node(0).clock.wall_now(), "secret"});
+  };
+  const auto ended = cluster.log_in(0, "admin", cluster.password).value();
+  const auto valid = cluster.log_in(0, "admin", cluster.password).value();
+  ASSERT_TRUE(add_app_password("revoked"));
+  ASSERT_TRUE(add_app_password("valid"));
+  cluster.partition();
+  ASSERT_TRUE(cluster.world.wait(cluster.accounts(0).log_out(ended.token, kNever)));
+  ASSERT_TRUE(book.remove_app_password("admin", "revoked"));
+  cluster.skip(std::chrono::days(1));
+  cluster.write(0, [](const ClusterState&, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
+    for (std::size_t i = 0; i < kEndedSessionsMax; ++i) {
+      delta.sessions.remove(key_of(core::sha256(std::to_string(i))), stamp);
+      delta.app_passwords.put(revocation_key(app_password_key("admin", std::to_string(i))), "", stamp);
+    }
+    return {};
+  });
+  EXPECT_EQ(cluster.view(0)->state.app_passwords.entries().size(), kRevokedAppPasswordsMax + 1);
+  ASSERT_FALSE(cluster.view(0)->state.sessions.was_removed(key_of(core::sha256(ended.token))));
+  EXPECT_TRUE(add_app_password("new"));
+  cluster.skip(1min);
+  const auto recent =
+      cluster.accounts(1).book().add_session(*book.user("admin"), "", cluster.node(1).clock.wall_now());
+  cluster.skip(std::chrono::days(1));
+  cluster.sync(1, 0);
+  cluster.sync(0, 1);
+  EXPECT_TRUE(cluster.equal());
+  for (std::size_t i = 0; i < 2; ++i) {
+    EXPECT_FALSE(cluster.accounts(i).authenticate(ended.token));
+    EXPECT_TRUE(cluster.accounts(i).authenticate(valid.token));
+    EXPECT_TRUE(cluster.accounts(i).authenticate(recent.value()));
+    std::vector<std::string> ids;
+    for (const auto& password : cluster.accounts(i).book().app_passwords("admin")) ids.push_back(password.id);
+    EXPECT_EQ(ids, (std::vector<std::string>{"new", "valid"}));
+  }
+}
+
+TEST(ClusterAccounts, NoDateComesFromAStamp) {
+  Cluster cluster(2, 1, std::chrono::days(20));
+  cluster.write(1, put_member(node_id(0), {}));
+  cluster.write(1, put_absence(node_id(0), cluster.node(1).clock.wall_now()));
+  cluster.sync(1, 0);
+  const core::WallTime now = cluster.node(0).clock.wall_now();
+  cluster.write(0, put_absence(node_id(0), now));
+  EXPECT_EQ(cluster.view(0)->members.at(0).last_absence, now);
+}
+
+TEST(QuorumChange, AppliesOnANodeThatMissedThePreviousChange) {
+  Cluster cluster(2);
+  for (const std::uint32_t known : {3U, 4U}) {
+    cluster.write(0, change_quorums({.replicas = known}));
+    cluster.write(0, finish_quorum_change(cluster.view(0)->quorum_change));
+    cluster.partition();
+    cluster.write(0, change_quorums({.replicas = 5}));
+    cluster.world.engine.run_for(1s);
+    cluster.write(1, change_quorums({.replicas = known}));
+    EXPECT_FALSE(cluster.view(1)->settings.changing());
+    cluster.heal();
+    EXPECT_EQ(cluster.view(0)->settings.replicas, known);
+    EXPECT_EQ(cluster.view(0)->quorum_change.empty(), known == 3);
+  }
 }
 
 TEST(ClusterAccounts, RemovedUsersDoNotCountAgainstTheLimit) {

@@ -88,6 +88,43 @@ TEST_F(UserManagerTest, AnInvitationExpires) {
             core::Errc::kNotFound);
 }
 
+TEST_F(UserManagerTest, ANameThatLooksLikeATakenOneIsRefused) {
+  for (const char* name :
+       {"Ana", "a\u200bna", "ana\u00a0", "\uff41na", "ana\u2800", "an\u00ada", "ana\u3164"})
+    EXPECT_EQ(run(users->add(name, "long enough", core::Role::kListener)).error().code, core::Errc::kConflict)
+        << name;
+  EXPECT_EQ(run(users->add("\u200b", "long enough", core::Role::kListener)).error().code,
+            core::Errc::kInvalidArgument);
+  EXPECT_TRUE(run(users->add("aña", "long enough", core::Role::kListener)));
+}
+
+TEST_F(UserManagerTest, AnInvitationDoesNotComeBackWithItsCreatorsRoleOrName) {
+  const auto invite = [&] {
+    return run(users->invite(core::Role::kAdmin, "", "ana", std::chrono::days(3))).value().code;
+  };
+  const std::string demoted = invite();
+  for (const auto role : {core::Role::kListener, core::Role::kAdmin})
+    ASSERT_TRUE(run(users->update("ana", {.role = role})));
+  EXPECT_FALSE(users->find_invitation(demoted));
+  const std::string removed = invite();
+  ASSERT_TRUE(run(users->remove("ana")));
+  ASSERT_TRUE(run(users->add("ana", "another password", core::Role::kAdmin)));
+  EXPECT_FALSE(users->find_invitation(removed));
+}
+
+TEST_F(UserManagerTest, RemovedAccountsAreListedByKeyWithoutTheirSuccessor) {
+  std::vector<std::string> keys;
+  for (int i = 0; i < 2; ++i) {
+    keys.insert(keys.begin(), accounts->principal_of("ana")->key());
+    ASSERT_TRUE(run(users->remove("ana")));
+    ASSERT_TRUE(run(users->add("ana", "another password", core::Role::kListener)));
+  }
+  EXPECT_FALSE(accounts->principal_of(keys.front()));
+  const auto reopened =
+      LocalAccounts::open({folder.path(), pool.get_executor(), &clock, {1, 8U << 10}}).value();
+  EXPECT_EQ(reopened->book().removed_accounts(), keys);
+}
+
 TEST_F(UserManagerTest, AReusedNameIsAnotherAccount) {
   const std::string secret = run(users->add_app_password("ana", "phone"))->password;
   const std::string first = accounts->principal_of("ana")->account_id;

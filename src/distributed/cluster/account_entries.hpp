@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "core/clock.hpp"
+#include "distributed/cluster/state.hpp"
+
+/// The entries of an account in the cluster document, and how revocations stay final in bounded space
+/// (docs/decisions/bounded-revocations.md). `account` is a key of ClusterState::users. Pure.
+///
+/// From feature level 3 no revocation expires, and only the newest are kept. A node that has seen a
+/// credential's revocation therefore either still has it, or has a full set of newer ones. In the second case
+/// it revokes any credential that is new to it but older than that set. So it never accepts the credential
+/// again, while those that it already holds stay valid however many others are revoked.
+namespace kadenza::distributed::cluster {
+
+inline constexpr std::size_t kRevokedAppPasswordsMax = 4096;
+
+// Keys in `settings`.
+std::string disabled_key(std::string_view account);
+std::string account_id_key(std::string_view account);
+/// Ends the sessions whose login had not seen this entry, except the one whose key is its value.
+std::string sessions_ended_key(std::string_view account);
+
+// Keys in `app_passwords`.
+std::string app_password_key(std::string_view account, std::string_view id);
+/// A value under its own key: a tombstone would lose against a concurrent reseal.
+std::string revocation_key(std::string_view password_key);
+
+/// What a login records as SessionRecord::epoch; 0 until the account's sessions are first ended.
+std::uint64_t session_epoch(const ClusterState& state, std::string_view account);
+/// Whether the entry at sessions_ended_key() ends this session.
+bool is_before_epoch(const ClusterState& state, std::string_view token, const SessionRecord& session);
+
+/// For level 3: drops the entries of removed accounts and revoked app passwords, and the oldest revocations.
+void prune_account_entries(ClusterState& state);
+/// Before `incoming` is merged into `local`: revokes in it what `local` may have revoked and since dropped.
+void revoke_stale_credentials(const ClusterState& local, ClusterState& incoming, crdt::Stamp stamp,
+                              core::WallTime now);
+
+}  // namespace kadenza::distributed::cluster
