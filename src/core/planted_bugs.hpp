@@ -36,7 +36,16 @@ enum class PlantedBug : std::uint8_t {
   kStatesReplaced,      ///< the state of a document that comes takes the place of the one that is there
   kChangesNotCompared,  ///< holders do not ask each other for the changes that they missed
   // Enrolment
-  kMembersNotCompared  ///< who did not hear of a new member at once never does
+  kMembersNotCompared,  ///< who did not hear of a new member at once never does
+  // Replicated state
+  kUnchangedNotWritten,  ///< a write that changes nothing in the node's own view gets no stamp
+  kStampFromClockAlone,  ///< a stamp ignores that of the value it replaces
+  kEmptyReplicaTrusted,  ///< "not found" needs no proof
+  kHintNotStored,        ///< a write without a quorum is acknowledged and not kept
+  kTombstonesExpire,     ///< a removed document is forgotten after 90 days
+  kAccountIsItsName,     ///< accounts that are created with one name share a key
+  kReleasesConfused,     ///< equal tracks of two releases count as one song
+  kHeadNotStamped        ///< a change of stars does not invalidate other nodes' caches
 };
 
 #ifdef KADENZA_PLANTED_BUGS
