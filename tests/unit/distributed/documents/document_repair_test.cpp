@@ -166,6 +166,17 @@ TEST_F(DocumentRepairTest, ALargeDocumentIsHandedOffOverASlowLink) {
   EXPECT_TRUE(eventually(5min, [&] { return is_on_all_replicas(large()); }));
 }
 
+/// Two disks go back in time under running nodes, so that no comparison notices.
+TEST_F(DocumentRepairTest, ALargeDocumentGetsReadRepairOverASlowLink) {
+  for (std::size_t rank = 0; rank < 3; ++rank) give(ranked(rank), large());
+  const auto emptied = [](const auto&) -> Result<std::optional<std::string>> { return encode(Document()); };
+  for (const auto rank : {1U, 2U}) ASSERT_TRUE(ranked(rank).documents.apply(id, emptied));
+  slow_down_links();
+  ASSERT_TRUE(run<Result<Documents::Seen>>(
+      [&] { return ranked(0).running()->member().documents().get(id, world.now() + 10s); }));
+  EXPECT_TRUE(eventually(2min, [&] { return has(ranked(1), large()) || has(ranked(2), large()); }));
+}
+
 TEST_F(DocumentRepairTest, ACopyHeldForAbsentReplicasIsDeliveredWhenTheyReturn) {
   const auto hint = named("written while cut off");
   give(ranked(4), hint);
