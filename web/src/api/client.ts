@@ -26,6 +26,9 @@ export const offline = {
   reachable: (() => {}) as (reachable: boolean) => void,
 };
 
+/** Hears whether each change reached enough nodes. */
+export const replication = { report: (() => {}) as (replicated: boolean) => void };
+
 /** The problem that a node's answer describes; proxies and dying nodes may answer anything. */
 export async function problemOf(response: Response): Promise<ApiError> {
   const retryAfter = Number(response.headers.get('Retry-After') ?? NaN);
@@ -43,6 +46,7 @@ export async function request<T>(method: string, path: string, body?: object, si
   const headers: Record<string, string> = {};
   if (access.token) headers.Authorization = `Bearer ${access.token}`;
   if (body) headers['Content-Type'] = body instanceof Blob ? body.type || 'application/octet-stream' : 'application/json';
+  if (method !== 'GET') headers.Prefer = 'respond-async';
   let response: Response;
   try {
     response = await fetch(`api/v1${path}`, { method, headers, signal, body: body instanceof Blob ? body : JSON.stringify(body) });
@@ -55,6 +59,7 @@ export async function request<T>(method: string, path: string, body?: object, si
   // A log-in is refused for the password or code that it brings, not for who is logged in.
   if (response.status === 401 && access.token && path !== '/session') access.refused();
   if (!response.ok) throw await problemOf(response);
+  if (method !== 'GET') replication.report(response.headers.get('Kadenza-Replicated') !== 'false');
   return response.status === 204 ? (undefined as T) : ((await response.json()) as T);
 }
 

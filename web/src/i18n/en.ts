@@ -36,6 +36,7 @@ export const messages = {
   'state.unreachable.why': 'Check your connection. You can still play your downloads.',
   'state.retry': 'Try again',
   'state.partial': 'Some nodes did not respond, so results may be incomplete.',
+  'state.unreplicated': 'Saved on this node. Your changes will reach the other nodes when they reconnect.',
   'state.offline': 'You’re offline. Only downloaded music is available.',
 
   'problem.unreachable': 'Can’t reach the server. Check your connection.',

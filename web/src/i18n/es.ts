@@ -33,6 +33,7 @@ export const messages: Messages = {
   'state.unreachable.why': 'Comprueba tu conexión. Puedes seguir escuchando tus descargas.',
   'state.retry': 'Reintentar',
   'state.partial': 'Algunos nodos no han respondido y pueden faltar resultados.',
+  'state.unreplicated': 'Guardado en este nodo. Tus cambios llegarán a los demás nodos cuando vuelvan a conectarse.',
   'state.offline': 'No tienes conexión. Solo está disponible la música descargada.',
 
   'problem.unreachable': 'No se puede conectar con el servidor. Comprueba tu conexión.',

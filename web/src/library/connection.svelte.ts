@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-import { offline, type Query } from '../api/client';
+import { offline, replication, type Query } from '../api/client';
 import { downloadedPlaylists } from '../playlists/downloaded.svelte';
 import { kept } from './kept.svelte';
 import { offlineAnswer } from './offline';
 
-/** Whether the last request reached a node. While none does, the library is served from the downloads. */
-export const connection = $state({ reachable: true });
+/**
+ * Whether the last request reached a node, and whether the last change reached enough of them. While no node is
+ * reachable, the library is served from the downloads.
+ */
+export const connection = $state({ reachable: true, replicated: true });
 
 function answer(path: string, query: Query): unknown {
   const [, kind, id] = path.split('/');
@@ -20,6 +23,7 @@ function answer(path: string, query: Query): unknown {
 export async function startOffline(): Promise<void> {
   offline.reachable = (reachable) => (connection.reachable = reachable);
   offline.answer = answer;
+  replication.report = (replicated) => (connection.replicated = replicated);
   connection.reachable = navigator.onLine;
   addEventListener('online', () => (connection.reachable = true));
   addEventListener('offline', () => (connection.reachable = false));

@@ -29,7 +29,8 @@
 <Sidebar />
 <div class="side">
   <TopBar />
-  {#if !connection.reachable}<p class="offline" role="status">{t('state.offline')} <a href="kept">{t('nav.kept')}</a></p>{/if}
+  {#if !connection.reachable}<p class="offline" role="status">{t('state.offline')} <a href="kept">{t('nav.kept')}</a></p>
+  {:else if !connection.replicated}<p class="offline" role="status">{t('state.unreplicated')}</p>{/if}
   <main id="main" tabindex="-1" class:docked={player.song}>{@render children()}</main>
 </div>
 {#if player.song}<Dock onopen={() => (open = true)} />{/if}

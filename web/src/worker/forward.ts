@@ -47,6 +47,14 @@ async function askOne(fetcher: Fetch, node: string, ask: Ask, patienceMs: number
   }
 }
 
+/** The CORS policy of older releases refuses the header Prefer, so another node is asked again without it. */
+export const withoutRefusedPrefer = (fetcher: Fetch, ownOrigin: string): Fetch => (url, init) =>
+  fetcher(url, init).catch((error: unknown) => {
+    const { Prefer: prefer, ...headers } = (init.headers ?? {}) as Record<string, string>;
+    if (!prefer || !(error instanceof TypeError) || new URL(url).origin === ownOrigin) throw error;
+    return fetcher(url, { ...init, headers });
+  });
+
 /**
  * Asks one node after the other until one answers well. When none does, the answer of the last that said anything;
  * undefined when none said anything.

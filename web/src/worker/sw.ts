@@ -5,7 +5,7 @@
 import type { Network } from '../api/types';
 import { setSetting, setting } from '../storage/database';
 import { keptAudio, keptCover } from '../storage/kept';
-import { askNodes, type Ask } from './forward';
+import { askNodes, withoutRefusedPrefer, type Ask } from './forward';
 import type { FromWorker, ToWorker } from './messages';
 import { addressesIn, NodeBook } from './node_book';
 import { answerFrom } from './range';
@@ -21,7 +21,7 @@ const learnEveryMs = 30_000;
 /** "" or the path prefix of a reverse proxy. */
 const basePath = worker.location.pathname.replace(/\/[^/]*$/, '');
 const book = new NodeBook(worker.location.origin + basePath);
-const fetcher = (url: string, init: RequestInit) => fetch(url, init);
+const fetcher = withoutRefusedPrefer((url, init) => fetch(url, init), worker.location.origin);
 
 /** What is remembered from before this worker was started; browsers stop workers whenever they like. */
 let token = '';
@@ -92,7 +92,7 @@ function authorised(headers: Record<string, string>): Record<string, string> {
   return token ? { Authorization: `Bearer ${token}`, ...headers } : headers;
 }
 
-const forwardedFields = ['Authorization', 'Content-Type', 'Accept', 'Range', 'If-Range', 'If-None-Match'];
+const forwardedFields = ['Authorization', 'Content-Type', 'Accept', 'Range', 'If-Range', 'If-None-Match', 'Prefer'];
 
 async function askOf(request: Request): Promise<Ask> {
   const { pathname, search } = new URL(request.url);

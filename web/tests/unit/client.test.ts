@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
-import { access, downloadUrl, redeem, totals } from '../../src/api/client';
+import { access, downloadUrl, redeem, replication, request, totals } from '../../src/api/client';
 
 beforeEach(() => {
   access.token = 'mine';
@@ -9,6 +9,22 @@ beforeEach(() => {
   vi.stubGlobal('fetch', async () => new Response('{}', { status: 401 }));
 });
 afterEach(() => vi.unstubAllGlobals());
+
+describe('a change', () => {
+  it('may stay on one node, and then says so until one is replicated', async () => {
+    const report = (replication.report = vi.fn());
+    let headers: Record<string, string> = { 'Kadenza-Replicated': 'false' };
+    const fetcher = vi.fn(async (_: string, init: RequestInit) =>
+      new Response(null, { status: 'Prefer' in init.headers! || init.method === 'GET' ? 204 : 503, headers }));
+    vi.stubGlobal('fetch', fetcher);
+    await request('PUT', '/songs/x/star');
+    headers = {};
+    await totals();
+    expect(report.mock.calls).toEqual([[false]]);
+    await request('DELETE', '/songs/x/star');
+    expect(report).toHaveBeenLastCalledWith(true);
+  });
+});
 
 describe('a log-in', () => {
   it('is over when a node refuses it', async () => {

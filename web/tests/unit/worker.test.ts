@@ -2,7 +2,7 @@
 // The browser's middleware: which node is asked, and how a song survives its node.
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
-import { askNodes, type Ask, type Fetch } from '../../src/worker/forward';
+import { askNodes, withoutRefusedPrefer, type Ask, type Fetch } from '../../src/worker/forward';
 import { addressesIn, NodeBook } from '../../src/worker/node_book';
 import { answerFrom, parseContentRange, parseRange } from '../../src/worker/range';
 import { relay } from '../../src/worker/relay';
@@ -67,6 +67,18 @@ beforeEach(() => void (now = 0));
 afterEach(() => {
   vi.useRealTimers();
   vi.unstubAllGlobals();
+});
+
+describe('a change', () => {
+  it('reaches an older node, whose CORS policy refuses Prefer', async () => {
+    const older: Fetch = async (_, init) => {
+      if ('Prefer' in init.headers!) throw new TypeError('preflight failed');
+      return new Response(null, { status: 204 });
+    };
+    const send = (to: string) => withoutRefusedPrefer(older, own)(`${to}/api/v1/me/queue`, { headers: { Prefer: 'respond-async' } });
+    expect((await send(second)).status).toBe(204);
+    await expect(send(own)).rejects.toThrow();
+  });
 });
 
 describe('ranges', () => {
