@@ -11,6 +11,7 @@
 #include <boost/asio/signal_set.hpp>
 
 #include "interface/command_line.hpp"
+#include "interface/i18n.hpp"
 #include "middleware/discovery.hpp"
 #include "middleware/node_memory.hpp"
 
@@ -101,6 +102,21 @@ core::Result<void> run_client(const ClientOptions& options, const middleware::To
   io.run();
   if (stopped) return core::fail(core::Errc::kCancelled);
   return result;
+}
+
+core::Result<void> run_writing_client(const ClientOptions& options, Console& console, Body body) {
+  const Body write = [&](middleware::Client& client) -> core::Task<core::Result<void>> {
+    if (options.allow_unreplicated) client.nodes().accept_unreplicated();
+    auto result = co_await body(client);
+    if (client.nodes().saw_unreplicated()) {
+      console.err << "kadenza: "
+                  << tr("The change is saved, but not replicated: too few nodes are online. It spreads when "
+                        "they reconnect.")
+                  << '\n';
+    }
+    co_return result;
+  };
+  return run_client(options, middleware::TokenStore::of_user(), write);
 }
 
 }  // namespace kadenza::interface

@@ -23,6 +23,11 @@ core::Result<std::vector<middleware::Server>> known_servers(const ClientOptions&
 core::Result<void> run_client(const ClientOptions& options, const middleware::TokenStore& tokens,
                               std::function<core::Task<core::Result<void>>(middleware::Client&)> body);
 
+/// The same for a command that changes something: it warns when a node took a change without replicating it.
+core::Result<void> run_writing_client(
+    const ClientOptions& options, Console& console,
+    std::function<core::Task<core::Result<void>>(middleware::Client&)> body);
+
 /// The commands. Each writes its results to the console and says with what the process ends.
 ExitCode run_upload(const CommandLine& line, Console& console, const middleware::TokenStore& tokens);
 ExitCode run_search(const CommandLine& line, Console& console, const middleware::TokenStore& tokens);

@@ -128,6 +128,11 @@ void CommandLine::add_server_options(CLI::App& command) {
   add_config(command);
 }
 
+void CommandLine::add_unreplicated_flag(CLI::App& command) {
+  command.add_flag("--allow-unreplicated", client.allow_unreplicated,
+                   tr("Save the change even if too few nodes are online to replicate it"));
+}
+
 void CommandLine::add_client_options(CLI::App& command) {
   add_server_options(command);
   add_json(command);

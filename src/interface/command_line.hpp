@@ -27,6 +27,7 @@ struct ClientOptions {
       std::string(middleware::kDefaultServer)};  ///< each may be a list of its own
   std::string authorities;                       ///< PEM file; empty: the system's
   bool json = false;
+  bool allow_unreplicated = false;
 
   /// All of `servers`, in order. kInvalidArgument names one that is no address.
   core::Result<std::vector<middleware::Endpoint>> endpoints() const;
@@ -116,6 +117,8 @@ class CommandLine {
   void add_node_options(CLI::App& command);
   /// --server, --ca and --json, for commands that use HTTP.
   void add_client_options(CLI::App& command);
+  /// For a command that writes personal data.
+  void add_unreplicated_flag(CLI::App& command);
 
   CLI::App app;
   CLI::App* serve = nullptr;

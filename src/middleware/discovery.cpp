@@ -52,6 +52,7 @@ core::Task<void> probe_one(std::shared_ptr<ProbeRound> round, Failover& nodes, s
   if (round->abandoned) co_return;  // `nodes` may be gone
   if (health && health->status == kReady) {
     nodes.book().measured(index, health->round_trip);
+    nodes.book().set_cut_off(index, health->cut_off);
   } else {
     nodes.book().failed(index, nodes.now());
   }

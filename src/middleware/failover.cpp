@@ -156,6 +156,7 @@ bool Failover::has_another(const Endpoint& than) const {
 Request Failover::prepared(const Request& request, std::size_t node) const {
   Request made = request;
   made.sent = false;
+  if (accepts_unreplicated_) made.head.set("Prefer", "respond-async");
   if (made.has_own_login) return made;
   made.head.erase(http::field::authorization);
   const std::string& token = book_.token_for(node);
@@ -177,6 +178,10 @@ bool Failover::take(core::Result<Response> answer, std::size_t node, const Reque
   const bool stranger = status == 401 && (request.has_own_login || !book_.has_own_token(node));
   if (!overloaded && !stranger && (!wanted || wanted(*answer))) {
     book_.answered(node);
+    if (answer->headers()["Kadenza-Replicated"] == "false") {
+      saw_unreplicated_ = true;
+      book_.set_cut_off(node, true);
+    }
     outcome.answer = std::move(*answer);
     return true;
   }

@@ -45,6 +45,10 @@ class Failover {
   void set_token(const Endpoint& endpoint, std::string token);
   /// Whether a node other than this one is thought to be well.
   bool has_another(const Endpoint& than) const;
+  /// Lets a node without a write quorum take this client's writes (Prefer: respond-async).
+  void accept_unreplicated() noexcept { accepts_unreplicated_ = true; }
+  /// Whether a node has answered with Kadenza-Replicated: false.
+  bool saw_unreplicated() const noexcept { return saw_unreplicated_; }
 
  private:
   struct Outcome;
@@ -60,6 +64,8 @@ class Failover {
   core::SeededRandom random_;
   std::shared_ptr<HttpClient> http_;
   NodeBook book_;
+  bool accepts_unreplicated_ = false;
+  bool saw_unreplicated_ = false;
 };
 
 /// The error that an answer of 400 or more stands for (RFC 9457), reading its body.

@@ -63,7 +63,8 @@ core::Task<std::optional<Health>> probe(std::shared_ptr<HttpClient> http, Endpoi
   if (!answer) co_return std::nullopt;
   const core::Result<std::string> body = co_await answer->read_all(kHealthBytesMax);
   if (!body) co_return std::nullopt;
-  co_return Health{answer->status(), std::chrono::steady_clock::now() - asked};
+  co_return Health{answer->status(), std::chrono::steady_clock::now() - asked,
+                   answer->headers()["Kadenza-Quorum"] == "false"};
 }
 
 core::Task<core::Result<Response>> send_watched(std::shared_ptr<HttpClient> http, Endpoint endpoint,

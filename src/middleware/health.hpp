@@ -12,6 +12,7 @@ namespace kadenza::middleware {
 struct Health {
   unsigned status;            ///< of /readyz: 200 when it is ready
   core::Duration round_trip;  ///< from the question to the whole answer
+  bool cut_off = false;       ///< the node says that it has no quorum
 };
 
 /// Asks a node whether it is ready, with `limit` for each step. None when it does not answer.

@@ -65,12 +65,14 @@ std::vector<std::size_t> NodeBook::order(core::Instant now) const {
   const auto rank = [&](std::size_t i) {
     const bool resting = rests(i, now);
     const core::Instant since = resting ? nodes_[i].rest_until : core::Instant::min();
-    return std::tuple(resting, since, nodes_[i].round_trip.value_or(core::Duration::max()), i);
+    return std::tuple(resting, since, nodes_[i].cut_off, nodes_[i].round_trip.value_or(core::Duration::max()),
+                      i);
   };
   std::vector<std::size_t> order(nodes_.size());
   for (std::size_t i = 0; i < order.size(); ++i) order[i] = i;
   std::ranges::sort(order, {}, rank);
   if (!last_ || rests(*last_, now)) return order;
+  if (nodes_[*last_].cut_off && !nodes_[order.front()].cut_off) return order;
   const auto quickest = nodes_[order.front()].round_trip;
   const auto of_last = nodes_[*last_].round_trip;
   if (quickest && of_last && *quickest * 2 < *of_last) return order;

@@ -26,6 +26,7 @@ struct KnownNode {
   std::optional<core::Duration> round_trip;  ///< smoothed
   unsigned failures = 0;                     ///< in a row
   core::Instant rest_until{};                ///< asked last until then, when it failed
+  bool cut_off = false;                      ///< it answers, but has no quorum
 };
 
 /// Which nodes there are and whom to ask first. Pure: time and randomness come from its owner. A node keeps
@@ -55,7 +56,8 @@ class NodeBook {
   void set_token(std::size_t index, std::string token) { nodes_[index].token = std::move(token); }
 
   /// Whom to ask, first to last: the one that answered last, unless another is twice as quick; the quickest;
-  /// those of which nothing is known, as they were given; those that failed, longest ago first.
+  /// those of which nothing is known, as they were given; those without a quorum; those that failed,
+  /// longest ago first.
   std::vector<std::size_t> order(core::Instant now) const;
   bool rests(std::size_t index, core::Instant now) const;
 
@@ -63,6 +65,7 @@ class NodeBook {
   void answered(std::size_t index);
   /// A probe: it is well.
   void measured(std::size_t index, core::Duration round_trip);
+  void set_cut_off(std::size_t index, bool cut_off) { nodes_[index].cut_off = cut_off; }
   /// Longer with each failure in a row, and never quite the same, so that many clients do not come at once.
   void failed(std::size_t index, core::Instant now);
 

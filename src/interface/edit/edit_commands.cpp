@@ -182,11 +182,11 @@ ExitCode run_edit(const CommandLine& line, Console& console, const EditCommand& 
       return misused(console, checked.error(), json);
   }
   boost::json::object answer;
-  const auto ended = run_client(line.client, middleware::TokenStore::of_user(),
-                                [&](middleware::Client& client) -> core::Task<core::Result<void>> {
-                                  KADENZA_CO_TRY(answer, co_await command.send(client, arguments));
-                                  co_return core::Result<void>();
-                                });
+  const auto ended = run_writing_client(line.client, console,
+                                        [&](middleware::Client& client) -> core::Task<core::Result<void>> {
+                                          KADENZA_CO_TRY(answer, co_await command.send(client, arguments));
+                                          co_return core::Result<void>();
+                                        });
   if (!ended) return failed(console, ended.error(), json);
   if (!json) {
     command.print(console, arguments, answer);

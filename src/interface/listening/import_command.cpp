@@ -54,7 +54,7 @@ ExitCode run_import(const CommandLine& line, const std::string& path, Console& c
     KADENZA_CO_TRY(answer, co_await post_file(client, "/api/v1/me/import", *file));
     co_return core::Result<void>();
   };
-  const auto ended = run_client(line.client, middleware::TokenStore::of_user(), send);
+  const auto ended = run_writing_client(line.client, console, send);
   if (!ended) return failed(console, ended.error(), line.client.json);
   if (line.client.json) {
     console.out << boost::json::serialize(answer) << '\n';
@@ -76,6 +76,7 @@ void add_import_command(CommandLine& line) {
          "  kadenza import backup"));
   command->add_option("PATH", *path, tr("The folder of an export, or its personal-data.json"))->required();
   line.add_client_options(*command);
+  line.add_unreplicated_flag(*command);
   line.on_run(*command, [&line, path](Console& console) { return run_import(line, *path, console); });
 }
 

@@ -33,9 +33,8 @@ class PlaylistCommand {
       : line_(line), options_(options), console_(console) {}
 
   ExitCode run(Step step) {
-    const auto tokens = middleware::TokenStore::of_user();
-    const auto ended = run_client(line_.client, tokens,
-                                  [this, step](middleware::Client& client) { return (this->*step)(client); });
+    const auto ended = run_writing_client(
+        line_.client, console_, [this, step](middleware::Client& client) { return (this->*step)(client); });
     return ended ? exit_ : failed(console_, ended.error(), line_.client.json);
   }
 
@@ -179,6 +178,7 @@ void add_playlist_command(CommandLine& line) {
   read->add_option("--encoding", options->encoding,
                    tr("Encoding of the files, such as windows-1251 (default: detect)"))
       ->type_name(tr("NAME"));
+  line.add_unreplicated_flag(*read);
 
   auto* write = add("export", tr("Print a playlist as M3U8"), &PlaylistCommand::write_m3u);
   write->add_option("PLAYLIST", options->name, tr("Its name or id"))->required();

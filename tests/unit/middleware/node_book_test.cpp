@@ -35,6 +35,17 @@ TEST_F(Book, TheQuickestGoesFirstAndTheUnmeasuredAfter) {
   EXPECT_EQ(book_.order(kStart), (Order{2, 1, 0}));
 }
 
+TEST_F(Book, ANodeWithoutAQuorumGoesBehindOthersButBeforeThoseThatFailed) {
+  book_.measured(0, milliseconds(1));
+  book_.measured(1, milliseconds(200));
+  book_.answered(0);
+  book_.set_cut_off(0, true);
+  book_.failed(2, kStart);
+  EXPECT_EQ(book_.order(kStart), (Order{1, 0, 2}));
+  book_.set_cut_off(0, false);
+  EXPECT_EQ(book_.order(kStart), (Order{0, 1, 2}));
+}
+
 TEST_F(Book, TheOneThatAnsweredStaysUnlessAnotherIsTwiceAsQuick) {
   book_.measured(0, milliseconds(30));
   book_.measured(1, milliseconds(20));
