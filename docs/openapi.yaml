@@ -12,6 +12,10 @@ info:
     with `message_args` lets a client translate it. Every response has `X-Request-Id`. HEAD works wherever GET does.
     /api/v1 allows any origin and uses no cookies. Every other path belongs to the web player.
 
+    A change of personal data needs a write quorum, and answers 503 without one. With `Prefer: respond-async` it succeeds
+    on this node alone. Any success without the quorum has `Kadenza-Replicated: false`. A 404 or an empty list of personal
+    data is proven; a node that cannot know answers 503.
+
     An overloaded node queues requests or answers 503 with `Retry-After`. http-limits.md lists the limits and timeouts.
 servers:
   - url: http://127.0.0.1:4747
@@ -30,7 +34,7 @@ paths:
       summary: Whether the node can serve
       security: []
       responses:
-        "200": { description: "It can; otherwise 503. A node that joins others waits for them, at most 5 s.", content: { text/plain: { schema: { type: string } } } }
+        "200": { description: "It can; otherwise 503. A node that joins others waits for them, at most 5 s. `Kadenza-Quorum: false` means that it reaches fewer nodes than the write quorum, or than half of them.", content: { text/plain: { schema: { type: string } } } }
         default: { $ref: "#/components/responses/Problem" }
   /ca.pem:
     get:

@@ -24,11 +24,13 @@ T sound(core::Result<T> result) {
 
 /// Of a member that has finished joining.
 cluster::MemberRecord record_of(const distributed::kademlia::Contact& member, const core::Clock& clock) {
-  return {.name = member.id.text().substr(0, 8),
-          .http_urls = {"http://" + member.endpoint.text()},
-          .since = clock.wall_now(),
-          .feature_level = core::kFeatureLevel,
-          .no_replicas = member.capacity_class == 0};
+  return {
+      .name = member.id.text().substr(0, 8),
+      .http_urls = {"http://" + member.endpoint.text()},
+      .since = clock.wall_now(),
+      .capacity_bytes = member.capacity_class == 0 ? 0 : std::uint64_t{1} << (29U + member.capacity_class),
+      .feature_level = core::kFeatureLevel,
+      .no_replicas = member.capacity_class == 0};
 }
 
 }  // namespace

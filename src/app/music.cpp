@@ -184,6 +184,7 @@ void Music::Parts::open_view() {
                         member->settings(), deadline);
   };
   above.repair = [this] { return member->repair_state(); };
+  above.has_quorum = [this] { return member->documents().has_quorum(); };
   above.refusals = [this] { return options.cluster.refusals(); };
   above.refresh = [this] { return members->refresh(); };
   above.settings = [this] {

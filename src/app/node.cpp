@@ -341,8 +341,11 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
     const auto findings = co_await doctor->examine();
     co_return boost::json::serialize(findings);
   };
+  const auto feature_level = [this] {
+    return cluster ? cluster->document().view()->feature_level : core::kFeatureLevel;
+  };
   personal_data = std::make_unique<PersonalData>(music ? &music->documents() : nullptr, library->documents(),
-                                                 everything, accounts(), clock);
+                                                 everything, accounts(), clock, feature_level);
   dependencies.listeners = &personal_data->listeners();
   transcoder = std::make_unique<services::transcoding::SandboxTranscoder>(
       services::transcoding::SandboxTranscoder::Options{.library = everything,

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string_view>
+#include <utility>
 
 #include "core/accounts.hpp"
 #include "distributed/documents/replicated_store.hpp"
@@ -17,10 +19,12 @@ namespace kadenza::app {
 class PersonalData {
  public:
   PersonalData(distributed::documents::Documents* replicated, services::documents::DocumentStore& local,
-               core::MusicLibrary& library, const core::Accounts& accounts, const core::Clock& clock)
+               core::MusicLibrary& library, const core::Accounts& accounts, const core::Clock& clock,
+               std::function<core::FeatureLevel()> feature_level)
       : store_(open_store(replicated, local, clock)),
         listeners_({*store_, library, clock, random_,
-                    [&accounts](std::string_view user) { return accounts.principal_of(user); }}) {}
+                    [&accounts](std::string_view user) { return accounts.principal_of(user); },
+                    std::move(feature_level)}) {}
 
   core::Listeners& listeners() { return listeners_; }
 

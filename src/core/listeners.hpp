@@ -19,9 +19,10 @@
 namespace kadenza::core {
 
 // Limits (docs/personal-data.md). Exceeding a count is kTooLarge, exceeding a text length kInvalidArgument.
-inline constexpr std::size_t kPlaylistSongsMax = 10'000;  ///< also of the play queue
-inline constexpr std::size_t kPlaylistsMax = 1'000;       ///< per user
-inline constexpr std::size_t kStarsMax = 100'000;         ///< per user; as many ratings
+inline constexpr std::size_t kPlaylistSongsMax = 10'000;          ///< also of the play queue
+inline constexpr std::size_t kPlaylistsMax = 1'000;               ///< per user
+inline constexpr std::size_t kStarsMax = 100'000;                 ///< per user; as many ratings
+inline constexpr std::size_t kSharedPlaylistsListedMax = 10'000;  ///< of other users; the rest is left out
 inline constexpr std::size_t kPlaysPerMonthMax = 16'000;
 inline constexpr std::size_t kBookmarksMax = 2'000;
 inline constexpr std::size_t kSharesMax = 1'000;
@@ -223,7 +224,9 @@ struct RadioStation {
 /// Personal data, on one node or across a cluster. Threading and deadlines are those of MusicLibrary.
 ///
 /// Reads see every acknowledged change from any node, unless stated otherwise. While replicas are
-/// unreachable, reads return the last known state and writes fail with kUnavailable. Another user's private
+/// unreachable, reads return the last known state, and kUnavailable instead of an unproven kNotFound or empty
+/// list. Writes then fail with kUnavailable, unless `who.receipt` accepts them on this node alone; the
+/// receipt records both cases. Another user's private
 /// data is kNotFound, for administrators too; changing what the caller may only read is kForbidden. Song,
 /// album and artist ids must exist in the library (kNotFound), except when removing something.
 class Listeners {

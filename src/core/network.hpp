@@ -212,6 +212,8 @@ class Network {
   virtual Task<Result<LookupTrace>> lookup(NodeId key, Deadline deadline) = 0;
   /// The nodes that have the song, as they say themselves when asked now; the first in its order first.
   virtual Task<Result<std::vector<SongHolder>>> holders(SongId id, Deadline deadline) = 0;
+  /// False while this node reaches fewer storing members than the write quorum, or fewer than half of them.
+  virtual bool has_quorum() const { return true; }
 };
 
 }  // namespace kadenza::core

@@ -110,7 +110,8 @@ Member::Member(Parts parts)
                                                .seed = parts_.random.next(),
                                                .executor = parts_.executor,
                                                .settings = settings_,
-                                               .enrolled = parts_.enrolled})),
+                                               .enrolled = parts_.enrolled,
+                                               .grace = parts_.grace})),
       acquaintance_(boost::asio::make_strand(parts_.executor)) {}
 
 void Member::give_way(const core::Song& loser, const core::Song& winner) {

@@ -17,6 +17,21 @@ constexpr std::size_t kNamesListedMax = 10;
 /// An absence is recorded again only when the record is this old.
 constexpr std::chrono::days kAbsenceRenewal{7};
 
+/// Without endpoints. A member that the directory has forgotten has the class of its announced capacity.
+std::vector<kademlia::Contact> storing_members(const cluster::View& view,
+                                               const placement::Directory& directory) {
+  std::vector<kademlia::Contact> members;
+  if (directory.self().capacity_class != 0) members.push_back(directory.self());
+  for (const auto& member : view.members) {
+    if (!member.stores() || member.id == directory.self().id) continue;
+    const auto known = directory.contact(member.id);
+    const auto announced = kademlia::capacity_class(member.record.capacity_bytes);
+    members.push_back(
+        {.id = member.id, .endpoint = {}, .capacity_class = known ? known->capacity_class : announced});
+  }
+  return members;
+}
+
 }  // namespace
 
 std::vector<core::NodeId> intermittent_members(const cluster::View& view, core::WallTime now) {
@@ -55,6 +70,10 @@ core::Message quorum_advice(core::Message refusal, const cluster::View& view,
 MemberUpkeep::MemberUpkeep(Parts parts) : parts_(std::move(parts)) {
   parts_.exchange.set_neighbours(
       [directory = parts_.member.directory().shared_from_this()] { return directory->neighbours(); });
+  parts_.member.documents().set_members(
+      [&document = parts_.document, &directory = parts_.member.directory()] {
+        return storing_members(*document.view(), directory);
+      });
 }
 
 core::Task<void> MemberUpkeep::round() {

@@ -24,6 +24,7 @@ class NetworkView final : public core::Network {
     std::function<rpc::RefusalCounters::Snapshot()> refusals;
     std::function<core::RepairState()> repair;
     std::function<core::NetworkSettings()> settings;
+    std::function<bool()> has_quorum;
     std::function<core::Task<void>()> refresh;                 ///< awaited before `members`
     std::function<void(core::NetworkSnapshot&)> connectivity;  ///< completes a snapshot that has its members
   };
@@ -36,6 +37,7 @@ class NetworkView final : public core::Network {
                                                                   core::Deadline deadline) override {
     return above_.holders(id, deadline);
   }
+  bool has_quorum() const override { return !above_.has_quorum || above_.has_quorum(); }
 
  private:
   std::shared_ptr<rpc::KademliaDriver> driver_;

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace kadenza::views {
 
@@ -47,7 +48,8 @@ class JsonWriter {
     return value(content);
   }
 
-  std::string take() { return std::move(out_); }
+  /// What was written since the last call; writing may go on.
+  std::string take() { return std::exchange(out_, {}); }
   void reserve(std::size_t bytes) { out_.reserve(bytes); }
 
  private:

@@ -23,7 +23,12 @@ core::Task<Response> get_health(Environment&, Request&) {
 }
 
 core::Task<Response> get_readiness(Environment& environment, Request&) {
-  if (environment.ready && !environment.stopping) co_return plain(http::status::ok, "ready\n");
+  if (environment.ready && !environment.stopping) {
+    auto response = plain(http::status::ok, "ready\n");
+    if (environment.network != nullptr && !environment.network->has_quorum())
+      response.add("Kadenza-Quorum", "false");
+    co_return response;
+  }
   co_return problem(
       {core::Errc::kUnavailable, core::message("node_not_ready", "The node is starting or stopping.")});
 }

@@ -47,6 +47,9 @@ class Copies {
   core::Task<core::Result<void>> load();
   void set_current(bool current) noexcept { current_ = current; }
   bool is_current() const noexcept { return current_; }
+  /// Repair has caught up with other nodes since this one started, so a missing copy means something.
+  void set_synchronised() noexcept { synchronised_ = true; }
+  bool is_synchronised() const noexcept { return synchronised_; }
 
   using State = services::documents::DocumentStore::State;
   /// Its bytes, as they are kept and sent; nothing when it is not held here.
@@ -73,6 +76,7 @@ class Copies {
   repair::HeldCopies held_;
   std::function<void(const repair::RowVersion&)> on_merged_;
   std::atomic<bool> current_{false};
+  std::atomic<bool> synchronised_{false};
 };
 
 }  // namespace kadenza::distributed::documents

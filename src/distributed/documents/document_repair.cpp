@@ -62,6 +62,7 @@ core::Task<Result<v1::ReadDocumentReply>> DocumentRepair::serve_read(v1::ReadDoc
   KADENZA_CO_TRY(const auto id, id_from(request.id()));
   KADENZA_CO_TRY(auto state, co_await parts_.copies.state(id));
   v1::ReadDocumentReply reply;
+  reply.set_unsynchronised(!parts_.copies.is_synchronised());
   if (state) reply.set_state(std::move(*state));
   co_return reply;
 }
@@ -152,7 +153,9 @@ core::Task<void> DocumentRepair::run() {
 core::Task<bool> DocumentRepair::compare_with(std::vector<kademlia::Contact> others) {
   if (parts_.directory.is_leaving() || core::planted(core::PlantedBug::kChangesNotCompared)) co_return false;
   bool merged = false;
+  caught_up_with_ = 0;
   for (const auto& other : others) merged |= co_await compare_with(other);
+  if (caught_up_with_ > 0 && (!merged || caught_up_with_ == others.size())) parts_.copies.set_synchronised();
   co_return merged;
 }
 
@@ -179,6 +182,7 @@ core::Task<bool> DocumentRepair::compare_with(kademlia::Contact other) {
     co_return false;
   }
   bool merged = false;
+  bool caught_up = found->missing.size() < kDocumentsPerRound;
   for (const auto& missing : found->missing) {
     const auto id = document_of(missing.version.id);
     const auto duty = co_await duty_for(id, parts_.clock.now() + kOrderTime);
@@ -190,8 +194,10 @@ core::Task<bool> DocumentRepair::compare_with(kademlia::Contact other) {
     }
     core::log::debug("cannot fetch a document from node {}: {}", other.id.text(), fetched.error().detail);
     occasions_.note_failure(other.id);
+    caught_up = false;
     if (is_unreachable(fetched.error())) break;
   }
+  if (caught_up) ++caught_up_with_;
   co_return merged;
 }
 

@@ -101,6 +101,7 @@ class DocumentRepair {
   repair::HandOver hand_over_;
   repair::Occasions occasions_;
   core::Background background_;
+  std::size_t caught_up_with_ = 0;  ///< other nodes, in this round
   std::atomic<std::uint64_t> merged_{0};
   mutable std::mutex mutex_;  // guards the one below
   Handoff last_handoff_;

@@ -12,6 +12,7 @@
 #include "core/spawn.hpp"
 #include "distributed/documents/document.hpp"
 #include "distributed/documents/methods.hpp"
+#include "distributed/documents/read_proof.hpp"
 #include "distributed/documents/view.hpp"
 #include "distributed/messages/song_message.hpp"
 #include "services/crdt/codec.hpp"
@@ -26,11 +27,26 @@ using placement::Candidate;
 
 /// Until another node is asked in the place of one that does not answer.
 constexpr auto kPatience = std::chrono::seconds(2);
+/// The same for a node that seems offline, when the request can do without it.
+constexpr auto kSilentTimeout = std::chrono::milliseconds(500);
 constexpr std::size_t kSlowLinkBytesPerSecond = 64 << 10;
 constexpr int kStepsMax = 1000;
 
 core::Duration timeout_for(std::uint64_t document_bytes) {
   return kPatience + std::chrono::seconds(document_bytes / kSlowLinkBytesPerSecond);
+}
+
+/// Writers with all these bits began a copy without knowing the document's earlier state. A copy that has no
+/// other writer may be a small fraction of the document, and must not pass for its last known state.
+constexpr crdt::Writer kBlindWriter = crdt::Writer{0xffff} << 48U;
+
+bool is_blind(crdt::Writer writer) {
+  return (writer & kBlindWriter) == kBlindWriter;
+}
+
+bool is_partial(const Document& document) {
+  const auto& writers = document.writes.times();
+  return !writers.empty() && is_blind(writers.begin()->first);  // they sort last
 }
 
 std::unexpected<core::Error> was_removed() {
@@ -52,13 +68,16 @@ std::shared_ptr<Documents> Documents::create(Parts parts) {
 }
 
 Documents::Documents(Parts parts)
-    : parts_(std::move(parts)), strand_(asio::make_strand(parts_.executor)), random_(parts_.seed) {
+    : parts_(std::move(parts)),
+      strand_(asio::make_strand(parts_.executor)),
+      started_(parts_.clock.now()),
+      random_(parts_.seed) {
   for (auto& lock : locks_) lock = std::make_unique<Lock>(strand_, 1);
 }
 
 core::Task<Result<Documents::Seen>> Documents::get(core::DocumentId id, core::Deadline deadline) {
-  return core::await_on(strand_,
-                        [self = shared_from_this(), id, deadline] { return self->get_here(id, deadline); });
+  return core::await_on(
+      strand_, [self = shared_from_this(), id, deadline] { return self->get_here(id, deadline, false); });
 }
 
 core::Task<Result<Documents::Seen>> Documents::get_available(core::DocumentId id, core::Deadline deadline) {
@@ -67,10 +86,19 @@ core::Task<Result<Documents::Seen>> Documents::get_available(core::DocumentId id
 }
 
 core::Task<Result<Documents::Seen>> Documents::edit(core::DocumentId id, Change change,
-                                                    core::Deadline deadline) {
-  return core::await_on(strand_, [self = shared_from_this(), id, change = std::move(change), deadline] {
-    return self->edit_here(id, change, deadline);
-  });
+                                                    core::Deadline deadline, Fallback fallback) {
+  return core::await_on(
+      strand_, [self = shared_from_this(), id, change = std::move(change), deadline,
+                fallback = std::move(fallback)] { return self->edit_here(id, change, fallback, deadline); });
+}
+
+bool Documents::has_quorum() const {
+  const auto others = std::ranges::count(parts_.directory.members(), false, &Candidate::silent);
+  const auto online =
+      static_cast<std::size_t>(others) + (parts_.directory.self().capacity_class != 0 ? 1U : 0U);
+  const auto members = parts_.enrolled();
+  return online >= parts_.settings.write_quorum_of(members) &&
+         !is_minority(online, members, parts_.settings.get());
 }
 
 core::Task<placement::Order> Documents::order_of(core::DocumentId id, core::Deadline deadline) {
@@ -84,41 +112,67 @@ std::shared_ptr<const Documents::Outgoing> Documents::outgoing(Document document
 
 core::Task<Result<Documents::Seen>> Documents::get_here(core::DocumentId id, core::Deadline deadline,
                                                         bool below_quorum) {
-  auto order = placement::by_liveness(co_await order_of(id, deadline));
-  auto wanted = parts_.settings.read_quorum_of(parts_.enrolled());
-  // A write quorum of 1 is chosen to keep working with one node, so reads take what is online.
-  const std::size_t needed = parts_.settings.write_quorum() == 1 ? 1 : wanted;
-  const auto online = static_cast<std::size_t>(std::ranges::count(order, false, &Candidate::silent));
-  wanted = std::clamp(online, needed, wanted);
-  const std::function<bool(const Held&)> has_one = [](const Held& held) { return held.has_value(); };
-  const std::function<core::Task<Result<Held>>(Candidate)> read = [self = shared_from_this(), id,
-                                                                   deadline](Candidate from) {
-    return self->read_copy(std::move(from), id, deadline);
+  auto reading = co_await read_replicas(id, deadline, below_quorum);
+  if (below_quorum) co_return std::move(reading.seen);
+  KADENZA_CO_TRY_VOID(reading.quorum);
+  if (!reading.seen.complete && (reading.seen.partial || reading.seen.copies == 0))
+    co_return services::listeners::unproven();
+  co_return std::move(reading.seen);
+}
+
+core::Task<Documents::Reading> Documents::read_replicas(core::DocumentId id, core::Deadline deadline,
+                                                        bool hurry) {
+  ReadReplies read;
+  read.order = placement::by_liveness(co_await order_of(id, deadline));
+  const auto settings = parts_.settings.get();
+  const auto needed = replies_needed(settings, parts_.enrolled());
+  const auto online = static_cast<std::size_t>(std::ranges::count(read.order, false, &Candidate::silent));
+  const auto wanted = std::max(needed, std::min(online, settings.read_quorum_of(parts_.enrolled())));
+  const std::function<bool(const Held&)> has_copy = [](const Held& held) {
+    return held.document && !is_partial(*held.document);
   };
-  auto gathered =
-      co_await gather<Held>(strand_, std::move(order), parts_.settings.replicas(), wanted, has_one, read);
-  const bool quorum = gathered.answers.size() >= needed;
-  // "No copy" says something only when it comes from a replica, as every member of a small cluster is.
-  const bool informative = std::ranges::any_of(gathered.answers, [this](const auto& answer) {
-    return answer.value || parts_.enrolled() <= parts_.settings.replicas();
-  });
-  if (!quorum && !(below_quorum && informative)) {
-    co_return core::fail(
+  const std::function<core::Task<Result<Held>>(Candidate)> ask = [self = shared_from_this(), id, deadline,
+                                                                  hurry](Candidate from) {
+    return self->read_copy(std::move(from), id, deadline, hurry);
+  };
+  const auto gathered =
+      co_await gather<Held>(strand_, read.order, settings.replicas_in_use(), wanted, has_copy, ask);
+
+  Reading reading;
+  auto& seen = reading.seen;
+  for (const auto& answer : gathered.answers) {
+    reading.responders.push_back(answer.from);
+    read.replies.push_back({answer.from.contact.id, has_copy(answer.value), answer.value.synchronised});
+    if (!answer.value.document) continue;
+    seen.document.merge(*answer.value.document);
+    ++seen.copies;
+  }
+  // A copy here may hold changes that have not been handed off yet.
+  if (std::ranges::none_of(reading.responders, &Candidate::self) && parts_.copies.held().find(key_of(id))) {
+    const auto own = co_await parts_.copies.read(id);
+    if (own && *own) seen.document.merge(**own);
+  }
+  const bool found = seen.document != Document();
+  if (found) write_back(id, seen.document, gathered.answers);
+
+  for (auto& candidate : read.order) {
+    candidate.silent |= std::ranges::count(gathered.failed, candidate.contact.id) > 0;
+    if (!members_) read.members.push_back(candidate.contact);
+  }
+  if (members_) read.members = members_();
+  read.past_grace = parts_.clock.now() - started_ > parts_.grace;
+  const auto proof = proof_of(read, partition_of(id, settings.partition_bits), settings);
+  seen.complete = proof == Proof::kComplete || seen.document.removed;
+  seen.partial = proof == Proof::kNone && (!found || is_partial(seen.document));
+  if (gathered.answers.size() < needed) {
+    reading.quorum = core::fail(
         Errc::kUnavailable,
         core::message(
             "document_read_quorum",
             "read quorum not reached: a document must be read from {} nodes, but only {} responded ({})",
             needed, gathered.answers.size(), gathered.last_error.detail));
   }
-  Seen seen;
-  seen.quorum = quorum;
-  for (const auto& answer : gathered.answers) {
-    if (!answer.value) continue;
-    seen.document.merge(*answer.value);
-    ++seen.copies;
-  }
-  if (seen.copies > 0) write_back(id, seen.document, gathered.answers);
-  co_return seen;
+  co_return reading;
 }
 
 /// Brings those of the holders up to date that were read and were not (read repair).
@@ -127,7 +181,7 @@ void Documents::write_back(core::DocumentId id, const Document& merged,
   std::shared_ptr<const Outgoing> document;
   for (const auto& answer : answers) {
     // Who has none is a holder that is new, or no holder: repair knows which.
-    if (!answer.value || answer.value == merged || answer.from.leaving) continue;
+    if (!answer.value.document || answer.value.document == merged || answer.from.leaving) continue;
     if (!document) document = outgoing(merged);
     auto merge = [self = shared_from_this(), to = answer.from, id, document]() -> core::Task<void> {
       const auto by = self->parts_.clock.now() + transfer_timeout(document->state.size());
@@ -138,7 +192,7 @@ void Documents::write_back(core::DocumentId id, const Document& merged,
 }
 
 core::Task<Result<Documents::Seen>> Documents::edit_here(core::DocumentId id, Change change,
-                                                         core::Deadline deadline) {
+                                                         Fallback fallback, core::Deadline deadline) {
   auto& lock = *locks_[id.bytes[0] % kLocks];
   co_await lock.async_send(boost::system::error_code(), asio::use_awaitable);
   struct Unlock {
@@ -147,36 +201,58 @@ core::Task<Result<Documents::Seen>> Documents::edit_here(core::DocumentId id, Ch
       lock.try_receive([](auto...) {});
     }
   } unlock{lock};
-  co_return co_await edit_locked(id, std::move(change), deadline);
+  co_return co_await edit_locked(id, std::move(change), std::move(fallback), deadline);
 }
 
 core::Task<Result<Documents::Seen>> Documents::edit_locked(core::DocumentId id, Change change,
-                                                           core::Deadline deadline) {
-  KADENZA_CO_TRY(auto seen, co_await get_here(id, deadline));
+                                                           Fallback fallback, core::Deadline deadline) {
+  const bool may_stay_here = fallback.receipt.accepts_unreplicated();
+  auto reading = co_await read_replicas(id, deadline, may_stay_here);
+  if (!may_stay_here) KADENZA_CO_TRY_VOID(reading.quorum);
+  auto& seen = reading.seen;
+  if (!seen.complete && fallback.remembered) {
+    if (const auto remembered = fallback.remembered()) {
+      seen.document.merge(*remembered);
+      seen.partial = false;
+    }
+  }
   if (seen.document.removed) co_return was_removed();
-  const auto writer = writer_for(id, seen.document);
-  KADENZA_CO_TRY(const auto last, apply_edit(seen.document, change, writer, parts_.clock.wall_now()));
+  const auto last = apply_edit(seen.document, change, writer_for(id, seen), parts_.clock.wall_now());
+  if (!last && last.error().code == Errc::kNotFound && !seen.complete)
+    co_return services::listeners::unproven();
+  if (!last) co_return std::unexpected(last.error());
   auto changed = outgoing(seen.document);
   if (last_writes_.size() >= kWritersMax) last_writes_.clear();
-  last_writes_[id] = last;
-  KADENZA_CO_TRY(seen.copies, co_await write(id, std::move(changed), deadline));
-  co_return seen;
+  last_writes_[id] = *last;
+  // A node that is cut off does not wait for the others a second time.
+  auto order = std::move(reading.responders);
+  const bool cut_off = !seen.complete && order.size() < parts_.settings.write_quorum_of(parts_.enrolled());
+  if (!may_stay_here || !cut_off) order = co_await order_of(id, deadline);
+  KADENZA_CO_TRY(seen.copies,
+                 co_await write(id, std::move(changed), std::move(order), fallback.receipt, deadline));
+  co_return std::move(seen);
 }
 
 /// Merging knows what a writer has removed by what it has seen, and what it has counted by its sum, so each
 /// write must stand on all earlier ones of its writer. When what was read does not have the last of them (it
 /// was not acknowledged), or nothing is known of it (a restart), somebody new writes.
-crdt::Writer Documents::writer_for(core::DocumentId id, const Document& base) {
+crdt::Writer Documents::writer_for(core::DocumentId id, const Seen& base) {
   if (core::planted(core::PlantedBug::kOneWriterForEver)) return crdt::writer_of(parts_.directory.self().id);
   const auto last = last_writes_.find(id);
-  if (last != last_writes_.end() && base.writes.covers(last->second)) return last->second.writer;
-  return random_.next();
+  if (last != last_writes_.end() && base.document.writes.covers(last->second) &&
+      is_blind(last->second.writer) == base.partial) {
+    return last->second.writer;
+  }
+  const crdt::Writer writer = random_.next();
+  if (base.partial) return writer | kBlindWriter;
+  return is_blind(writer) ? writer & ~kBlindWriter : writer;
 }
 
 core::Task<Result<std::size_t>> Documents::write(core::DocumentId id,
                                                  std::shared_ptr<const Outgoing> document,
+                                                 placement::Order order, core::Receipt receipt,
                                                  core::Deadline deadline) {
-  auto order = placement::for_writing(co_await order_of(id, deadline));
+  order = placement::for_writing(std::move(order));
   const auto wanted = parts_.settings.write_quorum_of(parts_.enrolled());
   const std::function<bool(const bool&)> each = [](bool) { return true; };
   const std::function<core::Task<Result<bool>>(Candidate)> merge = [self = shared_from_this(), id, document,
@@ -186,6 +262,16 @@ core::Task<Result<std::size_t>> Documents::write(core::DocumentId id,
   const auto gathered =
       co_await gather<bool>(strand_, std::move(order), parts_.settings.replicas(), wanted, each, merge);
   if (gathered.answers.size() >= wanted) co_return gathered.answers.size();
+  if (receipt.accepts_unreplicated()) {
+    const bool here = std::ranges::any_of(gathered.answers, [](const auto& one) { return one.from.self; });
+    if (!here) {
+      // With a copy elsewhere the change has been made, and an error would invite a second one.
+      const auto kept = co_await parts_.copies.merge(id, document->document);
+      if (!kept && gathered.answers.empty()) co_return std::unexpected(kept.error());
+    }
+    receipt.note_unreplicated();
+    co_return std::max<std::size_t>(gathered.answers.size(), 1);
+  }
   co_return core::fail(
       Errc::kUnavailable,
       fmt::format(
@@ -196,16 +282,23 @@ core::Task<Result<std::size_t>> Documents::write(core::DocumentId id,
 }
 
 core::Task<Result<Documents::Held>> Documents::read_copy(Candidate from, core::DocumentId id,
-                                                         core::Deadline deadline) {
-  if (from.self) co_return co_await parts_.copies.read(id);
+                                                         core::Deadline deadline, bool hurry) {
+  Held held;
+  if (from.self) {
+    held.synchronised = parts_.copies.is_synchronised();
+    KADENZA_CO_TRY(held.document, co_await parts_.copies.read(id));
+    co_return held;
+  }
   v1::ReadDocumentRequest request;
   request.set_id(messages::bytes_of(id));
   const auto own = parts_.copies.held().find(key_of(id));
-  const auto by = std::min<core::Deadline>(deadline, parts_.clock.now() + timeout_for(own ? own->bytes : 0));
+  const core::Duration timeout = hurry && from.silent ? kSilentTimeout : timeout_for(own ? own->bytes : 0);
+  const auto by = std::min<core::Deadline>(deadline, parts_.clock.now() + timeout);
   KADENZA_CO_TRY(const auto reply, co_await peers::call(parts_.peers, from.contact, std::move(request), by));
-  if (reply.state().empty()) co_return Held();
-  KADENZA_CO_TRY(auto document, decode(reply.state()));
-  co_return Held(std::move(document));
+  held.synchronised = !reply.unsynchronised();
+  if (reply.state().empty()) co_return held;
+  KADENZA_CO_TRY(held.document, decode(reply.state()));
+  co_return held;
 }
 
 core::Task<Result<bool>> Documents::merge_copy(Candidate to, core::DocumentId id,

@@ -2,12 +2,15 @@
 #pragma once
 
 #include <array>
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/experimental/channel.hpp>
@@ -27,6 +30,7 @@
 #include "distributed/peers/peers.hpp"
 #include "distributed/placement/directory.hpp"
 #include "services/crdt/stamp.hpp"
+#include "services/listeners/store.hpp"
 
 namespace kadenza::distributed::documents {
 
@@ -44,34 +48,55 @@ class Documents : public std::enable_shared_from_this<Documents> {
     std::uint64_t seed;  ///< unpredictable in production: writers are named by it
     boost::asio::any_io_executor executor;
     cluster::LiveSettings settings;
-    std::function<std::size_t()> enrolled;  ///< members of the cluster, this one included
+    std::function<std::size_t()> enrolled;            ///< members of the cluster, this one included
+    core::Duration grace = std::chrono::minutes(15);  ///< until repair replaces an offline replica
   };
   /// All it is given must outlive the executor's work: calls go on after their caller has his answer.
   static std::shared_ptr<Documents> create(Parts parts);
 
+  /// Gives every storing member of the cluster, on any thread. Before anything is served; without it, only
+  /// the members of a preference list count.
+  void set_members(std::function<std::vector<kademlia::Contact>()> members) { members_ = std::move(members); }
+
+  using Fallback = services::listeners::Store::Fallback;
   /// Makes a change to the document, with as many stamps as it likes. What it returns is handed on.
   using Change = std::function<core::Result<void>(Document&, const NextStamp&)>;
 
   struct Seen {
     Document document;
     std::size_t copies = 0;  ///< read, or written durably
-    bool quorum = true;      ///< false: acknowledged changes may be missing
+    bool complete = true;    ///< false: acknowledged changes may be missing
+    bool partial = false;    ///< not even an earlier state is known
   };
-  /// An empty document when nobody has one. kNotFound: it was removed. kUnavailable: too few nodes answer.
+  /// An empty document when nobody has one. kUnavailable: too few nodes answer, or they cannot prove that.
   core::Task<core::Result<Seen>> get(core::DocumentId id, core::Deadline deadline);
-  /// The same, but one replica is enough when there is no read quorum.
+  /// Whatever the nodes that answer have, without waiting long for those that seem offline.
   core::Task<core::Result<Seen>> get_available(core::DocumentId id, core::Deadline deadline);
 
   /// All of `change` or nothing. Errors as of get(), those of `change`, kTooLarge. After kUnavailable and
   /// kDeadlineExceeded the change may have been stored by some, and then comes to be: it says so.
-  core::Task<core::Result<Seen>> edit(core::DocumentId id, Change change, core::Deadline deadline);
+  /// If the receipt accepts it, a change that misses a quorum succeeds with a durable copy on this node,
+  /// which repair delivers later (hinted handoff).
+  core::Task<core::Result<Seen>> edit(core::DocumentId id, Change change, core::Deadline deadline,
+                                      Fallback fallback = {});
+
+  /// Whether the members that seem online are a write quorum, and at least half of all.
+  bool has_quorum() const;
 
   /// Get and Edit of proto/documents.proto.
   void add_methods(peers::Handlers& handlers);
 
  private:
   using Strand = boost::asio::strand<boost::asio::any_io_executor>;
-  using Held = std::optional<Document>;
+  struct Held {
+    std::optional<Document> document;
+    bool synchronised = false;
+  };
+  struct Reading {
+    Seen seen;
+    placement::Order responders;
+    core::Result<void> quorum;  ///< whether enough nodes responded for an edit
+  };
   /// A document on its way to several nodes.
   struct Outgoing {
     Document document;
@@ -85,15 +110,18 @@ class Documents : public std::enable_shared_from_this<Documents> {
 
   explicit Documents(Parts parts);
 
-  core::Task<core::Result<Seen>> get_here(core::DocumentId id, core::Deadline deadline,
-                                          bool below_quorum = false);
-  core::Task<core::Result<Seen>> edit_here(core::DocumentId id, Change change, core::Deadline deadline);
-  core::Task<core::Result<Seen>> edit_locked(core::DocumentId id, Change change, core::Deadline deadline);
+  core::Task<core::Result<Seen>> get_here(core::DocumentId id, core::Deadline deadline, bool below_quorum);
+  core::Task<Reading> read_replicas(core::DocumentId id, core::Deadline deadline, bool hurry);
+  core::Task<core::Result<Seen>> edit_here(core::DocumentId id, Change change, Fallback fallback,
+                                           core::Deadline deadline);
+  core::Task<core::Result<Seen>> edit_locked(core::DocumentId id, Change change, Fallback fallback,
+                                             core::Deadline deadline);
   core::Task<placement::Order> order_of(core::DocumentId id, core::Deadline deadline);
   core::Task<core::Result<std::size_t>> write(core::DocumentId id, std::shared_ptr<const Outgoing> document,
+                                              placement::Order order, core::Receipt receipt,
                                               core::Deadline deadline);
   core::Task<core::Result<Held>> read_copy(placement::Candidate from, core::DocumentId id,
-                                           core::Deadline deadline);
+                                           core::Deadline deadline, bool hurry);
   core::Task<core::Result<bool>> merge_copy(placement::Candidate to, core::DocumentId id,
                                             std::shared_ptr<const Outgoing> document,
                                             core::Deadline deadline);
@@ -101,10 +129,12 @@ class Documents : public std::enable_shared_from_this<Documents> {
                                            std::shared_ptr<const Outgoing> document, core::Deadline by);
   void write_back(core::DocumentId id, const Document& merged, const std::vector<Answer<Held>>& answers);
 
-  crdt::Writer writer_for(core::DocumentId id, const Document& base);
+  crdt::Writer writer_for(core::DocumentId id, const Seen& base);
 
   const Parts parts_;
   const Strand strand_;
+  const core::Instant started_;
+  std::function<std::vector<kademlia::Contact>()> members_;
   // On the strand:
   core::SeededRandom random_;
   std::map<core::DocumentId, crdt::Stamp> last_writes_;  ///< of this node's writers

@@ -28,6 +28,7 @@ struct Answer {
 template <class T>
 struct Gathered {
   std::vector<Answer<T>> answers;
+  std::vector<core::NodeId> failed;
   core::Error last_error;  ///< of the last candidate that failed
 };
 
@@ -68,6 +69,7 @@ core::Task<Gathered<T>> gather(boost::asio::strand<boost::asio::any_io_executor>
     if (event->result) {
       gathered.answers.push_back({candidates[event->candidate], std::move(*event->result)});
     } else {
+      gathered.failed.push_back(candidates[event->candidate].contact.id);
       gathered.last_error = std::move(event->result).error();
     }
     if (counting) {

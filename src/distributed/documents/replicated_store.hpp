@@ -16,13 +16,21 @@ class ReplicatedStore final : public services::listeners::Store {
 
   core::Task<core::Result<Read>> read(std::string name, core::Deadline deadline) override {
     KADENZA_CO_TRY(auto seen, co_await documents_.get_available(document_id(name), deadline));
-    Read read{std::move(seen.document), seen.quorum};
+    Read read{std::move(seen.document), seen.complete, seen.partial};
     co_return read;
   }
 
   core::Task<core::Result<Document>> edit(std::string name, Change change, core::Deadline deadline) override {
     KADENZA_CO_TRY(auto seen, co_await documents_.edit(document_id(name), std::move(change), deadline));
     co_return std::move(seen.document);
+  }
+
+  core::Task<core::Result<Read>> edit_available(std::string name, Change change, Fallback fallback,
+                                                core::Deadline deadline) override {
+    KADENZA_CO_TRY(auto seen, co_await documents_.edit(document_id(name), std::move(change), deadline,
+                                                       std::move(fallback)));
+    Read read{std::move(seen.document), seen.complete, seen.partial};
+    co_return read;
   }
 
  private:

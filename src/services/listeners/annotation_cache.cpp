@@ -5,6 +5,7 @@
 #include <chrono>
 #include <utility>
 
+#include "services/documents/codec.hpp"
 #include "services/listeners/fields.hpp"
 #include "services/listeners/parallel.hpp"
 
@@ -20,9 +21,24 @@ constexpr auto kRetryAfter = std::chrono::seconds(10);
 constexpr auto kRefreshTimeout = std::chrono::seconds(3);
 /// Picks up changes whose writer failed before stamping the head, and songs that moved to other albums.
 constexpr auto kReloadAfter = std::chrono::minutes(10);
+/// The same for a user's own lists.
+constexpr auto kReloadCurrentAfter = std::chrono::seconds(30);
+constexpr auto kReloadUnsettledAfter = std::chrono::seconds(5);
+constexpr auto kUnsettledFor = std::chrono::minutes(5);
+/// An edit has stamped the head by then, or never will.
+constexpr auto kEditTimeMax = std::chrono::minutes(1);
 
 std::string head_name(const core::Principal& who) {
   return user_document("annotations", who);
+}
+
+/// Whether a write that `before` lacked may have lost against `stamp`.
+bool may_hide_a_write(const crdt::Stamp& stamp, const Document& before, const Document& after) {
+  return std::ranges::any_of(after.writes.times(), [&](const auto& last) {
+    const crdt::Writer writer = last.first;
+    return writer != stamp.writer && !before.writes.covers({last.second, writer}) &&
+           !before.writes.covers({stamp.time, writer});
+  });
 }
 
 }  // namespace
@@ -49,48 +65,75 @@ Task<AnnotationCache::Snapshot> AnnotationCache::recent(core::Principal who, cor
       user->extended = true;
     }
   }
-  if (!fresh) (void)co_await refresh(who, *user, std::min<core::Deadline>(deadline, now + kRefreshTimeout));
+  const auto by = std::min<core::Deadline>(deadline, now + kRefreshTimeout);
+  if (!fresh) (void)co_await refresh(who, *user, kReloadAfter, by);
   co_return snapshot_of(*user);
 }
 
-Task<Result<AnnotationCache::Snapshot>> AnnotationCache::current(core::Principal who, bool complete,
-                                                                 core::Deadline deadline) {
+Task<Result<AnnotationCache::Current>> AnnotationCache::current(core::Principal who, bool complete,
+                                                                core::Deadline deadline) {
   const auto user = user_of(who);
-  const auto refreshed = co_await refresh(who, *user, deadline);
-  if (!refreshed) {
-    const std::lock_guard lock(user->mutex);
-    if (complete || !user->known) co_return std::unexpected(refreshed.error());
-  } else if (complete && !*refreshed) {
-    co_return core::fail(
-        core::Errc::kUnavailable,
-        core::message("personal_data_unavailable",
-                      "Too few nodes are online to read all of your data. Try again later."));
-  }
-  co_return snapshot_of(*user);
+  const core::Duration age_max = complete ? core::Duration::zero() : kReloadCurrentAfter;
+  const auto refreshed = co_await refresh(who, *user, age_max, deadline);
+  Current found{snapshot_of(*user), refreshed.value_or(false)};
+  if (found.complete) co_return found;
+  const auto marks = found.snapshot->mark_count();
+  const bool empty = marks.stars + marks.ratings + found.snapshot->play_count() == 0;
+  const std::lock_guard lock(user->mutex);
+  if (complete || empty || !user->known)
+    co_return refreshed ? unproven() : std::unexpected(refreshed.error());
+  who.receipt.note_stale();
+  co_return found;
 }
 
-Task<Result<bool>> AnnotationCache::refresh(core::Principal who, User& user, core::Deadline deadline) {
+std::vector<AnnotationCache::Stale> AnnotationCache::take_head(User& user, Store::Read& head,
+                                                               core::Duration age_max, core::Instant now) {
+  if (!head.complete && user.head) {
+    head.document.merge(*user.head);
+    head.partial = false;
+  }
+  std::vector<Stale> stale;
+  for (const auto& [name, entry] : head.document.fields.entries()) {
+    const auto found = user.parts.find(name);
+    if (found != user.parts.end()) {
+      auto& loaded = found->second;
+      if (user.head && may_hide_a_write(entry.stamp, *user.head, head.document)) loaded.version.reset();
+      if (loaded.version != entry.stamp) loaded.unsettled_until = now + kUnsettledFor;
+      const bool unsettled = loaded.at < loaded.unsettled_until;
+      const auto age = now - loaded.at;
+      const bool old = age >= age_max || (unsettled && age >= kReloadUnsettledAfter);
+      // Without a complete head, reading every part again would only wait for the same nodes.
+      if (loaded.version == entry.stamp && (!head.complete || (loaded.complete && !old))) continue;
+    }
+    stale.push_back({name, entry.stamp});
+  }
+  // No other node shows a part whose edit failed before it reached the head.
+  const auto is_orphan = [&](const auto& part) {
+    return head.document.fields.find(part.first) == nullptr && now - part.second.at > kEditTimeMax;
+  };
+  if (head.complete && std::erase_if(user.parts, is_orphan) > 0) {
+    user.snapshot = nullptr;
+    user.play_totals = nullptr;
+  }
+  if (!head.partial) user.head = head.document;
+  return stale;
+}
+
+Task<Result<bool>> AnnotationCache::refresh(core::Principal who, User& user, core::Duration age_max,
+                                            core::Deadline deadline) {
   const auto began = clock_.now();
-  const auto head = co_await store_.read(head_name(who), deadline);
-  std::vector<std::pair<std::string, crdt::Stamp>> stale;
+  auto head = co_await store_.read(head_name(who), deadline);
+  std::vector<Stale> stale;
   if (head) {
     const std::lock_guard lock(user.mutex);
-    for (const auto& [name, entry] : head->document.fields.entries()) {
-      const auto loaded = user.parts.find(name);
-      if (loaded == user.parts.end() || loaded->second.version != entry.stamp ||
-          began - loaded->second.at > kReloadAfter) {
-        stale.emplace_back(name, entry.stamp);
-      }
-    }
+    stale = take_head(user, *head, age_max, began);
   }
   bool complete = head && head->complete;
   IndexedJob load = [&](std::size_t index) -> Task<Result<void>> {
     const auto& part = stale[index];
-    KADENZA_CO_TRY(auto read, co_await store_.read(user_document(part.first, who), deadline));
+    KADENZA_CO_TRY(auto read, co_await store_.read(user_document(part.name, who), deadline));
     complete &= read.complete;
-    std::optional<crdt::Stamp> version;
-    if (read.complete) version = part.second;
-    co_return co_await install(user, part.first, std::move(read), version, began, deadline);
+    co_return co_await install(user, part.name, std::move(read), part.version, began, deadline);
   };
   auto loaded = co_await in_parallel(stale.size(), std::move(load));
   if (!head) loaded = std::unexpected(head.error());
@@ -99,23 +142,62 @@ Task<Result<bool>> AnnotationCache::refresh(core::Principal who, User& user, cor
   user.extended = false;
   user.fresh_until = loaded && complete ? began + kFreshFor : clock_.now() + kRetryAfter;
   if (!loaded) co_return std::unexpected(loaded.error());
-  user.known = true;
+  const auto is_partial = [](const auto& part) { return part.second.partial; };
+  user.known |= !head->partial && std::ranges::none_of(user.parts, is_partial);
   co_return complete;
 }
 
 Task<Result<void>> AnnotationCache::install(User& user, std::string name, Store::Read read,
                                             std::optional<crdt::Stamp> version, core::Instant began,
                                             core::Deadline deadline) {
-  KADENZA_CO_TRY(auto part, co_await decode_part(name, read.document, library_, deadline));
-  const auto newest = read.document.newest();
+  const auto installed = [&] {
+    const auto found = user.parts.find(name);
+    return found != user.parts.end() ? found->second : Loaded();
+  };
+  while (true) {
+    Loaded loaded;
+    {
+      const std::lock_guard lock(user.mutex);
+      loaded = installed();
+    }
+    const auto before = loaded.state;
+    if (before && (!read.complete || began <= loaded.at)) {
+      KADENZA_CO_TRY(const auto earlier, documents::decode(*before));
+      read.document.merge(earlier);
+    }
+    auto state = documents::encode(read.document);
+    const bool changed = !before || *before != state || clock_.now() - loaded.decoded >= kReloadAfter;
+    if (changed) {
+      KADENZA_CO_TRY(auto part, co_await decode_part(name, read.document, library_, deadline));
+      loaded.part = std::make_shared<const Part>(std::move(part));
+      loaded.state = std::make_shared<const std::string>(std::move(state));
+      loaded.decoded = clock_.now();
+    }
+    const std::lock_guard lock(user.mutex);
+    const auto meanwhile = installed();
+    if (meanwhile.state != before) continue;
+    loaded.at = clock_.now();
+    loaded.unsettled_until = before ? meanwhile.unsettled_until : loaded.at + kReloadUnsettledAfter;
+    loaded.version = version;
+    loaded.complete = read.complete;
+    loaded.partial &= read.partial;
+    user.parts[name] = std::move(loaded);
+    if (changed) user.snapshot = nullptr;
+    if (changed && is_play_part(name)) user.play_totals = nullptr;
+    co_return Result<void>();
+  }
+}
+
+std::optional<Document> AnnotationCache::remembered_part(User& user, const std::string& name) {
   const std::lock_guard lock(user.mutex);
-  auto& loaded = user.parts[name];
-  const bool may_be_older = !read.complete || began <= loaded.at;
-  if (loaded.part && may_be_older && newest < loaded.newest) co_return Result<void>();
-  loaded = {std::make_shared<const Part>(std::move(part)), newest, version, clock_.now()};
-  user.snapshot = nullptr;
-  if (is_play_part(name)) user.play_totals = nullptr;
-  co_return Result<void>();
+  const auto found = user.parts.find(name);
+  if (found == user.parts.end()) {
+    if (user.head && user.head->fields.find(name) == nullptr) return Document();
+    return std::nullopt;
+  }
+  if (found->second.partial) return std::nullopt;
+  auto document = documents::decode(*found->second.state);
+  return document ? std::optional(std::move(*document)) : std::nullopt;
 }
 
 AnnotationCache::Snapshot AnnotationCache::snapshot_of(User& user) {
@@ -135,9 +217,9 @@ Task<Result<void>> AnnotationCache::edit(core::Principal who, Changes changes, c
   IndexedJob write = [&](std::size_t index) -> Task<Result<void>> {
     const auto& part = edits[index];
     const auto began = clock_.now();
-    Store::Read result;
-    KADENZA_CO_TRY(result.document,
-                   co_await store_.edit(user_document(part.first, who), part.second, deadline));
+    Store::Fallback fallback{who.receipt, [&] { return remembered_part(*user, part.first); }};
+    KADENZA_CO_TRY(auto result, co_await store_.edit_available(user_document(part.first, who), part.second,
+                                                               std::move(fallback), deadline));
     changed.push_back(part.first);
     co_return co_await install(*user, part.first, std::move(result), std::nullopt, began, deadline);
   };
@@ -147,7 +229,13 @@ Task<Result<void>> AnnotationCache::edit(core::Principal who, Changes changes, c
     for (const auto& name : changed) head.fields.put(name, {}, next());
     return {};
   };
-  KADENZA_CO_TRY_VOID(co_await store_.edit(head_name(who), std::move(stamp), deadline));
+  const auto remembered_head = [&] {
+    const std::lock_guard lock(user->mutex);
+    return user->head;
+  };
+  Store::Fallback last_known{who.receipt, remembered_head};
+  KADENZA_CO_TRY_VOID(
+      co_await store_.edit_available(head_name(who), std::move(stamp), std::move(last_known), deadline));
   co_return written;
 }
 

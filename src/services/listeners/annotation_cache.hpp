@@ -18,12 +18,21 @@
 namespace kadenza::services::listeners {
 
 /// Keeps recent users' annotations in memory. A user's small head document has one field per part, stamped
-/// after each change to that part, so checking for changes is one read. Thread-safe.
+/// after each change to that part, so checking for changes is one read.
+///
+/// The head alone can mislead: of concurrent stamps only the later survives, and handoff may deliver the head
+/// before its part. So a part is also read again when a writer's new write may hide behind its stamp, and
+/// every few seconds for a while after it has changed. Thread-safe.
 class AnnotationCache {
  public:
   using Snapshot = std::shared_ptr<const CountedAnnotations>;
   /// By the name of the part.
   using Changes = std::map<std::string, Store::Change>;
+
+  struct Current {
+    Snapshot snapshot;
+    bool complete = true;  ///< false: the last known state, which is not empty
+  };
 
   /// All outlive it.
   AnnotationCache(Store& store, core::MusicLibrary& library, const core::Clock& clock)
@@ -31,19 +40,26 @@ class AnnotationCache {
 
   /// Checks for changes at most once a second, and less often while that fails.
   core::Task<Snapshot> recent(core::Principal who, core::Deadline deadline);
-  core::Task<core::Result<Snapshot>> current(core::Principal who, bool complete, core::Deadline deadline);
+  core::Task<core::Result<Current>> current(core::Principal who, bool complete, core::Deadline deadline);
   /// Each part changes atomically; after a failure some may have changed.
   core::Task<core::Result<void>> edit(core::Principal who, Changes changes, core::Deadline deadline);
 
  private:
   struct Loaded {
     std::shared_ptr<const Part> part;
-    crdt::Stamp newest;                  ///< of its document
-    std::optional<crdt::Stamp> version;  ///< its stamp in the head before it was read with a quorum
-    core::Instant at;
+    std::shared_ptr<const std::string> state;  ///< its encoded document
+    bool complete = false, partial = true;     ///< as in Store::Read
+    std::optional<crdt::Stamp> version;        ///< its stamp in the head before it was read
+    core::Instant at, decoded;
+    core::Instant unsettled_until = core::Instant::min();
+  };
+  struct Stale {
+    std::string name;
+    crdt::Stamp version;
   };
   struct User {
-    std::mutex mutex;  // guards all below
+    std::mutex mutex;              // guards all below
+    std::optional<Document> head;  ///< as last read, unless that was partial
     std::map<std::string, Loaded> parts;
     std::shared_ptr<const Part> play_totals;  ///< null: to be computed
     Snapshot snapshot;                        ///< likewise
@@ -54,11 +70,16 @@ class AnnotationCache {
   static constexpr std::size_t kUsers = 64;
 
   std::shared_ptr<User> user_of(const core::Principal& who);
-  /// False: read below quorum.
-  core::Task<core::Result<bool>> refresh(core::Principal who, User& user, core::Deadline deadline);
+  /// False: acknowledged changes may be missing. Reads parts again that were read over `age_max` ago.
+  core::Task<core::Result<bool>> refresh(core::Principal who, User& user, core::Duration age_max,
+                                         core::Deadline deadline);
+  /// Takes a new head, and returns the parts that must be read.
+  static std::vector<Stale> take_head(User& user, Store::Read& head, core::Duration age_max,
+                                      core::Instant now);
   core::Task<core::Result<void>> install(User& user, std::string name, Store::Read read,
                                          std::optional<crdt::Stamp> version, core::Instant began,
                                          core::Deadline deadline);
+  static std::optional<Document> remembered_part(User& user, const std::string& name);
   static Snapshot snapshot_of(User& user);
 
   Store& store_;

@@ -151,7 +151,8 @@ Task<std::shared_ptr<const core::Annotations>> StoredListeners::annotations(Prin
 
 Task<Result<std::shared_ptr<const core::Annotations>>> StoredListeners::current_annotations(
     Principal who, bool complete, Deadline deadline) {
-  co_return co_await annotations_.current(std::move(who), complete, deadline);
+  KADENZA_CO_TRY(auto current, co_await annotations_.current(std::move(who), complete, deadline));
+  co_return std::move(current.snapshot);
 }
 
 Task<Result<void>> StoredListeners::mark(Principal who, std::vector<core::Mark> marks, Deadline deadline) {
@@ -205,8 +206,12 @@ Task<Result<void>> StoredListeners::add_plays(Principal who, std::vector<core::P
 
 Task<Result<core::Selection>> StoredListeners::select(Principal who, core::SelectionRequest request,
                                                       Deadline deadline) {
-  KADENZA_CO_TRY(const auto snapshot, co_await annotations_.current(who, false, deadline));
-  const auto items = ranked(*snapshot, request);
+  KADENZA_CO_TRY(const auto current, co_await annotations_.current(who, false, deadline));
+  const auto items = ranked(*current.snapshot, request);
+  const auto is_ranked = [&](const AnnotatedItem& one) {
+    return rank_of(one.annotation, request.order).first != 0;
+  };
+  if (!current.complete && std::ranges::none_of(current.snapshot->all(), is_ranked)) co_return unproven();
   core::Selection selection;
   std::set<ItemRef> seen;
   std::vector<AnnotatedItem> retired;
@@ -232,8 +237,10 @@ Task<Result<core::Selection>> StoredListeners::select(Principal who, core::Selec
     }
     begin += count;
   }
-  // If this fails, the next selection tries again.
-  (void)co_await follow_successors(std::move(who), std::move(retired), std::move(successors), deadline);
+  // If this fails, the next selection tries again. A stale star must not be written back.
+  who.receipt = {};
+  if (current.complete)
+    (void)co_await follow_successors(std::move(who), std::move(retired), std::move(successors), deadline);
   co_return selection;
 }
 

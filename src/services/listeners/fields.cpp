@@ -46,7 +46,7 @@ std::size_t count_fields(const Document& document, std::string_view prefix) {
 }
 
 void remove_field(Document& document, std::string_view field, const NextStamp& next) {
-  if (document.fields.find(field) != nullptr) document.fields.remove(field, next());
+  document.fields.remove(field, next());
 }
 
 core::Result<void> check_text(std::string_view what, std::string_view text, std::size_t bytes_max) {

@@ -39,6 +39,11 @@ inline core::WallTime time_of(std::int64_t milliseconds) {
   return core::WallTime(std::chrono::milliseconds(milliseconds));
 }
 
+/// A stored date. Older releases stored none (0), but kept their stamps within a minute of the clock.
+inline core::WallTime date_of(std::int64_t stored, const crdt::Stamp& stamp) {
+  return stored != 0 ? time_of(stored) : stamp.wall();
+}
+
 /// None if the field is missing or is no such message.
 template <class Message>
 std::optional<Message> parsed(const Document& document, std::string_view field) {
@@ -50,7 +55,7 @@ std::optional<Message> parsed(const Document& document, std::string_view field) 
 
 /// Fields with this prefix that are not removed.
 std::size_t count_fields(const Document& document, std::string_view prefix = {});
-/// Leaves no tombstone for a field that is not there.
+/// Leaves a tombstone even for a field that is not there: this node may have missed its write.
 void remove_field(Document& document, std::string_view field, const NextStamp& next);
 
 /// kInvalidArgument unless it is UTF-8 of at most `bytes_max`. `what` starts the message: "The comment".

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/listeners/last_known_store.hpp"
 
+#include <optional>
 #include <utility>
 
 namespace kadenza::services::listeners {
@@ -8,21 +9,35 @@ namespace kadenza::services::listeners {
 using core::Result;
 using core::Task;
 
-Task<Result<LastKnownStore::Shared>> LastKnownStore::read(std::string name, core::Deadline deadline) {
+Task<Result<LastKnownStore::Known>> LastKnownStore::read(std::string name, core::Deadline deadline,
+                                                         core::Receipt receipt) {
   auto read = co_await store_.read(name, deadline);
-  if (!read || !read->complete) {
-    const auto known = known_.get(name);
-    if (!read && !known) co_return std::unexpected(std::move(read).error());
-    if (!read) co_return *known;
-    if (known) read->document.merge(**known);
-  }
-  co_return remember(name, std::move(read->document));
+  if (read && read->complete) co_return Known{remember(name, std::move(read->document)), true};
+  const auto known = known_.get(name);
+  if (!known && !read) co_return std::unexpected(std::move(read).error());
+  if (!known && read->partial) co_return unproven();
+  Document document = read ? std::move(read->document) : Document();
+  if (known) document.merge(**known);
+  if (document == Document()) co_return unproven();
+  receipt.note_stale();
+  co_return Known{remember(name, std::move(document)), false};
 }
 
-Task<Result<LastKnownStore::Shared>> LastKnownStore::edit(std::string name, Store::Change change,
-                                                          core::Deadline deadline) {
-  KADENZA_CO_TRY(auto document, co_await store_.edit(name, std::move(change), deadline));
-  co_return remember(name, std::move(document));
+Task<Result<LastKnownStore::Known>> LastKnownStore::edit(std::string name, Store::Change change,
+                                                         core::Deadline deadline, core::Receipt receipt) {
+  Store::Fallback fallback;
+  fallback.receipt = std::move(receipt);
+  if (auto known = known_.get(name)) fallback.remembered = [last = *known] { return std::optional(*last); };
+  KADENZA_CO_TRY(auto edited,
+                 co_await store_.edit_available(name, std::move(change), std::move(fallback), deadline));
+  if (edited.partial) co_return Known{std::make_shared<const Document>(std::move(edited.document)), false};
+  co_return Known{remember(name, std::move(edited.document)), edited.complete};
+}
+
+Task<Result<LastKnownStore::Known>> LastKnownStore::create(std::string name, Store::Change change,
+                                                           core::Deadline deadline, core::Receipt receipt) {
+  remember(name, {});
+  return edit(std::move(name), std::move(change), deadline, std::move(receipt));
 }
 
 LastKnownStore::Shared LastKnownStore::remember(const std::string& name, Document document) {

@@ -5,22 +5,36 @@
 #include <string>
 
 #include "core/lru_cache.hpp"
+#include "core/receipt.hpp"
 #include "services/listeners/store.hpp"
 
 namespace kadenza::services::listeners {
 
-/// Remembers recently used documents, and serves them while their replicas are unreachable. Every read still
-/// goes to the store first. Thread-safe.
+/// Remembers recently used documents, and serves and edits them while their replicas are unreachable. Every
+/// read still goes to the store first. Thread-safe.
 class LastKnownStore {
  public:
   using Shared = std::shared_ptr<const Document>;
+  /// A document as far as this node knows it.
+  struct Known {
+    Shared document;
+    bool complete = true;  ///< false: what it lacks may exist
+
+    const Document& operator*() const { return *document; }
+    const Document* operator->() const { return document.get(); }
+  };
 
   explicit LastKnownStore(Store& store) : store_(store) {}
 
-  core::Task<core::Result<Shared>> read(std::string name, core::Deadline deadline);
+  /// An empty document only with proof that it was never written; kUnavailable if nothing is known of it.
+  core::Task<core::Result<Known>> read(std::string name, core::Deadline deadline, core::Receipt receipt = {});
   /// Drops what is remembered of it.
   void forget(const std::string& name) { known_.erase(name); }
-  core::Task<core::Result<Shared>> edit(std::string name, Store::Change change, core::Deadline deadline);
+  core::Task<core::Result<Known>> edit(std::string name, Store::Change change, core::Deadline deadline,
+                                       core::Receipt receipt = {});
+  /// edit() of a document with a new random name, which has no earlier state.
+  core::Task<core::Result<Known>> create(std::string name, Store::Change change, core::Deadline deadline,
+                                         core::Receipt receipt);
 
  private:
   static constexpr std::size_t kBytes = 8U << 20U;

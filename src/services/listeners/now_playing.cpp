@@ -56,12 +56,14 @@ Task<Result<void>> StoredListeners::report_playing(Principal who, core::NowPlayi
   entry.set_song(raw(playing.song));
   entry.set_position_ms(position.count());
   entry.set_paused(playing.paused);
+  entry.set_reported(milliseconds_of(clock_.wall_now()));
   entry.set_expires(milliseconds_of(clock_.wall_now() + shown));
   Store::Change change = [&](Document& document, const NextStamp& next) {
     document.fields.put(slot_for(document, who, playing.client), entry.SerializeAsString(), next());
     return Result<void>();
   };
-  KADENZA_CO_TRY_VOID(co_await documents_.edit(std::string(kNowPlaying), std::move(change), deadline));
+  KADENZA_CO_TRY_VOID(
+      co_await documents_.edit(std::string(kNowPlaying), std::move(change), deadline, who.receipt));
   co_return Result<void>();
 }
 
@@ -73,7 +75,8 @@ Task<Result<void>> StoredListeners::report_stopped(Principal who, std::string cl
     }
     return Result<void>();
   };
-  KADENZA_CO_TRY_VOID(co_await documents_.edit(std::string(kNowPlaying), std::move(change), deadline));
+  KADENZA_CO_TRY_VOID(
+      co_await documents_.edit(std::string(kNowPlaying), std::move(change), deadline, who.receipt));
   co_return Result<void>();
 }
 
@@ -86,7 +89,7 @@ Task<Result<std::vector<core::NowPlaying>>> StoredListeners::now_playing(Deadlin
     const auto song = id_from<core::SongId>(entry->song());
     if (!song) continue;
     list.push_back({entry->user(), entry->client(), *song, std::chrono::milliseconds(entry->position_ms()),
-                    entry->paused(), field.stamp.wall()});
+                    entry->paused(), date_of(entry->reported(), field.stamp)});
   }
   std::ranges::stable_sort(list, std::greater<>(), &core::NowPlaying::reported);
   co_return list;

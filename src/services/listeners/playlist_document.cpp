@@ -84,6 +84,19 @@ void move_entries(std::vector<Wanted>& entries, const std::vector<PlaylistEdit::
   entries = std::move(moved);
 }
 
+/// Stamps the positions of the entries that the edit names, since arrange() skips those that are in place.
+void restamp_positions(const PlaylistEdit& edit, bool all, Document& document, const NextStamp& next) {
+  if (!all && edit.moves.empty()) return;
+  std::set<std::string> named;
+  for (const auto& move : edit.moves) named.insert(move.entry);
+  auto items = document.items.items();
+  const auto stamp = next();
+  for (auto& [id, item] : items) {
+    if (all || named.contains(entry_id(id))) item.moved = std::max(item.moved, stamp);
+  }
+  document.items = crdt::OrderedList(std::move(items), document.items.context());
+}
+
 Result<void> edit_entries(const PlaylistEdit& edit, const SongTable& songs,
                           const std::vector<core::SongId>& hidden, Document& document,
                           const NextStamp& next) {
@@ -147,7 +160,12 @@ std::optional<v1::PlaylistSummary> playlist_header(const Document& document) {
   const auto visibility = field_or_empty(document, "visibility");
   summary.set_visibility(visibility.empty() ? std::to_underlying(core::Visibility::kPrivate)
                                             : static_cast<std::uint8_t>(visibility[0]));
-  summary.set_changed(milliseconds_of(document.newest().wall()));
+  // Older releases edit without setting the date.
+  const auto newest = document.newest();
+  const auto* changed = document.fields.find("changed");
+  const bool dated =
+      changed != nullptr && document.fields.entries().at("changed").stamp.writer == newest.writer;
+  summary.set_changed(milliseconds_of(date_of(dated ? milliseconds_of(time_from(*changed)) : 0, newest)));
   return summary;
 }
 
@@ -202,13 +220,24 @@ bool edits_songs(const PlaylistEdit& edit) {
          !edit.moves.empty() || !edit.add.empty();
 }
 
-Result<void> apply_playlist_edit(const PlaylistEdit& edit, const SongTable& songs,
-                                 const std::vector<core::SongId>& hidden, Document& document,
+bool knows_entries(const Document& document, const PlaylistEdit& edit) {
+  std::set<std::string> unknown(edit.remove_entries.begin(), edit.remove_entries.end());
+  for (const auto& move : edit.moves) unknown.insert(move.entry);
+  for (const auto& [id, item] : document.items.items()) unknown.erase(entry_id(id));
+  return unknown.empty() &&
+         std::ranges::all_of(edit.remove_indexes, [&](auto index) { return index < document.items.size(); });
+}
+
+Result<void> apply_playlist_edit(const PlaylistEdit& edit, const EditContext& context, Document& document,
                                  const NextStamp& next) {
   if (edit.name) document.fields.put("name", *edit.name, next());
   if (edit.comment) document.fields.put("comment", *edit.comment, next());
   if (edit.visibility) document.fields.put("visibility", {static_cast<char>(*edit.visibility)}, next());
-  return edits_songs(edit) ? edit_entries(edit, songs, hidden, document, next) : Result<void>();
+  document.fields.put("changed", raw(context.now), next());
+  if (!edits_songs(edit)) return {};
+  KADENZA_TRY_VOID(edit_entries(edit, context.songs, context.hidden, document, next));
+  restamp_positions(edit, edit.replace && context.stale, document, next);
+  return {};
 }
 
 }  // namespace kadenza::services::listeners

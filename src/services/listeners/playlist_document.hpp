@@ -29,10 +29,17 @@ core::PlaylistInfo playlist_info(const core::PlaylistId& id, const v1::PlaylistS
                                  const core::Principal& who);
 
 bool edits_songs(const core::PlaylistEdit& edit);
-/// Checks no permission. `songs` holds those of `edit`. Entries of the `hidden` songs (sorted) count for no
-/// index and keep their places.
-core::Result<void> apply_playlist_edit(const core::PlaylistEdit& edit, const SongTable& songs,
-                                       const std::vector<core::SongId>& hidden, Document& document,
-                                       const NextStamp& next);
+/// Whether the playlist has every entry that the edit removes or moves.
+bool knows_entries(const Document& document, const core::PlaylistEdit& edit);
+
+struct EditContext {
+  const SongTable& songs;            ///< holds those of the edit
+  std::vector<core::SongId> hidden;  ///< sorted; their entries count for no index and keep their places
+  core::WallTime now;
+  bool stale = false;  ///< the document may lack acknowledged changes
+};
+/// Checks no permission.
+core::Result<void> apply_playlist_edit(const core::PlaylistEdit& edit, const EditContext& context,
+                                       Document& document, const NextStamp& next);
 
 }  // namespace kadenza::services::listeners

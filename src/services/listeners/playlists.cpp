@@ -7,11 +7,9 @@
 #include "core/identity.hpp"
 #include "services/listeners/fields.hpp"
 #include "services/listeners/playlist_document.hpp"
+#include "services/listeners/playlist_index.hpp"
 #include "services/listeners/stored_listeners.hpp"
 
-// Playlists are listed from indexes: one per owner, and one of all that are not private. An index has two
-// fields per playlist. Only the owner sets "listed", so a collaborator's late summary cannot list a playlist
-// that has been removed or made private.
 namespace kadenza::services::listeners {
 namespace {
 
@@ -22,25 +20,7 @@ using core::Result;
 using core::Task;
 using core::Visibility;
 
-constexpr std::string_view kSharedIndex = "playlists";
-constexpr std::string_view kListed = "l";
-constexpr std::string_view kSummary = "s";
-constexpr auto kSummaryRepairTimeout = std::chrono::seconds(1);
-
-std::string index_field(std::string_view kind, const PlaylistId& id) {
-  return std::string(kind) + raw(id);
-}
-
-std::string own_index(const core::Principal& who) {
-  return user_document("playlists", who);
-}
-
-std::string own_index(const v1::Owner& owner) {
-  core::Principal who;
-  who.user = owner.user();
-  who.account_id = owner.account_id();
-  return own_index(who);
-}
+constexpr auto kIndexRepairTimeout = std::chrono::seconds(1);
 
 std::unexpected<core::Error> no_such_playlist() {
   return core::fail(core::Errc::kNotFound,
@@ -72,11 +52,22 @@ Result<void> check_may_edit(const Document& document, const core::Principal& who
   return {};
 }
 
-/// Apps send the name, comment and a public flag with every edit, changed or not.
+/// Apps send the name, comment and a public flag with every edit, also for a collaborator. The owner's are
+/// always written: this node may have missed a change.
 void drop_unchanged(PlaylistEdit& edit, const PlaylistInfo& info) {
+  if (info.owned) return;
   if (edit.name == info.name) edit.name.reset();
   if (edit.comment == info.comment) edit.comment.reset();
-  if (edit.visibility == info.visibility && !info.owned) edit.visibility.reset();
+  if (edit.visibility == info.visibility) edit.visibility.reset();
+}
+
+bool publishes(const PlaylistEdit& edit) {
+  return edit.visibility && edit.visibility != Visibility::kPrivate;
+}
+
+Result<void> remove_document(Document& document, const NextStamp& next) {
+  document.remove(next());
+  return {};
 }
 
 /// Checks an edit on its own, and loads the songs that it adds.
@@ -88,13 +79,6 @@ Task<Result<void>> prepare_edit(const PlaylistEdit& edit, SongTable& songs, core
   if (std::max(ids.size(), edit.moves.size()) > core::kPlaylistSongsMax)
     co_return over_limit(core::kPlaylistSongsMax, "songs in a playlist");
   co_return co_await songs.require(std::move(ids), deadline);
-}
-
-/// Whether the edit would be refused, without storing anything.
-Result<void> try_edit(Document copy, const PlaylistEdit& edit, const SongTable& songs,
-                      const std::vector<core::SongId>& hidden) {
-  const NextStamp next = [time = copy.newest().time]() mutable { return crdt::Stamp{++time, 0}; };
-  return apply_playlist_edit(edit, songs, hidden, copy, next);
 }
 
 /// Completes `summary` too.
@@ -109,78 +93,48 @@ Task<Result<core::Playlist>> load_playlist(PlaylistId id, const Document& docume
   co_return playlist;
 }
 
-Task<Result<void>> write_summary(LastKnownStore& documents, std::string index, PlaylistId id,
-                                 const v1::PlaylistSummary& summary, bool list, core::Deadline deadline) {
-  Store::Change change = [&](Document& document, const NextStamp& next) {
-    if (list) document.fields.put(index_field(kListed, id), {}, next());
-    if (document.fields.find(index_field(kListed, id)) != nullptr)
-      document.fields.put(index_field(kSummary, id), summary.SerializeAsString(), next());
-    return Result<void>();
-  };
-  KADENZA_CO_TRY_VOID(co_await documents.edit(std::move(index), std::move(change), deadline));
-  co_return Result<void>();
-}
-
-Task<Result<void>> unlist(LastKnownStore& documents, std::string index, PlaylistId id,
-                          core::Deadline deadline) {
-  Store::Change change = [&](Document& document, const NextStamp& next) {
-    for (const auto kind : {kListed, kSummary}) remove_field(document, index_field(kind, id), next);
-    return Result<void>();
-  };
-  KADENZA_CO_TRY_VOID(co_await documents.edit(std::move(index), std::move(change), deadline));
-  co_return Result<void>();
-}
-
-Task<Result<void>> publish(LastKnownStore& documents, PlaylistId id, const v1::PlaylistSummary& summary,
-                           bool list_own, bool list_shared, core::Deadline deadline) {
-  KADENZA_CO_TRY_VOID(
-      co_await write_summary(documents, own_index(summary.owner()), id, summary, list_own, deadline));
-  if (summary.visibility() == std::to_underlying(Visibility::kPrivate)) co_return Result<void>();
-  co_return co_await write_summary(documents, std::string(kSharedIndex), id, summary, list_shared, deadline);
-}
-
-void add_listed(const Document& index, const core::Principal& who,
-                std::map<PlaylistId, PlaylistInfo>& found) {
-  for (const auto& [key, entry] : index.fields.entries()) {
-    if (!entry.value || !key.starts_with(kListed)) continue;
-    const auto id = id_from<PlaylistId>(std::string_view(key).substr(kListed.size()));
-    if (!id) continue;
-    const auto summary = parsed<v1::PlaylistSummary>(index, index_field(kSummary, *id));
-    if (!summary) continue;
-    auto info = playlist_info(*id, *summary, who);
-    if (info.owned || info.visibility != Visibility::kPrivate) found.emplace(*id, std::move(info));
-  }
-}
-
 }  // namespace
 
 Task<Result<std::vector<PlaylistInfo>>> StoredListeners::playlists(Principal who, Deadline deadline) {
-  KADENZA_CO_TRY(const auto own, co_await documents_.read(own_index(who), deadline));
-  KADENZA_CO_TRY(const auto shared, co_await documents_.read(std::string(kSharedIndex), deadline));
-  std::map<PlaylistId, PlaylistInfo> found;
-  add_listed(*own, who, found);
-  add_listed(*shared, who, found);
+  PlaylistIndex index(documents_, feature_level(), who.receipt, deadline);
+  KADENZA_CO_TRY(auto list, co_await index.list(who));
   std::multimap<std::string, PlaylistInfo> by_name;
-  for (const auto& [id, info] : found) by_name.emplace(core::normalise(info.name), info);
-  std::vector<PlaylistInfo> list;
-  list.reserve(by_name.size());
+  for (auto& info : list) {
+    auto name = core::normalise(info.name);
+    by_name.emplace(std::move(name), std::move(info));
+  }
+  list.clear();
   for (auto& [name, info] : by_name) list.push_back(std::move(info));
   co_return list;
 }
 
+Task<Result<LastKnownStore::Known>> StoredListeners::readable_playlist(Principal who, PlaylistId id,
+                                                                       Deadline deadline) {
+  KADENZA_CO_TRY(auto known, co_await documents_.read(playlist_document(id), deadline, who.receipt));
+  if (readable_header(*known, who)) co_return known;
+  if (!known.complete && !known->removed) co_return unproven();
+  PlaylistIndex index(documents_, feature_level(), {},
+                      std::min<Deadline>(deadline, clock_.now() + kIndexRepairTimeout));
+  if (known->removed) {
+    (void)co_await index.remove_wherever_listed(id, who);
+  } else if (auto summary = playlist_header(*known)) {
+    SongTable songs(library_);
+    KADENZA_CO_TRY_VOID(co_await songs.load(playlist_songs(*known), deadline));
+    playlist_entries(*known, songs, *summary);
+    (void)co_await index.repair(id, *known, std::move(*summary));
+  }
+  co_return no_such_playlist();
+}
+
 Task<Result<core::Playlist>> StoredListeners::playlist(Principal who, PlaylistId id, Deadline deadline) {
-  KADENZA_CO_TRY(const auto document, co_await documents_.read(playlist_document(id), deadline));
+  KADENZA_CO_TRY(const auto document, co_await readable_playlist(who, id, deadline));
   SongTable songs(library_);
   v1::PlaylistSummary summary;
   KADENZA_CO_TRY(auto playlist, co_await load_playlist(id, *document, who, songs, summary, deadline));
-
   // Concurrent edits and changes to the library outdate a summary.
-  const auto by = std::min<Deadline>(deadline, clock_.now() + kSummaryRepairTimeout);
-  auto index_name = playlist.info.owned ? own_index(who) : std::string(kSharedIndex);
-  const auto index = co_await documents_.read(std::move(index_name), by);
-  const auto* listed = index ? (*index)->fields.find(index_field(kSummary, id)) : nullptr;
-  if (listed != nullptr && *listed != summary.SerializeAsString())
-    (void)co_await publish(documents_, id, summary, false, false, by);
+  PlaylistIndex index(documents_, feature_level(), {},
+                      std::min<Deadline>(deadline, clock_.now() + kIndexRepairTimeout));
+  if (document.complete) (void)co_await index.repair(id, *document, std::move(summary));
   co_return playlist;
 }
 
@@ -189,72 +143,75 @@ Task<Result<core::Playlist>> StoredListeners::create_playlist(Principal who, Pla
   if (!content.name) content.name.emplace();
   SongTable songs(library_);
   KADENZA_CO_TRY_VOID(co_await prepare_edit(content, songs, deadline));
-  KADENZA_CO_TRY(const auto index, co_await documents_.read(own_index(who), deadline));
-  if (count_fields(*index, kListed) >= core::kPlaylistsMax)
+  const auto listed = co_await documents_.read(user_document("playlists", who), deadline);
+  if (listed && listed_playlists(**listed).size() >= core::kPlaylistsMax)
     co_return over_limit(core::kPlaylistsMax, "playlists per user");
 
   const PlaylistId id{random_id().bytes};
+  const EditContext context{songs, {}, clock_.wall_now()};
   Store::Change change = [&](Document& document, const NextStamp& next) {
-    set_playlist_owner(document, who, clock_.wall_now(), next);
-    return apply_playlist_edit(content, songs, {}, document, next);
+    set_playlist_owner(document, who, context.now, next);
+    return apply_playlist_edit(content, context, document, next);
   };
   KADENZA_CO_TRY(const auto document,
-                 co_await documents_.edit(playlist_document(id), std::move(change), deadline));
+                 co_await documents_.create(playlist_document(id), std::move(change), deadline, who.receipt));
   v1::PlaylistSummary summary;
   KADENZA_CO_TRY(auto playlist, co_await load_playlist(id, *document, who, songs, summary, deadline));
-  KADENZA_CO_TRY_VOID(co_await publish(documents_, id, summary, true, true, deadline));
-  co_return playlist;
+  PlaylistIndex index(documents_, feature_level(), who.receipt, deadline);
+  Result<void> added;
+  if (publishes(content)) added = co_await index.add_owner(summary.owner());
+  if (added) added = co_await index.add(id, *document, summary);
+  if (added) co_return playlist;
+  // After any other error the playlist may still be listed.
+  if (added.error().code == core::Errc::kTooLarge) {
+    Store::Change undo = remove_document;
+    (void)co_await documents_.edit(playlist_document(id), std::move(undo), deadline, who.receipt);
+  }
+  co_return std::unexpected(std::move(added).error());
 }
 
 Task<Result<core::Playlist>> StoredListeners::edit_playlist(Principal who, PlaylistId id, PlaylistEdit edit,
                                                             Deadline deadline) {
-  KADENZA_CO_TRY(const auto before, co_await documents_.read(playlist_document(id), deadline));
+  KADENZA_CO_TRY(const auto before, co_await readable_playlist(who, id, deadline));
   KADENZA_CO_TRY(auto summary, readable_header(*before, who));
-  const auto info = playlist_info(id, summary, who);
-  drop_unchanged(edit, info);
+  drop_unchanged(edit, playlist_info(id, summary, who));
   KADENZA_CO_TRY_VOID(check_may_edit(*before, who, edit));
+  if (!before.complete && !knows_entries(*before, edit)) co_return unproven();
   SongTable songs(library_);
   KADENZA_CO_TRY_VOID(co_await prepare_edit(edit, songs, deadline));
-  auto hidden = playlist_songs(*before);
-  KADENZA_CO_TRY_VOID(co_await songs.load(hidden, deadline));
-  std::erase_if(hidden, [&](const auto& song) { return songs.find(song) != nullptr; });
-  std::ranges::sort(hidden);
+  EditContext context{songs, playlist_songs(*before), clock_.wall_now(), !before.complete};
+  KADENZA_CO_TRY_VOID(co_await songs.load(context.hidden, deadline));
+  std::erase_if(context.hidden, [&](const auto& song) { return songs.find(song) != nullptr; });
+  std::ranges::sort(context.hidden);
 
-  // Unlisted first, so that no failure leaves a private playlist's name in the shared index.
-  if (edit.visibility == Visibility::kPrivate) {
-    KADENZA_CO_TRY_VOID(try_edit(*before, edit, songs, hidden));
-    KADENZA_CO_TRY_VOID(co_await unlist(documents_, std::string(kSharedIndex), id, deadline));
-  }
+  PlaylistIndex index(documents_, feature_level(), who.receipt, deadline);
+  if (publishes(edit)) KADENZA_CO_TRY_VOID(co_await index.add_owner(summary.owner()));
   Store::Change change = [&](Document& document, const NextStamp& next) -> Result<void> {
     KADENZA_TRY_VOID(check_may_edit(document, who, edit));
-    return apply_playlist_edit(edit, songs, hidden, document, next);
+    return apply_playlist_edit(edit, context, document, next);
   };
   KADENZA_CO_TRY(const auto after,
-                 co_await documents_.edit(playlist_document(id), std::move(change), deadline));
+                 co_await documents_.edit(playlist_document(id), std::move(change), deadline, who.receipt));
   KADENZA_CO_TRY(auto playlist, co_await load_playlist(id, *after, who, songs, summary, deadline));
-  const bool list = edit.visibility.has_value();
-  const auto published = co_await publish(documents_, id, summary, false, list, deadline);
+  const auto updated = co_await index.update(id, *after, std::move(summary));
   // The edit is stored, and a retry would add its songs twice. The next read repairs a summary.
-  if (!published && list && !edits_songs(edit)) co_return std::unexpected(published.error());
+  if (!updated && !edits_songs(edit)) co_return std::unexpected(updated.error());
   co_return playlist;
 }
 
 Task<Result<void>> StoredListeners::remove_playlist(Principal who, PlaylistId id, Deadline deadline) {
-  KADENZA_CO_TRY(const auto document, co_await documents_.read(playlist_document(id), deadline));
+  KADENZA_CO_TRY(const auto document, co_await readable_playlist(who, id, deadline));
   KADENZA_CO_TRY(const auto header, readable_header(*document, who));
   if (!playlist_info(id, header, who).owned && who.role != core::Role::kAdmin)
     co_return core::fail(core::Errc::kForbidden,
                          core::message("playlist_removal_forbidden",
                                        "Only its owner or an administrator can remove a playlist."));
-  // In this order, a failure never leaves a listed playlist that cannot be opened.
-  KADENZA_CO_TRY_VOID(co_await unlist(documents_, std::string(kSharedIndex), id, deadline));
-  KADENZA_CO_TRY_VOID(co_await unlist(documents_, own_index(header.owner()), id, deadline));
-  Store::Change change = [](Document& removed, const NextStamp& next) {
-    removed.remove(next());
-    return Result<void>();
-  };
-  KADENZA_CO_TRY_VOID(co_await documents_.edit(playlist_document(id), std::move(change), deadline));
-  co_return Result<void>();
+  // In this order, a failure leaves at most an entry that the next read or removal drops.
+  Store::Change change = remove_document;
+  KADENZA_CO_TRY_VOID(
+      co_await documents_.edit(playlist_document(id), std::move(change), deadline, who.receipt));
+  PlaylistIndex index(documents_, feature_level(), who.receipt, deadline);
+  co_return co_await index.remove(id, header.owner());
 }
 
 }  // namespace kadenza::services::listeners

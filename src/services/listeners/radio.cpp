@@ -55,6 +55,7 @@ Task<Result<std::vector<RadioStation>>> StoredListeners::radio_stations(Deadline
     if (const auto saved = parsed<v1::RadioStation>(*document, id))
       list.push_back({id, saved->name(), saved->stream_url(), saved->homepage_url()});
   }
+  if (list.empty() && !document.complete) co_return unproven();
   std::ranges::stable_sort(list, {}, [](const RadioStation& one) { return core::normalise(one.name); });
   co_return list;
 }
@@ -79,7 +80,8 @@ Task<Result<RadioStation>> StoredListeners::save_radio_station(Principal who, Ra
     document.fields.put(station.id, saved.SerializeAsString(), next());
     return {};
   };
-  KADENZA_CO_TRY_VOID(co_await documents_.edit(std::string(kStations), std::move(change), deadline));
+  KADENZA_CO_TRY_VOID(
+      co_await documents_.edit(std::string(kStations), std::move(change), deadline, who.receipt));
   co_return station;
 }
 
@@ -90,7 +92,8 @@ Task<Result<void>> StoredListeners::remove_radio_station(Principal who, std::str
     remove_field(document, id, next);
     return {};
   };
-  KADENZA_CO_TRY_VOID(co_await documents_.edit(std::string(kStations), std::move(change), deadline));
+  KADENZA_CO_TRY_VOID(
+      co_await documents_.edit(std::string(kStations), std::move(change), deadline, who.receipt));
   co_return Result<void>();
 }
 

@@ -45,6 +45,7 @@ void write_queue(const core::PlayQueue& queue, Document& document, crdt::Stamp s
   header.set_current(static_cast<std::uint32_t>(queue.current));
   header.set_position_ms(std::max<std::int64_t>(queue.position.count(), 0));
   header.set_client(queue.client);
+  header.set_changed(milliseconds_of(queue.changed));
   document.fields.put(kQueueField, header.SerializeAsString(), stamp);
   for (std::size_t first = 0; first < core::kPlaylistSongsMax; first += kSongsPerField) {
     std::string bytes;
@@ -61,12 +62,13 @@ void write_queue(const core::PlayQueue& queue, Document& document, crdt::Stamp s
 }  // namespace
 
 Task<Result<core::PlayQueue>> StoredListeners::queue(Principal who, Deadline deadline) {
-  KADENZA_CO_TRY(const auto document, co_await documents_.read(user_document("queue", who), deadline));
+  KADENZA_CO_TRY(const auto document,
+                 co_await documents_.read(user_document("queue", who), deadline, who.receipt));
   core::PlayQueue queue;
   const auto header = parsed<v1::Queue>(*document, kQueueField);
   if (!header) co_return queue;
   queue.client = header->client();
-  queue.changed = document->fields.newest().wall();
+  queue.changed = date_of(header->changed(), document->fields.newest());
   const auto ids = queued_songs(*document, header->song_count());
   SongTable songs(library_);
   KADENZA_CO_TRY_VOID(co_await songs.load(ids, deadline));
@@ -88,24 +90,28 @@ Task<Result<void>> StoredListeners::save_queue(Principal who, core::PlayQueue qu
     co_return over_limit(core::kPlaylistSongsMax, "songs in the queue");
   if (queue.current >= std::max<std::size_t>(queue.songs.size(), 1))
     co_return core::fail(core::Errc::kInvalidArgument, "The current song is not in the queue.");
+  queue.changed = clock_.wall_now();
   Store::Change change = [&](Document& document, const NextStamp& next) {
     write_queue(queue, document, next());
     return Result<void>();
   };
-  KADENZA_CO_TRY_VOID(co_await documents_.edit(user_document("queue", who), std::move(change), deadline));
+  KADENZA_CO_TRY_VOID(
+      co_await documents_.edit(user_document("queue", who), std::move(change), deadline, who.receipt));
   co_return Result<void>();
 }
 
 Task<Result<std::vector<core::Bookmark>>> StoredListeners::bookmarks(Principal who, Deadline deadline) {
-  KADENZA_CO_TRY(const auto document, co_await documents_.read(user_document("bookmarks", who), deadline));
+  KADENZA_CO_TRY(const auto document,
+                 co_await documents_.read(user_document("bookmarks", who), deadline, who.receipt));
   std::vector<core::Bookmark> list;
   for (const auto& [key, entry] : document->fields.entries()) {
     const auto song = id_from<SongId>(key);
     const auto saved = parsed<v1::Bookmark>(*document, key);
     if (!song || !saved) continue;
     list.push_back({*song, std::chrono::milliseconds(saved->position_ms()), saved->comment(),
-                    time_of(saved->created()), entry.stamp.wall()});
+                    time_of(saved->created()), date_of(saved->changed(), entry.stamp)});
   }
+  if (list.empty() && !document.complete) co_return unproven();
   std::ranges::stable_sort(list, std::greater<>(), &core::Bookmark::changed);
   co_return list;
 }
@@ -123,16 +129,17 @@ Task<Result<void>> StoredListeners::save_bookmarks(Principal who, std::vector<co
     const auto before = count_fields(document);
     for (const auto& bookmark : bookmarks) {
       auto saved = parsed<v1::Bookmark>(document, raw(bookmark.song)).value_or(v1::Bookmark());
-      const auto stamp = next();
-      if (saved.created() == 0) saved.set_created(milliseconds_of(stamp.wall()));
+      saved.set_changed(milliseconds_of(clock_.wall_now()));
+      if (saved.created() == 0) saved.set_created(saved.changed());
       saved.set_position_ms(std::max<std::int64_t>(bookmark.position.count(), 0));
       saved.set_comment(bookmark.comment);
-      document.fields.put(raw(bookmark.song), saved.SerializeAsString(), stamp);
+      document.fields.put(raw(bookmark.song), saved.SerializeAsString(), next());
     }
     if (count_fields(document) <= std::max(before, core::kBookmarksMax)) return {};
     return over_limit(core::kBookmarksMax, "bookmarks per user");
   };
-  KADENZA_CO_TRY_VOID(co_await documents_.edit(user_document("bookmarks", who), std::move(change), deadline));
+  KADENZA_CO_TRY_VOID(
+      co_await documents_.edit(user_document("bookmarks", who), std::move(change), deadline, who.receipt));
   co_return Result<void>();
 }
 
@@ -141,7 +148,8 @@ Task<Result<void>> StoredListeners::remove_bookmark(Principal who, SongId song, 
     remove_field(document, raw(song), next);
     return Result<void>();
   };
-  KADENZA_CO_TRY_VOID(co_await documents_.edit(user_document("bookmarks", who), std::move(change), deadline));
+  KADENZA_CO_TRY_VOID(
+      co_await documents_.edit(user_document("bookmarks", who), std::move(change), deadline, who.receipt));
   co_return Result<void>();
 }
 

@@ -11,7 +11,8 @@
 #include "services/listeners/stored_listeners.hpp"
 
 // A user's shares are in one document. Each link has another, named by its token, that points to the owner;
-// removing that one is final, so no concurrent edit revives a revoked link.
+// removing that one is final, so no concurrent edit revives a revoked link. From kPartitionTolerance on, an
+// edit writes the description and the expiry to fields of their own, so that it leaves the rest alone.
 namespace kadenza::services::listeners {
 namespace {
 
@@ -26,6 +27,8 @@ constexpr std::size_t kTokenLength = 26;  // 130 bits
 constexpr std::size_t kShareIdLength = 16;
 constexpr std::string_view kShareField = "s/";
 constexpr std::string_view kVisitsField = "v/";
+constexpr std::string_view kDescriptionField = "d/";
+constexpr std::string_view kExpiryField = "e/";
 constexpr auto kShareFreshFor = std::chrono::seconds(1);
 /// Visitors are anonymous, so they cause at most one write per link in this time.
 constexpr auto kVisitInterval = std::chrono::minutes(1);
@@ -42,6 +45,14 @@ std::string share_field(const std::string& id) {
 
 std::string visits_field(const std::string& id) {
   return std::string(kVisitsField) + id;
+}
+
+std::string description_field(const std::string& id) {
+  return std::string(kDescriptionField) + id;
+}
+
+std::string expiry_field(const std::string& id) {
+  return std::string(kExpiryField) + id;
 }
 
 std::string link_document(const std::string& token) {
@@ -65,15 +76,16 @@ Result<Share> read_share(const Document& document, const std::string& id, const 
   share.id = id;
   share.token = saved->token();
   share.owner = owner.login();
-  share.description = saved->description();
+  share.description = parsed<v1::Share>(document, description_field(id)).value_or(*saved).description();
   for (const auto& bytes : saved->items()) {
     if (const auto item = item_from(bytes)) share.items.push_back(*item);
   }
   share.created = time_of(saved->created());
-  if (saved->expires() != 0) share.expires = time_of(saved->expires());
+  const auto expires = parsed<v1::Share>(document, expiry_field(id)).value_or(*saved).expires();
+  if (expires != 0) share.expires = time_of(expires);
   if (const auto visits = parsed<v1::ShareVisits>(document, visits_field(id))) {
     share.visits = visits->count();
-    share.last_visited = document.fields.entries().at(visits_field(id)).stamp.wall();
+    share.last_visited = date_of(visits->last(), document.fields.entries().at(visits_field(id)).stamp);
   }
   return share;
 }
@@ -90,24 +102,47 @@ Result<void> apply_share_edit(const core::ShareEdit& edit, v1::Share& share) {
   return {};
 }
 
+Result<void> write_share_edit(const core::ShareEdit& edit, const std::string& id, bool separately,
+                              Document& document, const NextStamp& next) {
+  auto saved = parsed<v1::Share>(document, share_field(id));
+  if (!saved) return no_such_share();
+  KADENZA_TRY_VOID(apply_share_edit(edit, *saved));
+  // Another node may have learnt of the feature level first.
+  separately |= document.fields.find(description_field(id)) != nullptr ||
+                document.fields.find(expiry_field(id)) != nullptr;
+  if (!separately) {
+    document.fields.put(share_field(id), saved->SerializeAsString(), next());
+    return {};
+  }
+  v1::Share description;
+  description.set_description(saved->description());
+  if (edit.description) document.fields.put(description_field(id), description.SerializeAsString(), next());
+  v1::Share expiry;
+  expiry.set_expires(saved->expires());
+  if (edit.expires) document.fields.put(expiry_field(id), expiry.SerializeAsString(), next());
+  return {};
+}
+
 bool has_expired(const Share& share, core::WallTime now) {
   return share.expires && *share.expires <= now;
 }
 
 bool counts_visit(const Share& share, core::WallTime now) {
-  return !share.last_visited || now - *share.last_visited >= kVisitInterval;
+  return !share.last_visited || std::chrono::abs(now - *share.last_visited) >= kVisitInterval;
 }
 
 }  // namespace
 
 Task<Result<std::vector<Share>>> StoredListeners::shares(Principal who, Deadline deadline) {
-  KADENZA_CO_TRY(const auto document, co_await documents_.read(user_document("shares", who), deadline));
+  KADENZA_CO_TRY(const auto document,
+                 co_await documents_.read(user_document("shares", who), deadline, who.receipt));
   std::vector<Share> list;
   for (const auto& [key, entry] : document->fields.entries()) {
     if (!key.starts_with(kShareField)) continue;
     if (auto share = read_share(*document, key.substr(kShareField.size()), who))
       list.push_back(std::move(*share));
   }
+  if (list.empty() && !document.complete) co_return unproven();
   std::ranges::stable_sort(list, std::greater<>(), &Share::created);
   co_return list;
 }
@@ -136,8 +171,8 @@ Task<Result<Share>> StoredListeners::create_share(Principal who, std::vector<cor
     document.fields.put(share_field(id), saved.SerializeAsString(), next());
     return {};
   };
-  KADENZA_CO_TRY(const auto document,
-                 co_await documents_.edit(user_document("shares", who), std::move(add), deadline));
+  KADENZA_CO_TRY(const auto document, co_await documents_.edit(user_document("shares", who), std::move(add),
+                                                               deadline, who.receipt));
   Store::Change link = [&](Document& pointer, const NextStamp& next) {
     v1::Owner owner;
     owner.set_user(who.user);
@@ -145,42 +180,46 @@ Task<Result<Share>> StoredListeners::create_share(Principal who, std::vector<cor
     pointer.fields.put("owner", owner.SerializeAsString(), next());
     return Result<void>();
   };
-  KADENZA_CO_TRY_VOID(co_await documents_.edit(link_document(saved.token()), std::move(link), deadline));
+  KADENZA_CO_TRY_VOID(
+      co_await documents_.create(link_document(saved.token()), std::move(link), deadline, who.receipt));
   co_return read_share(*document, id, who);
 }
 
 Task<Result<Share>> StoredListeners::edit_share(Principal who, std::string id, core::ShareEdit edit,
                                                 Deadline deadline) {
-  Store::Change change = [&](Document& document, const NextStamp& next) -> Result<void> {
-    auto saved = parsed<v1::Share>(document, share_field(id));
-    if (!saved) return no_such_share();
-    KADENZA_TRY_VOID(apply_share_edit(edit, *saved));
-    document.fields.put(share_field(id), saved->SerializeAsString(), next());
-    return {};
+  const bool separately = feature_level() >= core::kPartitionTolerance;
+  Store::Change change = [&](Document& document, const NextStamp& next) {
+    return write_share_edit(edit, id, separately, document, next);
   };
-  KADENZA_CO_TRY(const auto document,
-                 co_await documents_.edit(user_document("shares", who), std::move(change), deadline));
+  KADENZA_CO_TRY(const auto document, co_await documents_.edit(user_document("shares", who),
+                                                               std::move(change), deadline, who.receipt));
   KADENZA_CO_TRY(auto share, read_share(*document, id, who));
   opened_shares_.erase(share.token);
   co_return share;
 }
 
 Task<Result<void>> StoredListeners::remove_share(Principal who, std::string id, Deadline deadline) {
-  KADENZA_CO_TRY(const auto list, co_await documents_.read(user_document("shares", who), deadline));
+  KADENZA_CO_TRY(const auto list,
+                 co_await documents_.read(user_document("shares", who), deadline, who.receipt));
+  if (!list.complete && list->fields.find(share_field(id)) == nullptr) co_return unproven();
   KADENZA_CO_TRY(const auto share, read_share(*list, id, who));
   Store::Change revoke = [](Document& pointer, const NextStamp& next) {
     pointer.remove(next());
     return Result<void>();
   };
-  const auto revoked = co_await documents_.edit(link_document(share.token), std::move(revoke), deadline);
+  const auto revoked =
+      co_await documents_.edit(link_document(share.token), std::move(revoke), deadline, who.receipt);
   opened_shares_.erase(share.token);
   if (!revoked && revoked.error().code != Errc::kNotFound) co_return std::unexpected(revoked.error());
   Store::Change drop = [&](Document& document, const NextStamp& next) {
     remove_field(document, share_field(id), next);
-    remove_field(document, visits_field(id), next);
+    for (const auto& field : {visits_field(id), description_field(id), expiry_field(id)}) {
+      if (document.fields.find(field) != nullptr) remove_field(document, field, next);
+    }
     return Result<void>();
   };
-  KADENZA_CO_TRY_VOID(co_await documents_.edit(user_document("shares", who), std::move(drop), deadline));
+  KADENZA_CO_TRY_VOID(
+      co_await documents_.edit(user_document("shares", who), std::move(drop), deadline, who.receipt));
   co_return Result<void>();
 }
 
@@ -239,11 +278,13 @@ Task<Result<OpenedShare>> StoredListeners::resolve_share(std::string token, bool
   KADENZA_CO_TRY(auto list, co_await documents_.read(user_document("shares", *who), deadline));
   const auto id = share_id(token);
   auto share = read_share(*list, id, *who);
+  if (!share && !list.complete) co_return unproven();
   if (!share || share->token != token || has_expired(*share, clock_.wall_now())) co_return dead_link();
   if (visit && counts_visit(*share, clock_.wall_now())) {
     Store::Change count = [&](Document& document, const NextStamp& next) {
       v1::ShareVisits visits;
       visits.set_count(share->visits + 1);
+      visits.set_last(milliseconds_of(clock_.wall_now()));
       document.fields.put(visits_field(id), visits.SerializeAsString(), next());
       return Result<void>();
     };

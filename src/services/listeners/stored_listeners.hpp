@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/feature_level.hpp"
 #include "core/listeners.hpp"
 #include "core/lru_cache.hpp"
 #include "core/music_library.hpp"
@@ -35,11 +36,13 @@ class StoredListeners final : public core::Listeners {
     const core::Clock& clock;
     core::Random& random;  ///< used by nobody else; unpredictable in production, since it makes share links
     std::function<core::Result<Principal>(std::string_view user)> principal_of;  ///< of an enabled account
+    std::function<core::FeatureLevel()> feature_level = {};  ///< of the cluster; empty: the highest
   };
   explicit StoredListeners(Dependencies dependencies)
       : library_(dependencies.library),
         clock_(dependencies.clock),
         principal_of_(std::move(dependencies.principal_of)),
+        feature_level_(std::move(dependencies.feature_level)),
         documents_(dependencies.store),
         annotations_(dependencies.store, library_, clock_),
         random_(dependencies.random) {}
@@ -109,6 +112,10 @@ class StoredListeners final : public core::Listeners {
   Async<core::OpenedShare> shared_item(Principal who, core::ItemRef item, Deadline deadline);
   Async<core::OpenedShare> resolve_share(std::string token, bool visit, Deadline deadline);
 
+  /// kNotFound only with proof. Repairs the index if it lists a playlist that is gone or private.
+  Async<LastKnownStore::Known> readable_playlist(Principal who, core::PlaylistId id, Deadline deadline);
+
+  core::FeatureLevel feature_level() const { return feature_level_ ? feature_level_() : core::kFeatureLevel; }
   core::Digest random_id() {
     const std::lock_guard lock(random_mutex_);
     core::Digest id;
@@ -119,6 +126,7 @@ class StoredListeners final : public core::Listeners {
   core::MusicLibrary& library_;
   const core::Clock& clock_;
   const std::function<core::Result<Principal>(std::string_view)> principal_of_;
+  const std::function<core::FeatureLevel()> feature_level_;
   LastKnownStore documents_;
   AnnotationCache annotations_;
   core::LruCache<std::string, CachedShare> opened_shares_{kCachedSharedSongs};

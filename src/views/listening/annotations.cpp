@@ -146,6 +146,7 @@ Reply get_plays(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto limit, request.number("limit", 1, core::kPageLimitMax, kDefaultLimit));
   KADENZA_CO_TRY(const auto mine, co_await environment.listeners->current_annotations(caller(request), false,
                                                                                       request.deadline));
+  if (mine->play_count() == 0) KADENZA_CO_TRY_VOID(require_complete(caller(request)));
   const auto plays = mine->history(offset, limit);
   std::vector<core::SongId> ids(plays.size());
   std::ranges::transform(plays, ids.begin(), &core::Play::song);

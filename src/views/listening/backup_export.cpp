@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include <algorithm>
 #include <map>
+#include <memory>
+#include <optional>
 #include <utility>
 
 #include "views/listening/backup.hpp"
 #include "views/listening/routes.hpp"
+#include "views/paged_body.hpp"
 
 namespace kadenza::views::listening {
 namespace {
@@ -21,25 +24,18 @@ struct Mentioned {
 };
 using Mentions = std::map<ItemRef, Mentioned>;
 
-Task<Result<void>> export_playlists(Environment& environment, const core::Principal& who, JsonWriter& json,
-                                    Mentions& mentions) {
-  KADENZA_CO_TRY(auto list, co_await environment.listeners->playlists(who, step_deadline(environment)));
-  std::ranges::stable_sort(list, {}, &core::PlaylistInfo::created);
-  json.key("playlists").begin_array();
-  for (const auto& info : list) {
-    if (!info.owned) continue;
-    const auto playlist = co_await environment.listeners->playlist(who, info.id, step_deadline(environment));
-    if (!playlist && playlist.error().code == core::Errc::kNotFound) continue;
-    if (!playlist) co_return std::unexpected(playlist.error());
-    json.begin_object().member("name", playlist->info.name).member("comment", playlist->info.comment);
-    json.member("visibility", to_string(playlist->info.visibility)).key("songs").begin_array();
-    for (const auto& entry : playlist->entries) {
-      json.value(entry.song.id.text());
-      mentions.try_emplace(ItemRef::of(entry.song.id));
-    }
-    json.end_array().end_object();
+Task<Result<void>> export_playlist(Environment& environment, const core::Principal& who, core::PlaylistId id,
+                                   JsonWriter& json, Mentions& mentions) {
+  const auto playlist = co_await environment.listeners->playlist(who, id, step_deadline(environment));
+  if (!playlist && playlist.error().code == core::Errc::kNotFound) co_return Result<void>();
+  if (!playlist) co_return std::unexpected(playlist.error());
+  json.begin_object().member("name", playlist->info.name).member("comment", playlist->info.comment);
+  json.member("visibility", to_string(playlist->info.visibility)).key("songs").begin_array();
+  for (const auto& entry : playlist->entries) {
+    json.value(entry.song.id.text());
+    mentions.try_emplace(ItemRef::of(entry.song.id));
   }
-  json.end_array();
+  json.end_array().end_object();
   co_return Result<void>();
 }
 
@@ -109,36 +105,70 @@ void write_first_names(JsonWriter& json, const std::vector<std::optional<T>>& fo
   }
 }
 
-Task<Result<void>> export_items(Environment& environment, ItemKind kind, const Mentions& mentions,
-                                JsonWriter& json) {
-  json.key(std::string(to_string(kind)) + "s").begin_array();
-  for (const auto& mention : mentions) {
-    const auto& item = mention.first;
-    const auto& annotation = mention.second.annotation;
-    if (item.kind != kind || (kind != ItemKind::kSong && !annotation.starred && annotation.rating == 0))
-      continue;
-    core::LookupRequest lookup;
-    if (kind == ItemKind::kSong) lookup.songs.push_back({item.id.bytes});
-    if (kind == ItemKind::kAlbum) lookup.albums.push_back({item.id.bytes});
-    if (kind == ItemKind::kArtist) lookup.artists.push_back({item.id.bytes});
-    KADENZA_CO_TRY(const auto found,
-                   co_await environment.library.lookup(std::move(lookup), step_deadline(environment)));
-    json.begin_object().member("id", item.id.text());
-    write_first_names(json, found.songs);
-    write_first_names(json, found.albums);
-    write_first_names(json, found.artists);
-    if (annotation.starred) write_time(json, "starred", annotation.starred);
-    if (annotation.rating > 0) json.member("rating", static_cast<unsigned>(annotation.rating));
-    if (!mention.second.plays.empty()) {
-      json.key("plays").begin_array();
-      for (const auto time : mention.second.plays) json.value(time.time_since_epoch().count());
-      json.end_array();
-    }
-    json.end_object();
+Task<Result<void>> export_item(Environment& environment, ItemRef item, const Mentioned& mentioned,
+                               JsonWriter& json) {
+  const auto& annotation = mentioned.annotation;
+  if (item.kind != ItemKind::kSong && !annotation.starred && annotation.rating == 0) co_return Result<void>();
+  core::LookupRequest lookup;
+  if (item.kind == ItemKind::kSong) lookup.songs.push_back({item.id.bytes});
+  if (item.kind == ItemKind::kAlbum) lookup.albums.push_back({item.id.bytes});
+  if (item.kind == ItemKind::kArtist) lookup.artists.push_back({item.id.bytes});
+  KADENZA_CO_TRY(const auto found,
+                 co_await environment.library.lookup(std::move(lookup), step_deadline(environment)));
+  json.begin_object().member("id", item.id.text());
+  write_first_names(json, found.songs);
+  write_first_names(json, found.albums);
+  write_first_names(json, found.artists);
+  if (annotation.starred) write_time(json, "starred", annotation.starred);
+  if (annotation.rating > 0) json.member("rating", static_cast<unsigned>(annotation.rating));
+  if (!mentioned.plays.empty()) {
+    json.key("plays").begin_array();
+    for (const auto time : mentioned.plays) json.value(time.time_since_epoch().count());
+    json.end_array();
   }
-  json.end_array();
+  json.end_object();
   co_return Result<void>();
 }
+
+/// An export in progress. It is written a playlist or an item at a time, because a user at the limits has
+/// hundreds of megabytes of playlists.
+struct Export {
+  Environment& environment;
+  core::Principal who;
+  std::vector<core::PlaylistInfo> playlists;  ///< still to be written, the next one last
+  Mentions mentions = {};                     ///< likewise, by kind
+  std::optional<ItemKind> kind = {};          ///< of the list that is open; none: playlists
+  JsonWriter json = {};
+
+  /// False when the file is complete.
+  Task<Result<bool>> step() {
+    if (!playlists.empty()) {
+      KADENZA_CO_TRY_VOID(co_await export_playlist(environment, who, playlists.back().id, json, mentions));
+      playlists.pop_back();
+    } else if (!kind) {
+      json.end_array();
+      KADENZA_CO_TRY_VOID(co_await export_positions(environment, who, json, mentions));
+      KADENZA_CO_TRY_VOID(co_await export_links(environment, who, json));
+      begin_list(ItemKind::kSong);
+    } else if (const auto first = mentions.begin(); first != mentions.end() && first->first.kind == kind) {
+      KADENZA_CO_TRY_VOID(co_await export_item(environment, first->first, first->second, json));
+      mentions.erase(first);
+    } else if (kind != ItemKind::kArtist) {
+      json.end_array();
+      begin_list(kind == ItemKind::kSong ? ItemKind::kAlbum : ItemKind::kArtist);
+    } else {
+      json.end_array().end_object();
+      co_return false;
+    }
+    KADENZA_CO_TRY_VOID(require_complete(who));
+    co_return true;
+  }
+
+  void begin_list(ItemKind next) {
+    kind = next;
+    json.key(std::string(to_string(next)) + "s").begin_array();
+  }
+};
 
 }  // namespace
 
@@ -147,23 +177,27 @@ Reply export_backup(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
   KADENZA_CO_TRY(const auto mine,
                  co_await environment.listeners->current_annotations(who, true, request.deadline));
-  Mentions mentions;
-  for (const auto& one : mine->all()) mentions[one.item].annotation = one.annotation;
+  KADENZA_CO_TRY(auto playlists, co_await environment.listeners->playlists(who, step_deadline(environment)));
+  std::erase_if(playlists, [](const core::PlaylistInfo& info) { return !info.owned; });
+  std::ranges::stable_sort(playlists, {}, &core::PlaylistInfo::created);
+  std::ranges::reverse(playlists);
+  const auto file = std::make_shared<Export>(Export{environment, who, std::move(playlists)});
+  for (const auto& one : mine->all()) file->mentions[one.item].annotation = one.annotation;
   for (const auto& play : mine->history(0, SIZE_MAX))
-    mentions[ItemRef::of(play.song)].plays.push_back(play.time);
+    file->mentions[ItemRef::of(play.song)].plays.push_back(play.time);
 
-  JsonWriter json;
-  json.begin_object()
+  file->json.begin_object()
       .member("format", kBackupFormat)
       .member("version", kBackupVersion)
       .member("user", who.login());
-  KADENZA_CO_TRY_VOID(co_await export_playlists(environment, who, json, mentions));
-  KADENZA_CO_TRY_VOID(co_await export_positions(environment, who, json, mentions));
-  KADENZA_CO_TRY_VOID(co_await export_links(environment, who, json));
-  KADENZA_CO_TRY_VOID(co_await export_items(environment, ItemKind::kSong, mentions, json));
-  KADENZA_CO_TRY_VOID(co_await export_items(environment, ItemKind::kAlbum, mentions, json));
-  KADENZA_CO_TRY_VOID(co_await export_items(environment, ItemKind::kArtist, mentions, json));
-  co_return download("personal-data.json", "application/json", json.end_object().take());
+  file->json.key("playlists").begin_array();
+  NextPage next = [file](std::string& body) -> Task<Result<bool>> {
+    KADENZA_CO_TRY(const bool more, co_await file->step());
+    body += file->json.take();
+    co_return more;
+  };
+  auto response = download("personal-data.json", "application/json", {});
+  co_return co_await with_paged_body(environment, std::move(response), std::move(next));
 }
 
 std::vector<Route> backup_routes() {

@@ -206,6 +206,7 @@ class Importer {
 
   Task<Result<void>> import_playlists() {
     KADENZA_CO_TRY(auto existing, co_await listeners_.playlists(who_, deadline()));
+    KADENZA_CO_TRY_VOID(require_complete(who_));
     std::erase_if(existing, [](const auto& info) { return !info.owned; });
     // Playlists of one name were created in the order of the file.
     std::ranges::stable_sort(existing, {}, &core::PlaylistInfo::created);
@@ -230,6 +231,7 @@ class Importer {
   /// If the playlist lacks some of `songs`, it gets them in their order, followed by its other songs.
   Task<Result<void>> complete_playlist(core::PlaylistId id, std::vector<SongId> songs) {
     KADENZA_CO_TRY(const auto playlist, co_await listeners_.playlist(who_, id, deadline()));
+    KADENZA_CO_TRY_VOID(require_complete(who_));
     std::multiset<SongId> missing(songs.begin(), songs.end());
     for (const auto& entry : playlist.entries) {
       if (missing.extract(entry.song.id).empty()) songs.push_back(entry.song.id);
@@ -244,6 +246,7 @@ class Importer {
 
   Task<Result<void>> import_positions() {
     KADENZA_CO_TRY(const auto existing, co_await listeners_.bookmarks(who_, deadline()));
+    KADENZA_CO_TRY_VOID(require_complete(who_));
     std::vector<core::Bookmark> bookmarks;
     for (auto& bookmark : backup_.bookmarks) {
       const auto match = match_of(bookmark.song);
@@ -255,6 +258,7 @@ class Importer {
     if (bookmarks_ > 0)
       KADENZA_CO_TRY_VOID(co_await listeners_.save_bookmarks(who_, std::move(bookmarks), deadline()));
     KADENZA_CO_TRY(const auto queue, co_await listeners_.queue(who_, deadline()));
+    KADENZA_CO_TRY_VOID(require_complete(who_));
     if (!queue.songs.empty() || backup_.queue.songs.empty()) co_return Result<void>();
     for (auto& song : backup_.queue.songs) song = match_of(song).value_or(song);
     co_return co_await listeners_.save_queue(who_, backup_.queue, deadline());

@@ -125,6 +125,13 @@ std::string_view to_string(core::ItemKind kind) {
   return "playlist";
 }
 
+Result<void> require_complete(const core::Principal& who) {
+  if (!who.receipt.stale()) return {};
+  return core::fail(core::Errc::kUnavailable,
+                    core::message("personal_data_unavailable",
+                                  "Too few nodes are online to read all of your data. Try again later."));
+}
+
 Response no_content() {
   return empty_response(http::status::no_content);
 }

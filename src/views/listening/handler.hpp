@@ -59,6 +59,9 @@ std::string_view to_string(core::Visibility visibility);
 core::Result<core::Visibility> parse_visibility(std::string_view name);
 std::string_view to_string(core::ItemKind kind);
 
+/// kUnavailable if a read of this request has returned a last known state.
+core::Result<void> require_complete(const core::Principal& who);
+
 Response no_content();
 /// Offers `body` as a file. `name` may be any text.
 Response download(std::string_view name, std::string_view content_type, std::string body);

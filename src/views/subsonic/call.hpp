@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <limits>
 #include <memory>
 #include <optional>
@@ -33,6 +34,9 @@ struct Call {
   std::optional<Response> binary;  ///< sent instead of `out`
   bool extended = true;            ///< whether the client tolerates the OpenSubsonic fields
   std::shared_ptr<const core::Annotations> annotations;  ///< of the user; set for Kind::kList
+  /// For a list too long for memory: adds the next items to `out`, also while the response is being sent.
+  /// False after the last.
+  std::function<core::Task<core::Result<bool>>()> next_items = {};
 
   core::MusicLibrary& library() const { return environment.library; }
   core::Listeners& listeners() const { return *environment.listeners; }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include <fmt/format.h>
 #include <unicode/utf8.h>
@@ -205,6 +206,12 @@ Document& Document::content(std::string_view text) {
   close_start_tag();
   append_xml(xml_, text);
   return *this;
+}
+
+std::string Document::take_written() {
+  if (!is_xml_) return json_.take();
+  close_start_tag();
+  return std::exchange(xml_, {});
 }
 
 std::string Document::finish() {

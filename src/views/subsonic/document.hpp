@@ -53,6 +53,8 @@ class Document {
   /// The XML element's text; the member "value" in JSON.
   Document& content(std::string_view text);
 
+  /// Returns what was added since the last call. Open elements take no more attributes.
+  std::string take_written();
   /// Closes whatever is open and returns the serialized document.
   std::string finish();
 

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Lists of albums and songs.
 #include <algorithm>
+#include <functional>
 #include <limits>
 #include <random>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "core/identity.hpp"
 #include "views/subsonic/catalogue.hpp"
@@ -112,6 +114,37 @@ Outcome get_songs_by_genre(Call& call) {
   co_return core::Result<void>();
 }
 
+/// Latest star first.
+std::vector<core::SongId> starred_songs(const core::Annotations& annotations) {
+  auto items = annotations.all();
+  std::erase_if(items, [](const auto& one) {
+    return one.item.kind != core::ItemKind::kSong || !one.annotation.starred;
+  });
+  std::ranges::stable_sort(items, std::greater<>(), [](const auto& one) { return one.annotation.starred; });
+  std::vector<core::SongId> ids;
+  ids.reserve(items.size());
+  for (const auto& one : items) ids.push_back({one.item.id.bytes});
+  return ids;
+}
+
+/// Writes the songs a page at a time, while the response is sent.
+void stream_songs(Call& call, std::string_view name, std::vector<core::SongId> songs) {
+  call.out.list(name);
+  call.next_items = [&call, ids = std::move(songs),
+                     next = std::size_t{0}]() mutable -> core::Task<core::Result<bool>> {
+    core::LookupRequest page;
+    while (next < ids.size() && page.songs.size() < kListSizeMax) page.songs.push_back(ids[next++]);
+    KADENZA_CO_TRY(const auto found, co_await call.library().lookup(std::move(page), call.deadline()));
+    for (const auto& song : found.songs) {
+      if (!song) continue;
+      call.out.item();
+      write_song(call, *song);
+      call.out.end();
+    }
+    co_return next < ids.size();
+  };
+}
+
 template <View view>
 Outcome get_starred(Call& call) {
   // Apps replace their favourites with this list, so it must not lag behind.
@@ -125,6 +158,10 @@ Outcome get_starred(Call& call) {
   request.kind = core::ItemKind::kAlbum;
   KADENZA_CO_TRY(starred, co_await call.listeners().select(call.who(), request, call.deadline()));
   write_albums(call, "album", starred.albums, view);
+  if (auto songs = starred_songs(*call.annotations); songs.size() > core::kPlaylistSongsMax) {
+    stream_songs(call, "song", std::move(songs));
+    co_return core::Result<void>();
+  }
   request.kind = core::ItemKind::kSong;
   KADENZA_CO_TRY(starred, co_await call.listeners().select(call.who(), request, call.deadline()));
   write_songs(call, "song", starred.songs);

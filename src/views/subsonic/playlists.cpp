@@ -95,7 +95,8 @@ Outcome update_playlist(Call& call) {
   if (edit.visibility == core::Visibility::kShared) {
     // Apps send "public" with every edit; a collaborative playlist stays one.
     KADENZA_CO_TRY(const auto playlist, co_await call.listeners().playlist(call.who(), id, call.deadline()));
-    if (playlist.info.visibility == core::Visibility::kCollaborative) edit.visibility.reset();
+    if (playlist.info.visibility == core::Visibility::kCollaborative)
+      edit.visibility = playlist.info.visibility;
   }
   KADENZA_CO_TRY_VOID(
       co_await call.listeners().edit_playlist(call.who(), id, std::move(edit), call.deadline()));

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <memory>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -11,6 +12,7 @@
 
 #include <boost/beast/core/string.hpp>
 
+#include "views/paged_body.hpp"
 #include "views/subsonic/authentication.hpp"
 #include "views/subsonic/endpoints.hpp"
 
@@ -92,17 +94,35 @@ Document envelope(const Environment& environment, const Format& format, std::str
   return document;
 }
 
-Response to_response(Document& document, const Format& format) {
-  std::string body = document.finish();
+Response response_head(const Format& format) {
   std::string_view type =
       format.syntax == Document::Syntax::kXml ? "text/xml; charset=utf-8" : "application/json";
-  if (!format.callback.empty()) {
-    body = format.callback + "(" + body + ");";
-    type = "application/javascript; charset=utf-8";
-  }
-  auto response = text_response(http::status::ok, type, std::move(body));
+  if (!format.callback.empty()) type = "application/javascript; charset=utf-8";
+  auto response = text_response(http::status::ok, type, {});
   response.add("Cache-Control", "no-store");
   return response;
+}
+
+Response to_response(Document& document, const Format& format) {
+  std::string body = document.finish();
+  if (!format.callback.empty()) body = format.callback + "(" + body + ");";
+  auto response = response_head(format);
+  response.body = std::move(body);
+  return response;
+}
+
+core::Task<core::Result<Response>> paged_response(const std::shared_ptr<Call>& call, const Format& format) {
+  const bool jsonp = !format.callback.empty();
+  NextPage next = [call, jsonp, opening = jsonp ? format.callback + "(" : std::string()](
+                      std::string& body) mutable -> core::Task<core::Result<bool>> {
+    call->request.deadline = call->environment.clock.now() + call->environment.options.timeouts.call;
+    KADENZA_CO_TRY(const bool more, co_await call->next_items());
+    body += std::exchange(opening, {});
+    body += more ? call->out.take_written() : call->out.finish();
+    if (!more && jsonp) body += ");";
+    co_return more;
+  };
+  return with_paged_body(call->environment, response_head(format), std::move(next));
 }
 
 Failure to_failure(core::Error error) {
@@ -118,8 +138,8 @@ Failure to_failure(core::Error error) {
   }
 }
 
-/// The status is 200, as the protocol asks, unless a retry may succeed. A write never gets 503, because a
-/// proxy would repeat it on another node.
+/// The status is 200, as the protocol asks, unless a retry may succeed: many apps take 200 for success. A
+/// write that may have been applied gets 504.
 Response failure_response(const Call& call, const Format& format, const Failure& failure) {
   using enum core::Errc;
   const auto& [cause, detail] = failure.error;
@@ -132,9 +152,9 @@ Response failure_response(const Call& call, const Format& format, const Failure&
   if (cause == kTooManyRequests) {
     response.status = http::status::too_many_requests;
     response.add("Retry-After", "10");
-  } else if (call.request.method != http::verb::post &&
-             (cause == kUnavailable || cause == kCancelled || cause == kDeadlineExceeded)) {
-    response.status = http::status::service_unavailable;
+  } else if (cause == kUnavailable || cause == kCancelled || cause == kDeadlineExceeded) {
+    const bool in_doubt = call.request.method == http::verb::post && cause != kUnavailable;
+    response.status = in_doubt ? http::status::gateway_timeout : http::status::service_unavailable;
     response.add("Retry-After", "2");
   }
   return response;
@@ -181,12 +201,22 @@ core::Task<Dispatched> serve(Environment& environment, Request& request) {
   const Format format = requested_format(request);
   // DSub cannot parse the OpenSubsonic additions.
   const bool extended = request.parameter("c") != "DSub";
-  Call call{environment, request, envelope(environment, format, "ok"), std::nullopt, extended, nullptr};
+  const auto owned = std::make_shared<Call>(
+      Call{environment, request, envelope(environment, format, "ok"), std::nullopt, extended, nullptr});
+  Call& call = *owned;
   std::optional<Failure> failure;
   if (form) {
     failure = co_await handle(call, endpoint);
   } else {
     failure = to_failure(form.error());
+  }
+  if (!failure && call.next_items) {
+    auto paged = co_await paged_response(owned, format);
+    if (paged) {
+      call.binary = std::move(*paged);
+    } else {
+      failure = to_failure(std::move(paged).error());
+    }
   }
   Dispatched done{{}, endpoint != nullptr ? endpoint->path : "none"};
   if (failure) {

@@ -12,10 +12,26 @@
 namespace kadenza::views::subsonic {
 namespace {
 
+/// Limits of one response. Links beyond them are listed with their first songs or with none.
+constexpr std::size_t kShareEntriesMax = 2 * core::kPlaylistSongsMax;
+constexpr std::size_t kShareSongsReadMax = 10 * core::kPlaylistSongsMax;
+constexpr std::size_t kEntriesReservedPerShare = 10;
+static_assert(kShareEntriesMax >= core::kPlaylistSongsMax + kEntriesReservedPerShare * core::kSharesMax);
+
 Outcome write_shares(Call& call, std::vector<core::Share> shares) {
   call.out.object("shares").list("share");
+  std::size_t songs_read = 0;
+  std::size_t spare = kShareEntriesMax - std::min(kShareEntriesMax, kEntriesReservedPerShare * shares.size());
   for (const auto& share : shares) {
-    const auto content = co_await call.listeners().share_content(call.who(), share, call.deadline());
+    core::Result<core::OpenedShare> content = core::OpenedShare();
+    if (songs_read < kShareSongsReadMax)
+      content = co_await call.listeners().share_content(call.who(), share, call.deadline());
+    if (content) {
+      auto& songs = content->songs;
+      songs_read += songs.size();
+      songs.resize(std::min(songs.size(), spare + kEntriesReservedPerShare));
+      spare = spare + kEntriesReservedPerShare - songs.size();
+    }
     call.out.item().set("id", share.id).set("url", call.request.origin() + core::share_path(share));
     call.out.set("description", share.description).set("username", share.owner);
     call.out.set("created", share.created).set("visitCount", share.visits);

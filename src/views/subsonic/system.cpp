@@ -90,7 +90,7 @@ std::vector<Endpoint> system_endpoints() {
           {"/rest/tokenInfo", kRead, token_info},
           {"/rest/getUser", kRead, get_user},
           {"/rest/getAvatar", kRead, get_avatar},
-          {"/rest/getKadenzaNetwork", kList, get_kadenza_network},
+          {"/rest/getKadenzaNetwork", kRead, get_kadenza_network},
           {"/rest/getScanStatus", kRead, get_scan_status},
           {"/rest/startScan", kRead, get_scan_status}};
 }

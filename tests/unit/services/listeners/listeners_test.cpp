@@ -135,7 +135,7 @@ TEST_F(ListenersTest, ListingPlaylistsReadsNoPlaylist) {
   const auto list = run(other.listeners.playlists(ana, kNever)).value();
   EXPECT_EQ(list.size(), 20U);
   EXPECT_EQ(list.back().song_count, 2U);
-  EXPECT_EQ(other.store.reads, 2);
+  EXPECT_EQ(other.store.reads, 3);  // her index, the directory of owners, and the common list
 }
 
 TEST_F(ListenersTest, ServesTheLastKnownStateWhileReplicasAreDown) {

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "distributed/documents/read_proof.hpp"
+
+#include <algorithm>
+
+#include "distributed/placement/order.hpp"
+
+namespace kadenza::distributed::documents {
+namespace {
+
+const ReadReplies::Reply* reply_of(const ReadReplies& read, const core::NodeId& node) {
+  const auto found = std::ranges::find(read.replies, node, &ReadReplies::Reply::from);
+  return found == read.replies.end() ? nullptr : &*found;
+}
+
+/// An acknowledged write is on W members, so it cannot hide on fewer than that.
+bool leaves_no_write_quorum(const ReadReplies& read, const cluster::Settings& settings) {
+  const auto members = read.members.size();
+  const auto missing = static_cast<std::size_t>(std::ranges::count_if(
+      read.members, [&](const auto& member) { return reply_of(read, member.id) == nullptr; }));
+  if (missing == 0) return true;
+  const auto replicas = std::min<std::size_t>(settings.replicas_in_use(), members);
+  return missing + settings.read_quorum_of(members) <= replicas &&
+         std::ranges::any_of(read.replies, &ReadReplies::Reply::synchronised);
+}
+
+/// The other side of a partition writes to fallback replicas, which a minority knows nothing of.
+bool is_in_minority(const ReadReplies& read, const cluster::Settings& settings) {
+  const auto online = std::ranges::count_if(read.order, [&](const placement::Candidate& candidate) {
+    return !candidate.silent || reply_of(read, candidate.contact.id) != nullptr;
+  });
+  return is_minority(static_cast<std::size_t>(online), read.members.size(), settings);
+}
+
+}  // namespace
+
+std::size_t replies_needed(const cluster::Settings& settings, std::size_t members) {
+  return settings.write_quorum == 1 ? 1 : settings.read_quorum_of(members);
+}
+
+bool is_minority(std::size_t online, std::size_t members, const cluster::Settings& settings) {
+  return 2 * online < std::min<std::size_t>(members, settings.candidates);
+}
+
+Proof proof_of(const ReadReplies& read, const placement::Partition& partition,
+               const cluster::Settings& settings) {
+  const auto needed = replies_needed(settings, read.members.size());
+  const auto copies =
+      static_cast<std::size_t>(std::ranges::count(read.replies, true, &ReadReplies::Reply::has_copy));
+  const bool minority = is_in_minority(read, settings);
+  if ((copies >= needed && !minority) || leaves_no_write_quorum(read, settings)) return Proof::kComplete;
+
+  // The preference list forgets members that stay away, so the replicas are computed from all members.
+  auto replicas = placement::order(partition, read.members, settings.candidates);
+  replicas.resize(std::min<std::size_t>(replicas.size(), settings.replicas_in_use()));
+  std::size_t witnesses = 0;
+  std::size_t expected = 0;
+  for (const auto& replica : replicas) {
+    const auto* reply = reply_of(read, replica.id);
+    if (reply != nullptr && (reply->synchronised || reply->has_copy)) ++witnesses;
+    const auto is_it = [&](const placement::Candidate& one) { return one.contact.id == replica.id; };
+    if (!read.past_grace || std::ranges::any_of(read.order, is_it)) ++expected;
+  }
+  if (witnesses == 0) return copies > 0 ? Proof::kLastKnown : Proof::kNone;
+  return !minority && witnesses >= std::min(needed, expected) ? Proof::kComplete : Proof::kLastKnown;
+}
+
+}  // namespace kadenza::distributed::documents

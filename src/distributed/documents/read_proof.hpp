@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstddef>
+#include <vector>
+
+#include "core/ids.hpp"
+#include "distributed/cluster/settings.hpp"
+#include "distributed/kademlia/contact.hpp"
+#include "distributed/placement/directory.hpp"
+#include "distributed/placement/partition.hpp"
+
+/// What the replies to a read of a document prove (docs/documents.md). Pure.
+namespace kadenza::distributed::documents {
+
+struct ReadReplies {
+  struct Reply {
+    core::NodeId from;
+    bool has_copy = false;      ///< other than one that was begun without the earlier state
+    bool synchronised = false;  ///< the node has finished a round of repair since it started
+  };
+  std::vector<Reply> replies;
+  /// The preference list; nodes that failed to reply are marked silent.
+  placement::Order order;
+  /// Every storing member of the cluster, online or not.
+  std::vector<kademlia::Contact> members;
+  /// This node has run for the grace period, so members that `order` lacks have been replaced by repair.
+  bool past_grace = false;
+};
+
+enum class Proof {
+  kNone,       ///< nobody who replied would know the document
+  kLastKnown,  ///< a copy, or a replica's word that it has none; acknowledged changes may be missing
+  kComplete,
+};
+
+/// How many nodes must reply before a document is edited. A write quorum of 1 is chosen to keep working with
+/// one node, so it needs one.
+std::size_t replies_needed(const cluster::Settings& settings, std::size_t members);
+
+/// Only the C nearest members count, because a node of a large cluster knows no more.
+bool is_minority(std::size_t online, std::size_t members, const cluster::Settings& settings);
+
+Proof proof_of(const ReadReplies& read, const placement::Partition& partition,
+               const cluster::Settings& settings);
+
+}  // namespace kadenza::distributed::documents

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "distributed/documents/read_proof.hpp"
+
+#include <string>
+#include <string_view>
+
+#include <gtest/gtest.h>
+
+#include "core/sha256.hpp"
+#include "distributed/placement/order.hpp"
+
+namespace kadenza::distributed::documents {
+namespace {
+
+/// One letter per member, in the order of the full preference list. It replied with a (c)opy, (e)mpty, or
+/// empty and (u)nsynchronised; it is (s)ilent; or the preference list has (f)orgotten it.
+Proof proof(std::string_view members, bool past_grace = false, std::uint32_t write_quorum = 2) {
+  const placement::Partition partition{};
+  ReadReplies read;
+  read.past_grace = past_grace;
+  for (std::size_t i = 0; i < members.size(); ++i)
+    read.members.push_back(
+        {.id = {core::sha256(std::to_string(i)).bytes}, .endpoint = {}, .capacity_class = 5});
+  const auto ranked = placement::order(partition, read.members, 40);
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    const char state = members[i];
+    if (state != 'f') read.order.push_back({.contact = ranked[i], .silent = state == 's'});
+    if (state != 'f' && state != 's') read.replies.push_back({ranked[i].id, state == 'c', state != 'u'});
+  }
+  return proof_of(read, partition, {.write_quorum = write_quorum});
+}
+
+TEST(ReadProof, FewerMissingMembersThanAWriteQuorumHideNothing) {
+  EXPECT_EQ(proof("u"), Proof::kComplete);
+  EXPECT_EQ(proof("uuu"), Proof::kComplete);
+  EXPECT_EQ(proof("es"), Proof::kComplete);
+  EXPECT_EQ(proof("seu"), Proof::kComplete);
+  EXPECT_EQ(proof("fueee"), Proof::kComplete);
+}
+
+TEST(ReadProof, ALoneNodeProvesNothing) {
+  EXPECT_EQ(proof("uf"), Proof::kNone);
+  EXPECT_EQ(proof("uff"), Proof::kNone);
+  EXPECT_EQ(proof("ess"), Proof::kLastKnown);
+  EXPECT_EQ(proof("cff", true), Proof::kLastKnown);
+}
+
+TEST(ReadProof, AMinorityProvesNothingEvenIfItHasTheReplicas) {
+  EXPECT_EQ(proof("eesss"), Proof::kLastKnown);
+  EXPECT_EQ(proof("ccfff", true), Proof::kLastKnown);
+  EXPECT_EQ(proof("fffee", true), Proof::kNone);
+}
+
+TEST(ReadProof, EmptyFallbackReplicasProveNothingEvenInAMajority) {
+  EXPECT_EQ(proof("fffeeee", true), Proof::kNone);
+  EXPECT_EQ(proof("sseee"), Proof::kLastKnown);
+  EXPECT_EQ(proof("ffeee"), Proof::kLastKnown);
+}
+
+TEST(ReadProof, AMajorityNeedsAReadQuorumOfSynchronisedReplicas) {
+  EXPECT_EQ(proof("seese"), Proof::kComplete);
+  EXPECT_EQ(proof("seuse"), Proof::kLastKnown);
+  EXPECT_EQ(proof("sscce"), Proof::kComplete);
+}
+
+TEST(ReadProof, ReplicasThatRepairHasReplacedAreNotAwaited) {
+  EXPECT_EQ(proof("ffeee", true), Proof::kComplete);
+  EXPECT_EQ(proof("sseee", true), Proof::kLastKnown);
+}
+
+TEST(ReadProof, OneOfTwoNodesIsEnoughWithAWriteQuorumOfOne) {
+  EXPECT_EQ(proof("es", false, 1), Proof::kComplete);
+  EXPECT_EQ(proof("uf", false, 1), Proof::kNone);
+}
+
+}  // namespace
+}  // namespace kadenza::distributed::documents
