@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "core/amendments.hpp"
+#include "core/attachments.hpp"
 #include "core/sha256.hpp"
 #include "services/library/row_store.hpp"
 
@@ -44,7 +45,7 @@ class MemoryRowStore final : public services::library::RowStore {
         digests_[services::catalogue::shard_of(*before.song)].remove(
             services::catalogue::version_of(*before.song));
         place(std::make_shared<const core::Song>(after));
-        if (after.removed == before.song->removed) there->second.since = before.since;
+        if (core::retention_of(after) == core::retention_of(*before.song)) there->second.since = before.since;
         merged.superseded.push_back(*before.song);
       }
       if (after != row) merged.stale.push_back(std::move(after));
@@ -107,7 +108,12 @@ class MemoryRowStore final : public services::library::RowStore {
     uptime_ += elapsed;
     std::vector<core::Song> due;
     for (const auto& [id, row] : rows_) {
-      if (core::is_expired(*row.song) || (row.song->removed && row.since + age <= uptime_))
+      for (const auto& used : core::attachments_of(*row.song)) {
+        if (rows_.contains(used)) rows_.at(used).since = uptime_;
+      }
+    }
+    for (const auto& [id, row] : rows_) {
+      if (core::is_expired(*row.song) || (row.song->hidden() && row.since + age <= uptime_))
         due.push_back(*row.song);
     }
     co_return due;

@@ -9,6 +9,7 @@
 #include <boost/asio/this_coro.hpp>
 
 #include "core/amendments.hpp"
+#include "core/attachments.hpp"
 #include "core/check.hpp"
 #include "core/identity.hpp"
 #include "core/planted_bugs.hpp"
@@ -248,6 +249,7 @@ class MemoryIncomingSong final : public IncomingSong {
     }
     if (there != disk().held_.end() && there->second.record->song.audio != song.audio) {
       disk().gave_way_[{song.id, there->second.record->song.audio}] = there->second.audio;
+      if (core::retains_audio(there->second.record->song, record.song)) retain(there->second);
     }
     const core::Song stored = record.song;
     disk().keep(
@@ -256,6 +258,15 @@ class MemoryIncomingSong final : public IncomingSong {
     if (disk().on_stored) disk().on_stored(stored);
     if (store_.watcher_.stored && store_.alive()) store_.watcher_.stored(stored);
     return HeldSong{stored, true};
+  }
+
+  void retain(const MemoryDisk::Held& replaced) {
+    auto record = std::make_shared<core::SongRecord>(core::as_replaced_audio(*replaced.record));
+    const auto row = disk().row_of ? disk().row_of(record->song.id) : std::nullopt;
+    if (row && services::library::wins_over(*row, record->song)) record->song = core::as_stored(*row);
+    disk().keep({record, replaced.audio, std::nullopt, replaced.rotten});
+    if (disk().on_stored) disk().on_stored(record->song);
+    if (store_.watcher_.stored && store_.alive()) store_.watcher_.stored(record->song);
   }
 
   static core::Task<void> put_later(MemorySongStore& store, MemoryDisk::Held held) {
@@ -363,6 +374,9 @@ core::Task<Result<std::vector<core::Song>>> MemorySongStore::held(std::optional<
 
 core::Task<Result<Bytes>> MemorySongStore::read_file(core::Digest audio, core::ByteRange range) {
   KADENZA_CO_TRY_VOID(alive());
+  for (const auto& [id, held] : disk_.held_) {
+    if (held.record->song.attachment && held.record->song.audio == audio) co_return cut(*held.audio, range);
+  }
   const auto found =
       std::ranges::find(disk_.gave_way_, audio, [](const auto& file) { return file.first.second; });
   if (found == disk_.gave_way_.end())

@@ -199,6 +199,9 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
   library_options.check_extended = [this] {
     return cluster ? cluster->document().view()->require_level(core::kExtensibleFormats) : Result<void>();
   };
+  library_options.is_partition_tolerant = [this] {
+    return !cluster || cluster->document().view()->require_level(core::kPartitionTolerance).has_value();
+  };
   KADENZA_TRY(library, services::library::LocalLibrary::open(std::move(library_options)));
 
   if (options.network) {

@@ -2,6 +2,7 @@
 #include "core/amendments.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <map>
 #include <tuple>
 
@@ -13,15 +14,25 @@ namespace kadenza::core {
 namespace {
 
 bool overrides(const Amendment& a, const Amendment& b) {
-  return std::tie(a.stamp, a.value) > std::tie(b.stamp, b.value);
+  return std::tie(a.stamp, a.value, a.origin) > std::tie(b.stamp, b.value, b.origin);
 }
 
-bool applies_to(const Amendment& amendment, const Song& record) {
-  return !amendment.recording.differs_from(TrackPosition::of(record.tags));
+std::uint64_t first_word(const Digest& hash) {
+  std::uint64_t word = 0;
+  for (const auto byte : std::span(hash.bytes).first<8>()) word = word << 8 | byte;
+  return word;
+}
+
+/// Earlier releases wrote "1", which leaves only the stamp.
+WallTime removal_date(const Amendment& removal) {
+  std::int64_t date = 0;
+  std::from_chars(removal.value.data(), removal.value.data() + removal.value.size(), date);
+  return WallTime(std::chrono::milliseconds(date > 1 ? date : static_cast<std::int64_t>(removal.stamp)));
 }
 
 void apply_amendment(const Amendment& amendment, Song& song) {
-  const auto& [field, recording, stamp, value] = amendment;
+  const auto& field = amendment.field;
+  const auto& value = amendment.value;
   if (const auto* tag = find_tag_field(field)) {
     if (!value.empty() || (field != "title" && field != "artist")) tag->set(song.tags, value);
   } else if (field == kCoverField) {
@@ -31,7 +42,7 @@ void apply_amendment(const Amendment& amendment, Song& song) {
   } else if (field == kStreamField && song.generation == 0) {
     song.stream = Digest::parse(value);
   } else if (field == kRemovedField && !value.empty()) {
-    song.removed = WallTime(std::chrono::milliseconds(static_cast<std::int64_t>(stamp)));
+    song.removed = removal_date(amendment);
   }
 }
 
@@ -46,6 +57,23 @@ bool TrackPosition::differs_from(const TrackPosition& other) const {
          std::max<int>(disc, 1) != std::max<int>(other.disc, 1);
 }
 
+Origin Origin::of(const Song& record) {
+  const auto& tags = record.tags;
+  const auto names =
+      std::to_string(tags.year) + '\n' + tags.musicbrainz_release + '\n' + std::string(tags.listed_artist());
+  return {.first_stored = static_cast<std::uint64_t>(record.first_stored.time_since_epoch().count()),
+          .release = first_word(sha256(names)),
+          .audio = first_word(record.stream.value_or(record.audio)),
+          .duration = static_cast<std::uint64_t>(record.properties.duration.count())};
+}
+
+bool Origin::differs_from(const Origin& other) const {
+  if (!known() || !other.known() || audio == other.audio) return false;
+  constexpr std::uint64_t kTolerance = std::chrono::milliseconds(kDurationTolerance).count();
+  const auto gap = std::max(duration, other.duration) - std::min(duration, other.duration);
+  return release != other.release || (first_stored != other.first_stored && gap > kTolerance);
+}
+
 const Song& as_stored(const Song& song) {
   return song.overlay ? song.overlay->record : song;
 }
@@ -55,10 +83,16 @@ std::span<const Amendment> amendments_of(const Song& song) {
   return song.overlay->amendments;
 }
 
+bool applies_to(const Amendment& amendment, const Song& song) {
+  const auto origin = song.overlay ? song.overlay->origin : Origin::of(song);
+  return !amendment.recording.differs_from(TrackPosition::of(as_stored(song).tags)) &&
+         !amendment.origin.differs_from(origin);
+}
+
 const Amendment* find_amendment(const Song& song, std::string_view field) {
   const Amendment* found = nullptr;
   for (const auto& amendment : amendments_of(song)) {
-    if (amendment.field != field || !applies_to(amendment, as_stored(song))) continue;
+    if (amendment.field != field || !applies_to(amendment, song)) continue;
     if (found == nullptr || overrides(amendment, *found)) found = &amendment;
   }
   return found;
@@ -66,15 +100,18 @@ const Amendment* find_amendment(const Song& song, std::string_view field) {
 
 Song amended(const Song& song, std::span<const Amendment> more) {
   if (more.empty()) return song;
-  std::map<std::pair<std::string_view, TrackPosition>, const Amendment*> latest;
+  std::map<std::tuple<std::string_view, TrackPosition, std::uint64_t, std::uint64_t>, const Amendment*>
+      latest;
   for (const auto some : {amendments_of(song), more}) {
     for (const auto& amendment : some) {
-      auto& entry = latest[{amendment.field, amendment.recording}];
+      const auto& origin = amendment.origin;
+      auto& entry = latest[{amendment.field, amendment.recording, origin.first_stored, origin.release}];
       if (entry == nullptr || overrides(amendment, *entry)) entry = &amendment;
     }
   }
   auto overlay = std::make_shared<Overlay>();
   overlay->record = as_stored(song);
+  overlay->origin = Origin::of(overlay->record);
   for (const auto& [key, amendment] : latest) overlay->amendments.push_back(*amendment);
 
   Song result = overlay->record;
@@ -85,11 +122,15 @@ Song amended(const Song& song, std::span<const Amendment> more) {
   return result;
 }
 
+std::uint64_t next_stamp(WallTime now, std::uint64_t replaced) {
+  const auto time = std::max<std::int64_t>(now.time_since_epoch().count(), UINT16_MAX + 1);
+  return std::max(static_cast<std::uint64_t>(time), replaced + 1);
+}
+
 Amendment next_amendment(const Song& song, std::string_view field, std::string value, WallTime now) {
-  auto stamp =
-      static_cast<std::uint64_t>(std::max<std::int64_t>(now.time_since_epoch().count(), UINT16_MAX + 1));
-  for (const auto& amendment : amendments_of(song)) stamp = std::max(stamp, amendment.stamp + 1);
-  return {std::string(field), TrackPosition::of(as_stored(song).tags), stamp, std::move(value)};
+  const auto* current = find_amendment(song, field);
+  return {std::string(field), TrackPosition::of(as_stored(song).tags),
+          next_stamp(now, current != nullptr ? current->stamp : 0), std::move(value)};
 }
 
 bool have_same_audio(const Song& a, const Song& b) {
@@ -106,14 +147,20 @@ bool are_distinct_tracks(const Song& a, const Song& b) {
          TrackPosition::of(as_stored(a).tags).differs_from(TrackPosition::of(as_stored(b).tags));
 }
 
-bool is_expired(const Song& song) {
-  const auto* expired = find_amendment(song, kExpiredField);
-  return song.removed && expired != nullptr &&
-         expired->value == std::to_string(song.removed->time_since_epoch().count());
+bool are_distinct_recordings(const Song& a, const Song& b) {
+  return are_distinct_tracks(a, b) ||
+         (!have_same_audio(a, b) && Origin::of(as_stored(a)).differs_from(Origin::of(as_stored(b))));
 }
 
-SongId attachment_id(const Digest& content) {
-  return SongId{Sha256().update("kadenza attachment").update(content.bytes).finish().bytes};
+std::string retention_of(const Song& song) {
+  if (song.attachment) return std::to_string(song.stamp) + ' ' + std::to_string(song.generation);
+  const auto* removal = song.removed ? find_amendment(song, kRemovedField) : nullptr;
+  return removal != nullptr ? std::to_string(removal->stamp) : std::string();
+}
+
+bool is_expired(const Song& song) {
+  const auto* expired = song.hidden() ? find_amendment(song, kExpiredField) : nullptr;
+  return expired != nullptr && expired->value == retention_of(song);
 }
 
 }  // namespace kadenza::core

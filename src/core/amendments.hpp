@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <span>
 #include <string>
@@ -24,11 +25,30 @@ struct TrackPosition {
   friend auto operator<=>(const TrackPosition&, const TrackPosition&) = default;
 };
 
+/// Tells apart recordings with the same names and position. All zero: unknown, as before feature level 3.
+struct Origin {
+  std::uint64_t first_stored = 0;  ///< milliseconds; a replacement keeps it
+  std::uint64_t release = 0;       ///< hash of year, MusicBrainz release and listed artist
+  std::uint64_t audio = 0;         ///< hash of the stream, or else of the file
+  std::uint64_t duration = 0;      ///< milliseconds
+
+  static Origin of(const Song& record);
+  bool known() const { return *this != Origin(); }
+  /// Other audio, and another release or length. A replacement may change the length.
+  bool differs_from(const Origin& other) const;
+
+  friend auto operator<=>(const Origin&, const Origin&) = default;
+};
+
+/// Two files of one track differ by less, whatever their formats.
+inline constexpr std::chrono::seconds kDurationTolerance{3};
+
 struct Amendment {
   std::string field;        ///< of core/tag_fields.hpp, one of those below, or unknown to this version
   TrackPosition recording;  ///< as stored in the record that it was made for
-  std::uint64_t stamp = 0;  ///< milliseconds since 1970; the parser version if it comes from a re-read
+  std::uint64_t stamp = 0;  ///< from next_stamp(); the parser version if it comes from a re-read
   std::string value;
+  Origin origin = {};  ///< of the record that it was made for
 
   bool from_user() const { return stamp > UINT16_MAX; }
 
@@ -38,15 +58,16 @@ struct Amendment {
 inline constexpr std::string_view kCoverField = "cover";      ///< a digest as text; empty = none
 inline constexpr std::string_view kLyricsField = "lyrics";    ///< likewise
 inline constexpr std::string_view kStreamField = "stream";    ///< likewise, for generation 0
-inline constexpr std::string_view kRemovedField = "removed";  ///< "1"; empty = restored
-inline constexpr std::string_view kExpiredField = "expired";  ///< the stamp of the removal that has expired
+inline constexpr std::string_view kRemovedField = "removed";  ///< the date in ms, or "1"; empty = restored
+inline constexpr std::string_view kExpiredField = "expired";  ///< the retention_of() that has ended
 inline constexpr std::string_view kParserField = "parser";  ///< its stamp is the version of the last re-read
 inline constexpr std::string_view kPreviousAudioField =
-    "previous_audio";  ///< "DIGEST SIZE" before a replacement
+    "previous_audio";  ///< "DIGEST SIZE [STAMP]" before a replacement
 
 struct Overlay {
   Song record;                        ///< as stored; it has no overlay itself
   std::vector<Amendment> amendments;  ///< sorted, one for each field and recording
+  Origin origin;                      ///< of `record`
 
   friend bool operator==(const Overlay&, const Overlay&) = default;
 };
@@ -54,14 +75,19 @@ struct Overlay {
 /// The song as its replicas store it, without amendments.
 const Song& as_stored(const Song& song);
 std::span<const Amendment> amendments_of(const Song& song);
+/// Whether the amendment was made for this recording, rather than for another that once had its id.
+bool applies_to(const Amendment& amendment, const Song& song);
 /// The amendment of this field that is in effect, or null.
 const Amendment* find_amendment(const Song& song, std::string_view field);
 
-/// The song with further amendments. Commutative, associative and idempotent. Amendments for another track
-/// that once had this id are kept but have no effect.
+/// The song with further amendments. Commutative, associative and idempotent. Amendments that do not apply
+/// are kept but have no effect.
 Song amended(const Song& song, std::span<const Amendment> more);
 
-/// An amendment that overrides all that `song` has, even if `now` is behind their stamps.
+/// The stamp of a write: the time in milliseconds, or more if that would not beat the value that it replaces.
+/// Stamps order writes and are not dates.
+std::uint64_t next_stamp(WallTime now, std::uint64_t replaced);
+/// An amendment without origin that overrides the song's value of this field.
 Amendment next_amendment(const Song& song, std::string_view field, std::string value, WallTime now);
 
 /// Whether the files are equal, or differ in their tags alone.
@@ -73,10 +99,13 @@ SongId alias_of(const Tags& tags);
 /// Whether two records with one id are different tracks of an album, rather than two files of one song.
 bool are_distinct_tracks(const Song& a, const Song& b);
 
-/// Whether the song is removed and its replicas may free its bytes.
-bool is_expired(const Song& song);
+/// The same, or tracks of different releases or lengths: neither may take the other's place.
+bool are_distinct_recordings(const Song& a, const Song& b);
 
-/// The id under which the cover or lyrics with this hash are stored.
-SongId attachment_id(const Digest& content);
+/// Names the period for which a hidden row's bytes are retained: one removal of a song, or one version of an
+/// attachment. Empty for a visible song.
+std::string retention_of(const Song& song);
+/// Whether that period has ended, so that the replicas may free the bytes.
+bool is_expired(const Song& song);
 
 }  // namespace kadenza::core

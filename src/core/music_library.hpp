@@ -12,6 +12,7 @@
 #include "core/clock.hpp"
 #include "core/error.hpp"
 #include "core/ids.hpp"
+#include "core/receipt.hpp"
 #include "core/song.hpp"
 #include "core/tag_fields.hpp"
 #include "core/task.hpp"
@@ -43,6 +44,7 @@ struct TagOverrides {
   bool restore = false;           ///< bring it back if it was removed
   std::optional<SongId> replace;  ///< the file becomes this song's audio, whatever its tags say
   bool by_admin = false;
+  Receipt receipt;
 
   Tags apply_to(Tags tags) const;
   /// Whether the file of this song, uploaded once more with these overrides, would be this song again.

@@ -130,7 +130,8 @@ struct Song {
   std::optional<Digest> stream;      ///< SHA-256 of the audio packets: retagging a file leaves it unchanged
   std::uint32_t generation = 0;      ///< how often the audio was replaced
   std::uint32_t parser_version = 0;  ///< 0 for songs stored before level 2
-  bool attachment = false;           ///< not a song: `audio` is a cover or lyrics that songs refer to
+  bool attachment = false;           ///< not a song: `audio` is a cover, lyrics or replaced audio
+  std::uint64_t stamp = 0;           ///< orders replacements of the record; needs feature level 3
   std::optional<WallTime> removed;
   SharedOverlay overlay;
 

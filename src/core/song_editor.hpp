@@ -53,9 +53,10 @@ class SongEditor {
   virtual ~SongEditor() = default;
 
   /// Returns the songs that it applied to, as they are now; at least one. The change is durable on this node
-  /// and spreads to the others. Nothing changes on these errors: kForbidden unless an admin or the owner of
-  /// all the songs asks; kConflict for the names of another song, or for audio that is no longer stored;
-  /// kNotFound; kInvalidArgument; and the error of a feature level that is too low.
+  /// and spreads to the others; `by.receipt` says if the write quorum has not confirmed it. Nothing changes
+  /// on these errors: kForbidden unless an admin or the owner of all the songs asks; kConflict for the names
+  /// of another song, or for audio that is no longer stored; kUnavailable if a restore or revert lacks the
+  /// write quorum; kNotFound; kInvalidArgument; and the error of a feature level that is too low.
   virtual Task<Result<std::vector<Song>>> correct(Correction correction, Deadline deadline) = 0;
 
   /// The removed songs that `by` may restore, the latest removal first.

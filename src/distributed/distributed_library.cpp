@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "distributed/distributed_library.hpp"
 
+#include "core/attachments.hpp"
 #include "distributed/replication/replicated_upload.hpp"
 #include "distributed/replication/replicator.hpp"
 #include "distributed/streaming/failover_stream.hpp"

@@ -54,6 +54,7 @@ class Receiver {
     for (const auto& [name, value] : request_.target.query)
       KADENZA_CO_TRY_VOID(parameters_.take(name, value));
     overrides_.by_admin = request_.principal->role == core::Role::kAdmin;
+    overrides_.receipt = request_.receipt;
 
     const auto boundary = multipart_boundary(request_.field(http::field::content_type).value_or(""));
     if (boundary && boundary->empty())

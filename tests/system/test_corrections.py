@@ -7,7 +7,7 @@ import shutil
 import pytest
 from cluster import Cluster, Partition, upload_at_once
 from fixtures import formats, mp3
-from kadenza import assert_problem, wait_until
+from kadenza import BINARY, assert_problem, wait_until
 from PIL import Image
 from test_account import account, as_user, log_in
 from test_repair import stored_at_last
@@ -47,6 +47,18 @@ def titles(node, album):
 
 def found(node, words):
     return [song["id"] for song in node.search(words)["songs"]]
+
+
+def rebuild_database(node):
+    assert node.stop() == 0
+    for file in node.data.glob("library.db*"):
+        file.unlink()
+    shutil.rmtree(node.data / "search")
+    node.start()
+
+
+def held_records(node):
+    return len(list((node.data / "blobs" / "records").rglob("*.pb")))
 
 
 def test_a_corrected_song_keeps_its_id_and_is_found_by_both_names(nodes, tune):
@@ -225,14 +237,82 @@ def test_corrections_survive_the_loss_of_the_database(new_node, tune):
     call(node, "PATCH", f"/songs/{kept['id']}", json={"title": "Renamed"})
     kept = call(node, "PUT", f"/songs/{kept['id']}/cover", data=cover)
     call(node, "DELETE", f"/songs/{gone['id']}", 204)
-    assert node.stop() == 0
-    for file in node.data.glob("library.db*"):
-        file.unlink()
-    shutil.rmtree(node.data / "search")
-    node.start()
+    rebuild_database(node)
     assert node.json("/songs")["items"] == [kept]
     assert node.get(f"/songs/{kept['id']}/cover").content == cover
     assert call(node, "POST", f"/songs/{gone['id']}/restore") == gone
+
+
+def replace_two_and_remove_one(node, tune):
+    """Returns the song that stays and its first file. The files' own tags would make other songs."""
+    old = tune("Tagged A")
+    kept, gone = node.stored(old, title="Kept"), node.stored(tune("Tagged B"), title="Gone")
+    for song in (kept, gone):
+        assert node.upload(tune("New"), replace=song["id"]).json()["updated"]
+    call(node, "DELETE", f"/songs/{gone['id']}", 204)
+    return kept, old
+
+
+def assert_revertible(node, kept, old):
+    wait_until(lambda: held_records(node) == 4, "both songs and their replaced audio have records")
+    assert [song["id"] for song in node.json("/songs")["items"]] == [kept["id"]]
+    call(node, "POST", f"/songs/{kept['id']}/revert-audio")
+    assert node.audio(kept["id"]).content == old
+
+
+def test_replaced_audio_and_retired_ids_survive_the_loss_of_the_database(new_node, tune):
+    node = new_node()
+    kept, old = replace_two_and_remove_one(node, tune)
+    second = call(node, "PATCH", f"/albums/{kept['album_id']}", json={"title": "Second", "artist": "Two"})
+    third = call(node, "PATCH", f"/albums/{second['id']}", json={"title": "Third", "artist": "Three"})
+    rebuild_database(node)
+    assert_revertible(node, kept, old)
+    assert node.json(f"/albums/{second['id']}")["id"] == third["id"]
+    assert node.json(f"/artists/{second['artist_id']}")["name"] == "Three"
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("rebuilt", [False, True])
+def test_what_the_last_release_replaced_stays_revertible(new_node, released_binary, tune, rebuilt):
+    node = new_node(binary=released_binary)
+    kept, old = replace_two_and_remove_one(node, tune)
+    node.binary = BINARY
+    if rebuilt:
+        rebuild_database(node)
+    else:
+        assert node.stop() == 0
+        node.start()
+    assert_revertible(node, kept, old)
+
+
+@pytest.mark.full
+@pytest.mark.timeout(300)
+def test_a_node_that_missed_two_renames_serves_the_shared_album(new_node, tune):
+    nodes = Cluster(new_node).grow(3)
+    song = nodes[0].stored(tune("A"))
+    everywhere(nodes, lambda each: titles(each, song["album_id"]) == ["A"])
+    assert nodes[2].stop() == 0
+    second = call(nodes[0], "PATCH", f"/albums/{song['album_id']}", json={"title": "Second"})
+    share = call(nodes[0], "POST", "/shares", 201, json={"items": [{"type": "album", "id": second["id"]}]})
+    third = call(nodes[0], "PATCH", f"/albums/{second['id']}", json={"title": "Third"})
+    nodes[2].start()
+    everywhere(nodes, lambda each: titles(each, third["id"]) == ["A"])
+    token = {"token": share["token"]}
+    everywhere(nodes, lambda each: len(each.get("/shared", params=token).json().get("songs", [])) == 1)
+
+
+@pytest.mark.full
+@pytest.mark.timeout(300)
+def test_a_lone_member_reports_unreplicated_corrections_and_refuses_a_restore(new_node, tune):
+    nodes = Cluster(new_node).grow(2)
+    path = f"/songs/{nodes[0].stored(tune('A'))['id']}"
+    assert "Kadenza-Replicated" not in nodes[0].request("PATCH", path, json={"year": 1990}).headers
+    assert nodes[1].stop() == 0
+    for answer in (nodes[0].request("PATCH", path, json={"year": 1991}), nodes[0].request("DELETE", path)):
+        assert answer.ok and answer.headers["Kadenza-Replicated"] == "false"
+    assert nodes[0].request("POST", f"{path}/restore").status_code == 503
+    nodes[1].start()
+    everywhere(nodes, lambda each: [song["year"] for song in each.json("/removed")["items"]] == [1991])
 
 
 @pytest.mark.full

@@ -14,7 +14,8 @@ inline constexpr std::size_t kVersionsPerPage = 5000;
 /// Calls of one node that wait for changes at the same time: one, and those that it gave up.
 inline constexpr std::size_t kWaitingPerPeer = 4;
 inline constexpr core::Duration kWaitMax = std::chrono::seconds(20);
-/// A row from the future would lose against every other and come last for ever: a clock may be wrong by this.
-inline constexpr core::Duration kClockSkewMax = std::chrono::seconds(60);
+/// How far ahead the date of a stored song may be. A wrong clock must not keep its song from being
+/// replicated.
+inline constexpr std::chrono::days kStoredDateAheadMax{3650};
 
 }  // namespace kadenza::distributed::catalogue

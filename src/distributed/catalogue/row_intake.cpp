@@ -23,7 +23,7 @@ void fill(RowIntake::Messages& messages, const std::vector<Song>& rows) {
 Result<std::vector<Song>> RowIntake::checked(const Messages& messages) {
   if (std::cmp_greater(messages.size(), kRowsPerMessage))
     return core::fail(Errc::kInvalidArgument, "a message has too many rows");
-  const auto latest = clock_.wall_now() + std::chrono::ceil<std::chrono::milliseconds>(kClockSkewMax);
+  const auto latest = clock_.wall_now() + kStoredDateAheadMax;
   std::vector<Song> rows;
   for (const auto& message : messages) {
     auto row = messages::song_from(message);

@@ -44,7 +44,7 @@ bool extensions_fit(const core::Song& song) {
     return field.type != core::TagField::Type::kText || fits(field.get(song.tags));
   };
   const auto stamp_fits = [](const core::Amendment& amendment) { return amendment.stamp <= kStampMax; };
-  return fits(song.owner) && list_fits(song.tags.artists) &&
+  return fits(song.owner) && song.stamp <= kStampMax && list_fits(song.tags.artists) &&
          std::ranges::all_of(core::tag_fields(), field_fits) &&
          std::ranges::all_of(core::amendments_of(song), stamp_fits);
 }

@@ -4,6 +4,6 @@ kadenza_library(kadenza_distributed_replication
   SOURCES claims.cpp further_copies.cpp holder.cpp lost_winners.cpp offers.cpp puller.cpp read_window.cpp
           remote_replicas.cpp remote_store.cpp replica_writer.cpp replica_access.cpp replicator.cpp transfers.cpp
           upload_claim.cpp
-  LINK kadenza_distributed_messages kadenza_distributed_placement kadenza_distributed_streaming
+  LINK kadenza_distributed_catalogue kadenza_distributed_messages kadenza_distributed_placement kadenza_distributed_streaming
        kadenza_proto_replication kadenza_services_catalogue kadenza_services_copies kadenza_services_editing kadenza_proto_catalogue kadenza_core
   PRECOMPILED_ASIO)

@@ -10,6 +10,7 @@
 
 #include "core/blocking.hpp"
 #include "core/planted_bugs.hpp"
+#include "distributed/catalogue/limits.hpp"
 #include "distributed/messages/song_message.hpp"
 #include "distributed/placement/directory.hpp"
 #include "distributed/replication/methods.hpp"
@@ -169,6 +170,11 @@ Result<void> Holder::check_time(core::WallTime first_stored) const {
   return {};
 }
 
+Result<void> Holder::check_date(const core::Song& song, OnConflict on_conflict) const {
+  const bool is_new = on_conflict == OnConflict::kKeep && song.generation == 0 && song.stamp == 0;
+  return check_time(is_new ? song.first_stored : song.first_stored - catalogue::kStoredDateAheadMax);
+}
+
 core::Task<Result<HeldSong>> Holder::store(core::SongRecord record, std::vector<kademlia::Contact> sources,
                                            OnConflict on_conflict, core::Deadline deadline) {
   return store(std::move(record), std::move(sources), on_conflict, deadline, parts_.replicas);
@@ -178,7 +184,7 @@ core::Task<Result<HeldSong>> Holder::store(core::SongRecord record, std::vector<
                                            OnConflict on_conflict, core::Deadline deadline,
                                            RemoteReplicas& through) {
   const auto& song = record.song;
-  KADENZA_CO_TRY_VOID(check_time(song.first_stored));
+  KADENZA_CO_TRY_VOID(check_date(song, on_conflict));
   Storing storing(*this, song.id);
   auto give_up = parts_.clock.now() + kOtherAudioTimeout;
   while (true) {
@@ -204,7 +210,7 @@ core::Task<Result<HeldSong>> Holder::store(core::SongRecord record, std::vector<
 
 core::Task<Result<HeldSong>> Holder::store(const Offer& offer, core::SongRecord record,
                                            core::Deadline deadline) {
-  KADENZA_CO_TRY_VOID(check_time(record.song.first_stored));
+  KADENZA_CO_TRY_VOID(check_date(record.song, OnConflict::kKeep));
   Storing storing(*this, record.song.id);
   while (storing.begin(SIZE_MAX) != Storing::Begin::kMine) {
     KADENZA_CO_TRY_VOID(co_await wait_for_another(deadline));

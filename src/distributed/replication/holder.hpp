@@ -59,7 +59,7 @@ class Holder {
  public:
   static constexpr std::size_t kStoresAtOnce = 64;
   static constexpr std::size_t kSourcesMax = 8;
-  /// A first-stored time further ahead of this node's clock is refused: it would lose against everything.
+  /// A new song dated further ahead of this node's clock is refused: it would lose against everything.
   static constexpr auto kClockErrorMax = std::chrono::seconds(60);
 
   struct Parts {
@@ -92,6 +92,8 @@ class Holder {
 
   /// kInvalidArgument when a song's time is to come: somebody's clock is wrong.
   core::Result<void> check_time(core::WallTime first_stored) const;
+  /// The same for a new song. Replacements and repairs keep the date that has been acknowledged.
+  core::Result<void> check_date(const core::Song& song, services::library::OnConflict on_conflict) const;
 
   /// Copies the song from `sources` and becomes a holder; when it is one, or another call is making it one,
   /// that is all. Yes means durable. `deadline` limits the wait for the copy to start; the copy fails only

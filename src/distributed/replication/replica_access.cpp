@@ -1,8 +1,15 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // What corrections need of a song's replicas.
+#include <algorithm>
+#include <map>
+
 #include "core/sha256.hpp"
 #include "distributed/catalogue/catalogue_methods.hpp"
+#include "distributed/catalogue/limits.hpp"
+#include "distributed/catalogue/reconciler.hpp"
+#include "distributed/catalogue/row_messages.hpp"
 #include "distributed/messages/song_message.hpp"
+#include "distributed/placement/partition.hpp"
 #include "distributed/replication/replicator.hpp"
 
 namespace kadenza::distributed::replication {
@@ -13,6 +20,8 @@ using core::Result;
 using core::Task;
 
 constexpr auto kRowTimeout = std::chrono::seconds(5);
+constexpr auto kSpreadTimeout = std::chrono::seconds(3);
+constexpr auto kRefreshTimeout = std::chrono::seconds(20);
 constexpr auto kReplicaReadTimeout = std::chrono::seconds(60);
 
 /// Asks the candidates in turn. kNotFound only if each of them says so.
@@ -36,24 +45,84 @@ Task<Result<core::UploadOutcome>> Replicator::store(std::shared_ptr<services::li
   return place(std::make_shared<const Offer>(std::move(offer)), deadline);
 }
 
-Task<void> Replicator::spread(std::vector<core::Song> rows) {
+Task<bool> Replicator::spread(std::vector<core::Song> rows) {
   for (auto& row : rows) {
-    const bool confirmed = co_await announced(std::move(row));
-    if (!confirmed) co_return;  // the others fetch the rest
+    const bool confirmed = co_await parts_.announce(std::move(row), parts_.clock.now() + kSpreadTimeout);
+    if (!confirmed) co_return false;  // the others fetch the rest
   }
+  co_return live_nodes() >= quorum();  // an announcement settles for the nodes that are live
+}
+
+Task<Result<void>> Replicator::refresh(std::vector<core::Song> rows, core::Deadline deadline) {
+  deadline = std::min<core::Deadline>(deadline, parts_.clock.now() + kRefreshTimeout);
+  const auto reachable = co_await check_quorum(deadline);
+  bool refreshed = reachable.has_value();
+  std::map<std::uint8_t, std::vector<core::Song>> by_shard;
+  for (auto& row : rows) by_shard[services::catalogue::shard_of(row)].push_back(std::move(row));
+  for (auto& shard : by_shard) {
+    if (refreshed) refreshed = co_await exchange_with_shard(std::move(shard.second), deadline);
+  }
+  if (refreshed) co_return Result<void>();
+  co_return core::fail(
+      Errc::kUnavailable,
+      core::message(
+          "correction_quorum_unreachable",
+          "this change needs {} nodes, but fewer can be reached; nothing was changed; try again when "
+          "more nodes are online",
+          quorum()));
+}
+
+Task<bool> Replicator::exchange_with_shard(std::vector<core::Song> rows, core::Deadline deadline) {
+  const auto partition = placement::partition_of_shard(services::catalogue::shard_of(rows.front()));
+  auto order = co_await parts_.directory.order(partition, deadline);
+  std::size_t answers = 0;
+  for (const auto& candidate : placement::by_liveness(std::move(order))) {
+    if (answers >= parts_.settings.replicas() || (candidate.silent && answers >= quorum())) break;
+    Result<void> exchanged;
+    if (!candidate.self) exchanged = co_await exchange_rows(candidate.contact, rows, deadline);
+    if (exchanged) ++answers;
+  }
+  co_return answers >= quorum();
+}
+
+Task<bool> Replicator::has_every_row(core::Deadline deadline) {
+  co_await parts_.directory.survey(deadline);
+  const auto members = parts_.directory.members();
+  const auto digests = co_await parts_.rows.digests();
+  if (!digests || members.size() + 1 < parts_.enrolled()) co_return false;
+  v1::DigestsRequest request;
+  request.set_shards(catalogue::pack(catalogue::ShardSet().set()));
+  request.set_summary(catalogue::summary_of(*digests));
+  for (const auto& member : members) {
+    const auto by = std::min<core::Deadline>(deadline, parts_.clock.now() + kRowTimeout);
+    const auto reply = co_await peers::call(parts_.peers, member.contact, request, by);
+    if (!reply || !reply->digests().empty()) co_return false;
+  }
+  co_return true;
 }
 
 Task<Result<void>> Replicator::exchange_row(kademlia::Contact with, core::Song row, core::Deadline deadline) {
-  v1::PutRowsRequest request;
-  messages::to_message(row, *request.add_rows());
-  const auto by = std::min<core::Deadline>(deadline, parts_.clock.now() + kRowTimeout);
-  KADENZA_CO_TRY(const auto reply, co_await peers::call(parts_.peers, with, std::move(request), by));
-  if (reply.winners().empty()) co_return Result<void>();
-  KADENZA_CO_TRY(auto theirs, messages::song_from(reply.winners(0)));
-  KADENZA_CO_TRY_VOID(parts_.holder.check_time(theirs.first_stored));
-  std::vector rows{theirs};
-  KADENZA_CO_TRY_VOID(co_await parts_.rows.merge(std::move(rows)));
-  take_winner(std::move(theirs));
+  return exchange_rows(with, std::vector{std::move(row)}, deadline);
+}
+
+Task<Result<void>> Replicator::exchange_rows(kademlia::Contact with, std::vector<core::Song> rows,
+                                             core::Deadline deadline) {
+  for (std::size_t next = 0; next < rows.size();) {
+    v1::PutRowsRequest request;
+    const auto end = std::min(rows.size(), next + catalogue::kRowsPerMessage);
+    for (; next < end; ++next) messages::to_message(rows[next], *request.add_rows());
+    const auto by = std::min<core::Deadline>(deadline, parts_.clock.now() + kRowTimeout);
+    KADENZA_CO_TRY(const auto reply, co_await peers::call(parts_.peers, with, std::move(request), by));
+    std::vector<core::Song> theirs;
+    for (const auto& message : reply.winners()) {
+      KADENZA_CO_TRY(auto row, messages::song_from(message));
+      KADENZA_CO_TRY_VOID(parts_.holder.check_date(row, services::library::OnConflict::kMerge));
+      theirs.push_back(std::move(row));
+    }
+    if (theirs.empty()) continue;
+    KADENZA_CO_TRY_VOID(co_await parts_.rows.merge(theirs));
+    for (auto& row : theirs) take_winner(std::move(row));
+  }
   co_return Result<void>();
 }
 

@@ -53,14 +53,20 @@ core::Task<void> Replicator::maintain() {
   return services::library::maintain_songs(editing_, parts_.clock, parts_.timers);
 }
 
+core::Task<Result<void>> Replicator::make_way_for(core::Song winner) {
+  const auto held = co_await parts_.songs.record(winner.id);
+  if (!held || !wins_over(winner, (*held)->song) || !core::are_distinct_recordings((*held)->song, winner))
+    co_return Result<void>();
+  auto filed =
+      co_await services::library::file_again(editing_, **held, parts_.clock.now() + kFileAgainTimeout);
+  if (!filed && filed.error().code == Errc::kCorrupted) co_return Result<void>();
+  co_return filed;
+}
+
 core::Task<Result<void>> Replicator::admit(core::Song song, OnConflict on_conflict) {
   const auto held = co_await parts_.songs.record(song.id);
-  if (held && !services::library::stays((*held)->song, song, on_conflict) &&
-      core::are_distinct_tracks((*held)->song, song)) {
-    auto filed =
-        co_await services::library::file_again(editing_, **held, parts_.clock.now() + kFileAgainTimeout);
-    if (!filed && filed.error().code != Errc::kCorrupted) co_return filed;
-  }
+  if (held && !services::library::stays((*held)->song, song, on_conflict))
+    KADENZA_CO_TRY_VOID(co_await make_way_for(song));
   if (on_conflict == OnConflict::kKeep) co_return Result<void>();
   const auto row = co_await row_of(song.id);
   if (row && core::is_expired(*row) && !wins_over(song, *row))
@@ -107,8 +113,9 @@ core::Task<Result<void>> Replicator::check_quorum(core::Deadline deadline) {
 core::Task<Result<core::UploadOutcome>> Replicator::place(std::shared_ptr<const Offer> offer,
                                                           core::Deadline deadline) {
   auto record = offer->record;
-  // A later generation takes the place of whatever is there, so it needs no claim.
-  const bool replaces = record.song.generation > 0 && record.song.first_stored != core::WallTime{};
+  // A replacement takes the place of whatever is there, so it needs no claim.
+  const bool replaces =
+      (record.song.generation > 0 || record.song.stamp > 0) && record.song.first_stored != core::WallTime{};
   Result<Claimed> claimed = Claimed{record.song.first_stored, {}};
   if (!replaces) claimed = co_await claim_song(parts_, record.song, quorum(), deadline);
   if (!claimed) co_return std::unexpected(std::move(claimed).error());
@@ -116,7 +123,9 @@ core::Task<Result<core::UploadOutcome>> Replicator::place(std::shared_ptr<const 
   if (held && held->audio != record.song.audio) {
     co_return core::UploadOutcome{std::move(*held), false, false, true};
   }
-  if (held) {
+  if (held && services::catalogue::replaces(record.song, *held)) {
+    record.song.first_stored = held->first_stored;  // a new version of an attachment
+  } else if (held) {
     record.song = std::move(*held);  // what is there is completed to its number of copies
   } else {
     record.song.first_stored = std::get<core::WallTime>(claimed->outcome);
@@ -129,6 +138,7 @@ core::Task<Result<core::UploadOutcome>> Replicator::place(std::shared_ptr<const 
     if (!lost) co_return core::UploadOutcome{*row, false, false, true};
     if (parts_.songs.check_extended()) {
       record.song.generation = row->generation + 1;
+      record.song.stamp = row->stamp;
       record.song.owner = row->owner;
     } else {
       record.song.first_stored = std::min(record.song.first_stored, row->first_stored - kJustBefore);
@@ -191,6 +201,12 @@ core::Task<bool> Replicator::has(Candidate candidate, core::Song song, core::Dea
 void Replicator::take_winner(core::Song winner) {
   auto take = [self = shared_from_this(), winner = core::as_stored(winner)]() -> core::Task<void> {
     (void)co_await services::library::forward_amendments(self->editing_, winner.id);
+    // Without waiting for the winner's audio, which may be offline or deleted.
+    while (true) {
+      const auto filed = co_await self->make_way_for(winner);
+      if (filed) break;
+      co_await self->parts_.timers.sleep_until(self->parts_.clock.now() + kTakePause);
+    }
     while (!co_await self->try_to_take(winner)) {
       co_await self->parts_.timers.sleep_until(self->parts_.clock.now() + kTakePause);
     }

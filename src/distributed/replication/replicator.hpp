@@ -60,7 +60,9 @@ class Replicator final : public services::library::Replication,
   core::Task<core::Result<core::UploadOutcome>> store(std::shared_ptr<services::library::IncomingSong> bytes,
                                                       services::library::ExaminedSong song,
                                                       core::Deadline deadline) override;
-  core::Task<void> spread(std::vector<core::Song> rows) override;
+  core::Task<bool> spread(std::vector<core::Song> rows) override;
+  core::Task<core::Result<void>> refresh(std::vector<core::Song> rows, core::Deadline deadline) override;
+  core::Task<bool> has_every_row(core::Deadline deadline) override;
   core::Task<core::Result<void>> synchronize(core::Song row, core::Deadline deadline) override;
   core::Task<bool> confirm(core::Song row, core::Deadline deadline) override;
   core::Task<core::Result<std::vector<std::uint8_t>>> read(core::SongId id, core::Digest audio,
@@ -94,6 +96,12 @@ class Replicator final : public services::library::Replication,
   core::Task<core::Result<void>> admit(core::Song song, services::library::OnConflict on_conflict);
   core::Task<core::Result<void>> exchange_row(kademlia::Contact with, core::Song row,
                                               core::Deadline deadline);
+  core::Task<core::Result<void>> exchange_rows(kademlia::Contact with, std::vector<core::Song> rows,
+                                               core::Deadline deadline);
+  /// With the live replicas of the rows' shard. False if they are fewer than the write quorum.
+  core::Task<bool> exchange_with_shard(std::vector<core::Song> rows, core::Deadline deadline);
+  /// Files the held record under a qualified id if `winner` is a different recording.
+  core::Task<core::Result<void>> make_way_for(core::Song winner);
   core::Task<bool> try_to_take(core::Song winner);
   core::Task<placement::Order> order_of(core::SongId id, core::Deadline deadline);
   /// For a copy that need not be here.

@@ -121,18 +121,18 @@ Result<std::vector<core::Song>> Catalogue::age_removals(core::Duration elapsed, 
   const auto ms = [](core::Duration time) -> std::int64_t { return time / std::chrono::milliseconds(1); };
   std::vector<core::Song> due;
   KADENZA_TRY(const bool any, database_.read([](Connection& connection) -> Result<bool> {
-    return Query(connection, "SELECT 1 FROM hidden_songs JOIN records USING (id) WHERE removed IS NOT NULL")
+    return Query(connection, "SELECT 1 FROM hidden_songs CROSS JOIN records USING (id) WHERE since < ?1",
+                 kAttachmentInUse)
         .step();
   }));
   if (!any) return due;  // an idle node's disk may sleep
   KADENZA_TRY_VOID(database_.write([&](Transaction& transaction) -> Result<void> {
     auto& connection = transaction.connection();
     Query(connection, "UPDATE totals SET value = value + ?1 WHERE name = 'uptime_ms'", ms(elapsed)).run();
-    Query rows(
-        connection,
-        "SELECT 0, hidden_songs.song FROM hidden_songs JOIN records USING (id) WHERE removed IS NOT NULL "
-        "AND since + ?1 <= (SELECT value FROM totals WHERE name = 'uptime_ms')",
-        ms(age));
+    Query rows(connection,
+               "SELECT 0, hidden_songs.song FROM hidden_songs CROSS JOIN records USING (id) "
+               "WHERE since <= (SELECT value - ?1 FROM totals WHERE name = 'uptime_ms')",
+               ms(age));
     while (rows.step()) {
       KADENZA_TRY(auto row, read_song(rows));
       due.push_back(std::move(row.item));

@@ -63,8 +63,8 @@ class Catalogue {
   /// Also that of a removed song or an attachment. kNotFound.
   core::Result<core::Song> row(core::SongId id) const;
   core::Result<std::vector<core::Song>> find(const RowQuery& query) const;
-  /// Adds `elapsed` to the time for which this node has run. Returns the removed songs that it holds and has
-  /// known as removed for at least `age` of that time.
+  /// Adds `elapsed` to the time for which this node has run. Returns the songs that it holds and has known as
+  /// removed for at least `age` of that time, and the attachments that no song has used for as long.
   core::Result<std::vector<core::Song>> age_removals(core::Duration elapsed, core::Duration age);
   /// Hidden rows included.
   core::Result<std::vector<core::Song>> songs_with_audio(core::Digest audio) const;

@@ -12,11 +12,14 @@ namespace kadenza::services::catalogue {
 /// Selects rows, those of removed songs included, by something other than their id.
 struct RowQuery {
   enum class By : std::uint8_t {
-    kAudio,    ///< `key` is the hash of the file
-    kStream,   ///< the hash of its audio packets
-    kAlias,    ///< core::alias_of() the current tags
-    kAlbum,    ///< the current album id
-    kRemoved,  ///< removed songs, the latest removal first; only those of `owner` unless that is empty
+    kAudio,          ///< `key` is the hash of the file
+    kStream,         ///< the hash of its audio packets
+    kAlias,          ///< core::alias_of() the current tags
+    kAlbum,          ///< the current album id
+    kRemoved,        ///< removed songs, the latest removal first; only those of `owner` unless that is empty
+    kAttachment,     ///< the songs that use the attachment with this id
+    kReplacedAudio,  ///< the replaced audio of the song with this id
+    kPreviousAudio,  ///< the songs that had this file before their last replacement
   };
 
   template <class Tag>

@@ -34,9 +34,13 @@ core::Song merged_row(const core::Song& a, const core::Song& b) {
   return core::amended(b_wins ? b : a, core::amendments_of(b_wins ? a : b));
 }
 
+bool replaces(const core::Song& a, const core::Song& b) {
+  return std::tie(a.stamp, a.generation) > std::tie(b.stamp, b.generation);
+}
+
 bool wins_over(const core::Song& a, const core::Song& b) {
   if (a.overlay || b.overlay) return wins_over(core::as_stored(a), core::as_stored(b));
-  if (a.generation != b.generation) return a.generation > b.generation;
+  if (replaces(a, b) || replaces(b, a)) return replaces(a, b);
   if (core::planted(core::PlantedBug::kLastWriterWins)) return a.first_stored > b.first_stored;
   const auto order = std::tie(a.first_stored, a.audio) <=> std::tie(b.first_stored, b.audio);
   if (order != 0 || a == b) return order < 0;

@@ -15,7 +15,9 @@ inline constexpr std::uint32_t kShards = 256;
 /// The shard of a song's row: that of its album or listed artist as stored. Amendments never change it.
 std::uint8_t shard_of(const core::Song& song);
 
-/// Which of two rows, or records, of one song everybody keeps: the higher generation, then the one stored
+/// Whether `a` is a later replacement than `b`: by stamp, and without stamps by generation.
+bool replaces(const core::Song& a, const core::Song& b);
+/// Which of two rows, or records, of one song everybody keeps: the later replacement, then the one stored
 /// first, the smaller audio hash when both were stored in the same millisecond. With the same audio too, an
 /// extended row wins over one that an old node stripped, and then the smaller comparison_key().
 bool wins_over(const core::Song& a, const core::Song& b);

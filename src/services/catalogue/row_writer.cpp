@@ -58,7 +58,8 @@ Result<void> RowWriter::replace(const core::Song& before, const core::Song& afte
   const auto since = find_integer(connection_, "SELECT since FROM hidden_songs WHERE id = ?1", before.id);
   KADENZA_TRY_VOID(remove(before));
   index_song_keys(connection_, after, &before);
-  if (after.hidden()) return add_hidden(after, before.removed == after.removed ? since : std::nullopt);
+  if (after.hidden())
+    return add_hidden(after, core::retention_of(before) == core::retention_of(after) ? since : std::nullopt);
   if (!position || before.first_stored != after.first_stored) return add(after);
   KADENZA_TRY_VOID(add_at(after, *position));
   Query(connection_,
@@ -71,6 +72,7 @@ Result<void> RowWriter::replace(const core::Song& before, const core::Song& afte
 Result<void> RowWriter::add_hidden(const core::Song& song, std::optional<std::int64_t> since) {
   // Another replica has counted the days, and the others would refuse this copy.
   if (core::is_expired(song)) since = INT64_MIN / 2;
+  if (song.attachment && is_attachment_in_use(connection_, song.id)) since = kAttachmentInUse;
   const auto shard = shard_of(song);
   const auto version = version_of(song);
   KADENZA_TRY(auto* const digest, digest_of(shard));
@@ -162,6 +164,7 @@ Result<bool> RowWriter::repair(const core::Song& song) {
         milliseconds(song.first_stored), short_hash(song.audio), std::span(encoded))
       .run();
   if (connection_.raw().getChanges() == 0) return false;
+  index_song_keys(connection_, song, nullptr);
   KADENZA_TRY_VOID(set_version(version_of(song)));
   return true;
 }

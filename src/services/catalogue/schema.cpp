@@ -7,10 +7,12 @@
 #include <SQLiteCpp/Transaction.h>
 #include <fmt/format.h>
 
+#include "core/attachments.hpp"
 #include "services/catalogue/legacy_song.hpp"
 #include "services/catalogue/regroup.hpp"
 #include "services/catalogue/row_version.hpp"
 #include "services/catalogue/song_codec.hpp"
+#include "services/catalogue/song_keys.hpp"
 
 namespace kadenza::services::catalogue {
 namespace {
@@ -196,18 +198,38 @@ ALTER TABLE albums ADD COLUMN cover BLOB;
 CREATE INDEX songs_without_album ON songs(position) WHERE album IS NULL;
 )sql";
 
+constexpr const char* kRetainedAttachments = R"sql(
+CREATE INDEX hidden_songs_by_age ON hidden_songs(since);
+UPDATE hidden_songs SET since = (SELECT value FROM totals WHERE name = 'uptime_ms') WHERE removed IS NULL;
+)sql";
+
+/// Replaced audio leaves `superseded`, so that recovery adopts it as an attachment.
+core::Result<void> index_attachments(Connection& connection) {
+  for (Query rows(connection, "SELECT song FROM songs UNION ALL SELECT song FROM hidden_songs");
+       rows.step();) {
+    const auto song = decode_song(rows.blob(0));
+    if (!song || !(song->overlay || song->lyrics || song->attachment)) continue;
+    index_song_keys(connection, *song, nullptr);
+    if (const auto previous = core::PreviousAudio::of(*song))
+      Query(connection, "DELETE FROM superseded WHERE id = ?1 AND audio = ?2", song->id, previous->audio)
+          .run();
+  }
+  return {};
+}
+
 struct Step {
   const char* sql;
   core::Result<void> (*then)(Connection&) = nullptr;
 };
 // regroup() needs the current schema: move it to a later step that changes the tables it writes.
-constexpr std::array<Step, 7> kSteps{{{kTables},
+constexpr std::array<Step, 8> kSteps{{{kTables},
                                       {kSuperseded},
                                       {kShardsAndReplacement, fill_shards},
                                       {kDocuments},
                                       {kAudioHashes, fill_audio_hashes},
                                       {kProtobufRows, convert_to_protobuf},
-                                      {kAmendments, regroup}}};
+                                      {kAmendments, regroup},
+                                      {kRetainedAttachments, index_attachments}}};
 
 int version_of(Connection& connection) {
   return connection.raw().execAndGet("PRAGMA user_version").getInt();

@@ -4,7 +4,9 @@
 #include <algorithm>
 
 #include "core/amendments.hpp"
+#include "core/attachments.hpp"
 #include "core/identity.hpp"
+#include "services/catalogue/former_ids.hpp"
 #include "services/catalogue/row_version.hpp"
 #include "services/catalogue/rows.hpp"
 
@@ -12,14 +14,46 @@ namespace kadenza::services::catalogue {
 namespace {
 
 // Values of song_keys.kind; stored, so never renumber. The n-th credited artist is kCreditKey + n.
-constexpr std::int32_t kAudioKey = 0, kStreamKey = 1, kAliasKey = 2, kAlbumKey = 3, kListedArtistKey = 4,
-                       kCreditKey = 5;
+constexpr std::int32_t kReplacedAudioKey = -2, kAttachmentKey = -1, kAudioKey = 0, kStreamKey = 1,
+                       kAliasKey = 2, kAlbumKey = 3, kListedArtistKey = 4, kCreditKey = 5;
+
+void put_key(Connection& connection, std::int32_t kind, std::uint64_t key, const core::Song& row) {
+  Query(connection, "INSERT OR IGNORE INTO song_keys VALUES (?1, ?2, ?3)", key, kind, row.id).run();
+}
 
 template <class Tag>
 void put_key(Connection& connection, std::int32_t kind, const core::Id<Tag>& key, const core::Song& row) {
-  Query(connection, "INSERT OR IGNORE INTO song_keys VALUES (?1, ?2, ?3)", short_hash({key.bytes}), kind,
-        row.id)
-      .run();
+  put_key(connection, kind, short_hash({key.bytes}), row);
+}
+
+void put_former_ids(Connection& connection, const core::Song& row) {
+  for (const auto& former : former_ids(row)) {
+    const auto current = group_ids(row.tags);
+    for (std::size_t i = 0; i < std::min(former.size(), current.size()); ++i) {
+      if (former[i] != 0 && former[i] != current[i])
+        put_key(connection, kAlbumKey + static_cast<std::int32_t>(i), former[i], row);
+    }
+  }
+}
+
+void put_attachment_uses(Connection& connection, const core::Song& row, const core::Song* before) {
+  const auto used = core::attachments_of(row);
+  for (const auto& id : used) {
+    put_key(connection, kAttachmentKey, id, row);
+    Query(connection, "UPDATE hidden_songs SET since = ?2 WHERE id = ?1", id, kAttachmentInUse).run();
+  }
+  if (before == nullptr) return;
+  for (const auto& id : core::attachments_of(*before)) {
+    if (used.contains(id)) continue;
+    Query(connection, "DELETE FROM song_keys WHERE key = ?1 AND kind = ?2 AND song = ?3",
+          short_hash({id.bytes}), kAttachmentKey, row.id)
+        .run();
+    if (is_attachment_in_use(connection, id)) continue;
+    Query(connection,
+          "UPDATE hidden_songs SET since = (SELECT value FROM totals WHERE name = 'uptime_ms') WHERE id = ?1",
+          id)
+        .run();
+  }
 }
 
 void put_retired_ids(Connection& connection, const core::Tags& former, const core::Song& row) {
@@ -68,19 +102,36 @@ bool RowQuery::matches(const core::Song& row) const {
       return row.album_id() == core::AlbumId{key};
     case By::kRemoved:
       return row.removed && (owner.empty() || row.owner == owner);
+    case By::kAttachment:
+      return core::attachments_of(row).contains(core::SongId{key});
+    case By::kReplacedAudio:
+      return core::replaced_audio_of(row) == core::SongId{key};
+    case By::kPreviousAudio: {
+      const auto previous = core::PreviousAudio::of(row);
+      return previous && previous->audio.bytes == key;
+    }
   }
   return false;
 }
 
 void index_song_keys(Connection& connection, const core::Song& row, const core::Song* before) {
   if (row.hidden()) put_key(connection, kAudioKey, row.audio, row);
+  if (const auto song = core::replaced_audio_of(row)) put_key(connection, kReplacedAudioKey, *song, row);
   if (row.attachment) return;
+  if (const auto previous = core::PreviousAudio::of(row))
+    put_key(connection, kAudioKey, previous->audio, row);
+  put_attachment_uses(connection, row, before);
+  put_former_ids(connection, row);
   if (row.stream) put_key(connection, kStreamKey, *row.stream, row);
   if (const auto alias = core::alias_of(row.tags); alias != row.id)
     put_key(connection, kAliasKey, alias, row);
   if (const auto album = row.album_id(); album && row.hidden()) put_key(connection, kAlbumKey, *album, row);
   put_retired_ids(connection, core::as_stored(row).tags, row);
   if (before != nullptr) put_retired_ids(connection, before->tags, row);
+}
+
+bool is_attachment_in_use(Connection& connection, const core::SongId& attachment) {
+  return Query(connection, KADENZA_KEYED, short_hash({attachment.bytes}), kAttachmentKey).step();
 }
 
 core::Result<std::vector<core::Song>> find_rows(Connection& connection, const RowQuery& query) {
@@ -91,6 +142,13 @@ core::Result<std::vector<core::Song>> find_rows(Connection& connection, const Ro
   };
   core::Result<void> done;
   switch (query.by) {
+    case RowQuery::By::kAttachment:
+      done = collect(KADENZA_KEYED, short_hash(key), kAttachmentKey);
+      break;
+    case RowQuery::By::kReplacedAudio:
+      done = collect(KADENZA_KEYED, short_hash(key), kReplacedAudioKey);
+      break;
+    case RowQuery::By::kPreviousAudio:
     case RowQuery::By::kAudio:
       done =
           collect(KADENZA_KEYED " UNION SELECT id FROM songs WHERE audio = ?1", short_hash(key), kAudioKey);

@@ -1,18 +1,23 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <vector>
 
 #include "services/catalogue/connection.hpp"
 #include "services/catalogue/row_query.hpp"
 
-/// The table song_keys, which finds songs by aliases, audio streams and retired album and artist ids. Entries
-/// are never deleted, so readers check the rows that they lead to.
+/// The table song_keys, which finds songs by aliases, audio streams, attachments and retired album and artist
+/// ids. Only the entries for attachments are ever deleted, so readers check the rows that they lead to.
 namespace kadenza::services::catalogue {
 
 /// Writes the keys of a row. `before`: the row that it replaces, or null.
 void index_song_keys(Connection& connection, const core::Song& row, const core::Song* before);
+
+/// hidden_songs.since of an attachment that a song uses. When its last use ends, its retention begins.
+inline constexpr std::int64_t kAttachmentInUse = INT64_MAX / 2;
+bool is_attachment_in_use(Connection& connection, const core::SongId& attachment);
 
 core::Result<std::vector<core::Song>> find_rows(Connection& connection, const RowQuery& query);
 

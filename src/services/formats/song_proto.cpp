@@ -97,6 +97,7 @@ bool read_extensions(const v1::Song& message, core::Song& song) {
   song.generation = message.generation();
   song.parser_version = message.parser_version();
   song.attachment = message.attachment();
+  song.stamp = message.stamp();
   const auto is_number = [](const std::optional<double>& value) { return std::isfinite(value.value_or(0)); };
   const auto& gain = tags.replay_gain;
   return std::ranges::all_of(std::array{gain.track_gain, gain.track_peak, gain.album_gain, gain.album_peak},
@@ -125,6 +126,7 @@ void write_extensions(const core::Song& song, v1::Song& message) {
   message.set_generation(song.generation);
   message.set_parser_version(song.parser_version);
   message.set_attachment(song.attachment);
+  message.set_stamp(song.stamp);
   if (song.lyrics) message.set_lyrics(bytes_of(*song.lyrics));
   if (song.stream) message.set_stream(bytes_of(*song.stream));
 }
@@ -135,6 +137,8 @@ std::optional<core::Song> with_amendments(core::Song song, const v1::Song& messa
   for (const auto& entry : message.amendments()) {
     auto& amendment =
         amendments.emplace_back(core::Amendment{entry.field(), {}, entry.stamp(), entry.value()});
+    const auto& origin = entry.origin();
+    amendment.origin = {origin.first_stored_ms(), origin.release(), origin.audio(), origin.duration_ms()};
     if (!narrow(entry.disc(), amendment.recording.disc) || !narrow(entry.track(), amendment.recording.track))
       return std::nullopt;
   }
@@ -151,6 +155,12 @@ void to_proto(const core::Song& row, v1::Song& message) {
     entry.set_track(amendment.recording.track);
     entry.set_stamp(amendment.stamp);
     entry.set_value(amendment.value);
+    if (!amendment.origin.known()) continue;
+    auto& origin = *entry.mutable_origin();
+    origin.set_first_stored_ms(amendment.origin.first_stored);
+    origin.set_release(amendment.origin.release);
+    origin.set_audio(amendment.origin.audio);
+    origin.set_duration_ms(amendment.origin.duration);
   }
   const auto& song = core::as_stored(row);
   write_extensions(song, message);

@@ -8,7 +8,7 @@
 #include <boost/asio/strand.hpp>
 #include <fmt/format.h>
 
-#include "core/amendments.hpp"
+#include "core/attachments.hpp"
 #include "core/blocking.hpp"
 #include "core/log.hpp"
 #include "services/library/editing/filed_upload.hpp"

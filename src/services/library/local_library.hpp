@@ -44,6 +44,8 @@ class LocalLibrary final : public core::MusicLibrary {
     bool clustered = false;
     /// Fails while the cluster lacks feature level 2 (docs/formats/song.md). Null: it never does.
     std::function<core::Result<void>()> check_extended;
+    /// Whether the cluster has feature level 3. Null: it has.
+    std::function<bool()> is_partition_tolerant;
   };
 
   /// Opens the library, rebuilding library.db if necessary (docs/recovery.md), and starts indexing, analysis

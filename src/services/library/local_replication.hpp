@@ -22,7 +22,12 @@ class LocalReplication final : public Replication {
     co_return core::UploadOutcome{
         .song = std::move(held.song), .added = held.added, .same_audio = same_audio};
   }
-  core::Task<void> spread(std::vector<core::Song> /*rows*/) override { co_return; }
+  core::Task<bool> spread(std::vector<core::Song> /*rows*/) override { co_return true; }
+  core::Task<core::Result<void>> refresh(std::vector<core::Song> /*rows*/,
+                                         core::Deadline /*deadline*/) override {
+    co_return core::Result<void>();
+  }
+  core::Task<bool> has_every_row(core::Deadline /*deadline*/) override { co_return true; }
   core::Task<core::Result<void>> synchronize(core::Song /*row*/, core::Deadline /*deadline*/) override {
     co_return core::Result<void>();
   }

@@ -179,9 +179,15 @@ core::Task<Result<void>> LocalSongStore::remove(core::SongId id, core::Digest au
   co_return co_await core::run_on(library_.options.blocking, std::move(work));
 }
 
-Result<void> LocalSongStore::remove_now(const core::SongId& id, const core::Digest& audio) {
+core::Task<Result<void>> LocalSongStore::expire(core::Song record) {
+  auto work = [this, song = std::move(record)] { return remove_now(song.id, song.audio, &song); };
+  co_return co_await core::run_on(library_.options.blocking, std::move(work));
+}
+
+Result<void> LocalSongStore::remove_now(const core::SongId& id, const core::Digest& audio,
+                                        const core::Song* version) {
   KADENZA_TRY(const auto record, library_.record(id));
-  KADENZA_TRY_VOID(library_.writer.remove(id, audio));
+  KADENZA_TRY_VOID(library_.writer.remove(id, audio, version));
   library_.record_cache.erase(id);
   library_.open_blobs.erase(audio);
   const std::lock_guard lock(mutex_);
@@ -193,8 +199,9 @@ core::Task<bool> LocalSongStore::adopt(core::SongRecord record) {
   auto work = [this, record = std::move(record)] {
     const auto& song = record.song;
     if (!library_.blobs.contains(song.audio) || library_.references.is_arriving(song.audio)) return false;
-    // Another track with this id must be filed again first.
-    if (const auto held = library_.record(song.id); held && core::are_distinct_tracks((*held)->song, song))
+    // Another recording with this id must be filed again first.
+    if (const auto held = library_.record(song.id);
+        held && core::are_distinct_recordings((*held)->song, song))
       return false;
     if (song.cover && !library_.blobs.read_all(*song.cover, kCoverBytesMax)) return false;
     return library_.orphans.adopt(record).value_or(false);
@@ -231,6 +238,10 @@ core::Task<Result<void>> LocalSongStore::check_cover(std::vector<std::uint8_t> i
 
 Result<void> LocalSongStore::check_extended() const {
   return library_.options.check_extended ? library_.options.check_extended() : Result<void>();
+}
+
+bool LocalSongStore::is_partition_tolerant() const {
+  return !library_.options.is_partition_tolerant || library_.options.is_partition_tolerant();
 }
 
 void LocalSongStore::note_alone() {

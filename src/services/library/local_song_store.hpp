@@ -31,11 +31,13 @@ class LocalSongStore final : public SongStore {
                                                          std::size_t limit) override;
   core::Task<core::Result<void>> verify(core::SongId id, std::uint64_t first, std::uint64_t count) override;
   core::Task<core::Result<void>> remove(core::SongId id, core::Digest audio) override;
+  core::Task<core::Result<void>> expire(core::Song record) override;
   core::Task<bool> adopt(core::SongRecord record) override;
   core::Task<core::Result<ExaminedSong>> reread(core::SongId id, core::Deadline deadline) override;
   core::Task<core::Result<void>> check_cover(std::vector<std::uint8_t> image,
                                              core::Deadline deadline) override;
   core::Result<void> check_extended() const override;
+  bool is_partition_tolerant() const override;
   void note_alone() override;
   void watch(Watcher watcher) override;
   std::uint64_t used_bytes() const override;
@@ -48,7 +50,8 @@ class LocalSongStore final : public SongStore {
   void note_rotten(const core::SongId& id);
 
  private:
-  core::Result<void> remove_now(const core::SongId& id, const core::Digest& audio);
+  core::Result<void> remove_now(const core::SongId& id, const core::Digest& audio,
+                                const core::Song* version = nullptr);
   core::Result<std::size_t> remove_unused(const std::vector<core::Digest>& blobs);
   core::Result<void> verify_now(const core::SongId& id, std::uint64_t first, std::uint64_t count);
 

@@ -2,8 +2,8 @@
 #include "services/library/record_writer.hpp"
 
 #include "core/amendments.hpp"
+#include "core/attachments.hpp"
 #include "core/log.hpp"
-#include "core/song_editor.hpp"
 #include "services/formats/song_proto.hpp"
 
 namespace kadenza::services::library {
@@ -12,21 +12,24 @@ using core::Result;
 
 Result<HeldSong> RecordWriter::store(const core::SongRecord& record, OnConflict on_conflict) {
   HeldSong held;
+  std::vector<core::Song> added;
   KADENZA_TRY_VOID(parts_.database.write([&](catalogue::Transaction& transaction) -> Result<void> {
-    KADENZA_TRY(held, put(transaction, record, on_conflict));
+    added.clear();
+    KADENZA_TRY(held, put(transaction, record, on_conflict, added));
     return {};
   }));
-  if (!held.added) return held;
-  announce(held.song);
-  const std::lock_guard lock(sidecar_mutex_);
-  if (const auto written = write_sidecar(held.song.id); !written)
-    core::log::warn("song {} has no sidecar until the next check: {}", held.song.id.text(),
-                    written.error().detail);
+  for (const auto& song : added) announce(song);
+  for (const auto& song : added) {
+    const std::lock_guard lock(sidecar_mutex_);
+    if (const auto written = write_sidecar(song.id); !written)
+      core::log::warn("song {} has no sidecar until the next check: {}", song.id.text(),
+                      written.error().detail);
+  }
   return held;
 }
 
 Result<HeldSong> RecordWriter::put(catalogue::Transaction& transaction, const core::SongRecord& record,
-                                   OnConflict on_conflict) {
+                                   OnConflict on_conflict, std::vector<core::Song>& added) {
   const auto& song = record.song;
   KADENZA_TRY(auto there, parts_.records.get(transaction, song.id));
   if (there && stays(there->song, song, on_conflict)) return HeldSong{std::move(there->song), false};
@@ -40,12 +43,13 @@ Result<HeldSong> RecordWriter::put(catalogue::Transaction& transaction, const co
   if (there && there->song.audio == song.audio) {
     KADENZA_TRY_VOID(parts_.records.remove(transaction, song.id, song.audio));
   } else if (there) {
-    // Superseded audio is kept for a day from this time; replaced audio must stay restorable.
-    const auto extra = song.generation > there->song.generation ? core::kRetention : std::chrono::days(0);
     KADENZA_TRY_VOID(parts_.records.supersede(transaction, song.id, there->song.audio, song.audio,
-                                              parts_.clock.wall_now() + extra));
+                                              parts_.clock.wall_now()));
+    if (core::retains_audio(there->song, stored.song) && parts_.blobs.contains(there->song.audio))
+      KADENZA_TRY_VOID(put(transaction, core::as_replaced_audio(*there), OnConflict::kMerge, added));
   }
   KADENZA_TRY_VOID(parts_.records.put_if_absent(transaction, stored));
+  added.push_back(stored.song);
   return HeldSong{std::move(stored.song), true};
 }
 
@@ -61,10 +65,16 @@ Result<void> RecordWriter::write_sidecar(const core::SongId& id) {
   return parts_.sidecars.write(*record);
 }
 
-Result<void> RecordWriter::remove(const core::SongId& id, const core::Digest& audio) {
+Result<void> RecordWriter::remove(const core::SongId& id, const core::Digest& audio,
+                                  const core::Song* version) {
   const std::lock_guard lock(sidecar_mutex_);
   std::vector<core::Digest> released;
   KADENZA_TRY_VOID(parts_.database.write([&](catalogue::Transaction& transaction) -> Result<void> {
+    if (version != nullptr) {
+      KADENZA_TRY(const auto there, parts_.records.get(transaction, id));
+      if (there && there->song != *version)
+        return core::fail(core::Errc::kNotFound, "the record has been replaced");
+    }
     KADENZA_TRY(released, parts_.records.remove(transaction, id, audio));
     return parts_.sidecars.remove(id);
   }));
@@ -73,16 +83,15 @@ Result<void> RecordWriter::remove(const core::SongId& id, const core::Digest& au
   return {};
 }
 
-Result<std::optional<core::Song>> RecordWriter::restore(catalogue::Transaction& transaction,
-                                                        const core::SongRecord& record) {
+Result<void> RecordWriter::restore(catalogue::Transaction& transaction, const core::SongRecord& record,
+                                   std::vector<core::Song>& added) {
   if (formats::has_all_chunks(record) && parts_.blobs.contains(record.song.audio)) {
-    KADENZA_TRY(auto held, put(transaction, record, OnConflict::kMerge));
-    if (held.added) return std::move(held.song);
+    KADENZA_TRY_VOID(put(transaction, record, OnConflict::kMerge, added));
   } else if (!parts_.catalogue.row(record.song.id)) {
     // The row alone keeps id and tags, and lets the file be adopted whenever it is there.
     KADENZA_TRY_VOID(parts_.catalogue.merge(transaction, std::span(&record.song, 1)));
   }
-  return std::nullopt;
+  return {};
 }
 
 Result<std::size_t> RecordWriter::reconcile(std::span<const core::SongId> ids) {
@@ -98,13 +107,13 @@ Result<std::size_t> RecordWriter::reconcile(std::span<const core::SongId> ids) {
   }
   std::vector<core::Song> restored;
   KADENZA_TRY_VOID(parts_.database.write([&](catalogue::Transaction& transaction) -> Result<void> {
-    for (const auto& record : found) {
-      KADENZA_TRY(auto song, restore(transaction, record));
-      if (song) restored.push_back(std::move(*song));
-    }
+    for (const auto& record : found) KADENZA_TRY_VOID(restore(transaction, record, restored));
     return {};
   }));
   for (const auto& song : restored) announce(song);
+  for (const auto& song : restored) {
+    if (core::replaced_audio_of(song)) KADENZA_TRY_VOID(write_sidecar(song.id));
+  }
   for (const auto& id : ids) KADENZA_TRY_VOID(write_sidecar(id));
   return restored.size();
 }

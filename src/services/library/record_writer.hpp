@@ -34,18 +34,21 @@ class RecordWriter {
   /// Commits record and catalogue row, then writes the sidecar. The blobs must be durable and pinned.
   core::Result<HeldSong> store(const core::SongRecord& record, OnConflict on_conflict);
 
-  /// Deletes the record, its sidecar and the blobs that only it named. kNotFound if it has other audio.
-  core::Result<void> remove(const core::SongId& id, const core::Digest& audio);
+  /// Deletes the record, its sidecar and the blobs that only it named. kNotFound if it has other audio, or
+  /// differs from `version` where that is given.
+  core::Result<void> remove(const core::SongId& id, const core::Digest& audio,
+                            const core::Song* version = nullptr);
 
   /// Merges the sidecars of these songs into the database in one transaction, and rewrites the sidecars that
   /// then differ. Returns how many records were restored.
   core::Result<std::size_t> reconcile(std::span<const core::SongId> ids);
 
  private:
+  /// Appends the records that it adds to `added`: the one given, and before it the audio that it replaces.
   core::Result<HeldSong> put(catalogue::Transaction& transaction, const core::SongRecord& record,
-                             OnConflict on_conflict);
-  core::Result<std::optional<core::Song>> restore(catalogue::Transaction& transaction,
-                                                  const core::SongRecord& record);
+                             OnConflict on_conflict, std::vector<core::Song>& added);
+  core::Result<void> restore(catalogue::Transaction& transaction, const core::SongRecord& record,
+                             std::vector<core::Song>& added);
   core::Result<void> write_sidecar(const core::SongId& id);
   void announce(const core::Song& song);
 

@@ -39,13 +39,13 @@ struct HeldSong {
 
 /// What to do with a record of the same song, but of other audio, that is there already.
 enum class OnConflict : std::uint8_t {
-  kKeep,   ///< it stays: a write replaces only a record of an older generation
+  kKeep,   ///< it stays: unless the write is a later replacement
   kMerge,  ///< the one that wins_over() stays: after a partition, all nodes must end with the same
 };
 
 /// Whether the record that is there stays when `other` is to be stored.
 inline bool stays(const core::Song& there, const core::Song& other, OnConflict on_conflict) {
-  if (other.generation > there.generation) return false;
+  if (catalogue::replaces(other, there)) return false;
   const bool keeps = on_conflict == OnConflict::kKeep || core::planted(core::PlantedBug::kLoserKept);
   return keeps || !catalogue::wins_over(other, there);
 }
@@ -80,8 +80,8 @@ class IncomingSong {
 
   /// Makes this node a holder: checks that the bytes are the record's (kCorrupted), stores audio, cover and
   /// record durably (fsync), and adds the catalogue row. Of a record that loses against one with other audio,
-  /// the bytes stay for 24 h for streams under way. One that the catalogue knows to have lost is not stored.
-  /// No write() afterwards.
+  /// the bytes stay for 24 h for streams under way, and as an attachment if core::retains_audio(). One that
+  /// the catalogue knows to have lost is not stored. No write() afterwards.
   virtual core::Task<core::Result<HeldSong>> commit(core::SongRecord record, std::optional<core::Image> cover,
                                                     OnConflict on_conflict, core::Deadline deadline) = 0;
 };
@@ -139,6 +139,11 @@ class SongStore {
   /// here, or has other audio.
   virtual core::Task<core::Result<void>> remove(core::SongId id, core::Digest audio) = 0;
 
+  /// The same, unless another version of the record has been stored meanwhile.
+  virtual core::Task<core::Result<void>> expire(core::Song record) {
+    co_return co_await remove(record.id, record.audio);
+  }
+
   /// Stores another node's record if its files are already on this disk, as after the loss of library.db.
   /// False if they have to be fetched.
   virtual core::Task<bool> adopt(core::SongRecord /*record*/) { co_return false; }
@@ -155,6 +160,8 @@ class SongStore {
   }
   /// Fails while older nodes would damage what needs feature level 2 (docs/formats/song.md). Never blocks.
   virtual core::Result<void> check_extended() const { return {}; }
+  /// Whether the cluster has feature level 3. Never blocks.
+  virtual bool is_partition_tolerant() const { return true; }
   /// The cluster has no other member, so recovery need not wait for its rows. Never blocks.
   virtual void note_alone() {}
 

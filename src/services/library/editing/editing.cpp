@@ -5,7 +5,9 @@
 
 #include <fmt/format.h>
 
+#include "core/attachments.hpp"
 #include "core/sha256.hpp"
+#include "services/catalogue/former_ids.hpp"
 #include "services/formats/song_proto.hpp"
 
 namespace kadenza::services::library {
@@ -42,21 +44,43 @@ Result<void> check_row_size(const Song& row) {
 
 Song with_amendments(const Editing& editing, const Song& song, const core::TagValues& values) {
   const auto now = editing.clock.wall_now();
+  const auto origin =
+      editing.songs.is_partition_tolerant() ? core::Origin::of(core::as_stored(song)) : core::Origin();
   std::vector<core::Amendment> amendments;
   for (const auto& [field, value] : values)
-    amendments.push_back(core::next_amendment(song, field, value, now));
-  return core::amended(song, amendments);
+    amendments.emplace_back(core::next_amendment(song, field, value, now)).origin = origin;
+  auto result = core::amended(song, amendments);
+  if (catalogue::group_ids(result.tags) == catalogue::group_ids(song.tags)) return result;
+  // The new ids too, because a concurrent edit may override them before other nodes have seen them.
+  for (const auto& tags : {song.tags, result.tags}) {
+    auto ids = catalogue::former_ids_amendment(result, tags, now);
+    if (!ids) continue;
+    ids->origin = origin;
+    result = core::amended(result, std::span(&*ids, 1));
+  }
+  return result;
 }
 
-Task<Result<void>> publish(const Editing& editing, std::vector<Song> rows) {
+std::uint64_t next_record_stamp(const Editing& editing, std::uint64_t replaced) {
+  if (!editing.songs.is_partition_tolerant()) return replaced;
+  return core::next_stamp(editing.clock.wall_now(), replaced);
+}
+
+Task<Result<Song>> refreshed_row(const Editing& editing, Song row, core::Deadline deadline) {
+  std::vector rows{row};
+  KADENZA_CO_TRY_VOID(co_await editing.replication.refresh(std::move(rows), deadline));
+  KADENZA_CO_TRY(const auto current, co_await find_row(editing, row.id));
+  co_return current.value_or(row);
+}
+
+Task<Result<bool>> publish(const Editing& editing, std::vector<Song> rows) {
   for (std::span rest(rows); !rest.empty();) {
     const auto some = rest.first(std::min(rest.size(), kMergedMax));
     std::vector<Song> batch(some.begin(), some.end());
     KADENZA_CO_TRY_VOID(co_await editing.rows.merge(std::move(batch)));
     rest = rest.subspan(some.size());
   }
-  co_await editing.replication.spread(std::move(rows));
-  co_return Result<void>();
+  co_return co_await editing.replication.spread(std::move(rows));
 }
 
 Task<Result<core::TagValues>> tag_amendments(const Editing& editing, Song song, core::TagValues values) {
@@ -99,6 +123,8 @@ Task<Result<core::Digest>> store_attachment(const Editing& editing, Bytes conten
   song.id = core::attachment_id(song.audio);
   song.size = content.size();
   song.attachment = true;
+  KADENZA_CO_TRY(const auto known, co_await find_row(editing, song.id));
+  song.stamp = next_record_stamp(editing, known ? known->stamp : 0);
   song.tags.title = "attachment";
   song.tags.artist = song.audio.text();  // spreads the rows over the shards
   for (std::span<const std::uint8_t> rest(content); !rest.empty();) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -23,11 +24,17 @@ class Replication {
  public:
   virtual ~Replication() = default;
 
-  /// Stores the song durably, or finds its id taken. Stamps it unless its generation is above 0.
+  /// Stores the song durably, or finds its id taken. Dates it unless it is a replacement.
   virtual core::Task<core::Result<core::UploadOutcome>> store(std::shared_ptr<IncomingSong> bytes,
                                                               ExaminedSong song, core::Deadline deadline) = 0;
-  /// Sends rows that are merged here to other nodes, as far as they answer at once.
-  virtual core::Task<void> spread(std::vector<core::Song> rows) = 0;
+  /// Sends rows that are merged here to other nodes, as far as they answer at once. False if the write quorum
+  /// has not confirmed them; anti-entropy delivers them later.
+  virtual core::Task<bool> spread(std::vector<core::Song> rows) = 0;
+  /// Merges what other nodes know of these rows into this node's catalogue. kUnavailable if fewer nodes
+  /// answer than an upload needs.
+  virtual core::Task<core::Result<void>> refresh(std::vector<core::Song> rows, core::Deadline deadline) = 0;
+  /// Whether every storing member has just answered with the same catalogue as this node's.
+  virtual core::Task<bool> has_every_row(core::Deadline deadline) = 0;
   /// Exchanges the row with every replica of its song; fails if one does not answer.
   virtual core::Task<core::Result<void>> synchronize(core::Song row, core::Deadline deadline) = 0;
   /// Gives the row to one replica that has its audio. False if there is none.
@@ -55,15 +62,21 @@ core::Result<void> check_row_size(const core::Song& row);
 
 /// The song with these fields set by a user now. Values are as in core::Amendment.
 core::Song with_amendments(const Editing& editing, const core::Song& song, const core::TagValues& values);
-/// Merges the rows into this node's catalogue and spreads them.
-core::Task<core::Result<void>> publish(const Editing& editing, std::vector<core::Song> rows);
+/// Merges the rows into this node's catalogue and spreads them. False if they lack the write quorum.
+core::Task<core::Result<bool>> publish(const Editing& editing, std::vector<core::Song> rows);
+/// The row with what the write quorum knows of it. Fails as Replication::refresh().
+core::Task<core::Result<core::Song>> refreshed_row(const Editing& editing, core::Song row,
+                                                   core::Deadline deadline);
+/// The stamp of a record that replaces one with this stamp. Unchanged below feature level 3.
+std::uint64_t next_record_stamp(const Editing& editing, std::uint64_t replaced);
 
 /// The amendments that give `song` these tags. kInvalidArgument for an unknown field or an unusable value;
 /// kConflict if another song has the resulting names.
 core::Task<core::Result<core::TagValues>> tag_amendments(const Editing& editing, core::Song song,
                                                          core::TagValues values);
 
-/// Stores a cover or lyrics on its own replicas, unless it is there. Returns its hash.
+/// Stores a cover or lyrics on its own replicas, as a new version that no earlier expiry applies to. Returns
+/// its hash.
 core::Task<core::Result<core::Digest>> store_attachment(const Editing& editing, Bytes content,
                                                         core::Deadline deadline);
 

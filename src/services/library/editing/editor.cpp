@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/library/editing/editor.hpp"
 
+#include <algorithm>
 #include <charconv>
 #include <set>
 
 #include <fmt/format.h>
 
+#include "core/attachments.hpp"
 #include "core/identity.hpp"
 #include "services/library/editing/filed_upload.hpp"
 
@@ -33,24 +35,65 @@ bool parse_count(std::string_view text, std::uint64_t& number) {
   return error == std::errc() && end == text.end();
 }
 
+/// The file to go back to: the previous one, or that of a later replacement which lost to a concurrent one.
+core::Task<Result<std::optional<core::PreviousAudio>>> audio_to_revert_to(const Editing& editing, Song song) {
+  constexpr std::uint32_t kReplacedFilesMax = 10'000;
+  auto latest = core::PreviousAudio::of(song);
+  const auto query = RowQuery::of(RowQuery::By::kReplacedAudio, song.id, kReplacedFilesMax);
+  KADENZA_CO_TRY(const auto files, co_await editing.rows.find(query));
+  for (const auto& file : files) {
+    if (file.audio == song.audio || file.first_stored != song.first_stored || core::is_expired(file))
+      continue;
+    if (!latest || file.stamp > latest->stamp)
+      latest = core::PreviousAudio{file.audio, file.size, file.stamp};
+  }
+  co_return latest;
+}
+
+std::unexpected<core::Error> no_replica_to_restore(const Song& song) {
+  return core::fail(
+      Errc::kUnavailable,
+      core::message("restore_replicas_unreachable",
+                    "no replica of \"{}\" can be reached; try again later, or upload the file with --restore",
+                    song.tags.title));
+}
+
 }  // namespace
 
-Editor::Songs Editor::targets(const Correction& correction) {
-  const bool restoring = std::holds_alternative<Correction::Restore>(correction.change);
-  std::vector<Song> songs;
+Editor::Songs Editor::rows_of(const Correction& correction) {
   if (const auto* album = std::get_if<core::AlbumId>(&correction.target)) {
     const auto query = RowQuery::of(RowQuery::By::kAlbum, *album, kAlbumSongsMax);
-    KADENZA_CO_TRY(songs, co_await editing_->rows.find(query));
-  } else {
-    KADENZA_CO_TRY(auto row, co_await find_row(*editing_, std::get<core::SongId>(correction.target)));
-    if (row && !row->attachment) songs.push_back(std::move(*row));
+    co_return co_await editing_->rows.find(query);
   }
-  // Of an album, the songs whose audio has been freed stay removed, unless there are no others.
+  std::vector<Song> songs;
+  KADENZA_CO_TRY(auto row, co_await find_row(*editing_, std::get<core::SongId>(correction.target)));
+  if (row && !row->attachment) songs.push_back(std::move(*row));
+  co_return songs;
+}
+
+/// This node's rows may be stale, so a song that they show as already changed is a target all the same.
+Editor::Songs Editor::targets(const Correction& correction, core::Deadline deadline) {
+  const bool restoring = std::holds_alternative<Correction::Restore>(correction.change);
+  const bool needs_replicas = restoring || std::holds_alternative<Correction::RevertAudio>(correction.change);
+  KADENZA_CO_TRY(auto songs, co_await rows_of(correction));
+  bool cut_off = false;
+  if (needs_replicas || songs.empty() || std::ranges::any_of(songs, &Song::hidden)) {
+    const auto refreshed = co_await editing_->replication.refresh(songs, deadline);
+    if (!refreshed && (needs_replicas || songs.empty())) co_return std::unexpected(refreshed.error());
+    cut_off = !refreshed;
+    KADENZA_CO_TRY(songs, co_await rows_of(correction));
+  }
   const auto restorable = [](const Song& song) { return song.removed && !core::is_expired(song); };
   if (restoring && std::ranges::any_of(songs, restorable)) {
-    std::erase_if(songs, std::not_fn(restorable));
+    // Of an album, the songs whose audio has been freed stay removed, unless there are no others.
+    std::erase_if(songs, [&](const Song& song) {
+      return core::is_expired(song) || (!song.removed && !check_permission(song, correction.by));
+    });
   } else if (!restoring) {
-    std::erase_if(songs, [](const Song& song) { return song.hidden(); });
+    const bool again = cut_off && std::holds_alternative<Correction::Remove>(correction.change);
+    std::erase_if(songs, [&](const Song& song) {
+      return song.removed && !(again && restorable(song) && check_permission(song, correction.by));
+    });
   }
   if (songs.empty())
     co_return core::fail(Errc::kNotFound,
@@ -60,8 +103,18 @@ Editor::Songs Editor::targets(const Correction& correction) {
 }
 
 Editor::Songs Editor::correct(Correction correction, core::Deadline deadline) {
-  KADENZA_CO_TRY(auto songs, co_await targets(correction));
+  KADENZA_CO_TRY(auto songs, co_await targets(correction, deadline));
   KADENZA_CO_TRY_VOID(editing_->songs.check_extended());
+  if (std::holds_alternative<Correction::RevertAudio>(correction.change))
+    co_return co_await revert_audio(std::move(songs), std::move(correction.by), deadline);
+  const auto receipt = correction.by.receipt;
+  KADENZA_CO_TRY(songs, co_await amend(std::move(songs), std::move(correction), deadline));
+  KADENZA_CO_TRY(const bool replicated, co_await publish(*editing_, songs));
+  if (!replicated) receipt.note_unreplicated();
+  co_return songs;
+}
+
+Editor::Songs Editor::amend(std::vector<Song> songs, Correction correction, core::Deadline deadline) {
   auto& change = correction.change;
   if (auto* tags = std::get_if<Correction::SetTags>(&change)) {
     const bool of_album = std::holds_alternative<core::AlbumId>(correction.target);
@@ -77,12 +130,10 @@ Editor::Songs Editor::correct(Correction correction, core::Deadline deadline) {
     co_return co_await set_blob(std::move(songs), core::kLyricsField, std::move(text), deadline);
   }
   if (std::holds_alternative<Correction::Remove>(change)) {
-    std::string removed = "1";
-    co_return co_await set_field(std::move(songs), core::kRemovedField, std::move(removed));
+    const auto date = std::max<std::int64_t>(editing_->clock.wall_now().time_since_epoch().count(), 1);
+    co_return set_field(std::move(songs), core::kRemovedField, std::to_string(date));
   }
-  if (std::holds_alternative<Correction::Restore>(change))
-    co_return co_await restore(std::move(songs), deadline);
-  co_return co_await revert_audio(std::move(songs), std::move(correction.by), deadline);
+  co_return co_await restore(std::move(songs), deadline);
 }
 
 Editor::Songs Editor::set_tags(std::vector<Song> songs, core::TagValues values, bool of_album) {
@@ -101,7 +152,6 @@ Editor::Songs Editor::set_tags(std::vector<Song> songs, core::TagValues values, 
                                          song.tags.title, song.tags.artist));
     }
   }
-  KADENZA_CO_TRY_VOID(co_await publish(*editing_, songs));
   co_return songs;
 }
 
@@ -112,20 +162,18 @@ Editor::Songs Editor::set_blob(std::vector<Song> songs, std::string_view field, 
     KADENZA_CO_TRY(const auto digest, co_await store_attachment(*editing_, std::move(content), deadline));
     value = digest.text();
   }
-  co_return co_await set_field(std::move(songs), field, std::move(value));
+  co_return set_field(std::move(songs), field, std::move(value));
 }
 
-Editor::Songs Editor::set_field(std::vector<Song> songs, std::string_view field, std::string value) {
+std::vector<Song> Editor::set_field(std::vector<Song> songs, std::string_view field,
+                                    std::string value) const {
   const core::TagValues values{{std::string(field), std::move(value)}};
   for (auto& song : songs) song = with_amendments(*editing_, song, values);
-  KADENZA_CO_TRY_VOID(co_await publish(*editing_, songs));
-  co_return songs;
+  return songs;
 }
 
 Editor::Songs Editor::restore(std::vector<Song> songs, core::Deadline deadline) {
-  const core::TagValues values{{std::string(core::kRemovedField), ""}};
-  for (auto& song : songs) {
-    if (!song.removed) continue;
+  for (const auto& song : songs) {
     if (core::is_expired(song)) {
       co_return core::fail(
           Errc::kConflict,
@@ -134,33 +182,29 @@ Editor::Songs Editor::restore(std::vector<Song> songs, core::Deadline deadline) 
               "the audio of \"{}\" was deleted {} days after its removal; upload the file with --restore",
               song.tags.title, core::kRetention.count()));
     }
-    song = with_amendments(*editing_, song, values);
-    const bool confirmed = co_await editing_->replication.confirm(song, deadline);
-    if (!confirmed) {
-      co_return core::fail(
-          Errc::kUnavailable,
-          core::message(
-              "restore_replicas_unreachable",
-              "no replica of \"{}\" can be reached; try again later, or upload the file with --restore",
-              song.tags.title));
-    }
-    std::vector row{song};
-    KADENZA_CO_TRY_VOID(co_await publish(*editing_, std::move(row)));
+    // A replica that confirms a restored row applies it, so all songs of an album are checked first.
+    if (!song.removed || songs.size() == 1) continue;
+    const bool there = co_await editing_->replication.confirm(song, deadline);
+    if (!there) co_return no_replica_to_restore(song);
   }
-  co_return songs;
+  auto restored = set_field(songs, core::kRemovedField, "");
+  for (std::size_t i = 0; i < songs.size(); ++i) {
+    if (!songs[i].removed) continue;
+    const bool confirmed = co_await editing_->replication.confirm(restored[i], deadline);
+    if (!confirmed && songs.size() == 1) co_return no_replica_to_restore(songs[i]);
+  }
+  co_return restored;
 }
 
 Editor::Songs Editor::revert_audio(std::vector<Song> songs, core::Principal by, core::Deadline deadline) {
   for (auto& song : songs) {
-    const auto* amendment = core::find_amendment(song, core::kPreviousAudioField);
-    const std::string previous = amendment != nullptr ? amendment->value : "";
-    const auto audio = core::Digest::parse(previous.substr(0, core::Digest::kTextLength));
-    std::uint64_t size = 0;
-    if (!audio || !parse_count(previous.substr(previous.find(' ') + 1), size)) {
+    KADENZA_CO_TRY(const auto previous, co_await audio_to_revert_to(*editing_, song));
+    if (!previous) {
       co_return core::fail(Errc::kConflict, core::message("audio_never_replaced",
                                                           "the audio of this song was never replaced"));
     }
-    RangeReader read = [this, id = song.id, file = *audio, deadline](core::ByteRange range) {
+    const auto size = previous->size;
+    RangeReader read = [this, id = song.id, file = previous->audio, deadline](core::ByteRange range) {
       return editing_->replication.read(id, file, range, deadline);
     };
     auto copy = co_await receive_copy(*editing_, SongStore::Purpose::upload(by.user), size, std::move(read),
@@ -173,9 +217,10 @@ Editor::Songs Editor::revert_audio(std::vector<Song> songs, core::Principal by, 
               "the previous audio is no longer stored; replace the audio with the old file instead"));
     }
     if (!copy) co_return std::unexpected(copy.error());
-    core::TagOverrides overrides{.replace = song.id, .by_admin = by.role == core::Role::kAdmin};
+    core::TagOverrides overrides{
+        .replace = song.id, .by_admin = by.role == core::Role::kAdmin, .receipt = by.receipt};
     FiledUpload upload(editing_, std::move(*copy), core::owner_key(by));
-    upload.expect(*audio);
+    upload.expect(previous->audio);
     KADENZA_CO_TRY(auto outcome, co_await upload.finish(std::move(overrides), deadline));
     song = std::move(outcome.song);
   }

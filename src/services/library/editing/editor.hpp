@@ -20,12 +20,17 @@ class Editor final : public core::SongEditor {
  private:
   using Songs = core::Task<core::Result<std::vector<core::Song>>>;
 
-  Songs targets(const core::Correction& correction);
+  Songs rows_of(const core::Correction& correction);
+  Songs targets(const core::Correction& correction, core::Deadline deadline);
+  // These return the amended rows, which are not published yet.
+  Songs amend(std::vector<core::Song> songs, core::Correction correction, core::Deadline deadline);
   Songs set_tags(std::vector<core::Song> songs, core::TagValues values, bool of_album);
   Songs set_blob(std::vector<core::Song> songs, std::string_view field, Bytes content,
                  core::Deadline deadline);
-  Songs set_field(std::vector<core::Song> songs, std::string_view field, std::string value);
+  std::vector<core::Song> set_field(std::vector<core::Song> songs, std::string_view field,
+                                    std::string value) const;
   Songs restore(std::vector<core::Song> songs, core::Deadline deadline);
+
   Songs revert_audio(std::vector<core::Song> songs, core::Principal by, core::Deadline deadline);
 
   const std::shared_ptr<const Editing> editing_;

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/library/editing/filed_upload.hpp"
 
-#include <map>
+#include <algorithm>
+#include <array>
+#include <iterator>
 
-#include <fmt/format.h>
-
+#include "core/attachments.hpp"
 #include "core/sha256.hpp"
 #include "services/formats/song_proto.hpp"
 #include "services/library/editing/matching.hpp"
@@ -39,6 +40,19 @@ core::TagValues differences_of(const Song& existing, const Song& upload) {
   return differences;
 }
 
+/// `record` with the amendments of the row that it replaces, also those that were made for a different file.
+Song with_amendments_of(const Song& record, const Song& row) {
+  std::vector<core::Amendment> carried;
+  for (const auto& amendment : core::amendments_of(row)) {
+    carried.push_back(amendment);
+    if (!amendment.origin.known() || core::find_amendment(row, amendment.field) != &amendment ||
+        core::applies_to(amendment, record))
+      continue;
+    carried.emplace_back(amendment).origin = core::Origin::of(core::as_stored(record));
+  }
+  return core::amended(record, carried);
+}
+
 }  // namespace
 
 core::Principal FiledUpload::principal() const {
@@ -55,6 +69,9 @@ FiledUpload::Outcome FiledUpload::finish(core::TagOverrides overrides, core::Dea
   std::optional<Song> target;
   if (overrides_.replace) {
     KADENZA_CO_TRY(target, co_await find_row(*editing_, *overrides_.replace));
+    if (target) {
+      KADENZA_CO_TRY(target, co_await refreshed_row(*editing_, *target, deadline));
+    }
     if (!target || target->hidden())
       co_return core::fail(Errc::kNotFound, core::message("replace_target_not_found",
                                                           "there is no song with the id to replace"));
@@ -100,32 +117,70 @@ FiledUpload::Outcome FiledUpload::add() {
 
 FiledUpload::Outcome FiledUpload::meet(Song existing) {
   const auto& song = examined_.record.song;
-  const bool restoring = existing.removed && overrides_.restore;
-  if (existing.removed && !restoring) {
+  if (extended_ && (overrides_.restore || overrides_.update)) {
+    KADENZA_CO_TRY(existing, co_await refreshed_row(*editing_, existing, deadline_));
+  }
+  if (existing.removed && overrides_.restore) co_return co_await restore(std::move(existing));
+  if (existing.removed) {
     const bool same_audio = core::have_same_audio(existing, song);
     co_return UploadOutcome{.song = std::move(existing), .same_audio = same_audio, .searchable = false};
   }
-  if (restoring) {
-    KADENZA_CO_TRY_VOID(check_permission(existing, principal()));
+  if (overrides_.restore && extended_ && check_permission(existing, principal())) {
+    // It may have been removed on the other side of a partition.
     const core::TagValues values{{std::string(core::kRemovedField), ""}};
-    auto restored = with_amendments(*editing_, existing, values);
-    bool whole = false;
-    if (!core::is_expired(existing)) whole = co_await editing_->replication.confirm(restored, deadline_);
-    if (!whole) {
-      KADENZA_CO_TRY(auto replaced, co_await replace(std::move(existing)));
-      restored = with_amendments(*editing_, replaced.song, values);
-    }
-    std::vector rows{restored};
-    KADENZA_CO_TRY_VOID(co_await publish(*editing_, std::move(rows)));
-    co_return co_await compare(std::move(restored), true);
+    existing = with_amendments(*editing_, existing, values);
+    KADENZA_CO_TRY_VOID(co_await publish_row(existing));
   }
   // The same file completes and repairs the song's copies; another file takes the place of a lost one.
-  if (existing.audio != song.audio && existing.id == song.id) co_return co_await add();
+  if (existing.audio != song.audio && existing.id == song.id) {
+    KADENZA_CO_TRY(auto outcome, co_await add());
+    if (!outcome.added || outcome.song.id != existing.id || !existing.overlay) co_return outcome;
+    outcome.song = with_amendments_of(outcome.song, existing);
+    KADENZA_CO_TRY_VOID(co_await publish_row(outcome.song));
+    co_return outcome;
+  }
   if (existing.audio == song.audio) {
     KADENZA_CO_TRY(auto outcome, co_await store_as(core::as_stored(existing)));
     if (outcome.added) co_return outcome;
   }
   co_return co_await compare(std::move(existing), false);
+}
+
+FiledUpload::Outcome FiledUpload::restore(Song existing) {
+  KADENZA_CO_TRY_VOID(check_permission(existing, principal()));
+  KADENZA_CO_TRY(auto values, co_await without_freed_attachments(existing));
+  values.emplace(core::kRemovedField, "");
+  auto restored = with_amendments(*editing_, existing, values);
+  bool whole = false;
+  if (!core::is_expired(existing)) whole = co_await editing_->replication.confirm(restored, deadline_);
+  if (!whole) {
+    KADENZA_CO_TRY(auto replaced, co_await replace(std::move(existing)));
+    restored = with_amendments(*editing_, replaced.song, values);
+  }
+  KADENZA_CO_TRY_VOID(co_await publish_row(restored));
+  co_return co_await compare(std::move(restored), true);
+}
+
+Task<Result<core::TagValues>> FiledUpload::without_freed_attachments(Song song) {
+  static constexpr std::array kFields{core::kCoverField, core::kLyricsField};
+  core::TagValues values;
+  for (const auto field : kFields) {
+    const auto content = field == core::kCoverField ? song.cover : song.lyrics;
+    if (!content) continue;
+    KADENZA_CO_TRY(const auto attachment, co_await find_row(*editing_, core::attachment_id(*content)));
+    if (!attachment || !core::is_expired(*attachment)) continue;
+    auto fallback = field == core::kCoverField ? core::as_stored(song).cover : examined_.record.song.lyrics;
+    if (field == core::kLyricsField && fallback) KADENZA_CO_TRY_VOID(co_await store_lyrics());
+    values.emplace(field, fallback ? fallback->text() : "");
+  }
+  co_return values;
+}
+
+Task<Result<void>> FiledUpload::publish_row(Song row) {
+  std::vector rows{std::move(row)};
+  KADENZA_CO_TRY(const bool replicated, co_await publish(*editing_, std::move(rows)));
+  if (!replicated) overrides_.receipt.note_unreplicated();
+  co_return Result<void>();
 }
 
 FiledUpload::Outcome FiledUpload::compare(Song existing, bool updated) {
@@ -158,10 +213,10 @@ Task<Result<Song>> FiledUpload::update(Song existing, core::TagValues difference
     KADENZA_CO_TRY_VOID(co_await store_lyrics());
     values.insert(std::move(lyrics));
   }
-  std::vector rows{with_amendments(*editing_, existing, values)};
-  KADENZA_CO_TRY_VOID(check_row_size(rows.front()));
-  KADENZA_CO_TRY_VOID(co_await publish(*editing_, rows));
-  co_return std::move(rows.front());
+  auto row = with_amendments(*editing_, existing, values);
+  KADENZA_CO_TRY_VOID(check_row_size(row));
+  KADENZA_CO_TRY_VOID(co_await publish_row(row));
+  co_return row;
 }
 
 Task<Result<core::Digest>> FiledUpload::store_lyrics() {
@@ -173,7 +228,13 @@ Task<Result<core::Digest>> FiledUpload::store_lyrics() {
 FiledUpload::Outcome FiledUpload::replace(Song existing) {
   const auto& file = examined_.record.song;
   auto song = core::as_stored(existing);
-  if (song.audio == file.audio && !existing.removed) co_return co_await store_as(std::move(song));
+  // Also for the same file, which must win over a replacement that this node has missed.
+  song.stamp = next_record_stamp(*editing_, song.stamp);
+  if (song.audio == file.audio && !existing.removed) {
+    KADENZA_CO_TRY(auto same, co_await store_as(std::move(song)));
+    same.added = false;
+    co_return same;
+  }
   std::optional<core::Image> cover;
   if (song.cover && song.cover != file.cover) {
     auto kept = co_await editing_->replication.stored_cover(song, deadline_);
@@ -201,11 +262,13 @@ FiledUpload::Outcome FiledUpload::replace(Song existing) {
   auto tags = existing.tags;
   tags.replay_gain = file.tags.replay_gain;
   auto values = core::changed_tags(existing.tags, tags);
-  if (existing.audio != song.audio)
-    values.emplace(core::kPreviousAudioField, fmt::format("{} {}", existing.audio.text(), existing.size));
-  std::vector rows{with_amendments(*editing_, catalogue::merged_row(outcome.song, existing), values)};
-  KADENZA_CO_TRY_VOID(co_await publish(*editing_, rows));
-  co_return UploadOutcome{.song = std::move(rows.front()), .updated = true};
+  if (existing.audio != song.audio) {
+    const core::PreviousAudio previous{existing.audio, existing.size, existing.stamp};
+    values.emplace(core::kPreviousAudioField, previous.text());
+  }
+  auto row = with_amendments(*editing_, with_amendments_of(outcome.song, existing), values);
+  KADENZA_CO_TRY_VOID(co_await publish_row(row));
+  co_return UploadOutcome{.song = std::move(row), .updated = true};
 }
 
 FiledUpload::Outcome FiledUpload::store_as(Song song) {
@@ -246,27 +309,39 @@ Task<Result<void>> file_again(const Editing& editing, core::SongRecord loser, co
     KADENZA_CO_TRY(auto bytes, co_await receive_copy(editing, SongStore::Purpose::replica(), song.size,
                                                      std::move(read), deadline));
     KADENZA_CO_TRY(const auto outcome, co_await editing.replication.store(std::move(bytes), copy, deadline));
-    if (!core::are_distinct_tracks(outcome.song, song)) co_return co_await forward_amendments(editing, id);
+    if (!core::are_distinct_recordings(outcome.song, song))
+      co_return co_await forward_amendments(editing, id);
   }
 }
 
 Task<Result<void>> forward_amendments(const Editing& editing, core::SongId id) {
   KADENZA_CO_TRY(const auto row, co_await find_row(editing, id));
   if (!row) co_return Result<void>();
-  const auto& winner = core::as_stored(*row);
-  std::map<core::TrackPosition, std::vector<core::Amendment>> losers;
+  std::vector<core::Amendment> others;
   for (const auto& amendment : core::amendments_of(*row)) {
-    if (amendment.recording.differs_from(core::TrackPosition::of(winner.tags)))
-      losers[amendment.recording].push_back(amendment);
+    if (!core::applies_to(amendment, *row)) others.push_back(amendment);
   }
-  for (const auto& [position, amendments] : losers) {
-    auto loser = winner;
-    loser.tags.disc = position.disc;
-    loser.tags.track = position.track;
-    const auto new_id = with_next_qualifier(std::move(loser)).id;
-    KADENZA_CO_TRY(const auto filed, co_await find_row(editing, new_id));
-    if (!filed) continue;  // whoever files it forwards them
-    std::vector rows{core::amended(*filed, amendments)};
+  while (!others.empty()) {
+    // Follows file_again() through the qualified ids. If the loser is not there yet, whoever files it
+    // forwards.
+    const auto first = others.front();
+    auto loser = core::as_stored(*row);
+    loser.tags.disc = first.recording.disc;
+    loser.tags.track = first.recording.track;
+    std::optional<Song> filed;
+    do {
+      loser = with_next_qualifier(std::move(loser));
+      KADENZA_CO_TRY(filed, co_await find_row(editing, loser.id));
+    } while (filed && !core::applies_to(first, *filed));
+
+    const auto same_record = [&first](const core::Amendment& amendment) {
+      return amendment.recording == first.recording && amendment.origin == first.origin;
+    };
+    std::vector<core::Amendment> moved;
+    std::ranges::copy_if(others, std::back_inserter(moved), same_record);
+    std::erase_if(others, same_record);
+    if (!filed) continue;
+    std::vector rows{core::amended(*filed, moved)};
     if (rows.front() != *filed) KADENZA_CO_TRY_VOID(co_await publish(editing, std::move(rows)));
   }
   co_return Result<void>();

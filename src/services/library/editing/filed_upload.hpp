@@ -32,6 +32,10 @@ class FiledUpload : public core::Upload {
   Outcome file();
   Outcome add();
   Outcome meet(core::Song existing);
+  Outcome restore(core::Song existing);
+  /// The values that replace the song's cover and lyrics, if those have been freed.
+  core::Task<core::Result<core::TagValues>> without_freed_attachments(core::Song song);
+  core::Task<core::Result<void>> publish_row(core::Song row);
   Outcome compare(core::Song existing, bool updated);
   core::Task<core::Result<core::Song>> update(core::Song existing, core::TagValues differences);
   core::Task<core::Result<core::Digest>> store_lyrics();
@@ -52,7 +56,7 @@ class FiledUpload : public core::Upload {
   bool offered_ = false;   ///< `incoming_` may have been committed
 };
 
-/// Gives a record that lost its id to another track a qualified id of its own, with a write quorum.
+/// Gives a record that lost its id to another recording a qualified id of its own, with a write quorum.
 core::Task<core::Result<void>> file_again(const Editing& editing, core::SongRecord loser,
                                           core::Deadline deadline);
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "core/attachments.hpp"
 #include "core/log.hpp"
 
 namespace kadenza::services::library {
@@ -20,21 +21,32 @@ constexpr auto kStepTimeout = std::chrono::minutes(2);
 constexpr auto kRereadPause = std::chrono::milliseconds(20);
 constexpr std::size_t kRereadPage = 500;
 
-Task<Result<void>> expire_removal(const Editing& editing, Song row) {
+/// A cover or lyrics that is not marked yet: its expiry rests on the absence of any row that uses it.
+bool needs_every_row(const Song& row) {
+  return row.attachment && !core::replaced_audio_of(row) && !core::is_expired(row);
+}
+
+Task<Result<void>> expire_row(const Editing& editing, Song row) {
   const bool marked = core::is_expired(row);
   if (!marked)
     KADENZA_CO_TRY_VOID(co_await editing.replication.synchronize(row, editing.clock.now() + kStepTimeout));
   KADENZA_CO_TRY(const auto record, co_await editing.songs.record(row.id));
   KADENZA_CO_TRY(const auto current, co_await find_row(editing, row.id));
-  if (!current || !current->removed || current->removed != row.removed) co_return Result<void>();
-  // A record that lost its id to another track is not the one that was removed.
-  if (core::are_distinct_tracks(record->song, *current) || wins_over(record->song, *current))
+  const auto retention = core::retention_of(row);
+  if (!current || core::retention_of(*current) != retention) co_return Result<void>();
+  // A record that lost its id to another recording is not the one that was removed.
+  if (core::are_distinct_recordings(record->song, *current) || wins_over(record->song, *current))
     co_return Result<void>();
-  if (marked) co_return co_await editing.songs.remove(row.id, record->song.audio);
-  const core::TagValues values{
-      {std::string(core::kExpiredField), std::to_string(current->removed->time_since_epoch().count())}};
+  if (row.attachment) {
+    const auto query = RowQuery::of(RowQuery::By::kAttachment, row.id, 1);
+    KADENZA_CO_TRY(const auto users, co_await editing.rows.find(query));
+    if (!users.empty()) co_return Result<void>();
+  }
+  if (marked) co_return co_await editing.songs.expire(record->song);
+  const core::TagValues values{{std::string(core::kExpiredField), retention}};
   std::vector rows{with_amendments(editing, *current, values)};
-  co_return co_await publish(editing, std::move(rows));
+  KADENZA_CO_TRY_VOID(co_await publish(editing, std::move(rows)));
+  co_return Result<void>();
 }
 
 /// Whether `stored` is `read` with its bytes taken for Latin-1.
@@ -103,11 +115,18 @@ Task<Result<void>> reread_song(const Editing& editing, Song song) {
 }  // namespace
 
 Task<Result<void>> expire_removals(const Editing& editing, core::Duration elapsed) {
-  KADENZA_CO_TRY(const auto due, co_await editing.rows.age_removals(elapsed, core::kRetention));
+  KADENZA_CO_TRY(auto due, co_await editing.rows.age_removals(elapsed, core::kRetention));
+  // Older nodes would copy an expired attachment back, and reuse one without a new version.
+  if (!editing.songs.is_partition_tolerant())
+    std::erase_if(due, [](const Song& row) { return row.attachment; });
+  if (std::ranges::any_of(due, needs_every_row)) {
+    const bool complete = co_await editing.replication.has_every_row(editing.clock.now() + kStepTimeout);
+    if (!complete) std::erase_if(due, needs_every_row);
+  }
   for (const auto& row : due) {
-    const auto done = co_await expire_removal(editing, row);
+    const auto done = co_await expire_row(editing, row);
     if (!done)
-      core::log::debug("removed song {} cannot be freed yet: {}", row.id.text(), done.error().detail);
+      core::log::debug("song or attachment {} cannot be freed yet: {}", row.id.text(), done.error().detail);
   }
   co_return Result<void>();
 }

@@ -6,8 +6,9 @@
 
 namespace kadenza::services::library {
 
-/// Counts `elapsed` towards the retention of the removed songs that this node holds. One that is due is
-/// synchronized with its replicas and marked as expired; a later call, on each replica, frees its bytes.
+/// Counts `elapsed` towards the retention of the removed songs, replaced audio and unused covers and lyrics
+/// that this node holds. One that is due is synchronized with its replicas and marked as expired; a later
+/// call, on each replica, frees its bytes.
 core::Task<core::Result<void>> expire_removals(const Editing& editing, core::Duration elapsed);
 
 /// Reads the files again that an older tag reader has read. False if some must be tried again.

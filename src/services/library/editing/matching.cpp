@@ -16,8 +16,6 @@ using core::Tags;
 using core::Task;
 using core::TrackPosition;
 
-/// Two files of one track differ by less, whatever their formats.
-constexpr auto kDurationTolerance = std::chrono::seconds(3);
 constexpr std::size_t kReleaseQualifierLength = 8;
 
 bool same_name(std::string_view a, std::string_view b) {
@@ -33,7 +31,7 @@ bool both_differ(const std::string& a, const std::string& b) {
 }
 
 bool similar_duration(const Song& a, const Song& b) {
-  return std::chrono::abs(a.properties.duration - b.properties.duration) <= kDurationTolerance;
+  return std::chrono::abs(a.properties.duration - b.properties.duration) <= core::kDurationTolerance;
 }
 
 /// For a row with the upload's audio. The same audio on another album is another song, unless the uploader

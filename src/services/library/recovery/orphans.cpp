@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 
 #include "core/amendments.hpp"
+#include "core/attachments.hpp"
 #include "core/identity.hpp"
 #include "core/log.hpp"
 #include "core/plausible_time.hpp"
@@ -80,6 +81,21 @@ core::Result<bool> Orphans::adopt_by_row(const core::Digest& digest) {
   bool any = false;
   for (auto& row : rows) {
     KADENZA_TRY(const bool adopted, adopt({.song = core::as_stored(row)}));
+    any |= adopted;
+  }
+  if (!rows.empty()) return any;
+  // Earlier releases kept replaced audio without a record.
+  KADENZA_TRY(
+      rows, parts_.catalogue.find(catalogue::RowQuery::of(catalogue::RowQuery::By::kPreviousAudio, digest)));
+  for (const auto& row : rows) {
+    const auto previous = *core::PreviousAudio::of(row);
+    const core::Song replaced{.id = row.id,
+                              .size = previous.size,
+                              .audio = digest,
+                              .first_stored = row.first_stored,
+                              .generation = std::max(row.generation, 1U) - 1,
+                              .stamp = previous.stamp};
+    KADENZA_TRY(const bool adopted, adopt(core::as_replaced_audio({.song = replaced})));
     any |= adopted;
   }
   return any;

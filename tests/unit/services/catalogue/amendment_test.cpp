@@ -1,8 +1,12 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include <algorithm>
+#include <chrono>
 
 #include "core/amendments.hpp"
+#include "core/attachments.hpp"
 #include "core/identity.hpp"
+#include "core/sha256.hpp"
+#include "services/catalogue/former_ids.hpp"
 #include "services/catalogue/record_store.hpp"
 #include "services/catalogue/regroup.hpp"
 #include "services/catalogue/row_version.hpp"
@@ -168,6 +172,84 @@ TEST_F(Amendments, CountRetentionInRunningTimeFromTheRemoval) {
   EXPECT_EQ(due_after("removed", "1", 100'003, days(1)), 0U);
   EXPECT_EQ(due_after("expired", "100000", 100'004, days(1)), 0U);
   EXPECT_EQ(due_after("expired", "100003", 100'005, days(0)), 1U);
+}
+
+TEST_F(Amendments, RetainAnAttachmentFromItsLastUse) {
+  using std::chrono::days;
+  const auto songs = many_songs(2, 7);
+  const auto cover = core::sha256("a cover");
+  core::SongRecord record{.song = sample_song({.title = "attachment", .artist = cover.text()})};
+  record.song.id = core::attachment_id(cover);
+  record.song.attachment = true;
+  ASSERT_TRUE(database->write([&](catalogue::Transaction& transaction) -> core::Result<void> {
+    KADENZA_TRY_VOID(catalogue::RecordStore(*database).put_if_absent(transaction, record));
+    return {};
+  }));
+  const auto due_after = [&](const core::Song& row, days elapsed) {
+    EXPECT_TRUE(rows.merge(std::span(&row, 1)));
+    return rows.age_removals(elapsed, days(30)).value().size();
+  };
+  EXPECT_EQ(due_after(with_amendment(songs[0], "cover", cover.text()), days(0)), 0U);
+  EXPECT_EQ(due_after(record.song, days(40)), 0U);
+  EXPECT_EQ(due_after(with_amendment(songs[1], "cover", cover.text()), days(40)), 0U);
+  EXPECT_EQ(due_after(with_amendment(songs[0], "cover", "", 100'001), days(40)), 0U);
+  EXPECT_EQ(due_after(with_amendment(songs[1], "removed", "1"), days(40)), 0U);
+  EXPECT_EQ(due_after(with_amendment(songs[1], "expired", "100000"), days(29)), 0U);
+  EXPECT_EQ(due_after(songs[0], days(1)), 1U);
+  record.song.stamp = 5;  // stored again for another song
+  EXPECT_EQ(due_after(record.song, days(29)), 0U);
+}
+
+TEST_F(Amendments, FromAWrongClockAffectNeitherOtherFieldsNorDates) {
+  const core::WallTime now{std::chrono::days(20'000)};
+  const auto ms = static_cast<std::uint64_t>(now.time_since_epoch().count());
+  const auto future = ms + 1'728'000'000;
+  const auto song = with_amendment(many_songs(1, 8).front(), "removed", "", future);
+  EXPECT_EQ(core::next_amendment(song, "year", "1999", now).stamp, ms);
+  const auto removal = core::next_amendment(song, "removed", std::to_string(ms), now);
+  EXPECT_GT(removal.stamp, future);
+  EXPECT_EQ(core::amended(song, std::span(&removal, 1)).removed, now);
+}
+
+TEST_F(Amendments, TellRecordingsApartByReleaseOrLengthButNotFromTheirReplacements) {
+  const auto song = sample_song({.title = "Intro", .artist = "Band", .album = "Live", .track = 1});
+  auto other = song;
+  other.audio = core::sha256("another file");
+  other.first_stored += std::chrono::seconds(1);
+  other.properties.duration += core::kDurationTolerance;
+  EXPECT_FALSE(core::are_distinct_recordings(song, other));
+  other.properties.duration += std::chrono::seconds(1);
+  EXPECT_TRUE(core::are_distinct_recordings(song, other));
+  other.first_stored = song.first_stored;
+  EXPECT_FALSE(core::are_distinct_recordings(song, other));
+  other.tags.musicbrainz_release = "another release";
+  EXPECT_TRUE(core::are_distinct_recordings(song, other));
+
+  auto removal = core::next_amendment(other, "removed", "1", other.first_stored);
+  removal.origin = core::Origin::of(other);
+  add({core::amended(song, std::span(&removal, 1))});
+  const auto stored = rows.song(song.id).value();
+  EXPECT_EQ(core::amendments_of(stored).front(), removal);
+}
+
+TEST_F(Amendments, ResolveTheLatestFormerIdsOnANodeThatNeverSawThem) {
+  auto song = sample_song({.title = "T", .artist = "A", .album = "B"});
+  std::vector<core::Song> versions;
+  for (std::uint64_t i = 0; i < 40; ++i) {
+    song = with_amendment(song, "album", fmt::format("Album {}", i), 100'000 + i);
+    song = with_amendment(song, "artist", fmt::format("Artist {}", i), 100'000 + i);
+    const auto ids =
+        catalogue::former_ids_amendment(song, song.tags, core::WallTime(std::chrono::days(i + 1)));
+    ASSERT_TRUE(ids);
+    song = core::amended(song, std::span(&*ids, 1));
+    versions.push_back(song);
+  }
+  EXPECT_EQ(catalogue::former_ids(song).size(), 32U);
+  add({song});
+  for (const auto& version : std::span(versions).last(32)) {
+    EXPECT_EQ(rows.album(*version.album_id()).value().album.id, song.album_id());
+    EXPECT_EQ(rows.artist(version.artist_id()).value().artist.id, song.artist_id());
+  }
 }
 
 TEST_F(Amendments, HideASongFromLookups) {
