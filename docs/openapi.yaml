@@ -377,7 +377,7 @@ paths:
         "200": { description: A new password or disabling ends the sessions., content: { application/json: { schema: { $ref: "#/components/schemas/User" } } } }
         default: { $ref: "#/components/responses/Problem" }
     delete:
-      summary: Remove a user (administrators)
+      summary: Remove a user and erase their personal data (administrators)
       parameters:
         - { name: name, in: path, required: true, schema: { type: string } }
       responses:

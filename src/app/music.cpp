@@ -292,6 +292,10 @@ core::MusicLibrary& Music::library() {
   return *parts_->library;
 }
 
+distributed::documents::Copies& Music::document_copies() {
+  return parts_->member->document_copies();
+}
+
 distributed::documents::Documents& Music::documents() {
   return parts_->member->documents();
 }

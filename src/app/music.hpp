@@ -20,8 +20,9 @@
 #include "distributed/kademlia/contact.hpp"
 
 namespace kadenza::distributed::documents {
+class Copies;
 class Documents;
-}
+}  // namespace kadenza::distributed::documents
 namespace kadenza::distributed::rpc {
 class KademliaDriver;
 }
@@ -69,6 +70,7 @@ class Music {
   core::MusicLibrary& library();
   core::Network& network();
   distributed::documents::Documents& documents();
+  distributed::documents::Copies& document_copies();
   services::accounts::PasswordAccounts& accounts();
   /// The founder's first user's, on its very first start only.
   std::optional<std::string> take_generated_password();

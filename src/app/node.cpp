@@ -29,16 +29,20 @@
 #include "app/personal_data.hpp"
 #include "app/public_urls.hpp"
 #include "app/standing.hpp"
+#include "core/background.hpp"
 #include "core/clock.hpp"
 #include "core/log.hpp"
 #include "core/loopback.hpp"
 #include "core/plausible_time.hpp"
 #include "core/spawn.hpp"
+#include "core/system_timers.hpp"
 #include "distributed/control/account_commands.hpp"
+#include "distributed/documents/copies.hpp"
 #include "middleware/token_store.hpp"
 #include "services/accounts/local_accounts.hpp"
 #include "services/accounts/user_manager.hpp"
 #include "services/library/local_library.hpp"
+#include "services/listeners/eraser.hpp"
 #include "services/transcoding/sandbox_transcoder.hpp"
 #include "views/http_server.hpp"
 #include "web/site.hpp"
@@ -137,6 +141,7 @@ struct Node::Parts {
 
   Result<void> start(const interface::ServeOptions& options);
   Result<void> start_network(const interface::ServeOptions& options);
+  void start_eraser();
   Result<void> open_https(const interface::ServeOptions& options);
   Result<void> start_control(const interface::ServeOptions& options);
   Result<void> start_http(const interface::ServeOptions& options);
@@ -167,6 +172,9 @@ struct Node::Parts {
   std::unique_ptr<Cluster> cluster;                                 ///< likewise
   std::unique_ptr<Music> music;                                     ///< likewise
   std::unique_ptr<services::accounts::UserManager> users;
+  core::SystemTimers eraser_timers;
+  std::unique_ptr<services::listeners::Eraser> eraser;
+  std::unique_ptr<core::Background> erasing;
   bool began_cluster = false;
   std::unique_ptr<PersonalData> personal_data;
   std::unique_ptr<services::transcoding::SandboxTranscoder> transcoder;
@@ -211,6 +219,7 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
     KADENZA_TRY(own_accounts,
                 services::accounts::LocalAccounts::open(
                     {.directory = options.data, .blocking = blocking.get_executor(), .clock = &clock}));
+    start_eraser();
   }
   KADENZA_TRY_VOID(start_control(options));
   KADENZA_TRY_VOID(wait_for(https->prepare()));
@@ -274,9 +283,27 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
                                   .blocking = blocking.get_executor(),
                                   .clock = &clock,
                                   .on_drained = on_drained}));
+  start_eraser();
   KADENZA_TRY_VOID(cluster->start());
   music->start();
   return {};
+}
+
+void Node::Parts::start_eraser() {
+  using services::listeners::Eraser;
+  Eraser::Parts parts{library->documents(), clock, eraser_timers,
+                      [this] { return accounts().book().removed_accounts(); }};
+  if (music) {
+    parts.merge = [this](core::DocumentId id,
+                         services::documents::Document erased) -> core::Task<Result<void>> {
+      KADENZA_CO_TRY_VOID(co_await music->document_copies().merge(id, std::move(erased)));
+      co_return Result<void>();
+    };
+  }
+  eraser = std::make_unique<Eraser>(std::move(parts));
+  if (music) music->document_copies().set_filter(std::bind_front(&Eraser::filter, eraser.get()));
+  erasing = std::make_unique<core::Background>(asio::make_strand(io));
+  erasing->spawn_restarting([this] { return eraser->run(); }, clock, eraser_timers);
 }
 
 /// What the person who runs this node may ask of it, also while it waits for its certificate.
@@ -461,6 +488,7 @@ void Node::stop() {
   parts.remove_local_tokens();
   if (parts.https) parts.wait_for(parts.https->stop());
   if (parts.http) parts.wait_for(parts.http->stop());
+  if (parts.erasing) parts.wait_for(parts.erasing->stop());
   if (parts.music) parts.wait_for(parts.music->stop());
   parts.wait_for(parts.control.stop());
   if (parts.cluster) parts.wait_for(parts.cluster->stop());

@@ -101,6 +101,7 @@ class Member {
   bool is_complete(const RepairRequest& request);
   core::RepairState repair_state() const;
   documents::Documents& documents() noexcept { return *documents_; }
+  documents::Copies& document_copies() noexcept { return copies_; }
   /// This node empties itself before it leaves; repair_state() says how far it is.
   void leave() { repair_.leave(); }
   void stay() { repair_.stay(); }

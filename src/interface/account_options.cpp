@@ -35,7 +35,7 @@ class AccountCommands {
     user(command(account_, "link", tr("Print a link that signs in a browser once, and its code"),
                  &AccountCommand::link))
         ->capture_default_str();
-    user(command(account_, "remove", tr("Remove a user permanently, and end their sessions"),
+    user(command(account_, "remove", tr("Remove a user permanently, and erase their personal data"),
                  &AccountCommand::remove))
         ->required();
   }

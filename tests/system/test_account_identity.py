@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""Accounts that share a name stay apart."""
+"""Accounts that share a name stay apart, and a removed one leaves no data."""
+import contextlib
+import sqlite3
+
 import pytest
 from cluster import Cluster
 from kadenza import wait_until
@@ -53,3 +56,36 @@ def test_two_people_who_choose_one_name_get_two_accounts(cluster):
     assert as_user(one, second, "POST", "/app-passwords", json={"label": "phone"}).status_code == 201
     assert account(one, "app-password", "list", "ana")["app_passwords"] == []
     assert len(account(one, "app-password", "list", renamed["user"])["app_passwords"]) == 1
+
+
+def stores(node, text):
+    with contextlib.closing(sqlite3.connect(f"file:{node.data}/library.db?mode=ro", uri=True)) as database:
+        return any(text.encode() in state for state, in database.execute("SELECT state FROM documents"))
+
+
+def test_removal_erases_a_users_data_but_not_that_of_the_next_with_the_name(new_node):
+    node = new_node()
+    first = new_user(node, "ana", "the first password")
+    for visibility in ("private", "shared"):
+        new_playlist(node, first, "Diary", visibility)
+    assert stores(node, "Diary")
+    account(node, "remove", "ana")
+    second = new_user(node, "ana", "the second password")
+    new_playlist(node, second, "Summer", "shared")
+    wait_until(lambda: not stores(node, "Diary"), "the first account's playlists are erased")
+    assert playlist_names(node, second) == playlist_names(node, node.token) == ["Summer"]
+
+
+def test_a_node_that_was_off_erases_a_removed_users_data(cluster):
+    one, other, absent = cluster.grow(3)
+    token = new_user(one, "ana", "the first password")
+    new_playlist(one, token, "Diary")
+    shared = new_playlist(one, token, "Diary", "shared")
+    new_playlist(one, one.token, "Summer", "shared")
+    wait_until(lambda: stores(absent, "Diary"), "the third node has a replica")
+    absent.stop()
+    account(one, "remove", "ana")
+    absent.start()
+    wait_until(lambda: not any(stores(node, "Diary") for node in cluster.nodes), "no node has her playlists")
+    wait_until(lambda: playlist_names(absent, absent.token) == ["Summer"], "only the other playlist is listed")
+    assert as_user(other, other.token, "GET", f"/playlists/{shared}").status_code == 404

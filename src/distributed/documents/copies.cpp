@@ -102,6 +102,7 @@ Result<std::string> Copies::merged(const core::DocumentId& id, const State& befo
     if (auto ours = decode(*before)) document = std::move(*ours);
   }
   document.merge(theirs);
+  if (filter_) filter_(id, document);
   document.bound_history();
   auto state = encode(document);
   const auto entries =

@@ -43,6 +43,10 @@ class Copies {
     on_merged_ = std::move(listener);
   }
 
+  /// Called with the result of every merge before it is stored, on any thread. Before anything is served.
+  using Filter = std::function<void(const core::DocumentId&, Document&)>;
+  void set_filter(Filter filter) { filter_ = std::move(filter); }
+
   /// Fills held() from the store.
   core::Task<core::Result<void>> load();
   void set_current(bool current) noexcept { current_ = current; }
@@ -75,6 +79,7 @@ class Copies {
   const Parts parts_;
   repair::HeldCopies held_;
   std::function<void(const repair::RowVersion&)> on_merged_;
+  Filter filter_;
   std::atomic<bool> current_{false};
   std::atomic<bool> synchronised_{false};
 };

@@ -412,7 +412,7 @@ export const messages = {
   'users.disable': 'Disable',
   'users.enable': 'Enable',
   'users.last_admin': 'There must be at least one admin. Make someone else an admin first.',
-  'users.delete.why': 'This deletes the account and can’t be undone. Uploaded music stays.',
+  'users.delete.why': 'This deletes the account with its playlists and listening history, and can’t be undone. Uploaded music stays.',
 
   'invite.title': 'Invite a friend',
   'invite.label': 'Who is it for? (optional)',

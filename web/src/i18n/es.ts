@@ -409,7 +409,7 @@ export const messages: Messages = {
   'users.disable': 'Desactivar',
   'users.enable': 'Activar',
   'users.last_admin': 'Tiene que haber al menos un administrador. Nombra antes a otro.',
-  'users.delete.why': 'La cuenta se eliminará de forma definitiva. La música subida se conserva.',
+  'users.delete.why': 'La cuenta, sus listas y su historial se eliminarán de forma definitiva. La música subida se conserva.',
 
   'invite.title': 'Invitar a alguien',
   'invite.label': '¿Para quién es? (opcional)',
