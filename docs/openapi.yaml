@@ -34,7 +34,7 @@ paths:
       summary: Whether the node can serve
       security: []
       responses:
-        "200": { description: "It can; otherwise 503. A node that joins others waits for them, at most 5 s. `Kadenza-Quorum: false` means that it reaches fewer nodes than the write quorum, or than half of them.", content: { text/plain: { schema: { type: string } } } }
+        "200": { description: "It can; otherwise 503. A node that joins others waits for them, at most 5 s. Also 503 while its audio disk is read-only, missing or not responding. `Kadenza-Quorum: false` means that it reaches fewer nodes than the write quorum, or than half of them.", content: { text/plain: { schema: { type: string } } } }
         default: { $ref: "#/components/responses/Problem" }
   /ca.pem:
     get:
@@ -354,6 +354,13 @@ paths:
       description: Admins only. Calls every member, so it can take several seconds. The worst findings come first.
       responses:
         "200": { description: The findings., content: { application/json: { schema: { $ref: "#/components/schemas/Findings" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/health:
+    get:
+      summary: Count the copies of every song
+      description: Admins only. Calls every member, so it can take several seconds.
+      responses:
+        "200": { description: The report., content: { application/json: { schema: { $ref: "#/components/schemas/Health" } } } }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/users:
     get:
@@ -1121,6 +1128,41 @@ components:
         application/problem+json:
           schema: { $ref: "#/components/schemas/Problem" }
   schemas:
+    Health:
+      type: object
+      required: [songs, replicas, copies, under_replicated, lost, unavailable, nodes]
+      properties:
+        songs: { type: integer, description: Removed songs are left out. }
+        replicas: { type: integer, description: Copies that each song should have. }
+        copies:
+          type: array
+          description: Songs by their number of readable copies on online nodes, from 0.
+          items: { type: object, properties: { copies: { type: integer }, songs: { type: integer } } }
+        under_replicated: { type: integer, description: "Songs with a copy, but fewer than `replicas`." }
+        lost: { $ref: "#/components/schemas/SongSet", description: "Songs without a copy, when every storing node was counted." }
+        unavailable: { $ref: "#/components/schemas/SongSet", description: "Songs without a copy, when some node was not." }
+        nodes:
+          type: array
+          items:
+            type: object
+            required: [name, status]
+            properties:
+              id: { $ref: "#/components/schemas/Id" }
+              name: { type: string }
+              status: { enum: [online, offline, outdated] }
+              disk: { enum: [working, full, read_only, missing, not_responding] }
+              free_bytes: { type: integer, description: "For songs: without the reserve, and within its capacity." }
+              songs: { type: integer, description: Absent if the node was not counted. }
+              only_here: { $ref: "#/components/schemas/SongSet" }
+    SongSet:
+      type: object
+      properties:
+        count: { type: integer }
+        bytes: { type: integer }
+        songs:
+          type: array
+          description: At most 10,000; in `only_here`, 100.
+          items: { type: object, properties: { id: { $ref: "#/components/schemas/Id" }, title: { type: string }, artist: { type: string }, album: { type: string } } }
     Findings:
       type: object
       properties:

@@ -12,8 +12,27 @@ groups:
         for: 10m
         annotations:
           summary: "{{ $labels.instance }} reaches no other node. Run kadenza doctor there."
+      - alert: KadenzaSongsLost
+        expr: max(kadenza_health_lost_songs) > 0
+        annotations:
+          summary: "No node has a copy of {{ $value }} songs. Run kadenza health to list them."
+      - alert: KadenzaSongsUnavailable
+        expr: max(kadenza_health_unavailable_songs) > 0
+        for: 30m
+        annotations:
+          summary: "{{ $value }} songs cannot be played. Start the offline nodes and reconnect the missing disks."
+      - alert: KadenzaDiskDown
+        expr: kadenza_disk_state{state=~"read_only|missing|not_responding"} == 1
+        for: 5m
+        annotations:
+          summary: "The audio disk of {{ $labels.instance }} is {{ $labels.state }}. Run kadenza doctor there."
+      - alert: KadenzaDiskFull
+        expr: kadenza_disk_state{state="full"} == 1
+        for: 1h
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is full. Free some space, or add a node."
       - alert: KadenzaSongsUnderReplicated
-        expr: kadenza_repair_under_replicated_songs > 0
+        expr: max(kadenza_health_under_replicated_songs) > 0
         for: 6h
         annotations:
           summary: "{{ $value }} songs have too few replicas. Start the offline nodes or add capacity."

@@ -22,13 +22,18 @@ def rows(bench):
                   target="" if is_list else "p99 < 20 ms", reached=None if is_list else float(p99) < 20)
 
     node = Node(bench.scratch / "million", data=folder)
-    times = []
+    times, checks = [], []
     try:
         for _ in range(3):
             started = time.perf_counter()
             node.start()
             times.append(time.perf_counter() - started)
+            started = time.perf_counter()
+            node.json("/health")
+            checks.append(time.perf_counter() - started)
             node.stop()
     finally:
         node.destroy()
     yield Row("start of a node with 1,000,000 songs until it is ready", "s", times, target="≤ 2 s", reached=max(times) <= 2)
+    yield Row("health check of 1,000,000 catalogue rows, standalone", "s", checks, target="≤ 50 s",
+              reached=max(checks) <= 50)

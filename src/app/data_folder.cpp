@@ -73,6 +73,8 @@ core::Result<void> link_audio_folder(const std::filesystem::path& folder,
   } else {
     fs::remove(link, error);
   }
+  // The database may list songs of a disk that this one replaces; without its marker it is checked.
+  if (!error) fs::remove(folder / "library.db.clean", error);
   if (!error) fs::create_directories(audio / "objects", error);
   if (!error) fs::create_directory_symlink(target, link, error);
   if (!error) return {};

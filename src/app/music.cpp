@@ -13,6 +13,7 @@
 #include "core/log.hpp"
 #include "core/system_timers.hpp"
 #include "distributed/cluster/cluster_accounts.hpp"
+#include "distributed/cluster_health.hpp"
 #include "distributed/distributed_library.hpp"
 #include "distributed/drain_command.hpp"
 #include "distributed/kademlia_routing.hpp"
@@ -58,6 +59,7 @@ struct Music::Parts {
   Result<void> open_member();
   Result<void> open_accounts();
   void open_view();
+  void open_health();
   void serve_describe();
   bool keep_own_record(bool met_others);
   Task<void> publish_own_record();
@@ -80,6 +82,7 @@ struct Music::Parts {
   std::unique_ptr<cluster::ClusterAccounts> accounts;
   std::unique_ptr<MemberBook> members;
   std::unique_ptr<NetworkView> view;
+  std::unique_ptr<ClusterHealth> health;
 
   std::optional<core::Instant> drained;  ///< since when; used by keep_books() alone
   bool ended = false;                    ///< likewise
@@ -91,6 +94,7 @@ Result<void> Music::Parts::open() {
   KADENZA_TRY_VOID(open_member());
   KADENZA_TRY_VOID(open_accounts());
   open_view();
+  open_health();
   serve_describe();
   member->serve(options.cluster.handlers());
   auto others_can_invite = [&document = options.cluster.document(), self = options.self.id] {
@@ -196,6 +200,14 @@ void Music::Parts::open_view() {
   view = std::make_unique<NetworkView>(options.kademlia, std::move(above));
 }
 
+void Music::Parts::open_health() {
+  auto find = [this](core::NodeId id, core::Deadline by) { return options.cluster.find_contact(id, by); };
+  health = std::make_unique<ClusterHealth>(
+      ClusterHealth::Parts{options.cluster.document(), options.cluster.peers(), find, options.local.songs(),
+                           options.local.rows(), clock, options.io, options.blocking});
+  health->serve(options.cluster.handlers());
+}
+
 void Music::Parts::serve_describe() {
   options.cluster.handlers().add<v1::DescribeRequest>(
       [this](peers::Caller, v1::DescribeRequest) -> Task<Result<v1::DescribeReply>> {
@@ -298,6 +310,10 @@ distributed::documents::Copies& Music::document_copies() {
 
 distributed::documents::Documents& Music::documents() {
   return parts_->member->documents();
+}
+
+Task<Result<core::LibraryHealth>> Music::check_health() {
+  return parts_->health->check();
 }
 
 core::Network& Music::network() {

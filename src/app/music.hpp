@@ -14,6 +14,7 @@
 
 #include "core/clock.hpp"
 #include "core/error.hpp"
+#include "core/health.hpp"
 #include "core/music_library.hpp"
 #include "core/network.hpp"
 #include "core/task.hpp"
@@ -69,6 +70,8 @@ class Music {
 
   core::MusicLibrary& library();
   core::Network& network();
+  /// On any thread.
+  core::Task<core::Result<core::LibraryHealth>> check_health();
   distributed::documents::Documents& documents();
   distributed::documents::Copies& document_copies();
   services::accounts::PasswordAccounts& accounts();

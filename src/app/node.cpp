@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <optional>
 #include <system_error>
 #include <thread>
 #include <utility>
@@ -20,9 +21,11 @@
 #include <prometheus/registry.h>
 #include <spdlog/spdlog.h>
 
+#include "app/ballast.hpp"
 #include "app/cluster.hpp"
 #include "app/data_folder.hpp"
 #include "app/doctor/doctor.hpp"
+#include "app/health_monitor.hpp"
 #include "app/https.hpp"
 #include "app/music.hpp"
 #include "app/network.hpp"
@@ -41,6 +44,7 @@
 #include "middleware/token_store.hpp"
 #include "services/accounts/local_accounts.hpp"
 #include "services/accounts/user_manager.hpp"
+#include "services/blobs/blob_store.hpp"
 #include "services/library/local_library.hpp"
 #include "services/listeners/eraser.hpp"
 #include "services/transcoding/sandbox_transcoder.hpp"
@@ -162,6 +166,7 @@ struct Node::Parts {
   asio::io_context io;
   asio::executor_work_guard<asio::io_context::executor_type> work;
   asio::thread_pool blocking;
+  std::optional<asio::thread_pool> audio_waiters;  ///< only for audio on a separate disk
   std::vector<std::jthread> threads;
   std::vector<Loop> http_loops;
   distributed::control::ControlServer control;
@@ -179,6 +184,8 @@ struct Node::Parts {
   std::unique_ptr<PersonalData> personal_data;
   std::unique_ptr<services::transcoding::SandboxTranscoder> transcoder;
   std::unique_ptr<Https> https;
+  std::optional<Ballast> ballast;
+  std::unique_ptr<HealthMonitor> health;
   std::unique_ptr<Doctor> doctor;
   std::unique_ptr<views::HttpServer> http;
   std::vector<std::string> public_urls;  ///< set before `listening`
@@ -191,6 +198,7 @@ struct Node::Parts {
 Result<void> Node::Parts::start(const interface::ServeOptions& options) {
   if (options.require_data) KADENZA_TRY_VOID(check_has_node(options.data));
   KADENZA_TRY_VOID(prepare_data_folder(options.data));
+  Ballast::make_room(options.data);
   if (const auto problem = file_system_problem(options.data)) core::log::warn("{}", *problem);
   if (options.audio) KADENZA_TRY_VOID(link_audio_folder(options.data, *options.audio));
   wait_for_clock(options, clock);
@@ -202,6 +210,8 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
   library_options.media_program = media_program();
   library_options.io = io.get_executor();
   library_options.blocking = blocking.get_executor();
+  if (services::blobs::BlobStore::is_separate(options.data / "blobs"))
+    library_options.audio = audio_waiters.emplace(kBlockingThreads).get_executor();
   library_options.clock = &clock;
   library_options.clustered = options.network.has_value();
   library_options.check_extended = [this] {
@@ -222,6 +232,7 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
     start_eraser();
   }
   KADENZA_TRY_VOID(start_control(options));
+  ballast.emplace(options.data);
   KADENZA_TRY_VOID(wait_for(https->prepare()));
   KADENZA_TRY_VOID(start_http(options));
   if (music) {
@@ -312,10 +323,15 @@ Result<void> Node::Parts::start_control(const interface::ServeOptions& options) 
     co_return https->describe();
   });
   control.add("ca.rotate", [this](boost::json::object) { return https->rotate(); });
+  HealthMonitor::Parts health_parts{*library, {}, clock, io.get_executor(), blocking.get_executor()};
+  if (music) health_parts.check_cluster = [this] { return music->check_health(); };
+  health = std::make_unique<HealthMonitor>(std::move(health_parts));
+  control.add("health", [this](boost::json::object) { return health->check_as_json(); });
   doctor = std::make_unique<Doctor>(Doctor::Parts{.data = options.data,
                                                   .capacity = options.capacity,
                                                   .media_program = media_program(),
                                                   .library = *library,
+                                                  .health = *health,
                                                   .https = *https,
                                                   .cluster = cluster.get(),
                                                   .network = music ? &music->network() : nullptr,
@@ -366,6 +382,7 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
                                        music ? &music->network() : nullptr,
                                        web::site(),
                                        [this] { return https->authority(); }};
+  dependencies.health = health.get();
   dependencies.ingest = &library->ingest();
   dependencies.doctor = [this]() -> core::Task<std::string> {
     const auto findings = co_await doctor->examine();
@@ -489,6 +506,7 @@ void Node::stop() {
   if (parts.https) parts.wait_for(parts.https->stop());
   if (parts.http) parts.wait_for(parts.http->stop());
   if (parts.erasing) parts.wait_for(parts.erasing->stop());
+  if (parts.health) parts.wait_for(parts.health->stop());
   if (parts.music) parts.wait_for(parts.music->stop());
   parts.wait_for(parts.control.stop());
   if (parts.cluster) parts.wait_for(parts.cluster->stop());
@@ -499,6 +517,7 @@ void Node::stop() {
   parts.io.stop();
   parts.threads.clear();
   parts.blocking.join();
+  if (parts.audio_waiters) parts.audio_waiters->join();
 }
 
 }  // namespace kadenza::app

@@ -18,11 +18,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "app/data_folder.hpp"
 #include "app/logging.hpp"
 #include "app/node.hpp"
 #include "core/log.hpp"
 #include "interface/console.hpp"
 #include "interface/i18n.hpp"
+#include "interface/stopped_node.hpp"
 
 namespace kadenza::app {
 namespace {
@@ -129,6 +131,7 @@ int serve(const interface::ServeOptions& options) {
   // There is one way out: the one by which its owner ends it, too.
   Node node(options.threads, [] { ::kill(::getpid(), SIGTERM); });
   const auto started = node.start(options);
+  if (check_has_node(options.data)) interface::record_start(options.data, started);
   if (!started) {
     report_start(node, options, started);
     return EXIT_FAILURE;

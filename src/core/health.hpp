@@ -84,8 +84,9 @@ struct LibraryHealth {
   /// The songs that may exist only on this node. If it was not counted, those are all unavailable ones.
   SongSet only_on(const NodeId& id) const {
     const auto node = std::ranges::find(nodes, id, &NodeHealth::id);
-    if (node == nodes.end() || !node->stores) return {};
-    return node->counted ? node->only_here : unavailable;
+    if (node == nodes.end()) return {};
+    if (node->counted) return node->only_here;
+    return node->stores ? unavailable : SongSet();
   }
 };
 

@@ -22,6 +22,7 @@ kadenza_library(kadenza_distributed_member
   PRECOMPILED_ASIO)
 
 kadenza_library(kadenza_distributed
-  SOURCES distributed_library.cpp drain_command.cpp kademlia_routing.cpp network_view.cpp replication_command.cpp
+  SOURCES cluster_health.cpp
+          distributed_library.cpp drain_command.cpp kademlia_routing.cpp network_view.cpp replication_command.cpp
   LINK kadenza_distributed_member kadenza_distributed_control kadenza_distributed_rpc kadenza_services_library kadenza_core
   PRECOMPILED_ASIO)

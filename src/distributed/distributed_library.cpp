@@ -76,12 +76,18 @@ Task<Result<std::unique_ptr<core::AudioStream>>> DistributedLibrary::open(core::
   // Its holders may have come back a moment ago, as after a partition.
   co_await remote_->look_around(id, deadline);
   remote = co_await remote_->open(id, audio, range, deadline);
-  if (!remote && remote.error().code == Errc::kNotFound) {
-    co_return core::fail(Errc::kUnavailable,
-                         core::message("song_replicas_unreachable",
-                                       "no node that has this song can be reached now; try again soon"));
+  if (remote || remote.error().code != Errc::kNotFound) co_return remote;
+  if (local.error().code != Errc::kNotFound) co_return std::unexpected(std::move(local).error());
+  if (known->audio == audio && replicator_->all_members_are_candidates()) {
+    co_return core::fail(Errc::kNotFound,
+                         core::message("song_lost",
+                                       "this song is lost: no node has a copy; upload it again. “kadenza "
+                                       "health” lists all lost songs"));
   }
-  co_return remote;
+  co_return core::fail(
+      Errc::kUnavailable,
+      core::message("song_replicas_unreachable",
+                    "no online node has this song; start the offline nodes, or run “kadenza health”"));
 }
 
 Task<Result<core::Image>> DistributedLibrary::cover(core::SongId id, std::uint32_t pixels,

@@ -11,6 +11,7 @@ kadenza_library(kadenza_interface
           export/destination.cpp export/export_command.cpp export/file_names.cpp export/selection.cpp
           listening/import_command.cpp listening/personal_export.cpp listening/playlist_command.cpp listening/requests.cpp
           upload/batch.cpp upload/change_tracker.cpp upload/folder_scan.cpp upload/name_rules.cpp upload/report.cpp
+          health_command.cpp stopped_node.cpp
           upload/dry_run.cpp upload/folder_groups.cpp upload/planner.cpp upload/retry.cpp upload/sender.cpp upload/upload_cache.cpp
           upload/upload_command.cpp upload/upload_options.cpp upload/watch.cpp
           edit/edit_commands.cpp edit/tag_options.cpp export/sidecars.cpp

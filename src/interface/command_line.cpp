@@ -6,6 +6,7 @@
 
 #include "interface/doctor_command.hpp"
 #include "interface/edit/edit_commands.hpp"
+#include "interface/health_command.hpp"
 #include "interface/i18n.hpp"
 #include "interface/listening/commands.hpp"
 #include "interface/replication_command.hpp"
@@ -95,6 +96,7 @@ CommandLine::CommandLine(const std::string& version)
   add_node_command();
   add_replication_command(*this);
   add_doctor_command(*this);
+  add_health_command(*this);
   add_rpc();
   add_proxy();
   add_completion();

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <string>
+#include <utility>
 
 #include <boost/json/serialize.hpp>
 
@@ -10,22 +11,41 @@
 #include "interface/command_line.hpp"
 #include "interface/i18n.hpp"
 #include "interface/node_socket.hpp"
+#include "interface/stopped_node.hpp"
 
 namespace kadenza::interface {
 namespace {
 
+void print_findings(Console& console, const boost::json::array& findings) {
+  for (const auto& finding : findings) {
+    const std::string severity = text_of(finding, "severity");
+    const char* label = severity == "ok" ? tr("OK") : severity == "warning" ? tr("Warning") : tr("Error");
+    console.out << fitted(label, 9) << printable(translated(core::message_in(finding))) << '\n';
+  }
+}
+
+ExitCode explain_stopped_node(const CommandLine& line, Console& console, const core::Error& error) {
+  boost::json::array findings;
+  for (const auto& problem : start_problems(line.data_folder()))
+    findings.push_back(core::with_message({{"check", "start"}, {"severity", "error"}}, problem));
+  if (!line.client.json) {
+    print_findings(console, findings);
+    return failed(console, error, false);
+  }
+  console.out << boost::json::object{{"error", error_json(error)}, {"findings", std::move(findings)}} << '\n';
+  return exit_code(error.code);
+}
+
 ExitCode run_doctor(const CommandLine& line, Console& console) {
   const auto answer = ask_node(line.data_folder(), "doctor", {});
+  if (!answer && answer.error().code == core::Errc::kUnavailable)
+    return explain_stopped_node(line, console, answer.error());
   if (!answer) return failed(console, answer.error(), line.client.json);
   const auto& findings = list_of(*answer, "findings");
   if (line.client.json) {
     console.out << boost::json::serialize(*answer) << '\n';
   } else {
-    for (const auto& finding : findings) {
-      const std::string severity = text_of(finding, "severity");
-      const char* label = severity == "ok" ? tr("OK") : severity == "warning" ? tr("Warning") : tr("Error");
-      console.out << fitted(label, 9) << printable(translated(core::message_in(finding))) << '\n';
-    }
+    print_findings(console, findings);
   }
   const auto is_error = [](const auto& finding) { return text_of(finding, "severity") == "error"; };
   return std::ranges::any_of(findings, is_error) ? ExitCode::kFailed : ExitCode::kOk;

@@ -33,6 +33,8 @@ class MediaReader;
 
 namespace kadenza::views {
 
+class HealthSource;
+
 /// What every handler may use; owned by the server, lives as long as its connections. Thread-safe.
 struct Environment {
   core::MusicLibrary& library;
@@ -41,6 +43,7 @@ struct Environment {
   Site site;
   std::function<std::string()> web_authority;       ///< may be null
   std::function<core::Task<std::string>()> doctor;  ///< likewise
+  HealthSource* health;                             ///< likewise
   core::Users* users;                               ///< likewise
   core::Listeners* listeners;                       ///< likewise
   core::Transcoder* transcoder;                     ///< likewise

@@ -72,6 +72,7 @@ struct HttpServer::State : std::enable_shared_from_this<State> {
                     .site = dependencies.site,
                     .web_authority = std::move(dependencies.web_authority),
                     .doctor = std::move(dependencies.doctor),
+                    .health = dependencies.health,
                     .users = dependencies.users,
                     .listeners = dependencies.listeners,
                     .transcoder = dependencies.transcoder,

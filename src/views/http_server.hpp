@@ -38,6 +38,8 @@ class MediaReader;
 
 namespace kadenza::views {
 
+class HealthSource;
+
 /// What the server speaks to. The references outlive the server and every thread of its executor.
 struct HttpDependencies {
   core::MusicLibrary& library;
@@ -51,6 +53,7 @@ struct HttpDependencies {
   std::function<std::string()> web_authority;
   /// Runs the node's checks and returns the JSON of GET /api/v1/doctor; null = none.
   std::function<core::Task<std::string>()> doctor;
+  HealthSource* health = nullptr;          ///< null = none
   core::Users* users = nullptr;            ///< null = no user management
   core::Listeners* listeners = nullptr;    ///< null = no personal data
   core::Transcoder* transcoder = nullptr;  ///< null = no transcoding

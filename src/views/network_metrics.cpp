@@ -160,4 +160,23 @@ std::string metrics_text(const core::NetworkSnapshot& snapshot) {
   return prometheus::TextSerializer().Serialize(families);
 }
 
+std::string metrics_text(const core::DiskStatus& disk, const core::LibraryHealth* health) {
+  MetricFamily states{"kadenza_disk_state", "1 for the state of the audio disk.", MetricType::Gauge, {}};
+  for (const auto name : core::kDiskStateNames)
+    states.metric.push_back(gauge(name == core::name_of(disk.state) ? 1 : 0, {{"state", std::string(name)}}));
+  std::vector<MetricFamily> families{std::move(states)};
+  const auto add = [&families](const char* name, const char* help, std::uint64_t value) {
+    families.push_back({name, help, MetricType::Gauge, {gauge(static_cast<double>(value))}});
+  };
+  add("kadenza_disk_free_bytes", "Space left for songs.", disk.free_bytes);
+  if (health != nullptr) {
+    add("kadenza_health_lost_songs", "Songs of which no node has a copy.", health->lost.count);
+    add("kadenza_health_unavailable_songs", "Songs without a readable copy on an online node.",
+        health->unavailable.count);
+    add("kadenza_health_under_replicated_songs", "Songs with fewer copies than replicas.",
+        health->under_replicated());
+  }
+  return prometheus::TextSerializer().Serialize(families);
+}
+
 }  // namespace kadenza::views

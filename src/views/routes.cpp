@@ -73,6 +73,7 @@ std::vector<Route> library_routes() {
       {verb::get, "/api/v1/network", kLogIn, as_query<get_network>, {}},
       {verb::get, "/api/v1/network/lookup/{key}", kLogIn, get_lookup, {}},
       {verb::get, "/api/v1/doctor", kAdmin, get_doctor, {}},
+      {verb::get, "/api/v1/health", kAdmin, get_library_health, {}},
   };
 }
 

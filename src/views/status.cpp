@@ -2,6 +2,7 @@
 // Health, readiness, metrics, and the authority that listeners install.
 #include "views/answer.hpp"
 #include "views/handlers.hpp"
+#include "views/health_source.hpp"
 #include "views/network_metrics.hpp"
 
 namespace kadenza::views {
@@ -23,6 +24,13 @@ core::Task<Response> get_health(Environment&, Request&) {
 }
 
 core::Task<Response> get_readiness(Environment& environment, Request&) {
+  const auto disk = environment.health != nullptr ? environment.health->disk() : core::DiskStatus();
+  if (!core::is_writable(disk.state)) {
+    co_return problem({core::Errc::kUnavailable,
+                       core::message("node_disk_down",
+                                     "The node's audio disk is down ({}). Run “kadenza doctor” on its host.",
+                                     core::name_of(disk.state))});
+  }
   if (environment.ready && !environment.stopping) {
     auto response = plain(http::status::ok, "ready\n");
     if (environment.network != nullptr && !environment.network->has_quorum())
@@ -43,6 +51,8 @@ core::Task<Response> get_metrics(Environment& environment, Request& request) {
     const auto network = co_await environment.network->snapshot(request.deadline);
     if (network) text += metrics_text(*network);
   }
+  if (environment.health != nullptr)
+    text += metrics_text(environment.health->disk(), environment.health->recent().get());
   auto response =
       text_response(http::status::ok, "text/plain; version=0.0.4; charset=utf-8", std::move(text));
   response.add("Cache-Control", "no-store");
@@ -53,6 +63,16 @@ core::Task<Response> get_doctor(Environment& environment, Request&) {
   if (!environment.doctor) co_return problem({core::Errc::kNotFound, "There is nothing at this URL."});
   auto findings = co_await environment.doctor();
   auto response = json_response(std::move(findings));
+  response.add("Cache-Control", "no-store");
+  co_return response;
+}
+
+core::Task<Response> get_library_health(Environment& environment, Request&) {
+  if (environment.health == nullptr)
+    co_return problem({core::Errc::kNotFound, "There is nothing at this URL."});
+  auto report = co_await environment.health->report();
+  if (!report) co_return problem(report.error());
+  auto response = json_response(std::move(*report));
   response.add("Cache-Control", "no-store");
   co_return response;
 }

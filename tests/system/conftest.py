@@ -10,6 +10,7 @@ import urllib3
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
+from disks import Disk
 from fixtures import formats, mp3  # noqa: E402
 from hosts import Hosts, why_unavailable  # noqa: E402
 from kadenza import BINARY, REPOSITORY, Node  # noqa: E402
@@ -185,6 +186,20 @@ def small_disk(tmp_path):
         pytest.skip(f"no small disk: {mounted.stderr.splitlines()[0]} Run the tests as root, or by: unshare --map-root-user --mount")
     yield disk
     subprocess.run(["umount", "--lazy", disk], check=True)
+
+
+@pytest.fixture
+def new_disk(tmp_path_factory):
+    """Makes disks.Disk that live as long as the test."""
+    made = []
+
+    def make(**options):
+        made.append(Disk(tmp_path_factory.mktemp("disk"), **options))
+        return made[-1]
+
+    yield make
+    for disk in made:
+        disk.close()
 
 
 @pytest.fixture(scope="session")

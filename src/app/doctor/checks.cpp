@@ -37,14 +37,68 @@ class Check {
   std::size_t before_;
 };
 
+void check_audio_disk(const NodeFacts& facts, Check& check) {
+  const std::string folder = facts.audio_folder.string();
+  switch (facts.audio_disk) {
+    case core::DiskState::kWorking:
+      return;
+    case core::DiskState::kFull:
+      return check.warn(core::message("audio_disk_full",
+                                      "The disk of {} is full, so this node stores no more songs. Free some "
+                                      "space, move the audio to a larger disk with --audio, or add a node.",
+                                      folder));
+    case core::DiskState::kReadOnly:
+      return check.error(
+          core::message("audio_disk_read_only",
+                        "{} is read-only, so this node cannot store songs. Check the disk and "
+                        "the folder's permissions, and mount it read-write. No restart is needed.",
+                        folder));
+    case core::DiskState::kMissing:
+      return check.error(
+          core::message("audio_disk_missing",
+                        "The disk of {} is missing or failing. Plug it in and mount it again; no "
+                        "restart is needed. If it is dead, stop the node, delete the link “blobs” in "
+                        "the data folder, mount a new disk and start the node.",
+                        folder));
+    case core::DiskState::kNotResponding:
+      return check.error(
+          core::message("audio_disk_not_responding",
+                        "The disk of {} does not respond. Check the NAS or the cable. The node "
+                        "uses it again when it answers.",
+                        folder));
+  }
+}
+
+void check_member_disks(const NodeFacts& facts, Check& check) {
+  if (!facts.cluster || !facts.health) return;
+  for (const auto& node : facts.health->nodes) {
+    if (!node.disk || !node.stores || node.id == facts.cluster->network.self) continue;
+    if (node.disk->state == core::DiskState::kFull) {
+      check.warn(core::message("member_disk_full",
+                               "The disk of {} is full. Free some space there, or add a node.", node.name));
+    } else if (!core::is_writable(node.disk->state)) {
+      check.warn(core::message("member_disk_down",
+                               "The audio disk of {} is down ({}). Run “kadenza doctor” on its host.",
+                               node.name, core::name_of(node.disk->state)));
+    }
+  }
+}
+
 void check_disks(const NodeFacts& facts, Check check) {
+  check_audio_disk(facts, check);
+  check_member_disks(facts, check);
+  if (facts.read_only_data) {
+    check.error(core::message("data_disk_read_only",
+                              "The data folder {} is read-only. Check its disk, and mount it read-write.",
+                              facts.read_only_data->string()));
+  }
   for (const DiskFacts& disk : facts.disks) {
-    if (disk.available >= std::min(kDiskLowBytes, disk.size / 10) && disk.available >= kDiskFullBytes)
-      continue;
+    const bool critical = disk.available < std::min(kDiskFullBytes, disk.size / 20);
+    if (!critical && disk.available >= std::min(kDiskLowBytes, disk.size / 10)) continue;
     auto detail =
         core::message("disk_space_low", "The disk of {} has only {} MB free. Free some space, or add a node.",
                       disk.folder.string(), disk.available / 1'000'000);
-    disk.available < kDiskFullBytes ? check.error(std::move(detail)) : check.warn(std::move(detail));
+    critical ? check.error(std::move(detail)) : check.warn(std::move(detail));
   }
   if (facts.capacity && facts.stored_bytes > *facts.capacity - *facts.capacity / 10) {
     check.warn(
@@ -156,14 +210,50 @@ void check_membership(const NodeFacts& facts, Check check) {
   check.otherwise_ok(core::message("membership_ok", "Every member has finished joining and runs only once."));
 }
 
-void check_replication(const ClusterFacts& cluster, Check check) {
+bool has_outdated_node(const core::LibraryHealth& health) {
+  return std::ranges::any_of(health.nodes, [](const core::NodeHealth& node) {
+    return node.stores && node.status == core::NodeHealth::Status::kOutdated;
+  });
+}
+
+void check_missing_songs(const NodeFacts& facts, Check& check) {
+  if (!facts.health) {
+    return check.error(core::message("health_check_failed", "The copies of the songs cannot be counted: {}.",
+                                     facts.health.error().detail));
+  }
+  if (facts.health->lost.count > 0) {
+    check.error(core::message("songs_lost",
+                              "Lost songs, of which no node has a copy: {}. “kadenza health” lists them. "
+                              "Upload them again, or remove them with “kadenza song remove”.",
+                              facts.health->lost.count));
+  }
+  if (facts.health->unavailable.count > 0 && !has_outdated_node(*facts.health)) {
+    check.error(core::message("songs_unavailable",
+                              "Songs that cannot be played now: {}. “kadenza health” lists them. Start the "
+                              "offline nodes and reconnect the missing disks.",
+                              facts.health->unavailable.count));
+  }
+}
+
+void check_replication(const NodeFacts& facts, Check check) {
+  check_missing_songs(facts, check);
+  if (!facts.cluster) return;
+  const ClusterFacts& cluster = *facts.cluster;
+  // Older releases cannot list their copies, which leaves what this node knows of its own partitions.
+  const bool counted = facts.health && !has_outdated_node(*facts.health);
   const core::NetworkSnapshot& network = cluster.network;
   if (cluster.storing_members < network.settings.replicas) {
     check.warn(core::message("fewer_nodes_than_replicas",
                              "Each song should have {} replicas, but the number of nodes that store songs is "
                              "{}. Add nodes, or lower the replicas with “kadenza cluster replication”.",
                              network.settings.replicas, cluster.storing_members));
-  } else if (network.repair.under_replicated > 0) {
+  } else if (counted && facts.health->under_replicated() > 0) {
+    check.warn(
+        core::message("songs_too_few_copies",
+                      "Songs with fewer than {} copies: {}. Repair restores them. If the number does not "
+                      "fall, start the offline nodes, reconnect the missing disks or add capacity.",
+                      facts.health->replicas, facts.health->under_replicated()));
+  } else if (!counted && network.repair.under_replicated > 0) {
     check.warn(core::message("songs_under_replicated",
                              "Under-replicated songs that this node is responsible for: {}. Repair restores "
                              "them. If the number does not fall, start the offline nodes or add capacity.",
@@ -176,7 +266,9 @@ void check_replication(const ClusterFacts& cluster, Check check) {
                               network.repair.rotten - network.repair.healed));
   }
   check.otherwise_ok(
-      core::message("replication_ok", "The songs that this node is responsible for have enough replicas."));
+      counted ? core::message("all_songs_replicated", "Every song has enough copies.")
+              : core::message("replication_ok",
+                              "The songs that this node is responsible for have enough replicas."));
 }
 
 std::string name_of(const core::NetworkSnapshot& network, const core::NodeId& id) {
@@ -240,8 +332,8 @@ std::vector<Finding> diagnose(const NodeFacts& facts) {
     check_membership(facts, {all, "membership"});
     check_versions(facts, {all, "version"});
     check_issuers(*facts.cluster, {all, "issuer"});
-    check_replication(*facts.cluster, {all, "replication"});
   }
+  check_replication(facts, {all, "replication"});
   check_certificates(facts, {all, "certificate"});
   check_clock(facts, {all, "clock"});
   check_host(facts, all);

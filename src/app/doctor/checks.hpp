@@ -11,6 +11,8 @@
 #include <vector>
 
 #include "core/clock.hpp"
+#include "core/error.hpp"
+#include "core/health.hpp"
 #include "core/ids.hpp"
 #include "core/message.hpp"
 #include "core/network.hpp"
@@ -37,6 +39,10 @@ struct ClusterFacts {
 struct NodeFacts {
   core::WallTime now;
   std::vector<DiskFacts> disks;
+  std::filesystem::path audio_folder;
+  core::DiskState audio_disk = core::DiskState::kWorking;
+  std::optional<std::filesystem::path> read_only_data;  ///< the data folder, if the audio is elsewhere
+  core::Result<core::LibraryHealth> health;
   std::uint64_t stored_bytes = 0;
   std::optional<std::uint64_t> capacity;
   std::optional<core::Message> file_system_problem;

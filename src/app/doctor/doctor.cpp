@@ -2,6 +2,7 @@
 #include "app/doctor/doctor.hpp"
 
 #include <array>
+#include <cerrno>
 #include <chrono>
 #include <cstddef>
 #include <fstream>
@@ -11,7 +12,9 @@
 #include <string_view>
 #include <system_error>
 
+#include <boost/asio/experimental/awaitable_operators.hpp>
 #include <boost/asio/strand.hpp>
+#include <unistd.h>
 
 #include "app/data_folder.hpp"
 #include "core/await_on.hpp"
@@ -54,7 +57,13 @@ core::Task<boost::json::value> Doctor::examine() {
 
 core::Task<NodeFacts> Doctor::gather() {
   NodeFacts facts;
-  if (parts_.cluster != nullptr) facts.cluster = co_await gather_cluster();
+  if (parts_.cluster != nullptr) {
+    using boost::asio::experimental::awaitable_operators::operator&&;
+    auto both = gather_cluster() && gather_health(facts);  // each waits for the offline members
+    facts.cluster = co_await std::move(both);
+  } else {
+    co_await gather_health(facts);
+  }
   facts.now = parts_.clock.wall_now();
   facts.capacity = parts_.capacity;
   facts.stored_bytes = parts_.library.songs().used_bytes();
@@ -70,11 +79,20 @@ core::Task<NodeFacts> Doctor::gather() {
   co_return facts;
 }
 
+core::Task<void> Doctor::gather_health(NodeFacts& facts) {
+  facts.health = co_await parts_.health.check();
+  facts.audio_disk = parts_.health.disk().state;
+}
+
 void Doctor::read_files(NodeFacts& facts) const {
   std::error_code error;
   const auto audio = parts_.data / "blobs";
   std::vector folders{parts_.data};
-  if (is_symlink(audio, error)) folders.push_back(read_symlink(audio, error));
+  facts.audio_folder = is_symlink(audio, error) ? read_symlink(audio, error) : parts_.data;
+  if (facts.audio_folder != parts_.data) {
+    if (core::is_writable(facts.audio_disk)) folders.push_back(facts.audio_folder);
+    if (::access(parts_.data.c_str(), W_OK) != 0 && errno == EROFS) facts.read_only_data = parts_.data;
+  }
   for (const auto& folder : folders) {
     const auto space = std::filesystem::space(folder, error);
     if (!error) facts.disks.push_back({folder, space.available, space.capacity});

@@ -11,6 +11,7 @@
 
 #include "app/cluster.hpp"
 #include "app/doctor/checks.hpp"
+#include "app/health_monitor.hpp"
 #include "app/https.hpp"
 #include "core/clock.hpp"
 #include "core/network.hpp"
@@ -28,6 +29,7 @@ class Doctor {
     std::optional<std::uint64_t> capacity;
     std::filesystem::path media_program;
     services::library::LocalLibrary& library;
+    HealthMonitor& health;
     const Https& https;
     Cluster* cluster;        ///< null: --standalone
     core::Network* network;  ///< likewise
@@ -43,6 +45,7 @@ class Doctor {
 
  private:
   core::Task<NodeFacts> gather();
+  core::Task<void> gather_health(NodeFacts& facts);
   core::Task<ClusterFacts> gather_cluster();
   core::Task<void> probe_members(ClusterFacts& facts);
   void read_files(NodeFacts& facts) const;

@@ -125,7 +125,9 @@ Result<std::unique_ptr<ClusterDocument>> ClusterDocument::open(Options options, 
                                                      state.feature_level(), core::kFeatureLevel));
   }
   std::unique_ptr<ClusterDocument> document(new ClusterDocument(std::move(options), std::move(state)));
-  KADENZA_TRY_VOID(document->save());
+  // A node on a full disk must still start; the file and its journal stay as they were.
+  if (auto saved = document->save(); !saved && saved.error().code != Errc::kNoSpace)
+    return std::unexpected(std::move(saved).error());
   return document;
 }
 

@@ -5,3 +5,4 @@
 #include "node.pb.h"
 
 KADENZA_METHOD(kadenza::v1::DescribeRequest, kadenza::v1::DescribeReply, "/kadenza.v1.Node/Describe");
+KADENZA_METHOD(kadenza::v1::InventoryRequest, kadenza::v1::InventoryReply, "/kadenza.v1.Node/Inventory");

@@ -62,6 +62,8 @@ core::Task<bool> Custody::keeps(placement::Partition partition, const std::vecto
 v1::Keeping Custody::answer(const HeldCopy& song, const core::NodeId& source) {
   const auto ours = parts_.held.find(song.version.id);
   const bool here = ours && ours->version == song.version;
+  const auto disk = parts_.songs.disk().state;
+  if (here ? !core::is_readable(disk) : !core::is_writable(disk)) return v1::NO_ROOM;
   // Who gives songs away promises none of them: whoever holds them in its place would wait for it.
   if (here ? holds_too_much() : !has_room_for(song.bytes)) return v1::NO_ROOM;
   if (here && parts_.promises.promise(song.version)) return v1::PROMISED;

@@ -10,6 +10,7 @@
 #include "core/planted_bugs.hpp"
 #include "distributed/repair/lanes.hpp"
 #include "distributed/repair/methods.hpp"
+#include "distributed/repair/repair_messages.hpp"
 
 namespace kadenza::distributed::repair {
 
@@ -67,6 +68,9 @@ void SongRepair::add_methods(peers::Handlers& handlers) {
       [this](peers::Caller caller, v1::CompareRequest request) -> core::Task<Result<v1::CompareReply>> {
         parts_.directory.note_caller(caller.id);
         parts_.directory.note_leaving(caller.id, false);
+        if (request.disk_changed()) occasions_.request_round();
+        // Without its disk this node shows no songs. The others offer them, get NO_ROOM and turn to the next.
+        if (!core::is_readable(parts_.songs.disk().state)) co_return answer_comparison(request, held_, {});
         co_return answer_comparison(request, held_, *duties_.shared_with(caller.id));
       });
   handlers.add<v1::KeepRequest>([this](peers::Caller caller, v1::KeepRequest request) {
@@ -86,7 +90,8 @@ void SongRepair::start() {
                             promises_.doubted(id);
                             mender_.note(id);
                           },
-                      .removed = [this](const core::Song& song) { held_.erase(held_song(song).version); }});
+                      .removed = [this](const core::Song& song) { held_.erase(held_song(song).version); },
+                      .disk_changed = [this] { occasions_.request_round(); }});
   background_.spawn([this] { return run(); });
   background_.spawn([this] { return mender_.run(); });
   background_.spawn([this] { return custody_.run(); });
@@ -152,9 +157,21 @@ core::Task<void> SongRepair::run() {
 core::Task<SongRepair::Round> SongRepair::compare_with(std::vector<kademlia::Contact> others) {
   co_await duties_.renew(held_.partitions(), parts_.clock.now() + kOrderTime);
   Round round;
-  if (parts_.directory.is_leaving()) co_return round;
+  const auto disk = parts_.songs.disk().state;
+  if (std::exchange(disk_readable_, core::is_readable(disk)) != core::is_readable(disk))
+    co_await announce_disk_change(others);
+  if (parts_.directory.is_leaving() || !core::is_readable(disk)) co_return round;
   for (const auto& other : others) co_await compare_with(other, round);
   co_return round;
+}
+
+/// A node that misses this notices at its next round.
+core::Task<void> SongRepair::announce_disk_change(const std::vector<kademlia::Contact>& others) {
+  v1::CompareRequest request;
+  request.set_disk_changed(true);
+  to_message(Branch{}, Summary{}, *request.add_branches());
+  for (const auto& other : others)
+    (void)co_await peers::call(parts_.peers, other, request, parts_.clock.now() + kOrderTime);
 }
 
 core::Task<void> SongRepair::compare_with(kademlia::Contact other, Round& round) {
@@ -176,6 +193,7 @@ core::Task<void> SongRepair::compare_with(kademlia::Contact other, Round& round)
   if (!found->lacking.empty() || found->bytes > 0) occasions_.note_difference(other.id);
   for (const auto& id : found->lacking) round.lacking[id].insert(other.id);
   round.bytes += found->bytes;
+  if (!core::is_writable(parts_.songs.disk().state)) co_return;
   auto wanted = co_await own(std::move(found->missing));
   book_.write([&](auto& state) { state.bytes_to_move = std::max(state.bytes_to_move, round.bytes); });
   co_await fetch_all(other, wanted, round);
@@ -250,7 +268,7 @@ core::Task<bool> SongRepair::hand_over(const Round& round) {
   offers.insert(offers.end(), here_too_many.begin(), here_too_many.end());
   std::ranges::sort(offers, {}, [](const Offer& offer) { return offer.song.version.id; });
   const bool moves = co_await hand_over_.offer(offers);
-  if (!leaving) co_await hand_over_.let_go(here_too_many);
+  if (!leaving && core::is_writable(parts_.songs.disk().state)) co_await hand_over_.let_go(here_too_many);
   const auto duties = duties_.current();
   for (const auto& offer : unconfirmed) {
     const auto& id = offer.song.version.id;

@@ -98,6 +98,7 @@ class SongRepair {
   core::Task<void> load();
   core::Task<Round> compare_with(std::vector<kademlia::Contact> others);
   core::Task<void> compare_with(kademlia::Contact other, Round& round);
+  core::Task<void> announce_disk_change(const std::vector<kademlia::Contact>& others);
   core::Task<Wanted> own(std::vector<HeldCopy> missing);
   core::Task<void> fetch_all(kademlia::Contact source, Wanted& wanted, Round& round);
   core::Task<void> fetch_one(kademlia::Contact source, HeldCopy wanted, Round& round);
@@ -131,6 +132,7 @@ class SongRepair {
   core::Background background_;
 
   std::map<core::SongId, core::Instant> postponed_;  ///< copying failed; not before then
+  bool disk_readable_ = true;                        ///< as the others were last told
 };
 
 }  // namespace kadenza::distributed::repair

@@ -66,6 +66,12 @@ std::unexpected<core::Error> not_held() {
   return core::fail(Errc::kNotFound, "this node has no replica of the song");
 }
 
+/// After kUnavailable the entry node would try to resume here. A failed disk must send it to the next node.
+std::unexpected<core::Error> store_failure(core::Error error, const services::library::SongStore& store) {
+  if (!core::is_writable(store.disk().state)) error.code = Errc::kNoSpace;
+  return std::unexpected(std::move(error));
+}
+
 /// Bytes past the end are left out.
 Result<core::ByteRange> inside(core::ByteRange range, std::uint64_t size) {
   if (range.offset >= size) {
@@ -305,9 +311,10 @@ core::Task<Result<v1::StoreReply>> Holder::serve_store(peers::Caller caller, v1:
   KADENZA_CO_TRY(auto sources, sources_from(request));
   locate(sources);
   const auto held = co_await store(record, sources, OnConflict::kKeep, caller.deadline);
-  if (!held) co_return std::unexpected(held.error());
+  if (!held) co_return store_failure(held.error(), parts_.store);
   if (!held->added && held->song.audio == record.song.audio) {
-    KADENZA_CO_TRY_VOID(co_await make_whole(std::move(record), std::move(sources), caller.deadline));
+    const auto whole = co_await make_whole(std::move(record), std::move(sources), caller.deadline);
+    if (!whole) co_return store_failure(whole.error(), parts_.store);
   }
   v1::StoreReply reply;
   messages::to_message(held->song, *reply.mutable_held());

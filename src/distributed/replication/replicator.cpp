@@ -87,6 +87,12 @@ std::size_t Replicator::live_nodes() const {
   return static_cast<std::size_t>(others) + (self ? 1 : 0);
 }
 
+bool Replicator::all_members_are_candidates() const {
+  const std::size_t known =
+      parts_.directory.members().size() + (parts_.directory.self().capacity_class != 0 ? 1U : 0U);
+  return known >= parts_.enrolled() && known <= parts_.settings.get().candidates;
+}
+
 core::Task<Result<void>> Replicator::check_quorum(core::Deadline deadline) {
   if (live_nodes() >= quorum()) co_return Result<void>();
   co_await parts_.directory.renew(placement::Partition{}, deadline);  // somebody may have come meanwhile

@@ -75,6 +75,8 @@ class Replicator final : public services::library::Replication,
 
   /// Whether so many nodes live that an upload can succeed; kUnavailable says how many are missing.
   core::Task<core::Result<void>> check_quorum(core::Deadline deadline);
+  /// Whether a read that every candidate answered has been answered by every storing member.
+  bool all_members_are_candidates() const;
 
   /// Stores the song on its holders, or finds that it is there. Answers once the quorum has it; the other
   /// copies follow by themselves. kUnavailable: too few nodes took it by the deadline; the same upload can be

@@ -15,7 +15,8 @@ core::Task<core::Result<std::size_t>> FailoverStream::read(std::span<std::uint8_
                                                            core::Deadline deadline) {
   auto got = co_await current_->read(out, deadline);
   const bool ours =
-      !got && (got.error().code == core::Errc::kCorrupted || got.error().code == core::Errc::kInternal);
+      !got && (got.error().code == core::Errc::kCorrupted || got.error().code == core::Errc::kInternal ||
+               got.error().code == core::Errc::kUnavailable);
   if (ours && others_) {
     core::log::error("song {} cannot be read locally at byte {} ({}); failing over to another replica",
                      id_.text(), left_.offset, got.error().detail);

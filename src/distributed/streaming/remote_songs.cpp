@@ -92,8 +92,8 @@ core::Task<Result<std::unique_ptr<core::AudioStream>>> RemoteSongs::open(core::S
                                      range.offset, range.offset + range.length));
   }
   if (cached && cached->holds(range)) {
-    co_return std::make_unique<services::library::LocalAudioStream>(record, cached->file(), cached->marks(),
-                                                                    range, parts_.blocking);
+    co_return std::make_unique<services::library::LocalAudioStream>(
+        record, services::blobs::DiskFile(cached->file()), cached->marks(), range, parts_.blocking);
   }
   co_return std::make_unique<RemoteAudioStream>(shared_from_this(), std::move(record), range,
                                                 std::move(first));
@@ -216,9 +216,10 @@ core::Task<Result<T>> RemoteSongs::ask_any(core::SongId id, core::Deadline deadl
   if (!result && result.error().code == Errc::kNotFound) {
     co_return core::fail(
         Errc::kUnavailable,
-        core::message("song_lookup_incomplete",
-                      "{} of the {} nodes that may have this song did not respond; try again soon",
-                      attempts - *not_found, attempts));
+        core::message(
+            "song_lookup_incomplete",
+            "{} of the {} nodes that may have this song did not respond; start them, or run “kadenza health”",
+            attempts - *not_found, attempts));
   }
   co_return result;
 }

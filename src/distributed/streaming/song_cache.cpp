@@ -16,7 +16,7 @@ namespace kadenza::distributed::streaming {
 namespace {
 
 /// What stays free: this part of the disk, but not more than so many bytes.
-constexpr std::uint64_t kReservedPart = 16;
+constexpr std::uint64_t kReservedPart = 4;
 constexpr std::uint64_t kReservedMax = 256 << 20;
 constexpr rlim_t kDescriptorShare = 8;
 

@@ -12,9 +12,12 @@
 
 #include "core/audio_stream.hpp"
 #include "core/error.hpp"
+#include "core/health.hpp"
 #include "core/ids.hpp"
 #include "core/song.hpp"
 #include "core/unique_fd.hpp"
+#include "services/blobs/disk.hpp"
+#include "services/blobs/disk_file.hpp"
 
 namespace kadenza::services::blobs {
 
@@ -25,7 +28,7 @@ struct BlobInfo {
   std::vector<core::Digest> chunks;  ///< SHA-256 of every core::kChunkBytes, in order; none for no bytes
 };
 
-class StoreState;
+class AudioFolder;
 class StagingFile;
 
 /// A blob that is being received, in a file of the store's staging folder. Destroying it before commit()
@@ -46,10 +49,10 @@ class Staging {
   /// shorter. All of a blob is appended either so or by append().
   core::Result<void> append_hashed(std::span<const std::uint8_t> bytes, std::span<const core::Digest> chunks);
 
-  std::uint64_t size() const noexcept;
+  std::uint64_t size() const noexcept { return size_; }
 
   /// A descriptor of its own, for reading only, of what was appended so far.
-  core::Result<core::UniqueFd> reader() const;
+  core::Result<DiskFile> reader();
 
   /// All is appended: lets the disk begin with a large file while its content is being checked, so that
   /// commit() finds little left to wait for. Never blocks.
@@ -65,13 +68,20 @@ class Staging {
 
  private:
   friend class BlobStore;
-  explicit Staging(std::unique_ptr<StagingFile> file) noexcept;
-  std::unique_ptr<StagingFile> file_;
+  Staging(std::shared_ptr<Disk> disk, std::shared_ptr<StagingFile> file) noexcept;
+  template <class Work>
+  auto on_disk(Disk::Access access, Work work);
+
+  std::shared_ptr<Disk> disk_;
+  std::shared_ptr<StagingFile> file_;  ///< null once the disk has failed: an abandoned call may still use it
+  core::Error disk_failure_;
+  std::uint64_t size_ = 0;
 };
 
 /// Content-addressed files in one folder: songs and covers. Durable when commit() or put() returns; a kill
 /// or power cut at any moment leaves no half file visible. Blocking calls for a pool of threads;
-/// thread-safe. Only one store, of one process, may use a folder at a time.
+/// thread-safe. Only one store, of one process, may use a folder at a time. Calls fail with kUnavailable
+/// while the disk does not allow them (Disk).
 class BlobStore {
  public:
   static constexpr std::uint64_t kUnlimited = UINT64_MAX;
@@ -79,14 +89,18 @@ class BlobStore {
   struct Options {
     std::filesystem::path folder;               ///< created when missing
     std::uint64_t capacity_bytes = kUnlimited;  ///< of blobs stored and being received
+    std::filesystem::path data = {};  ///< the data folder, for which blobs leave a reserve; empty: none
   };
+
+  /// Whether `folder` is a link or a mount point, and so can fail while its parent works.
+  static bool is_separate(const std::filesystem::path& folder);
 
   /// Takes the folder's lock and clears what a crash left in its staging folder. kConflict when another
   /// store has the folder open.
   static core::Result<BlobStore> open(Options options);
 
   BlobStore(BlobStore&&) noexcept;
-  BlobStore& operator=(BlobStore&&) noexcept;
+  BlobStore& operator=(BlobStore&&) = delete;
   ~BlobStore();
 
   /// Begins a blob. `expected_size` is set aside at once, so that uploads that run together do not find the
@@ -96,10 +110,12 @@ class BlobStore {
   /// Stores a small blob, such as a cover, in one call.
   core::Result<BlobInfo> put(std::span<const std::uint8_t> bytes);
 
-  bool contains(const core::Digest& digest) const;
+  core::Result<bool> has(const core::Digest& digest) const;
+  /// Also false if the disk cannot tell, so never a reason to delete.
+  bool contains(const core::Digest& digest) const { return has(digest).value_or(false); }
 
   /// A descriptor for reading. kNotFound when there is no such blob.
-  core::Result<core::UniqueFd> open_blob(const core::Digest& digest) const;
+  core::Result<DiskFile> open_blob(const core::Digest& digest) const;
 
   /// The whole of a blob, verified, for small ones: kTooLarge above `bytes_max`, kCorrupted when its bytes
   /// are not those of its digest.
@@ -119,10 +135,21 @@ class BlobStore {
   /// open(). stage() waits for it when a capacity is set.
   std::uint64_t used_bytes() const;
   std::uint64_t capacity_bytes() const noexcept;
+  /// The capacity, or what the disk can hold if that is less. Below used_bytes() once half of the reserve is
+  /// gone, so that the node hands songs off. Never blocks.
+  std::uint64_t usable_bytes() const;
+
+  /// As of the last probe. Never blocks.
+  core::DiskStatus status() const;
+  const std::shared_ptr<Disk>& disk() const noexcept { return disk_; }
 
  private:
-  explicit BlobStore(std::unique_ptr<StoreState> state) noexcept;
-  std::unique_ptr<StoreState> state_;
+  BlobStore(std::shared_ptr<Disk> disk, std::shared_ptr<AudioFolder> folder) noexcept;
+  template <class Work>
+  auto on_disk(Disk::Access access, Work work) const;
+
+  std::shared_ptr<Disk> disk_;
+  std::shared_ptr<AudioFolder> folder_;
 };
 
 /// Reads up to out.size() bytes of an open file, fewer only at its end. kCorrupted when the disk cannot read
@@ -137,5 +164,11 @@ core::Result<std::size_t> read_verified_chunk(int blob, std::uint64_t index, con
 
 /// The bytes of `range` of an open file, unverified. kInvalidArgument when the file ends before they do.
 core::Result<std::vector<std::uint8_t>> read_range(int file, core::ByteRange range);
+
+/// The same three through the file's disk.
+core::Result<std::size_t> read_at(const DiskFile& file, std::uint64_t offset, std::span<std::uint8_t> out);
+core::Result<std::size_t> read_verified_chunk(const DiskFile& blob, std::uint64_t index,
+                                              const core::Digest& expected, std::span<std::uint8_t> out);
+core::Result<std::vector<std::uint8_t>> read_range(const DiskFile& file, core::ByteRange range);
 
 }  // namespace kadenza::services::blobs

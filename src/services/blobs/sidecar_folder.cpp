@@ -46,6 +46,12 @@ std::filesystem::path SidecarFolder::path_of(const std::string& name) const {
 }
 
 core::Result<void> SidecarFolder::write(const std::string& name, std::string_view payload) const {
+  if (disk_) {
+    return disk_->run(Disk::Access::kWrite,
+                      [direct = SidecarFolder(folder_), name, owned = std::string(payload)] {
+                        return direct.write(name, owned);
+                      });
+  }
   const auto path = path_of(name);
   for (const auto& folder : {folder_, path.parent_path()}) {
     if (::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST)
@@ -60,6 +66,12 @@ core::Result<void> SidecarFolder::write(const std::string& name, std::string_vie
 }
 
 std::optional<std::string> SidecarFolder::read(const std::string& name) const {
+  if (disk_) {
+    auto work = [direct = SidecarFolder(folder_), name]() -> core::Result<std::optional<std::string>> {
+      return direct.read(name);
+    };
+    return disk_->run(Disk::Access::kRead, std::move(work)).value_or(std::nullopt);
+  }
   const core::UniqueFd file(::open(path_of(name).c_str(), O_RDONLY | O_CLOEXEC));
   struct stat status {};
   if (!file || ::fstat(file.get(), &status) != 0 || status.st_size > kSidecarBytesMax) return std::nullopt;
@@ -73,12 +85,17 @@ std::optional<std::string> SidecarFolder::read(const std::string& name) const {
 }
 
 core::Result<void> SidecarFolder::remove(const std::string& name) const {
+  if (disk_)
+    return disk_->run(Disk::Access::kWrite,
+                      [direct = SidecarFolder(folder_), name] { return direct.remove(name); });
   const auto path = path_of(name);
   if (::unlink(path.c_str()) != 0 && errno != ENOENT) return posix_failure(errno, "remove a sidecar file");
   return {};
 }
 
 core::Result<std::vector<std::string>> SidecarFolder::names() const {
+  if (disk_)
+    return disk_->run(Disk::Access::kRead, [direct = SidecarFolder(folder_)] { return direct.names(); });
   std::vector<std::string> found;
   std::error_code error;
   std::filesystem::recursive_directory_iterator entry(folder_, error);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -12,12 +13,16 @@
 
 namespace kadenza::services::blobs {
 
+class Disk;
+
 /// Small checksummed files that duplicate rows of library.db (docs/formats/sidecars.md). They are replaced
 /// atomically but not fsynced: the database is the durable copy, and rewrites what a power cut took. Calls
 /// block; the caller serialises the writes of one name. Names come from this program, never from users.
 class SidecarFolder {
  public:
-  explicit SidecarFolder(std::filesystem::path folder) : folder_(std::move(folder)) {}
+  /// With a `disk`, calls go through it and fail while it is down.
+  explicit SidecarFolder(std::filesystem::path folder, std::shared_ptr<Disk> disk = nullptr)
+      : folder_(std::move(folder)), disk_(std::move(disk)) {}
 
   core::Result<void> write(const std::string& name, std::string_view payload) const;
   /// Empty if the file is missing, unreadable or corrupt.
@@ -41,6 +46,7 @@ class SidecarFolder {
   std::filesystem::path path_of(const std::string& name) const;
 
   std::filesystem::path folder_;
+  std::shared_ptr<Disk> disk_;
 };
 
 }  // namespace kadenza::services::blobs

@@ -23,21 +23,21 @@ constexpr std::uint64_t kWriteBackBytesMin = 1 << 20;
 
 }  // namespace
 
-core::Result<std::unique_ptr<StagingFile>> StagingFile::create(StoreState& store,
+core::Result<std::unique_ptr<StagingFile>> StagingFile::create(std::shared_ptr<StoreState> store,
                                                                std::optional<std::uint64_t> expected_size) {
   const auto reserved = expected_size.value_or(0);
-  if (expected_size) KADENZA_TRY_VOID(store.check_disk_space(reserved));
-  KADENZA_TRY_VOID(store.usage().reserve(reserved));
-  auto file = store.create_staging_file();
+  if (expected_size) KADENZA_TRY_VOID(store->check_disk_space(reserved));
+  KADENZA_TRY_VOID(store->usage().reserve(reserved));
+  auto file = store->create_staging_file();
   if (!file) {
-    store.usage().release(reserved);
+    store->usage().release(reserved);
     return std::unexpected(std::move(file).error());
   }
-  return std::unique_ptr<StagingFile>(new StagingFile(store, std::move(*file), reserved));
+  return std::unique_ptr<StagingFile>(new StagingFile(std::move(store), std::move(*file), reserved));
 }
 
-StagingFile::StagingFile(StoreState& store, StoreState::NewFile file, std::uint64_t reserved)
-    : store_(store),
+StagingFile::StagingFile(std::shared_ptr<StoreState> store, StoreState::NewFile file, std::uint64_t reserved)
+    : store_(std::move(store)),
       name_(std::move(file.name)),
       fd_(std::make_shared<core::UniqueFd>(std::move(file.fd))),
       reserved_(reserved) {}
@@ -48,12 +48,12 @@ StagingFile::~StagingFile() {
 
 void StagingFile::discard() noexcept {
   if (!name_.empty()) {
-    store_.discard_staging_file(name_);
+    store_->discard_staging_file(name_);
     // Frees the space now, although the syncers may have the file open for a moment yet.
     static_cast<void>(::ftruncate(fd_->get(), 0));
   }
   name_.clear();
-  store_.usage().release(std::exchange(reserved_, 0));
+  store_->usage().release(std::exchange(reserved_, 0));
 }
 
 core::Result<void> StagingFile::append(std::span<const std::uint8_t> bytes,
@@ -79,9 +79,9 @@ core::Result<void> StagingFile::reserve_for(std::uint64_t size) {
   if (size <= reserved_) return {};
   const auto needed = size - reserved_;
   auto step = std::max(needed, kReserveStep);
-  if (!store_.usage().reserve(step)) {
+  if (!store_->usage().reserve(step)) {
     step = needed;  // the last of the capacity may be less than a step
-    KADENZA_TRY_VOID(store_.usage().reserve(step));
+    KADENZA_TRY_VOID(store_->usage().reserve(step));
   }
   reserved_ += step;
   return {};
@@ -89,6 +89,8 @@ core::Result<void> StagingFile::reserve_for(std::uint64_t size) {
 
 core::Result<void> StagingFile::write(std::span<const std::uint8_t> bytes) {
   KADENZA_TRY_VOID(reserve_for(size_ + bytes.size()));
+  // Transfers that began together may not all fit.
+  if (store_->shares_data_disk()) KADENZA_TRY_VOID(store_->check_disk_space(bytes.size()));
   while (!bytes.empty()) {
     const auto put = ::pwrite(fd_->get(), bytes.data(), bytes.size(), static_cast<off_t>(size_));
     if (put < 0 && errno == EINTR) continue;
@@ -103,21 +105,21 @@ void StagingFile::flush_ahead() {
   if (size_ - flushed_ < kWriteBackBytesMin) return;
   const auto begin = static_cast<off_t>(flushed_), length = static_cast<off_t>(size_ - flushed_);
   flushed_ = size_;
-  boost::asio::post(store_.syncers(), [fd = fd_, begin, length] {
+  boost::asio::post(store_->syncers(), [fd = fd_, begin, length] {
     ::sync_file_range(fd->get(), begin, length, SYNC_FILE_RANGE_WRITE);
   });
 }
 
 core::Result<core::UniqueFd> StagingFile::reader() const {
   if (failure_) return std::unexpected(*failure_);
-  return store_.open_staging_file(name_);
+  return store_->open_staging_file(name_);
 }
 
 void StagingFile::write_back() {
   if (written_back_.valid()) return;  // an error is told once: to the first fsync
   if (failure_ || size_ < kWriteBackBytesMin) return;
   auto sync = [fd = fd_] { return ::fsync(fd->get()) == 0 ? 0 : errno; };
-  written_back_ = boost::asio::post(store_.syncers(), std::packaged_task<int()>(std::move(sync)));
+  written_back_ = boost::asio::post(store_->syncers(), std::packaged_task<int()>(std::move(sync)));
 }
 
 core::Result<BlobInfo> StagingFile::describe() {
@@ -143,7 +145,7 @@ core::Result<BlobInfo> StagingFile::store_durably() {
     return posix_failure(error, "sync a received file");
   if (::fsync(fd_->get()) != 0) return posix_failure(errno, "sync a received file");
   KADENZA_TRY(auto info, describe());
-  KADENZA_TRY_VOID(store_.publish(name_, info.digest, info.size));
+  KADENZA_TRY_VOID(store_->publish(name_, info.digest, info.size));
   return info;
 }
 

@@ -19,7 +19,7 @@ namespace kadenza::services::blobs {
 /// What is behind a Staging: one file under way and the space set aside for it. One owner.
 class StagingFile {
  public:
-  static core::Result<std::unique_ptr<StagingFile>> create(StoreState& store,
+  static core::Result<std::unique_ptr<StagingFile>> create(std::shared_ptr<StoreState> store,
                                                            std::optional<std::uint64_t> expected_size);
   ~StagingFile();
 
@@ -31,7 +31,7 @@ class StagingFile {
   core::Result<BlobInfo> commit();
 
  private:
-  StagingFile(StoreState& store, StoreState::NewFile file, std::uint64_t reserved);
+  StagingFile(std::shared_ptr<StoreState> store, StoreState::NewFile file, std::uint64_t reserved);
 
   core::Result<void> reserve_for(std::uint64_t size);
   core::Result<void> write(std::span<const std::uint8_t> bytes);
@@ -41,7 +41,7 @@ class StagingFile {
   /// Gives the space back and takes the file away, if it is still there.
   void discard() noexcept;
 
-  StoreState& store_;
+  const std::shared_ptr<StoreState> store_;
   std::string name_;  ///< empty once the file is discarded or has its place
   std::shared_ptr<core::UniqueFd> fd_;
   std::uint64_t reserved_;

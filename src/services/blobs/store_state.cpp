@@ -19,6 +19,10 @@ namespace kadenza::services::blobs {
 namespace {
 
 constexpr std::string_view kBase32 = "abcdefghijklmnopqrstuvwxyz234567";
+constexpr std::uint64_t kMebibyte = 1 << 20;
+
+/// Of the process, because transfers that began before a disk was unplugged may still delete their files.
+std::atomic<std::uint64_t> next_staging_name{0};
 
 unsigned folder_of(const core::Digest& digest) {
   return static_cast<unsigned>(digest.bytes[0]) << 2 | digest.bytes[1] >> 6;
@@ -44,19 +48,23 @@ core::Result<core::UniqueFd> open_subfolder(int parent, const std::string& name)
   return folder;
 }
 
-/// Calls `visit` with the name of each entry of a folder.
-void for_each_entry(int parent, const std::string& name, const std::function<void(int, const char*)>& visit) {
+/// Calls `visit` with the name of each entry of a folder. Returns errno, or 0.
+int for_each_entry(int parent, const std::string& name, const std::function<void(int, const char*)>& visit) {
   const int fd = ::openat(parent, name.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-  if (fd < 0) return;
+  if (fd < 0) return errno;
   DIR* entries = ::fdopendir(fd);
   if (!entries) {
     ::close(fd);
-    return;
+    return ENOMEM;
   }
+  errno = 0;
   while (const auto* entry = ::readdir(entries)) {
     if (entry->d_name[0] != '.') visit(fd, entry->d_name);
+    errno = 0;
   }
+  const int error = errno;
   ::closedir(entries);
+  return error;
 }
 
 /// Whether an open file has exactly this content.
@@ -80,6 +88,9 @@ core::Result<std::unique_ptr<StoreState>> StoreState::open(const BlobStore::Opti
   std::unique_ptr<StoreState> state(new StoreState(options.capacity_bytes));
   KADENZA_TRY_VOID(state->open_folders(options.folder));
   KADENZA_TRY_VOID(state->clear_staging());
+  struct stat data {};
+  state->has_reserve_ = ::stat(options.data.c_str(), &data) == 0;
+  state->shares_data_disk_ = state->has_reserve_ && data.st_dev == state->objects_status_.st_dev;
   state->counter_ =
       std::jthread([raw = state.get()](const std::stop_token& stop) { raw->count_stored(stop); });
   return state;
@@ -96,9 +107,15 @@ core::Result<void> StoreState::open_folders(const std::filesystem::path& root) {
   root_.reset(::open(root.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (!root_) return posix_failure(errno, fmt::format("open the folder {}", root.string()));
 
-  lock_.reset(::openat(root_.get(), "lock", O_RDWR | O_CREAT | O_CLOEXEC, 0600));
-  if (!lock_) return posix_failure(errno, fmt::format("open the lock file in {}", root.string()));
-  if (::flock(lock_.get(), LOCK_EX | LOCK_NB) != 0) {
+  // Read-only if possible, so that the disk can be mounted read-only. NFS locks only files open for writing.
+  int locked = -1;
+  for (const int mode : {O_RDONLY, O_RDWR}) {
+    lock_.reset(::openat(root_.get(), "lock", mode | O_CREAT | O_CLOEXEC, 0600));
+    if (!lock_) return posix_failure(errno, fmt::format("open the lock file in {}", root.string()));
+    locked = ::flock(lock_.get(), LOCK_EX | LOCK_NB);
+    if (locked == 0 || errno == EWOULDBLOCK) break;
+  }
+  if (locked != 0) {
     if (errno != EWOULDBLOCK) return posix_failure(errno, fmt::format("lock the folder {}", root.string()));
     return core::fail(
         core::Errc::kConflict,
@@ -108,6 +125,7 @@ core::Result<void> StoreState::open_folders(const std::filesystem::path& root) {
   }
   KADENZA_TRY(staging_, open_subfolder(root_.get(), "staging"));
   KADENZA_TRY(objects_, open_subfolder(root_.get(), "objects"));
+  if (::fstat(objects_.get(), &objects_status_) != 0) return posix_failure(errno, "read the folder objects");
   return {};
 }
 
@@ -116,7 +134,8 @@ core::Result<void> StoreState::clear_staging() {
   for_each_entry(root_.get(), "staging", [&](int folder, const char* name) {
     if (::unlinkat(folder, name, 0) != 0) failure = errno;
   });
-  if (failure != 0) return posix_failure(failure, "remove leftover files from the staging folder");
+  if (failure != 0 && failure != EROFS)
+    return posix_failure(failure, "remove leftover files from the staging folder");
   return {};
 }
 
@@ -142,7 +161,7 @@ void StoreState::add_stored(unsigned folder, std::int64_t bytes) {
 
 core::Result<StoreState::NewFile> StoreState::create_staging_file() {
   NewFile file;
-  file.name = std::to_string(next_staging_name_++);
+  file.name = std::to_string(next_staging_name++);
   file.fd.reset(::openat(staging_.get(), file.name.c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
   if (!file.fd) return posix_failure(errno, "create a staging file");
   return file;
@@ -180,6 +199,7 @@ core::Result<void> StoreState::place(const std::string& staging_name, const core
 
 core::Result<void> StoreState::publish(const std::string& staging_name, const core::Digest& digest,
                                        std::uint64_t size) {
+  if (retired_) return std::unexpected(disk_error(core::DiskState::kMissing));
   KADENZA_TRY(const auto folder, open_subfolder(objects_.get(), folder_name(folder_of(digest))));
   KADENZA_TRY_VOID(place(staging_name, digest, size));
   // Also when the blob was there: whoever put it there may not have synced its folder yet.
@@ -187,8 +207,10 @@ core::Result<void> StoreState::publish(const std::string& staging_name, const co
   return {};
 }
 
-bool StoreState::contains(const core::Digest& digest) const {
-  return ::faccessat(objects_.get(), blob_path(digest).c_str(), F_OK, 0) == 0;
+core::Result<bool> StoreState::contains(const core::Digest& digest) const {
+  if (::faccessat(objects_.get(), blob_path(digest).c_str(), F_OK, 0) == 0) return true;
+  if (errno == ENOENT || errno == ENOTDIR) return false;
+  return posix_failure(errno, "look for a stored file");
 }
 
 core::Result<core::UniqueFd> StoreState::open_blob(const core::Digest& digest) const {
@@ -228,29 +250,57 @@ core::Result<void> StoreState::quarantine(const core::Digest& digest, std::strin
   return {};
 }
 
-core::Result<void> StoreState::for_each(const std::function<bool(const core::Digest&)>& visit) const {
-  for (unsigned folder = 0; folder < kFolders; ++folder) {
-    // Gathered first: `visit` may remove blobs, and must not hold the folder open.
-    std::vector<core::Digest> digests;
-    for_each_entry(objects_.get(), folder_name(folder), [&](int, const char* name) {
-      if (const auto digest = core::Digest::parse(name)) digests.push_back(*digest);
-    });
-    for (const auto& digest : digests) {
-      if (!visit(digest)) return {};
-    }
+core::Result<std::vector<core::Digest>> StoreState::list(unsigned folder) const {
+  std::vector<core::Digest> digests;
+  const int error = for_each_entry(objects_.get(), folder_name(folder), [&](int, const char* name) {
+    if (const auto digest = core::Digest::parse(name)) digests.push_back(*digest);
+  });
+  if (error != 0 && error != ENOENT && error != ENOTDIR) return posix_failure(error, "list the stored files");
+  return digests;
+}
+
+int StoreState::try_write(bool sync) const {
+  const core::UniqueFd file(::openat(root_.get(), "probe", O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600));
+  if (!file) return errno;
+  const int error = ::write(file.get(), "\n", 1) == 1 && (!sync || ::fsync(file.get()) == 0) ? 0 : errno;
+  ::unlinkat(root_.get(), "probe", 0);
+  return error;
+}
+
+bool StoreState::has_objects_in(const struct stat& folder) const {
+  // The descriptor can go stale although the same numbers are back, as after an NFS server's restart.
+  struct stat own {};
+  return ::fstat(objects_.get(), &own) == 0 && own.st_dev == folder.st_dev && own.st_ino == folder.st_ino;
+}
+
+void StoreState::retire() {
+  retired_ = true;
+  ::flock(lock_.get(), LOCK_UN);
+}
+
+core::Result<StoreState::Space> StoreState::space() const {
+  struct statvfs disk {};
+  if (::fstatvfs(root_.get(), &disk) != 0) return posix_failure(errno, "read the disk usage");
+  const auto size = static_cast<std::uint64_t>(disk.f_blocks) * disk.f_frsize;
+  Space found{.available = static_cast<std::uint64_t>(disk.f_bavail) * disk.f_frsize,
+              .reserve = 0,
+              .read_only = (disk.f_flag & ST_RDONLY) != 0};
+  if (shares_data_disk_) {
+    found.reserve = std::min(size / 4, std::clamp(size / 50, 256 * kMebibyte, 1024 * kMebibyte));
+  } else if (has_reserve_) {
+    found.reserve = std::min(size / 16, 64 * kMebibyte);  // for sidecars
   }
-  return {};
+  return found;
 }
 
 core::Result<void> StoreState::check_disk_space(std::uint64_t bytes) const {
-  struct statvfs disk {};
-  if (::fstatvfs(root_.get(), &disk) != 0) return posix_failure(errno, "read the disk usage");
-  const auto available = static_cast<std::uint64_t>(disk.f_bavail) * disk.f_frsize;
+  KADENZA_TRY(const auto found, space());
+  const auto available = found.free();
   if (bytes <= available) return {};
   return core::fail(
       core::Errc::kNoSpace,
-      core::message("disk_full", "the disk has {} bytes left and {} are needed; free some space", available,
-                    bytes));
+      core::message("disk_full", "the disk has {} bytes left for songs and {} are needed; free some space",
+                    available, bytes));
 }
 
 }  // namespace kadenza::services::blobs

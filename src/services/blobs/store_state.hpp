@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <atomic>
 #include <cstdint>
@@ -8,8 +9,10 @@
 #include <mutex>
 #include <string>
 #include <thread>
+#include <vector>
 
 #include <boost/asio/thread_pool.hpp>
+#include <sys/stat.h>
 
 #include "core/error.hpp"
 #include "core/ids.hpp"
@@ -21,6 +24,7 @@ namespace kadenza::services::blobs {
 
 /// The folder of a store and what is shared by its uploads:
 ///   lock            held with flock() while a store is open
+///   probe           written and deleted to test the disk
 ///   staging/N       blobs being received
 ///   objects/ab/ab…  blobs, by the base32 of their digest; 1,024 folders by its first two characters
 ///   quarantine/     files set aside for the operator; not counted, never deleted
@@ -28,6 +32,8 @@ namespace kadenza::services::blobs {
 /// exactly once while the first count runs.
 class StoreState {
  public:
+  static constexpr unsigned kFolders = 1024;
+
   static core::Result<std::unique_ptr<StoreState>> open(const BlobStore::Options& options);
   ~StoreState();
 
@@ -43,22 +49,37 @@ class StoreState {
   /// a whole blob is there already.
   core::Result<void> publish(const std::string& staging_name, const core::Digest& digest, std::uint64_t size);
 
-  bool contains(const core::Digest& digest) const;
+  core::Result<bool> contains(const core::Digest& digest) const;
   core::Result<core::UniqueFd> open_blob(const core::Digest& digest) const;
   core::Result<void> remove(const core::Digest& digest);
   core::Result<void> quarantine(const core::Digest& digest, std::string_view extension);
 
-  core::Result<void> for_each(const std::function<bool(const core::Digest&)>& visit) const;
+  /// The blobs in one of the kFolders.
+  core::Result<std::vector<core::Digest>> list(unsigned folder) const;
 
-  /// kNoSpace when the disk itself has less than `bytes` left.
+  struct Space {
+    std::uint64_t available = 0;
+    std::uint64_t reserve = 0;  ///< of `available`, what blobs may not take
+    bool read_only = false;
+
+    std::uint64_t free() const { return available - std::min(available, reserve); }
+  };
+  core::Result<Space> space() const;
+  /// kNoSpace when `bytes` more would cut into the reserve.
   core::Result<void> check_disk_space(std::uint64_t bytes) const;
+  bool shares_data_disk() const noexcept { return shares_data_disk_; }
+
+  /// Writes and deletes a small file. Returns errno, or 0.
+  int try_write(bool sync) const;
+  bool has_objects_in(const struct stat& folder) const;
+  /// The path leads elsewhere now: frees the lock for a successor, and publishes nothing more.
+  void retire();
 
   Usage& usage() noexcept { return usage_; }
   const Usage& usage() const noexcept { return usage_; }
   boost::asio::thread_pool& syncers() noexcept { return syncers_; }
 
  private:
-  static constexpr unsigned kFolders = 1024;
   static constexpr unsigned kFolderLocks = 64;
 
   explicit StoreState(std::uint64_t capacity_bytes) : usage_(capacity_bytes) {}
@@ -73,7 +94,10 @@ class StoreState {
   core::Result<void> place(const std::string& staging_name, const core::Digest& digest, std::uint64_t size);
 
   core::UniqueFd root_, lock_, staging_, objects_;
-  std::atomic<std::uint64_t> next_staging_name_{0};
+  struct stat objects_status_ {};
+  bool has_reserve_ = false;
+  bool shares_data_disk_ = false;
+  std::atomic<bool> retired_ = false;
   std::array<std::mutex, kFolderLocks> folder_locks_;
   std::array<bool, kFolders> folder_counted_{};  ///< each under its folder's lock
   Usage usage_;

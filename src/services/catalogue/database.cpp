@@ -62,6 +62,10 @@ Result<void> Database::prepare() try {
   // Nothing is written to a file of a newer version, not even its journal mode.
   if (const int found = writer_->raw().execAndGet("PRAGMA user_version").getInt(); found <= schema_version())
     writer_->raw().exec(kWriterPragmas);
+  // On a tiny disk, 16 MiB of log would use up the space that audio leaves for the database.
+  std::error_code unknown;
+  if (std::filesystem::space(file_.parent_path(), unknown).capacity < (std::uintmax_t{1} << 30))
+    writer_->raw().exec("PRAGMA wal_autocheckpoint = 256");
   KADENZA_TRY_VOID(migrate(*writer_));
   Query query(*writer_, "SELECT value FROM meta WHERE key = 'identity'");
   if (!query.step() || query.blob(0).size() != identity_.size())

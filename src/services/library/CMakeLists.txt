@@ -12,7 +12,8 @@ kadenza_library(kadenza_services_editing
   PRECOMPILED_ASIO)
 
 kadenza_library(kadenza_services_library
-  SOURCES amendment_sidecars.cpp analyser.cpp blob_references.cpp local_library.cpp local_rows.cpp
+  SOURCES amendment_sidecars.cpp analyser.cpp blob_references.cpp health_check.cpp
+          local_library.cpp local_rows.cpp
           local_song_store.cpp local_upload.cpp record_sidecars.cpp record_writer.cpp short_calls.cpp
           recovery/database_file.cpp recovery/orphans.cpp recovery/recovery.cpp
   LINK kadenza_core kadenza_services_blobs kadenza_services_catalogue kadenza_services_copies kadenza_services_documents kadenza_services_media

@@ -2,9 +2,11 @@
 #pragma once
 
 #include <filesystem>
+#include <memory>
 #include <mutex>
 #include <optional>
 #include <stop_token>
+#include <utility>
 
 #include "services/blobs/sidecar_folder.hpp"
 #include "services/catalogue/catalogue.hpp"
@@ -15,7 +17,8 @@ namespace kadenza::services::library {
 /// still has its tombstones. Thread-safe; calls block.
 class AmendmentSidecars {
  public:
-  explicit AmendmentSidecars(const std::filesystem::path& data) : files_(data / "blobs" / "amendments") {}
+  explicit AmendmentSidecars(const std::filesystem::path& data, std::shared_ptr<blobs::Disk> disk = nullptr)
+      : files_(data / "blobs" / "amendments", std::move(disk)) {}
 
   /// Empty if it is missing or corrupt.
   std::optional<core::Song> read(const core::SongId& id) const;

@@ -79,7 +79,7 @@ struct Analyser::State {
 /// True when the song has its facts (or is gone); false when it must be tried again later.
 core::Task<bool> Analyser::State::analyse(core::SongId id) {
   std::string name = id.text();
-  auto blob = co_await core::run_on(parts.blocking, [this, id, &name]() -> core::Result<core::UniqueFd> {
+  auto blob = co_await core::run_on(parts.blocking, [this, id, &name]() -> core::Result<blobs::DiskFile> {
     KADENZA_TRY(const auto record, parts.records.get(id));
     if (!record) return core::fail(Errc::kInternal, "the record no longer exists");
     name = fmt::format("{} ({} by {})", id.text(), record->song.tags.title, record->song.tags.artist);

@@ -24,7 +24,9 @@ BlobReferences::Pin::~Pin() {
 }
 
 core::Result<bool> BlobReferences::is_orphan_locked(const core::Digest& digest) const {
-  if (pins_.contains(digest) || !store_.contains(digest)) return false;
+  if (pins_.contains(digest)) return false;
+  KADENZA_TRY(const bool stored, store_.has(digest));
+  if (!stored) return false;
   KADENZA_TRY(const bool audio, records_.names_audio(digest));
   if (audio) return false;
   KADENZA_TRY(const bool cover, records_.names_cover(digest));

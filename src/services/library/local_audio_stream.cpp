@@ -12,8 +12,7 @@
 
 namespace kadenza::services::library {
 
-LocalAudioStream::LocalAudioStream(std::shared_ptr<const core::SongRecord> record,
-                                   std::shared_ptr<const core::UniqueFd> blob,
+LocalAudioStream::LocalAudioStream(std::shared_ptr<const core::SongRecord> record, blobs::DiskFile blob,
                                    std::shared_ptr<ChunkMarks> marks, core::ByteRange range,
                                    boost::asio::any_io_executor blocking, std::function<void()> on_rotten)
     : record_(std::move(record)),
@@ -24,13 +23,14 @@ LocalAudioStream::LocalAudioStream(std::shared_ptr<const core::SongRecord> recor
       on_rotten_(std::move(on_rotten)) {}
 
 std::optional<core::FileSlice> LocalAudioStream::file() const {
+  if (blob_.may_hang()) return std::nullopt;
   if (left_.length > 0) {
     const auto last = (left_.offset + left_.length - 1) / core::kChunkBytes;
     for (auto chunk = left_.offset / core::kChunkBytes; chunk <= last; ++chunk) {
       if (!marks_->test(chunk)) return std::nullopt;
     }
   }
-  return core::FileSlice{blob_->get(), left_};
+  return core::FileSlice{blob_.get(), left_};
 }
 
 core::Task<core::Result<std::size_t>> LocalAudioStream::read(std::span<std::uint8_t> out, core::Deadline) {
@@ -44,7 +44,7 @@ core::Task<core::Result<std::size_t>> LocalAudioStream::read(std::span<std::uint
 std::size_t LocalAudioStream::read_cached(std::span<std::uint8_t> out) {
   if (!file()) return 0;
   const iovec into{out.data(), std::min<std::uint64_t>(out.size(), left_.length)};
-  const auto got = ::preadv2(blob_->get(), &into, 1, static_cast<off_t>(left_.offset), RWF_NOWAIT);
+  const auto got = ::preadv2(blob_.get(), &into, 1, static_cast<off_t>(left_.offset), RWF_NOWAIT);
   if (got <= 0) return 0;
   left_.offset += static_cast<std::uint64_t>(got);
   left_.length -= static_cast<std::uint64_t>(got);
@@ -70,13 +70,12 @@ core::Result<std::size_t> LocalAudioStream::read_chunk_part(std::span<std::uint8
       std::min<std::uint64_t>({out.size(), left_.length, core::kChunkBytes - inside}));
   if (!marks_->test(chunk)) {
     thread_local std::array<std::uint8_t, core::kChunkBytes> scratch;
-    KADENZA_TRY(const auto length,
-                blobs::read_verified_chunk(blob_->get(), chunk, record_->chunks[chunk], scratch));
+    KADENZA_TRY(const auto length, blobs::read_verified_chunk(blob_, chunk, record_->chunks[chunk], scratch));
     marks_->set(chunk);
     if (inside + wanted > length) return core::fail(core::Errc::kCorrupted, "the audio file is too short");
     std::memcpy(out.data(), scratch.data() + inside, wanted);
   } else {
-    KADENZA_TRY(const auto length, blobs::read_at(blob_->get(), left_.offset, out.first(wanted)));
+    KADENZA_TRY(const auto length, blobs::read_at(blob_, left_.offset, out.first(wanted)));
     if (length < wanted) return core::fail(core::Errc::kCorrupted, "the audio file is too short");
   }
   left_.offset += wanted;

@@ -8,16 +8,17 @@
 
 #include "core/audio_stream.hpp"
 #include "core/song.hpp"
-#include "core/unique_fd.hpp"
+#include "services/blobs/disk_file.hpp"
 #include "services/library/verified_chunks.hpp"
 
 namespace kadenza::services::library {
 
 /// A range of a blob on this node's disk. Chunks that were not verified yet are, before their bytes are
-/// handed out; when all of the rest is verified already, file() offers it for sendfile.
+/// handed out; when all of the rest is verified already, file() offers it for sendfile, unless its disk could
+/// hang the event loop.
 class LocalAudioStream final : public core::AudioStream {
  public:
-  LocalAudioStream(std::shared_ptr<const core::SongRecord> record, std::shared_ptr<const core::UniqueFd> blob,
+  LocalAudioStream(std::shared_ptr<const core::SongRecord> record, blobs::DiskFile blob,
                    std::shared_ptr<ChunkMarks> marks, core::ByteRange range,
                    boost::asio::any_io_executor blocking, std::function<void()> on_rotten = {});
 
@@ -30,7 +31,7 @@ class LocalAudioStream final : public core::AudioStream {
   core::Result<std::size_t> read_chunk_part(std::span<std::uint8_t> out);
 
   const std::shared_ptr<const core::SongRecord> record_;
-  const std::shared_ptr<const core::UniqueFd> blob_;
+  const blobs::DiskFile blob_;
   const std::shared_ptr<ChunkMarks> marks_;
   core::ByteRange left_;
   const boost::asio::any_io_executor blocking_;

@@ -53,10 +53,11 @@ LocalLibrary::Parts::Parts(Options given, blobs::BlobStore store, std::unique_pt
       database(&file->database()),
       records(*database),
       catalogue(*database),
-      rows(catalogue, options.data, options.blocking, [this] { recovery.note_catalogue_complete(); }),
+      rows(catalogue, options.data, blobs.disk(), options.blocking,
+           [this] { recovery.note_catalogue_complete(); }),
       documents(*database, options.data / "documents", options.blocking),
       references(blobs, records),
-      sidecars(options.data),
+      sidecars(options.data, blobs.disk()),
       writer({*database, records, catalogue, blobs, references, sidecars, *options.clock,
               [this](const core::Song& song) { note_stored(song); }}),
       media(*options.clock, media::MediaOptions{.program = options.media_program}),
@@ -77,6 +78,7 @@ LocalLibrary::Parts::Parts(Options given, blobs::BlobStore store, std::unique_pt
 
 /// The two threads call each other's owners, so both end before any member does.
 LocalLibrary::Parts::~Parts() {
+  blobs.disk()->watch({});
   recovery.stop();
   index_updater.reset();
 }
@@ -94,6 +96,7 @@ Result<void> LocalLibrary::Parts::start() {
     core::log::error("cannot update the search index: {}", error.detail);
   });
   rows.start(*index_updater);
+  blobs.disk()->watch([this] { song_store.note_disk_changed(); });
   analyser.start();
   if (!options.clustered) recovery.note_catalogue_complete();
   recovery.start();
@@ -132,18 +135,17 @@ Result<std::shared_ptr<const core::SongRecord>> LocalLibrary::Parts::record(core
 }
 
 Result<std::unique_ptr<core::AudioStream>> LocalLibrary::Parts::stream(
-    std::shared_ptr<const core::SongRecord> record, std::shared_ptr<const core::UniqueFd> blob,
-    core::ByteRange range) {
+    std::shared_ptr<const core::SongRecord> record, blobs::DiskFile blob, core::ByteRange range) {
   const auto size = record->song.size;
   if (range.offset > size || range.length > size - range.offset) {
     return core::fail(Errc::kInvalidArgument,
                       fmt::format("the audio is {} bytes long; bytes {} to {} are out of range", size,
                                   range.offset, range.offset + range.length));
   }
-  auto marks = verified.of(record->song.audio, blob->get(), record->chunks.size(), options.clock->now());
+  auto marks = verified.of(record->song.audio, blob.get(), record->chunks.size(), options.clock->now());
   auto on_rotten = [this, id = record->song.id] { song_store.note_rotten(id); };
   return std::make_unique<LocalAudioStream>(std::move(record), std::move(blob), std::move(marks), range,
-                                            options.blocking, std::move(on_rotten));
+                                            options.audio, std::move(on_rotten));
 }
 
 Result<void> LocalLibrary::Parts::in_time(core::Deadline deadline) const {
@@ -154,8 +156,10 @@ Result<void> LocalLibrary::Parts::in_time(core::Deadline deadline) const {
 }
 
 Result<std::unique_ptr<LocalLibrary>> LocalLibrary::open(Options options) {
-  KADENZA_TRY(auto store,
-              blobs::BlobStore::open({.folder = options.data / "blobs", .capacity_bytes = options.capacity}));
+  if (!options.audio) options.audio = options.blocking;
+  blobs::BlobStore::Options store_options{
+      .folder = options.data / "blobs", .capacity_bytes = options.capacity, .data = options.data};
+  KADENZA_TRY(auto store, blobs::BlobStore::open(std::move(store_options)));
   KADENZA_TRY(auto database, DatabaseFile::open(options.data, store));
   auto parts = std::make_unique<Parts>(std::move(options), std::move(store), std::move(database));
   KADENZA_TRY_VOID(parts->start());
@@ -282,14 +286,13 @@ core::Task<Result<std::unique_ptr<core::AudioStream>>> LocalLibrary::Parts::open
     }
     auto opened = blobs.open_blob(found->song.audio);
     if (!opened) {
-      song_store.note_rotten(id);
+      if (opened.error().code == Errc::kNotFound) song_store.note_rotten(id);
       return std::unexpected(std::move(opened).error());
     }
-    auto blob = std::make_shared<const core::UniqueFd>(std::move(*opened));
-    open_blobs.put_if_current(erasures, found->song.audio, blob);
-    return stream(std::move(found), std::move(blob), range);
+    if (!opened->may_hang()) open_blobs.put_if_current(erasures, found->song.audio, *opened);
+    return stream(std::move(found), std::move(*opened), range);
   };
-  co_return co_await core::run_on(options.blocking, std::move(work));
+  co_return co_await core::run_on(options.audio, std::move(work));
 }
 
 core::Task<Result<std::unique_ptr<core::AudioStream>>> LocalLibrary::open(core::SongId id, core::Digest audio,

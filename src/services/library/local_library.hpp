@@ -38,6 +38,8 @@ class LocalLibrary final : public core::MusicLibrary {
     std::filesystem::path media_program;      ///< kadenza-media
     boost::asio::any_io_executor io;          ///< for background coroutines; run until stop() has answered
     boost::asio::any_io_executor blocking;    ///< a pool that may block
+    /// A pool for calls that wait for the audio disk, so that searches need not; null: `blocking`.
+    boost::asio::any_io_executor audio = {};
     const core::Clock* clock = nullptr;
     /// Other nodes may know the songs of files that have no record here. Such files then wait for
     /// RowStore::note_synchronized() or SongStore::note_alone() before their own tags are used.

@@ -19,10 +19,11 @@ namespace kadenza::services::library {
 class LocalRows final : public RowStore {
  public:
   LocalRows(catalogue::Catalogue& catalogue, const std::filesystem::path& data,
-            boost::asio::any_io_executor blocking, std::function<void()> on_synchronized)
+            std::shared_ptr<blobs::Disk> disk, boost::asio::any_io_executor blocking,
+            std::function<void()> on_synchronized)
       : catalogue_(catalogue),
         reader_(catalogue.database()),
-        sidecars_(data),
+        sidecars_(data, std::move(disk)),
         blocking_(std::move(blocking)),
         on_synchronized_(std::move(on_synchronized)) {}
 

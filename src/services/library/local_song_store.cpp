@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/library/local_song_store.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -44,7 +45,7 @@ core::Task<Result<std::unique_ptr<LocalUpload>>> LocalSongStore::start(
     return std::make_unique<LocalUpload>(library_, std::move(staging), to_examine,
                                          purpose.uploader.value_or(""));
   };
-  co_return co_await core::run_on(library_.options.blocking, std::move(work));
+  co_return co_await core::run_on(library_.options.audio, std::move(work));
 }
 
 core::Task<Result<std::unique_ptr<IncomingSong>>> LocalSongStore::receive(
@@ -79,9 +80,9 @@ core::Task<Result<std::vector<std::uint8_t>>> LocalSongStore::read_file(core::Di
                                                                         core::ByteRange range) {
   auto work = [this, audio, range]() -> Result<std::vector<std::uint8_t>> {
     KADENZA_TRY(const auto file, library_.blobs.open_blob(audio));
-    return blobs::read_range(file.get(), range);
+    return blobs::read_range(file, range);
   };
-  co_return co_await core::run_on(library_.options.blocking, std::move(work));
+  co_return co_await core::run_on(library_.options.audio, std::move(work));
 }
 
 core::Task<Result<core::Image>> LocalSongStore::cover_of(core::SongId id) {
@@ -94,7 +95,7 @@ core::Task<Result<core::Image>> LocalSongStore::cover_of(core::SongId id) {
     image.content_type = image_content_type(image.bytes);
     return image;
   };
-  co_return co_await core::run_on(library_.options.blocking, std::move(work));
+  co_return co_await core::run_on(library_.options.audio, std::move(work));
 }
 
 core::Task<Result<core::DerivedFacts>> LocalSongStore::facts_of(core::SongId id) {
@@ -125,7 +126,7 @@ core::Task<Result<void>> LocalSongStore::verify(core::SongId id, std::uint64_t f
     if (!verified && verified.error().code == Errc::kCorrupted) note_rotten(id);
     return verified;
   };
-  co_return co_await core::run_on(library_.options.blocking, std::move(work));
+  co_return co_await core::run_on(library_.options.audio, std::move(work));
 }
 
 Result<void> LocalSongStore::verify_now(const core::SongId& id, std::uint64_t first, std::uint64_t count) {
@@ -137,11 +138,14 @@ Result<void> LocalSongStore::verify_now(const core::SongId& id, std::uint64_t fi
   KADENZA_TRY(const auto blob, there(library_.blobs.open_blob(record->song.audio)));
   const auto end = std::min<std::uint64_t>(record->chunks.size(), first + count);
   // What the machine's memory still has says nothing about the disk.
-  (void)::posix_fadvise(blob.get(), static_cast<off_t>(first * core::kChunkBytes),
-                        static_cast<off_t>(count * core::kChunkBytes), POSIX_FADV_DONTNEED);
+  KADENZA_TRY_VOID(blob.run([first, count](int descriptor) {
+    (void)::posix_fadvise(descriptor, static_cast<off_t>(first * core::kChunkBytes),
+                          static_cast<off_t>(count * core::kChunkBytes), POSIX_FADV_DONTNEED);
+    return Result<void>();
+  }));
   std::vector<std::uint8_t> scratch(core::kChunkBytes);
   for (auto chunk = first; chunk < end; ++chunk) {
-    KADENZA_TRY_VOID(blobs::read_verified_chunk(blob.get(), chunk, record->chunks[chunk], scratch));
+    KADENZA_TRY_VOID(blobs::read_verified_chunk(blob, chunk, record->chunks[chunk], scratch));
   }
   if (first == 0 && record->song.cover) {
     KADENZA_TRY_VOID(there(library_.blobs.read_all(*record->song.cover, kCoverBytesMax)));
@@ -156,15 +160,64 @@ void LocalSongStore::watch(Watcher watcher) {
 
 void LocalSongStore::note_stored(const core::Song& song) {
   const std::lock_guard lock(mutex_);
+  corrupt_.erase(song.id);
   if (watcher_.stored) watcher_.stored(song);
 }
 
 void LocalSongStore::note_rotten(const core::SongId& id) {
   const std::lock_guard lock(mutex_);
+  corrupt_.insert(id);
   if (watcher_.rotten) watcher_.rotten(id);
 }
 
+void LocalSongStore::note_healed(const core::SongId& id) {
+  const std::lock_guard lock(mutex_);
+  corrupt_.erase(id);
+}
+
+void LocalSongStore::note_disk_changed() {
+  const std::lock_guard lock(mutex_);
+  if (watcher_.disk_changed) watcher_.disk_changed();
+}
+
+core::DiskStatus LocalSongStore::disk() const {
+  return library_.blobs.status();
+}
+
+core::Task<Result<Inventory>> LocalSongStore::inventory() {
+  auto work = [this] { return inventory_now(); };
+  co_return co_await core::run_on(library_.options.audio, std::move(work));
+}
+
+/// Records first, because a song's file is in place before its record.
+Result<Inventory> LocalSongStore::inventory_now() {
+  constexpr std::size_t kRecordsPerPage = 2000;
+  library_.blobs.disk()->probe(blobs::Disk::Probe::kLook);
+  std::unique_lock lock(mutex_);
+  const auto corrupt = corrupt_;
+  lock.unlock();
+  std::vector<std::pair<core::Digest, std::uint64_t>> recorded;
+  for (std::optional<core::SongId> after;;) {
+    KADENZA_TRY(const auto page, library_.records.songs(after, kRecordsPerPage, [](const core::SongId&) {}));
+    for (const auto& song : page) {
+      if (!corrupt.contains(song.id)) recorded.emplace_back(song.audio, copy_fingerprint(song));
+    }
+    if (page.size() < kRecordsPerPage) break;
+    after = page.back().id;
+  }
+  std::ranges::sort(recorded);
+  Inventory found;
+  KADENZA_TRY_VOID(library_.blobs.for_each([&](const core::Digest& file) {
+    auto song = std::ranges::lower_bound(recorded, std::pair(file, std::uint64_t{0}));
+    for (; song != recorded.end() && song->first == file; ++song) found.push_back(song->second);
+    return true;
+  }));
+  std::ranges::sort(found);
+  return found;
+}
+
 Result<std::size_t> LocalSongStore::remove_superseded() {
+  if (!core::is_writable(disk().state)) return 0;
   std::vector<core::Digest> released;
   KADENZA_TRY_VOID(library_.database->write([&](catalogue::Transaction& transaction) -> Result<void> {
     KADENZA_TRY(released, library_.records.release_superseded(
@@ -176,12 +229,12 @@ Result<std::size_t> LocalSongStore::remove_superseded() {
 
 core::Task<Result<void>> LocalSongStore::remove(core::SongId id, core::Digest audio) {
   auto work = [this, id, audio] { return remove_now(id, audio); };
-  co_return co_await core::run_on(library_.options.blocking, std::move(work));
+  co_return co_await core::run_on(library_.options.audio, std::move(work));
 }
 
 core::Task<Result<void>> LocalSongStore::expire(core::Song record) {
   auto work = [this, song = std::move(record)] { return remove_now(song.id, song.audio, &song); };
-  co_return co_await core::run_on(library_.options.blocking, std::move(work));
+  co_return co_await core::run_on(library_.options.audio, std::move(work));
 }
 
 Result<void> LocalSongStore::remove_now(const core::SongId& id, const core::Digest& audio,
@@ -191,6 +244,7 @@ Result<void> LocalSongStore::remove_now(const core::SongId& id, const core::Dige
   library_.record_cache.erase(id);
   library_.open_blobs.erase(audio);
   const std::lock_guard lock(mutex_);
+  corrupt_.erase(id);
   if (watcher_.removed) watcher_.removed(record->song);
   return {};
 }
@@ -206,15 +260,15 @@ core::Task<bool> LocalSongStore::adopt(core::SongRecord record) {
     if (song.cover && !library_.blobs.read_all(*song.cover, kCoverBytesMax)) return false;
     return library_.orphans.adopt(record).value_or(false);
   };
-  co_return co_await core::run_on(library_.options.blocking, std::move(work));
+  co_return co_await core::run_on(library_.options.audio, std::move(work));
 }
 
 core::Task<Result<ExaminedSong>> LocalSongStore::reread(core::SongId id, core::Deadline deadline) {
-  auto open = [this, id]() -> Result<core::UniqueFd> {
+  auto open = [this, id]() -> Result<blobs::DiskFile> {
     KADENZA_TRY(const auto record, library_.record(id));
     return library_.blobs.open_blob(record->song.audio);
   };
-  KADENZA_CO_TRY(const auto file, co_await core::run_on(library_.options.blocking, std::move(open)));
+  KADENZA_CO_TRY(const auto file, co_await core::run_on(library_.options.audio, std::move(open)));
   const std::string no_uploader;
   KADENZA_CO_TRY(auto probe, co_await library_.media.probe(file.get(), no_uploader, deadline));
   media::interpret(probe);
@@ -263,7 +317,7 @@ std::uint64_t LocalSongStore::used_bytes() const {
 }
 
 std::uint64_t LocalSongStore::capacity_bytes() const {
-  return library_.blobs.capacity_bytes();
+  return library_.blobs.usable_bytes();
 }
 
 }  // namespace kadenza::services::library

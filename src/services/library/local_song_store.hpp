@@ -2,6 +2,7 @@
 #pragma once
 
 #include <mutex>
+#include <set>
 
 #include "services/library/local_library.hpp"
 #include "services/library/song_store.hpp"
@@ -39,6 +40,8 @@ class LocalSongStore final : public SongStore {
   core::Result<void> check_extended() const override;
   bool is_partition_tolerant() const override;
   void note_alone() override;
+  core::Task<core::Result<Inventory>> inventory() override;
+  core::DiskStatus disk() const override;
   void watch(Watcher watcher) override;
   std::uint64_t used_bytes() const override;
   std::uint64_t capacity_bytes() const override;
@@ -48,16 +51,20 @@ class LocalSongStore final : public SongStore {
 
   void note_stored(const core::Song& song);
   void note_rotten(const core::SongId& id);
+  void note_healed(const core::SongId& id);
+  void note_disk_changed();
 
  private:
+  core::Result<Inventory> inventory_now();
   core::Result<void> remove_now(const core::SongId& id, const core::Digest& audio,
                                 const core::Song* version = nullptr);
   core::Result<std::size_t> remove_unused(const std::vector<core::Digest>& blobs);
   core::Result<void> verify_now(const core::SongId& id, std::uint64_t first, std::uint64_t count);
 
   LocalLibrary::Parts& library_;
-  std::mutex mutex_;  // guards the watcher, also while it is called
+  std::mutex mutex_;  // guards the two below, also while the watcher is called
   Watcher watcher_;
+  std::set<core::SongId> corrupt_;  ///< found since the start, and not stored again
 };
 
 }  // namespace kadenza::services::library

@@ -28,7 +28,7 @@ LocalUpload::~LocalUpload() {
 }
 
 core::Task<Result<void>> LocalUpload::write(std::span<const std::uint8_t> bytes, core::Deadline deadline) {
-  co_return co_await core::run_on(library_.options.blocking, [this, bytes, deadline]() -> Result<void> {
+  co_return co_await core::run_on(library_.options.audio, [this, bytes, deadline]() -> Result<void> {
     KADENZA_TRY_VOID(check_room(bytes.size(), deadline));
     library_.analyser.note_arrival();
     KADENZA_TRY_VOID(staging_.append(bytes));
@@ -40,12 +40,11 @@ core::Task<Result<void>> LocalUpload::write(std::span<const std::uint8_t> bytes,
 core::Task<Result<void>> LocalUpload::write_verified(std::span<const std::uint8_t> bytes,
                                                      std::span<const core::Digest> chunks,
                                                      core::Deadline deadline) {
-  co_return co_await core::run_on(library_.options.blocking,
-                                  [this, bytes, chunks, deadline]() -> Result<void> {
-                                    KADENZA_TRY_VOID(check_room(bytes.size(), deadline));
-                                    library_.analyser.note_arrival();
-                                    return staging_.append_hashed(bytes, chunks);
-                                  });
+  co_return co_await core::run_on(library_.options.audio, [this, bytes, chunks, deadline]() -> Result<void> {
+    KADENZA_TRY_VOID(check_room(bytes.size(), deadline));
+    library_.analyser.note_arrival();
+    return staging_.append_hashed(bytes, chunks);
+  });
 }
 
 Result<void> LocalUpload::check_room(std::size_t added, core::Deadline deadline) const {
@@ -91,7 +90,7 @@ core::Task<Result<ExaminedSong>> LocalUpload::examine(core::TagOverrides overrid
                          core::message("upload_empty", "the file is empty: send the bytes of an audio file"));
   }
   staging_.write_back();
-  auto info = co_await core::run_on(library_.options.blocking, [this, deadline]() -> Result<blobs::BlobInfo> {
+  auto info = co_await core::run_on(library_.options.audio, [this, deadline]() -> Result<blobs::BlobInfo> {
     KADENZA_TRY_VOID(library_.in_time(deadline));
     KADENZA_TRY_VOID(share());
     return staging_.describe();
@@ -126,21 +125,20 @@ core::Task<Result<ExaminedSong>> LocalUpload::examine(core::TagOverrides overrid
 
 Result<void> LocalUpload::share() {
   if (received_) return {};
-  KADENZA_TRY(auto file, staging_.reader());
-  received_ = std::make_shared<const core::UniqueFd>(std::move(file));
+  KADENZA_TRY(received_, staging_.reader());
   return {};
 }
 
 core::Task<Result<std::vector<std::uint8_t>>> LocalUpload::read(core::ByteRange range) const {
   auto work = [file = received_, range]() -> Result<std::vector<std::uint8_t>> {
     if (!file) return core::fail(Errc::kInvalidArgument, "this song is still being received");
-    return blobs::read_range(file->get(), range);
+    return blobs::read_range(*file, range);
   };
-  co_return co_await core::run_on(library_.options.blocking, std::move(work));
+  co_return co_await core::run_on(library_.options.audio, std::move(work));
 }
 
 core::Task<Result<void>> LocalUpload::prepare(core::Deadline deadline) {
-  co_return co_await core::run_on(library_.options.blocking, [this, deadline]() -> Result<void> {
+  co_return co_await core::run_on(library_.options.audio, [this, deadline]() -> Result<void> {
     KADENZA_TRY_VOID(library_.in_time(deadline));
     KADENZA_TRY_VOID(share());
     return make_durable();
@@ -171,7 +169,7 @@ core::Task<Result<HeldSong>> LocalUpload::commit(core::SongRecord record, std::o
     KADENZA_TRY_VOID(library_.in_time(deadline));
     return store(record, cover, on_conflict);
   };
-  co_return co_await core::run_on(library_.options.blocking, std::move(work));
+  co_return co_await core::run_on(library_.options.audio, std::move(work));
 }
 
 Result<HeldSong> LocalUpload::store(const core::SongRecord& record, const std::optional<core::Image>& cover,
@@ -221,6 +219,7 @@ Result<HeldSong> LocalUpload::already_there(core::Song stored, const std::option
     if (stored.cover && cover && core::sha256(cover->bytes) == *stored.cover) {
       if (auto healed = library_.blobs.put(cover->bytes); !healed) return std::unexpected(healed.error());
     }
+    library_.song_store.note_healed(stored.id);
   }
   return HeldSong{std::move(stored), false};
 }

@@ -58,7 +58,7 @@ class LocalUpload final : public IncomingSong {
   const std::string uploader_;
   const core::Instant began_;
   std::unique_ptr<media::EarlyProbe> early_probe_;
-  std::shared_ptr<const core::UniqueFd> received_;  ///< once it is shared
+  std::optional<blobs::DiskFile> received_;  ///< once it is shared
   std::optional<BlobReferences::Pin>
       durable_;  ///< the audio lies among the blobs, and no record names it yet
 };

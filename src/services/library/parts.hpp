@@ -47,8 +47,7 @@ struct LocalLibrary::Parts {
 
   /// A stream over `range` of an open blob: no disk access. kInvalidArgument when it lies outside.
   core::Result<std::unique_ptr<core::AudioStream>> stream(std::shared_ptr<const core::SongRecord> record,
-                                                          std::shared_ptr<const core::UniqueFd> blob,
-                                                          core::ByteRange range);
+                                                          blobs::DiskFile blob, core::ByteRange range);
 
   /// A stream over a stored song. kNotFound, also when it has other audio than is asked for; and as stream()
   /// and in_time().
@@ -80,8 +79,9 @@ struct LocalLibrary::Parts {
   std::optional<search::IndexUpdater> index_updater;
   core::LruCache<core::SongId, std::shared_ptr<const core::SongRecord>> record_cache;
   core::LruCache<std::string, std::shared_ptr<const core::Image>> cover_cache;
-  /// Files of the songs played last, so that a player's many small ranges open them once.
-  core::LruCache<core::Digest, std::shared_ptr<const core::UniqueFd>> open_blobs;
+  /// Files of the songs played last, so that a player's many small ranges open them once. None of a
+  /// separate disk, which may be unplugged.
+  core::LruCache<core::Digest, blobs::DiskFile> open_blobs;
   VerifiedChunks verified;
   LocalSongStore song_store;
   LocalReplication replication;

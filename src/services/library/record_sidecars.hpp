@@ -2,7 +2,9 @@
 #pragma once
 
 #include <filesystem>
+#include <memory>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "core/song.hpp"
@@ -13,7 +15,8 @@ namespace kadenza::services::library {
 /// The copy of each record that is kept beside the audio. Threading as for SidecarFolder.
 class RecordSidecars {
  public:
-  explicit RecordSidecars(const std::filesystem::path& data) : files_(data / "blobs" / "records") {}
+  explicit RecordSidecars(const std::filesystem::path& data, std::shared_ptr<blobs::Disk> disk = nullptr)
+      : files_(data / "blobs" / "records", std::move(disk)) {}
 
   /// Empty if it is missing or corrupt. A salvaged record has no chunks.
   std::optional<core::SongRecord> read(const core::SongId& id) const;

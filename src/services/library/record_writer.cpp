@@ -45,7 +45,8 @@ Result<HeldSong> RecordWriter::put(catalogue::Transaction& transaction, const co
   } else if (there) {
     KADENZA_TRY_VOID(parts_.records.supersede(transaction, song.id, there->song.audio, song.audio,
                                               parts_.clock.wall_now()));
-    if (core::retains_audio(there->song, stored.song) && parts_.blobs.contains(there->song.audio))
+    KADENZA_TRY(const bool has_file, parts_.blobs.has(there->song.audio));
+    if (has_file && core::retains_audio(there->song, stored.song))
       KADENZA_TRY_VOID(put(transaction, core::as_replaced_audio(*there), OnConflict::kMerge, added));
   }
   KADENZA_TRY_VOID(parts_.records.put_if_absent(transaction, stored));

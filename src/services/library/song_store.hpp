@@ -13,6 +13,7 @@
 #include "core/audio_stream.hpp"
 #include "core/clock.hpp"
 #include "core/error.hpp"
+#include "core/health.hpp"
 #include "core/ids.hpp"
 #include "core/music_library.hpp"
 #include "core/planted_bugs.hpp"
@@ -49,6 +50,17 @@ inline bool stays(const core::Song& there, const core::Song& other, OnConflict o
   const bool keeps = on_conflict == OnConflict::kKeep || core::planted(core::PlantedBug::kLoserKept);
   return keeps || !catalogue::wins_over(other, there);
 }
+
+/// 64 bits that stand for a song with this audio.
+inline std::uint64_t copy_fingerprint(const core::Song& song) {
+  std::uint64_t bits = 0;
+  for (std::size_t i = 0; i < sizeof bits; ++i)
+    bits = bits << 8 | static_cast<std::uint8_t>(song.id.bytes[i] ^ song.audio.bytes[sizeof bits + i]);
+  return bits;
+}
+
+/// The copy_fingerprint() of each song that a node can serve, ascending.
+using Inventory = std::vector<std::uint64_t>;
 
 /// A song that this node is receiving, from a listener or from another node. Destroying it before commit()
 /// leaves nothing behind. One owner and one call at a time, except read() and tags().
@@ -165,18 +177,27 @@ class SongStore {
   /// The cluster has no other member, so recovery need not wait for its rows. Never blocks.
   virtual void note_alone() {}
 
+  /// Leaves out songs whose file is missing or was found corrupt. kUnavailable while the disk is unreadable.
+  virtual core::Task<core::Result<Inventory>> inventory() {
+    co_return core::fail(core::Errc::kUnavailable, "this store cannot list its files");
+  }
+  /// Calls fail with kUnavailable while the state does not allow them. Never blocks.
+  virtual core::DiskStatus disk() const { return {}; }
+
   /// Who wants to know what happens to the songs held; any of them may be empty. Called on any thread; must
   /// not block, nor call back.
   struct Watcher {
     std::function<void(const core::Song&)> stored;   ///< a record was added, or took another one's place
     std::function<void(core::SongId)> rotten;        ///< reading found that the disk lost bytes of the song
     std::function<void(const core::Song&)> removed;  ///< remove() has deleted this record
+    std::function<void()> disk_changed = {};         ///< disk() has another state
   };
   /// One at a time; an empty one ends the watching, and is not called any more afterwards.
   virtual void watch(Watcher watcher) = 0;
 
-  virtual std::uint64_t used_bytes() const = 0;      ///< audio and covers; grows while a start counts them
-  virtual std::uint64_t capacity_bytes() const = 0;  ///< UINT64_MAX: as much as the disk holds
+  virtual std::uint64_t used_bytes() const = 0;  ///< audio and covers; grows while a start counts them
+  virtual std::uint64_t capacity_bytes()
+      const = 0;  ///< as configured, or what the disk can hold if that is less
 };
 
 using catalogue::wins_over;

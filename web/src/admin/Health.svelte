@@ -12,6 +12,7 @@
   import { openDialog } from '../ui/dialogs.svelte';
   import Panel from '../ui/Panel.svelte';
   import Records from '../ui/Records.svelte';
+  import Copies from './Copies.svelte';
 
   const found = new Answer(findings);
   let problem = $state('');
@@ -40,6 +41,7 @@
   {#if problem}<p class="problem" role="alert">{problem}</p>{/if}
   <button class="button" onclick={invite}>{t('nodes.invite')}</button>
 </Panel>
+<Copies />
 <Panel title={t('doctor.title')}>
   <Records answer={found} nothing={t('state.empty')} name={(one) => checkName(one.check)} detail={serverText}>
     {#snippet actions({ severity })}<span class={severity}>{t(`doctor.${severity}`)}</span>{/snippet}

@@ -31,6 +31,28 @@ export interface Finding extends ServerMessage {
   severity: 'ok' | 'warning' | 'error';
 }
 
+export interface SongSet {
+  count: number;
+  songs: { id: string; title: string; artist: string; album: string }[];
+}
+
+export interface NodeHealth {
+  name: string;
+  status: 'online' | 'offline' | 'outdated';
+  disk?: 'working' | 'full' | 'read_only' | 'missing' | 'not_responding';
+  free_bytes?: number;
+  songs?: number;
+  only_here?: SongSet;
+}
+
+export interface LibraryHealth {
+  replicas: number;
+  copies: { copies: number; songs: number }[];
+  lost: SongSet;
+  unavailable: SongSet;
+  nodes: NodeHealth[];
+}
+
 export const roles: Role[] = ['listener', 'uploader', 'admin'];
 export const passwordLengthMin = 8;
 
@@ -60,4 +82,5 @@ export const invite = (role: Role, label: string) => request<Invitation & { code
 export const revokeInvitation = (id: string) => request<void>('DELETE', `/invitations/${id}`);
 export const inviteNode = () => request<{ command: string; expires: string }>('POST', '/network/invitations', {});
 
+export const libraryHealth = () => get<LibraryHealth>('/health');
 export const findings = async () => (await get<{ findings: Finding[] }>('/doctor')).findings;

@@ -105,7 +105,7 @@ async function askOf(request: Request): Promise<Ask> {
   const hasBody = request.method !== 'GET' && request.method !== 'HEAD';
   return {
     path: path + search,
-    once: (hasBody && !path.startsWith('/api/v1/session')) || path === '/api/v1/doctor',
+    once: (hasBody && !path.startsWith('/api/v1/session')) || path === '/api/v1/doctor' || path === '/api/v1/health',
     method: request.method,
     headers: authorised(headers),
     body: hasBody ? await request.arrayBuffer() : undefined,

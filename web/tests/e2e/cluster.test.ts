@@ -68,6 +68,7 @@ it('shows the nodes, where the song is stored, and who dies and who joins', asyn
   await page.getByText(/^(node[123](, )?){3}$/).waitFor();
   await page.getByRole('link', { name: 'Admin' }).click();
   await page.getByRole('region', { name: 'Health checks' }).getByText('Disk space').first().waitFor();
+  await page.getByRole('region', { name: 'Song copies' }).getByText('only here').first().waitFor();
   await page.getByRole('button', { name: 'Invite a node' }).click();
   expect(await page.getByRole('textbox', { name: 'Command' }).inputValue()).toContain('--join');
   await page.keyboard.press('Escape');

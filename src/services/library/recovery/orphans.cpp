@@ -38,7 +38,7 @@ OrphanFile inspect(const blobs::BlobStore& store, const core::Digest& digest) {
   const auto file = store.open_blob(digest);
   struct stat status {};
   std::array<std::uint8_t, 16> head{};
-  if (!file || ::fstat(file->get(), &status) != 0 || !blobs::read_at(file->get(), 0, head)) return orphan;
+  if (!file || ::fstat(file->get(), &status) != 0 || !blobs::read_at(*file, 0, head)) return orphan;
   orphan.modified = core::WallTime(std::chrono::seconds(status.st_mtim.tv_sec) +
                                    std::chrono::milliseconds(status.st_mtim.tv_nsec / 1'000'000));
   constexpr std::string_view kImage = "image/";
@@ -47,7 +47,7 @@ OrphanFile inspect(const blobs::BlobStore& store, const core::Digest& digest) {
   return orphan;
 }
 
-core::Result<blobs::BlobInfo> hash_file(int file) {
+core::Result<blobs::BlobInfo> hash_file(const blobs::DiskFile& file) {
   blobs::ChunkHasher hasher;
   std::vector<std::uint8_t> buffer(4 * core::kChunkBytes);
   std::uint64_t size = 0;
@@ -69,7 +69,7 @@ core::Result<bool> Orphans::adopt(core::SongRecord record) {
   std::optional<BlobReferences::Pin> cover_pin;
   if (song.cover) cover_pin.emplace(parts_.references, *song.cover);
   KADENZA_TRY(const auto file, parts_.blobs.open_blob(song.audio));
-  KADENZA_TRY(auto info, hash_file(file.get()));
+  KADENZA_TRY(auto info, hash_file(file));
   if (info.digest != song.audio || info.size != song.size) return false;
   record.chunks = std::move(info.chunks);
   KADENZA_TRY(const auto held, parts_.writer.store(record, OnConflict::kMerge));
@@ -103,7 +103,7 @@ core::Result<bool> Orphans::adopt_by_row(const core::Digest& digest) {
 
 core::Result<bool> Orphans::adopt_by_tags(const core::Digest& digest, core::WallTime modified) {
   KADENZA_TRY(const auto file, parts_.blobs.open_blob(digest));
-  KADENZA_TRY(auto info, hash_file(file.get()));
+  KADENZA_TRY(auto info, hash_file(file));
   if (info.digest != digest) return quarantine(digest, "corrupt", "its content does not match its hash");
 
   auto probing =

@@ -68,7 +68,9 @@ core::Result<void> Recovery::forget_handed_off() {
     std::size_t missing = 0;
     for (const auto& id : ids) {
       KADENZA_TRY(const auto record, parts_.records.get(transaction, id));
-      if (!record || parts_.blobs.contains(record->song.audio)) continue;
+      if (!record) continue;
+      KADENZA_TRY(const bool stored, parts_.blobs.has(record->song.audio));
+      if (stored) continue;
       KADENZA_TRY_VOID(parts_.records.remove(transaction, id, record->song.audio));
       ++missing;
     }

@@ -35,7 +35,8 @@ TEST(DamagedDisk, BytesThatCannotBeReadAreRotten) {
     if (was_right_before) marks->set(0);
     boost::asio::io_context io;
     int rotten = 0;
-    library::LocalAudioStream stream(record, file, marks, {0, 100}, io.get_executor(), [&] { ++rotten; });
+    library::LocalAudioStream stream(record, services::blobs::DiskFile(file), marks, {0, 100},
+                                     io.get_executor(), [&] { ++rotten; });
     std::vector<std::uint8_t> out(100);
     auto read = core::spawn_future(io.get_executor(), stream.read(out, core::Deadline::max()));
     io.run();

@@ -472,7 +472,7 @@ TEST_F(RemoteSongsTest, TheCacheTakesAnEighthOfTheDescriptorLimit) {
 
 TEST_F(RemoteSongsTest, TheCacheGivesWayWhenTheDiskFills) {
   constexpr std::uint64_t kReserved = 10 * core::kChunkBytes;
-  std::filesystem::space_info space{16 * kReserved, 8 * kReserved, 8 * kReserved};
+  std::filesystem::space_info space{4 * kReserved, 2 * kReserved, 2 * kReserved};
   auto cache = SongCache::open(
       {.folder = folder.path() / "cache", .space = [&space](const auto&, auto&) { return space; }});
   ASSERT_TRUE(cache);

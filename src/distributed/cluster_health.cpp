@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "distributed/cluster_health.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+
+#include <boost/asio/strand.hpp>
+
+#include "core/await_on.hpp"
+#include "core/feature_level.hpp"
+#include "distributed/repair/lanes.hpp"
+
+namespace kadenza::distributed {
+namespace {
+
+constexpr auto kOnlineTimeout = std::chrono::seconds(4);
+/// The first page waits for a listing of all files, maybe on a sleeping disk.
+constexpr auto kInventoryPageTimeout = std::chrono::seconds(60);
+/// 128 KiB, which take 2 s at 0.5 Mbit/s.
+constexpr std::ptrdiff_t kFingerprintsPerPage = 16'384;
+constexpr std::size_t kFingerprintsPerNodeMax = 20'000'000;
+
+}  // namespace
+
+void ClusterHealth::serve(peers::Handlers& handlers) {
+  handlers.add<v1::InventoryRequest>(
+      [this](peers::Caller, v1::InventoryRequest request) { return serve_inventory(std::move(request)); });
+}
+
+core::Task<core::Result<v1::InventoryReply>> ClusterHealth::serve_inventory(v1::InventoryRequest request) {
+  std::shared_ptr<const NodeInventory> own;
+  if (request.from() != 0) {
+    const std::lock_guard lock(mutex_);
+    own = paging_;
+  }
+  if (!own) {
+    auto listed = co_await services::library::own_inventory(parts_.songs);
+    own = std::make_shared<const NodeInventory>(std::move(listed));
+  }
+  const auto first = std::ranges::lower_bound(own->copies, request.from());
+  const auto last = first + std::min(kFingerprintsPerPage, own->copies.end() - first);
+  v1::InventoryReply reply;
+  reply.mutable_fingerprints()->Add(first, last);
+  reply.set_more(last != own->copies.end());
+  reply.set_listed(own->node.counted);
+  reply.set_disk_state(static_cast<std::uint32_t>(own->node.disk->state));
+  reply.set_free_bytes(own->node.disk->free_bytes);
+  const std::lock_guard lock(mutex_);
+  paging_ = reply.more() ? own : nullptr;
+  co_return reply;
+}
+
+core::Task<core::Result<ClusterHealth::NodeInventory>> ClusterHealth::fetch_inventory(
+    kademlia::Contact contact) {
+  NodeInventory found;
+  found.node.status = core::NodeHealth::Status::kOnline;
+  for (bool more = true; more;) {
+    v1::InventoryRequest request;
+    if (!found.copies.empty()) request.set_from(found.copies.back() + 1);
+    const core::Deadline deadline = parts_.clock.now() + kInventoryPageTimeout;
+    KADENZA_CO_TRY(const auto page, co_await peers::call(parts_.peers, contact, request, deadline));
+    more = page.more();
+    if (page.disk_state() >= core::kDiskStateNames.size() || (more && page.fingerprints().empty()) ||
+        found.copies.size() > kFingerprintsPerNodeMax) {
+      co_return core::fail(core::Errc::kUnavailable, "the other node sent an invalid inventory");
+    }
+    found.node.disk = core::DiskStatus{static_cast<core::DiskState>(page.disk_state()), page.free_bytes()};
+    found.node.counted = page.listed();
+    found.copies.insert(found.copies.end(), page.fingerprints().begin(), page.fingerprints().end());
+  }
+  if (!found.node.counted) found.copies.clear();
+  co_return found;
+}
+
+core::Task<ClusterHealth::NodeInventory> ClusterHealth::list_member(const cluster::Member& member) {
+  if (member.id == parts_.document.self()) co_return co_await services::library::own_inventory(parts_.songs);
+  NodeInventory unlisted;
+  const core::Deadline deadline = parts_.clock.now() + kOnlineTimeout;
+  const auto contact = co_await parts_.find_contact(member.id, deadline);
+  if (!contact) co_return unlisted;
+  v1::DescribeRequest ping;
+  const auto online = co_await peers::call(parts_.peers, *contact, std::move(ping), deadline);
+  if (!online) co_return unlisted;
+  auto listed = co_await fetch_inventory(*contact);
+  if (listed) co_return std::move(*listed);
+  // The release that added the method is the first to support this level.
+  if (member.record.feature_level < core::kPartitionTolerance)
+    unlisted.node.status = core::NodeHealth::Status::kOutdated;
+  co_return unlisted;
+}
+
+core::Task<std::vector<ClusterHealth::NodeInventory>> ClusterHealth::list_members() {
+  const auto view = parts_.document.view();
+  std::vector<NodeInventory> all(view->members.size());
+  std::size_t next = 0;
+  const std::function<core::Task<bool>()> list_next = [&]() -> core::Task<bool> {
+    if (next == all.size()) co_return false;
+    const cluster::Member& member = view->members[next];
+    NodeInventory& listed = all[next++];
+    listed = co_await list_member(member);
+    listed.node.id = member.id;
+    listed.node.name = member.record.name;
+    listed.node.stores = member.stores();
+    if (member.record.no_replicas && listed.node.disk) listed.node.disk->free_bytes = 0;
+    co_return true;
+  };
+  co_await repair::in_lanes(list_next);
+  std::ranges::sort(all, {}, [](const NodeInventory& one) -> const std::string& { return one.node.name; });
+  co_return all;
+}
+
+core::Task<core::Result<core::LibraryHealth>> ClusterHealth::check() {
+  auto on_strand = [this] {
+    return services::library::check_health(
+        parts_.rows, parts_.document.view()->settings.replicas, [this] { return list_members(); },
+        parts_.blocking);
+  };
+  co_return co_await core::await_on(boost::asio::make_strand(parts_.executor), std::move(on_strand));
+}
+
+}  // namespace kadenza::distributed

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "interface/health_command.hpp"
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include <boost/json/serialize.hpp>
+#include <boost/json/value.hpp>
+
+#include "interface/command_line.hpp"
+#include "interface/i18n.hpp"
+#include "interface/node_socket.hpp"
+#include "interface/table.hpp"
+
+namespace kadenza::interface {
+namespace {
+
+/// `pointer` is a JSON pointer. 0 if nothing is there.
+std::uint64_t health_number(const boost::json::value& answer, std::string_view pointer) {
+  boost::system::error_code error;
+  const auto* found = answer.find_pointer(pointer, error);
+  return found != nullptr ? found->to_number<std::uint64_t>(error) : 0;
+}
+
+const char* node_condition(const boost::json::value& node) {
+  const std::string status = text_of(node, "status");
+  const std::string disk = text_of(node, "disk");
+  if (status == "offline") return tr("Offline");
+  if (status == "outdated") return tr("Needs an upgrade");
+  if (disk == "full") return tr("Disk full");
+  if (disk == "read_only") return tr("Disk read-only");
+  if (disk == "missing") return tr("Disk missing");
+  if (disk == "not_responding") return tr("Disk not responding");
+  return tr("Online");
+}
+
+void print_copy_counts(Console& console, const boost::json::value& health) {
+  console.out << trf("Songs: {}. Copies wanted of each: {}.", health_number(health, "/songs"),
+                     health_number(health, "/replicas"))
+              << "\n\n";
+  Table table({false, false});
+  table.add({{tr("Copies")}, {tr("Songs")}});
+  for (const auto& row : list_of(health, "copies"))
+    table.add(
+        {{std::to_string(health_number(row, "/copies"))}, {std::to_string(health_number(row, "/songs"))}});
+  table.print(console, 0);
+}
+
+void print_node_health(Console& console, const boost::json::value& health) {
+  console.out << '\n';
+  Table table({true, false, false, false, false});
+  table.add({{tr("Node")}, {tr("Status")}, {tr("Songs")}, {tr("Only here")}, {tr("Free")}});
+  for (const auto& node : list_of(health, "nodes")) {
+    const bool counted = node.as_object().contains("songs");
+    const auto free = static_cast<double>(health_number(node, "/free_bytes"));
+    table.add({{text_of(node, "name")},
+               {node_condition(node)},
+               {counted ? std::to_string(health_number(node, "/songs")) : "?"},
+               {counted ? std::to_string(health_number(node, "/only_here/count")) : "?"},
+               {counted ? format_bytes(free) : "?"}});
+  }
+  table.print(console, 0);
+}
+
+void print_song_set(Console& console, const boost::json::value& set, const std::string& heading) {
+  const auto count = health_number(set, "/count");
+  if (count == 0) return;
+  console.out << '\n' << heading << '\n';
+  const auto& songs = list_of(set, "songs");
+  Table table({false, true, true, true});
+  for (const auto& song : songs) {
+    table.add({{text_of(song, "id")},
+               {text_of(song, "title")},
+               {text_of(song, "artist")},
+               {text_of(song, "album")}});
+  }
+  table.print(console, 2);
+  if (count > songs.size()) console.out << "  " << trf("Not listed: {}", count - songs.size()) << '\n';
+}
+
+ExitCode run_health(const CommandLine& line, Console& console) {
+  const auto health = ask_node(line.data_folder(), "health", {});
+  if (!health) return failed(console, health.error(), line.client.json);
+  if (line.client.json) {
+    console.out << boost::json::serialize(*health) << '\n';
+  } else {
+    print_copy_counts(console, *health);
+    print_node_health(console, *health);
+    print_song_set(console, health->at("lost"),
+                   tr("Lost songs. Upload them again, or remove them with “kadenza song remove ID”:"));
+    print_song_set(console, health->at("unavailable"),
+                   tr("Unavailable songs. The nodes marked ? may have them:"));
+  }
+  return health_number(*health, "/copies/0/songs") > 0 ? ExitCode::kFailed : ExitCode::kOk;
+}
+
+}  // namespace
+
+void add_health_command(CommandLine& line) {
+  CLI::App* health =
+      line.app.add_subcommand("health", tr("Count the copies of every song, and list lost songs"));
+  health->footer(
+      tr("Run this on the node's host, as the user that runs the node. Exits with 1 if a song has no copy.\n"
+         "Examples:\n"
+         "  kadenza health\n"
+         "  kadenza health --data /srv/music --json"));
+  line.add_node_options(*health);
+  line.on_run(*health, [&line](Console& console) { return run_health(line, console); });
+}
+
+}  // namespace kadenza::interface

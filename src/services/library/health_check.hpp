@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <vector>
+
+#include <boost/asio/any_io_executor.hpp>
+
+#include "core/error.hpp"
+#include "core/health.hpp"
+#include "core/task.hpp"
+#include "services/library/row_store.hpp"
+#include "services/library/song_store.hpp"
+
+namespace kadenza::services::library {
+
+inline constexpr std::size_t kMissingNamesMax = 10'000;
+inline constexpr std::size_t kOnlyHereNamesMax = 100;
+
+struct NodeInventory {
+  core::NodeHealth node;  ///< without `songs` and `only_here`
+  Inventory copies;
+};
+using ListNodes = std::function<core::Task<std::vector<NodeInventory>>()>;
+
+/// The status, disk and copies of this node. The caller fills in who it is.
+core::Task<NodeInventory> own_inventory(SongStore& songs);
+
+/// Checks every catalogue row against the nodes' copies. `list_nodes` is called after the rows were read, so
+/// that a song that is uploaded meanwhile does not seem lost. Fails only if the catalogue cannot be read.
+core::Task<core::Result<core::LibraryHealth>> check_health(RowStore& rows, std::uint32_t replicas,
+                                                           ListNodes list_nodes,
+                                                           boost::asio::any_io_executor blocking);
+
+}  // namespace kadenza::services::library
