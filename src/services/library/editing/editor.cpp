@@ -183,15 +183,14 @@ Editor::Songs Editor::restore(std::vector<Song> songs, core::Deadline deadline) 
               song.tags.title, core::kRetention.count()));
     }
     // A replica that confirms a restored row applies it, so all songs of an album are checked first.
-    if (!song.removed || songs.size() == 1) continue;
+    if (songs.size() == 1) continue;
     const bool there = co_await editing_->replication.confirm(song, deadline);
     if (!there) co_return no_replica_to_restore(song);
   }
-  auto restored = set_field(songs, core::kRemovedField, "");
-  for (std::size_t i = 0; i < songs.size(); ++i) {
-    if (!songs[i].removed) continue;
-    const bool confirmed = co_await editing_->replication.confirm(restored[i], deadline);
-    if (!confirmed && songs.size() == 1) co_return no_replica_to_restore(songs[i]);
+  auto restored = set_field(std::move(songs), core::kRemovedField, "");
+  for (const auto& song : restored) {
+    const bool confirmed = co_await editing_->replication.confirm(song, deadline);
+    if (!confirmed && restored.size() == 1) co_return no_replica_to_restore(song);
   }
   co_return restored;
 }

@@ -170,8 +170,8 @@ TEST_F(StaleCorrections, ASongThatAWrongClockDatedIsRepairedAndCanBeReplaced) {
 TEST_F(StaleCorrections, ARestoreOnANodeThatMissedTheRemovalKeepsTheSong) {
   const auto song = stored_everywhere();
   split();
-  ASSERT_TRUE(correct(kLeft, song.id, Correction::Remove{}));
-  ASSERT_TRUE(correct(kRight, song.id, Correction::Restore{}));
+  ASSERT_TRUE(correct(kRight, song.id, Correction::Remove{}));
+  ASSERT_TRUE(correct(kLeft, song.id, Correction::Restore{}));
   EXPECT_FALSE(receipt_.unreplicated());
   settle();
   age(core::kRetention + 24h);

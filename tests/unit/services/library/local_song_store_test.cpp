@@ -13,6 +13,7 @@
 #include <boost/asio.hpp>
 #include <gtest/gtest.h>
 
+#include "core/attachments.hpp"
 #include "core/identity.hpp"
 #include "core/sha256.hpp"
 #include "services/blobs/blob_store.hpp"
@@ -540,6 +541,28 @@ TEST_F(LocalSongStoreTest, WhatIsLetGoIsGoneWithItsBytesAndMayComeBack) {
   EXPECT_EQ(failure(await(store().record(record.song.id))), Errc::kNotFound) << "durably";
   ASSERT_TRUE(replicate(early_, record));
   EXPECT_TRUE(has_blob(record.song.audio));
+}
+
+TEST_F(LocalSongStoreTest, ReplacedAudioOutlastsAWrongClockAndOnlyItsOwnVersionExpires) {
+  auto first = record_of(early_, at_second(1)), second = record_of(late_, at_second(1));
+  second.song.generation = 1;
+  const auto kept = core::as_replaced_audio(first).song;
+  ASSERT_TRUE(replicate(early_, first));
+  ASSERT_TRUE(replicate(late_, second));
+  clock_.hours = 24 * 40;
+  ASSERT_TRUE(store().remove_superseded());
+  EXPECT_TRUE(has_blob(kept.audio));
+
+  first.song.generation = 2;
+  second.song.generation = 3;
+  ASSERT_TRUE(replicate(early_, first));
+  ASSERT_TRUE(replicate(late_, second));
+  clock_.hours = 24 * 80;
+  ASSERT_TRUE(store().remove_superseded());
+  EXPECT_EQ(failure(await(store().expire(kept))), Errc::kNotFound);
+  EXPECT_TRUE(has_blob(kept.audio));
+  EXPECT_TRUE(await(store().expire(core::as_replaced_audio(first).song)));
+  EXPECT_FALSE(has_blob(kept.audio));
 }
 
 TEST_F(LocalSongStoreTest, AMemberAdoptsItsFilesUnderTheRowsOfOtherNodes) {
