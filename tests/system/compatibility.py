@@ -1,19 +1,40 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""Observes a binary's public interface. record_release.py stores the release's; test_compatibility.py compares."""
+"""Observes a binary's public interface. record_release.py stores a release's; test_compatibility.py compares."""
 import hashlib
 import json
 import re
 import subprocess
+from dataclasses import dataclass
 from pathlib import Path
 
+import test_access
 from cluster import Cluster
 from fixtures import formats, mp3
 from kadenza import wait_until
+from listening import User
+from subsonic import App
 
 RELEASED = Path(__file__).parent / "released"
-LIBRARY = RELEASED / "library.tar.xz"
-RECORD = RELEASED / "record.json"
 USER = {"user": "listener", "password": "only a test fixture"}
+
+
+@dataclass(frozen=True)
+class Release:
+    commit: str
+
+    def __str__(self):
+        return self.commit[:7]
+
+    @property
+    def library(self):
+        return RELEASED / str(self) / "library.tar.xz"
+
+    @property
+    def record(self):
+        return RELEASED / str(self) / "record.json"
+
+
+RELEASES = [Release(commit) for commit in (RELEASED / "commits").read_text().split()]
 
 
 def command(node, *arguments, text=""):
@@ -48,13 +69,66 @@ def fields(value, path="$"):
     return found
 
 
-def content(node, path):
+def content(client, path):
     """What a GET returns: the JSON document, or the SHA-256 of other bytes."""
-    response = node.get(path)
+    response = client.request("GET", path)
     assert response.status_code == 200, f"{path}: {response.text}"
     if "json" in response.headers["Content-Type"]:
         return response.json()
     return hashlib.sha256(response.content).hexdigest()
+
+
+def log_in(node, credentials=USER):
+    return User(node, User(node).do("POST", "/session", credentials)["token"], credentials["user"])
+
+
+def write_personal_data(node, songs):
+    """Gives USER one of each kind of personal data. Returns the paths that show it, and an app password."""
+    user = log_in(node)
+    first, second, third = songs
+    private = user.new_playlist("Viaje", [first, second, first, third], comment="Con repetición")
+    user.edit(private, remove=[private["entries"][1]["id"]], move=[{"entry": private["entries"][3]["id"], "index": 0}])
+    shared = user.new_playlist("Shared", [second], visibility="collaborative")
+    user.do("DELETE", f"/playlists/{user.new_playlist('Deleted', visibility='shared')['id']}")
+    for path in (f"songs/{first['id']}", f"songs/{second['id']}", f"albums/{first['album_id']}",
+                 f"artists/{first['artist_id']}"):
+        user.do("PUT", f"/{path}/star")
+    user.do("DELETE", f"/songs/{second['id']}/star")
+    user.do("PUT", f"/songs/{third['id']}/rating", {"rating": 4})
+    user.play(first, 1_704_100_000_000, 1_707_100_000_000)
+    user.do("PUT", f"/me/bookmarks/{third['id']}", {"position_ms": 300, "comment": "Here"})
+    user.do("PUT", "/me/queue", {"songs": [third["id"], first["id"]], "current": 1, "client": "fixture"})
+    user.share("album", first["album_id"], description="Album", expires=None)
+    user.share("playlist", private["id"], description="Playlist", expires=None)
+    user.do("DELETE", f"/shares/{user.share('song', first['id'])['id']}")
+    password = user.do("POST", "/app-passwords", {"label": "fixture"})["password"]
+    return ["/playlists", f"/playlists/{private['id']}", f"/playlists/{shared['id']}", "/me/annotations", "/me/plays",
+            "/me/bookmarks", "/me/queue", "/shares", "/app-passwords"], password
+
+
+def write_corrections(node, edited, replaced, removed):
+    """Returns the paths that show them."""
+    for method, path, options in (
+            ("PATCH", f"/songs/{edited['id']}", {"json": {"title": "Corrected", "year": 1959}}),
+            ("PUT", f"/songs/{edited['id']}/cover", {"data": formats.cover_jpeg(48)}),
+            ("PUT", f"/songs/{edited['id']}/lyrics", {"data": b"[00:00.10]la la"}),
+            ("POST", f"/songs?replace={replaced['id']}", {"data": mp3.tune(99, title="Other", artist="Rip")})):
+        assert node.request(method, path, **options).ok, path
+    if removed:
+        assert node.request("DELETE", f"/songs/{removed['id']}").ok
+    return [f"/songs/{edited['id']}{part}" for part in ("", "/cover", "/lyrics")] + [f"/songs/{replaced['id']}/audio"]
+
+
+def personal_differences(node, served, app_password):
+    """What differs from `served`, the content of write_personal_data()'s paths. Links and the app must work too."""
+    user = log_in(node)
+    found = list(differences(served, {path: content(user, path) for path in served}))
+    for share in served["/shares"]["items"]:
+        opened = User(node).request("HEAD", "/shared", params={"token": share["token"]})  # counts no visit
+        found += [] if opened.ok else [f"the link to {share['description']}: {opened.status_code}"]
+    if App(node.url, USER["user"], app_password).error("getStarred2") is not None:
+        found.append("the app password is refused")
+    return found
 
 
 def flags(node, *words):
@@ -74,18 +148,39 @@ def knows_setting(node, key):
     return command(node, "account", "list", "--data", node.data, "--config", file).returncode == 0
 
 
+def shape(response):
+    """Its status, media type and fields; and its JSON."""
+    kind = response.headers.get("Content-Type", "").partition(";")[0]
+    body = response.json() if "json" in kind else {}
+    result = {"status": response.status_code, "type": kind} | ({} if response.ok else {"code": body["code"]})
+    return result | {"fields": fields(body)}, body
+
+
+def table_routes(new_node, wanted):
+    """{route: its shape} for these rows of test_access.ROUTES, called by the least role that may."""
+    world, seen = test_access.World(Cluster(new_node).add()), {}
+    for route in wanted:
+        statuses = test_access.ROUTES[route][0]
+        caller = world.callers[test_access.ROLES[statuses.index(min(statuses[1:]), 1)]]
+        seen[route], body = shape(test_access.send(world, route, caller))
+        if route == "PUT /account/password":
+            caller.token = body["token"]
+    return seen
+
+
+def has_endpoint(node, name):
+    return "no such Subsonic endpoint" not in App(node.url).raw(name).text
+
+
 def routes(node, song):
-    """{request: its status, media type and fields}, for every route."""
+    """{request: its shape}, for the routes and parameters of the first release."""
     seen = {}
 
     def call(route, query="", label="", value=song["id"], **options):
         method, path = route.split()
         response = node.http.request(method, node.url + re.sub(r"\{\w+\}", value, path), params=query, timeout=60,
                                      **options)
-        kind = response.headers.get("Content-Type", "").partition(";")[0]
-        body = response.json() if "json" in kind else {}
-        result = {"status": response.status_code, "type": kind} | ({} if response.ok else {"code": body["code"]})
-        seen[f"{route} {label}".strip()] = result | {"fields": fields(body)}
+        seen[f"{route} {label}".strip()], body = shape(response)
         return body
 
     for path in ("/healthz", "/readyz", "/metrics", "/ca.pem"):

@@ -49,7 +49,7 @@ def pytest_collection_modifyitems(items):
 
 
 def pytest_itemcollected(item):
-    if "released_binary" in item.fixturenames:
+    if any(name.endswith("released_binary") for name in item.fixturenames):
         item.add_marker(pytest.mark.full)
 
 
@@ -158,16 +158,29 @@ def album():
     raise RuntimeError("neither a real album nor synthesised tunes")
 
 
-@pytest.fixture(scope="session")
-def released_binary():
-    """The `kadenza` of the last release: KADENZA_RELEASED_BIN, or else built once and cached."""
-    if given := os.environ.get("KADENZA_RELEASED_BIN"):
-        return Path(given)
-    built = subprocess.run([REPOSITORY / "scripts" / "build_released"], capture_output=True, text=True)
+def build_released(which):
+    built = subprocess.run([REPOSITORY / "scripts" / "build_released", which], capture_output=True, text=True)
     if built.returncode == os.EX_UNAVAILABLE:
         pytest.skip(built.stderr.strip())
     assert built.returncode == 0, built.stderr[-4000:]
     return Path(built.stdout.strip())
+
+
+@pytest.fixture(scope="session")
+def released_binary():
+    """The `kadenza` of the last release: KADENZA_RELEASED_BIN, or else built once and cached."""
+    return build_released("last")
+
+
+@pytest.fixture(scope="session")
+def first_released_binary():
+    """The same for the release at feature level 1, with KADENZA_FIRST_RELEASED_BIN."""
+    return build_released("first")
+
+
+@pytest.fixture(scope="session", params=["first", "last"])
+def each_released_binary(request):
+    return build_released(request.param)
 
 
 @pytest.fixture(scope="session")

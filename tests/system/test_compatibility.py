@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""What the last release stored, served and accepted still works. Additions are allowed."""
+"""What each release stored, served and accepted still works. Additions are allowed."""
+import copy
 import json
 import tarfile
 
@@ -8,35 +9,59 @@ import pytest
 from cluster import Cluster
 from compatibility import differences
 
-RECORD = json.loads(compatibility.RECORD.read_text())
-# Artists are no longer ordered by their leading articles.
-ARTISTS = RECORD["library"]["/artists"]["items"]
+RECORDS = {release: json.loads(release.record.read_text()) for release in compatibility.RELEASES}
+LAST = RECORDS[compatibility.RELEASES[-1]]
+# Since the first release, artists are no longer ordered by their leading articles.
+ARTISTS = RECORDS[compatibility.RELEASES[0]]["library"]["/artists"]["items"]
 ARTISTS[:2] = ARTISTS[1::-1]
 
 
+@pytest.fixture(params=compatibility.RELEASES, ids=str)
+def release(request):
+    return request.param
+
+
+@pytest.fixture
+def record(release):
+    return RECORDS[release]
+
+
 @pytest.fixture(params=["standalone", "cluster"])
-def released_library(request, new_node):
+def released_library(request, release, new_node):
     node = new_node(start=False) if request.param == "standalone" else Cluster(new_node).add(start=False)
-    with tarfile.open(compatibility.LIBRARY) as archive:
+    with tarfile.open(release.library) as archive:
         archive.extractall(node.data)
     return node.start()
 
 
-def test_a_library_of_the_release_opens_whole(released_library):
+def changed_shapes(recorded, now):
+    now = copy.deepcopy(now)
+    for name, old in recorded.items():
+        new = now[name]["fields"]
+        # Null on either side says nothing about the type: some values are measured a moment later.
+        new.update({path: kind for path, kind in old["fields"].items() if path in new and None in (kind, new[path])})
+    return list(differences(recorded, now))
+
+
+def test_a_library_of_the_release_opens_whole(released_library, record):
     node = released_library
     for _ in ("after the migrations", "after a restart"):
-        for song in RECORD["library"]["/songs?order=title"]["items"]:
+        for song in record["library"]["/songs?order=title"]["items"]:
             node.finds(song, song["title"])
-        served = {path: compatibility.content(node, path) for path in RECORD["library"]}
-        assert list(differences(RECORD["library"], served)) == []
+        served = {path: compatibility.content(node, path) for path in record["library"]}
+        assert list(differences(record["library"], served)) == []
+        if "personal" in record:
+            assert compatibility.personal_differences(node, record["personal"], record["fixture"]["app_password"]) == []
         assert node.stop() == 0
         node.start()
     assert node.request("POST", "/session", json=compatibility.USER).status_code == 201
 
 
-def test_a_library_of_the_release_recognises_its_songs_and_takes_new_ones(released_library, next_tune):
+def test_a_library_of_the_release_recognises_its_songs_and_takes_new_ones(released_library, record, next_tune):
     node = released_library
-    for song in RECORD["library"]["/songs?order=title"]["items"]:
+    for song in record["library"]["/songs?order=title"]["items"]:
+        if song.get("corrected") or song.get("generation"):
+            continue  # its file has other names
         again = node.upload(node.audio(song["id"]).content).json()
         assert (again["added"], again["same_audio"], again["song"]["id"]) == (False, True, song["id"])
     added = node.stored(next_tune(title="Part 4", artist="The Fixtures", album="Released", track=4, year=1999))
@@ -45,21 +70,27 @@ def test_a_library_of_the_release_recognises_its_songs_and_takes_new_ones(releas
 
 def test_routes_and_commands_keep_their_status_and_fields(new_node):
     now = compatibility.responses(new_node)
-    for name, old in RECORD["responses"].items():
-        new = now[name]["fields"]
-        # Null on either side says nothing about the type: some values are measured a moment later.
-        new.update({path: kind for path, kind in old["fields"].items() if path in new and None in (kind, new[path])})
-    assert list(differences(RECORD["responses"], now)) == []
+    for release, record in RECORDS.items():
+        assert changed_shapes(record["responses"], now) == [], release
 
 
-def test_commands_keep_their_flags(node):
+def test_the_routes_of_the_last_release_keep_their_status_and_fields(new_node):
+    assert changed_shapes(LAST["routes"], compatibility.table_routes(new_node, LAST["routes"])) == []
+
+
+def test_subsonic_endpoints_are_still_known(node):
+    assert [name for name in LAST["subsonic"] if not compatibility.has_endpoint(node, name)] == []
+    assert not compatibility.has_endpoint(node, "getNothing")
+
+
+def test_commands_keep_their_flags(node, record):
     now = compatibility.flags(node)
-    assert [f"{name} {flag}" for name, flags in RECORD["flags"].items() for flag in flags
+    assert [f"{name} {flag}" for name, flags in record["flags"].items() for flag in flags
             if flag not in now.get(name, [])] == []
 
 
-def test_configuration_keys_are_still_known(node):
-    assert [key for key in RECORD["settings"] if not compatibility.knows_setting(node, key)] == []
+def test_configuration_keys_are_still_known(node, record):
+    assert [key for key in record["settings"] if not compatibility.knows_setting(node, key)] == []
     assert not compatibility.knows_setting(node, "serve.no-such-key")
 
 

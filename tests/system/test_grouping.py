@@ -86,9 +86,9 @@ def test_album_gain_covers_all_songs(node):
 
 @pytest.mark.full
 @pytest.mark.parametrize("standalone", [True, False])
-def test_songs_of_the_last_release_are_read_again_and_keep_their_ids(new_node, released_binary, standalone):
+def test_songs_of_the_first_release_are_read_again_and_keep_their_ids(new_node, first_released_binary, standalone):
     node = new_node(start=False) if standalone else Cluster(new_node).add(start=False)
-    node.binary = released_binary
+    node.binary = first_released_binary
     node.start()
     files = [tagged(1, "Duet", TPE1="Edda\0Finn", TALB="Edda’s", TSST="Side One", replaygain_track_gain="-3.50 dB"),
              mp3.id3([("TIT2", b"\0" + "Canción".encode()), ("TPE1", b"\0Trio"), ("USLT", b"\3eng\0la la")])

@@ -93,8 +93,8 @@ def test_a_standalone_node_takes_its_data_into_a_cluster(cluster, new_node, next
     assert len(admin.edit(playlist, add=[song["id"]])["entries"]) == 2
 
 
-def test_released_nodes_are_replicas_for_an_upgraded_one(new_node, released_binary, next_tune):
-    cluster = Cluster(functools.partial(new_node, binary=released_binary))
+def test_released_nodes_are_replicas_for_an_upgraded_one(new_node, first_released_binary, next_tune):
+    cluster = Cluster(functools.partial(new_node, binary=first_released_binary))
     upgraded, *others = cluster.grow(3)
     song = upload(cluster, next_tune, "A")["A"]
 

@@ -14,15 +14,15 @@ def upgrade(node):
     return node.start()
 
 
-def test_a_stuck_cluster_recovers_and_its_level_rises_with_the_last_upgrade(hosts, released_binary, next_tune):
+def test_a_stuck_cluster_recovers_and_its_level_rises_with_the_last_upgrade(hosts, first_released_binary, next_tune):
     lan = hosts.lan()
-    first = first_node(hosts.host(lan), binary=released_binary).start()
-    second = next_node(hosts.host(lan), first, released_binary)
+    first = first_node(hosts.host(lan), binary=first_released_binary).start()
+    second = next_node(hosts.host(lan), first, first_released_binary)
     assert "There is no certificate" in refusal(second)
     old_root = root_of(first)
 
     upgrade(first).stored(next_tune())
-    third = next_node(hosts.host(lan), first, released_binary).start()
+    third = next_node(hosts.host(lan), first, first_released_binary).start()
     nodes = [first, upgrade(second), third]
     wait_connected(nodes)
     check_shared(nodes, next_tune)
@@ -39,17 +39,17 @@ def test_a_stuck_cluster_recovers_and_its_level_rises_with_the_last_upgrade(host
     upgrade(third)
     wait_until(lambda: all("now at feature level" in node.log() for node in nodes), "the level rises", 60)
     first.stored(dsf(), title="New", artist="Format")
-    assert "Upgrade Kadenza" in refusal(next_node(hosts.host(lan), first, released_binary))
+    assert "Upgrade Kadenza" in refusal(next_node(hosts.host(lan), first, first_released_binary))
     new_root = operate(first, "cluster", "ca", "--rotate").stdout
     wait_until(lambda: all(trusts(first.host, new_root, node.host.addresses[0]) for node in nodes), "rotated", 90)
     assert "--rotate" not in operate(second, "cluster", "ca").stderr
 
 
-def test_a_cluster_created_in_1970_can_be_joined(hosts, released_binary, next_tune):
+def test_a_cluster_created_in_1970_can_be_joined(hosts, first_released_binary, next_tune):
     lan = hosts.lan()
     host = hosts.host(lan)
     host.set_clock(86400 - time.time())
-    first = first_node(host, binary=released_binary).start()
+    first = first_node(host, binary=first_released_binary).start()
     wait_connected([first])
     upgrade(first)
     host.set_clock(0)

@@ -121,11 +121,11 @@ def test_idle_nodes_do_not_write_to_their_disks(cluster, next_tune):
 
 @pytest.mark.full
 @pytest.mark.timeout(600)
-def test_a_mixed_cluster_spreads_songs_and_refuses_a_change(cluster, released_binary, next_tune):
+def test_a_mixed_cluster_spreads_songs_and_refuses_a_change(cluster, first_released_binary, next_tune):
     for number in range(9):
         node = cluster.add(start=False)
         if number % 4 == 0:
-            node.binary = released_binary
+            node.binary = first_released_binary
         node.start()
     cluster.wait_complete()
     for entry in cluster.nodes[:2]:

@@ -99,9 +99,9 @@ def test_the_next_search_finds_a_searchable_upload(new_node, next_tune, clustere
         assert found["partial"] is False
 
 
-def test_the_index_of_the_last_release_gains_the_extra_words(new_node):
+def test_the_index_of_the_first_release_gains_the_extra_words(new_node):
     node = new_node(start=False)
-    with tarfile.open(compatibility.LIBRARY) as archive:
+    with tarfile.open(compatibility.RELEASES[0].library) as archive:
         archive.extractall(node.data)
     node.start()
     wait_until(lambda: not node.search("corazon")["partial"], "the index is rebuilt")

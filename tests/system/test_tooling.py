@@ -45,7 +45,7 @@ def test_an_unknown_name_is_a_usage_error():
 
 def test_a_source_archive_knows_its_new_files_and_that_it_lacks_the_release(tmp_path, monkeypatch):
     for name in ("scripts/source_files.py", "scripts/build_released", "scripts/lint", "tests/lint/released_files.txt",
-                 "tests/system/released/commit"):
+                 "tests/system/released/commits"):
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(REPOSITORY / name, tmp_path / name)
     (tmp_path / "build").mkdir()
@@ -53,5 +53,6 @@ def test_a_source_archive_knows_its_new_files_and_that_it_lacks_the_release(tmp_
     assert script("source_files.py", "--new", "shell", root=tmp_path).stdout.split() == ["scripts/build_released"]
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     monkeypatch.setenv("GIT_CEILING_DIRECTORIES", str(tmp_path.parent))
+    monkeypatch.delenv("KADENZA_RELEASED_BIN", raising=False)
     result = script("build_released", root=tmp_path)
     assert result.returncode == 69 and "KADENZA_RELEASED_BIN" in result.stderr

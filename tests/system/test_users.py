@@ -278,8 +278,8 @@ def test_app_passwords_outlive_key_rotations(new_node):
 
 @pytest.mark.full
 @pytest.mark.timeout(300)
-def test_a_node_of_the_last_release_follows_account_changes(new_node, released_binary):
-    cluster = Cluster(functools.partial(new_node, binary=released_binary))
+def test_a_node_of_the_first_release_follows_account_changes(new_node, first_released_binary):
+    cluster = Cluster(functools.partial(new_node, binary=first_released_binary))
     old, new = cluster.grow(2)
     new.stop()
     new.binary = BINARY
