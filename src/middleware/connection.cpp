@@ -69,7 +69,8 @@ core::Task<core::Result<void>> connect(boost::beast::tcp_stream& stream,
 core::Result<std::shared_ptr<asio::ssl::context>> make_tls_context(
     const std::optional<std::filesystem::path>& authorities) {
   auto context = std::make_shared<asio::ssl::context>(asio::ssl::context::tls_client);
-  SSL_CTX_set_min_proto_version(context->native_handle(), TLS1_3_VERSION);
+  // nginx before 1.23.4 offers nothing newer by default.
+  SSL_CTX_set_min_proto_version(context->native_handle(), TLS1_2_VERSION);
   boost::system::error_code error;
   if (authorities) {
     context->load_verify_file(authorities->string(), error);
@@ -153,14 +154,16 @@ core::Task<core::Result<std::size_t>> Connection::read_some(asio::mutable_buffer
 }
 
 core::Task<core::Result<void>> Connection::write(asio::const_buffer head, asio::const_buffer body) {
-  const std::array<asio::const_buffer, 2> both{head, body};
-  boost::beast::buffers_suffix<std::array<asio::const_buffer, 2>> rest(both);
-  while (boost::beast::buffer_bytes(rest) > 0) {
+  while (head.size() + body.size() > 0) {
+    // Beast's TLS stream writes only the first of two large buffers, so that one must not be empty.
+    if (head.size() == 0) std::swap(head, body);
+    const std::array<asio::const_buffer, 2> rest{head, body};
     lowest().expires_after(timeouts_.idle);
     auto [error, count] = tls_ ? co_await tls_->async_write_some(rest, core::kAwaitTuple)
                                : co_await plain_->async_write_some(rest, core::kAwaitTuple);
     if (error) co_return failure("Sending to", error);
-    rest.consume(count);
+    body += count - std::min(count, head.size());
+    head += count;
   }
   co_return core::Result<void>();
 }

@@ -28,8 +28,8 @@ struct Timeouts {
   std::chrono::milliseconds answer{};       ///< for an answer to begin, if that may take longer
 };
 
-/// What is trusted under TLS: the system's authorities, or those of `authorities` (PEM) alone. TLS 1.3, host
-/// names verified. kInvalidArgument when the file cannot be read.
+/// What is trusted under TLS: the system's authorities, or those of `authorities` (PEM) alone. TLS 1.2 or
+/// later, host names verified. kInvalidArgument when the file cannot be read.
 core::Result<std::shared_ptr<boost::asio::ssl::context>> make_tls_context(
     const std::optional<std::filesystem::path>& authorities);
 
