@@ -186,7 +186,6 @@ core::Task<core::Result<UploadAnswer>> Client::send_song(RequestBody* audio, con
   Request request(http::verb::post, target);
   request.head.set(http::field::content_type, "application/octet-stream");
   request.body = &body;
-  request.repeatable = true;  // the song's id comes from its tags: sent twice, it is there once
   if (audio == nullptr) request.timeouts = Timeouts{.answer = kCutTimeout};
   KADENZA_CO_TRY(const json::object answer, co_await ask(request));
   co_return read_upload(answer);
@@ -198,7 +197,6 @@ core::Task<core::Result<json::object>> Client::call(http::verb method, std::stri
   if (body != nullptr) KADENZA_CO_TRY_VOID(body->rewind());
   if (body != nullptr) request.head.set(http::field::content_type, content_type);
   request.body = body;
-  request.repeatable = true;
   request.timeouts = Timeouts{.answer = kCallTimeout};
   co_return co_await ask(request);
 }
@@ -257,6 +255,7 @@ core::Task<core::Result<LogIn>> Client::open_session(std::string text, bool know
   request.head.set(http::field::content_type, "application/json");
   request.body = &body;
   request.has_own_login = known_everywhere;
+  request.repeatable = known_everywhere;  // a password, unlike a code, works twice
   Endpoint endpoint;
   KADENZA_CO_TRY(const json::object answer, co_await ask(request, &endpoint));
   KADENZA_CO_TRY(LogIn log_in, read_log_in(answer));

@@ -205,7 +205,7 @@ class Client {
   core::Task<core::Result<UploadAnswer>> upload(FileBody& file, UploadDetails details = {});
   /// Stores the track of an album image that `details.query` describes.
   core::Task<core::Result<UploadAnswer>> upload_track(std::string image, UploadDetails details);
-  /// Any request that may be repeated. The answer is a JSON object, or empty for 204. `body` may be null.
+  /// Any request. The answer is a JSON object, or empty for 204. `body` may be null.
   core::Task<core::Result<boost::json::object>> call(boost::beast::http::verb method, std::string target,
                                                      RequestBody* body = nullptr,
                                                      std::string content_type = "application/octet-stream");

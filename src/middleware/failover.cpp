@@ -30,11 +30,6 @@ constexpr std::chrono::milliseconds kUploadConnectTimeout{15'000};
 /// With no other node to turn to, giving up early gains nothing.
 constexpr ProbeTimes kOnlyNodeProbes{std::chrono::seconds(30), std::chrono::seconds(15)};
 
-bool is_upload(const Request& request) {
-  return request.body != nullptr && request.repeatable && request.head.method() == http::verb::post &&
-         !request.head.target().starts_with("/rest/");
-}
-
 /// The answer comes once the node has copied the song over its own uplink. Probes detect a dead node.
 Timeouts upload_timeouts(Timeouts timeouts, std::uint64_t bytes) {
   timeouts.connect = std::max(timeouts.connect, kUploadConnectTimeout);
@@ -189,6 +184,10 @@ bool Failover::take(core::Result<Response> answer, std::size_t node, const Reque
     book_.failed(node, clock_.now());
     outcome.retry_after = retry_after(*answer);
   }
+  if (overloaded && !request.repeatable) {  // the write may have taken effect
+    outcome.answer = std::move(*answer);
+    return true;
+  }
   const bool says_more = !outcome.poor || outcome.poor->status() == 401;
   if (says_more) outcome.poor = std::move(*answer);
   return false;
@@ -197,7 +196,7 @@ bool Failover::take(core::Result<Response> answer, std::size_t node, const Reque
 core::Task<core::Result<Response>> Failover::ask_one(std::size_t node, Request& request) {
   const Endpoint endpoint = book_[node].endpoint;
   const bool only = book_.nodes().size() == 1;
-  if (is_upload(request)) {
+  if (request.body != nullptr && is_upload(request.head.method(), request.head.target())) {
     request.timeouts = upload_timeouts(request.timeouts.value_or(http_->timeouts()), request.body->size());
   } else if (only) {
     co_return co_await http_->send(endpoint, request);

@@ -29,12 +29,19 @@ core::Duration Backoff::pause(unsigned failures, core::Random& random) const {
   return core::Duration(static_cast<core::Duration::rep>(half + random.below(half + 1)));
 }
 
+bool is_upload(http::verb method, std::string_view target) {
+  const std::string_view path = target.substr(0, target.find('?'));
+  return method == http::verb::post && (path == "/api/v1/songs" || path.starts_with("/api/v1/uploads/"));
+}
+
 bool is_repeatable(http::verb method, std::string_view target) {
   if (target.starts_with("/rest/") && method != http::verb::options) {
     const auto reads = [&](std::string_view name) { return target.starts_with(name); };
     return reads("/rest/get") || reads("/rest/search") || reads("/rest/ping") || reads("/rest/tokenInfo") ||
            reads("/rest/stream") || reads("/rest/download");
   }
+  const std::string_view path = target.substr(0, target.find('?'));
+  const bool corrects = path.starts_with("/api/v1/songs/") || path.starts_with("/api/v1/albums/");
   switch (method) {
     case http::verb::get:
     case http::verb::head:
@@ -43,7 +50,9 @@ bool is_repeatable(http::verb method, std::string_view target) {
     case http::verb::delete_:
       return true;
     case http::verb::post:
-      return target.substr(0, target.find('?')) == "/api/v1/songs";
+      return is_upload(method, target) || (corrects && path.ends_with("/restore"));
+    case http::verb::patch:
+      return corrects;
     default:
       return false;
   }

@@ -21,9 +21,12 @@ struct Backoff {
   core::Duration pause(unsigned failures, core::Random& random) const;
 };
 
-/// Whether a node may get this request a second time without harm (RFC 9110 section 9.2.2): everything but
-/// POST, and the POST that stores a song, which is stored once however often it comes. Subsonic
-/// apps also write with GET and read with POST, so under /rest the endpoint's name decides.
+/// A request whose answer may have to wait until a file is read or replicated.
+bool is_upload(boost::beast::http::verb method, std::string_view target);
+
+/// Whether a node may get this request a second time without harm: the idempotent methods (RFC 9110 section
+/// 9.2.2), uploads, tag corrections and restores. Subsonic apps also write with GET and read with
+/// POST, so under /rest the endpoint's name decides.
 bool is_repeatable(boost::beast::http::verb method, std::string_view target);
 
 /// Whether two nodes may be asked this at the same time: it only reads.

@@ -87,6 +87,20 @@ TEST(FailoverTest, PassesTheLastWordOfOverloadedNodesOn) {
   EXPECT_EQ(get(nodes).substr(0, 4), "503 ");
 }
 
+TEST(FailoverTest, AWriteThatMayHaveTakenEffectIsNotRepeated) {
+  for (const std::string status : {"502 Bad Gateway", "503 Service Unavailable", "504 Gateway Timeout"}) {
+    ScriptedServer first(always(status, "a"));
+    ScriptedServer second(always("200 OK", "b"));
+    Failover nodes(servers(first.url() + "," + second.url()), patient());
+    Request request(http::verb::patch, "/api/v1/playlists/x");
+    EXPECT_EQ(run(ask(nodes, request)), status.substr(0, 3) + " a");
+    EXPECT_EQ(first.connections(), 1);
+    EXPECT_EQ(second.connections(), 0);
+    Request next(http::verb::patch, "/api/v1/playlists/x");
+    EXPECT_EQ(run(ask(nodes, next)), "200 b") << "the next write avoids that node";
+  }
+}
+
 TEST(FailoverTest, ALogInThatANodeDoesNotKnowYetMayBeKnownElsewhere) {
   ScriptedServer first(always("401 Unauthorized", "a"));
   ScriptedServer second(always("200 OK", "b"));

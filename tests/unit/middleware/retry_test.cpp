@@ -30,7 +30,13 @@ TEST(Retry, OnlyWhatDoesNoHarmTwiceIsRepeatable) {
   EXPECT_TRUE(is_repeatable(verb::delete_, "/api/v1/session"));
   EXPECT_TRUE(is_repeatable(verb::post, "/api/v1/songs"));
   EXPECT_TRUE(is_repeatable(verb::post, "/api/v1/songs?title=x"));
+  EXPECT_TRUE(is_repeatable(verb::post, "/api/v1/uploads/songs?title=x"));
   EXPECT_FALSE(is_repeatable(verb::post, "/api/v1/session"));
+  EXPECT_TRUE(is_repeatable(verb::patch, "/api/v1/albums/x"));
+  EXPECT_TRUE(is_repeatable(verb::post, "/api/v1/songs/x/restore"));
+  EXPECT_FALSE(is_repeatable(verb::post, "/api/v1/songs/x/revert-audio"));
+  EXPECT_FALSE(is_repeatable(verb::post, "/api/v1/playlists/import"));
+  EXPECT_FALSE(is_repeatable(verb::patch, "/api/v1/playlists/x"));
   EXPECT_FALSE(is_repeatable(verb::post, "/api/v1/songs/x"));
   EXPECT_FALSE(is_repeatable(verb::patch, "/api/v1/songs"));
 }

@@ -14,7 +14,7 @@ export interface Ask {
   headers: Record<string, string>;
   body?: BodyInit;
   signal?: AbortSignal;
-  /** Moves on only from a node that cannot be reached: one that is slow or fails may still have done the work. */
+  /** Sent to one node only: a node that is slow, fails or drops the connection may still have done the work. */
   once?: boolean;
 }
 
@@ -49,11 +49,20 @@ async function askOne(fetcher: Fetch, node: string, ask: Ask, patienceMs: number
 
 /** The CORS policy of older releases refuses the header Prefer, so another node is asked again without it. */
 export const withoutRefusedPrefer = (fetcher: Fetch, ownOrigin: string): Fetch => (url, init) =>
-  fetcher(url, init).catch((error: unknown) => {
+  fetcher(url, init).catch(async (error: unknown) => {
     const { Prefer: prefer, ...headers } = (init.headers ?? {}) as Record<string, string>;
     if (!prefer || !(error instanceof TypeError) || new URL(url).origin === ownOrigin) throw error;
+    // If a read with the header passes, the header was not the cause, and the node may have done the write.
+    const read = { ...init, method: 'GET', body: undefined };
+    if (await fetcher(url.replace(/\/api\/v1\/.*/, '/api/v1/session'), read).catch(() => null)) throw error;
     return fetcher(url, { ...init, headers });
   });
+
+const isReachable = (fetcher: Fetch, node: string, { headers, signal }: Ask) =>
+  askOne(fetcher, node, { path: '/api/v1/session', method: 'GET', headers, signal }, firstAnswerMs).then(
+    ({ response }) => !worthAnother(response.status),
+    () => false,
+  );
 
 /**
  * Asks one node after the other until one answers well. When none does, the answer of the last that said anything;
@@ -69,9 +78,15 @@ export async function askNodes(
   let second: Answered | undefined;
   for (const [index, node] of nodes.entries()) {
     if (ask.signal?.aborted) break;
+    const hasNext = index < nodes.length - 1;
+    // fetch() does not tell a refused connection from one that broke after the request, so the node is probed first.
+    if (ask.once && hasNext && !(await isReachable(fetcher, node, ask))) {
+      if (!ask.signal?.aborted) book.failed(node);
+      continue;
+    }
     const asked = performance.now();
     try {
-      const answered = await askOne(fetcher, node, ask, index < nodes.length - 1 && !ask.once ? firstAnswerMs : lastAnswerMs);
+      const answered = await askOne(fetcher, node, ask, hasNext && !ask.once ? firstAnswerMs : lastAnswerMs);
       book.succeeded(node, performance.now() - asked);
       if (ask.once || (!worthAnother(answered.response.status) && good(answered.response))) {
         second?.abort();
@@ -79,9 +94,9 @@ export async function askNodes(
       }
       second?.abort();
       second = answered;
-    } catch (error) {
+    } catch {
       if (!ask.signal?.aborted) book.failed(node);
-      if (ask.once && (error as Error).name === 'AbortError') break;
+      if (ask.once) break;
     }
   }
   return second;

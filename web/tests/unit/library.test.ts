@@ -129,9 +129,13 @@ it('repeats a write on another node only if the first could not be reached', asy
   const book = new NodeBook('https://own.example');
   book.learn([{ url: 'https://other.example/music/', name: '' }]);
   const ask = { path: '/api/v1/playlists', method: 'POST', headers: {}, once: true };
-  const asked: string[] = [];
-  await askNodes(book, async (url) => (asked.push(url), new Response('', { status: 504 })), ask);
-  expect(asked).toEqual(['https://own.example/api/v1/playlists']);
+  for (const failure of [async () => new Response('', { status: 504 }), () => Promise.reject(new TypeError('reset'))]) {
+    book.succeeded('https://own.example', 1);
+    const written: string[] = [];
+    await askNodes(book, async (url, { method }) => (method === 'GET' ? new Response('') : (written.push(url), failure())), ask);
+    expect(written).toEqual(['https://own.example/api/v1/playlists']);
+  }
+  book.succeeded('https://own.example', 1);
   const answered = await askNodes(book, async (url) => (url.includes('own') ? Promise.reject(new TypeError('refused')) : new Response('')), ask);
   expect(answered?.node).toBe('https://other.example/music');
 });
