@@ -91,6 +91,8 @@ core::Task<bool> Analyser::State::analyse(core::SongId id) {
   } else {
     facts = std::unexpected(blob.error());
   }
+  // A decoder that this node lacks says nothing about the file.
+  if (!facts && facts.error().detail.id() == "decoder_not_available") facts.error().code = Errc::kUnavailable;
   if (!facts) {
     switch (facts.error().code) {
       case Errc::kUnsupportedMedia:

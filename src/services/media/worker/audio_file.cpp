@@ -73,6 +73,15 @@ std::optional<AudioFormat> format_of(Container container, AVCodecID codec) {
   return std::nullopt;
 }
 
+std::unexpected<core::Error> missing_from_ffmpeg(const char* format) {
+  return core::fail(
+      Errc::kUnsupportedMedia,
+      core::message("decoder_not_available",
+                    "this node's FFmpeg cannot decode {}; install a complete build of FFmpeg, or use "
+                    "another node",
+                    format));
+}
+
 /// Ogg marks its last page (RFC 3533, section 6); a file without that page, whole, was cut.
 bool has_last_ogg_page(FileSource& source) {
   constexpr std::size_t kHeaderBytes = 27;
@@ -111,6 +120,8 @@ core::Result<std::unique_ptr<AudioFile>> AudioFile::open(FileSource& source, Con
 }
 
 core::Result<void> AudioFile::open_container() {
+  const auto* const demuxer = demuxer_of(container_);
+  if (demuxer == nullptr) return missing_from_ffmpeg(demuxer_name(container_));
   auto* context = avformat_alloc_context();
   if (context == nullptr) throw std::bad_alloc();
   context->pb = input_.context();
@@ -118,7 +129,6 @@ core::Result<void> AudioFile::open_container() {
   context->io_open = refuse_to_open;
   context->error_recognition = AV_EF_CRCCHECK;
   context->max_streams = 16;
-  const auto* const demuxer = demuxer_of(container_);
   context->format_whitelist = av_strdup(demuxer->name);
   AVDictionary* options = nullptr;
   av_dict_set_int(&options, "raw_packet_size", kFlacReadBytes, 0);
@@ -166,6 +176,8 @@ core::Result<void> AudioFile::choose_stream() {
   if (stream_->duration != AV_NOPTS_VALUE && container_ != Container::kAsf)
     duration_announced_ = std::max<std::int64_t>(stream_->duration, 0);
   find_stream_parameters();
+  if (is_decoder_missing(stream_->codecpar->codec_id))
+    return missing_from_ffmpeg(avcodec_get_name(stream_->codecpar->codec_id));
   const auto format = format_of(container_, stream_->codecpar->codec_id);
   if (!format) {
     return core::fail(

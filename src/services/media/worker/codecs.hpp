@@ -16,6 +16,12 @@ std::span<const AVCodec* const> audio_decoders() noexcept;
 /// The one for this codec, or null.
 const AVCodec* find_audio_decoder(AVCodecID codec) noexcept;
 
+/// Whether Kadenza supports the codec, but this build of FFmpeg leaves its decoder out.
+bool is_decoder_missing(AVCodecID codec) noexcept;
+
+const char* demuxer_name(Container container) noexcept;
+
+/// Null if this build of FFmpeg leaves it out.
 const AVInputFormat* demuxer_of(Container container) noexcept;
 
 }  // namespace kadenza::services::media
