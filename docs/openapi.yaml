@@ -1416,7 +1416,7 @@ components:
     Code:
       type: object
       required: [code, expires_in_s]
-      properties: { code: { type: string }, expires_in_s: { type: integer } }
+      properties: { code: { type: string }, url: { type: string, description: A link that signs in with the code. }, expires_in_s: { type: integer } }
     UploadForm:
       type: object
       required: [file]
@@ -1606,7 +1606,7 @@ components:
         duration_ms: { type: integer }
     User: { type: object, required: [user, role, disabled], properties: { user: { type: string }, role: { type: string, enum: [listener, uploader, admin] }, disabled: { type: boolean }, renamed_from: { type: string, description: "The name that the account was created with, if another account keeps it." } } }
     SessionInfo: { type: object, required: [id, client, created, last_used, expires, current], properties: { id: { type: string }, client: { type: string, description: The User-Agent of the login. }, created: { type: [string, "null"], format: date-time }, last_used: { type: string, format: date-time, description: Accurate to a day. }, expires: { type: string, format: date-time }, current: { type: boolean } } }
-    AppPassword: { type: object, required: [id, label, created], properties: { id: { type: string }, label: { type: string }, created: { type: string, format: date-time }, password: { type: string } } }
+    AppPassword: { type: object, required: [id, label, created], properties: { id: { type: string }, label: { type: string }, created: { type: string, format: date-time }, password: { type: string }, server: { type: string, description: The address to enter in the app. } } }
     Invitation: { type: object, required: [id, role, label, created_by, expires], properties: { id: { type: string }, role: { type: string, enum: [listener, uploader, admin] }, label: { type: string }, created_by: { type: [string, "null"] }, expires: { type: string, format: date-time }, code: { type: string }, url: { type: string } } }
     TagEdits:
       type: object
@@ -1738,6 +1738,7 @@ components:
         id: { type: string }
         token: { type: string }
         path: { type: string, description: Of the public page on any node. }
+        url: { type: string, description: The link to pass on. }
         description: { type: string }
         items: { type: array, items: { $ref: "#/components/schemas/SharedItem" } }
         created: { type: string, format: date-time }

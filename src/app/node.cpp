@@ -87,6 +87,7 @@ views::HttpOptions http_options(const interface::ServeOptions& options, std::opt
   }
   http.tls = std::move(tls);
   http.limits.upload_bytes = options.upload_limit;
+  if (options.public_url) http.public_url = options.public_url->url;
   http.version = KADENZA_VERSION;
   return http;
 }
@@ -384,6 +385,7 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
                                        [this] { return https->authority(); }};
   dependencies.health = health.get();
   dependencies.ingest = &library->ingest();
+  dependencies.announced_urls = [this] { return public_urls; };
   dependencies.doctor = [this]() -> core::Task<std::string> {
     const auto findings = co_await doctor->examine();
     co_return boost::json::serialize(findings);
@@ -420,8 +422,8 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
                                              std::move(http_settings));
   KADENZA_TRY_VOID(http->listen());
   leave_local_tokens();  // who is refused with the token of the last start looks for the new one at once
-  http->start();
   public_urls = app::public_urls(options, http->addresses());
+  http->start();
   listening = true;
   https->keep([this] { return http->reload_tls(); });
   return {};

@@ -188,7 +188,7 @@ inline constexpr std::chrono::days kShareLifetime{30};
 
 struct Share {
   std::string id;
-  std::string token;  ///< the secret of the link: share_path()
+  std::string token;  ///< the secret of the link: share_link()
   std::string owner;
   std::string description;
   std::vector<ItemRef> items;  ///< songs, albums and playlists
@@ -197,11 +197,6 @@ struct Share {
   std::uint32_t visits = 0;
   std::optional<WallTime> last_visited;
 };
-
-/// The player's page for a share, on any node.
-inline std::string share_path(const Share& share) {
-  return "/share?token=" + share.token;
-}
 
 struct ShareEdit {
   std::optional<std::string> description;

@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "core/accounts.hpp"
 #include "core/clock.hpp"
@@ -49,7 +50,8 @@ struct Environment {
   core::Transcoder* transcoder;                     ///< likewise
   /// As in HttpDependencies.
   std::function<core::Task<core::Result<std::string>>(std::string name, std::chrono::seconds)> invite_node;
-  core::ingest::MediaReader* ingest;  ///< likewise
+  core::ingest::MediaReader* ingest;                         ///< likewise
+  std::function<std::vector<std::string>()> announced_urls;  ///< likewise
   const core::Clock& clock;
   std::shared_ptr<spdlog::logger> access_log;
   HttpOptions options;

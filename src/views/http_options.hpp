@@ -67,6 +67,7 @@ struct HttpOptions {
   /// Whose pages may use the API (CORS): "https://music.example:4747"; "*": anybody's. They gain nothing by
   /// it without a token of their own, and a player whose node has died goes on with another.
   std::vector<std::string> allowed_origins{"*"};
+  std::string public_url;           ///< without a final slash; empty = not configured
   bool ready = true;                ///< whether /readyz says so from the start
   std::string version = "unknown";  ///< for /metrics and the Server field
 };

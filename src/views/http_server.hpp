@@ -60,6 +60,8 @@ struct HttpDependencies {
   /// Creates a join token and returns the JSON of POST /api/v1/network/invitations; null = standalone.
   std::function<core::Task<core::Result<std::string>>(std::string name, std::chrono::seconds)> invite_node;
   core::ingest::MediaReader* ingest = nullptr;  ///< null = no folder rules
+  /// Where listeners are told to reach this node; may be null.
+  std::function<std::vector<std::string>()> announced_urls;
 };
 
 /// An address that really is listened on (`port` is never 0), and its URL without a path.

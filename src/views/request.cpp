@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "views/request.hpp"
 
+#include <algorithm>
+#include <cctype>
 #include <charconv>
 
 #include <boost/json/parse.hpp>
@@ -33,14 +35,26 @@ void join_list_fields(http::fields& fields) {
   }
 }
 
-std::string Request::origin() const {
+std::string_view Request::forwarded_prefix() const {
+  std::string_view prefix = fields["X-Forwarded-Prefix"];
+  if (prefix.ends_with('/')) prefix.remove_suffix(1);
+  const auto is_plain = [](unsigned char c) {
+    return std::isalnum(c) != 0 || std::string_view("/-_.~%").contains(static_cast<char>(c));
+  };
+  const bool usable = prefix.starts_with('/') && !prefix.contains("//") && !prefix.contains("..") &&
+                      std::ranges::all_of(prefix, is_plain);
+  return usable ? prefix : std::string_view();
+}
+
+std::string Request::base_url() const {
   const auto forwarded = [this](std::string_view name) {
-    const std::string_view list = from_loopback ? std::string_view(fields[name]) : std::string_view();
+    const std::string_view list = fields[name];
     return list.substr(0, list.find(','));
   };
   const auto host = forwarded("X-Forwarded-Host");
-  return fmt::format("{}://{}", over_tls || forwarded("X-Forwarded-Proto") == "https" ? "https" : "http",
-                     host.empty() ? field(http::field::host).value_or("localhost") : host);
+  return fmt::format("{}://{}{}", over_tls || forwarded("X-Forwarded-Proto") == "https" ? "https" : "http",
+                     host.empty() ? field(http::field::host).value_or("localhost") : host,
+                     forwarded_prefix());
 }
 
 std::optional<std::string_view> Request::field(http::field name) const {

@@ -59,9 +59,12 @@ struct Request {
   /// Whom it counts as coming from (core::source_of()). Behind a reverse proxy on this machine that is the
   /// last address of X-Forwarded-For: the proxy wrote that one, the client may have made up those before it.
   std::string source() const;
-  /// The scheme and host at which the client reached the node, for links. A reverse proxy on this machine can
-  /// set them with X-Forwarded-Proto and X-Forwarded-Host.
-  std::string origin() const;
+  /// The path under which a reverse proxy serves this node, without a final slash. Empty unless it is a plain
+  /// path.
+  std::string_view forwarded_prefix() const;
+  /// The URL at which the client reached the node, with X-Forwarded-Proto, -Host and -Prefix. The client can
+  /// make it up, so it belongs only in the response to this request.
+  std::string base_url() const;
   std::optional<std::string_view> field(http::field name) const;
   /// The first parameter of this name; of route parameters only.
   std::optional<std::string_view> parameter(std::string_view name) const;

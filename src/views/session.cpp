@@ -2,9 +2,11 @@
 // Log-in, log-out, one-time codes.
 #include <utility>
 
+#include "core/links.hpp"
 #include "views/accounts/common.hpp"
 #include "views/answer.hpp"
 #include "views/handlers.hpp"
+#include "views/link_base.hpp"
 
 namespace kadenza::views {
 
@@ -80,6 +82,7 @@ core::Task<Response> post_session_code(Environment& environment, Request& reques
   if (!code) co_return problem(code.error());
   JsonWriter json;
   json.begin_object().member("code", *code);
+  json.member("url", core::sign_in_link(link_base(environment, request), *code));
   json.member("expires_in_s", std::chrono::seconds(core::kOneTimeCodeLifetime).count()).end_object();
   co_return accounts::secret_response(json.take(), http::status::created);
 }

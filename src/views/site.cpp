@@ -66,19 +66,6 @@ const SiteFile* file_for(Site site, const Request& request) {
   return is_page && wants_html ? file_at(site, "/index.html") : nullptr;
 }
 
-/// The path under which a reverse proxy serves this node, without a final slash. Empty unless it is a plain
-/// path.
-std::string_view forwarded_prefix(const Request& request) {
-  std::string_view prefix = request.fields["X-Forwarded-Prefix"];
-  if (prefix.ends_with('/')) prefix.remove_suffix(1);
-  const auto is_plain = [](unsigned char c) {
-    return std::isalnum(c) != 0 || std::string_view("/-_.~%").contains(static_cast<char>(c));
-  };
-  const bool usable = prefix.starts_with('/') && !prefix.contains("//") && !prefix.contains("..") &&
-                      std::ranges::all_of(prefix, is_plain);
-  return usable ? prefix : std::string_view();
-}
-
 /// The player resolves every URL against the page's base.
 Response page_under(std::string_view prefix, const SiteFile& page) {
   constexpr std::string_view kBase = "<base href=\"";
@@ -96,7 +83,7 @@ std::optional<Response> site_answer(Site site, const Request& request) {
   if (request.method != http::verb::get && request.method != http::verb::head) return std::nullopt;
   const auto* file = file_for(site, request);
   if (file == nullptr) return std::nullopt;
-  if (const auto prefix = forwarded_prefix(request); !prefix.empty() && file->path == "/index.html") {
+  if (const auto prefix = request.forwarded_prefix(); !prefix.empty() && file->path == "/index.html") {
     return page_under(prefix, *file);
   }
 

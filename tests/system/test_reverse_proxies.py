@@ -7,25 +7,10 @@ from urllib.parse import urljoin
 
 import pytest
 import requests
-from kadenza import REPOSITORY, free_port, wait_until
-
-EXAMPLES = re.findall(r"```(caddy|nginx)\n(.*?)```", (REPOSITORY / "docs/https.md").read_text(), re.DOTALL)
-TEMPORARY = "".join(f"{name}_temp_path {name};" for name in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
-
-
-def command(kind, example, port, folder):
-    """Only the listening address differs from the manual: loopback, so no certificate is requested."""
-    package = subprocess.run([REPOSITORY / "scripts/fetch_package", kind, REPOSITORY / "build/packages"], check=True,
-                             stdout=subprocess.PIPE, text=True).stdout.strip()
-    config = folder / "config"
-    if kind == "caddy":
-        site = example.replace("attic.example {", f"http://127.0.0.1:{port} {{\nbind 127.0.0.1")
-        config.write_text("{\nadmin off\n}\n" + site)
-        return [f"{package}/usr/bin/caddy", "run", "--adapter", "caddyfile", "--config", config]
-    server = re.sub(r" *ssl_.*\n", "", example.replace("443 ssl", f"127.0.0.1:{port}"))
-    config.write_text(f"daemon off; master_process off; user root root; pid pid; events {{}} "
-                      f"http {{ access_log off; {TEMPORARY} {server} }}")
-    return [f"{package}/usr/sbin/nginx", "-p", folder, "-e", "stderr", "-c", config]
+from kadenza import free_port, wait_until
+from listening import User
+from reverse_proxies import EXAMPLES, on_loopback
+from subsonic import new_app
 
 
 def responds(url):
@@ -37,8 +22,8 @@ def responds(url):
 def test_the_player_and_the_api_work_behind_the_example(new_node, next_tune, tmp_path, kind, example):
     port = free_port()
     url = f"http://127.0.0.1:{port}{'/music' if '/music' in example else ''}"
-    node = new_node("--public-url", url)
-    with subprocess.Popen(command(kind, example.replace(":4747", f":{node.port}"), port, tmp_path),
+    node = new_node()
+    with subprocess.Popen(on_loopback(kind, example.replace(":4747", f":{node.port}"), port, tmp_path),
                           env={"HOME": str(tmp_path)}) as proxy:
         try:
             wait_until(lambda: responds(f"{url}/readyz"), "the proxy answers")
@@ -53,6 +38,7 @@ def test_the_player_and_the_api_work_behind_the_example(new_node, next_tune, tmp
             added = node.http.post(f"{url}/api/v1/songs", data=tune, params={"title": "音" * 340, "artist": "楽" * 340})
             audio = node.http.get(f"{url}/api/v1/songs/{added.json()['song']['id']}/audio?download=1")
             assert audio.content == tune and audio.headers["Content-Disposition"].endswith(".mp3")
+            assert node.http.post(f"{url}/api/v1/session/code").json()["url"].startswith(f"{url}/#code=")
         finally:
             proxy.terminate()
 
@@ -61,3 +47,33 @@ def test_a_prefix_that_is_no_plain_path_is_ignored(node):
     for prefix in ('/"><script>', "//other.example", "https://other.example", "/a/../b"):
         page = requests.get(node.url, headers={"X-Forwarded-Prefix": prefix}, timeout=60)
         assert '<base href="/"' in page.text
+
+
+PROXIED = {"Host": "attic.example:8443", "X-Forwarded-Proto": "https", "X-Forwarded-Prefix": "/music"}
+
+
+@pytest.mark.parametrize("options, base", [
+    ((), "https://attic.example:8443/music"),
+    (("--public-url", "https://cellar.example/k"), "https://cellar.example/k"),
+], ids=["forwarded", "public_url"])
+def test_every_link_begins_with_the_outward_address(new_node, next_tune, options, base):
+    node = new_node(*options)
+    song = node.stored(next_tune())
+    app, admin = new_app(node, "ana"), User.create(node, "ben", "admin")
+    app.http.headers.update(PROXIED)
+    admin.http.headers.update(PROXIED)
+    share = admin.share("song", song["id"])
+    assert share["url"] == f"{base}/share?token={share['token']}"
+    assert [listed["url"] for listed in admin.items("/shares")] == [share["url"]]
+    assert app.createShare(id=song["id"])["shares"]["share"][0]["url"].startswith(f"{base}/share?token=")
+    assert admin.do("POST", "/invitations", {})["url"].startswith(f"{base}/#invite=")
+    assert admin.do("POST", "/session/code")["url"].startswith(f"{base}/#code=")
+    assert admin.do("POST", "/app-passwords", {"label": "phone"})["server"] == base
+    app.password = "wrong"
+    assert app.call("ping")["error"]["helpUrl"] == f"{base}/account"
+
+
+def test_a_link_made_on_the_nodes_own_host_works_elsewhere(hosts):
+    host = hosts.host(hosts.lan())
+    node = host.node("--standalone", "--insecure-http", "--http", "0.0.0.0:4747").start()
+    assert node.request("POST", "/session/code").json()["url"].startswith(f"http://{host.addresses[0]}:4747/#code=")

@@ -42,7 +42,7 @@ class Middleware {
     });
   }
 
-  /** The URL of a node that responds now, for links and downloads. The page's own node may be down. */
+  /** The URL of a node that responds now, for uploads and downloads. The page's own node may be down. */
   async liveNode(): Promise<string> {
     if (navigator.serviceWorker?.controller) await totals().catch(() => {});
     return (await this.nodes())[0];

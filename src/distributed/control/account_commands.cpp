@@ -6,6 +6,8 @@
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
+#include "core/links.hpp"
+
 namespace kadenza::distributed::control {
 namespace {
 
@@ -129,7 +131,7 @@ Reply sign_in_link(const AccountParts& parts, json::object params) {
   json::object answer = in_json(user);
   answer["server"] = urls.front();
   answer["code"] = code;
-  answer["url"] = fmt::format("{}/#code={}", urls.front(), code);
+  answer["url"] = core::sign_in_link(urls.front(), code);
   answer["expires_seconds"] = std::chrono::seconds(core::kOneTimeCodeLifetime).count();
   co_return answer;
 }

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "core/blocking.hpp"
+#include "core/links.hpp"
 #include "core/log.hpp"
 #include "core/sha256.hpp"
 #include "services/accounts/app_passwords.hpp"
@@ -278,7 +279,7 @@ Task<Result<core::Invitation>> UserManager::invite(core::Role role, std::string 
   };
   KADENZA_CO_TRY_VOID(co_await core::run_on(writer_, std::move(work)));
   invitation.code = code;
-  invitation.url = fmt::format("{}/#invite={}", urls.front(), code);
+  invitation.url = core::invitation_link(urls.front(), code);
   co_return with_creator_login(book_, std::move(invitation));
 }
 

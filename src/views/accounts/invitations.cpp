@@ -5,9 +5,11 @@
 #include <utility>
 #include <vector>
 
+#include "core/links.hpp"
 #include "views/accounts/account_routes.hpp"
 #include "views/accounts/common.hpp"
 #include "views/http_date.hpp"
+#include "views/link_base.hpp"
 
 namespace kadenza::views {
 namespace accounts {
@@ -35,7 +37,8 @@ Outcome post_invitation(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto invitation, co_await std::move(invite));
   JsonWriter json;
   write_invitation(json.begin_object(), invitation);
-  json.member("code", invitation.code).member("url", invitation.url);
+  json.member("code", invitation.code);
+  json.member("url", core::invitation_link(link_base(environment, request), invitation.code));
   co_return secret_response(json.end_object().take(), http::status::created);
 }
 

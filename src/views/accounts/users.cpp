@@ -6,6 +6,7 @@
 #include "views/accounts/account_routes.hpp"
 #include "views/accounts/common.hpp"
 #include "views/http_date.hpp"
+#include "views/link_base.hpp"
 
 namespace kadenza::views {
 namespace accounts {
@@ -129,6 +130,7 @@ Outcome post_app_password(Environment& environment, Request& request) {
                                                                                   label, request.receipt));
   JsonWriter json;
   write_app_password(json.begin_object(), created);
+  json.member("server", link_base(environment, request));
   co_return secret_response(json.member("password", created.password).end_object().take(),
                             http::status::created);
 }

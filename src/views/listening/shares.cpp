@@ -4,8 +4,10 @@
 #include <memory>
 #include <utility>
 
+#include "core/links.hpp"
 #include "views/handlers.hpp"
 #include "views/json.hpp"
+#include "views/link_base.hpp"
 #include "views/listening/handler.hpp"
 #include "views/listening/routes.hpp"
 #include "views/transcoding.hpp"
@@ -15,11 +17,12 @@ namespace {
 
 using core::ItemKind;
 
-void write_share(JsonWriter& json, const core::Share& share) {
+void write_share(JsonWriter& json, const core::Share& share, const std::string& base) {
   json.begin_object()
       .member("id", share.id)
       .member("token", share.token)
-      .member("path", core::share_path(share));
+      .member("path", core::share_link("", share.token))
+      .member("url", core::share_link(base, share.token));
   json.member("description", share.description).key("items").begin_array();
   for (const auto& item : share.items) {
     json.begin_object().member("type", to_string(item.kind)).member("id", item.id.text()).end_object();
@@ -31,9 +34,9 @@ void write_share(JsonWriter& json, const core::Share& share) {
   json.end_object();
 }
 
-Response share_response(const core::Share& share, http::status status) {
+Response share_response(const core::Share& share, const std::string& base, http::status status) {
   JsonWriter json;
-  write_share(json, share);
+  write_share(json, share, base);
   return json_response(json.take(), status);
 }
 
@@ -66,7 +69,8 @@ Reply get_shares(Environment& environment, Request& request) {
                  co_await environment.listeners->shares(caller(request), request.deadline));
   JsonWriter json;
   json.begin_object().key("items").begin_array();
-  for (const auto& share : shares) write_share(json, share);
+  const std::string base = link_base(environment, request);
+  for (const auto& share : shares) write_share(json, share, base);
   co_return json_response(json.end_array().end_object().take());
 }
 
@@ -80,7 +84,7 @@ Reply post_share(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto share,
                  co_await environment.listeners->create_share(caller(request), std::move(items),
                                                               std::move(settings), request.deadline));
-  co_return share_response(share, http::status::created);
+  co_return share_response(share, link_base(environment, request), http::status::created);
 }
 
 Reply patch_share(Environment& environment, Request& request) {
@@ -92,7 +96,7 @@ Reply patch_share(Environment& environment, Request& request) {
   std::string id(request.argument);
   KADENZA_CO_TRY(const auto share, co_await environment.listeners->edit_share(
                                        caller(request), std::move(id), std::move(edit), request.deadline));
-  co_return share_response(share, http::status::ok);
+  co_return share_response(share, link_base(environment, request), http::status::ok);
 }
 
 Reply delete_share(Environment& environment, Request& request) {

@@ -12,6 +12,8 @@
 
 #include <boost/beast/core/string.hpp>
 
+#include "core/links.hpp"
+#include "views/link_base.hpp"
 #include "views/paged_body.hpp"
 #include "views/subsonic/authentication.hpp"
 #include "views/subsonic/endpoints.hpp"
@@ -20,7 +22,6 @@ namespace kadenza::views::subsonic {
 namespace {
 
 constexpr std::string_view kPathPrefix = "/rest/";
-constexpr std::string_view kAppPasswordsPage = "/account";
 constexpr std::size_t kCallbackBytesMax = 128;
 
 const Endpoint* find_endpoint(const Target& target) {
@@ -147,7 +148,7 @@ Response failure_response(const Call& call, const Format& format, const Failure&
   document.object("error").set("code", static_cast<int>(failure.code));
   document.set("message", detail.empty() ? core::to_string(cause) : std::string_view(detail));
   if (failure.code == ErrorCode::kWrongPassword || failure.code == ErrorCode::kInvalidApiKey)
-    document.set("helpUrl", call.request.origin().append(kAppPasswordsPage));
+    document.set("helpUrl", core::app_passwords_link(link_base(call.environment, call.request)));
   auto response = to_response(document, format);
   if (cause == kTooManyRequests) {
     response.status = http::status::too_many_requests;

@@ -4,7 +4,9 @@
 #include <string>
 #include <utility>
 
+#include "core/links.hpp"
 #include "core/users.hpp"
+#include "views/link_base.hpp"
 #include "views/subsonic/endpoints.hpp"
 #include "views/subsonic/entities.hpp"
 #include "views/subsonic/ids.hpp"
@@ -32,7 +34,9 @@ Outcome write_shares(Call& call, std::vector<core::Share> shares) {
       songs.resize(std::min(songs.size(), spare + kEntriesReservedPerShare));
       spare = spare + kEntriesReservedPerShare - songs.size();
     }
-    call.out.item().set("id", share.id).set("url", call.request.origin() + core::share_path(share));
+    call.out.item()
+        .set("id", share.id)
+        .set("url", core::share_link(link_base(call.environment, call.request), share.token));
     call.out.set("description", share.description).set("username", share.owner);
     call.out.set("created", share.created).set("visitCount", share.visits);
     if (share.expires) call.out.set("expires", *share.expires);

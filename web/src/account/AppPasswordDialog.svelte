@@ -3,7 +3,6 @@
 <script lang="ts">
   import { createAppPassword } from '../api/accounts';
   import { t } from '../i18n/index.svelte';
-  import { middleware } from '../middleware.svelte';
   import { session } from '../session.svelte';
   import { explaining } from '../ui/attempt';
   import Choice from '../ui/Choice.svelte';
@@ -19,8 +18,7 @@
 
   async function run() {
     if (made) return 'open';
-    const { password } = await explaining(createAppPassword(label.trim()), { 409: t('apps.taken') });
-    made = { password, server: await middleware.liveNode() };
+    made = await explaining(createAppPassword(label.trim()), { 409: t('apps.taken') });
     oncreated();
     return 'open';
   }

@@ -4,7 +4,6 @@
   import type { Role } from '../api/types';
   import { date } from '../format';
   import { t } from '../i18n/index.svelte';
-  import { middleware } from '../middleware.svelte';
   import CopyField from '../ui/CopyField.svelte';
   import Dialog from '../ui/Dialog.svelte';
 
@@ -18,10 +17,7 @@
 
   async function run() {
     if (made) return 'open';
-    const { code, url, expires } = await invite(role, label.trim());
-    // The address that this browser uses is known to work, unless it only works on this machine.
-    const node = await middleware.liveNode();
-    made = { url: isLoopback(node) ? url : `${node}/#invite=${code}`, expires };
+    made = await invite(role, label.trim());
     oncreated();
     return 'open';
   }

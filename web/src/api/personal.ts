@@ -88,7 +88,7 @@ export interface ShareItem {
 }
 export interface Share {
   id: string;
-  path: string;
+  url: string;
   description: string;
   expires: string | null;
   visits: number;

@@ -7,7 +7,6 @@
   import { date, joined } from '../format';
   import { t } from '../i18n/index.svelte';
   import { saveFile } from '../library/save_file';
-  import { middleware } from '../middleware.svelte';
   import { session } from '../session.svelte';
   import { attempt } from '../ui/attempt';
   import { confirmAction, openDialog } from '../ui/dialogs.svelte';
@@ -23,8 +22,7 @@
     confirmAction(t('action.revoke_named', { name: label }), t('apps.revoke.why'), t('action.revoke'), () => accounts.revokeAppPassword(id).then(apps.load));
   const revokeShare = ({ id, description }: personal.Share) =>
     confirmAction(t('action.revoke_named', { name: description }), t('share.revoke.why'), t('action.revoke'), () => personal.deleteShare(id).then(shares.load));
-  async function showShare({ description, path }: personal.Share) {
-    const value = (await middleware.liveNode()) + path;
+  function showShare({ description, url: value }: personal.Share) {
     openDialog(import('../ui/CopyDialog.svelte'), { title: description, text: t('share.about'), label: t('share.link'), value, qr: true });
   }
 </script>

@@ -26,8 +26,8 @@
   let link = $state.raw<{ url: string; minutes: number } | null>(null);
 
   async function makeLink() {
-    const { code, expires_in_s } = await api.oneTimeCode();
-    link = { url: `${await middleware.liveNode()}/#code=${encodeURIComponent(code)}`, minutes: Math.round(expires_in_s / 60) };
+    const { url, expires_in_s } = await api.oneTimeCode();
+    link = { url, minutes: Math.round(expires_in_s / 60) };
   }
   function choose(wanted: Language) {
     preferences.language = wanted;

@@ -2,7 +2,6 @@
 <script lang="ts">
   import { createShare, type ShareItem } from '../api/personal';
   import { t } from '../i18n/index.svelte';
-  import { middleware } from '../middleware.svelte';
   import CopyField from '../ui/CopyField.svelte';
   import Dialog from '../ui/Dialog.svelte';
 
@@ -14,8 +13,7 @@
 
   async function run() {
     if (link) return 'open';
-    const { path } = await createShare(item, name, days ? Date.now() + days * dayMs : null);
-    link = (await middleware.liveNode()) + path;
+    link = (await createShare(item, name, days ? Date.now() + days * dayMs : null)).url;
     return 'open';
   }
 </script>

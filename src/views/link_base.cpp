@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "views/link_base.hpp"
+
+#include <boost/url/parse.hpp>
+
+#include "core/loopback.hpp"
+
+namespace kadenza::views {
+namespace {
+
+bool is_loopback_url(const std::string& text) {
+  const auto url = boost::urls::parse_uri(text);
+  return url && core::is_loopback(url->host_address());
+}
+
+}  // namespace
+
+std::string link_base(const Environment& environment, const Request& request) {
+  if (!environment.options.public_url.empty()) return environment.options.public_url;
+  std::string requested = request.base_url();
+  if (request.from_loopback && is_loopback_url(requested) && environment.announced_urls) {
+    for (const std::string& announced : environment.announced_urls()) {
+      if (!is_loopback_url(announced)) return announced;
+    }
+  }
+  return requested;
+}
+
+}  // namespace kadenza::views
