@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Installs each package in a clean Debian root, forms one cluster as docs/install.md says, and plays a real album.
 
-Usage, as root and with mmdebstrap: tests/packages/check_install.py kadenza_*+deb12_*.deb kadenza_*+deb13_*.deb
+Usage, as root: tests/packages/check_install.py kadenza_*+deb12_*.deb kadenza_*+deb13_*.deb
 """
 import contextlib
 import json
@@ -14,6 +14,7 @@ import sys
 import tempfile
 from pathlib import Path
 
+subprocess.run([Path(__file__).resolve().parents[2] / "scripts/setup", "install-check"], check=True)
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "system"))
 
 from hosts import Hosts  # noqa: E402
