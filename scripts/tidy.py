@@ -12,6 +12,7 @@ import json
 import os
 import re
 import shlex
+import shutil
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -112,6 +113,9 @@ def findings(unit: Unit, new: set[Path]) -> list[str]:
 
 
 def main() -> int:
+    if not shutil.which(TIDY):
+        print(f"clang-tidy: skipped, because other versions than Debian 12's {TIDY} judge the same code differently")
+        return 0
     new = set(source_files("c++", only_new=True))
     print(f"clang-tidy: {len(new)} files", flush=True)
     if not new:

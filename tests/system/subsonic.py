@@ -14,10 +14,10 @@ from kadenza import REPOSITORY, wait_until
 
 NAMESPACE = "{http://subsonic.org/restapi}"
 ACCOUNT_PASSWORD = "correct horse battery"
-_CANDIDATES = [os.environ.get("KADENZA_OPENSUBSONIC_SCHEMAS"), REPOSITORY.parent / "shared" / "opensubsonic-schemas"]
-SCHEMAS = next(
-    (Path(folder).resolve() for folder in _CANDIDATES if folder and Path(folder, "openapi.json").exists()), None
-)
+_SHARED = REPOSITORY.parent / "shared" / "opensubsonic-schemas"
+_GIVEN = os.environ.get("KADENZA_OPENSUBSONIC_SCHEMAS") or (_SHARED.exists() and _SHARED)
+SCHEMAS = Path(_GIVEN).resolve() if _GIVEN else None
+assert not SCHEMAS or (SCHEMAS / "endpoints").is_dir(), f"{SCHEMAS} does not hold the OpenSubsonic schemas"
 validated = collections.Counter()  # JSON responses by endpoint
 
 
