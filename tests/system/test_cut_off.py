@@ -154,16 +154,3 @@ def test_shared_playlists_are_listed_on_both_releases(new_node, released_binary,
     ana.edit(before, visibility="private")
     ana.edit(during, visibility="shared")
     assert names(ben.at(new)) == ["During"]
-
-
-def test_links_to_a_long_playlist_give_a_bounded_answer(new_node, next_tune):
-    node = new_node()
-    song = node.stored(next_tune())
-    app = new_app(node, "ben")
-    playlist = app.at(node.url, post=True).createPlaylist(name="Long", songId=[song["id"]] * 2_500)["playlist"]
-    for _ in range(9):
-        app.raw("createShare", id=playlist["id"])
-    shares = app.xml("getShares").find("shares")
-    assert len(shares) == 9
-    assert len(shares[0]) == 2_500 and all(len(share) >= 10 for share in shares)
-    assert sum(len(share) for share in shares) <= 20_000

@@ -75,10 +75,13 @@ class Documents : public std::enable_shared_from_this<Documents> {
 
   /// All of `change` or nothing. Errors as of get(), those of `change`, kTooLarge. After kUnavailable and
   /// kDeadlineExceeded the change may have been stored by some, and then comes to be: it says so.
+  core::Task<core::Result<Seen>> edit(core::DocumentId id, Change change, core::Deadline deadline) {
+    return edit(id, std::move(change), deadline, Fallback());
+  }
   /// If the receipt accepts it, a change that misses a quorum succeeds with a durable copy on this node,
   /// which repair delivers later (hinted handoff).
   core::Task<core::Result<Seen>> edit(core::DocumentId id, Change change, core::Deadline deadline,
-                                      Fallback fallback = {});
+                                      Fallback fallback);
 
   /// Whether the members that seem online are a write quorum, and at least half of all.
   bool has_quorum() const;

@@ -36,8 +36,17 @@ class ServerFixture : public ::testing::Test {
   void start() {
     server.emplace(
         std::vector<boost::asio::any_io_executor>{loops[0].get_executor(), loops[1].get_executor()},
-        HttpDependencies{*library, accounts, clock, std::make_shared<prometheus::Registry>(), access_log,
-                         network, site, web_authority},
+        HttpDependencies{*library,
+                         accounts,
+                         clock,
+                         std::make_shared<prometheus::Registry>(),
+                         access_log,
+                         network,
+                         site,
+                         web_authority,
+                         {},
+                         users,
+                         listeners},
         options);
     const auto listening = server->listen();
     ASSERT_TRUE(listening) << listening.error().detail;
@@ -92,6 +101,8 @@ class ServerFixture : public ::testing::Test {
   testing::FakeAccounts accounts;
   core::SystemClock clock;
   core::Network* network = nullptr;
+  core::Users* users = nullptr;
+  core::Listeners* listeners = nullptr;
   Site site;
   std::function<std::string()> web_authority;
   HttpOptions options;
