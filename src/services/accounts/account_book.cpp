@@ -8,8 +8,7 @@
 namespace kadenza::services::accounts {
 
 core::Error unknown_user(std::string_view name) {
-  return {core::Errc::kNotFound,
-          core::message("user_not_found", "There is no user called {}.", core::account_name_of(name))};
+  return {core::Errc::kNotFound, core::message("user_not_found", "There is no user called {}.", name)};
 }
 
 core::Result<void> check_name_free(std::string_view name, const std::vector<StoredUser>& users) {
