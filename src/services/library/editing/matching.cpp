@@ -129,6 +129,7 @@ Task<Result<std::string>> album_qualifier(const Editing& editing, const Song& up
 
 bool is_another_song(const Song& existing, const Song& upload) {
   if (core::have_same_audio(existing, upload)) return false;
+  if (both_differ(existing.tags.musicbrainz_release, upload.tags.musicbrainz_release)) return true;
   const auto position = TrackPosition::of(upload.tags);
   if (position.differs_from(TrackPosition::of(existing.tags)) && core::are_distinct_tracks(existing, upload))
     return true;

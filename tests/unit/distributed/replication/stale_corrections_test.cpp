@@ -148,6 +148,20 @@ TEST_F(StaleCorrections, TheSameTrackOfTwoReleasesSurvivesAPartitionWithItsOwnCo
   EXPECT_EQ(copies(file(2)), 3);
 }
 
+TEST_F(StaleCorrections, AnAlbumThatAPartitionMixedTakesTheMissingTracksOfBothReleases) {
+  const auto of_release = [](std::string release, std::string title) {
+    return core::TagOverrides{.title = std::move(title),
+                              .fields = {{"musicbrainz_release", std::move(release)}}};
+  };
+  split();
+  upload(kLeft, 1, of_release("one", "Intro"));
+  upload(kRight, 2, of_release("two", "Finale"));
+  settle();
+  EXPECT_EQ(upload(kLeft, 3, of_release("two", "Intro")).audio, core::sha256(file(3)));
+  settle();
+  EXPECT_EQ(songs().size(), 3U);
+}
+
 TEST_F(StaleCorrections, ASongThatAWrongClockDatedIsRepairedAndCanBeReplaced) {
   auto& host = world_.hosts()[kLeft];
   const auto audio = std::make_shared<const Bytes>(file(1));
