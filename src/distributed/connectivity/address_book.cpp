@@ -74,6 +74,16 @@ std::vector<core::NodeId> AddressBook::relay_candidates() const {
   return relay_candidates_;
 }
 
+std::vector<core::NodeId> AddressBook::fallback_relays() const {
+  const auto lock = current();
+  std::vector<core::NodeId> found;
+  for (std::size_t i = relay_candidates_.size(); i < ranked_.size(); ++i) {
+    const AddressRecord& record = *entries_.at(ranked_[i]).record;
+    if (record.internet || record.observed) found.push_back(ranked_[i]);
+  }
+  return found;
+}
+
 bool AddressBook::spans_internet() const {
   const auto lock = current();
   return spans_internet_;

@@ -30,6 +30,8 @@ class AddressBook {
   std::vector<core::NodeId> ranked() const;
   /// The beginning of ranked(): those worth trying as a relay.
   std::vector<core::NodeId> relay_candidates() const;
+  /// The rest of ranked() that has a public address: its owner may have forwarded the port since its record.
+  std::vector<core::NodeId> fallback_relays() const;
   /// Another member has a public address and is not known to be unreachable.
   bool spans_internet() const;
 

@@ -49,6 +49,7 @@ core::Result<std::string> AddressRecord::sign(const identity::NodeKey& key) cons
   message.set_sequence(sequence);
   for (const std::string& address : addresses) message.add_addresses(address);
   if (verified) message.set_verified(verified->text());
+  if (observed) message.set_observed(observed->text());
   message.set_reachability(std::to_underlying(reachability));
   message.set_internet(internet);
   for (const core::NodeId& relay : relays) message.add_relays(to_field(relay));
@@ -80,7 +81,8 @@ std::optional<AddressRecord> AddressRecord::verify(std::string_view bytes, const
   AddressRecord record{.sequence = message.sequence(),
                        .addresses = {message.addresses().begin(), message.addresses().end()},
                        .verified = kademlia::Endpoint::parse(message.verified()),
-                       .internet = message.internet()};
+                       .internet = message.internet(),
+                       .observed = kademlia::Endpoint::parse(message.observed())};
   if (message.reachability() <= std::to_underlying(core::Reachability::kUnreachable))
     record.reachability = static_cast<core::Reachability>(message.reachability());
   for (const std::string& field : message.relays()) {

@@ -29,6 +29,9 @@ struct AddressRecord {
   core::Reachability reachability = core::Reachability::kUnknown;
   bool internet = false;  ///< one of the addresses is public
   std::vector<core::NodeId> relays = {};
+  /// Its router's public address with its RPC port: where it becomes reachable if its owner forwards the
+  /// port.
+  std::optional<kademlia::Endpoint> observed = {};
 
   bool unreachable() const noexcept { return reachability == core::Reachability::kUnreachable; }
 

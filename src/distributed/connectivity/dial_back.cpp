@@ -53,6 +53,7 @@ core::Task<DialBack::Outcome> DialBack::test(std::vector<std::string> addresses,
         co_await peers::call(parts_.peers, contact, request, parts_.clock.now() + kDialBackTimeout);
     if (!reply) continue;
     outcome.verified = kademlia::Endpoint::parse(reply->verified());
+    if (const auto seen = kademlia::Endpoint::parse(reply->observed())) outcome.observed = seen;
     outcome.reachability =
         outcome.verified ? core::Reachability::kReachable : core::Reachability::kUnreachable;
     if (outcome.verified || ++answers == kDialBackAnswersWanted) break;
@@ -65,13 +66,22 @@ core::Task<core::Result<v1::DialBackReply>> DialBack::answer(core::NodeId caller
                                                              v1::DialBackRequest request) {
   if (std::cmp_greater(request.addresses_size(), AddressRecord::kAddressesMax) || request.port() > UINT16_MAX)
     co_return core::fail(core::Errc::kInvalidArgument, "more than 8 addresses, or a port above 65535");
+  const auto observed = observe(caller, request.port());
   auto endpoints = co_await endpoints_to_try(caller, request);
   if (*races_ >= kDialBacksAtOnce)
     co_return core::fail(core::Errc::kTooManyRequests, "too many dial-backs are in progress");
   const auto verified = co_await dial(caller, std::move(endpoints));
   v1::DialBackReply reply;
   if (verified) reply.set_verified(verified->text());
+  if (observed) reply.set_observed(observed->text());
   co_return reply;
+}
+
+std::optional<kademlia::Endpoint> DialBack::observe(const core::NodeId& caller, std::uint32_t port) const {
+  const auto source = parts_.server.address_of(caller);
+  if (!source) return std::nullopt;
+  const auto seen = rpc::from_asio({*source, static_cast<std::uint16_t>(port)});
+  return is_public(seen) ? std::optional(seen) : std::nullopt;
 }
 
 core::Task<std::vector<kademlia::Endpoint>> DialBack::endpoints_to_try(core::NodeId caller,
@@ -82,10 +92,10 @@ core::Task<std::vector<kademlia::Endpoint>> DialBack::endpoints_to_try(core::Nod
     const auto found = co_await parts_.resolver.resolve(address, deadline);
     endpoints.insert(endpoints.end(), found.begin(), found.end());
   }
-  if (const auto source = parts_.server.address_of(caller)) {
-    const auto seen = rpc::from_asio({*source, static_cast<std::uint16_t>(request.port())});
-    if (is_public(seen) && std::ranges::find(endpoints, seen) == endpoints.end()) endpoints.push_back(seen);
-  }
+  // A caller whose connection we opened, or that is relayed, has no source address here.
+  auto seen = observe(caller, request.port());
+  if (!seen) seen = parts_.book.find(caller).value_or(AddressRecord{}).observed;
+  if (seen && std::ranges::find(endpoints, *seen) == endpoints.end()) endpoints.push_back(*seen);
   const auto own = parts_.book.find(parts_.book.self()).value_or(AddressRecord{}).addresses;
   std::erase_if(endpoints, [&](const kademlia::Endpoint& endpoint) {
     const auto next_door = [&](const std::string& address) {

@@ -36,6 +36,7 @@ class DialBack {
   struct Outcome {
     core::Reachability reachability = core::Reachability::kUnknown;  ///< unknown: no member answered
     std::optional<kademlia::Endpoint> verified;
+    std::optional<kademlia::Endpoint> observed = {};  ///< as AddressRecord::observed
   };
   explicit DialBack(Parts parts) : parts_(std::move(parts)) {}
 
@@ -48,6 +49,7 @@ class DialBack {
 
  private:
   core::Task<core::Result<v1::DialBackReply>> answer(core::NodeId caller, v1::DialBackRequest request);
+  std::optional<kademlia::Endpoint> observe(const core::NodeId& caller, std::uint32_t port) const;
   core::Task<std::vector<kademlia::Endpoint>> endpoints_to_try(core::NodeId caller,
                                                                const v1::DialBackRequest& request);
   core::Task<std::optional<kademlia::Endpoint>> dial(core::NodeId node,

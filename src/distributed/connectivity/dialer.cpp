@@ -68,7 +68,7 @@ std::vector<rpc::Route> Dialer::routes(const kademlia::Contact& to) const {
   } else if (record.reachability != core::Reachability::kReachable) {
     add_relay_routes(routes, to.id, record);
   } else {
-    for (const core::NodeId& bridge : bridges_to(parts_.book, record)) {
+    for (const core::NodeId& bridge : detours_to(to.id, record)) {
       routes.push_back({kRelayStagger, [this, id = to.id, bridge](rpc::TimePoint by) {
                           return open_relayed(id, bridge, by);
                         }});
@@ -99,7 +99,29 @@ std::vector<std::string> Dialer::addresses_of(const kademlia::Contact& to,
     // Two homes often give their nodes the same private address.
     if (std::ranges::find(own, address) == own.end()) add(address);
   }
+  // Without a relay, a node whose port has been forwarded since cannot tell us so.
+  if (record.observed && parts_.relay_client.connected().empty() && !parts_.relay.has_client(to.id))
+    add(record.observed->text());
   return addresses;
+}
+
+/// Relays to a member that is reachable, but perhaps not from here: a firewall or a route may separate the
+/// two. Only members with an open connection qualify, so that attempts to dial dead nodes never wait for each
+/// other.
+std::vector<core::NodeId> Dialer::detours_to(const core::NodeId& to, const AddressRecord& record) const {
+  auto detours = bridges_to(parts_.book, record);
+  const rpc::PeerStatus last = parts_.peers.status(to);
+  const bool direct_failed =
+      !last.error.empty() || (last.link && last.link->kind == rpc::Link::Kind::kRelayed);
+  if (!detours.empty() || !direct_failed || !record.verified || record.verified->is_loopback())
+    return detours;
+  for (const core::NodeId& member : parts_.book.ranked()) {
+    const rpc::PeerStatus status = parts_.peers.status(member);
+    if (member != to && status.connected && status.link->kind == rpc::Link::Kind::kDialled)
+      detours.push_back(member);
+    if (std::ssize(detours) == kBridgesMax) break;
+  }
+  return detours;
 }
 
 std::vector<core::NodeId> Dialer::relays_of(const core::NodeId& node, const AddressRecord& record) const {

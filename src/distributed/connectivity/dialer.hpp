@@ -43,6 +43,7 @@ class Dialer {
   using Opening = core::Task<core::Result<rpc::OpenLink>>;
 
   std::vector<std::string> addresses_of(const kademlia::Contact& to, const AddressRecord& record) const;
+  std::vector<core::NodeId> detours_to(const core::NodeId& to, const AddressRecord& record) const;
   void add_relay_routes(std::vector<rpc::Route>& routes, const core::NodeId& to,
                         const AddressRecord& record) const;
   Opening open_address(std::string address, rpc::TimePoint deadline) const;

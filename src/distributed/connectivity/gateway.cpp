@@ -85,7 +85,7 @@ class UpnpGateway final : public Gateway {
   std::string_view protocol() const override { return "UPnP"; }
 
   core::Result<kademlia::Endpoint> map(std::chrono::seconds lease) override {
-    if (urls_.controlURL == nullptr) KADENZA_TRY_VOID(discover());
+    KADENZA_TRY_VOID(urls_.controlURL == nullptr ? discover() : follow_lan_address());
     std::array<char, 40> host{};
     if (UPNP_GetExternalIPAddress(urls_.controlURL, service(), host.data()) != UPNPCOMMAND_SUCCESS)
       return gateway_error("the router does not report its external address");
@@ -134,6 +134,20 @@ class UpnpGateway final : public Gateway {
     if (found >= 1 && found <= kLastGatewayResult) return {};
     FreeUPNPUrls(&urls_);
     return gateway_error("no router responds");
+  }
+
+  /// A mapping names this machine's LAN address, which DHCP may have changed.
+  core::Result<void> follow_lan_address() {
+    UPNPUrls urls{};
+    IGDdatas device{};
+    decltype(lan_address_) address{};
+    const int found = UPNP_GetIGDFromUrl(urls_.rootdescURL, &urls, &device, address.data(),
+                                         static_cast<int>(address.size()));
+    FreeUPNPUrls(&urls);
+    if (found != 1) return gateway_error("the router does not respond");
+    if (std::string_view(address.data()) != lan_address_.data()) unmap();
+    lan_address_ = address;
+    return {};
   }
 
   int add(const char* protocol, std::uint16_t external, std::chrono::seconds lease) const {

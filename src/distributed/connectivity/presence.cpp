@@ -91,6 +91,7 @@ core::Task<void> Presence::follow_addresses() {
     std::ranges::sort(endpoints);
     if (std::exchange(resolved, endpoints) != endpoints) test_at_ = {};
     resolve_at = parts_.node.clock.now() + (complete ? kOwnNameCheck : kRetestAfterBreak);
+    if (addresses != record_.addresses) map_at_ = {};
     record_.addresses = addresses;
     record_.internet = std::ranges::any_of(endpoints, is_public) || (!complete && record_.internet) ||
                        (record_.verified && is_public(*record_.verified));
@@ -171,6 +172,7 @@ void Presence::set_reachability(const DialBack::Outcome& outcome) {
   }
   record_.reachability = outcome.reachability;
   record_.verified = outcome.verified;
+  if (outcome.observed) record_.observed = outcome.observed;
   if (outcome.verified && is_public(*outcome.verified)) record_.internet = true;
 }
 

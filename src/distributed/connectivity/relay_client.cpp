@@ -2,8 +2,10 @@
 #include "distributed/connectivity/relay_client.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <optional>
 
+#include "distributed/connectivity/addresses.hpp"
 #include "distributed/connectivity/rendezvous.hpp"
 
 namespace kadenza::distributed::connectivity {
@@ -18,8 +20,19 @@ constexpr std::chrono::seconds kRelayBackOffMax{15};
 
 }  // namespace
 
+std::vector<core::NodeId> RelayClient::usable_relays() {
+  auto usable = parts_.book.relay_candidates();
+  const auto current = connected();
+  const bool all_fail = std::ranges::all_of(usable, [&](const core::NodeId& relay) {
+    return candidates_[relay].back_off > core::Duration() &&
+           std::ranges::find(current, relay, &Connected::relay) == current.end();
+  });
+  if (all_fail) std::ranges::copy(parts_.book.fallback_relays(), std::back_inserter(usable));
+  return usable;
+}
+
 void RelayClient::update(bool wanted) {
-  const auto usable = wanted ? parts_.book.relay_candidates() : std::vector<core::NodeId>();
+  const auto usable = wanted ? usable_relays() : std::vector<core::NodeId>();
   int sessions = 0;
   for (auto& [relay, candidate] : candidates_) {
     if (candidate.session.expired()) continue;
@@ -72,6 +85,9 @@ core::Task<bool> RelayClient::poll(core::NodeId relay) {
     auto reply = co_await peers::call(parts_.peers, contact, std::move(request), deadline);
     const auto link = parts_.peers.status(relay).link;
     if (!reply || !link || link->kind != rpc::Link::Kind::kDialled) co_return !first;
+    // A node in the same home accepts our connections, but nobody else's.
+    if (first && !is_public(link->endpoint) && std::ranges::count(parts_.book.fallback_relays(), relay) > 0)
+      co_return false;
     for (const v1::RelayOffer& offer : reply->offers())
       parts_.tasks.spawn([this, offer, at = link->endpoint] { return accept(offer, at); });
     if (!first) continue;

@@ -48,6 +48,8 @@ class RelayClient {
     core::Duration back_off{};
   };
 
+  /// The book's candidates, and its fallback relays while all of those fail.
+  std::vector<core::NodeId> usable_relays();
   core::Task<void> run(core::NodeId relay);
   /// Ends when the relay is lost; false if it never answered.
   core::Task<bool> poll(core::NodeId relay);

@@ -5,12 +5,26 @@
 
 #include <boost/asio/this_coro.hpp>
 #include <fmt/format.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
 
 #include "core/await_tuple.hpp"
 #include "distributed/rpc/udp_socket.hpp"
 
 namespace kadenza::distributed::rpc {
 namespace {
+
+/// Keeps packets within 1280 bytes, IPv6's minimum MTU. Tunnels and PPPoE links often drop larger ones
+/// without the ICMP message that path MTU discovery needs. The limit is sent in the SYN, so it holds both
+/// ways.
+void limit_segment_size(Socket& socket, const Socket::protocol_type& protocol) {
+  constexpr int kSegmentBytesMax = 1220;
+  boost::system::error_code error;
+  socket.open(protocol, error);
+  if (error) return;  // connecting reports it
+  ::setsockopt(socket.native_handle(), IPPROTO_TCP, TCP_MAXSEG, &kSegmentBytesMax, sizeof kSegmentBytesMax);
+}
 
 core::Task<core::Result<OpenLink>> open_direct(kademlia::Endpoint to, TimePoint deadline) {
   auto socket = co_await connect_to(to, deadline);
@@ -34,6 +48,7 @@ core::Task<core::Result<Socket>> connect_to(kademlia::Endpoint to, TimePoint dea
   const SocketDeadline limit(socket, deadline);
   const auto address = to_asio(to);
   const Socket::endpoint_type remote(address.address(), address.port());
+  if (!to.is_loopback()) limit_segment_size(socket, remote.protocol());
   const auto [error] = co_await socket.async_connect(remote, core::kAwaitTuple);
   if (!error && socket.is_open()) co_return std::move(socket);
   const bool late = std::chrono::steady_clock::now() >= deadline;
