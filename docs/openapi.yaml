@@ -485,7 +485,7 @@ paths:
       summary: Invite a node (administrators, on an issuer)
       requestBody: { required: true, content: { application/json: { schema: { type: object, properties: { name: { type: string }, hours: { type: integer, minimum: 1, maximum: 168, default: 24 } } } } } }
       responses:
-        "201": { description: The command to run on the new node., content: { application/json: { schema: { type: object, required: [token, expires], properties: { token: { type: string }, command: { type: string }, expires: { type: string }, expires_ms: { type: integer }, addresses: { type: array, items: { type: string } } } } } } }
+        "201": { description: The command to run on the new node., content: { application/json: { schema: { type: object, required: [token, expires], properties: { token: { type: string }, command: { type: string }, expires: { type: string }, expires_ms: { type: integer }, addresses: { type: array, items: { type: string } }, warnings: { type: array, items: { type: object, required: [code, detail] } } } } } } }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/songs/{id}/transcode:
     get:

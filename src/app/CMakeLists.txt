@@ -9,6 +9,7 @@ target_link_libraries(kadenza PRIVATE
   Boost::json fmt::fmt spdlog::spdlog)
 target_link_libraries(kadenza PRIVATE kadenza_services_listeners kadenza_services_transcoding)
 target_link_libraries(kadenza PRIVATE kadenza_distributed_connectivity)
+target_sources(kadenza PRIVATE member_probe.cpp)
 kadenza_precompile_asio(kadenza)
 target_compile_definitions(kadenza PRIVATE KADENZA_VERSION="${PROJECT_VERSION}")
 add_dependencies(kadenza kadenza-media)

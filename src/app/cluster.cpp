@@ -9,12 +9,16 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "app/machine_addresses.hpp"
+#include "app/member_probe.hpp"
 #include "app/standing.hpp"
+#include "core/await_on.hpp"
 #include "core/blocking.hpp"
 #include "core/log.hpp"
 #include "core/spawn.hpp"
 #include "distributed/cluster/document_book.hpp"
 #include "distributed/enrolment/commands.hpp"
+#include "distributed/enrolment/removal_risks.hpp"
+#include "distributed/identity/secret_file.hpp"
 #include "distributed/rpc/json_call.hpp"
 #include "services/accounts/session_journal.hpp"
 
@@ -39,6 +43,7 @@ constexpr std::chrono::seconds kStopPatience{2};
 constexpr std::chrono::seconds kAddressCheckInterval{5};
 constexpr std::chrono::seconds kOwnRecordTimeout{2};
 constexpr std::chrono::milliseconds kOwnRecordPoll{20};
+constexpr std::chrono::seconds kCopyBackOffMax{30};
 constexpr std::size_t kSeedsMax = 20;
 
 rpc::tls::Credentials credentials(const identity::NodeIdentity& own) {
@@ -48,6 +53,15 @@ rpc::tls::Credentials credentials(const identity::NodeIdentity& own) {
 asio::ip::tcp::endpoint tcp_endpoint(const kademlia::Endpoint& local) {
   const auto udp = rpc::to_asio(local);
   return {udp.address(), udp.port()};
+}
+
+/// The root of the HTTPS certificate in `file`, if `creator` made that authority. Blocking.
+std::optional<core::Digest> web_root_made_by(const core::NodeId& creator, const std::filesystem::path& file) {
+  const auto text = identity::read_secret_file(file);
+  if (!text || !*text) return std::nullopt;
+  const auto chain = identity::certificates_from_pem(**text);
+  if (!chain || identity::web_issuer(chain->front()) != creator) return std::nullopt;
+  return chain->back().fingerprint();
 }
 
 }  // namespace
@@ -139,6 +153,11 @@ Result<void> Cluster::build() {
               rpc::tls::TlsIdentity::create(*options_.standing.key, credentials(options_.standing.identity),
                                             member_check()));
   identity_->require_level(document_->view()->feature_level);
+  identity_->set_listing([this](const core::NodeId& id) {
+    using Listing = rpc::tls::TlsIdentity::Listing;
+    if (document_->is_member(id)) return Listing::kListed;
+    return document_->is_removed(id) ? Listing::kRemoved : Listing::kUnknown;
+  });
   build_transport();
   exchange_ = std::make_unique<cluster::ClusterExchange>(
       cluster::ClusterExchange::Parts{.document = *document_,
@@ -180,14 +199,22 @@ Result<void> Cluster::build() {
                                           .find_contact = find,
                                           .seeds = [this] { return seeds(); },
                                           .clock = options_.clock,
-                                          .changed = [this](const auto& own) { identity_changed(own); }}));
+                                          .changed = [this](const auto& own) { identity_changed(own); },
+                                          .show_to_joiners =
+                                              [this](identity::Certificate own) {
+                                                identity_->set_joining_certificate(std::move(own));
+                                              }}));
   web_issuer_ = std::make_unique<enrolment::WebIssuer>(
       enrolment::WebIssuer::Options{.self = self_,
                                     .file = files.web_authority,
                                     .domains = options_.web_domains,
                                     .check_issuer = [this] { return enrolment_->check_issuer(); },
                                     .blocking = options_.blocking,
-                                    .clock = options_.clock});
+                                    .clock = options_.clock,
+                                    .fetch =
+                                        [this](std::optional<core::Digest> own) {
+                                          return enrolment::fetch_web_authority(web_issuers(), own);
+                                        }});
   KADENZA_TRY_VOID(web_issuer_->load());
 
   exchange_->serve(handlers_);
@@ -197,9 +224,11 @@ Result<void> Cluster::build() {
   enrolment_->serve_joining(*joining_);
   server_->set_joining(joining_);
 
-  enrolment::add_cluster_commands(*options_.control, *enrolment_, *membership_, self_,
-                                  {.status = [this] { return status_->describe(); },
-                                   .unreached = [this] { return status_->unreached(); }});
+  enrolment::add_cluster_commands(
+      *options_.control, *enrolment_, *membership_, self_,
+      {.status = [this] { return status_->describe(); },
+       .unreached = [this] { return status_->unreached(); },
+       .check_removal = [this](enrolment::Member member) { return check_removal(std::move(member)); }});
   const enrolment::CallJson call = [this](kademlia::Contact to, std::string method, std::string request,
                                           core::Deadline deadline) {
     return rpc::call_json(*peers_, to, std::move(method), std::move(request), deadline);
@@ -213,11 +242,17 @@ Result<void> Cluster::build() {
   return {};
 }
 
+enrolment::WebIssuers Cluster::web_issuers() {
+  return {*membership_,
+          self_,
+          *web_issuer_,
+          *peers_,
+          [this](core::NodeId id, core::Deadline deadline) { return find_contact(id, deadline); },
+          *options_.clock};
+}
+
 std::vector<enrolment::WebSource> Cluster::web_sources() {
-  return enrolment::web_sources(
-      {*membership_, self_, *web_issuer_, *peers_,
-       [this](core::NodeId id, core::Deadline deadline) { return find_contact(id, deadline); },
-       *options_.clock});
+  return enrolment::web_sources(web_issuers());
 }
 
 Result<void> Cluster::start() {
@@ -225,6 +260,7 @@ Result<void> Cluster::start() {
   connectivity_->start();
   loops_.spawn([this] { return keep_up(); });
   loops_.spawn([this] { return exchange_->run(); });
+  loops_.spawn([this] { return copy_web_authority(); });
   return {};
 }
 
@@ -287,6 +323,11 @@ Task<void> Cluster::keep_up() {
 }
 
 Task<void> Cluster::look_after_membership() {
+  if (identity_->revoked() && document_->is_member(self_)) {
+    auto removal = cluster::remove_member(self_);
+    co_await write(std::move(removal));
+  }
+  if (document_->is_removed(self_)) co_return;
   const auto view = document_->view();
   const core::WallTime now = options_.clock->wall_now();
   if (view->digest == seen_ && std::chrono::abs(now - refreshed_at_) < kRefreshInterval) co_return;
@@ -296,7 +337,11 @@ Task<void> Cluster::look_after_membership() {
   }
   auto registered = co_await enrolment_->register_self();
   if (!registered) core::log::warn("this node is not listed as a member: {}", registered.error().detail);
+  const auto promoted = co_await enrolment_->promote();
+  // Older releases must know the new authority before this node shows a certificate from it.
+  if (promoted && *promoted) (void)co_await exchange_->unreached();
   auto refreshed = co_await enrolment_->refresh();
+  if (refreshed && !promoted) refreshed = std::unexpected(promoted.error());
   if (!refreshed) {
     if (std::exchange(refresh_error_, refreshed.error().detail) != refreshed.error().detail) {
       core::log::warn("the certificate is not renewed yet: {}", refreshed.error().detail);
@@ -338,7 +383,55 @@ Task<void> Cluster::publish_web_authority() {
 
 Task<Result<identity::Certificate>> Cluster::rotate_web_authority() {
   KADENZA_CO_TRY_VOID(document_->view()->require_level(core::kExtensibleFormats));
+  const auto members = membership_->members();
+  if (const auto* owner = enrolment::web_authority_owner(members); owner != nullptr && owner->id != self_) {
+    co_return fail(Errc::kConflict,
+                   core::message("web_authority_owned_elsewhere",
+                                 "The nodes copy the web authority from {}. Run the command there, or remove "
+                                 "that node first.",
+                                 owner->name));
+  }
   co_return co_await web_issuer_->rotate();
+}
+
+Task<void> Cluster::copy_web_authority() {
+  std::optional<core::Digest> synchronised;
+  std::string logged;
+  for (std::chrono::seconds pause = kRound;; co_await timers_.sleep_until(options_.clock->now() + pause)) {
+    const core::Digest digest = document_->view()->digest;
+    if (digest == synchronised) continue;
+    const auto copied = co_await web_issuer_->synchronise();
+    pause = copied ? kRound : std::min(2 * pause, kCopyBackOffMax);
+    if (copied) {
+      synchronised = digest;
+    } else if (std::exchange(logged, copied.error().detail) != copied.error().detail) {
+      core::log::info("the web authority is not copied to this node yet: {}", logged);
+    }
+  }
+}
+
+Task<Result<void>> Cluster::check_removal(enrolment::Member member) {
+  enrolment::RemovalFacts facts{.member = std::move(member), .members = membership_->members()};
+  auto probing = [this] { return probe_members(*this, *options_.clock); };
+  const MemberProbe probe = co_await core::await_on(asio::make_strand(options_.io), std::move(probing));
+  facts.online[self_] = 0;
+  for (const auto& [id, answer] : probe.answered) facts.online[id] = answer.undelivered_documents;
+  const auto health = co_await check_health_();
+  if (health) {
+    facts.songs = health->only_on(facts.member.id);
+  } else {
+    facts.songs = std::unexpected(health.error());
+  }
+  auto read = [id = facts.member.id, file = enrolment::IdentityFiles(options_.data).web_certificate] {
+    return web_root_made_by(id, file);
+  };
+  facts.web_root = co_await core::run_on(options_.blocking, std::move(read));
+  co_return enrolment::check_removal(facts);
+}
+
+std::optional<kademlia::Endpoint> Cluster::dialled_endpoint(const core::NodeId& member) const {
+  const auto published = connectivity_->contact(member);
+  return published && published->endpoint.usable() ? std::optional(published->endpoint) : std::nullopt;
 }
 
 Task<void> Cluster::look_after_keys() {

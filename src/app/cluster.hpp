@@ -5,7 +5,9 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <boost/asio/any_io_executor.hpp>
@@ -15,6 +17,7 @@
 #include "core/background.hpp"
 #include "core/clock.hpp"
 #include "core/error.hpp"
+#include "core/health.hpp"
 #include "core/system_timers.hpp"
 #include "core/task.hpp"
 #include "distributed/cluster/document.hpp"
@@ -70,7 +73,8 @@ class Cluster {
   const std::string& name() const noexcept { return options_.standing.identity.name; }
   /// Who certifies nodes to browsers.
   std::vector<distributed::enrolment::WebSource> web_sources();
-  /// As WebIssuer::rotate(); kConflict while a member could not serve the new chain.
+  /// As WebIssuer::rotate(); kConflict while a member could not serve the new chain, or on an issuer that
+  /// copies its authority from another.
   core::Task<core::Result<distributed::identity::Certificate>> rotate_web_authority();
   /// This node began the cluster.
   bool founder() const;
@@ -80,6 +84,14 @@ class Cluster {
 
   bool cut_off() const { return connectivity_->cut_off(); }
   void describe_paths(core::NetworkSnapshot& snapshot) const { connectivity_->describe(snapshot); }
+
+  /// Where a member has been verified to accept connections.
+  std::optional<distributed::kademlia::Endpoint> dialled_endpoint(const core::NodeId& member) const;
+
+  /// Before start(). `check` tells a removal which songs it would lose.
+  void set_health_check(std::function<core::Task<core::Result<core::LibraryHealth>>()> check) {
+    check_health_ = std::move(check);
+  }
 
   /// From now on calls `changed` when the machine has other addresses.
   void watch_addresses(std::function<void()> changed);
@@ -105,6 +117,9 @@ class Cluster {
   core::Task<void> keep_up();
   core::Task<void> look_after_membership();
   core::Task<void> look_after_keys();
+  core::Task<void> copy_web_authority();
+  distributed::enrolment::WebIssuers web_issuers();
+  core::Task<core::Result<void>> check_removal(distributed::enrolment::Member member);
   core::Task<void> update_feature_level();
   core::Task<void> publish_web_authority();
   core::Task<void> write(distributed::cluster::ClusterDocument::Write change);
@@ -137,6 +152,7 @@ class Cluster {
   std::shared_ptr<distributed::peers::Handlers> joining_ = std::make_shared<distributed::peers::Handlers>();
   std::unique_ptr<distributed::rpc::RpcServer> server_;
   std::unique_ptr<distributed::connectivity::Connectivity> connectivity_;
+  std::function<core::Task<core::Result<core::LibraryHealth>>()> check_health_;
 
   core::Background loops_;
   // On the strand:

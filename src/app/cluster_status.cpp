@@ -12,7 +12,7 @@ namespace kadenza::app {
 boost::json::object ClusterStatus::describe() const {
   const auto view = document_.view();
   boost::json::array warnings;
-  for (const auto& warning : member_warnings(*view, exchange_.monitor())) {
+  for (const auto& warning : member_warnings(*view, document_.self(), exchange_.monitor())) {
     warnings.push_back(
         core::with_message({{"code", warning.code}, {"node", warning.node.text()}}, warning.detail));
   }
@@ -31,9 +31,9 @@ core::Task<boost::json::array> ClusterStatus::unreached() {
 void ClusterStatus::log_new_warnings() {
   const auto before = std::exchange(logged_, {});
   const auto view = document_.view();
-  for (const auto& warning : member_warnings(*view, exchange_.monitor())) {
-    // The other kinds show for a moment in every ordinary join or upgrade.
-    if (warning.code != "clock_skew" && warning.code != "duplicate_node") continue;
+  for (const auto& warning : member_warnings(*view, document_.self(), exchange_.monitor())) {
+    // These show for a moment in every ordinary join or upgrade.
+    if (warning.code == "pending_join" || warning.code == "old_release") continue;
     logged_.emplace(warning.code, warning.node);
     if (!before.contains({warning.code, warning.node})) core::log::warn("{}", warning.detail);
   }

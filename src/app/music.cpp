@@ -96,6 +96,7 @@ Result<void> Music::Parts::open() {
   open_view();
   open_health();
   serve_describe();
+  options.cluster.set_health_check([this] { return health->check(); });
   member->serve(options.cluster.handlers());
   auto others_can_invite = [&document = options.cluster.document(), self = options.self.id] {
     return std::ranges::any_of(document.view()->members, [&](const cluster::Member& other) {
@@ -151,6 +152,10 @@ Result<void> Music::Parts::open_member() {
       .enrolled = [&document, self = options.self.id] { return document.view()->active_members(self); },
       .quorum_advice =
           [this, &document](core::Message refusal) {
+            if (document.is_removed(options.self.id)) {
+              return core::message("quorum_after_removal",
+                                   "{}. This node was removed from the cluster; see kadenza doctor", refusal);
+            }
             if (options.cluster.cut_off()) {
               refusal = core::message(
                   "quorum_without_relay",
@@ -220,6 +225,7 @@ void Music::Parts::serve_describe() {
         reply.set_name(options.cluster.name());
         reply.set_capacity_bytes(stores_nothing() ? 0 : options.capacity);
         reply.set_used_bytes(options.local.songs().used_bytes());
+        reply.set_undelivered_documents(member->repair_state().documents.surplus);
         reply.set_uptime_ms(static_cast<std::uint64_t>(
             std::chrono::duration_cast<std::chrono::milliseconds>(clock.now() - started).count()));
         co_return reply;
@@ -271,7 +277,10 @@ Task<void> Music::Parts::keep_books() {
 
 void Music::Parts::end_when_drained() {
   const auto departure = member->repair_state().departure;
-  if (!departure || !departure->done) {
+  if (departure && options.cluster.document().is_removed(options.self.id)) {
+    // Nobody takes its songs or renews its leases any more.
+    if (!std::exchange(ended, true)) options.on_drained();
+  } else if (!departure || !departure->done) {
     drained.reset();
   } else if (!drained) {
     drained = clock.now();

@@ -16,8 +16,8 @@
 #include "app/machine_addresses.hpp"
 #include "app/saved_cluster.hpp"
 #include "core/log.hpp"
-#include "core/replace_file.hpp"
 #include "core/spawn.hpp"
+#include "distributed/cluster/document.hpp"
 #include "distributed/control/control_server.hpp"
 #include "distributed/identity/join_token.hpp"
 #include "distributed/rpc/join_call.hpp"
@@ -88,9 +88,19 @@ core::Task<Result<std::string>> join_at(const core::Clock& clock, interface::Lis
   co_return answer;
 }
 
+/// A member that joins its cluster again may have changes that the others lack. What a removed node wrote is
+/// dropped.
 enrolment::SaveDocument save_document_in(const std::filesystem::path& data) {
-  return [file = document_file(data)](std::string_view document) {
-    return core::replace_file(file, document, 0600);
+  return [data](std::string_view document) -> Result<void> {
+    using distributed::cluster::ClusterState;
+    const auto save = distributed::cluster::save_to(document_file(data).string());
+    std::error_code unknown;
+    if (!exists(enrolment::IdentityFiles(data).membership, unknown)) return save(document);
+    KADENZA_TRY(const SavedDocument saved, read_saved_document(data));
+    KADENZA_TRY(ClusterState state, ClusterState::decode(document));
+    if (!saved || !state.merge(*saved)) return save(document);
+    const std::string merged = state.encode();
+    return save(state.fits(merged) ? merged : document);
   };
 }
 
@@ -131,6 +141,9 @@ Result<enrolment::Standing> take_standing(const interface::NetworkOptions& optio
   enrolment::StartOptions start{
       .folder = data, .join = options.join, .name = options.name, .may_begin = options.bootstrap.empty()};
   if (saved) start.saved_cluster = saved->cluster;
+  start.is_removed = [&](const core::NodeId& self) {
+    return saved && saved->members.was_removed(distributed::cluster::key_of(self));
+  };
   start.may_leave = [&](const core::NodeId& self) { return check_may_leave(saved, self, has_songs()); };
   std::optional<Result<enrolment::Standing>> standing;
   auto taking = [&]() -> core::Task<void> {

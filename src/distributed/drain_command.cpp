@@ -36,13 +36,13 @@ Result<void> begin(const DrainParts& parts) {
                                     "another node an issuer first (kadenza cluster issuer add NODE)"));
   }
   const auto others = others_that_store(parts.member);
-  const auto needed = parts.member.settings().replicas;
+  const auto needed = parts.member.replicas_after_leaving();
   if (others < needed) {
     return core::fail(
         Errc::kConflict,
         core::message("drain_too_few_nodes",
-                      "every song needs {} replicas, but only {} other nodes can store songs now; add nodes "
-                      "first, or stop this one without draining it: the others keep their existing replicas",
+                      "every song needs {} replicas, but only {} other nodes can store songs now; start "
+                      "or remove the offline nodes, or add a node",
                       needed, others));
   }
   parts.member.leave();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "distributed/member.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 #include <vector>
@@ -33,6 +34,7 @@ placement::Directory::Options places(const Member::Parts& parts) {
 Member::Member(Parts parts)
     : parts_(std::move(parts)),
       settings_(parts_.settings),
+      repair_settings_(parts_.settings),
       directory_(placement::Directory::create(places(parts_), parts_.executor, parts_.clock, parts_.routing)),
       peers_(parts_.peers, *directory_, parts_.clock),
       replicas_(peers_),
@@ -90,7 +92,7 @@ Member::Member(Parts parts)
                .timers = parts_.timers,
                .random = repair_random_,
                .executor = parts_.executor,
-               .settings = settings_,
+               .settings = repair_settings_,
                .options = parts_.repair}),
       copies_({parts_.documents, parts_.clock, parts_.settings.partition_bits}),
       document_random_(parts_.random.next()),
@@ -101,7 +103,7 @@ Member::Member(Parts parts)
                         .timers = parts_.timers,
                         .random = document_random_,
                         .executor = parts_.executor,
-                        .settings = settings_,
+                        .settings = repair_settings_,
                         .schedule = parts_.repair.schedule}),
       documents_(documents::Documents::create({.directory = *directory_,
                                                .peers = peers_,
@@ -117,6 +119,41 @@ Member::Member(Parts parts)
 void Member::give_way(const core::Song& loser, const core::Song& winner) {
   if (loser.audio != winner.audio) remote_songs_->forget(loser);
   replicator_->take_winner(winner);
+}
+
+void Member::apply(const cluster::Settings& settings) {
+  const std::lock_guard lock(leaving_mutex_);
+  settings_.set(settings);
+  update_repair_settings(directory_->is_leaving());
+}
+
+void Member::leave() {
+  const std::lock_guard lock(leaving_mutex_);
+  repair_.leave();
+  update_repair_settings(true);
+}
+
+void Member::stay() {
+  const std::lock_guard lock(leaving_mutex_);
+  update_repair_settings(false);
+  repair_.stay();
+}
+
+std::uint32_t Member::replicas_after_leaving() const {
+  const std::size_t enrolled = parts_.enrolled();
+  const std::size_t others = enrolled - (enrolled > 0 && parts_.self.capacity_class != 0 ? 1 : 0);
+  return static_cast<std::uint32_t>(std::clamp<std::size_t>(others, 1, settings_.replicas()));
+}
+
+void Member::update_repair_settings(bool leaving) {
+  auto settings = settings_.get();
+  if (leaving) {
+    const std::uint32_t possible = replicas_after_leaving();
+    for (auto* count : {&settings.replicas, &settings.write_quorum, &settings.previous_replicas,
+                        &settings.previous_write_quorum})
+      *count = std::min(*count, possible);
+  }
+  repair_settings_.set(settings);
 }
 
 core::RepairState Member::repair_state() const {

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <string>
 
 #include <boost/asio/any_io_executor.hpp>
@@ -90,7 +91,7 @@ class Member {
   const std::shared_ptr<streaming::RemoteSongs>& remote_songs() const noexcept { return remote_songs_; }
   cluster::Settings settings() const noexcept { return settings_.get(); }
   /// Takes a new R and W.
-  void apply(const cluster::Settings& settings) { settings_.set(settings); }
+  void apply(const cluster::Settings& settings);
 
   struct RepairRequest {
     std::uint64_t songs = 0;
@@ -103,17 +104,24 @@ class Member {
   documents::Documents& documents() noexcept { return *documents_; }
   documents::Copies& document_copies() noexcept { return copies_; }
   /// This node empties itself before it leaves; repair_state() says how far it is.
-  void leave() { repair_.leave(); }
-  void stay() { repair_.stay(); }
+  void leave();
+  void stay();
+  /// How many other nodes must store a song before this one has left: R, or all of them if they are fewer.
+  std::uint32_t replicas_after_leaving() const;
 
  private:
   core::Task<void> keep_acquainted();
+  void update_repair_settings(bool leaving);
   /// The catalogue replaced a row.
   void give_way(const core::Song& loser, const core::Song& winner);
 
   // In the order of construction: what is below uses what is above it.
   const Parts parts_;
   const cluster::LiveSettings settings_;
+  /// What repair works with. While this node leaves, which is when it drops nothing, R is
+  /// replicas_after_leaving().
+  const cluster::LiveSettings repair_settings_;
+  std::mutex leaving_mutex_;  ///< held while that is set
   const std::shared_ptr<placement::Directory> directory_;
   placement::ObservedPeers peers_;
   replication::RemoteReplicas replicas_;

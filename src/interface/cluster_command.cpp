@@ -85,6 +85,7 @@ ExitCode run_invite(const CommandLine& line, Console& console) {
                       "--rpc 0.0.0.0:4748 (for IPv6, [::]:4748) and invite again.")
                 << '\n';
   }
+  print_warnings(*answer, console.err);
   return ExitCode::kOk;
 }
 
@@ -126,7 +127,9 @@ ExitCode run_issuer_add(const CommandLine& line, Console& console) {
 }
 
 ExitCode run_remove(const CommandLine& line, Console& console) {
-  const auto answer = ask(line, "remove", {{"node", line.node}});
+  json::object params{{"node", line.node}};
+  if (line.removal_confirmed) params["confirmed"] = true;
+  const auto answer = ask(line, "remove", std::move(params));
   if (!answer) return failed(console, answer.error(), line.client.json);
   if (line.client.json) {
     print_json(console, *answer);
@@ -139,6 +142,7 @@ ExitCode run_remove(const CommandLine& line, Console& console) {
                        text_of(member, "name"))
                 << '\n';
   }
+  print_warnings(json::object{{"warnings", list_of(*answer, "warnings")}}, console.err);
   return ExitCode::kOk;
 }
 

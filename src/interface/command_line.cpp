@@ -437,7 +437,7 @@ void CommandLine::add_cluster() {
   cluster->footer(
       tr("Run this on the node's host, as the user that runs the node. Inviting, removing and exporting need "
          "an\n"
-         "issuer, such as the first node.\n"
+         "issuer, which is any node that stores songs.\n"
          "Examples:\n"
          "  kadenza cluster invite --expires 1h\n"
          "  kadenza cluster members\n"
@@ -463,6 +463,8 @@ void CommandLine::add_members_and_issuers() {
   add_node_options(*issuer_add);
   remove = cluster->add_subcommand("remove", tr("Remove a node permanently and rotate the cluster's keys"));
   add_node(*remove);
+  remove->add_flag("--yes", removal_confirmed,
+                   tr("Remove it even if data would be lost or no majority is online"));
   add_node_options(*remove);
 }
 
@@ -513,7 +515,7 @@ void CommandLine::add_node_command() {
          "each of its songs is fully replicated elsewhere. The drain continues if you interrupt this "
          "command; run it\n"
          "again to see progress. --cancel or a restart cancels it. Afterwards, run kadenza cluster remove on "
-         "an issuer.\n"
+         "another node.\n"
          "Examples:\n"
          "  kadenza node drain\n"
          "  kadenza node drain --data /srv/music --json\n"

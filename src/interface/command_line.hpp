@@ -158,6 +158,7 @@ class CommandLine {
   DrainOptions drain_options;
   RpcOptions rpc_options;
   std::string node;  ///< an id, its beginning, or a name
+  bool removal_confirmed = false;
   std::string shell;
 
  private:

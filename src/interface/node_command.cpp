@@ -61,7 +61,8 @@ void print_outcome(Console& console, const json::value& answer) {
                                               "its data folder is no longer needed.",
                                               songs)),
                              songs)
-              << '\n';
+              << '\n'
+              << tr("To finish, run kadenza cluster remove with this node's name on another node.") << '\n';
 }
 
 core::Error no_room(const json::value& answer) {

@@ -6,6 +6,7 @@ import shlex
 import socket
 import ssl
 
+from disks import problems
 from hosts import HTTP_PORT
 from kadenza import BINARY, REPOSITORY, wait_until
 
@@ -62,6 +63,16 @@ def members_report(node):
 
 def warnings(node, code):
     return [warning["detail"] for warning in members_report(node)["warnings"] if warning["code"] == code]
+
+
+def wait_problem(node, message_id):
+    return wait_until(lambda: problems(node).get(message_id), f"doctor on {node.name} reports {message_id}", 90)
+
+
+def wait_web_authority_copied(nodes):
+    files = [node.data / "web-authority.key" for node in nodes]
+    wait_until(lambda: all(file.exists() for file in files) and len({file.read_text() for file in files}) == 1,
+               "all have the same web authority")
 
 
 def refusal(node):

@@ -10,7 +10,7 @@ import subprocess
 
 from cluster import id_of, order, raw_id
 from fixtures import mp3
-from hosts import HTTP_PORT, RPC_PORT
+from hosts import RPC_PORT
 from kadenza import BINARY, REPOSITORY, wait_until
 from machines import operate
 
@@ -106,7 +106,7 @@ class Router:
         self.box.change_address(self.internet.unused_address())
         self.forget_connections()
 
-    def offer_port_mapping(self, upnp=False, nat_pmp=False):
+    def offer_port_mapping(self, upnp=False, nat_pmp=False, secure=True):
         """Runs Debian's miniupnpd in the router's namespace."""
         fetch = [REPOSITORY / "scripts/fetch_package", "miniupnpd-nftables", REPOSITORY / "build/packages"]
         with open(BINARY, "rb") as lock:
@@ -115,7 +115,7 @@ class Router:
         yes = {True: "yes", False: "no"}
         config = self.box.home / "miniupnpd.conf"
         config.write_text(f"ext_ifname=eth0\nlistening_ip=eth1\nenable_upnp={yes[upnp]}\nenable_natpmp={yes[nat_pmp]}\n"
-                          f"secure_mode=yes\nminissdpdsocket={self.box.home}/none\n"
+                          f"secure_mode={yes[secure]}\nminissdpdsocket={self.box.home}/none\n"
                           "uuid=00000000-0000-4000-8000-000000000001\n"
                           "upnp_table_name=filter\nupnp_nat_table_name=filter\n"
                           f"allow 1024-65535 {self.lan.subnet}.0/24 1024-65535\ndeny 0-65535 0.0.0.0/0 0-65535\n")
@@ -133,6 +133,10 @@ class Router:
             self.daemon.kill()
             self.daemon.wait()
             self.daemon = None
+
+    def mapped_hosts(self):
+        """The LAN addresses that miniupnpd forwards to."""
+        return set(re.findall(r"to ([\d.]+):", self.box.run("nft -n list chain inet filter prerouting_miniupnpd")))
 
     def mappings(self):
         """The external ports that miniupnpd forwards, one entry for each protocol."""
@@ -186,7 +190,7 @@ def invited(host, issuer, *options):
     That command searches for routers, so it may run on a test host only.
     """
     [command] = re.findall(r"^ *(kadenza serve .*)$", operate(issuer, "cluster", "invite").stderr, re.MULTILINE)
-    return host.node(*shlex.split(command)[2:], "--name", host.name, "--http", f"127.0.0.1:{HTTP_PORT}", *options)
+    return host.node(*shlex.split(command)[2:], "--name", host.name, *options)
 
 
 def join(issuer, *machines, options=()):

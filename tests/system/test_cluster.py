@@ -202,7 +202,7 @@ def test_a_song_whose_copies_are_all_lost_gives_way_to_a_new_upload(cluster, nex
     other = next_tune(title=lost["title"])
     answer = first.upload(other)
     assert (answer.status_code, answer.json()["song"]) == (200, lost), "its only copy may come back"
-    removed = at_node(first, "cluster", "remove", gone.name)
+    removed = at_node(first, "cluster", "remove", gone.name, "--yes")
     assert removed.returncode == 0, removed.stdout + removed.stderr
     answer = wait_until(lambda: (given := first.upload(other)).status_code == 201 and given, "it gives way", 20)
     check_everywhere([first], answer.json()["song"], other)

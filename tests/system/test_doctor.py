@@ -5,7 +5,7 @@ import subprocess
 
 from cluster import Cluster, at_node
 from kadenza import wait_until
-from machines import PASSWORD, form_cluster, operate
+from machines import PASSWORD, first_node, next_node, operate
 
 
 def findings(node, check=None, severity=None):
@@ -23,23 +23,17 @@ def test_a_healthy_node_has_no_errors(new_node):
     assert "funciona" in node.cli("doctor", "--data", node.data, env={"LANGUAGE": "es"}).stdout
 
 
-def test_a_single_issuer_and_a_dead_one(new_node, next_tune):
+def test_a_dead_founder_leaves_issuers(new_node, next_tune):
     cluster = Cluster(new_node)
     first, second, third = cluster.grow(3)
     assert len(findings(second, "path", "ok")) == 2
-    assert "kadenza cluster issuer add" in findings(second, "issuer", "warning")[0]
     assert findings(second, "certificate", "ok") and findings(second, "version", "ok")
 
     song = cluster.upload(second, [next_tune()])[0][0]
     first.kill()
-    assert "Start node0" in findings(second, "issuer", "error")[0]
+    wait_until(lambda: findings(third, "issuer", "ok"), "the others are issuers")
     assert [detail.split(".")[0] for detail in findings(second, "path", "warning")] == ["node0 does not respond"]
     assert second.audio(song["id"]).ok
-
-    first.start()
-    cluster.wait_complete()
-    assert at_node(first, "cluster", "issuer", "add", "node1").returncode == 0
-    wait_until(lambda: findings(third, "issuer", "ok"), "two issuers are online")
 
 
 def test_a_cluster_with_fewer_nodes_than_replicas(new_node):
@@ -65,11 +59,17 @@ def test_clock_skew_and_a_certificate_that_no_issuer_renews(hosts):
     lan = hosts.lan()
     machines = [hosts.host(lan), hosts.host(lan)]
     machines[1].set_clock(0)
-    first, second = form_cluster(machines)
+    first = first_node(machines[0]).start()
+    second = next_node(machines[1], first)
+    second.options.append("--no-replicas")
+    second.start()
     second.host.set_clock(600)
     operate(second, "account", "add", "ana", "--password-stdin", input=PASSWORD)
     assert "NTP" in wait_until(lambda: findings(first, "clock", "warning"), "the skew is found")[0]
 
     first.stop()
     second.host.set_clock(300 * 86400)
-    assert any("was not renewed" in detail for detail in findings(second, "certificate", "error"))
+    assert any("was not renewed" in detail for detail in findings(second, "certificate", "warning"))
+    assert "Start host0" in findings(second, "issuer", "error")[0]
+    refused = second.cli("cluster", "invite", "--data", second.data)
+    assert refused.returncode == 4 and "host0" in refused.stderr

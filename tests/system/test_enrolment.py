@@ -100,8 +100,8 @@ def refusal(node):
 def test_three_nodes_by_token(cluster):
     first, second, third = nodes = cluster.grow("second", "third")
     know_each_other(*nodes)
+    wait_until(lambda: all(member["issuer"] for member in members(third).values()), "all are issuers")
     listed = members(third)
-    assert listed["first"]["issuer"] and not listed["second"]["issuer"]
     assert listed["third"]["self"] and not listed["first"]["self"]
     assert "cluster invite" in first.log()
     assert (second.data / "cluster.key").read_text() == (first.data / "cluster.key").read_text()
@@ -267,7 +267,7 @@ def test_a_removed_node_is_refused_everywhere(cluster):
     assert third.stop() == 0
     (third.data / "membership").unlink()
     third.options = ["--rpc", third.rpc, "--join", invite(first)]
-    assert "permanently removed" in refusal(third)
+    assert third.start().json("/network")["self"] != id_of(third), "its old id stays removed"
 
 
 def test_a_member_that_was_away_gets_the_new_keys(cluster):
@@ -286,9 +286,6 @@ def test_a_member_that_was_away_gets_the_new_keys(cluster):
 def test_the_first_nodes_disk_is_lost(cluster):
     first, second, third = cluster.grow("second", "third")
     know_each_other(first, second, third)
-    refused = cluster_cli(second, "invite")
-    assert refused.returncode == 4 and "first" in refused.stderr
-    assert cluster_json(first, "issuer", "add", "second")["id"] == id_of(second)
     wait_until(lambda: members(third)["second"]["issuer"], "everybody knows the second issuer")
     thief = certified_in_secret(cluster, first)
     first.kill()
@@ -331,7 +328,7 @@ def test_export_and_recover(cluster, tmp_path):
     heir.start()
     know_each_other(heir, second)
     assert members(second)["heir"]["issuer"]
-    cluster_json(heir, "remove", "first")
+    wait_until(lambda: cluster_cli(heir, "remove", "first").returncode == 0, "the heir counts as a storing node")
     third = cluster.add(heir, "third")
     know_each_other(heir, second, third)
 

@@ -52,7 +52,7 @@ def test_songs_of_a_dead_node_are_unavailable_until_its_removal_and_then_lost(ne
     assert report["nodes"][1]["status"] == "offline"
     assert "songs_unavailable" in problems(first)
 
-    assert at_node(first, "cluster", "remove", "node1").returncode == 0
+    assert at_node(first, "cluster", "remove", "node1", "--yes").returncode == 0
     assert titles(health(first)["lost"]["songs"]) == titles(songs)
     assert assert_problem(first.audio(songs[0]["id"]), 404, "not_found")["message_id"] == "song_lost"
 

@@ -111,12 +111,13 @@ def test_only_a_lone_empty_node_changes_its_cluster(hosts, next_tune):
     wait_connected([first, joined])
     check_shared([first, joined], next_tune)
     assert trusts(first.host, root_of(first), joined.host.addresses[0])
-    assert [member["name"] for member in members_report(joined)["members"] if member["issuer"]] == [first.name]
+    assert {member["name"] for member in members_report(joined)["members"]} == {first.name, joined.name}
 
     assert "kadenza export" in refusal(next_node(full.host, first))
     assert full.start().audio(song["id"]).content == tune
     joined.stop()
     assert "kadenza node drain" in refusal(next_node(joined.host, full))
+    assert len(members_report(full)["members"]) == 1, "the token was not used"
 
 
 def test_a_copied_data_folder_is_named(hosts):

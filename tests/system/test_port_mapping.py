@@ -51,6 +51,17 @@ def test_a_relayed_path_becomes_direct_when_the_router_maps_the_port(internet):
     wait_path(friend, mapped, "direct")
 
 
+def test_a_upnp_mapping_follows_the_lan_address(internet):
+    home = internet.router()
+    home.offer_port_mapping(upnp=True, secure=False)
+    node = found(home.host(), "--port-mapping")
+    wait_mapped(node)
+    assert home.mapped_hosts() == {node.host.addresses[0]}
+    node.host.change_address(f"{home.lan.subnet}.77")
+    wait_until(lambda: home.mapped_hosts() == {node.host.addresses[0]}, "the mapping has moved", 90)
+    assert home.mappings() == [RPC_PORT] * 2
+
+
 def test_no_router_is_asked_without_the_flag_or_on_loopback(internet):
     home = internet.router()
     home.offer_port_mapping(upnp=True, nat_pmp=True)

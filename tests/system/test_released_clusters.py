@@ -28,6 +28,8 @@ def test_a_stuck_cluster_recovers_and_its_level_rises_with_the_last_upgrade(host
     check_shared(nodes, next_tune)
     assert all(trusts(first.host, old_root, node.host.addresses[0]) for node in nodes)
     assert "--rotate" in operate(second, "cluster", "ca").stderr
+    wait_until(lambda: "must be rotated first" in second.log(), "the root key is not handed out")
+    assert not (second.data / "web-authority.key").exists()
 
     third.stop()
     assert members_report(first)["feature_level"] == 1

@@ -366,10 +366,8 @@ def test_nodes_join_one_by_one_and_leave_with_drain(cluster, next_tune, first, j
     check_plays(live(nodes), uploaded)
 
 
-def test_a_drain_is_refused_shown_and_taken_back(cluster, next_tune):
+def test_a_drain_is_shown_and_taken_back(cluster, next_tune):
     nodes = grow(cluster, 4, "--repair-rate", "20kB")
-    refused = drain(nodes[0])
-    assert refused.returncode == 1 and "cluster issuer add" in refused.stderr, refused.stderr
     nothing = drain(nodes[1], "--cancel")
     assert nothing.returncode == 1 and "not being drained" in nothing.stderr, nothing.stderr
     uploaded = cluster.upload(nodes[0], [next_tune(seconds=16) for _ in range(12)])
@@ -396,8 +394,11 @@ def test_a_drain_is_refused_shown_and_taken_back(cluster, next_tune):
 
 def test_nothing_is_placed_on_a_node_that_leaves_and_a_restart_takes_it_back(cluster, next_tune):
     nodes = grow(cluster, 3)
+    nodes[2].stop()
+    wait_until(lambda: not all(node["healthy"] for node in nodes[1].json("/network")["nodes"]), "one is offline")
     refused = drain(nodes[1])
-    assert refused.returncode == 1 and "only 2 other nodes" in refused.stderr, refused.stderr
+    assert refused.returncode == 1 and "only 1 other nodes" in refused.stderr, refused.stderr
+    nodes[2].start()
     grow(cluster, 4)
     text = run_cli("node", "drain", "--data", nodes[1].data, env=nodes[1].environment(LC_ALL="", LANG="es_ES.UTF-8"))
     assert text.returncode == 0 and "0 canciones" in text.stdout, text.stdout + text.stderr

@@ -271,7 +271,7 @@ def test_app_passwords_outlive_key_rotations(new_node):
         leaving = cluster.add()
         assert app_works(leaving, secret)
         leaving.stop()
-        removal = at_node(first, "cluster", "remove", leaving.name, "--json")
+        removal = at_node(first, "cluster", "remove", leaving.name, "--json", "--yes")
         assert json.loads(removal.stdout)["name"] == leaving.name
     assert app_works(first, secret)
 

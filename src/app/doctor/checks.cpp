@@ -158,10 +158,11 @@ void check_certificates(const NodeFacts& facts, Check check) {
   if (!facts.cluster || !facts.cluster->certificate_end) return;
   const auto left = days_until(*facts.cluster->certificate_end);
   if (left < kNodeOverdue) {
-    check.error(core::message("node_certificate_expiring",
-                              "This node's certificate was not renewed, and the node stops working in {} "
-                              "days. Start an issuer, or restore one with “kadenza cluster recover”.",
-                              std::max(left, {}).count()));
+    check.warn(
+        core::message("node_certificate_expiring",
+                      "This node's certificate was not renewed, and nodes of older releases refuse it in {} "
+                      "days. Start a node that stores songs.",
+                      std::max(left, {}).count()));
   } else {
     check.ok(core::message("node_certificate_valid", "This node's certificate is valid for {} more days.",
                            left.count()));
@@ -176,15 +177,17 @@ void check_issuers(const ClusterFacts& cluster, Check check) {
     (cluster.versions.contains(member.id) ? online : offline).push_back(member.name);
   }
   if (online.empty()) {
-    check.error(core::message("no_issuer_online",
-                              "No issuer is online, so no node can join and certificates will expire. Start "
-                              "{}, or restore an issuer with “kadenza cluster recover”.",
-                              fmt::join(offline, ", ")));
-  } else if (online.size() == 1 && cluster.network.members.size() > 1) {
-    check.warn(core::message("single_issuer_online",
-                             "{} is the only issuer online. If it is lost, all nodes stop within a year. Run "
-                             "“kadenza cluster issuer add NODE” there.",
-                             online.front()));
+    check.error(
+        core::message("no_issuer_online",
+                      "No issuer is online, so no node can join. Start {}, or restart this node without "
+                      "--no-replicas to make it an issuer.",
+                      fmt::join(offline, ", ")));
+  } else if (cluster.issuers.size() == 1 && cluster.storing_members > 1) {
+    check.warn(
+        core::message("single_issuer_online",
+                      "{} is the only issuer. Upgrade the other nodes, which then become issuers, or run "
+                      "“kadenza cluster issuer add NODE” there.",
+                      online.front()));
   } else {
     check.ok(core::message("issuers_online", "Issuers online: {}.", fmt::join(online, ", ")));
   }
@@ -279,7 +282,14 @@ std::string name_of(const core::NetworkSnapshot& network, const core::NodeId& id
 void check_paths(const ClusterFacts& cluster, Check check) {
   for (const auto& member : cluster.network.members) {
     if (member.self) continue;
-    if (!cluster.versions.contains(member.id)) {
+    if (const auto stalled = cluster.stalled.find(member.id); stalled != cluster.stalled.end()) {
+      check.warn(
+          core::message("member_connection_stalled",
+                        "{} accepts connections but does not answer ({}). Run “kadenza doctor” there. If "
+                        "it runs normally, the path may drop large packets: lower the MTU on one of the "
+                        "two machines, for example to 1000.",
+                        member.name, stalled->second));
+    } else if (!cluster.versions.contains(member.id)) {
       check.warn(core::message("member_not_responding",
                                "{} does not respond. Start it and check its connection, or remove it with "
                                "“kadenza cluster remove”.",
@@ -326,7 +336,10 @@ void check_reachability(const core::NetworkSnapshot& network, Check check) {
 
 std::vector<Finding> diagnose(const NodeFacts& facts) {
   std::vector<Finding> all;
-  if (facts.cluster) {
+  if (facts.cluster && !facts.cluster->warnings.empty() &&
+      facts.cluster->warnings.front().code == "removed") {
+    Check(all, "membership").error(facts.cluster->warnings.front().detail);
+  } else if (facts.cluster) {
     check_reachability(facts.cluster->network, {all, "reachability"});
     check_paths(*facts.cluster, {all, "path"});
     check_membership(facts, {all, "membership"});

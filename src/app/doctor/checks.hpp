@@ -29,6 +29,7 @@ struct DiskFacts {
 struct ClusterFacts {
   core::NetworkSnapshot network;
   std::map<core::NodeId, std::string> versions;  ///< of the members that answered just now, this one included
+  std::map<core::NodeId, core::Message> stalled;  ///< as MemberProbe::stalled
   std::vector<core::NodeId> issuers;
   std::size_t storing_members = 0;
   std::vector<distributed::cluster::Warning> warnings;

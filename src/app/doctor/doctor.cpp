@@ -17,18 +17,15 @@
 #include <unistd.h>
 
 #include "app/data_folder.hpp"
+#include "app/member_probe.hpp"
 #include "core/await_on.hpp"
 #include "core/blocking.hpp"
 #include "core/message_json.hpp"
-#include "distributed/peers/node_methods.hpp"
-#include "distributed/repair/lanes.hpp"
 #include "services/library/song_store.hpp"
 #include "services/media/media_service.hpp"
 
 namespace kadenza::app {
 namespace {
-
-constexpr std::chrono::seconds kProbeTimeout{4};
 
 std::optional<core::WallTime> expiry_of(const std::filesystem::path& chain) {
   std::ifstream file(chain);
@@ -107,7 +104,9 @@ void Doctor::read_files(NodeFacts& facts) const {
 
 core::Task<ClusterFacts> Doctor::gather_cluster() {
   ClusterFacts facts;
-  co_await probe_members(facts);
+  MemberProbe probe = co_await probe_members(*parts_.cluster, parts_.clock);
+  for (const auto& [id, answer] : probe.answered) facts.versions[id] = answer.version;
+  facts.stalled = std::move(probe.stalled);
   auto network = co_await parts_.network->snapshot(core::Deadline::max());
   if (network) facts.network = std::move(*network);
   auto& document = parts_.cluster->document();
@@ -118,28 +117,8 @@ core::Task<ClusterFacts> Doctor::gather_cluster() {
     if (!member.authority.empty()) facts.issuers.push_back(member.id);
     if (member.stores()) ++facts.storing_members;
   }
-  facts.warnings = member_warnings(*view, parts_.cluster->exchange().monitor());
+  facts.warnings = member_warnings(*view, document.self(), parts_.cluster->exchange().monitor());
   co_return facts;
-}
-
-core::Task<void> Doctor::probe_members(ClusterFacts& facts) {
-  Cluster& cluster = *parts_.cluster;
-  const auto view = cluster.document().view();
-  std::size_t next = 0;
-  const std::function<core::Task<bool>()> probe_next = [&]() -> core::Task<bool> {
-    if (next == view->members.size()) co_return false;
-    const core::NodeId id = view->members[next++].id;
-    if (id == cluster.document().self()) co_return true;
-    const core::Deadline deadline = parts_.clock.now() + kProbeTimeout;
-    const auto contact = co_await cluster.find_contact(id, deadline);
-    if (!contact) co_return true;
-    v1::DescribeRequest request;
-    const auto reply =
-        co_await distributed::peers::call(cluster.peers(), *contact, std::move(request), deadline);
-    if (reply) facts.versions[id] = reply->version();
-    co_return true;
-  };
-  co_await distributed::repair::in_lanes(probe_next);
 }
 
 }  // namespace kadenza::app

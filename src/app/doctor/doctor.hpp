@@ -47,7 +47,6 @@ class Doctor {
   core::Task<NodeFacts> gather();
   core::Task<void> gather_health(NodeFacts& facts);
   core::Task<ClusterFacts> gather_cluster();
-  core::Task<void> probe_members(ClusterFacts& facts);
   void read_files(NodeFacts& facts) const;
 
   Parts parts_;

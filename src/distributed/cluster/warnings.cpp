@@ -7,8 +7,18 @@
 
 namespace kadenza::distributed::cluster {
 
-std::vector<Warning> member_warnings(const View& view, const PeerMonitor& monitor) {
+std::vector<Warning> member_warnings(const View& view, const core::NodeId& self, const PeerMonitor& monitor) {
   std::vector<Warning> warnings;
+  if (view.removed.contains(self)) {
+    warnings.push_back(
+        {"removed", self,
+         core::message(
+             "own_node_removed",
+             "This node was removed from the cluster. To join again with its songs, run “kadenza "
+             "cluster invite” on a member and restart this node with --join TOKEN. To free the disk "
+             "instead, stop it and delete its data folder and its --audio folder.")});
+    return warnings;
+  }
   for (const Member& member : view.members) {
     const auto warn = [&](std::string_view code, core::Message detail) {
       warnings.push_back({code, member.id, std::move(detail)});

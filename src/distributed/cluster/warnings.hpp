@@ -19,6 +19,7 @@ struct Warning {
   core::Message detail;  ///< the cause and the remedy
 };
 
-std::vector<Warning> member_warnings(const View& view, const PeerMonitor& monitor);
+/// A removed node gets only the warning about itself.
+std::vector<Warning> member_warnings(const View& view, const core::NodeId& self, const PeerMonitor& monitor);
 
 }  // namespace kadenza::distributed::cluster

@@ -12,6 +12,8 @@
 #include <fmt/format.h>
 
 #include "core/base32.hpp"
+#include "core/message_json.hpp"
+#include "distributed/enrolment/invitation_text.hpp"
 
 namespace kadenza::distributed::enrolment {
 namespace {
@@ -39,13 +41,6 @@ json::object in_json(const Member& member) {
   return {{"id", member.id.text()}, {"name", member.name}};
 }
 
-std::string join_command(const identity::JoinToken& token) {
-  const bool ipv6 =
-      std::ranges::any_of(token.addresses, [](const std::string& one) { return one.contains('['); });
-  return fmt::format("kadenza serve --rpc {} --port-mapping --join {}", ipv6 ? "'[::]:4748'" : "0.0.0.0:4748",
-                     token.text());
-}
-
 Task<Result<json::value>> invite(Enrolment& enrolment, json::object params) {
   KADENZA_CO_TRY(std::string name, text_param(params, "name"));
   const auto* seconds = params.if_contains("expires_seconds");
@@ -56,11 +51,15 @@ Task<Result<json::value>> invite(Enrolment& enrolment, json::object params) {
   if (!token) co_return std::unexpected(std::move(token).error());
   json::array addresses;
   for (const std::string& address : token->addresses) addresses.emplace_back(address);
+  json::array warnings;
+  if (const auto warning = reach_warning(*token))
+    warnings.push_back(core::with_message({{"code", "lan_only"}}, *warning));
   co_return json::value{{"token", token->text()},
                         {"command", join_command(*token)},
                         {"expires", written(token->expires)},
                         {"expires_ms", token->expires.time_since_epoch().count()},
-                        {"addresses", std::move(addresses)}};
+                        {"addresses", std::move(addresses)},
+                        {"warnings", std::move(warnings)}};
 }
 
 json::value list(const Membership& membership, const core::NodeId& self, json::object status) {
@@ -76,8 +75,14 @@ json::value list(const Membership& membership, const core::NodeId& self, json::o
   return status;
 }
 
-Task<Result<json::value>> remove(Enrolment& enrolment, const Membership& membership, json::object params) {
+Task<Result<json::value>> remove(Enrolment& enrolment, const Membership& membership, core::NodeId self,
+                                 ClusterReports reports, json::object params) {
   KADENZA_CO_TRY(const Member member, member_param(params, membership));
+  auto may = co_await enrolment.check_issuer();
+  const auto* confirmed = params.if_contains("confirmed");
+  if (may && member.id != self && (confirmed == nullptr || *confirmed != true))
+    may = co_await reports.check_removal(member);
+  if (!may) co_return std::unexpected(std::move(may).error());
   auto unreached = co_await enrolment.remove(member.id);
   if (!unreached) co_return std::unexpected(std::move(unreached).error());
   json::array away;
@@ -87,6 +92,16 @@ Task<Result<json::value>> remove(Enrolment& enrolment, const Membership& members
   }
   json::object answer = in_json(member);
   answer["unreached"] = std::move(away);
+  if (const Member* owner = web_authority_owner(members);
+      owner != nullptr && owner->web_authority == member.web_authority) {
+    const auto warning = core::message(
+        "removed_node_has_web_authority",
+        "{} still has a copy of the web authority. If you do not trust whoever has its disk, run “kadenza "
+        "cluster ca --rotate” on {} and install the new certificate on each device.",
+        member.name, owner->name);
+    answer["warnings"].emplace_array().push_back(
+        core::with_message({{"code", "web_authority_copy"}}, warning));
+  }
   co_return answer;
 }
 
@@ -115,8 +130,9 @@ void add_cluster_commands(control::ControlServer& control, Enrolment& enrolment,
     if (!behind.empty()) answer["unreached"] = std::move(behind);
     co_return answer;
   });
-  control.add("remove",
-              [&](json::object params) { return remove(enrolment, membership, std::move(params)); });
+  control.add("remove", [&, self, reports](json::object params) {
+    return remove(enrolment, membership, self, reports, std::move(params));
+  });
   control.add("export", [&](json::object params) { return export_cluster(enrolment, std::move(params)); });
 }
 

@@ -17,6 +17,8 @@ namespace kadenza::distributed::enrolment {
 struct ClusterReports {
   std::function<boost::json::object()> status;                ///< further fields of `members`
   std::function<core::Task<boost::json::array>()> unreached;  ///< members that lack a change
+  /// kConflict with what removing this member would lose or endanger.
+  std::function<core::Task<core::Result<void>>(Member)> check_removal;
 };
 
 /// Adds what `kadenza cluster` asks for: invite, members, issuer.add, remove, export. docs/control-socket.md.

@@ -16,6 +16,7 @@ std::vector<Member> DocumentMembership::members() const {
   members.reserve(view->members.size());
   for (const cluster::Member& listed : view->members) {
     Member member{listed.id, listed.record.name, listed.record.since, std::nullopt, listed.web_authority};
+    member.stores = listed.stores();
     // Whoever lists as his authority what is none is no issuer.
     auto authority = identity::Certificate::from_der(listed.authority);
     if (authority && authority->is_authority()) member.authority = std::move(*authority);

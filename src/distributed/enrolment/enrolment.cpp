@@ -88,9 +88,31 @@ Task<Enrolment::Standing> Enrolment::standing() {
 }
 
 Task<Result<Enrolment::Standing>> Enrolment::issuer_standing() {
+  if (options_.membership->is_removed(options_.key->id())) {
+    co_return fail(Errc::kForbidden,
+                   core::message("node_removed", "This node was permanently removed from the cluster."));
+  }
+  auto promoted = co_await promote();
+  if (!promoted) co_return std::unexpected(std::move(promoted).error());
   Standing now = co_await standing();
   if (!now.authority) co_return std::unexpected(not_an_issuer());
   co_return now;
+}
+
+Task<Result<bool>> Enrolment::promote() {
+  const Standing own = co_await standing();
+  if (own.authority || !should_issue(options_.membership->members(), options_.key->id())) co_return false;
+  auto authority = co_await become_issuer();
+  if (!authority) co_return std::unexpected(std::move(authority).error());
+  co_return true;
+}
+
+Result<void> Enrolment::certify_for_joiners(const Authority& authority) const {
+  if (!options_.show_to_joiners) return {};
+  KADENZA_TRY(const std::string request, identity::certificate_request(*options_.key));
+  KADENZA_TRY(Certificate own, authority.certify(request, options_.clock->wall_now()));
+  options_.show_to_joiners(std::move(own));
+  return {};
 }
 
 Task<Result<void>> Enrolment::check_issuer() {
@@ -130,6 +152,10 @@ Task<Result<identity::JoinToken>> Enrolment::invite(std::string name, std::chron
   }
   const core::WallTime now = options_.clock->wall_now();
   KADENZA_CO_TRY_VOID(identity::check_clock(now, &issuer->authority->certificate()));
+  std::vector<Certificate> own{issuer->authority->certificate()};
+  auto learnt = co_await learn(std::move(own));
+  if (!learnt) co_return std::unexpected(std::move(learnt).error());
+  KADENZA_CO_TRY_VOID(certify_for_joiners(*issuer->authority));
   auto note = [this, name = std::move(name), lifetime, now]() mutable {
     return invitations_.invite(std::move(name), lifetime, now);
   };
@@ -150,6 +176,10 @@ Task<Result<v1::JoinReply>> Enrolment::join(v1::JoinRequest request) {
   }
   auto issuer = co_await issuer_standing();
   if (!issuer) co_return std::unexpected(std::move(issuer).error());
+  if (!request.only_cluster().empty() && request.only_cluster() != as_text(issuer->identity->cluster)) {
+    co_return fail(Errc::kConflict,
+                   core::message("join_other_cluster", "The join token is from another cluster."));
+  }
 
   identity::JoinToken::Secret secret{};
   if (request.secret().size() != secret.size()) {
@@ -261,6 +291,7 @@ Task<Result<void>> Enrolment::refresh() {
   if (!learnt) co_return learnt;
   const core::WallTime now = options_.clock->wall_now();
   KADENZA_CO_TRY_VOID(identity::check_clock(now));
+  if (own.authority) KADENZA_CO_TRY_VOID(certify_for_joiners(*own.authority));
   const bool issuer_is_there =
       std::ranges::any_of(known, [&](const Certificate& one) { return certificate.signed_by(one); });
   if (issuer_is_there && !identity::due_for_renewal(certificate, now)) co_return Result<void>();
@@ -301,12 +332,7 @@ Task<Result<Authority>> Enrolment::become_issuer() {
   const Authority authority = std::move(**created);
   auto listed = co_await options_.membership->set_authority(options_.key->id(), authority.certificate());
   if (!listed) co_return std::unexpected(std::move(listed).error());
-  // Newcomers know an issuer by its authority, so it has to be the one that certifies the issuer itself.
-  KADENZA_CO_TRY(const std::string request, identity::certificate_request(*options_.key));
-  KADENZA_CO_TRY(Certificate own, authority.certify(request, now));
-  auto known = authorities(options_.membership->members());
-  auto taken = co_await take_certificate(std::move(own), std::move(known));
-  if (!taken) co_return std::unexpected(std::move(taken).error());
+  // It keeps its certificate until that is due: members that are offline now know only the one who signed it.
   co_return authority;
 }
 

@@ -48,7 +48,8 @@ struct IdentityFiles {
 };
 
 /// How nodes enter the cluster, stay in it and leave it, on this node: every issuer certifies those that
-/// bring one of its tokens and renews the certificates of members; every member can be made an issuer.
+/// bring one of its tokens and renews the certificates of members; storing members make themselves
+/// issuers, and any other can be made one.
 /// Thread-safe; owned by the composition root, which lets running calls end before it destroys this.
 class Enrolment {
  public:
@@ -68,6 +69,8 @@ class Enrolment {
     const core::Clock* clock = nullptr;
     /// Told when this node has another certificate or knows other authorities; on `blocking`.
     std::function<void(const identity::NodeIdentity&)> changed;
+    /// Given an issuer's certificate from its own authority, which it shows to joining nodes. Any thread.
+    std::function<void(identity::Certificate)> show_to_joiners;
   };
 
   /// Reads the invitations. Blocking; as Invitations::open().
@@ -79,7 +82,10 @@ class Enrolment {
   /// and a recovered one do at their start. Changes nothing on other nodes.
   core::Task<core::Result<void>> register_self();
 
-  /// kForbidden, naming the issuers: this node is none.
+  /// Makes this node an issuer if should_issue() says so. True when it became one now.
+  core::Task<core::Result<bool>> promote();
+
+  /// kForbidden, naming the issuers: this node is none, or was removed.
   core::Task<core::Result<void>> check_issuer();
 
   /// For people. As check_issuer().
@@ -90,8 +96,8 @@ class Enrolment {
   /// What recover() needs, sealed with the passphrase.
   core::Task<core::Result<std::string>> export_cluster(std::string passphrase);
 
-  /// Learns the authorities of new issuers, and gets a new certificate while the present one is good, or when
-  /// its issuer was removed. To be called when the document has changed and from time to time.
+  /// Learns the authorities of new issuers, and gets a new certificate when the present one is due or has
+  /// expired, or its issuer was removed. To be called when the document has changed and from time to time.
   core::Task<core::Result<void>> refresh();
 
   /// Offers Renew and BecomeIssuer to other members.
@@ -110,6 +116,7 @@ class Enrolment {
   /// The same; kForbidden when this node is no issuer.
   core::Task<core::Result<Standing>> issuer_standing();
   core::Task<core::Result<identity::Authority>> become_issuer();
+  core::Result<void> certify_for_joiners(const identity::Authority& authority) const;
   core::Task<core::Result<void>> learn(std::vector<identity::Certificate> known);
   core::Task<core::Result<void>> take_certificate(identity::Certificate certificate,
                                                   std::vector<identity::Certificate> known);

@@ -180,8 +180,10 @@ Result<void> renew_issuer(const IdentityFiles& files, const identity::NodeKey& k
 
 Task<Result<NodeIdentity>> enrol(const IdentityFiles& files, const identity::NodeKey& key,
                                  const identity::JoinToken& token, std::string name, const JoinCall& call,
-                                 const SaveDocument& save_document, const core::Clock& clock) {
+                                 const SaveDocument& save_document, const core::Clock& clock,
+                                 std::optional<core::Digest> only_cluster) {
   v1::JoinRequest request;
+  if (only_cluster) request.set_only_cluster(only_cluster->bytes.data(), only_cluster->bytes.size());
   request.set_secret(token.secret.data(), token.secret.size());
   KADENZA_CO_TRY(*request.mutable_certificate_request(), identity::certificate_request(key));
   request.set_name(std::move(name));
@@ -219,6 +221,12 @@ Result<NodeIdentity> recover_cluster(const IdentityFiles& files, std::string_vie
   KADENZA_TRY(const Authority authority, Authority::parse(content.authority()));
   KADENZA_TRY(const auto present, Authority::load(files.authority));
   KADENZA_TRY(const auto member, NodeIdentity::load(files.membership));
+  std::error_code unknown;
+  if (member && present && member->cluster == *cluster && !content.web_authority().empty() &&
+      !exists(files.web_authority, unknown)) {
+    KADENZA_TRY_VOID(core::replace_file(files.web_authority, content.web_authority(), 0600));
+    return *member;
+  }
   if (member && present)
     return fail(Errc::kConflict, core::message("node_already_issuer",
                                                "This node is already an issuer and does not need recovery."));

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -36,13 +37,15 @@ core::Result<void> renew_issuer(const IdentityFiles& files, const identity::Node
 
 /// Enrols this node with a token, at the first of its addresses that answers. Likewise; the issuer takes the
 /// token again for the same key until it expires. The errors say what is wrong with which address or token.
+/// With `only_cluster`, an issuer of another cluster refuses with the message id join_other_cluster.
 core::Task<core::Result<identity::NodeIdentity>> enrol(
     const IdentityFiles& files, const identity::NodeKey& key, const identity::JoinToken& token,
-    std::string name, const JoinCall& call, const SaveDocument& save_document, const core::Clock& clock);
+    std::string name, const JoinCall& call, const SaveDocument& save_document, const core::Clock& clock,
+    std::optional<core::Digest> only_cluster = std::nullopt);
 
 /// Makes the node with these files an issuer again from an export: a new member when it is none, or a member
-/// of that cluster. Blocking. kConflict: it belongs to another cluster or is an issuer already; as
-/// open_backup().
+/// of that cluster. An issuer takes only the web authority, if it has none. Blocking. kConflict: it belongs
+/// to another cluster, or is an issuer and lacks nothing; as open_backup().
 core::Result<identity::NodeIdentity> recover_cluster(const IdentityFiles& files, std::string_view exported,
                                                      std::string_view passphrase, std::string name,
                                                      const SaveDocument& save_document, core::WallTime now);

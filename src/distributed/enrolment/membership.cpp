@@ -2,6 +2,7 @@
 #include "distributed/enrolment/membership.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 #include <fmt/format.h>
 
@@ -13,6 +14,11 @@ using core::fail;
 
 constexpr std::size_t kPrefixMin = 4;
 constexpr std::size_t kNameBytesMax = 64;
+constexpr std::size_t kAutomaticIssuersMax = 32;
+
+auto seniority(const Member& member) {
+  return std::tuple(member.since, member.id);
+}
 
 }  // namespace
 
@@ -27,6 +33,25 @@ std::vector<identity::Certificate> authorities(std::span<const Member> members) 
     if (member.authority) found.push_back(*member.authority);
   }
   return found;
+}
+
+void sort_by_seniority(std::vector<Member>& members) {
+  std::ranges::sort(members, {}, seniority);
+}
+
+bool should_issue(std::vector<Member> members, const core::NodeId& id) {
+  std::erase_if(members, [](const Member& member) { return !member.stores; });
+  sort_by_seniority(members);
+  return find(std::span(members).first(std::min(members.size(), kAutomaticIssuersMax)), id) != nullptr;
+}
+
+const Member* web_authority_owner(std::span<const Member> members) {
+  const Member* owner = nullptr;
+  for (const Member& member : members) {
+    if (!member.authority || !member.web_authority) continue;
+    if (owner == nullptr || seniority(member) < seniority(*owner)) owner = &member;
+  }
+  return owner;
 }
 
 core::Result<Member> named_member(std::span<const Member> members, std::string_view text) {

@@ -24,6 +24,7 @@ struct Member {
   core::WallTime since;
   std::optional<identity::Certificate> authority;  ///< with which it certifies others: it is an issuer
   std::optional<core::Digest> web_authority;       ///< fingerprint of its HTTPS root
+  bool stores = false;                             ///< it has finished joining and holds replicas
 };
 
 /// Who belongs to the cluster, as the cluster document says. What is written is durable on this node when
@@ -51,6 +52,16 @@ const Member* find(std::span<const Member> members, const core::NodeId& id);
 
 /// The authorities of all issuers.
 std::vector<identity::Certificate> authorities(std::span<const Member> members);
+
+/// The longest-standing member first.
+void sort_by_seniority(std::vector<Member>& members);
+
+/// Whether a member makes itself an issuer: the 32 longest-standing storing members do. The limit leaves
+/// space for removed issuers among the authorities that a node remembers.
+bool should_issue(std::vector<Member> members, const core::NodeId& id);
+
+/// The issuer whose web authority the others copy: the longest-standing one that has any. Null without one.
+const Member* web_authority_owner(std::span<const Member> members);
 
 /// The member that a person means: by id, by name, or by the first letters of its id, at least four.
 /// kNotFound; kConflict when several fit.

@@ -12,3 +12,5 @@ KADENZA_METHOD(kadenza::v1::ExchangeKeysRequest, kadenza::v1::ExchangeKeysReply,
                "/kadenza.v1.Enrolment/ExchangeKeys");
 KADENZA_METHOD(kadenza::v1::CertifyWebRequest, kadenza::v1::CertifyWebReply,
                "/kadenza.v1.Enrolment/CertifyWeb");
+KADENZA_METHOD(kadenza::v1::CopyWebAuthorityRequest, kadenza::v1::CopyWebAuthorityReply,
+               "/kadenza.v1.Enrolment/CopyWebAuthority");

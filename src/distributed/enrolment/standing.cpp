@@ -3,10 +3,13 @@
 
 #include <algorithm>
 #include <array>
+#include <system_error>
+#include <utility>
 
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "core/log.hpp"
 #include "distributed/enrolment/cluster_change.hpp"
 
 namespace kadenza::distributed::enrolment {
@@ -22,7 +25,7 @@ bool usable(const NodeIdentity& identity, core::WallTime now) {
   return now < identity.certificate.not_after();
 }
 
-bool is_foreign(const std::string& token, const NodeIdentity& own) {
+bool is_from_unknown_issuer(const std::string& token, const NodeIdentity& own) {
   const auto parsed = identity::JoinToken::parse(token);
   return parsed && std::ranges::find(own.authorities, parsed->authority,
                                      &identity::Certificate::fingerprint) == own.authorities.end();
@@ -58,6 +61,73 @@ Result<void> check_may_begin(const StartOptions& options, const IdentityFiles& f
   return {};
 }
 
+/// One start's attempt to join with its token.
+struct TokenJoin {
+  const StartOptions& options;
+  const IdentityFiles& files;
+  const std::string& name;
+  const JoinCall& call;
+  const SaveDocument& save_document;
+  const core::Clock& clock;
+  std::optional<core::Digest> current;  ///< the cluster that the folder belongs to
+};
+
+/// A node that may not leave its cluster joins only that one again, and does not use up another's token.
+Task<Result<NodeIdentity>> join_as(const TokenJoin& join, const identity::NodeKey& key) {
+  const auto token = identity::JoinToken::parse(*join.options.join);
+  if (!token) co_return std::unexpected(token.error());
+  const auto may_leave = [&] { return join.options.may_leave(key.id()); };
+  const Result<void> free = join.current ? may_leave() : Result<void>();
+  JoinCall call = join.call;
+  if (join.current) call = leaving_on_success(std::move(call), join.options.folder, *join.current, may_leave);
+  const std::optional<core::Digest> only = free ? std::nullopt : join.current;
+  auto joined =
+      co_await enrol(join.files, key, *token, join.name, call, join.save_document, join.clock, only);
+  if (!joined && !free && joined.error().detail.id() == "join_other_cluster")
+    co_return std::unexpected(free.error());
+  co_return joined;
+}
+
+/// The membership goes first, so that no crash leaves it beside a key that it does not certify.
+Result<void> replace_identity(const IdentityFiles& files, const std::filesystem::path& new_key) {
+  std::error_code error;
+  for (const auto& file : {files.membership, files.authority, files.invitations}) {
+    if (!error) std::filesystem::remove(file, error);
+  }
+  if (!error) std::filesystem::rename(new_key, files.node_key, error);
+  if (!error) return {};
+  return fail(Errc::kInternal, core::message("node_key_replace_failed", "Cannot replace {}: {}.",
+                                             files.node_key.string(), error.message()));
+}
+
+/// Removal is final for an id, so a removed node joins with a new key. It keeps the old one until an issuer
+/// has accepted the new one.
+Task<Result<NodeIdentity>> join_with_new_key(const TokenJoin& join) {
+  const std::filesystem::path file = join.options.folder / "node.key.new";
+  KADENZA_CO_TRY(const auto key, identity::NodeKey::load_or_create(file));
+  const SaveDocument save = [&](std::string_view document) -> Result<void> {
+    KADENZA_TRY_VOID(replace_identity(join.files, file));
+    return join.save_document(document);
+  };
+  const TokenJoin with_new_key{join.options, join.files, join.name,   join.call,
+                               save,         join.clock, join.current};
+  auto joined = co_await join_as(with_new_key, key);
+  if (joined) co_return joined;
+  co_return fail(joined.error().code,
+                 core::message("rejoin_failed",
+                               "This node was removed from its cluster. To join again it needs a new token "
+                               "(kadenza cluster invite); to run alone, start it without --join. {}",
+                               joined.error().detail));
+}
+
+Task<Result<NodeIdentity>> join_with_token(const TokenJoin& join, const identity::NodeKey& key) {
+  if (!join.options.is_removed(key.id())) {
+    auto joined = co_await join_as(join, key);
+    if (joined || joined.error().detail.id() != "removed_node_cannot_rejoin") co_return joined;
+  }
+  co_return co_await join_with_new_key(join);
+}
+
 }  // namespace
 
 std::string machine_name() {
@@ -80,27 +150,23 @@ Task<Result<Standing>> take_standing(StartOptions options, JoinCall call, SaveDo
   KADENZA_CO_TRY(std::optional<NodeIdentity> identity, NodeIdentity::load(files.membership));
   if (identity && !usable(*identity, now)) KADENZA_CO_TRY_VOID(renew_issuer(files, *key, *identity, now));
   Standing::How how = Standing::How::kMember;
-  if (identity && !usable(*identity, now) && !options.join) {
-    co_return fail(
-        Errc::kForbidden,
-        core::message(
-            "node_certificate_expired",
-            "This node's certificate has expired. If this machine's clock is right, create a token on an "
-            "issuer (kadenza cluster invite) and start once with --join TOKEN; nothing is lost."));
-  }
-  const auto may_leave = [&] { return options.may_leave(key->id()); };
-  const bool changes =
-      options.join && identity && usable(*identity, now) && is_foreign(*options.join, *identity);
-  if (changes) KADENZA_CO_TRY_VOID(may_leave());  // before the token is spent
-  if (options.join && (!identity || !usable(*identity, now) || changes)) {
-    if (const auto current = identity ? identity->cluster : options.saved_cluster) {
-      call = leaving_on_success(std::move(call), options.folder, *current, may_leave);
+  const bool needs_token = options.join && (!identity || options.is_removed(key->id()) ||
+                                            is_from_unknown_issuer(*options.join, *identity));
+  if (needs_token || (options.join && !usable(*identity, now))) {
+    const auto current = identity ? identity->cluster : options.saved_cluster;
+    const TokenJoin join{options, files, name, call, save_document, clock, current};
+    auto joined = co_await join_with_token(join, *key);
+    if (joined) {
+      identity = std::move(*joined);
+      how = Standing::How::kJoined;
+      KADENZA_CO_TRY(auto joined_key, identity::NodeKey::load_or_create(files.node_key));
+      key = std::make_shared<const identity::NodeKey>(std::move(joined_key));
+    } else if (needs_token) {
+      co_return std::unexpected(std::move(joined).error());
+    } else {
+      // The token of the first start may still be in the configuration.
+      core::log::info("the join token did not renew the expired certificate: {}", joined.error().detail);
     }
-    KADENZA_CO_TRY(const identity::JoinToken token, identity::JoinToken::parse(*options.join));
-    auto joined = co_await enrol(files, *key, token, name, call, save_document, clock);
-    if (!joined) co_return std::unexpected(std::move(joined).error());
-    identity = std::move(*joined);
-    how = Standing::How::kJoined;
   } else if (!identity) {
     KADENZA_CO_TRY_VOID(check_may_begin(options, files));
     KADENZA_CO_TRY(identity, create_cluster(files, *key, name, now));

@@ -35,6 +35,8 @@ struct StartOptions {
   std::string name;                           ///< for a new member; empty: the machine's
   bool may_begin = true;                      ///< a cluster of its own; false when others to ask were named
   std::optional<core::Digest> saved_cluster;  ///< named by the folder's cluster document
+  /// Whether the folder's cluster document says that the node with this id was removed.
+  std::function<bool(const core::NodeId&)> is_removed = [](const core::NodeId&) { return false; };
   /// Whether the node with this id may leave its cluster for the token's; the error explains why not.
   std::function<core::Result<void>(const core::NodeId&)> may_leave = [](const core::NodeId&) {
     return core::Result<void>();
@@ -42,8 +44,9 @@ struct StartOptions {
 };
 
 /// Reads the node's identity. A node that has none joins with the token, or begins a cluster of its own. A
-/// token that a member is given is not used, unless it is of another cluster, or the member's certificate has
-/// expired and it is no issuer. Errors say what to do; nothing is half done, or the next start goes on.
+/// member uses a token only if it does not know the token's issuer or its certificate has expired. A removed
+/// node uses it to join under a new id. Errors say what to do; nothing is half done, or the next start goes
+/// on.
 core::Task<core::Result<Standing>> take_standing(StartOptions options, JoinCall call,
                                                  SaveDocument save_document, const core::Clock& clock);
 

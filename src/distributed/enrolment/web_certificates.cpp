@@ -22,14 +22,16 @@ using identity::Certificate;
 
 namespace {
 
-constexpr double kRenewAfter = 2.0 / 3;   ///< of its time: the first issuer is asked
+constexpr double kRenewAfter = 2.0 / 3;   ///< of its time: issuers with the same authority are asked
 constexpr double kUrgentAfter = 5.0 / 6;  ///< the others, too, though listeners need their authorities then
 
-bool signed_by_one_of(const WebCertificate& held, const std::vector<WebSource>& sources) {
-  const auto issuer = identity::web_issuer(held.certificate);
-  return std::ranges::any_of(sources, [&](const auto& source) {
-    return source.issuer == issuer && (!source.root || source.root == held.root.fingerprint());
-  });
+/// The issuer that created the authority says whether it is current; after its removal, the first that has
+/// any.
+bool is_from_current_authority(const WebCertificate& held, const std::vector<WebSource>& sources) {
+  auto judge = std::ranges::find(sources, identity::web_issuer(held.certificate), &WebSource::issuer);
+  if (judge == sources.end())
+    judge = std::ranges::find_if(sources, [](const WebSource& source) { return source.root.has_value(); });
+  return judge != sources.end() && (!judge->root || judge->root == held.root.fingerprint());
 }
 
 }  // namespace
@@ -140,7 +142,7 @@ Task<Result<void>> WebCertificates::refresh() {
   KADENZA_CO_TRY_VOID(identity::check_clock(options_.clock->wall_now()));
   const auto sources = options_.sources();
   const auto held = current();
-  const bool usable = held && missing(held->certificate).empty() && signed_by_one_of(*held, sources);
+  const bool usable = held && missing(held->certificate).empty() && is_from_current_authority(*held, sources);
   const auto addresses = options_.addresses ? options_.addresses() : std::vector<std::string>();
   if (usable && good_until(*held, kRenewAfter) && !lacks_address(*held, addresses)) co_return Result<void>();
   const bool urgent = !usable || !good_until(*held, kUrgentAfter);
@@ -148,8 +150,9 @@ Task<Result<void>> WebCertificates::refresh() {
       fail(Errc::kUnavailable,
            core::message("web_issuer_unknown", "no known issuer can issue a certificate for this node"));
   for (const WebSource& source : sources) {
+    if (!urgent && &source != &sources.front() && source.root != held->root.fingerprint()) continue;
     asked = co_await ask(source, addresses);
-    if (asked || !urgent) break;
+    if (asked) break;
   }
   const std::lock_guard lock(mutex_);
   if (asked) asked_for_ = addresses;

@@ -22,8 +22,8 @@
 namespace kadenza::distributed::enrolment {
 
 /// This node's certificate for browsers: kept in two files (key; certificate with its authority's behind it),
-/// asked of the issuers when there is none, when it ends soon, when names are missing or when its issuer is
-/// one no more. Thread-safe.
+/// asked of the issuers when there is none, when it ends soon, when names are missing or when its authority
+/// was replaced. Thread-safe.
 class WebCertificates {
  public:
   struct Options {

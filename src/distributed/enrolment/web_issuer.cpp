@@ -71,6 +71,23 @@ std::optional<core::Digest> WebIssuer::fingerprint() const {
   return authority_ ? std::optional(authority_->root().fingerprint()) : std::nullopt;
 }
 
+Task<Result<void>> WebIssuer::synchronise() {
+  if (!options_.fetch) co_return Result<void>();
+  const auto before = fingerprint();
+  auto fetched = co_await options_.fetch(before);
+  if (!fetched) co_return std::unexpected(std::move(fetched).error());
+  if (!*fetched) co_return Result<void>();
+  auto adopt = [this, before, copy = std::move(**fetched)]() -> Result<void> {
+    if (fingerprint() != before) return {};
+    for (const std::string& domain : options_.domains) {
+      if (!copy.permits(domain))
+        return core::fail(Errc::kConflict, "it was created without --https-domain " + domain);
+    }
+    return replace(copy);
+  };
+  co_return co_await core::run_on(owner_, std::move(adopt));
+}
+
 Task<Result<identity::Certificate>> WebIssuer::rotate() {
   auto may = co_await options_.check_issuer();
   if (!may) co_return std::unexpected(std::move(may).error());
@@ -92,6 +109,8 @@ Task<Result<identity::Certificate>> WebIssuer::rotate() {
 Task<Result<WebCertificate>> WebIssuer::certify(std::string request, std::vector<std::string> names) {
   auto may = co_await options_.check_issuer();
   if (!may) co_return std::unexpected(std::move(may).error());
+  // If no copy can be had, a new authority is better than no HTTPS.
+  if (!fingerprint()) (void)co_await synchronise();
   auto sign = [this, request = std::move(request),
                names = std::move(names)]() -> Result<std::optional<WebCertificate>> {
     KADENZA_TRY_VOID(make_if_missing());
@@ -104,6 +123,17 @@ Task<Result<WebCertificate>> WebIssuer::certify(std::string request, std::vector
 }
 
 void WebIssuer::serve(peers::Handlers& handlers) {
+  handlers.add<v1::CopyWebAuthorityRequest>(
+      [this](peers::Caller, v1::CopyWebAuthorityRequest) -> Task<Result<v1::CopyWebAuthorityReply>> {
+        const std::lock_guard lock(mutex_);
+        if (!authority_) co_return core::fail(Errc::kNotFound, "this node has no web authority");
+        // Some devices would accept that key for any site.
+        if (authority_->root().der() == authority_->certificate().der())
+          co_return core::fail(Errc::kForbidden, "it signs with its root key and must be rotated first");
+        v1::CopyWebAuthorityReply reply;
+        KADENZA_CO_TRY(*reply.mutable_authority(), authority_->pem());
+        co_return reply;
+      });
   handlers.add<v1::CertifyWebRequest>(
       [this](peers::Caller, v1::CertifyWebRequest request) -> Task<Result<v1::CertifyWebReply>> {
         std::vector<std::string> names(request.names().begin(), request.names().end());

@@ -29,9 +29,9 @@ struct WebCertificate {
   bool has_intermediate() const { return authority.der() != root.der(); }
 };
 
-/// An issuer's web authority at work: made when the first certificate is asked for, then kept. On other nodes
-/// it refuses. Thread-safe; owned by the composition root, which lets running calls end before it destroys
-/// this.
+/// An issuer's web authority at work: copied from another issuer, or made when the first certificate is asked
+/// for, then kept. On other nodes it refuses. Thread-safe; owned by the composition root, which lets running
+/// calls end before it destroys this.
 class WebIssuer {
  public:
   struct Options {
@@ -42,6 +42,11 @@ class WebIssuer {
     std::function<core::Task<core::Result<void>>()> check_issuer;
     boost::asio::any_io_executor blocking;
     const core::Clock* clock = nullptr;
+    /// Fetches the authority that should replace the one with this root; none if that one is right, or if
+    /// there is nothing to copy. Null on a standalone node.
+    std::function<core::Task<core::Result<std::optional<identity::WebAuthority>>>(
+        std::optional<core::Digest>)>
+        fetch = nullptr;
   };
 
   explicit WebIssuer(Options options);
@@ -57,10 +62,12 @@ class WebIssuer {
 
   /// Replaces the authority with a new one for the same names; returns its root. kNotFound: there is none.
   core::Task<core::Result<identity::Certificate>> rotate();
+  /// Takes over what Options::fetch brings, unless it does not cover Options::domains (kConflict).
+  core::Task<core::Result<void>> synchronise();
   /// Of the root; none before the first certificate.
   std::optional<core::Digest> fingerprint() const;
 
-  /// Offers CertifyWeb to members; who is one, whoever serves the handlers has checked.
+  /// Offers CertifyWeb and CopyWebAuthority to members; who is one, whoever serves the handlers has checked.
   void serve(peers::Handlers& handlers);
 
  private:

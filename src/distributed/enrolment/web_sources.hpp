@@ -41,4 +41,9 @@ WebSource own_source(const core::NodeId& self, WebIssuer& own);
 /// listeners need one authority only. This node alone as long as the document names no issuer.
 std::vector<WebSource> web_sources(const WebIssuers& issuers);
 
+/// For WebIssuer::Options::fetch. An issuer wants the authority of web_authority_owner(), from any member
+/// that has it. One that has none (`own`) also takes another issuer's. kUnavailable: none of them answers.
+core::Task<core::Result<std::optional<identity::WebAuthority>>> fetch_web_authority(
+    WebIssuers issuers, std::optional<core::Digest> own);
+
 }  // namespace kadenza::distributed::enrolment

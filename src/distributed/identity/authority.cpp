@@ -73,8 +73,8 @@ core::Result<std::optional<Authority>> Authority::load(const std::filesystem::pa
   auto authority = parse(*text);
   if (!authority) {
     return fail(Errc::kCorrupted, file.string() + ": " + authority.error().detail +
-                                      ". Restore it from a backup, or move it away: the node then remains a "
-                                      "member but can no longer invite nodes.");
+                                      ". Restore it from a backup, or move it away: a node that stores "
+                                      "songs then creates a new one.");
   }
   return std::optional(std::move(*authority));
 }

@@ -67,6 +67,10 @@ bool NodeIdentity::learn(std::span<const Certificate> more) {
     learnt = true;
   }
   if (authorities.size() > kAuthoritiesMax) {
+    std::ranges::stable_partition(authorities, [&](const Certificate& one) {
+      return !certificate.signed_by(one) &&
+             std::ranges::find(more, one.fingerprint(), &Certificate::fingerprint) == more.end();
+    });
     authorities.erase(authorities.begin(), authorities.end() - kAuthoritiesMax);
   }
   return learnt;

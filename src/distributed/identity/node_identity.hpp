@@ -26,7 +26,8 @@ struct NodeIdentity {
   std::vector<kademlia::Contact> seeds;  ///< members to ask first
 
   static constexpr std::size_t kAuthoritiesMax = 64;
-  /// True when one of them was not known; the oldest are forgotten when there are too many.
+  /// True when one of them was not known; when there are too many, the oldest are forgotten that
+  /// neither are in `more` nor signed `certificate`.
   bool learn(std::span<const Certificate> more);
 
   /// All authorities, as TLS settings take them.

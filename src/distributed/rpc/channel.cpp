@@ -174,6 +174,7 @@ void Channel::process() {
       continue;
     }
     if (progress == TlsEngine::Progress::kMore && engine_->outgoing().size() <= kUnsentMax) break;
+    if (ERR_GET_REASON(ERR_peek_error()) == SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED) on_revoked();
     close(progress == TlsEngine::Progress::kDone
               ? Error{Errc::kUnavailable, "the other node closed the connection"}
               : Error{Errc::kUnavailable, "the other node aborted the connection: " + tls_reason()});

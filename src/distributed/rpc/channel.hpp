@@ -64,6 +64,8 @@ class Channel : public std::enable_shared_from_this<Channel> {
   virtual void on_closed(const core::Error& why) = 0;
   /// The other side broke the rules of HTTP/2.
   virtual void on_protocol_error() {}
+  /// After the handshake, the other side refused our certificate as revoked. on_closed() follows.
+  virtual void on_revoked() {}
   virtual void on_tick(TimePoint now) = 0;
   virtual bool needs_quick_ticks() const = 0;
 

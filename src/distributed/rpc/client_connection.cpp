@@ -91,6 +91,11 @@ void ClientConnection::on_closed(const core::Error& why) {
   if (open_) when_closed_(this, why);
 }
 
+void ClientConnection::on_revoked() {
+  const auto* own = check_.identity;
+  if (own != nullptr && own->listing(check_.id) == tls::TlsIdentity::Listing::kListed) own->note_revoked();
+}
+
 void ClientConnection::on_tick(TimePoint now) {
   idled_ = calls_.empty() && now - last_call_ > times_.idle;
   if (idled_) return close({Errc::kUnavailable, "the connection was idle"});

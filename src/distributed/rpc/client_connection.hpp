@@ -54,6 +54,7 @@ class ClientConnection final : public Channel, private http2::ClientSession::Lis
 
   void on_reply(Stream stream, peers::Answer reply) override;
   void on_closed(const core::Error& why) override;
+  void on_revoked() override;
   void on_tick(TimePoint now) override;
   bool needs_quick_ticks() const override;
   std::chrono::milliseconds quiet_allowed() const;

@@ -28,8 +28,8 @@
   async function invite() {
     problem = '';
     try {
-      const { command, expires } = await inviteNode();
-      const text = t('nodes.run', { date: date(expires) });
+      const { command, expires, warnings = [] } = await inviteNode();
+      const text = [t('nodes.run', { date: date(expires) }), ...warnings.map(serverText)].join(' ');
       openDialog(import('../ui/CopyDialog.svelte'), { title: t('nodes.invite'), text, label: t('nodes.command'), value: command });
     } catch (error) {
       problem = error instanceof ApiError && error.status === 409 ? t('nodes.cannot', { detail: error.detail }) : errorText(error);

@@ -80,7 +80,7 @@ export const deleteUser = (name: string) => request<void>('DELETE', userPath(nam
 export const invitations = () => items<Invitation>('/invitations');
 export const invite = (role: Role, label: string) => request<Invitation & { code: string; url: string }>('POST', '/invitations', { role, label });
 export const revokeInvitation = (id: string) => request<void>('DELETE', `/invitations/${id}`);
-export const inviteNode = () => request<{ command: string; expires: string }>('POST', '/network/invitations', {});
+export const inviteNode = () => request<{ command: string; expires: string; warnings?: ServerMessage[] }>('POST', '/network/invitations', {});
 
 export const libraryHealth = () => get<LibraryHealth>('/health');
 export const findings = async () => (await get<{ findings: Finding[] }>('/doctor')).findings;

@@ -49,6 +49,11 @@ std::optional<Refusal> check_id(PeerCheck& check, X509* certificate) {
   return std::nullopt;
 }
 
+TlsIdentity::Listing listing_of(const PeerCheck& check, X509* certificate) {
+  const auto id = shared(certificate).node();
+  return id && check.identity != nullptr ? check.identity->listing(*id) : TlsIdentity::Listing::kUnknown;
+}
+
 PeerCheck& check_of(const SSL* ssl) {
   return *static_cast<PeerCheck*>(SSL_get_app_data(ssl));
 }
@@ -62,13 +67,16 @@ int verify(X509_STORE_CTX* store, void*) {
     trusted = trusted_by_fingerprint(store, *check.authority);
     X509_STORE_CTX_set0_trusted_stack(store, trusted.get());
   }
-  if (X509_verify_cert(store) != 1) {
+  const auto listing = listing_of(check, X509_STORE_CTX_get0_cert(store));
+  if (listing == TlsIdentity::Listing::kUnknown && X509_verify_cert(store) != 1) {
     check.refusal = refusal_of_chain(X509_STORE_CTX_get_error(store));
     return 0;
   }
   check.refusal = check_id(check, X509_STORE_CTX_get0_cert(store));
   if (!check.refusal) return 1;
-  X509_STORE_CTX_set_error(store, X509_V_ERR_APPLICATION_VERIFICATION);
+  // The alert certificate_revoked is how a removed node learns of its removal.
+  const bool removed = listing == TlsIdentity::Listing::kRemoved;
+  X509_STORE_CTX_set_error(store, removed ? X509_V_ERR_CERT_REVOKED : X509_V_ERR_APPLICATION_VERIFICATION);
   return 0;
 }
 
@@ -102,6 +110,7 @@ int on_server_name(SSL* ssl, int* alert, void*) {
     return SSL_TLSEXT_ERR_ALERT_FATAL;
   }
   SSL_set_verify(ssl, SSL_VERIFY_NONE, nullptr);
+  if (const auto own = check.identity->joining_certificate()) SSL_use_certificate(ssl, own->handle());
   // Who joins knows an authority by its fingerprint only.
   for (const auto& authority : check.contexts->authorities) SSL_add1_chain_cert(ssl, authority.handle());
   return SSL_TLSEXT_ERR_OK;

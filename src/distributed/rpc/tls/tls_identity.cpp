@@ -129,6 +129,16 @@ std::shared_ptr<const TlsContexts> TlsIdentity::contexts() const {
   return contexts_;
 }
 
+void TlsIdentity::set_joining_certificate(identity::Certificate certificate) {
+  const std::lock_guard lock(mutex_);
+  joining_certificate_ = std::move(certificate);
+}
+
+std::optional<identity::Certificate> TlsIdentity::joining_certificate() const {
+  const std::lock_guard lock(mutex_);
+  return joining_certificate_;
+}
+
 core::Result<std::shared_ptr<const TlsContexts>> TlsIdentity::make(const Credentials& credentials) const {
   KADENZA_TRY(const auto own, parse(credentials.certificate, "The node's certificate"));
   KADENZA_TRY(auto authorities, parse(credentials.authorities, "The certificate of the cluster's authority"));

@@ -2,11 +2,14 @@
 #pragma once
 
 #include <atomic>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <openssl/types.h>
@@ -52,6 +55,21 @@ class TlsIdentity {
   /// New handshakes use these; connections that exist stay. As create(); on an error the old ones stay.
   core::Result<void> replace(const Credentials& credentials);
 
+  /// What the cluster document says about a node. An id is the hash of the key that the handshake proves, so
+  /// a listed member is accepted whoever signed its certificate, and also after it has expired.
+  enum class Listing : std::uint8_t { kUnknown, kListed, kRemoved };
+  /// Before the first handshake; `listing` is called from any thread. Without it every node is unknown.
+  void set_listing(std::function<Listing(const core::NodeId&)> listing) { listing_ = std::move(listing); }
+  Listing listing(const core::NodeId& id) const { return listing_ ? listing_(id) : Listing::kUnknown; }
+
+  /// A member has refused this node because it was removed from the cluster.
+  void note_revoked() const noexcept { revoked_ = true; }
+  bool revoked() const noexcept { return revoked_; }
+
+  /// Shown to joining nodes in place of the node's certificate: they trust only the authority in their token.
+  void set_joining_certificate(identity::Certificate certificate);
+  std::optional<identity::Certificate> joining_certificate() const;
+
   const core::NodeId& id() const noexcept { return id_; }
   bool is_member(const core::NodeId& id) const { return is_member_(id); }
   std::shared_ptr<const TlsContexts> contexts() const;
@@ -67,9 +85,12 @@ class TlsIdentity {
   core::NodeId id_;
   std::shared_ptr<EVP_PKEY> key_;
   IsMember is_member_;
+  std::function<Listing(const core::NodeId&)> listing_;
+  mutable std::atomic<bool> revoked_ = false;
   std::atomic<core::FeatureLevel> required_level_ = core::kFirstFeatureLevel;
-  mutable std::mutex mutex_;  ///< guards contexts_
+  mutable std::mutex mutex_;  ///< guards what follows
   std::shared_ptr<const TlsContexts> contexts_;
+  std::optional<identity::Certificate> joining_certificate_;
 };
 
 /// For a client without a certificate, who wants to join: no server, no authorities.

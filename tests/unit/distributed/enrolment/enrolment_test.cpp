@@ -415,9 +415,10 @@ TEST_F(EnrolmentTest, MembersLearnTheAuthoritiesOfNewIssuers) {
   ASSERT_TRUE(world_.run(first_.enrolment->make_issuer(second.id())));
   ASSERT_TRUE(world_.run(third.enrolment->refresh()));
   const auto known = (*identity::NodeIdentity::load(third.files.membership))->authorities;
-  const auto seconds = (*identity::NodeIdentity::load(second.files.membership))->certificate;
-  EXPECT_EQ(*check_certificate(seconds, known, world_.clock.wall_now()), second.id());
-  EXPECT_TRUE(seconds.signed_by((*identity::Authority::load(second.files.authority))->certificate()));
+  TestNode& fourth = world_.add_joined(second, "fourth");
+  const auto fourths = (*identity::NodeIdentity::load(fourth.files.membership))->certificate;
+  EXPECT_EQ(*check_certificate(fourths, known, world_.clock.wall_now()), fourth.id());
+  EXPECT_TRUE(fourths.signed_by((*identity::Authority::load(second.files.authority))->certificate()));
 }
 
 TEST_F(EnrolmentTest, CertificatesAreRenewedInTime) {
@@ -436,7 +437,7 @@ TEST_F(EnrolmentTest, CertificatesAreRenewedInTime) {
   }
 }
 
-TEST_F(EnrolmentTest, AfterALongTimeAwayAnIssuerStartsByItselfAndOthersNeedAToken) {
+TEST_F(EnrolmentTest, AfterALongTimeAwayEveryMemberStartsAndRenews) {
   TestNode& second = world_.add_joined(first_, "second");
   world_.clock.ahead = 24h * 400;
   const auto start = [&](const TestNode& node) {
@@ -445,7 +446,10 @@ TEST_F(EnrolmentTest, AfterALongTimeAwayAnIssuerStartsByItselfAndOthersNeedAToke
     const SaveDocument save = [](std::string_view) { return Result<void>(); };
     return world_.run(take_standing(std::move(options), refuse_connection, save, world_.clock));
   };
-  EXPECT_EQ(start(second).error().code, Errc::kForbidden);
+  EXPECT_TRUE(start(second));
+  ASSERT_TRUE(world_.run(second.enrolment->refresh()));
+  EXPECT_TRUE((*identity::NodeIdentity::load(second.files.membership))
+                  ->certificate.valid_at(world_.clock.wall_now()));
   const auto standing = start(first_);
   ASSERT_TRUE(standing) << standing.error().detail;
   const auto kept = *identity::NodeIdentity::load(first_.files.membership);

@@ -38,5 +38,19 @@ TEST(Membership, NamesAreUnique) {
   }
 }
 
+TEST(Membership, OnlyTheLongestStandingStoringMembersMakeThemselvesIssuers) {
+  std::vector<Member> members(33);
+  for (std::uint8_t i = 0; Member & member : members) {
+    member.id = core::NodeId{{++i}};
+    member.since = core::WallTime(std::chrono::seconds(i));
+    member.stores = true;
+  }
+  EXPECT_TRUE(should_issue(members, members[31].id));
+  EXPECT_FALSE(should_issue(members, members[32].id));
+  members[0].stores = false;
+  EXPECT_FALSE(should_issue(members, members[0].id));
+  EXPECT_TRUE(should_issue(members, members[32].id));
+}
+
 }  // namespace
 }  // namespace kadenza::distributed::enrolment

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "core/error.hpp"
+#include "core/health.hpp"
+#include "core/ids.hpp"
+#include "distributed/enrolment/membership.hpp"
+
+namespace kadenza::distributed::enrolment {
+
+/// What a node has found out before it removes a member.
+struct RemovalFacts {
+  Member member;
+  std::vector<Member> members;  ///< all, including that one
+  /// The members that answered, this node included, with the number of their undelivered documents.
+  std::map<core::NodeId, std::uint64_t> online;
+  core::Result<core::SongSet> songs;  ///< those that no other online member has
+  /// The web authority of this node's HTTPS certificate, if `member` created it. Release 0.1.0 publishes
+  /// none.
+  std::optional<core::Digest> web_root;
+};
+
+/// kConflict, listing every risk with its remedy, unless the removal is safe without confirmation. Pure.
+core::Result<void> check_removal(const RemovalFacts& facts);
+
+}  // namespace kadenza::distributed::enrolment
