@@ -3,6 +3,7 @@
 import pytest
 from cluster import Cluster, at_node
 from disks import health, problems
+from fixtures import formats
 from kadenza import assert_problem, wait_until
 
 
@@ -33,6 +34,14 @@ def test_missing_and_corrupt_files_of_a_standalone_node(new_node, next_tune):
         node.stored(tune)
     assert health(node)["lost"]["count"] == 0
     assert node.audio(songs[1]["id"]).content == tunes[1]
+
+
+def test_a_song_whose_cover_is_missing_is_not_lost(new_node, next_tune):
+    node = new_node()
+    song = node.stored(next_tune(cover=formats.cover_jpeg()))
+    next(path for digest, path in node.blobs().items() if digest != song["audio_hash"]).unlink()
+    assert node.json(f"/audio/{song['audio_hash']}")["song"] is None
+    assert health(node)["lost"]["count"] == 0
 
 
 def test_songs_of_a_dead_node_are_unavailable_until_its_removal_and_then_lost(new_node, next_tune):

@@ -78,6 +78,10 @@ void HandOver::forget_silent(const core::SongId& id, const placement::Order& ord
   });
 }
 
+void HandOver::forget_leases_of(const core::NodeId& node) {
+  for (auto& [id, answers] : answers_) answers.promised_until.erase(node);
+}
+
 std::vector<core::NodeId> HandOver::without_room(const Offer& offer) const {
   const auto now = parts_.clock.now();
   std::vector<core::NodeId> nodes;

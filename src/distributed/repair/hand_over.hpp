@@ -65,6 +65,8 @@ class HandOver {
   bool is_safe(const core::SongId& id) const;
   /// Fewer than R others can take it, as far as was asked: they have no room, or there are too few of them.
   bool is_homeless(const core::SongId& id) const;
+  /// The node has lost its disk, and with it the copies that it leased.
+  void forget_leases_of(const core::NodeId& node);
 
  private:
   /// What the others said of one song.

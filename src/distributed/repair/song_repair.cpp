@@ -68,7 +68,8 @@ void SongRepair::add_methods(peers::Handlers& handlers) {
       [this](peers::Caller caller, v1::CompareRequest request) -> core::Task<Result<v1::CompareReply>> {
         parts_.directory.note_caller(caller.id);
         parts_.directory.note_leaving(caller.id, false);
-        if (request.disk_changed()) occasions_.request_round();
+        if (request.disk_changed())
+          background_.spawn([this, id = caller.id] { return note_disk_change(id); });
         // Without its disk this node shows no songs. The others offer them, get NO_ROOM and turn to the next.
         if (!core::is_readable(parts_.songs.disk().state)) co_return answer_comparison(request, held_, {});
         co_return answer_comparison(request, held_, *duties_.shared_with(caller.id));
@@ -163,6 +164,12 @@ core::Task<SongRepair::Round> SongRepair::compare_with(std::vector<kademlia::Con
   if (parts_.directory.is_leaving() || !core::is_readable(disk)) co_return round;
   for (const auto& other : others) co_await compare_with(other, round);
   co_return round;
+}
+
+core::Task<void> SongRepair::note_disk_change(core::NodeId other) {
+  hand_over_.forget_leases_of(other);
+  occasions_.request_round();
+  co_return;
 }
 
 /// A node that misses this notices at its next round.

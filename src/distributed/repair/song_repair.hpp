@@ -98,6 +98,7 @@ class SongRepair {
   core::Task<void> load();
   core::Task<Round> compare_with(std::vector<kademlia::Contact> others);
   core::Task<void> compare_with(kademlia::Contact other, Round& round);
+  core::Task<void> note_disk_change(core::NodeId other);
   core::Task<void> announce_disk_change(const std::vector<kademlia::Contact>& others);
   core::Task<Wanted> own(std::vector<HeldCopy> missing);
   core::Task<void> fetch_all(kademlia::Contact source, Wanted& wanted, Round& round);

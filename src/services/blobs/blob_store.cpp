@@ -45,7 +45,7 @@ core::Result<std::size_t> read_into(const DiskFile& file, std::span<std::uint8_t
   if (!file.may_hang()) return file.run([&](int descriptor) { return read(descriptor, out); });
   // An abandoned read must not write into the caller's memory.
   const auto buffer = std::make_shared<std::vector<std::uint8_t>>(out.size());
-  const auto got = file.run([buffer, read](int descriptor) { return read(descriptor, *buffer); });
+  auto got = file.run([buffer, read](int descriptor) { return read(descriptor, *buffer); });
   if (got) std::copy_n(buffer->begin(), *got, out.begin());
   return got;
 }

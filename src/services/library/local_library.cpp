@@ -143,7 +143,10 @@ Result<std::unique_ptr<core::AudioStream>> LocalLibrary::Parts::stream(
                                   range.offset, range.offset + range.length));
   }
   auto marks = verified.of(record->song.audio, blob.get(), record->chunks.size(), options.clock->now());
-  auto on_rotten = [this, id = record->song.id] { song_store.note_rotten(id); };
+  auto on_rotten = [this, id = record->song.id] {
+    song_store.note_corrupt_audio(id);
+    song_store.note_rotten(id);
+  };
   return std::make_unique<LocalAudioStream>(std::move(record), std::move(blob), std::move(marks), range,
                                             options.audio, std::move(on_rotten));
 }

@@ -145,7 +145,10 @@ Result<void> LocalSongStore::verify_now(const core::SongId& id, std::uint64_t fi
   }));
   std::vector<std::uint8_t> scratch(core::kChunkBytes);
   for (auto chunk = first; chunk < end; ++chunk) {
-    KADENZA_TRY_VOID(blobs::read_verified_chunk(blob, chunk, record->chunks[chunk], scratch));
+    const auto read = blobs::read_verified_chunk(blob, chunk, record->chunks[chunk], scratch);
+    if (read) continue;
+    if (read.error().code == Errc::kCorrupted) note_corrupt_audio(id);
+    return std::unexpected(read.error());
   }
   if (first == 0 && record->song.cover) {
     KADENZA_TRY_VOID(there(library_.blobs.read_all(*record->song.cover, kCoverBytesMax)));
@@ -166,8 +169,12 @@ void LocalSongStore::note_stored(const core::Song& song) {
 
 void LocalSongStore::note_rotten(const core::SongId& id) {
   const std::lock_guard lock(mutex_);
-  corrupt_.insert(id);
   if (watcher_.rotten) watcher_.rotten(id);
+}
+
+void LocalSongStore::note_corrupt_audio(const core::SongId& id) {
+  const std::lock_guard lock(mutex_);
+  corrupt_.insert(id);
 }
 
 void LocalSongStore::note_healed(const core::SongId& id) {

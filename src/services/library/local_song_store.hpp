@@ -51,6 +51,8 @@ class LocalSongStore final : public SongStore {
 
   void note_stored(const core::Song& song);
   void note_rotten(const core::SongId& id);
+  /// Takes the song out of inventory(), which a bad cover must not.
+  void note_corrupt_audio(const core::SongId& id);
   void note_healed(const core::SongId& id);
   void note_disk_changed();
 

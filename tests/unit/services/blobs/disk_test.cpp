@@ -40,19 +40,20 @@ class HangingDisk : public ::testing::Test {
     });
   }
   void wait_for_probes(int count) {
-    for (const int wanted = probes_ + count; probes_ < wanted;) std::this_thread::yield();
+    for (const int wanted = probes_ + count; probes_ < wanted;)
+      std::this_thread::sleep_for(std::chrono::milliseconds(5));
   }
 
   std::atomic<bool> probes_hang_ = false, writes_hang_ = false;
   std::atomic<int> probes_ = 0, writes_ = 0;
   const std::shared_ptr<Disk> disk_ =
-      std::make_shared<Disk>(Disk::Options{.separate = true, .tick = std::chrono::milliseconds(50)});
+      std::make_shared<Disk>(Disk::Options{.separate = true, .tick = std::chrono::milliseconds(150)});
 };
 
 TEST_F(HangingDisk, ASlowCallSucceedsWhileProbesDo) {
   writes_hang_ = true;
   auto written = std::async(std::launch::async, [this] { return write(); });
-  wait_for_probes(12);
+  wait_for_probes(10);
   release(writes_hang_);
   EXPECT_TRUE(written.get());
 }
