@@ -42,9 +42,12 @@ def next_node(host, issuer, binary=BINARY):
     return first_node(host, words, binary)
 
 
-def form_cluster(machines, binary=BINARY):
-    first = first_node(machines[0], binary=binary).start()
-    nodes = [first, *(next_node(host, first, binary).start() for host in machines[1:])]
+def form_cluster(machines, binary=BINARY, options=()):
+    nodes = []
+    for host in machines:
+        node = next_node(host, nodes[0], binary) if nodes else first_node(host, binary=binary)
+        node.options += options
+        nodes.append(node.start())
     wait_connected(nodes)
     return nodes
 

@@ -75,7 +75,7 @@ def test_nothing_acknowledged_is_lost(hosts, seed, rounds):
     machines, laptop = [hosts.host(lan) for _ in range(5)], hosts.host(lan)
     for host in machines if clocks else []:
         host.set_clock(0)
-    nodes = form_cluster(machines)
+    nodes = form_cluster(machines, options=["--log-level", "debug"])
     operate(nodes[0], "account", "add", "ana", "--role", "admin", "--password-stdin", input=PASSWORD)
     workload = Workload(nodes)
     laptop.call(workload.set_up, rounds)

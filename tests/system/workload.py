@@ -165,7 +165,7 @@ class Workload:
             lambda: write(("lyrics", song), text, "PUT", f"/songs/{song}/lyrics", data=text),
             set_cover,
             replace_audio,
-            lambda: write(("removed", removable), True, "DELETE", f"/songs/{removable}"),
+            lambda: write(("removed", removable), True, "DELETE", f"/songs/{removable}", may_not_exist=True),
             lambda: write(("removed", removable), False, "POST", f"/songs/{removable}/restore"),
             lambda: write(("star", song), flag or None, star, f"/songs/{song}/star"),
             lambda: write(("star", album), flag or None, star, f"/albums/{album}/star"),
