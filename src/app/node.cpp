@@ -303,8 +303,12 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
 
 void Node::Parts::start_eraser() {
   using services::listeners::Eraser;
-  Eraser::Parts parts{library->documents(), clock, eraser_timers,
-                      [this] { return accounts().book().removed_accounts(); }};
+  Eraser::Parts parts{library->documents(), clock, eraser_timers, [this] {
+                        auto keys = accounts().book().removed_accounts();
+                        // The local token of the command line goes on using this account's data.
+                        std::erase(keys, services::accounts::kFirstUser);
+                        return keys;
+                      }};
   if (music) {
     parts.merge = [this](core::DocumentId id,
                          services::documents::Document erased) -> core::Task<Result<void>> {

@@ -76,6 +76,17 @@ def test_removal_erases_a_users_data_but_not_that_of_the_next_with_the_name(new_
     assert playlist_names(node, second) == playlist_names(node, node.token) == ["Summer"]
 
 
+def test_the_command_line_keeps_its_data_when_the_first_admin_is_removed(new_node):
+    node = new_node()
+    new_playlist(node, node.token, "Summer")
+    new_playlist(node, new_user(node, "ana", "the first password"), "Diary")
+    assert node.request("POST", "/users", json={"user": "ben", "password": "a long password", "role": "admin"}).ok
+    account(node, "remove", "admin")
+    account(node, "remove", "ana")
+    wait_until(lambda: not stores(node, "Diary"), "the removals have been carried out")
+    assert playlist_names(node, node.token) == ["Summer"]
+
+
 def test_a_node_that_was_off_erases_a_removed_users_data(cluster):
     one, other, absent = cluster.grow(3)
     token = new_user(one, "ana", "the first password")

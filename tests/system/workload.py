@@ -160,7 +160,7 @@ class Workload:
         star = "PUT" if flag else "DELETE"
         random.choice([
             lambda: self.upload(node),
-            lambda: self.upload(node, title="Intro", album="Live", track=1),
+            lambda: self.upload(node, title="Intro", album="Live", track=1, year=1000 + number),
             lambda: write(("year", song), year, "PATCH", f"/songs/{song}", {"year": year}),
             lambda: write(("lyrics", song), text, "PUT", f"/songs/{song}/lyrics", data=text),
             set_cover,

@@ -300,8 +300,7 @@ core::Result<core::Principal> PasswordAccounts::authenticate(std::string_view to
   const core::Digest hash = core::sha256(token);
   if (hash == state_->local_token_hash) {
     const auto first = state_->book->user(kFirstUser);
-    // Once that user is removed, whatever is stored under its key is erased.
-    return core::Principal{std::string(kFirstUser), core::Role::kAdmin, first ? first->account_id : "local"};
+    return core::Principal{std::string(kFirstUser), core::Role::kAdmin, first ? first->account_id : ""};
   }
   auto session = state_->book->check(token, hash, state_->config.clock->wall_now());
   if (!session) {

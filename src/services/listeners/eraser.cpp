@@ -75,10 +75,12 @@ core::Task<core::Result<void>> Eraser::sweep() {
 core::Task<core::Result<void>> Eraser::store_erased(core::DocumentId id, documents::Document document) {
   if (parts_.merge) co_return co_await parts_.merge(id, std::move(document));
   using State = documents::DocumentStore::State;
+  // A standalone node leaves no tombstones: if it joined a cluster, they would hit that cluster's user of the
+  // same name.
   documents::DocumentStore::Change change = [&](const State& before) -> core::Result<State> {
-    if (!before) return before;
+    if (!before || document.removed) return State();
     KADENZA_TRY(auto current, documents::decode(*before));
-    current.merge(document);
+    for (const auto& field : erased()->fields_in(id, current)) current.fields.drop(field);
     return State(documents::encode(current));
   };
   co_return co_await parts_.store.update(id, std::move(change));

@@ -21,7 +21,8 @@ namespace kadenza::services::listeners {
 /// Erases the personal data of removed accounts from this node's documents (docs/personal-data.md).
 ///
 /// Every node does this by itself, on the evidence of the removal alone, so it needs no other node and an
-/// interrupted erasure resumes at the next start. The tombstones replicate like any other change.
+/// interrupted erasure resumes at the next start. In a cluster, the tombstones replicate like any other
+/// change.
 class Eraser {
  public:
   using Merge = std::function<core::Task<core::Result<void>>(core::DocumentId, documents::Document)>;
@@ -31,7 +32,7 @@ class Eraser {
     const core::Clock& clock;
     core::Timers& timers;
     std::function<std::vector<std::string>()> removed_accounts;  ///< their keys, from memory
-    Merge merge = nullptr;  ///< into the stored copy; null if `store` may be written directly
+    Merge merge = nullptr;  ///< into the stored copy; null on a standalone node
   };
   explicit Eraser(Parts parts);
 

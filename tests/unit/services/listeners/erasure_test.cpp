@@ -75,7 +75,13 @@ class Erasure : public ::testing::TestWithParam<core::FeatureLevel> {
   core::SeededRandom random{1};
   StoredListeners listeners{{store, library, clock, random, nullptr, [] { return GetParam(); }}};
   std::vector<std::string> removed;
-  Eraser eraser{{stored, clock, timers, [this] { return removed; }}};
+  Eraser standalone{{stored, clock, timers, [this] { return removed; }}};
+  Eraser eraser{{stored, clock, timers, [this] { return removed; },
+                 [this](core::DocumentId id, const documents::Document& erased) {
+                   return stored.update(id, [state = documents::encode(erased)](const auto&) {
+                     return core::Result<documents::DocumentStore::State>(state);
+                   });
+                 }}};
 };
 
 TEST_P(Erasure, TakesEverythingOfOneAccountAndNothingOfOthersWithItsName) {
@@ -110,6 +116,20 @@ TEST_P(Erasure, TakesEverythingOfOneAccountAndNothingOfOthersWithItsName) {
     eraser.filter(id, returning);
     EXPECT_EQ(returning.removed.has_value(), !after.contains(id));
     EXPECT_TRUE(returning.removed || documents::encode(returning) == after.at(id));
+  }
+}
+
+TEST_P(Erasure, OnAStandaloneNodeLeavesNoTombstoneThatCouldHitAClustersUser) {
+  use_everything({"ana", core::Role::kListener, ""}, "secret");
+  removed.emplace_back("ana");
+  ASSERT_TRUE(finish(standalone.sweep()));
+  const auto page = finish(stored.page(std::nullopt, 1000));
+  for (const auto& one : page.value()) {
+    const auto document = documents::decode(*one.state).value();
+    EXPECT_FALSE(document.removed);
+    for (const auto& field : document.fields.entries())
+      EXPECT_FALSE(field.first.contains("ana")) << field.first;
+    EXPECT_FALSE(one.state->contains("secret"));
   }
 }
 
