@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/sha256.hpp"
+#include "middleware/health.hpp"
 #include "middleware/json_answers.hpp"
 
 namespace kadenza::middleware {
@@ -15,6 +16,7 @@ namespace {
 namespace http = boost::beast::http;
 namespace json = boost::json;
 
+constexpr const char* kSessionPath = "/api/v1/session";
 constexpr std::size_t kAnswerBytesMax = 48u << 20;
 constexpr std::chrono::minutes kCallTimeout{3}, kCutTimeout{35};
 /// A smaller file is sent as quickly as it is asked for.
@@ -111,9 +113,24 @@ std::string percent_encoded(std::string_view text) {
 Client::Client(std::vector<Server> servers, HttpClient::Config config)
     : nodes_(std::move(servers), std::move(config)) {}
 
+core::Task<core::Result<Response>> Client::send(Request& request) {
+  // A write that goes to one node only must not go to one that is cut off, or dead behind its reverse proxy.
+  // A one-time code is known to one node anyway.
+  if (!request.repeatable && nodes_.book().nodes().size() > 1 && request.head.target() != kSessionPath) {
+    Request probe(http::verb::get, "/readyz");
+    const Failover::Wanted has_quorum = [this](const Response& response) {
+      const bool cut_off = is_cut_off(response);
+      if (cut_off) nodes_.avoid(response.endpoint());
+      return !cut_off;
+    };
+    (void)co_await nodes_.send(probe, has_quorum);
+  }
+  co_return co_await nodes_.send(request);
+}
+
 core::Task<core::Result<json::object>> Client::ask(Request& request, Endpoint* answered) {
   request.head.set(http::field::accept, "application/json");
-  KADENZA_CO_TRY(Response response, co_await nodes_.send(request));
+  KADENZA_CO_TRY(Response response, co_await send(request));
   if (response.status() >= 400) {
     KADENZA_CO_TRY(core::Error problem, co_await read_problem(response));
     co_return std::unexpected(std::move(problem));
@@ -251,7 +268,7 @@ Download Client::audio(std::string_view id, std::uint64_t offset) {
 
 core::Task<core::Result<LogIn>> Client::open_session(std::string text, bool known_everywhere) {
   TextBody body(std::move(text));
-  Request request(http::verb::post, "/api/v1/session");
+  Request request(http::verb::post, kSessionPath);
   request.head.set(http::field::content_type, "application/json");
   request.body = &body;
   request.has_own_login = known_everywhere;

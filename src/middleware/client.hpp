@@ -205,6 +205,8 @@ class Client {
   core::Task<core::Result<UploadAnswer>> upload(FileBody& file, UploadDetails details = {});
   /// Stores the track of an album image that `details.query` describes.
   core::Task<core::Result<UploadAnswer>> upload_track(std::string image, UploadDetails details);
+  /// As Failover::send(), but finds a ready node first for a request that is not repeatable.
+  core::Task<core::Result<Response>> send(Request& request);
   /// Any request. The answer is a JSON object, or empty for 204. `body` may be null.
   core::Task<core::Result<boost::json::object>> call(boost::beast::http::verb method, std::string target,
                                                      RequestBody* body = nullptr,

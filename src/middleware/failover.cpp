@@ -91,6 +91,12 @@ core::Task<core::Result<core::Error>> read_problem(Response& response) {
   core::Error problem{code_of_status(response.status()),
                       core::message("http_status_unexpected", "{} responded with status {}.",
                                     response.endpoint().url(), response.status())};
+  if (is_elsewhere_better(response.status())) {
+    problem.detail = core::message("gateway_failed",
+                                   "{} responded with status {}: the node is down or too slow. If you made a "
+                                   "change, check whether it took effect before you repeat it.",
+                                   response.endpoint().url(), response.status());
+  }
   KADENZA_CO_TRY(const std::string body, co_await response.read_all(kProblemBytesMax));
   boost::system::error_code malformed;
   const json::value value = json::parse(body, malformed);

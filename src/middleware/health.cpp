@@ -63,8 +63,7 @@ core::Task<std::optional<Health>> probe(std::shared_ptr<HttpClient> http, Endpoi
   if (!answer) co_return std::nullopt;
   const core::Result<std::string> body = co_await answer->read_all(kHealthBytesMax);
   if (!body) co_return std::nullopt;
-  co_return Health{answer->status(), std::chrono::steady_clock::now() - asked,
-                   answer->headers()["Kadenza-Quorum"] == "false"};
+  co_return Health{answer->status(), std::chrono::steady_clock::now() - asked, is_cut_off(*answer)};
 }
 
 core::Task<core::Result<Response>> send_watched(std::shared_ptr<HttpClient> http, Endpoint endpoint,
@@ -77,6 +76,10 @@ core::Task<core::Result<Response>> send_watched(std::shared_ptr<HttpClient> http
   };
   core::spawn(executor, watch(watched, http, endpoint, times), std::move(ended));
   co_return co_await http->send(std::move(endpoint), request, &watched->leash);
+}
+
+bool is_cut_off(const Response& ready) {
+  return ready.headers()["Kadenza-Quorum"] == "false";
 }
 
 }  // namespace kadenza::middleware

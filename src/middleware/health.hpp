@@ -29,4 +29,7 @@ struct ProbeTimes {
 core::Task<core::Result<Response>> send_watched(std::shared_ptr<HttpClient> http, Endpoint endpoint,
                                                 Request& request, ProbeTimes times);
 
+/// Whether a response to /readyz says that the node has no quorum.
+bool is_cut_off(const Response& ready);
+
 }  // namespace kadenza::middleware

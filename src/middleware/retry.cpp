@@ -46,9 +46,12 @@ bool is_repeatable(http::verb method, std::string_view target) {
     case http::verb::get:
     case http::verb::head:
     case http::verb::options:
-    case http::verb::put:
-    case http::verb::delete_:
       return true;
+    case http::verb::put:  // a second change of password would find the session ended
+      return path != "/api/v1/account/password";
+    case http::verb::delete_:  // a second removal would be answered "not found"
+      return path == "/api/v1/session" || path.ends_with("/star") || path.ends_with("/cover") ||
+             path.ends_with("/lyrics");
     case http::verb::post:
       return is_upload(method, target) || (corrects && path.ends_with("/restore"));
     case http::verb::patch:

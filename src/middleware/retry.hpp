@@ -24,9 +24,9 @@ struct Backoff {
 /// A request whose answer may have to wait until a file is read or replicated.
 bool is_upload(boost::beast::http::verb method, std::string_view target);
 
-/// Whether a node may get this request a second time without harm: the idempotent methods (RFC 9110 section
-/// 9.2.2), uploads, tag corrections and restores. Subsonic apps also write with GET and read with
-/// POST, so under /rest the endpoint's name decides.
+/// Whether this request has the same effect and answer when it is sent twice: reads, uploads, tag
+/// corrections, restores, and requests that set or clear a value. Subsonic apps also write with GET and read
+/// with POST, so under /rest the endpoint's name decides.
 bool is_repeatable(boost::beast::http::verb method, std::string_view target);
 
 /// Whether two nodes may be asked this at the same time: it only reads.

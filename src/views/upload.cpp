@@ -296,7 +296,8 @@ core::Task<Response> post_song(Environment& environment, Request& request) {
   environment.metrics.upload_done(outcome->added ? "added" : "already_there");
   auto response = json_response(to_json(*outcome, receiver.guessed()),
                                 outcome->added ? http::status::created : http::status::ok);
-  response.add("Location", "/api/v1/songs/" + outcome->song.id.text());
+  response.add("Location",
+               std::string(request.forwarded_prefix()) + "/api/v1/songs/" + outcome->song.id.text());
   co_return response;
 }
 

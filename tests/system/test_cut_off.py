@@ -107,6 +107,24 @@ def test_a_lone_node_that_was_off_does_not_answer_not_found(cluster, next_tune):
     assert app.raw("getStarred2").status_code == 503
 
 
+def test_a_command_that_cannot_be_retried_avoids_a_node_that_is_cut_off(cluster, next_tune, tmp_path):
+    home, *others = cluster.grow(3, through_a_way=True)
+    [song] = upload(cluster, next_tune, "A")
+    ana = User.create(home, "ana")
+    for node in others:
+        ana.at(node)
+    listed = tmp_path / "Mix.m3u"
+    listed.write_text(f"#EXTINF:1,{song['artist']} - {song['title']}\nA.mp3\n")
+    for node in cluster.nodes:
+        home.token_file.with_name(node.token_file.name).write_text(ana.token)
+    with Partition([home], others):
+        wait_until(lambda: ana.request("GET", "/playlists") is not None
+                   and ana.request("GET", "/readyz").headers.get("Kadenza-Quorum") == "false", "it is cut off", 90)
+        result = home.cli("playlist", "import", listed, "--server", ",".join(node.url for node in cluster.nodes))
+        assert result.returncode == 0, result.stderr
+        assert [playlist["name"] for playlist in ana.at(others[0]).items("/playlists")] == ["Mix"]
+
+
 @pytest.mark.full
 def test_the_proxy_leaves_its_only_given_node_when_that_is_cut_off(cluster, next_tune, tmp_path):
     home, *others = cluster.grow(3, through_a_way=True)

@@ -38,6 +38,8 @@ def test_the_player_and_the_api_work_behind_the_example(new_node, next_tune, tmp
             added = node.http.post(f"{url}/api/v1/songs", data=tune, params={"title": "音" * 340, "artist": "楽" * 340})
             audio = node.http.get(f"{url}/api/v1/songs/{added.json()['song']['id']}/audio?download=1")
             assert audio.content == tune and audio.headers["Content-Disposition"].endswith(".mp3")
+            for created in (added, node.http.post(f"{url}/api/v1/playlists", json={"name": "Mix"})):
+                assert urljoin(url, created.headers["Location"]).startswith(f"{url}/api/v1/")
             assert node.http.post(f"{url}/api/v1/session/code").json()["url"].startswith(f"{url}/#code=")
         finally:
             proxy.terminate()

@@ -16,7 +16,7 @@ constexpr std::size_t kPersonalDataBytesMax = 256U << 20U;
 constexpr auto kExportTimeout = std::chrono::minutes(2);
 
 core::Task<core::Result<std::string>> body_of(middleware::Client& client, middleware::Request& request) {
-  KADENZA_CO_TRY(auto response, co_await client.nodes().send(request));
+  KADENZA_CO_TRY(auto response, co_await client.send(request));
   if (response.status() >= 400) {
     KADENZA_CO_TRY(auto problem, co_await middleware::read_problem(response));
     co_return std::unexpected(std::move(problem));

@@ -41,8 +41,8 @@ Response playlist_response(const Request& request, const core::Playlist& playlis
   return json_response(json.end_object().take(), status);
 }
 
-Response with_location(Response response, const core::PlaylistId& id) {
-  response.add("Location", "/api/v1/playlists/" + id.text());
+Response with_location(const Request& request, Response response, const core::PlaylistId& id) {
+  response.add("Location", std::string(request.forwarded_prefix()) + "/api/v1/playlists/" + id.text());
   return response;
 }
 
@@ -92,7 +92,8 @@ Reply post_playlist(Environment& environment, Request& request) {
   KADENZA_CO_TRY(auto content, playlist_edit(body.object));
   KADENZA_CO_TRY(const auto playlist, co_await environment.listeners->create_playlist(
                                           caller(request), std::move(content), request.deadline));
-  co_return with_location(playlist_response(request, playlist, http::status::created), playlist.info.id);
+  co_return with_location(request, playlist_response(request, playlist, http::status::created),
+                          playlist.info.id);
 }
 
 Reply get_playlist(Environment& environment, Request& request) {
@@ -140,7 +141,7 @@ Reply import_m3u(Environment& environment, Request& request) {
   for (const auto& entry : read.unmatched) {
     json.begin_object().member("line", entry.line).member("text", entry.location).end_object();
   }
-  co_return with_location(json_response(json.end_array().end_object().take(), http::status::created),
+  co_return with_location(request, json_response(json.end_array().end_object().take(), http::status::created),
                           playlist.info.id);
 }
 

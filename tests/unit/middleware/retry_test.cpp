@@ -36,6 +36,9 @@ TEST(Retry, OnlyWhatDoesNoHarmTwiceIsRepeatable) {
   EXPECT_TRUE(is_repeatable(verb::post, "/api/v1/songs/x/restore"));
   EXPECT_FALSE(is_repeatable(verb::post, "/api/v1/songs/x/revert-audio"));
   EXPECT_FALSE(is_repeatable(verb::post, "/api/v1/playlists/import"));
+  EXPECT_TRUE(is_repeatable(verb::delete_, "/api/v1/songs/x/star"));
+  EXPECT_FALSE(is_repeatable(verb::delete_, "/api/v1/songs/x"));
+  EXPECT_FALSE(is_repeatable(verb::put, "/api/v1/account/password"));
   EXPECT_FALSE(is_repeatable(verb::patch, "/api/v1/playlists/x"));
   EXPECT_FALSE(is_repeatable(verb::post, "/api/v1/songs/x"));
   EXPECT_FALSE(is_repeatable(verb::patch, "/api/v1/songs"));

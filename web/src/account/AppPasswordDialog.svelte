@@ -2,6 +2,7 @@
   Creates an app password and shows, once, what to enter in a Subsonic app. -->
 <script lang="ts">
   import { createAppPassword } from '../api/accounts';
+  import { appServer } from '../api/links';
   import { t } from '../i18n/index.svelte';
   import { session } from '../session.svelte';
   import { explaining } from '../ui/attempt';
@@ -18,7 +19,8 @@
 
   async function run() {
     if (made) return 'open';
-    made = await explaining(createAppPassword(label.trim()), { 409: t('apps.taken') });
+    const created = await explaining(createAppPassword(label.trim()), { 409: t('apps.taken') });
+    made = { password: created.password, server: await appServer(created) };
     oncreated();
     return 'open';
   }

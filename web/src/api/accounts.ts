@@ -69,7 +69,7 @@ export const endSession = (id: string) => request<void>('DELETE', `/sessions/${i
 export const endOtherSessions = () => request<void>('DELETE', '/sessions');
 
 export const appPasswords = () => items<AppPassword>('/app-passwords');
-export const createAppPassword = (label: string) => request<AppPassword & { password: string; server: string }>('POST', '/app-passwords', { label });
+export const createAppPassword = (label: string) => request<AppPassword & { password: string; server?: string }>('POST', '/app-passwords', { label });
 export const revokeAppPassword = (id: string) => request<void>('DELETE', `/app-passwords/${id}`);
 
 export const users = () => items<User>('/users');

@@ -111,7 +111,7 @@ export const logIn = (user: string, password: string) =>
   request<api.Session>('POST', '/session', { user, password });
 export const redeem = (code: string) => request<api.Session>('POST', '/session', { code });
 export const logOut = () => request<void>('DELETE', '/session');
-export const oneTimeCode = () => request<{ url: string; expires_in_s: number }>('POST', '/session/code');
+export const oneTimeCode = () => request<{ code: string; url?: string; expires_in_s: number }>('POST', '/session/code');
 
 /**
  * The address of a song's audio or cover for elements, which cannot set header fields. The service worker adds the

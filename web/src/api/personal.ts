@@ -88,7 +88,8 @@ export interface ShareItem {
 }
 export interface Share {
   id: string;
-  url: string;
+  path: string;
+  url?: string;
   description: string;
   expires: string | null;
   visits: number;

@@ -4,6 +4,7 @@
   import * as accounts from '../api/accounts';
   import { Answer } from '../api/pager.svelte';
   import * as personal from '../api/personal';
+  import { shareLink } from '../api/links';
   import { date, joined } from '../format';
   import { t } from '../i18n/index.svelte';
   import { saveFile } from '../library/save_file';
@@ -22,7 +23,9 @@
     confirmAction(t('action.revoke_named', { name: label }), t('apps.revoke.why'), t('action.revoke'), () => accounts.revokeAppPassword(id).then(apps.load));
   const revokeShare = ({ id, description }: personal.Share) =>
     confirmAction(t('action.revoke_named', { name: description }), t('share.revoke.why'), t('action.revoke'), () => personal.deleteShare(id).then(shares.load));
-  function showShare({ description, url: value }: personal.Share) {
+  async function showShare(share: personal.Share) {
+    const { description } = share;
+    const value = await shareLink(share);
     openDialog(import('../ui/CopyDialog.svelte'), { title: description, text: t('share.about'), label: t('share.link'), value, qr: true });
   }
 </script>

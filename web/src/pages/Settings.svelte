@@ -2,6 +2,7 @@
 <script lang="ts">
   import { version } from '../../package.json';
   import * as api from '../api/client';
+  import { signInLink } from '../api/links';
   import { Answer } from '../api/pager.svelte';
   import { bytes, joined, songCount, span } from '../format';
   import { language, languages, speak, t, type Language } from '../i18n/index.svelte';
@@ -26,8 +27,8 @@
   let link = $state.raw<{ url: string; minutes: number } | null>(null);
 
   async function makeLink() {
-    const { url, expires_in_s } = await api.oneTimeCode();
-    link = { url, minutes: Math.round(expires_in_s / 60) };
+    const made = await api.oneTimeCode();
+    link = { url: await signInLink(made), minutes: Math.round(made.expires_in_s / 60) };
   }
   function choose(wanted: Language) {
     preferences.language = wanted;

@@ -1,6 +1,7 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
 <script lang="ts">
   import { createShare, type ShareItem } from '../api/personal';
+  import { shareLink } from '../api/links';
   import { t } from '../i18n/index.svelte';
   import CopyField from '../ui/CopyField.svelte';
   import Dialog from '../ui/Dialog.svelte';
@@ -13,7 +14,7 @@
 
   async function run() {
     if (link) return 'open';
-    link = (await createShare(item, name, days ? Date.now() + days * dayMs : null)).url;
+    link = await shareLink(await createShare(item, name, days ? Date.now() + days * dayMs : null));
     return 'open';
   }
 </script>
