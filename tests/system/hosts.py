@@ -18,6 +18,17 @@ HTTP_PORT = 4747
 RPC_PORT = 4748
 
 
+# libfaketime also shifts absolute times on the monotonic clock. Asio sets one for a timer that is due, so with a wrong
+# clock all timers of a node would stop. This goes before it.
+REAL_TIMERFD = """
+#include <sys/syscall.h>
+#include <unistd.h>
+int timerfd_settime(int fd, int flags, const void* to, void* old) {
+  return syscall(SYS_timerfd_settime, fd, flags, to, old);
+}
+"""
+
+
 def why_unavailable():
     """The reason why this machine cannot make test hosts, or None."""
     probe = "ip link add name lan type bridge && ip link add name one type veth peer name two"
@@ -127,8 +138,12 @@ class Host(Namespace):
         if not self.clock_file.exists():
             return enter
         library = next(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"))
+        timers = self.home.parent / "real_timerfd.so"
+        if not timers.exists():
+            subprocess.run(["cc", "-shared", "-fPIC", "-x", "c", "-", "-o", timers], input=REAL_TIMERFD, text=True,
+                           check=True)
         sanitizer = os.environ.get("ASAN_OPTIONS", "")
-        return [*enter, "env", f"LD_PRELOAD={library}", f"FAKETIME_TIMESTAMP_FILE={self.clock_file}",
+        return [*enter, "env", f"LD_PRELOAD={timers}:{library}", f"FAKETIME_TIMESTAMP_FILE={self.clock_file}",
                 "FAKETIME_NO_CACHE=1", "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0",
                 "NO_FAKE_STAT=1", f"ASAN_OPTIONS={sanitizer}:verify_asan_link_order=0"]
 
