@@ -204,6 +204,9 @@ core::Task<Dispatched> dispatch_route(Environment& environment, Request& request
       } catch (const std::exception& error) {
         done.response = failure(request, done.route, error);
       }
+      const bool writes = request.method != http::verb::get && request.method != http::verb::head;
+      if (writes && done.response.status == http::status::not_found && environment.is_cut_off())
+        done.response = problem(unproven_absence());
       add_replication(request, done.response);
       reserve_memory(environment, request, done.response);
     } else {

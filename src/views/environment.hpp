@@ -61,6 +61,8 @@ struct Environment {
   core::Quota uploads{options.limits.uploads};  ///< under way, by user
   Budgets budgets{options.limits};
   CoverLoader covers{library, clock, budgets};
+
+  bool is_cut_off() const { return network != nullptr && !network->has_quorum(); }
 };
 
 }  // namespace kadenza::views

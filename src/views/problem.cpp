@@ -143,4 +143,12 @@ Response problem(http::status status, std::string_view code, const core::Message
   return finished(status, members(status, code, http::obsolete_reason(status), detail));
 }
 
+core::Error unproven_absence() {
+  return {
+      core::Errc::kUnavailable,
+      core::message("unknown_while_cut_off",
+                    "This node does not know the item and cannot reach enough other nodes to check. Nothing "
+                    "was changed; try again later or through another node.")};
+}
+
 }  // namespace kadenza::views

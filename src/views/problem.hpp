@@ -25,4 +25,8 @@ Response missing_tags_problem(core::Error error, const std::optional<core::Tags>
 /// problem() for what only HTTP knows (method_not_allowed, header_too_large…).
 Response problem(http::status status, std::string_view code, const core::Message& detail);
 
+/// What a write gets instead of "not found" from a node without a quorum, which may not have heard of the
+/// target.
+core::Error unproven_absence();
+
 }  // namespace kadenza::views

@@ -33,8 +33,7 @@ core::Task<Response> get_readiness(Environment& environment, Request&) {
   }
   if (environment.ready && !environment.stopping) {
     auto response = plain(http::status::ok, "ready\n");
-    if (environment.network != nullptr && !environment.network->has_quorum())
-      response.add("Kadenza-Quorum", "false");
+    if (environment.is_cut_off()) response.add("Kadenza-Quorum", "false");
     co_return response;
   }
   co_return problem(

@@ -15,6 +15,7 @@
 #include "core/links.hpp"
 #include "views/link_base.hpp"
 #include "views/paged_body.hpp"
+#include "views/problem.hpp"
 #include "views/subsonic/authentication.hpp"
 #include "views/subsonic/endpoints.hpp"
 
@@ -220,6 +221,10 @@ core::Task<Dispatched> serve(Environment& environment, Request& request) {
     }
   }
   Dispatched done{{}, endpoint != nullptr ? endpoint->path : "none"};
+  if (failure && failure->error.code == core::Errc::kNotFound && endpoint != nullptr &&
+      endpoint->kind == Endpoint::Kind::kWrite && environment.is_cut_off()) {
+    failure = to_failure(unproven_absence());
+  }
   if (failure) {
     done.response = failure_response(call, format, *failure);
   } else {
