@@ -225,7 +225,9 @@ void Music::Parts::serve_describe() {
         reply.set_name(options.cluster.name());
         reply.set_capacity_bytes(stores_nothing() ? 0 : options.capacity);
         reply.set_used_bytes(options.local.songs().used_bytes());
-        reply.set_undelivered_documents(member->repair_state().documents.surplus);
+        const auto documents = member->repair_state().documents;
+        const bool unreplicated = options.cluster.document().view()->settings.replicas == 1;
+        reply.set_undelivered_documents(unreplicated ? documents.held : documents.surplus);
         reply.set_uptime_ms(static_cast<std::uint64_t>(
             std::chrono::duration_cast<std::chrono::milliseconds>(clock.now() - started).count()));
         co_return reply;

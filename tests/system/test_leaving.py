@@ -127,3 +127,16 @@ def test_a_rotated_web_authority_outlives_its_creator(hosts):
     assert "still has a copy of the web authority" in removal.stderr
     third = next_node(hosts.host(lan), second).start()
     assert all(trusts(second.host, root, node.host.addresses[0]) for node in (second, third))
+
+
+def test_removal_counts_personal_data_and_restorable_songs_without_another_copy(new_node, next_tune):
+    cluster = Cluster(new_node)
+    first = cluster.add("--replicas", 1)
+    second = cluster.grow(2)[1]
+    song = second.stored(next_tune(**cluster.tags_placed_on(second)))
+    assert second.request("DELETE", f"/songs/{song['id']}").ok
+    wait_until(lambda: first.json("/removed")["items"], "the removal has spread")
+    for number in range(24):
+        assert first.request("POST", "/playlists", json={"name": str(number)}).ok
+    said = refused_removal(first, second)
+    assert "personal data" in said and "store: 1 (" in said

@@ -40,11 +40,10 @@ Risk song_risk(const RemovalFacts& facts) {
 Risk document_risk(const RemovalFacts& facts) {
   const auto found = facts.online.find(facts.member.id);
   if (found == facts.online.end() || found->second == 0) return std::nullopt;
-  return core::message(
-      "removal_loses_documents",
-      "Playlists and other personal data that it has not delivered yet: {}. To keep them, wait "
-      "or run “kadenza node drain” on that node.",
-      found->second);
+  return core::message("removal_loses_documents",
+                       "Playlists and other personal data that no other node has yet: {}. To keep them, wait "
+                       "or run “kadenza node drain” on that node.",
+                       found->second);
 }
 
 /// Two sides of a partition could remove each other; only one of them can have a majority.

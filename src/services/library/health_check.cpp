@@ -17,7 +17,8 @@ struct ListedSong {
   core::SongId id;
   std::uint64_t fingerprint = 0;
   std::uint64_t bytes = 0;
-  bool hidden = false;
+  bool attachment = false;
+  bool removed = false;
 };
 
 /// In the order of their changes, so a row that changes meanwhile comes twice.
@@ -29,7 +30,8 @@ core::Task<core::Result<std::vector<ListedSong>>> list_catalogue(RowStore& rows)
   for (std::uint64_t after = 0;;) {
     KADENZA_CO_TRY(const auto page, co_await rows.changes(after, shards, kHealthRowsPerPage));
     for (const auto& song : page.songs)
-      listed.push_back({song.id, copy_fingerprint(song), song.size, song.hidden()});
+      listed.push_back(
+          {song.id, copy_fingerprint(song), song.size, song.attachment, song.removed.has_value()});
     after = page.last;
     if (page.songs.size() < kHealthRowsPerPage && after >= head.sequence) co_return listed;
   }
@@ -59,14 +61,15 @@ core::LibraryHealth count_copies(std::vector<ListedSong> listed, std::vector<Nod
   std::ranges::stable_sort(listed, {}, &ListedSong::id);
   for (auto song = listed.begin(); song != listed.end(); ++song) {
     const bool changed_again = song + 1 != listed.end() && (song + 1)->id == song->id;
-    if (changed_again || song->hidden) continue;
+    if (changed_again || song->attachment) continue;
     const auto found = std::ranges::equal_range(copies, song->fingerprint, {}, &Copy::first);
+    if (found.size() == 1) add_to(health.nodes[found.front().second].only_here, *song, kOnlyHereNamesMax);
+    if (song->removed) continue;  // it matters only for as long as a copy can restore it
     ++health.songs;
     if (found.size() >= health.by_copies.size()) health.by_copies.resize(found.size() + 1);
     ++health.by_copies[found.size()];
     for (const Copy& copy : found) ++health.nodes[copy.second].songs;
     if (found.empty()) add_to(all_counted ? health.lost : health.unavailable, *song, kMissingNamesMax);
-    if (found.size() == 1) add_to(health.nodes[found.front().second].only_here, *song, kOnlyHereNamesMax);
   }
   return health;
 }

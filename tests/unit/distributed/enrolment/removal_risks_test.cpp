@@ -45,7 +45,7 @@ TEST_F(RemovalRisks, AreAllListed) {
   facts_.songs = core::SongSet{.count = 15, .names = {{.title = "Rare"}}};
   facts_.online[facts_.member.id] = 2;
   EXPECT_TRUE(warns_of("15 (“Rare”, …)"));
-  EXPECT_TRUE(warns_of("not delivered yet: 2"));
+  EXPECT_TRUE(warns_of("no other node has yet: 2"));
   facts_.songs = core::fail(core::Errc::kInternal, "broken");
   EXPECT_TRUE(warns_of("could not be counted (broken)"));
 }
