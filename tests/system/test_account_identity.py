@@ -87,6 +87,21 @@ def test_the_command_line_keeps_its_data_when_the_first_admin_is_removed(new_nod
     assert playlist_names(node, node.token) == ["Summer"]
 
 
+def test_a_folder_that_joins_brings_nothing_into_accounts_with_the_same_names(cluster, new_node):
+    first = cluster.add()
+    ana = new_user(first, "ana", "the first password")
+    new_playlist(first, ana, "Ours")
+    alone = new_node()
+    new_playlist(alone, new_user(alone, "ana", "the second password"), "Diary")
+    new_playlist(alone, alone.token, "Summer")
+    alone.stop()
+    joined = cluster.add(data=alone.data)
+    cluster.wait_complete()
+    wait_until(lambda: playlist_names(first, first.token) == ["Summer"], "the admin's playlist has arrived")
+    assert playlist_names(first, ana) == ["Ours"] and not stores(joined, "Diary")
+    assert any(b"Diary" in file.read_bytes() for file in (joined.data / "documents-before-join").iterdir())
+
+
 def test_a_node_that_was_off_erases_a_removed_users_data(cluster):
     one, other, absent = cluster.grow(3)
     token = new_user(one, "ana", "the first password")

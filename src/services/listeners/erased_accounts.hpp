@@ -26,12 +26,12 @@ class ErasedAccounts {
   /// Turns a document of such an account into a tombstone, and removes their entries from one that all users
   /// share. The result wins when it is merged with the original. False if there was nothing to erase.
   bool erase(const core::DocumentId& id, documents::Document& document, core::WallTime now) const;
+  bool owns(const core::DocumentId& id, const documents::Document& document) const;
   /// Their entries in a document that all users share.
   std::vector<std::string> fields_in(const core::DocumentId& id, const documents::Document& document) const;
 
  private:
   bool includes(std::string_view user, std::string_view account_id) const;
-  bool owns(const core::DocumentId& id, const documents::Document& document) const;
 
   std::vector<std::string> keys_;
   std::set<std::string, std::less<>> suffixes_;     ///< what user_document() appends to a subject
