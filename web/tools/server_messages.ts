@@ -6,7 +6,11 @@ const entry = /^#\. .*\nmsgid "(\w+)"\nmsgstr (".*"(?:\n".*")*)/gm;
 
 /** Importing a .po file gives the translations of the server's messages by id, without the command line's texts. */
 export function serverMessages(): Plugin {
-  const joined = (lines: string): string => lines.split('\n').map((line) => JSON.parse(line) as string).join('');
+  const joined = (lines: string): string =>
+    lines
+      .split('\n')
+      .map((line) => JSON.parse(line) as string)
+      .join('');
   return {
     name: 'kadenza-server-messages',
     transform(po, path) {

@@ -32,10 +32,22 @@
     <CopyField label={t('apps.server')} value={made.server} />
     <CopyField label={t('sign_in.user')} value={session.current?.user ?? ''} />
     <CopyField label={t('apps.password')} value={made.password} />
-    <Choice label={t('apps.qr')} value={coded} onchoose={(value) => (coded = value)}
-      options={(['password', 'server'] as const).map((value) => ({ value, text: t(`apps.${value}`) }))} />
+    <Choice
+      label={t('apps.qr')}
+      value={coded}
+      onchoose={(value) => (coded = value)}
+      options={(['password', 'server'] as const).map((value) => ({ value, text: t(`apps.${value}`) }))}
+    />
     <QrCode label={t(`apps.${coded}`)} value={made[coded]} />
   {:else}
-    <label class="field">{t('apps.label')}<input class="input" required maxlength="64" placeholder={t('apps.example')} bind:value={label} /></label>
+    <label class="field"
+      >{t('apps.label')}<input
+        class="input"
+        required
+        maxlength="64"
+        placeholder={t('apps.example')}
+        bind:value={label}
+      /></label
+    >
   {/if}
 </Dialog>

@@ -1,7 +1,23 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 
-const browsers = { 'Edg/': 'Edge', 'OPR/': 'Opera', Firefox: 'Firefox', FxiOS: 'Firefox', Chrom: 'Chrome', CriOS: 'Chrome', Safari: 'Safari' };
-const systems = { Android: 'Android', iPhone: 'iPhone', iPad: 'iPad', Windows: 'Windows', Macintosh: 'macOS', CrOS: 'ChromeOS', Linux: 'Linux' };
+const browsers = {
+  'Edg/': 'Edge',
+  'OPR/': 'Opera',
+  Firefox: 'Firefox',
+  FxiOS: 'Firefox',
+  Chrom: 'Chrome',
+  CriOS: 'Chrome',
+  Safari: 'Safari',
+};
+const systems = {
+  Android: 'Android',
+  iPhone: 'iPhone',
+  iPad: 'iPad',
+  Windows: 'Windows',
+  Macintosh: 'macOS',
+  CrOS: 'ChromeOS',
+  Linux: 'Linux',
+};
 
 /** "Firefox (Android)" for a browser's User-Agent; other clients as they name themselves. Pure. */
 export function deviceName(userAgent: string): string {

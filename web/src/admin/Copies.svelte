@@ -29,13 +29,21 @@
   function nodeRow({ name, status, disk, songs, only_here, free_bytes }: NodeHealth): Row {
     const state = disk && disk !== 'working' ? disk : status;
     const detail = only_here
-      ? joined(songCount(songs ?? 0), t('copies.only', { n: only_here.count }), t('copies.free', { size: bytes(free_bytes ?? 0) }))
+      ? joined(
+          songCount(songs ?? 0),
+          t('copies.only', { n: only_here.count }),
+          t('copies.free', { size: bytes(free_bytes ?? 0) }),
+        )
       : '';
     return { name, detail, label: t(`copies.${state}`), bad: state !== 'online' };
   }
   function songRows({ count, songs }: SongSet, label: string): Row[] {
-    const rows = songs.slice(0, namesMax).map((song) => ({ name: song.title, detail: joined(song.artist, song.album), label, bad: true }));
-    return count > rows.length ? [...rows, { name: t('copies.more', { n: count - rows.length }), detail: 'kadenza health', label, bad: true }] : rows;
+    const rows = songs
+      .slice(0, namesMax)
+      .map((song) => ({ name: song.title, detail: joined(song.artist, song.album), label, bad: true }));
+    return count > rows.length
+      ? [...rows, { name: t('copies.more', { n: count - rows.length }), detail: 'kadenza health', label, bad: true }]
+      : rows;
   }
 
   const report = new Answer(async () => {

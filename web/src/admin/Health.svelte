@@ -30,9 +30,17 @@
     try {
       const { command, expires, warnings = [] } = await inviteNode();
       const text = [t('nodes.run', { date: date(expires) }), ...warnings.map(serverText)].join(' ');
-      openDialog(import('../ui/CopyDialog.svelte'), { title: t('nodes.invite'), text, label: t('nodes.command'), value: command });
+      openDialog(import('../ui/CopyDialog.svelte'), {
+        title: t('nodes.invite'),
+        text,
+        label: t('nodes.command'),
+        value: command,
+      });
     } catch (error) {
-      problem = error instanceof ApiError && error.status === 409 ? t('nodes.cannot', { detail: error.detail }) : errorText(error);
+      problem =
+        error instanceof ApiError && error.status === 409
+          ? t('nodes.cannot', { detail: error.detail })
+          : errorText(error);
     }
   }
 </script>

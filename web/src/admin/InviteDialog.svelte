@@ -30,8 +30,12 @@
     {#if isLoopback(made.url)}<p class="muted">{t('invite.loopback')}</p>{/if}
   {:else}
     <label class="field">{t('invite.label')}<input class="input" maxlength="64" bind:value={label} /></label>
-    <label class="field">{t('users.role')}
-      <select class="input" bind:value={role}>{#each roles as one (one)}<option value={one}>{t(`role.${one}`)}</option>{/each}</select></label>
+    <label class="field"
+      >{t('users.role')}
+      <select class="input" bind:value={role}
+        >{#each roles as one (one)}<option value={one}>{t(`role.${one}`)}</option>{/each}</select
+      ></label
+    >
     <p class="muted">{t(`role.${role}.about`)}</p>
   {/if}
 </Dialog>

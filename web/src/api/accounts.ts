@@ -60,7 +60,8 @@ const items = async <T>(path: string) => (await get<{ items: T[] }>(path)).items
 const userPath = (name: string) => `/users/${encodeURIComponent(name)}`;
 
 export const checkInvitation = (code: string) => request<{ role: Role }>('POST', '/signup/check', { code });
-export const signUp = (code: string, user: string, password: string) => request<Session>('POST', '/signup', { code, user, password });
+export const signUp = (code: string, user: string, password: string) =>
+  request<Session>('POST', '/signup', { code, user, password });
 export const changePassword = (current_password: string, password: string) =>
   request<Session>('PUT', '/account/password', { current_password, password });
 
@@ -69,7 +70,8 @@ export const endSession = (id: string) => request<void>('DELETE', `/sessions/${i
 export const endOtherSessions = () => request<void>('DELETE', '/sessions');
 
 export const appPasswords = () => items<AppPassword>('/app-passwords');
-export const createAppPassword = (label: string) => request<AppPassword & { password: string; server?: string }>('POST', '/app-passwords', { label });
+export const createAppPassword = (label: string) =>
+  request<AppPassword & { password: string; server?: string }>('POST', '/app-passwords', { label });
 export const revokeAppPassword = (id: string) => request<void>('DELETE', `/app-passwords/${id}`);
 
 export const users = () => items<User>('/users');
@@ -78,9 +80,11 @@ export const changeUser = (name: string, changes: { role?: Role; disabled?: bool
 export const deleteUser = (name: string) => request<void>('DELETE', userPath(name));
 
 export const invitations = () => items<Invitation>('/invitations');
-export const invite = (role: Role, label: string) => request<Invitation & { code: string; url: string }>('POST', '/invitations', { role, label });
+export const invite = (role: Role, label: string) =>
+  request<Invitation & { code: string; url: string }>('POST', '/invitations', { role, label });
 export const revokeInvitation = (id: string) => request<void>('DELETE', `/invitations/${id}`);
-export const inviteNode = () => request<{ command: string; expires: string; warnings?: ServerMessage[] }>('POST', '/network/invitations', {});
+export const inviteNode = () =>
+  request<{ command: string; expires: string; warnings?: ServerMessage[] }>('POST', '/network/invitations', {});
 
 export const libraryHealth = () => get<LibraryHealth>('/health');
 export const findings = async () => (await get<{ findings: Finding[] }>('/doctor')).findings;

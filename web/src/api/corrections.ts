@@ -7,11 +7,16 @@ export type Subject = 'songs' | 'albums';
 export type TagChanges = Record<string, string | number | boolean | string[] | null>;
 
 /** An album's id changes with its title or artist. */
-export const editTags = (subject: Subject, id: string, changes: TagChanges) => request<{ id: string }>('PATCH', `/${subject}/${id}`, changes);
+export const editTags = (subject: Subject, id: string, changes: TagChanges) =>
+  request<{ id: string }>('PATCH', `/${subject}/${id}`, changes);
 export const setCover = (subject: Subject, id: string, image: Blob | null) =>
   request<unknown>(image ? 'PUT' : 'DELETE', `/${subject}/${id}/cover`, image ?? undefined);
 export const setLyrics = (id: string, text: string) =>
-  request<unknown>(text ? 'PUT' : 'DELETE', `/songs/${id}/lyrics`, text ? new Blob([text], { type: 'text/plain; charset=utf-8' }) : undefined);
+  request<unknown>(
+    text ? 'PUT' : 'DELETE',
+    `/songs/${id}/lyrics`,
+    text ? new Blob([text], { type: 'text/plain; charset=utf-8' }) : undefined,
+  );
 export const remove = (subject: Subject, id: string) => request<void>('DELETE', `/${subject}/${id}`);
 export const restore = (subject: Subject, id: string) => request<unknown>('POST', `/${subject}/${id}/restore`);
 export const revertAudio = (id: string) => request<Song>('POST', `/songs/${id}/revert-audio`);

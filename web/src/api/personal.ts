@@ -37,10 +37,13 @@ export interface ImportedPlaylist {
 
 export const playlists = async () => (await get<{ items: PlaylistInfo[] }>('/playlists')).items;
 export const playlist = (id: string) => get<Playlist>(`/playlists/${id}`);
-export const createPlaylist = (details: PlaylistChanges & { songs?: string[] }) => request<PlaylistInfo>('POST', '/playlists?entries=0', details);
-export const changePlaylist = (id: string, changes: PlaylistChanges) => request<PlaylistInfo>('PATCH', `/playlists/${id}?entries=0`, changes);
+export const createPlaylist = (details: PlaylistChanges & { songs?: string[] }) =>
+  request<PlaylistInfo>('POST', '/playlists?entries=0', details);
+export const changePlaylist = (id: string, changes: PlaylistChanges) =>
+  request<PlaylistInfo>('PATCH', `/playlists/${id}?entries=0`, changes);
 export const deletePlaylist = (id: string) => request<void>('DELETE', `/playlists/${id}`);
-export const importPlaylist = (name: string, file: Blob) => request<ImportedPlaylist>('POST', withQuery('/playlists/import', { name }), file);
+export const importPlaylist = (name: string, file: Blob) =>
+  request<ImportedPlaylist>('POST', withQuery('/playlists/import', { name }), file);
 
 export interface Kinds {
   songs: Song;
@@ -55,16 +58,24 @@ export interface Annotation {
 }
 
 export const annotations = () => get<Record<Kind, Record<string, Annotation>>>('/me/annotations');
-export const star = (kind: Kind, id: string, on: boolean) => request<void>(on ? 'PUT' : 'DELETE', `/${kind}/${id}/star`);
-export const rate = (kind: Kind, id: string, rating: number) => request<void>('PUT', `/${kind}/${id}/rating`, { rating });
+export const star = (kind: Kind, id: string, on: boolean) =>
+  request<void>(on ? 'PUT' : 'DELETE', `/${kind}/${id}/star`);
+export const rate = (kind: Kind, id: string, rating: number) =>
+  request<void>('PUT', `/${kind}/${id}/rating`, { rating });
 
 /** One page of the listener's songs, albums or artists; the cursor is an offset. */
-export async function ranked<K extends Kind>(kind: K, order: Ranking, limit: number, cursor: string | null = null): Promise<Page<Kinds[K]>> {
+export async function ranked<K extends Kind>(
+  kind: K,
+  order: Ranking,
+  limit: number,
+  cursor: string | null = null,
+): Promise<Page<Kinds[K]>> {
   const offset = Number(cursor ?? 0);
   const { items, more } = await get<{ items: Kinds[K][]; more: boolean }>(`/me/${kind}`, { order, offset, limit });
   return { items, next: more ? String(offset + limit) : null, partial: false };
 }
-export const similar = async (kind: Kind, id: string, limit: number) => (await get<{ items: Song[] }>(`/${kind}/${id}/similar`, { limit })).items;
+export const similar = async (kind: Kind, id: string, limit: number) =>
+  (await get<{ items: Song[] }>(`/${kind}/${id}/similar`, { limit })).items;
 
 export interface Play {
   song: string;
@@ -80,7 +91,8 @@ export interface SavedQueue {
   changed: string | null;
 }
 export const savedQueue = () => get<SavedQueue>('/me/queue');
-export const saveQueue = (queue: { songs: string[]; current: number; position_ms: number; client: string }) => request<void>('PUT', '/me/queue', queue);
+export const saveQueue = (queue: { songs: string[]; current: number; position_ms: number; client: string }) =>
+  request<void>('PUT', '/me/queue', queue);
 
 export interface ShareItem {
   type: 'song' | 'album' | 'playlist';

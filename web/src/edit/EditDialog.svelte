@@ -29,7 +29,11 @@
   /** Null until the stored lyrics are loaded. */
   let storedLyrics = $state<string | null>(song?.lyrics_hash ? null : '');
   let text = $state('');
-  if (song?.lyrics_hash) lyrics(id).then((found) => (storedLyrics = text = found.text), () => {});
+  if (song?.lyrics_hash)
+    lyrics(id).then(
+      (found) => (storedLyrics = text = found.text),
+      () => {},
+    );
 
   async function run() {
     // The cover goes first: if it is refused, the album still has its id.
@@ -50,16 +54,30 @@
 <Dialog title={t(song ? 'edit.song' : 'edit.album')} action={t('action.save')} {run}>
   <div class="fields">
     {#each fields as field (field)}
-      <label class="field" class:short={song && numbers.includes(field)}>{t(`tag.${field}`)}
-        <input class="input" dir="auto" required={field === 'title' || field === 'artist'} inputmode={numbers.includes(field) ? 'numeric' : undefined}
-          pattern={numbers.includes(field) ? '[0-9]*' : undefined} bind:value={form[field]} /></label>
+      <label class="field" class:short={song && numbers.includes(field)}
+        >{t(`tag.${field}`)}
+        <input
+          class="input"
+          dir="auto"
+          required={field === 'title' || field === 'artist'}
+          inputmode={numbers.includes(field) ? 'numeric' : undefined}
+          pattern={numbers.includes(field) ? '[0-9]*' : undefined}
+          bind:value={form[field]}
+        /></label
+      >
     {/each}
   </div>
-  {#if !song}<label class="check"><input type="checkbox" bind:checked={compilation} /> {t('tag.compilation')}</label>{/if}
+  {#if !song}<label class="check"><input type="checkbox" bind:checked={compilation} /> {t('tag.compilation')}</label
+    >{/if}
   <label class="field">{t('tag.cover')}<input type="file" accept="image/*" bind:files={covers} /></label>
-  {#if songs.some(({ cover_hash }) => cover_hash)}<label class="check"><input type="checkbox" bind:checked={dropCover} /> {t('edit.drop_cover')}</label>{/if}
+  {#if songs.some(({ cover_hash }) => cover_hash)}<label class="check"
+      ><input type="checkbox" bind:checked={dropCover} /> {t('edit.drop_cover')}</label
+    >{/if}
   {#if song}
-    <label class="field">{t('edit.lyrics')}<textarea class="input" dir="auto" rows="4" disabled={storedLyrics === null} bind:value={text}></textarea></label>
+    <label class="field"
+      >{t('edit.lyrics')}<textarea class="input" dir="auto" rows="4" disabled={storedLyrics === null} bind:value={text}
+      ></textarea></label
+    >
   {/if}
 </Dialog>
 

@@ -18,7 +18,9 @@
   let { item }: { item: Song | AlbumDetail } = $props();
 
   const songs = $derived('songs' in item ? item.songs : [item]);
-  const allowed = $derived(session.isAdmin || (session.mayUpload && songs.every(({ owner }) => owner === session.originalName)));
+  const allowed = $derived(
+    session.isAdmin || (session.mayUpload && songs.every(({ owner }) => owner === session.originalName)),
+  );
 
   function askToRemove() {
     const { id, title } = item;
@@ -28,7 +30,10 @@
       await remove(subject, id);
       for (const { key, song } of [...player.queue.entries].reverse()) if (ids.includes(song.id)) player.remove(key);
       void kept.drop(ids);
-      toast(t('removed.done', { title }), { label: t('action.undo'), run: () => attempt(() => restore(subject, id).then(reloadPage)) });
+      toast(t('removed.done', { title }), {
+        label: t('action.undo'),
+        run: () => attempt(() => restore(subject, id).then(reloadPage)),
+      });
       if (subject === 'albums' && current().path.startsWith('/album/')) go('/albums', { replace: true });
       else reloadPage();
     });
@@ -37,9 +42,13 @@
 
 {#if allowed}
   <hr />
-  <button role="menuitem" onclick={() => openDialog(import('./EditDialog.svelte'), { item })}><Pencil size={18} /> {t('songs' in item ? 'edit.album' : 'edit.song')}</button>
+  <button role="menuitem" onclick={() => openDialog(import('./EditDialog.svelte'), { item })}
+    ><Pencil size={18} /> {t('songs' in item ? 'edit.album' : 'edit.song')}</button
+  >
   {#if !('songs' in item)}
-    <button role="menuitem" onclick={() => openDialog(import('./ReplaceDialog.svelte'), { song: songs[0] })}><FileUp size={18} /> {t('edit.replace')}</button>
+    <button role="menuitem" onclick={() => openDialog(import('./ReplaceDialog.svelte'), { song: songs[0] })}
+      ><FileUp size={18} /> {t('edit.replace')}</button
+    >
   {/if}
   <button role="menuitem" onclick={askToRemove}><Trash size={18} /> {t('removed.action')}</button>
 {/if}

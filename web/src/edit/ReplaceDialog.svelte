@@ -29,7 +29,13 @@
   async function run() {
     const [edited, file] = [song, files![0]];
     const query = new URLSearchParams({ replace: edited.id });
-    await send(await middleware.liveNode(), file, query, controller.signal, (bytes) => (share = bytes / file.size)).finally(() => (share = null));
+    await send(
+      await middleware.liveNode(),
+      file,
+      query,
+      controller.signal,
+      (bytes) => (share = bytes / file.size),
+    ).finally(() => (share = null));
     changed(edited, t('edit.replaced'));
   }
   async function revert() {
@@ -40,9 +46,17 @@
 
 <Dialog title={t('edit.replace')} action={t('edit.replace.button')} {run}>
   <p>{t('edit.replace.about', { title: song.title })}</p>
-  <label class="field">{t('edit.replace.file')}<input type="file" accept="audio/*,{audioExtensions.join(',')}" required bind:files /></label>
+  <label class="field"
+    >{t('edit.replace.file')}<input
+      type="file"
+      accept="audio/*,{audioExtensions.join(',')}"
+      required
+      bind:files
+    /></label
+  >
   {#if share !== null}<progress max="1" value={share} aria-label={t('upload.outcome.sending')}></progress>{/if}
-  {#if song.generation}<button type="button" class="button" onclick={() => attempt(revert)}>{t('edit.revert')}</button>{/if}
+  {#if song.generation}<button type="button" class="button" onclick={() => attempt(revert)}>{t('edit.revert')}</button
+    >{/if}
 </Dialog>
 
 <style>

@@ -4,14 +4,27 @@ import type { TagChanges } from '../api/corrections';
 
 const lists = ['genres', 'composers', 'artists'];
 export const numbers = ['track', 'disc', 'year'];
-export const songFields = ['title', 'artist', 'artists', 'album', 'album_artist', 'track', 'disc', 'year', 'genres', 'composers'] as const;
+export const songFields = [
+  'title',
+  'artist',
+  'artists',
+  'album',
+  'album_artist',
+  'track',
+  'disc',
+  'year',
+  'genres',
+  'composers',
+] as const;
 export const albumFields = ['title', 'artist', 'year', 'genres'] as const;
 
 export type Form = Record<string, string>;
 
 export function formOf(item: object, fields: readonly string[]): Form {
   const text = (value: unknown): string =>
-    Array.isArray(value) ? value.map((one: string | { name: string }) => (typeof one === 'string' ? one : one.name)).join('; ') : String(value ?? '');
+    Array.isArray(value)
+      ? value.map((one: string | { name: string }) => (typeof one === 'string' ? one : one.name)).join('; ')
+      : String(value ?? '');
   return Object.fromEntries(fields.map((field) => [field, text((item as Record<string, unknown>)[field])]));
 }
 
@@ -22,7 +35,11 @@ export function changesOf(before: Form, after: Form): TagChanges {
     const text = after[field].trim();
     if (text === before[field]) continue;
     if (text === '') changes[field] = null;
-    else if (lists.includes(field)) changes[field] = text.split(';').map((one) => one.trim()).filter(Boolean);
+    else if (lists.includes(field))
+      changes[field] = text
+        .split(';')
+        .map((one) => one.trim())
+        .filter(Boolean);
     else changes[field] = numbers.includes(field) ? Number(text) : text;
   }
   return changes;

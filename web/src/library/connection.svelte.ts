@@ -12,9 +12,17 @@ export const connection = $state({ reachable: true, replicated: true });
 
 function answer(path: string, query: Query): unknown {
   const [, kind, id] = path.split('/');
-  if (kind !== 'playlists') return offlineAnswer(kept.songs.map(({ song }) => song), path, query);
+  if (kind !== 'playlists')
+    return offlineAnswer(
+      kept.songs.map(({ song }) => song),
+      path,
+      query,
+    );
   const items = downloadedPlaylists.mine.map((playlist) => ({
-    ...playlist, owned: false, editable: false, entries: playlist.entries.filter(({ song }) => kept.has(song.id)),
+    ...playlist,
+    owned: false,
+    editable: false,
+    entries: playlist.entries.filter(({ song }) => kept.has(song.id)),
   }));
   if (id) return items.find((playlist) => playlist.id === id);
   return items.length > 0 ? { items } : undefined;

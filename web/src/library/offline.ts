@@ -8,13 +8,20 @@ const folded = (text: string) => text.normalize('NFKD').replace(/\p{M}/gu, '').t
 /** Whether each word occurs in one of the texts, ignoring case and accents. */
 export function matches(words: string, ...texts: string[]): boolean {
   const all = folded(texts.join('\n'));
-  return folded(words).split(/\s+/).every((word) => all.includes(word));
+  return folded(words)
+    .split(/\s+/)
+    .every((word) => all.includes(word));
 }
 
 export const inAlbumOrder = (songs: readonly Song[]): Song[] =>
-  [...songs].sort((a, b) =>
-    a.album.localeCompare(b.album) || (a.album_id ?? '').localeCompare(b.album_id ?? '') ||
-    (a.disc ?? 1) - (b.disc ?? 1) || (a.track ?? 0) - (b.track ?? 0) || a.title.localeCompare(b.title));
+  [...songs].sort(
+    (a, b) =>
+      a.album.localeCompare(b.album) ||
+      (a.album_id ?? '').localeCompare(b.album_id ?? '') ||
+      (a.disc ?? 1) - (b.disc ?? 1) ||
+      (a.track ?? 0) - (b.track ?? 0) ||
+      a.title.localeCompare(b.title),
+  );
 
 function grouped(songs: readonly Song[], keys: (song: Song) => string[]): [string, Song[]][] {
   const groups = new Map<string, Song[]>();
@@ -32,8 +39,17 @@ export function albumsOf(all: readonly Song[]): (Album & { songs: Song[] })[] {
   return grouped(inAlbumOrder(all), (song) => (song.album_id ? [song.album_id] : [])).map(([id, songs]) => {
     const { album: title, album_artist, artist, artist_id, year, genres, first_stored: newest } = songs[0];
     return {
-      id, title, artist: album_artist || artist, artist_id, year, genres, newest, songs, song_count: songs.length,
-      duration_ms: songs.reduce((sum, song) => sum + song.duration_ms, 0), cover_song: coverSong(songs),
+      id,
+      title,
+      artist: album_artist || artist,
+      artist_id,
+      year,
+      genres,
+      newest,
+      songs,
+      song_count: songs.length,
+      duration_ms: songs.reduce((sum, song) => sum + song.duration_ms, 0),
+      cover_song: coverSong(songs),
     };
   });
 }
@@ -46,14 +62,21 @@ export const creditsOf = (song: Pick<Song, 'artists' | 'artist' | 'artist_id'>) 
 function artistsOf(all: readonly Song[]): Artist[] {
   return grouped(all, (song) => creditsOf(song).map(({ id }) => id))
     .map(([id, songs]) => ({
-      id, name: creditsOf(songs[0]).find((one) => one.id === id)!.name,
-      album_count: albumCount(songs), song_count: songs.length, cover_song: coverSong(songs),
+      id,
+      name: creditsOf(songs[0]).find((one) => one.id === id)!.name,
+      album_count: albumCount(songs),
+      song_count: songs.length,
+      cover_song: coverSong(songs),
     }))
     .sort((a, b) => a.name.localeCompare(b.name));
 }
 
 const genresOf = (all: readonly Song[]): Genre[] =>
-  grouped(all, (song) => song.genres).map(([name, songs]) => ({ name, song_count: songs.length, album_count: albumCount(songs) }));
+  grouped(all, (song) => song.genres).map(([name, songs]) => ({
+    name,
+    song_count: songs.length,
+    album_count: albumCount(songs),
+  }));
 
 const page = <T>(items: T[]): Page<T> => ({ items, next: null, partial: false });
 const unranked = <T>(items: T[]) => items.map((item) => ({ ...item, score: 0, highlights: [] }));
@@ -63,7 +86,9 @@ export function offlineAnswer(downloaded: readonly Song[], path: string, query: 
   if (downloaded.length === 0 || query.cursor) return undefined;
   const [, kind, id, below] = path.split('/');
   const by = (artist: unknown) => (song: Song) => !artist || creditsOf(song).some((one) => one.id === artist);
-  const songs = downloaded.filter(by(query.artist)).filter((song) => !query.genre || song.genres.includes(String(query.genre)));
+  const songs = downloaded
+    .filter(by(query.artist))
+    .filter((song) => !query.genre || song.genres.includes(String(query.genre)));
   if (below) return undefined;
   if (kind === 'songs' && !id) return page(inAlbumOrder(songs));
   if (kind === 'genres' && !id) return page(genresOf(songs));
@@ -75,7 +100,9 @@ export function offlineAnswer(downloaded: readonly Song[], path: string, query: 
   if (kind === 'artists') {
     const artists = artistsOf(songs);
     const artist = artists.find((one) => one.id === id);
-    return id ? artist && { ...artist, albums: albumsOf(songs.filter(by(id))), appears_on: [], partial: false } : page(artists);
+    return id
+      ? artist && { ...artist, albums: albumsOf(songs.filter(by(id))), appears_on: [], partial: false }
+      : page(artists);
   }
   if (kind !== 'search') return undefined;
   const words = String(query.q);

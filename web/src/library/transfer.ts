@@ -41,7 +41,8 @@ export async function transfer({ url, size, signal, onprogress }: Transfer): Pro
         if (resumed) failures = 0;
         onprogress(length);
       }
-      if (size === null ? length > 0 : length === size) return new Blob(parts, { type: response.headers.get('Content-Type') ?? '' });
+      if (size === null ? length > 0 : length === size)
+        return new Blob(parts, { type: response.headers.get('Content-Type') ?? '' });
     } catch {
       // Retried below.
     } finally {

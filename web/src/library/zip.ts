@@ -14,11 +14,18 @@ import { transfer } from './transfer';
 const bytesMax = 4e9;
 const revokeAfterMs = 60_000;
 const extensions: Record<string, string> = {
-  vorbis: 'ogg', alac: 'm4a', wavpack: 'wv', musepack: 'mpc', 'audio/mp4': 'm4a', 'audio/webm': 'webm', 'audio/x-matroska': 'mka',
+  vorbis: 'ogg',
+  alac: 'm4a',
+  wavpack: 'wv',
+  musepack: 'mpc',
+  'audio/mp4': 'm4a',
+  'audio/webm': 'webm',
+  'audio/x-matroska': 'mka',
 };
 
 /** A name that every file system accepts. */
-const safe = (name: string) => [...name.replace(/[\p{Cc}<>:"/\\|?*]/gu, '_').replace(/^\.+/, '')].slice(0, 60).join('').trim() || '_';
+const safe = (name: string) =>
+  [...name.replace(/[\p{Cc}<>:"/\\|?*]/gu, '_').replace(/^\.+/, '')].slice(0, 60).join('').trim() || '_';
 
 /** Unique names that sort in playing order. Pure. */
 export function fileNames(songs: Song[], asAlbum: boolean): string[] {
@@ -45,7 +52,9 @@ export async function saveZip(name: string, songs: Song[], asAlbum: boolean): Pr
   const files = [];
   for (const [index, song] of songs.entries()) {
     const url = async () => downloadUrl(await middleware.liveNode(), `/songs/${song.id}/audio`);
-    const input = await transfer({ url, size: song.size, signal: controller.signal, onprogress: () => {} }).catch(() => null);
+    const input = await transfer({ url, size: song.size, signal: controller.signal, onprogress: () => {} }).catch(
+      () => null,
+    );
     if (controller.signal.aborted) return;
     if (!input) throw new Explained(t('kept.failed', { title: song.title }));
     files.push({ name: `${safe(name)}/${names[index]}`, input });

@@ -53,7 +53,10 @@
   }
   function remove(ids: string[]) {
     const removed = new Set(ids);
-    edit(playlist!.entries.filter((entry) => !removed.has(entry.id)), { remove: ids });
+    edit(
+      playlist!.entries.filter((entry) => !removed.has(entry.id)),
+      { remove: ids },
+    );
   }
   function deleteIt(name: string) {
     confirmAction(t('action.delete_named', { name }), t('playlist.delete.why'), t('action.delete'), async () => {
@@ -70,23 +73,46 @@
   <Hero song={playlist.cover_song} seed={playlist.id}>
     <PageTitle title={playlist.name} inline />
     {#if playlist.comment}<p>{playlist.comment}</p>{/if}
-    <p class="muted">{joined(t(`playlist.${playlist.visibility}`), playlist.owner, songCount(songs.length),
-      songs.length > 0 && span(songs.reduce((sum, song) => sum + song.duration_ms, 0)))}</p>
+    <p class="muted">
+      {joined(
+        t(`playlist.${playlist.visibility}`),
+        playlist.owner,
+        songCount(songs.length),
+        songs.length > 0 && span(songs.reduce((sum, song) => sum + song.duration_ms, 0)),
+      )}
+    </p>
     <SongsActions {songs} name={playlist.name} item={{ type: 'playlist', id }} {playlist}>
       {#snippet icons()}
-        <button class="icon narrow" aria-pressed={editing} aria-label={t('playlist.edit_songs')} title={t('playlist.edit_songs')}
-          onclick={() => (editing = !editing)}><ListChecks size={21} /></button>
+        <button
+          class="icon narrow"
+          aria-pressed={editing}
+          aria-label={t('playlist.edit_songs')}
+          title={t('playlist.edit_songs')}
+          onclick={() => (editing = !editing)}><ListChecks size={21} /></button
+        >
       {/snippet}
-      <button role="menuitem" onclick={() => saveFile(`/playlists/${id}/m3u`)}><FileDown size={18} /> {t('playlist.export')}</button>
+      <button role="menuitem" onclick={() => saveFile(`/playlists/${id}/m3u`)}
+        ><FileDown size={18} /> {t('playlist.export')}</button
+      >
       {#if playlist.owned}
-        <button role="menuitem" onclick={() => openDialog(import('../playlists/PlaylistDialog.svelte'), { playlist })}><Pencil size={18} /> {t('playlist.edit')}</button>
+        <button role="menuitem" onclick={() => openDialog(import('../playlists/PlaylistDialog.svelte'), { playlist })}
+          ><Pencil size={18} /> {t('playlist.edit')}</button
+        >
       {/if}
       {#if playlist.owned || session.isAdmin}
-        <button role="menuitem" onclick={() => deleteIt(playlist.name)}><Trash size={18} /> {t('action.delete')}</button>
+        <button role="menuitem" onclick={() => deleteIt(playlist.name)}><Trash size={18} /> {t('action.delete')}</button
+        >
       {/if}
     </SongsActions>
   </Hero>
-  <Entries entries={playlist.entries} label={playlist.name} editable={playlist.editable} {editing} onmove={move} onremove={remove} />
+  <Entries
+    entries={playlist.entries}
+    label={playlist.name}
+    editable={playlist.editable}
+    {editing}
+    onmove={move}
+    onremove={remove}
+  />
   <States empty={songs.length === 0} nothing={t('playlist.empty')} {remedy} />
 {:else}
   <States loading error={answer.error} retry={answer.load} {skeleton} />

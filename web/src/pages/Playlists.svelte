@@ -21,16 +21,28 @@
     const files = [...(input.files ?? [])];
     input.value = '';
     for (const file of files)
-      await attempt(async () => (imported = [...imported, await importPlaylist(file.name.replace(/\.m3u8?$/i, ''), file)]));
+      await attempt(
+        async () => (imported = [...imported, await importPlaylist(file.name.replace(/\.m3u8?$/i, ''), file)]),
+      );
     await answer.load();
   }
 </script>
 
 <PageTitle title={t('nav.playlists')}>
   <div class="toolbar">
-    <button class="button primary" onclick={() => openDialog(import('../playlists/PlaylistDialog.svelte'), {})}><Plus size={18} /> {t('playlist.new')}</button>
+    <button class="button primary" onclick={() => openDialog(import('../playlists/PlaylistDialog.svelte'), {})}
+      ><Plus size={18} /> {t('playlist.new')}</button
+    >
     <button class="button" onclick={() => input.click()}>{t('playlist.import')}</button>
-    <input bind:this={input} type="file" accept=".m3u,.m3u8" multiple hidden aria-label={t('playlist.import')} onchange={importChosen} />
+    <input
+      bind:this={input}
+      type="file"
+      accept=".m3u,.m3u8"
+      multiple
+      hidden
+      aria-label={t('playlist.import')}
+      onchange={importChosen}
+    />
   </div>
 </PageTitle>
 <div role="status">
@@ -39,15 +51,26 @@
       {#if unmatched.length > 0}
         <details>
           <summary>{t('playlist.unmatched', { n: unmatched.length })}</summary>
-          <ul>{#each unmatched as { line, text } (line)}<li class="muted">{line}: {text}</li>{/each}</ul>
+          <ul>
+            {#each unmatched as { line, text } (line)}<li class="muted">{line}: {text}</li>{/each}
+          </ul>
         </details>
       {/if}
     </Panel>
   {/each}
 </div>
 {#snippet skeleton()}<SkeletonGrid count={6} />{/snippet}
-<Grid>{#each answer.value ?? [] as playlist (playlist.id)}<PlaylistCard {playlist} />{/each}</Grid>
-<States loading={!answer.value} error={answer.error} retry={answer.load} empty={answer.value?.length === 0} nothing={t('playlist.none')} {skeleton} />
+<Grid
+  >{#each answer.value ?? [] as playlist (playlist.id)}<PlaylistCard {playlist} />{/each}</Grid
+>
+<States
+  loading={!answer.value}
+  error={answer.error}
+  retry={answer.load}
+  empty={answer.value?.length === 0}
+  nothing={t('playlist.none')}
+  {skeleton}
+/>
 
 <style>
   li {

@@ -31,14 +31,25 @@
     return new Pager<Kinds[Kind]>((cursor) => ranked(...chosen, 200, cursor));
   });
 
-  const show = (wantedKind: Kind, wantedOrder: Ranking) => go(`${path}?kind=${wantedKind}&order=${wantedOrder}`, { replace: true });
+  const show = (wantedKind: Kind, wantedOrder: Ranking) =>
+    go(`${path}?kind=${wantedKind}&order=${wantedOrder}`, { replace: true });
 </script>
 
 <Shelf />
 <PageTitle title={t(`nav.${name}`)}>
   <div class="toolbar">
-    <Choice label={t('order.label')} value={order} options={orders.map((value) => ({ value, text: t(`order.${value}`) }))} onchoose={(value) => show(kind, value)} />
-    <Choice label={t('order.show')} value={kind} options={kinds.map((value) => ({ value, text: t(`nav.${value}`) }))} onchoose={(value) => show(value, order)} />
+    <Choice
+      label={t('order.label')}
+      value={order}
+      options={orders.map((value) => ({ value, text: t(`order.${value}`) }))}
+      onchoose={(value) => show(kind, value)}
+    />
+    <Choice
+      label={t('order.show')}
+      value={kind}
+      options={kinds.map((value) => ({ value, text: t(`nav.${value}`) }))}
+      onchoose={(value) => show(value, order)}
+    />
   </div>
 </PageTitle>
 {#snippet skeleton()}<SkeletonRows />{/snippet}
@@ -54,8 +65,14 @@
     {/each}
   </Grid>
 {/if}
-<States loading={pager.loading} error={pager.error} retry={() => pager.more()} empty={pager.done && pager.items.length === 0}
-  nothing={t(name === 'history' ? 'history.empty' : order === 'rated' ? 'rating.empty' : 'favorites.empty')} {skeleton} />
+<States
+  loading={pager.loading}
+  error={pager.error}
+  retry={() => pager.more()}
+  empty={pager.done && pager.items.length === 0}
+  nothing={t(name === 'history' ? 'history.empty' : order === 'rated' ? 'rating.empty' : 'favorites.empty')}
+  {skeleton}
+/>
 <More {pager} />
 
 <style>

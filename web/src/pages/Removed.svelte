@@ -35,15 +35,32 @@
   {#each songs as song (song.id)}
     {@const album = albumOf(song)}
     <li class="toolbar">
-      <span class="names"><span class="cut">{song.title}</span><span class="cut muted">{joined(song.artist, song.album, song.removed && date(song.removed))}</span></span>
+      <span class="names"
+        ><span class="cut">{song.title}</span><span class="cut muted"
+          >{joined(song.artist, song.album, song.removed && date(song.removed))}</span
+        ></span
+      >
       {#if album.length > 1 && album[0] === song}
-        <button class="chip" onclick={() => attempt(() => bringBack(album, song.album))}>{t('removed.restore_album')}</button>
+        <button class="chip" onclick={() => attempt(() => bringBack(album, song.album))}
+          >{t('removed.restore_album')}</button
+        >
       {/if}
-      <button class="chip" aria-label="{t('removed.restore')} {song.title}" onclick={() => attempt(() => bringBack([song], song.title))}>{t('removed.restore')}</button>
+      <button
+        class="chip"
+        aria-label="{t('removed.restore')} {song.title}"
+        onclick={() => attempt(() => bringBack([song], song.title))}>{t('removed.restore')}</button
+      >
     </li>
   {/each}
 </ol>
-<States loading={pager.loading} error={pager.error} retry={() => pager.more()} empty={pager.done && songs.length === 0} nothing={t('removed.none')} {skeleton} />
+<States
+  loading={pager.loading}
+  error={pager.error}
+  retry={() => pager.more()}
+  empty={pager.done && songs.length === 0}
+  nothing={t('removed.none')}
+  {skeleton}
+/>
 <More {pager} />
 
 <style>

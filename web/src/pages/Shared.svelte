@@ -25,7 +25,8 @@
   let audio: HTMLAudioElement | undefined = $state();
   const song = $derived(songs.at(index));
 
-  const url = ({ id }: Song, part: string, query: Query = {}) => withQuery(`api/v1/shared/songs/${id}/${part}`, { token, ...query });
+  const url = ({ id }: Song, part: string, query: Query = {}) =>
+    withQuery(`api/v1/shared/songs/${id}/${part}`, { token, ...query });
   function source(one: Song): string {
     const transcoding = transcodingFor(one, null, (type) => document.createElement('audio').canPlayType(type) !== '');
     return transcoding ? url(one, 'transcode', transcoding) : url(one, 'audio');
@@ -45,19 +46,39 @@
     {@const { title, description, owner, expires } = answer.value}
     {#if song?.cover_hash}<img src={url(song, 'cover', { size: 384 })} alt="" width="200" height="200" />{/if}
     <PageTitle title={title || description} inline />
-    <p class="muted">{joined(t('share.by', { user: owner }), songCount(songs.length), expires && t('time.expires', { date: date(expires) }))}</p>
+    <p class="muted">
+      {joined(
+        t('share.by', { user: owner }),
+        songCount(songs.length),
+        expires && t('time.expires', { date: date(expires) }),
+      )}
+    </p>
     {#if song}
-      <audio bind:this={audio} controls preload="metadata" src={source(song)} aria-label={song.title} onended={() => play(index + 1)} onerror={() => (failed = true)}></audio>
+      <audio
+        bind:this={audio}
+        controls
+        preload="metadata"
+        src={source(song)}
+        aria-label={song.title}
+        onended={() => play(index + 1)}
+        onerror={() => (failed = true)}
+      ></audio>
       {#if failed}<p class="problem" role="alert">{t('trouble.unplayable')}</p>{/if}
     {/if}
     <VirtualList items={songs} rowHeight={68} label={t('nav.songs')}>
       {#snippet row(one: Song, at: number)}
         <div class="row">
           <button aria-current={at === index || undefined} onclick={() => play(at)}>
-            <span class="hidden">{t('player.play')}</span> <span class="title">{one.title}</span> <span class="cut muted">{one.artist}</span>
+            <span class="hidden">{t('player.play')}</span> <span class="title">{one.title}</span>
+            <span class="cut muted">{one.artist}</span>
           </button>
           <span class="muted figures">{clock(one.duration_ms / 1000)}</span>
-          <a class="icon" href={url(one, 'audio', { download: 1 })} download aria-label="{t('song.download')}: {one.title}"><Download size={18} /></a>
+          <a
+            class="icon"
+            href={url(one, 'audio', { download: 1 })}
+            download
+            aria-label="{t('song.download')}: {one.title}"><Download size={18} /></a
+          >
         </div>
       {/snippet}
     </VirtualList>

@@ -35,8 +35,17 @@
   {#if invitation.value}
     <p>{t('sign_up.welcome')}</p>
     <form onsubmit={submit}>
-      <label class="field">{t('sign_in.user')}
-        <input class="input" name="username" autocomplete="username" autocapitalize="off" required bind:value={user} /></label>
+      <label class="field"
+        >{t('sign_in.user')}
+        <input
+          class="input"
+          name="username"
+          autocomplete="username"
+          autocapitalize="off"
+          required
+          bind:value={user}
+        /></label
+      >
       <NewPassword bind:value={password} />
       {#if problem}<p class="problem" role="alert">{problem}</p>{/if}
       <button class="button primary" disabled={busy}>{t('sign_up.button')}</button>

@@ -12,7 +12,13 @@
   const label = $derived(t(on ? 'favorites.remove' : 'favorites.add'));
 </script>
 
-<button class:icon={!item} class:on role={item ? 'menuitem' : undefined} aria-label={label} title={item ? undefined : label}
-  onclick={() => annotations.toggleStar(kind, id)}>
+<button
+  class:icon={!item}
+  class:on
+  role={item ? 'menuitem' : undefined}
+  aria-label={label}
+  title={item ? undefined : label}
+  onclick={() => annotations.toggleStar(kind, id)}
+>
   <Heart size={item ? 18 : 21} fill={on ? 'currentColor' : 'none'} />{item ? label : ''}
 </button>

@@ -13,8 +13,14 @@
 
 <div role="group" aria-label={t('rating.label')}>
   {#each [1, 2, 3, 4, 5] as n (n)}
-    <button role="menuitemradio" class:lit={n <= rating} aria-checked={n === rating} aria-label={t('rating.stars', { n })}
-      onclick={() => annotations.rate(kind, id, n === rating ? 0 : n)}><Star size={18} fill={n <= rating ? 'currentColor' : 'none'} /></button>
+    <button
+      role="menuitemradio"
+      class:lit={n <= rating}
+      aria-checked={n === rating}
+      aria-label={t('rating.stars', { n })}
+      onclick={() => annotations.rate(kind, id, n === rating ? 0 : n)}
+      ><Star size={18} fill={n <= rating ? 'currentColor' : 'none'} /></button
+    >
   {/each}
 </div>
 

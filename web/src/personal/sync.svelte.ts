@@ -34,7 +34,8 @@ export function dismissQueueElsewhere(): void {
 
 async function readQueue(): Promise<void> {
   const queue = await savedQueue().catch(() => null);
-  const offer = queue?.songs[queue.current] && queue.client !== client() && queue.changed !== localStorage.getItem(dismissedKey);
+  const offer =
+    queue?.songs[queue.current] && queue.client !== client() && queue.changed !== localStorage.getItem(dismissedKey);
   elsewhere = offer && !player.playing ? queue : null;
 }
 
@@ -43,7 +44,9 @@ function writeQueue(): void {
   if (index < 0) return;
   const from = Math.max(0, Math.min(index - songsMax / 10, entries.length - songsMax));
   const songs = entries.slice(from, from + songsMax).map(({ song }) => song.id);
-  saveQueue({ songs, current: index - from, position_ms: Math.round(player.timeS * 1000), client: client() }).catch(() => {});
+  saveQueue({ songs, current: index - from, position_ms: Math.round(player.timeS * 1000), client: client() }).catch(
+    () => {},
+  );
 }
 
 /** Call from the component that lives as long as `user` is signed in. */
@@ -60,7 +63,8 @@ export function startSync(user: string): void {
   });
   $effect(() => {
     const { entry, timeS, durationS } = player;
-    if (entry && counter.observe(entry.key, timeS, durationS)) untrack(() => recordPlay(user, { song: entry.song.id, time: Date.now() }));
+    if (entry && counter.observe(entry.key, timeS, durationS))
+      untrack(() => recordPlay(user, { song: entry.song.id, time: Date.now() }));
   });
   // Only a device that plays saves its queue, so opening the player does not overwrite another's.
   $effect(() => {

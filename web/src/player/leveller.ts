@@ -14,8 +14,10 @@ const trackLevel = async (song: Song): Promise<Level | null> => (await inTime(fa
 /** Measured by the server; while it is still analysing, from ReplayGain tags or the song that starts. */
 async function albumLevel(song: Song): Promise<Level | null> {
   const measured = await inTime(albumLoudness(song.album_id!));
-  if (typeof measured?.integrated_lufs === 'number') return { integrated_lufs: measured.integrated_lufs, true_peak: measured.album_peak ?? 1 };
-  if (typeof song.album_gain_db === 'number') return { integrated_lufs: -18 - song.album_gain_db, true_peak: song.album_peak ?? 1 };
+  if (typeof measured?.integrated_lufs === 'number')
+    return { integrated_lufs: measured.integrated_lufs, true_peak: measured.album_peak ?? 1 };
+  if (typeof song.album_gain_db === 'number')
+    return { integrated_lufs: -18 - song.album_gain_db, true_peak: song.album_peak ?? 1 };
   const track = await trackLevel(song);
   // The other songs may reach full scale.
   return track && { ...track, true_peak: Math.max(1, track.true_peak) };

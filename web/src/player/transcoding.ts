@@ -13,11 +13,14 @@ export const isLossless = (song: Song): boolean => losslessFormats.includes(song
 
 /** The type to pass to canPlayType(): for a bare container, browsers say "maybe" without having the codec. */
 export function mediaType({ format, content_type }: Song): string {
-  return ['alac', 'vorbis', 'opus'].includes(format) && !content_type.includes('codecs') ? `${content_type}; codecs="${format}"` : content_type;
+  return ['alac', 'vorbis', 'opus'].includes(format) && !content_type.includes('codecs')
+    ? `${content_type}; codecs="${format}"`
+    : content_type;
 }
 
 /** "cellular", "wifi" and so on; undefined in browsers that do not tell. */
-export const connectionType = (): string | undefined => (navigator as { connection?: { type?: string } }).connection?.type;
+export const connectionType = (): string | undefined =>
+  (navigator as { connection?: { type?: string } }).connection?.type;
 
 /** The listener's bit rate limit in kbit/s, if one applies now. */
 export function bitRateLimit(): number | null {
@@ -26,7 +29,12 @@ export function bitRateLimit(): number | null {
 }
 
 /** Null for the original. `force`: the browser claimed to play the original and failed. Pure. */
-export function transcodingFor(song: Song, limit: number | null, canPlay: (type: string) => boolean, force = false): Transcoding | null {
+export function transcodingFor(
+  song: Song,
+  limit: number | null,
+  canPlay: (type: string) => boolean,
+  force = false,
+): Transcoding | null {
   const tooLarge = limit !== null && (song.bit_rate ?? (song.size * 8000) / song.duration_ms) > limit * 1100;
   if (!force && !tooLarge && canPlay(mediaType(song))) return null;
   if (limit === null && isLossless(song) && canPlay('audio/flac')) return { format: 'flac' };
@@ -35,6 +43,10 @@ export function transcodingFor(song: Song, limit: number | null, canPlay: (type:
 
 /** Downloads use MP3, in which every browser can seek without an index. */
 export function downloadTranscoding(song: Song): Transcoding | null {
-  const chosen = transcodingFor(song, bitRateLimit(), (type) => document.createElement('audio').canPlayType(type) !== '');
+  const chosen = transcodingFor(
+    song,
+    bitRateLimit(),
+    (type) => document.createElement('audio').canPlayType(type) !== '',
+  );
   return chosen && { format: 'mp3', bitrate: chosen.bitrate ?? fallbackKbps };
 }

@@ -30,11 +30,22 @@
 {#snippet skeleton()}<SkeletonRows count={2} />{/snippet}
 <Dialog title={t('playlist.add')} action={t('action.add')} {run}>
   <label class="check"><input type="radio" name="playlist" value="" bind:group={target} /> {t('playlist.new')}</label>
-  <label class="field">{t('playlist.name')}
-    <input class="input" dir="auto" required={!target} maxlength="200" bind:value={name} oninput={() => (target = '')} /></label>
+  <label class="field"
+    >{t('playlist.name')}
+    <input
+      class="input"
+      dir="auto"
+      required={!target}
+      maxlength="200"
+      bind:value={name}
+      oninput={() => (target = '')}
+    /></label
+  >
   {#each answer.value?.filter(({ editable }) => editable) ?? [] as playlist (playlist.id)}
-    <label class="check"><input type="radio" name="playlist" value={playlist.id} bind:group={target} />
-      <span class="cut">{playlist.name} <span class="muted">· {songCount(playlist.song_count)}</span></span></label>
+    <label class="check"
+      ><input type="radio" name="playlist" value={playlist.id} bind:group={target} />
+      <span class="cut">{playlist.name} <span class="muted">· {songCount(playlist.song_count)}</span></span></label
+    >
   {/each}
   <States loading={!answer.value} error={answer.error} retry={answer.load} {skeleton} />
 </Dialog>

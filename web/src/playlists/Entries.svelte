@@ -38,7 +38,8 @@
   function select(event: MouseEvent, index: number) {
     const on = !selected.has(entries[index].id);
     const from = event.shiftKey ? anchor : index;
-    for (const { id } of entries.slice(Math.min(from, index), Math.max(from, index) + 1)) selected[on ? 'add' : 'delete'](id);
+    for (const { id } of entries.slice(Math.min(from, index), Math.max(from, index) + 1))
+      selected[on ? 'add' : 'delete'](id);
     anchor = index;
   }
 
@@ -94,17 +95,38 @@
 </script>
 
 <!-- svelte-ignore a11y_no_static_element_interactions -->
-<div bind:this={list} class="list" class:editing onpointermove={(event) => follow(event.clientY)} onpointerup={drop} onpointercancel={() => (drag = null)}>
+<div
+  bind:this={list}
+  class="list"
+  class:editing
+  onpointermove={(event) => follow(event.clientY)}
+  onpointerup={drop}
+  onpointercancel={() => (drag = null)}
+>
   <VirtualList items={entries} {rowHeight} {label}>
     {#snippet row({ id, song }: PlaylistEntry, index: number)}
       <div class="entry" class:lifted={selected.has(id) || drag?.ids.has(id)}>
         <label class="check tool">
-          <input type="checkbox" aria-label={t('playlist.select', { title: song.title })} checked={selected.has(id)} onclick={(event) => select(event, index)} />
+          <input
+            type="checkbox"
+            aria-label={t('playlist.select', { title: song.title })}
+            checked={selected.has(id)}
+            onclick={(event) => select(event, index)}
+          />
         </label>
-        <SongRow {song} onplay={() => player.playSongs(songsOf(entries), index)} onremove={editable ? () => remove([id]) : undefined} />
+        <SongRow
+          {song}
+          onplay={() => player.playSongs(songsOf(entries), index)}
+          onremove={editable ? () => remove([id]) : undefined}
+        />
         {#if editable}
-          <button class="icon handle tool" aria-label={t('playlist.move', { title: song.title })} title={t('playlist.move.how')}
-            onpointerdown={(event) => grab(event, index)} onkeydown={(event) => moveByKey(event, index)}><Grip size={18} /></button>
+          <button
+            class="icon handle tool"
+            aria-label={t('playlist.move', { title: song.title })}
+            title={t('playlist.move.how')}
+            onpointerdown={(event) => grab(event, index)}
+            onkeydown={(event) => moveByKey(event, index)}><Grip size={18} /></button
+          >
         {/if}
       </div>
     {/snippet}
@@ -115,11 +137,22 @@
 {#if chosen.length > 0}
   <div class="toolbar" class:docked={player.song} role="toolbar" aria-label={t('playlist.selection')}>
     <strong>{t('playlist.selected', { n: chosen.length })}</strong>
-    <button class="chip" onclick={() => entries.forEach(({ id }) => selected.add(id))}>{t('playlist.select_all')}</button>
+    <button class="chip" onclick={() => entries.forEach(({ id }) => selected.add(id))}
+      >{t('playlist.select_all')}</button
+    >
     <button class="chip" onclick={() => selected.clear()}>{t('action.cancel')}</button>
-    <button class="chip" onclick={() => { player.add(songsOf(chosen), 'last'); selected.clear(); }}>{t('queue.add')}</button>
-    <button class="chip" onclick={() => openDialog(import('./AddDialog.svelte'), { songs: songsOf(chosen) })}>{t('playlist.add')}</button>
-    {#if editable}<button class="chip" onclick={() => remove(chosen.map(({ id }) => id))}>{t('action.remove')}</button>{/if}
+    <button
+      class="chip"
+      onclick={() => {
+        player.add(songsOf(chosen), 'last');
+        selected.clear();
+      }}>{t('queue.add')}</button
+    >
+    <button class="chip" onclick={() => openDialog(import('./AddDialog.svelte'), { songs: songsOf(chosen) })}
+      >{t('playlist.add')}</button
+    >
+    {#if editable}<button class="chip" onclick={() => remove(chosen.map(({ id }) => id))}>{t('action.remove')}</button
+      >{/if}
   </div>
 {/if}
 

@@ -11,7 +11,9 @@
 <a href="playlist/{playlist.id}">
   <Cover song={playlist.cover_song} seed={playlist.id} size={220} />
   <span class="name cut">{playlist.name}</span>
-  <span class="muted cut">{joined(songCount(playlist.song_count), playlist.owner !== session.current?.user && playlist.owner)}</span>
+  <span class="muted cut"
+    >{joined(songCount(playlist.song_count), playlist.owner !== session.current?.user && playlist.owner)}</span
+  >
 </a>
 
 <style>

@@ -18,7 +18,12 @@
 <div class="page">
   <svg class="rings" viewBox="-300 -300 600 600" aria-hidden="true">
     {#each [120, 175, 235, 300, 370, 445] as radius, index (radius)}
-      <circle r={radius} /><circle class="dot" r="5" cx={radius * Math.sin(index * 2.4)} cy={-radius * Math.cos(index * 2.4)} />
+      <circle r={radius} /><circle
+        class="dot"
+        r="5"
+        cx={radius * Math.sin(index * 2.4)}
+        cy={-radius * Math.cos(index * 2.4)}
+      />
     {/each}
   </svg>
   <main>
@@ -26,7 +31,9 @@
     {@render children()}
     <p class="toolbar">
       {#each Object.entries(languages) as [code, name] (code)}
-        <button class="chip" lang={code} aria-pressed={code === language()} onclick={() => choose(code as Language)}>{name}</button>
+        <button class="chip" lang={code} aria-pressed={code === language()} onclick={() => choose(code as Language)}
+          >{name}</button
+        >
       {/each}
     </p>
   </main>
@@ -67,7 +74,9 @@
     padding: clamp(22px, 6vw, 40px);
     border-radius: 24px;
     background: var(--surface);
-    box-shadow: inset 0 0 0 1px var(--line), var(--shadow);
+    box-shadow:
+      inset 0 0 0 1px var(--line),
+      var(--shadow);
   }
   h1 :global(.brand) {
     font-size: 36px;

@@ -16,13 +16,16 @@
   const handsOffMs = 4_000;
   const answer = new Answer(() => lyrics(untrack(() => song.id)));
   const lines = $derived(answer.value?.lines ?? []);
-  const active = $derived(answer.value?.synced ? lines.filter(({ start_ms }) => (start_ms ?? 0) <= player.timeS * 1000).length - 1 : -1);
+  const active = $derived(
+    answer.value?.synced ? lines.filter(({ start_ms }) => (start_ms ?? 0) <= player.timeS * 1000).length - 1 : -1,
+  );
   let list: HTMLElement | undefined = $state();
   let scrolledAt = -Infinity;
 
   $effect(() => {
     const line = list?.children[active] as HTMLElement | undefined;
-    if (line && performance.now() - scrolledAt > handsOffMs) list!.scrollTo({ top: line.offsetTop - list!.clientHeight / 3 });
+    if (line && performance.now() - scrolledAt > handsOffMs)
+      list!.scrollTo({ top: line.offsetTop - list!.clientHeight / 3 });
   });
   const scrolled = () => (scrolledAt = performance.now());
 </script>
@@ -34,7 +37,8 @@
   <ol bind:this={list} tabindex="0" aria-label={t('player.tab.lyrics')} class:synced={answer.value?.synced}>
     {#each lines as { start_ms, text }, index (index)}
       <li dir="auto" aria-current={index === active || undefined}>
-        {#if start_ms !== null && text}<button onclick={() => player.seek(start_ms / 1000)}>{text}</button>{:else}{text}{/if}
+        {#if start_ms !== null && text}<button onclick={() => player.seek(start_ms / 1000)}>{text}</button
+          >{:else}{text}{/if}
       </li>
     {/each}
   </ol>

@@ -14,9 +14,16 @@
     const at = song.artist.indexOf(name);
     if (at < 0) return [];
     const start = [...song.artist.slice(0, at)].length;
-    return (song.highlights ?? []).map((one) => ({ ...one, offset: one.offset - start })).filter(({ offset }) => offset >= 0 && offset < [...name].length);
+    return (song.highlights ?? [])
+      .map((one) => ({ ...one, offset: one.offset - start }))
+      .filter(({ offset }) => offset >= 0 && offset < [...name].length);
   }
 </script>
 
-{#each credits as { id, name }, index (id)}{index > 0 ? ', ' : ''}<a href="artist/{id}"><Highlighted
-  text={credits.length > 1 ? name : song.artist} field="artist" highlights={credits.length > 1 ? highlightsIn(name) : song.highlights} /></a>{/each}
+{#each credits as { id, name }, index (id)}{index > 0 ? ', ' : ''}<a href="artist/{id}"
+    ><Highlighted
+      text={credits.length > 1 ? name : song.artist}
+      field="artist"
+      highlights={credits.length > 1 ? highlightsIn(name) : song.highlights}
+    /></a
+  >{/each}

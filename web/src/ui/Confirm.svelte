@@ -2,7 +2,8 @@
 <script lang="ts">
   import Dialog from './Dialog.svelte';
 
-  let { title, text, action, run }: { title: string; text: string; action: string; run: () => Promise<unknown> } = $props();
+  let { title, text, action, run }: { title: string; text: string; action: string; run: () => Promise<unknown> } =
+    $props();
 </script>
 
 <Dialog {title} {action} {run}><p>{text}</p></Dialog>

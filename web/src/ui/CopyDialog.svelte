@@ -3,7 +3,16 @@
   import CopyField from './CopyField.svelte';
   import Dialog from './Dialog.svelte';
 
-  let { title, text, label, value, qr = false }: { title: string; text: string; label: string; value: string; qr?: boolean } = $props();
+  let {
+    title,
+    text,
+    label,
+    value,
+    qr = false,
+  }: { title: string; text: string; label: string; value: string; qr?: boolean } = $props();
 </script>
 
-<Dialog {title}><p>{text}</p><CopyField {label} {value} {qr} /></Dialog>
+<Dialog {title}
+  ><p>{text}</p>
+  <CopyField {label} {value} {qr} /></Dialog
+>

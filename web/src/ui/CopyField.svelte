@@ -12,14 +12,26 @@
   async function copy() {
     input.select();
     // Pages without HTTPS have no clipboard API.
-    const copied = await navigator.clipboard?.writeText(value).then(() => true, () => false);
+    const copied = await navigator.clipboard?.writeText(value).then(
+      () => true,
+      () => false,
+    );
     toast(t(copied || document.execCommand('copy') ? 'action.copied' : 'action.copy_failed'));
   }
 </script>
 
 {#if qr}<QrCode {label} {value} />{/if}
 <div>
-  <label class="field">{label}<textarea bind:this={input} class="input" rows={value.length > 24 ? 2 : 1} readonly {value} onfocus={() => input.select()}></textarea></label>
+  <label class="field"
+    >{label}<textarea
+      bind:this={input}
+      class="input"
+      rows={value.length > 24 ? 2 : 1}
+      readonly
+      {value}
+      onfocus={() => input.select()}
+    ></textarea></label
+  >
   <button type="button" class="button" onclick={copy}>{t('action.copy')}</button>
 </div>
 

@@ -43,5 +43,7 @@
 {:else if item}
   <button role="menuitem" onclick={toggle}><Icon size={18} /> {label}</button>
 {:else}
-  <button class="icon" class:on={done} disabled={songs.length === 0} aria-label={label} title={label} onclick={toggle}><Icon size={22} /></button>
+  <button class="icon" class:on={done} disabled={songs.length === 0} aria-label={label} title={label} onclick={toggle}
+    ><Icon size={22} /></button
+  >
 {/if}

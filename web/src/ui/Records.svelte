@@ -24,7 +24,10 @@
 {:else}
   <ul>
     {#each answer.value as item (item)}
-      <li><span class="names"><strong class="cut">{name(item)}</strong><span class="muted">{detail(item)}</span></span>{@render actions(item)}</li>
+      <li>
+        <span class="names"><strong class="cut">{name(item)}</strong><span class="muted">{detail(item)}</span></span
+        >{@render actions(item)}
+      </li>
     {/each}
   </ul>
 {/if}

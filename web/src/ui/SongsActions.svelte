@@ -34,12 +34,21 @@
     player.add(songs, where);
     toast(t(where === 'next' ? 'queue.added_next' : 'queue.added', { title: name }));
   }
-  const saveZip = () => attempt(async () => (await import('../library/zip')).saveZip(name, songs, item.type === 'album'));
+  const saveZip = () =>
+    attempt(async () => (await import('../library/zip')).saveZip(name, songs, item.type === 'album'));
 </script>
 
 <div class="actions">
-  <button class="button primary" disabled={songs.length === 0} onclick={() => player.playSongs(songs)}><Play size={18} fill="currentColor" /> {t('album.play_button')}</button>
-  <button class="icon" disabled={songs.length === 0} aria-label={t('album.shuffle')} title={t('album.shuffle')} onclick={() => player.playShuffled(songs)}><Shuffle size={21} /></button>
+  <button class="button primary" disabled={songs.length === 0} onclick={() => player.playSongs(songs)}
+    ><Play size={18} fill="currentColor" /> {t('album.play_button')}</button
+  >
+  <button
+    class="icon"
+    disabled={songs.length === 0}
+    aria-label={t('album.shuffle')}
+    title={t('album.shuffle')}
+    onclick={() => player.playShuffled(songs)}><Shuffle size={21} /></button
+  >
   <DownloadButton {songs} {playlist} />
   {@render icons()}
   <Menu label={t('song.more', { title: name })}>
@@ -47,8 +56,12 @@
     {#if songs.length > 0}
       <button role="menuitem" onclick={() => queue('next')}><ListStart size={18} /> {t('queue.play_next')}</button>
       <button role="menuitem" onclick={() => queue('last')}><ListEnd size={18} /> {t('queue.add')}</button>
-      <button role="menuitem" onclick={() => openDialog(import('../playlists/AddDialog.svelte'), { songs })}><ListPlus size={18} /> {t('playlist.add')}</button>
-      <button role="menuitem" onclick={() => openDialog(import('../personal/ShareDialog.svelte'), { item, name })}><Share size={18} /> {t('share.action')}</button>
+      <button role="menuitem" onclick={() => openDialog(import('../playlists/AddDialog.svelte'), { songs })}
+        ><ListPlus size={18} /> {t('playlist.add')}</button
+      >
+      <button role="menuitem" onclick={() => openDialog(import('../personal/ShareDialog.svelte'), { item, name })}
+        ><Share size={18} /> {t('share.action')}</button
+      >
       <button role="menuitem" onclick={saveZip}><Download size={18} /> {t('zip.save')}</button>
       <hr />
     {/if}

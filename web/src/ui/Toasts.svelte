@@ -13,7 +13,14 @@
 
 <div bind:this={region} popover="manual" role="status" aria-live="polite">
   {#each toasts() as { id, text, action } (id)}
-    <p>{text}{#if action}<button onclick={() => { dismiss(id); action.run(); }}>{action.label}</button>{/if}</p>
+    <p>
+      {text}{#if action}<button
+          onclick={() => {
+            dismiss(id);
+            action.run();
+          }}>{action.label}</button
+        >{/if}
+    </p>
   {/each}
 </div>
 

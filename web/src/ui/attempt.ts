@@ -11,7 +11,9 @@ export function errorText(error: unknown): string {
   if (error instanceof Explained) return error.message;
   if (!(error instanceof ApiError)) return t('state.error');
   // Only the server's detail says which field, limit or other song it is about.
-  return [400, 409, 413].includes(error.status) && error.detail ? t('problem.refused', { detail: error.detail }) : problemText(error);
+  return [400, 409, 413].includes(error.status) && error.detail
+    ? t('problem.refused', { detail: error.detail })
+    : problemText(error);
 }
 
 /** Runs an action and shows its failure as a toast. Resolves to whether it succeeded. */

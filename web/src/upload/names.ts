@@ -5,23 +5,90 @@
 export type FileKind = 'audio' | 'unsupported' | 'hidden' | 'other' | 'metadata';
 
 export const audioExtensions = [
-  '.aac', '.adts', '.aif', '.aifc', '.aiff', '.alac', '.ape', '.asf', '.bwf', '.dsf', '.flac', '.m2a', '.m4a', '.m4b',
-  '.m4r', '.mka', '.mp+', '.mp2', '.mp3', '.mp4', '.mpa', '.mpc', '.mpga', '.mpp', '.oga', '.ogg', '.opus', '.wav',
-  '.wave', '.weba', '.webm', '.wma', '.wv',
+  '.aac',
+  '.adts',
+  '.aif',
+  '.aifc',
+  '.aiff',
+  '.alac',
+  '.ape',
+  '.asf',
+  '.bwf',
+  '.dsf',
+  '.flac',
+  '.m2a',
+  '.m4a',
+  '.m4b',
+  '.m4r',
+  '.mka',
+  '.mp+',
+  '.mp2',
+  '.mp3',
+  '.mp4',
+  '.mpa',
+  '.mpc',
+  '.mpga',
+  '.mpp',
+  '.oga',
+  '.ogg',
+  '.opus',
+  '.wav',
+  '.wave',
+  '.weba',
+  '.webm',
+  '.wma',
+  '.wv',
 ];
 const unsupportedExtensions = [
-  '.aa', '.aa3', '.aax', '.ac3', '.amr', '.at3', '.au', '.awb', '.caf', '.dff', '.dts', '.dtshd', '.eac3', '.ec3',
-  '.m4p', '.mid', '.midi', '.mlp', '.mod', '.mp1', '.ofr', '.ofs', '.oma', '.ra', '.s3m', '.shn', '.snd', '.spx',
-  '.tak', '.thd', '.tta', '.voc', '.vqf', '.w64', '.xm',
+  '.aa',
+  '.aa3',
+  '.aax',
+  '.ac3',
+  '.amr',
+  '.at3',
+  '.au',
+  '.awb',
+  '.caf',
+  '.dff',
+  '.dts',
+  '.dtshd',
+  '.eac3',
+  '.ec3',
+  '.m4p',
+  '.mid',
+  '.midi',
+  '.mlp',
+  '.mod',
+  '.mp1',
+  '.ofr',
+  '.ofs',
+  '.oma',
+  '.ra',
+  '.s3m',
+  '.shn',
+  '.snd',
+  '.spx',
+  '.tak',
+  '.thd',
+  '.tta',
+  '.voc',
+  '.vqf',
+  '.w64',
+  '.xm',
 ];
 const systemFolders = [
-  '$recycle.bin', '#recycle', '#snapshot', '@eadir', '@recently-snapshot', '@recycle', '__macosx', '~snapshot',
+  '$recycle.bin',
+  '#recycle',
+  '#snapshot',
+  '@eadir',
+  '@recently-snapshot',
+  '@recycle',
+  '__macosx',
+  '~snapshot',
   'lost+found',
 ];
 /** Case matters: "Recycler" may be an album. */
-const exactSystemFolders = [
-  'RECYCLED', 'RECYCLER', 'Network Trash Folder', 'System Volume Information', 'trashbox',
-];
+const exactSystemFolders = ['RECYCLED', 'RECYCLER', 'Network Trash Folder', 'System Volume Information', 'trashbox'];
 
 /** An ellipsis or a decimal point starts a title, not a hidden name. */
 const hasHidingDot = (name: string): boolean => /^\.(?![. \d])/.test(name);
@@ -47,4 +114,6 @@ export const isPicture = (name: string): boolean => /\.(jpe?g|png|gif|bmp|webp)$
 
 /** Disc and artwork folders belong to the album folder above them. */
 export const isAlbumSubfolder = (name: string): boolean =>
-  /(^|[^a-z])(cd|dis[ck]o?|disque|lp|side|cara|lado)[ ._-]*([0-9]+|[a-h])([^a-z0-9]|$)|^(art|artwork|covers?|scans?)$/i.test(name);
+  /(^|[^a-z])(cd|dis[ck]o?|disque|lp|side|cara|lado)[ ._-]*([0-9]+|[a-h])([^a-z0-9]|$)|^(art|artwork|covers?|scans?)$/i.test(
+    name,
+  );

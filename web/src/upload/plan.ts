@@ -46,17 +46,22 @@ export interface Plan {
 /** Pure. Sidecars without any audio beside them are in no folder. */
 export function groupByFolder(audio: Located[], others: Located[]): Folder[] {
   const folders = new Map<string, Folder>();
-  const keyOf = ({ folders: names }: Located) => (names.length > 1 && isAlbumSubfolder(names.at(-1)!) ? names.slice(0, -1) : names).join('/');
+  const keyOf = ({ folders: names }: Located) =>
+    (names.length > 1 && isAlbumSubfolder(names.at(-1)!) ? names.slice(0, -1) : names).join('/');
   for (const one of audio) {
     if (!folders.has(keyOf(one))) folders.set(keyOf(one), { audio: [], sidecars: [] });
     folders.get(keyOf(one))!.audio.push(one);
   }
-  for (const one of others) if (isPicture(one.file.name) || isSidecarText(one.file.name)) folders.get(keyOf(one))?.sidecars.push(one);
-  return [...folders].sort(([a], [b]) => a.localeCompare(b)).flatMap(([, { audio: all, sidecars }]) =>
-    Array.from({ length: Math.ceil(all.length / audioFilesMax) }, (_, part) => ({
-      audio: all.slice(part * audioFilesMax, (part + 1) * audioFilesMax),
-      sidecars: sidecars.slice(0, filesMax - audioFilesMax),
-    })));
+  for (const one of others)
+    if (isPicture(one.file.name) || isSidecarText(one.file.name)) folders.get(keyOf(one))?.sidecars.push(one);
+  return [...folders]
+    .sort(([a], [b]) => a.localeCompare(b))
+    .flatMap(([, { audio: all, sidecars }]) =>
+      Array.from({ length: Math.ceil(all.length / audioFilesMax) }, (_, part) => ({
+        audio: all.slice(part * audioFilesMax, (part + 1) * audioFilesMax),
+        sidecars: sidecars.slice(0, filesMax - audioFilesMax),
+      })),
+    );
 }
 
 interface Inspection {
@@ -70,16 +75,24 @@ async function inspectBatch(batch: Inspection[]): Promise<Inspection[]> {
   const readable: Inspection[] = [];
   const parts: ArrayBuffer[] = [];
   for (const one of batch) {
-    const bytes = await new Blob(one.ranges.map(([at, length]) => one.file.slice(at, at + length))).arrayBuffer().catch(() => null);
+    const bytes = await new Blob(one.ranges.map(([at, length]) => one.file.slice(at, at + length)))
+      .arrayBuffer()
+      .catch(() => null);
     if (!bytes) continue;
     readable.push(one);
     parts.push(bytes);
   }
   if (readable.length === 0) return [];
-  const listing = new Blob([JSON.stringify({ files: readable.map(({ path, file, ranges }) => ({ path, size: file.size, ranges })) })]);
+  const listing = new Blob([
+    JSON.stringify({ files: readable.map(({ path, file, ranges }) => ({ path, size: file.size, ranges })) }),
+  ]);
   const length = new DataView(new ArrayBuffer(4));
   length.setUint32(0, listing.size);
-  const { files } = await request<{ files: { facts?: unknown; need?: [number, number] }[] }>('POST', '/uploads/inspect', new Blob([length, listing, ...parts]));
+  const { files } = await request<{ files: { facts?: unknown; need?: [number, number] }[] }>(
+    'POST',
+    '/uploads/inspect',
+    new Blob([length, listing, ...parts]),
+  );
   return readable.filter((one, index) => {
     const { facts, need } = files[index];
     one.facts = facts;
@@ -93,7 +106,7 @@ async function inspect(inspections: Inspection[]): Promise<void> {
   const waiting = [...inspections];
   while (waiting.length > 0) {
     const batch: Inspection[] = [];
-    for (let bytes = 0; waiting.length > 0 && batch.length < batchFilesMax; ) {
+    for (let bytes = 0; waiting.length > 0 && batch.length < batchFilesMax;) {
       bytes += waiting[0].ranges.reduce((sum, [, length]) => sum + length, 0);
       if (batch.length > 0 && bytes > batchBytesMax) break;
       batch.push(waiting.shift()!);
@@ -105,15 +118,26 @@ async function inspect(inspections: Inspection[]): Promise<void> {
 export async function planFolder({ audio, sidecars }: Folder, options: PlanOptions): Promise<Plan> {
   const files = [...audio, ...sidecars].map((one): Inspection => {
     const { size } = one.file;
-    const ranges: Inspection['ranges'] = size > headBytes + tailBytes ? [[0, headBytes], [size - tailBytes, tailBytes]] : [[0, size]];
+    const ranges: Inspection['ranges'] =
+      size > headBytes + tailBytes
+        ? [
+            [0, headBytes],
+            [size - tailBytes, tailBytes],
+          ]
+        : [[0, size]];
     return { file: one.file, path: fullPath(one), ranges };
   });
   try {
     await inspect(files.filter(({ file }) => !isPicture(file.name)));
   } catch (error) {
     // A node of the previous release has no folder rules.
-    if (error instanceof ApiError && error.status === 404) return { songs: audio.map((_, file) => ({ file, query: '' })), used: [], warnings: [] };
+    if (error instanceof ApiError && error.status === 404)
+      return { songs: audio.map((_, file) => ({ file, query: '' })), used: [], warnings: [] };
     throw error;
   }
-  return request<Plan>('POST', '/uploads/plan', { files: files.map(({ path, file, facts }) => ({ path, size: file.size, facts })), ...options, skip: 0 });
+  return request<Plan>('POST', '/uploads/plan', {
+    files: files.map(({ path, file, facts }) => ({ path, size: file.size, facts })),
+    ...options,
+    skip: 0,
+  });
 }

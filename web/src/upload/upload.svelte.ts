@@ -7,7 +7,18 @@ import type { Folder, PlannedSong, PlanOptions } from './plan';
 import type { Tags } from './send';
 
 export const finalOutcomes = [
-  'added', 'updated', 'there', 'differs', 'removed', 'other_audio', 'hidden', 'untagged', 'encoding', 'refused', 'failed', 'cancelled',
+  'added',
+  'updated',
+  'there',
+  'differs',
+  'removed',
+  'other_audio',
+  'hidden',
+  'untagged',
+  'encoding',
+  'refused',
+  'failed',
+  'cancelled',
 ] as const;
 export type Outcome = 'waiting' | 'sending' | (typeof finalOutcomes)[number];
 
@@ -64,7 +75,10 @@ export class Upload {
   request(): { sidecars: Blob; query: URLSearchParams } {
     const { query: planned, cover, lyrics = '' } = this.planned!;
     const { audio, sidecars } = this.batch!;
-    const parts = { cover_bytes: cover === undefined ? new Blob() : sidecars[cover - audio.length].file, lyrics_bytes: new Blob([lyrics]) };
+    const parts = {
+      cover_bytes: cover === undefined ? new Blob() : sidecars[cover - audio.length].file,
+      lyrics_bytes: new Blob([lyrics]),
+    };
     // eslint-disable-next-line svelte/prefer-svelte-reactivity -- used once
     const query = new URLSearchParams(planned);
     if (!query.has('path')) query.set('path', this.found.path);

@@ -13,8 +13,13 @@ const axe = readFileSync(join(repository, 'web/node_modules/axe-core/axe.min.js'
 export async function loaded(page: Page): Promise<void> {
   await page.locator('h1').first().waitFor({ state: 'attached' });
   await page.getByText('Loading…').first().waitFor({ state: 'detached' });
-  await page.waitForFunction(() => document.fonts.status === 'loaded' &&
-    document.getAnimations().every(({ playState, effect }) => playState !== 'running' || effect!.getTiming().iterations === Infinity));
+  await page.waitForFunction(
+    () =>
+      document.fonts.status === 'loaded' &&
+      document
+        .getAnimations()
+        .every(({ playState, effect }) => playState !== 'running' || effect!.getTiming().iterations === Infinity),
+  );
 }
 
 /** The serious accessibility faults of a page, once it has loaded. The context needs `bypassCSP`. */
@@ -22,7 +27,9 @@ export async function violations(page: Page): Promise<string[]> {
   await loaded(page);
   return page.evaluate(async (source) => {
     (0, eval)(source);
-    const found = await (window as unknown as { axe: { run(options: object): Promise<AxeResults> } }).axe.run({ resultTypes: ['violations'] });
+    const found = await (window as unknown as { axe: { run(options: object): Promise<AxeResults> } }).axe.run({
+      resultTypes: ['violations'],
+    });
     return found.violations
       .filter(({ impact }) => impact === 'serious' || impact === 'critical')
       .map(({ id, nodes }) => `${id}: ${nodes[0].html} ${nodes[0].failureSummary}`);

@@ -65,7 +65,12 @@ it('applies the folder rules and lists every skipped file with its reason', asyn
     'Harbour/CD2/01.flac': flac(310, { ...duet, title: 'Solo', artist: 'Ana' }),
     'Harbour/cover.jpg': picture('teal'),
     'Harbour/rip.log': 'log',
-    ...Object.fromEntries(['Uno', 'Dos', 'Tres'].map((artist, n) => [`Hits/${n}.flac`, flac(400 + n, { title: `Hit ${n}`, artist, album: 'Hits', track: `${n + 1}` })])),
+    ...Object.fromEntries(
+      ['Uno', 'Dos', 'Tres'].map((artist, n) => [
+        `Hits/${n}.flac`,
+        flac(400 + n, { title: `Hit ${n}`, artist, album: 'Hits', track: `${n + 1}` }),
+      ]),
+    ),
     'Live/live.flac': flac(500, {}, 5),
     'Live/live.cue': Buffer.from(cue, 'latin1'),
     'Live/broken.mp3': 'this is no music',
@@ -112,7 +117,9 @@ it('edits a song and an album, and shows a new cover at once', async () => {
   await choose('Harbour', 'Edit album');
   await page.getByLabel('Title').fill('Harbor');
   await page.getByLabel('Year').fill('1998');
-  await page.getByLabel('Cover', { exact: true }).setInputFiles({ name: 'new.jpg', mimeType: 'image/jpeg', buffer: picture('red') });
+  await page
+    .getByLabel('Cover', { exact: true })
+    .setInputFiles({ name: 'new.jpg', mimeType: 'image/jpeg', buffer: picture('red') });
   await button('Save').click();
   await page.getByRole('heading', { level: 1, name: 'Harbor' }).waitFor();
   const after = await stored('Alone');
@@ -123,7 +130,9 @@ it('edits a song and an album, and shows a new cover at once', async () => {
 
 it('replaces audio and goes back to the previous', async () => {
   await choose('Alone', 'Replace audio');
-  await page.getByLabel('Audio file').setInputFiles({ name: 'better.flac', mimeType: 'audio/flac', buffer: flac(310, {}, 7) });
+  await page
+    .getByLabel('Audio file')
+    .setInputFiles({ name: 'better.flac', mimeType: 'audio/flac', buffer: flac(310, {}, 7) });
   await button('Replace').click();
   await page.locator('.row', { hasText: 'Alone' }).getByText('0:07').waitFor();
   await choose('Alone', 'Replace audio');
@@ -158,7 +167,14 @@ it('offers to update a song from a retagged file', async () => {
 
 it('asks which text encoding is right, and stores the chosen reading', async () => {
   const id3v1 = Buffer.alloc(128);
-  for (const [at, text] of [[0, 'TAG'], [3, 'K\xfdz'], [33, 'Ali'], [63, 'Y'], [127, '\xff']] as const) id3v1.write(text, at, 'latin1');
+  for (const [at, text] of [
+    [0, 'TAG'],
+    [3, 'K\xfdz'],
+    [33, 'Ali'],
+    [63, 'Y'],
+    [127, '\xff'],
+  ] as const)
+    id3v1.write(text, at, 'latin1');
   rmSync(music, { recursive: true });
   write({ '1.mp3': Buffer.concat([encode(tone(710, 1), 'mp3'), id3v1]) });
   await uploadFolder('1 with unknown encoding');
@@ -181,7 +197,13 @@ it('tags untagged files from their file and folder names', async () => {
 });
 
 it('shows more than the first 30 search results, also on a busy page', async () => {
-  for (let n = 0; n < 35; n += 1) await node.upload(tone(900 + n, 0.2), { title: `Etude ${n}`, artist: 'Pianist', album: 'Studies', track: String(n + 1) });
+  for (let n = 0; n < 35; n += 1)
+    await node.upload(tone(900 + n, 0.2), {
+      title: `Etude ${n}`,
+      artist: 'Pianist',
+      album: 'Studies',
+      track: String(n + 1),
+    });
   const busy = await visitor(browser, laptop);
   // As on a busy page, an observer hears that its target is out of view only together with the next change.
   await busy.page.addInitScript(() => {
@@ -210,7 +232,8 @@ it('searches again while the index is behind', async () => {
     const { fetch: real } = window;
     const behind = { songs: [], albums: [], artists: [], next: null, partial: true };
     let answers = 0;
-    window.fetch = async (url, init) => (String(url).includes('/search?') && (answers += 1) <= 2 ? Response.json(behind) : real(url, init));
+    window.fetch = async (url, init) =>
+      String(url).includes('/search?') && (answers += 1) <= 2 ? Response.json(behind) : real(url, init);
   });
   await page.fill('#search', 'etude');
   await page.locator('.row').first().waitFor();
@@ -222,9 +245,17 @@ it('keeps the songs that another download needs when one is removed', async () =
   const [album, shared, alone] = ['Harbor', 'Live', 'Singles'].map((name) => all.filter((song) => song.album === name));
   const create = async (name: string, entries: Song[]) =>
     `/playlist/${(await node.api<{ id: string }>('/playlists', { method: 'POST', body: JSON.stringify({ name, songs: entries.map(({ id }) => id) }) })).id}`;
-  const [first, second] = [await create('First', [album[0], shared[0], alone[0]]), await create('Second', [album[1], shared[0]])];
+  const [first, second] = [
+    await create('First', [album[0], shared[0], alone[0]]),
+    await create('Second', [album[1], shared[0]]),
+  ];
   const albumPath = `/album/${album[0].album_id}`;
-  const downloaded = () => page.evaluate(async () => (await (await caches.open('kadenza-kept-1')).keys()).flatMap(({ url }) => /(\w+)\/audio$/.exec(url)?.[1] ?? []).sort());
+  const downloaded = () =>
+    page.evaluate(async () =>
+      (await (await caches.open('kadenza-kept-1')).keys())
+        .flatMap(({ url }) => /(\w+)\/audio$/.exec(url)?.[1] ?? [])
+        .sort(),
+    );
   async function toggle(path: string, name: string, left: Song[]): Promise<void> {
     await page.goto(node.url + path);
     await button(name).click();
@@ -241,7 +272,10 @@ it('keeps the songs that another download needs when one is removed', async () =
 });
 
 it('cuts a long right-to-left title at its end', async () => {
-  const title = Array.from({ length: 14 }, () => 'أغنية طويلة').join(' ').slice(0, 130).trim();
+  const title = Array.from({ length: 14 }, () => 'أغنية طويلة')
+    .join(' ')
+    .slice(0, 130)
+    .trim();
   const { id } = await node.upload(tone(990, 30), { title, artist: 'Singer', album: 'Long titles' });
   await page.goto(`${node.url}/album/${(await node.api<Song>(`/songs/${id}`)).album_id}`);
   await page.locator('.row .title').click();
@@ -261,19 +295,44 @@ it('uses the service worker after a forced reload', async () => {
   const devtools = await context.newCDPSession(page);
   await Promise.all([page.waitForEvent('load'), devtools.send('Page.reload', { ignoreCache: true })]);
   await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
-  expect(await page.evaluate(() => (performance.getEntriesByType('navigation')[0] as PerformanceNavigationTiming).workerStart)).toBe(0);
+  expect(
+    await page.evaluate(
+      () => (performance.getEntriesByType('navigation')[0] as PerformanceNavigationTiming).workerStart,
+    ),
+  ).toBe(0);
   await context.close();
 });
 
-it.each([['laptop', laptop], ['phone', phone]])('fits every page on a %s', async (_, screen) => {
+it.each([
+  ['laptop', laptop],
+  ['phone', phone],
+])('fits every page on a %s', async (_, screen) => {
   const { page, context } = await visitor(browser, screen);
   await page.goto(node.url);
   await inspect(page, 'page_sign_in');
   await signIn(page, node, `/album/${(await stored('Duet')).album_id}`);
   await page.getByRole('button', { name: 'Play Duet' }).click();
   await button('Pause', page).click();
-  const paths = ['', 'albums', 'artists', 'songs', 'genres', 'search?q=ana', 'playlists', 'favorites', 'history', 'kept', 'upload', 'removed',
-    'network', 'settings', 'account', 'admin', 'certificate', 'nowhere'];
+  const paths = [
+    '',
+    'albums',
+    'artists',
+    'songs',
+    'genres',
+    'search?q=ana',
+    'playlists',
+    'favorites',
+    'history',
+    'kept',
+    'upload',
+    'removed',
+    'network',
+    'settings',
+    'account',
+    'admin',
+    'certificate',
+    'nowhere',
+  ];
   for (const path of paths) {
     await page.goto(`${node.url}/${path}`);
     await inspect(page, `page_${path.split('?')[0] || 'home'}`);
@@ -284,10 +343,18 @@ it.each([['laptop', laptop], ['phone', phone]])('fits every page on a %s', async
 it('draws only the visible part of a playlist of 10,000 songs, and moves a song to its end', async () => {
   const [first, other] = await songs();
   const body = JSON.stringify({ name: 'Long', songs: [first.id, ...Array<string>(9_999).fill(other.id)] });
-  const { id } = await node.api<{ id: string }>('/playlists?entries=0', { method: 'POST', body, headers: { 'Content-Type': 'application/json' } });
+  const { id } = await node.api<{ id: string }>('/playlists?entries=0', {
+    method: 'POST',
+    body,
+    headers: { 'Content-Type': 'application/json' },
+  });
   await page.goto(`${node.url}/playlist/${id}`);
   await button(`Move ${first.title}`).press('End');
   await page.locator('[aria-posinset="10000"] .handle:focus').waitFor();
   expect(await page.locator('.row').count()).toBeLessThan(40);
-  await until('the stored order', async () => (await node.api<{ entries: { song: Song }[] }>(`/playlists/${id}`)).entries.at(-1)!.song.id === first.id);
+  await until(
+    'the stored order',
+    async () =>
+      (await node.api<{ entries: { song: Song }[] }>(`/playlists/${id}`)).entries.at(-1)!.song.id === first.id,
+  );
 });

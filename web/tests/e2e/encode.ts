@@ -22,4 +22,5 @@ export function encode(wav: Buffer, extension: string, tags: Record<string, stri
   return ffmpeg(['-f', 'wav', '-i', '-', ...codec, ...metadata], extension === 'alac' ? 'm4a' : extension, wav);
 }
 
-export const picture = (colour: string): Buffer => ffmpeg(['-f', 'lavfi', '-i', `color=${colour}:s=300x300`, '-frames:v', '1'], 'jpg');
+export const picture = (colour: string): Buffer =>
+  ffmpeg(['-f', 'lavfi', '-i', `color=${colour}:s=300x300`, '-frames:v', '1'], 'jpg');

@@ -14,7 +14,9 @@ import { inspect, laptop, phone } from './inspect';
 import { KadenzaNode, tone, until } from './node';
 
 const work = 'Symphony No. 9 in D minor, Op. 125';
-const titles = ['I. Allegro', 'II. Molto vivace', 'III. Adagio', 'IV. Finale'].map((movement) => `${work}: ${movement}`);
+const titles = ['I. Allegro', 'II. Molto vivace', 'III. Adagio', 'IV. Finale'].map(
+  (movement) => `${work}: ${movement}`,
+);
 const password = 'a long password';
 /** Of each movement: long enough not to end while a test looks at it. */
 const seconds = 120;
@@ -31,7 +33,9 @@ beforeAll(async () => {
   [browser, node] = await Promise.all([launch(), KadenzaNode.start()]);
   for (const [index, format] of ['alac', 'aiff', 'flac', 'mp3'].entries()) {
     const tags = { title: titles[index], artist: 'City Orchestra', album: 'Ninth', track: String(index + 1) };
-    album = (await node.api<Song>(`/songs/${(await node.upload(encode(tone(300 + 100 * index, seconds), format), tags)).id}`)).album_id!;
+    album = (
+      await node.api<Song>(`/songs/${(await node.upload(encode(tone(300 + 100 * index, seconds), format), tags)).id}`)
+    ).album_id!;
   }
   await node.upload(tone(800, 8), { title: 'Short', artist: 'City Orchestra', album: 'Encores' });
   admin = (await visitor(browser, laptop)).page;
@@ -57,7 +61,11 @@ async function storedOrder(): Promise<number[]> {
   return (await asFriend<Playlist>(`/playlists/${id}`)).entries.map(({ song }) => song.track!);
 }
 const logIn = (user: string, secret: string) =>
-  node.api<{ token: string }>('/session', { method: 'POST', body: JSON.stringify({ user, password: secret }), headers: { 'Content-Type': 'application/json' } });
+  node.api<{ token: string }>('/session', {
+    method: 'POST',
+    body: JSON.stringify({ user, password: secret }),
+    headers: { 'Content-Type': 'application/json' },
+  });
 
 it('an invitation lets a friend choose a name and a password, once', async () => {
   await admin.getByRole('link', { name: 'Admin' }).click();
@@ -96,7 +104,12 @@ it('plays formats that the browser lacks, and seeks in them', async () => {
     await playsFor(friend, 0.5);
     expect(await friend.locator('.dock .title').innerText()).toBe(`${title.slice(work.length + 2)} · ${work}`);
   }
-  expect(await friend.locator('.row .title').allInnerTexts()).toEqual(['I. Allegro', 'II. Molto vivace', 'III. Adagio', 'IV. Finale']);
+  expect(await friend.locator('.row .title').allInnerTexts()).toEqual([
+    'I. Allegro',
+    'II. Molto vivace',
+    'III. Adagio',
+    'IV. Finale',
+  ]);
   await inspect(friend, 'album');
 
   await friend.goto(`${node.url}/search?q=allegro`);
@@ -113,7 +126,9 @@ it('shows the controls of Now playing without scrolling, and Space pauses there'
     await page.goto(`${node.url}/album/${album}`);
     await page.getByRole('button', { name: `Play ${titles[2]}` }).click();
     if (page === admin) await inspect(page, 'album');
-    const tops = await page.locator('main .actions > button').evaluateAll((all) => all.map((one) => one.getBoundingClientRect().top));
+    const tops = await page
+      .locator('main .actions > button')
+      .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().top));
     expect(Math.max(...tops) - Math.min(...tops), 'the buttons are in one row').toBeLessThan(10);
     await page.locator('.dock .title').click();
     const now = page.getByRole('dialog', { name: 'Now playing' });
@@ -129,7 +144,10 @@ it('shows the controls of Now playing without scrolling, and Space pauses there'
 it('shows four tracks of an album on a laptop, and mutes with the speaker icon', async () => {
   await admin.goto(`${node.url}/album/${album}`);
   await admin.getByRole('button', { name: `Play ${titles[2]}` }).click();
-  const [last, dock] = await Promise.all([admin.locator('.row').nth(3).boundingBox(), admin.locator('.dock').boundingBox()]);
+  const [last, dock] = await Promise.all([
+    admin.locator('.row').nth(3).boundingBox(),
+    admin.locator('.dock').boundingBox(),
+  ]);
   expect(last!.y + last!.height).toBeLessThanOrEqual(dock!.y);
   const volume = admin.getByRole('slider', { name: 'Volume' });
   await volume.fill('0.2');
@@ -147,7 +165,9 @@ it('streams at a lower quality when asked to', async () => {
   await friend.goto(`${node.url}/search?q=adagio`);
   await friend.getByRole('button', { name: `Play ${titles[2]}` }).click();
   await playsFor(friend, 0.5);
-  expect(await friend.evaluate(() => (window as unknown as { decks: HTMLAudioElement[] }).decks[0].src)).toContain('format=opus&bitrate=64');
+  expect(await friend.evaluate(() => (window as unknown as { decks: HTMLAudioElement[] }).decks[0].src)).toContain(
+    'format=opus&bitrate=64',
+  );
   await friend.goto(`${node.url}/settings`);
   await friend.getByLabel('Audio quality').selectOption('original');
 });
@@ -186,7 +206,9 @@ it('builds a playlist and reorders it by dragging, by keyboard and by selection'
 
 it('imports a playlist and lists the lines that it did not find', async () => {
   await admin.goto(`${node.url}/playlists`);
-  const buffer = Buffer.from('#EXTM3U\n#EXTINF:8,City Orchestra - Short\nCity Orchestra/Encores/Short.wav\nNobody/Nothing.mp3\n');
+  const buffer = Buffer.from(
+    '#EXTM3U\n#EXTINF:8,City Orchestra - Short\nCity Orchestra/Encores/Short.wav\nNobody/Nothing.mp3\n',
+  );
   await admin.locator('input[type=file]').setInputFiles({ name: 'Old.m3u', mimeType: 'audio/x-mpegurl', buffer });
   await admin.getByText('1 song imported').waitFor();
   await admin.getByText('1 line not found').click();
@@ -206,7 +228,8 @@ it('keeps favourites, ratings and plays on the server, and starts a radio', asyn
   await friend.getByRole('menuitemradio', { name: '4 stars' }).click();
   await choose(friend, 'Short', 'Start radio');
   await friend.locator('.dock', { hasText: work }).waitFor();
-  const annotations = async () => (await asFriend<{ items: { annotation: object }[] }>('/me/songs?order=starred')).items[0]?.annotation;
+  const annotations = async () =>
+    (await asFriend<{ items: { annotation: object }[] }>('/me/songs?order=starred')).items[0]?.annotation;
   await expect.poll(annotations).toMatchObject({ rating: 4, plays: 1 });
   for (const path of ['favorites', 'history']) {
     await friend.goto(`${node.url}/${path}`);
@@ -228,14 +251,19 @@ it('starts a radio from an artist', async () => {
 
 it('continues a queue from another device', async () => {
   const songs = (await node.api<{ songs: Song[] }>(`/albums/${album}`)).songs.map(({ id }) => id);
-  await asFriend('/me/queue', { method: 'PUT', body: JSON.stringify({ songs, current: 3, position_ms: 70_000, client: 'Kitchen' }) });
+  await asFriend('/me/queue', {
+    method: 'PUT',
+    body: JSON.stringify({ songs, current: 3, position_ms: 70_000, client: 'Kitchen' }),
+  });
   await friend.goto(node.url);
   await friend.getByText('From another device · Kitchen').waitFor();
   await inspect(friend, 'home');
   await button(friend, 'Continue').click();
   await until('playback from 1:10', async () => (await playing(friend)).time > 70.2);
   await button(friend, 'Pause').click();
-  await until('this device has saved the queue', async () => (await asFriend<{ client: string }>('/me/queue')).client.startsWith('Chrome'));
+  await until('this device has saved the queue', async () =>
+    (await asFriend<{ client: string }>('/me/queue')).client.startsWith('Chrome'),
+  );
 });
 
 it('shares an album with someone who has no account, until the link is revoked', async () => {
@@ -273,7 +301,9 @@ it('makes an app password with which a Subsonic app signs in', async () => {
   await button(friend, 'Connect an app').click();
   await friend.getByLabel('App name').fill('Phone');
   await button(friend, 'Create').click();
-  const [server, u, secret] = await Promise.all(['Server address', 'Username', 'App password'].map((name) => friend.getByRole('textbox', { name }).inputValue()));
+  const [server, u, secret] = await Promise.all(
+    ['Server address', 'Username', 'App password'].map((name) => friend.getByRole('textbox', { name }).inputValue()),
+  );
   await friend.getByRole('img', { name: 'QR code: App password' }).waitFor();
   await inspect(friend, 'app_password');
   await button(friend, 'Close').click();
@@ -281,7 +311,14 @@ it('makes an app password with which a Subsonic app signs in', async () => {
   const saved = friend.waitForEvent('download');
   await button(friend, 'Export').click();
   expect(readFileSync(await (await saved).path(), 'utf8')).toContain('Evening');
-  const query = new URLSearchParams({ u, s: 'salt1234', t: createHash('md5').update(`${secret}salt1234`).digest('hex'), v: '1.16.1', c: 'test', f: 'json' });
+  const query = new URLSearchParams({
+    u,
+    s: 'salt1234',
+    t: createHash('md5').update(`${secret}salt1234`).digest('hex'),
+    v: '1.16.1',
+    c: 'test',
+    f: 'json',
+  });
   expect(await (await fetch(`${server}/rest/getPlaylists?${query}`)).text()).toContain('Evening');
 });
 
@@ -362,8 +399,12 @@ it('plays, browses and searches downloads while the node is down, and removes an
   await playsFor(friend, 0.5);
   await button(friend, 'Remove download').click();
   await button(friend, 'Download').waitFor();
-  await expect.poll(() => friend.locator('.row .title').allInnerTexts()).toEqual(['I. Allegro', 'II. Molto vivace', 'III. Adagio', 'IV. Finale']);
-  await expect.poll(() => friend.getByRole('img', { name: 'Downloaded' }).count(), { message: 'the songs of the playlist' }).toBe(2);
+  await expect
+    .poll(() => friend.locator('.row .title').allInnerTexts())
+    .toEqual(['I. Allegro', 'II. Molto vivace', 'III. Adagio', 'IV. Finale']);
+  await expect
+    .poll(() => friend.getByRole('img', { name: 'Downloaded' }).count(), { message: 'the songs of the playlist' })
+    .toBe(2);
   await friend.goto(`${node.url}/kept`);
   await button(friend, 'Remove all downloads').click();
   await button(friend, 'Remove').click();

@@ -5,7 +5,19 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 
 import { launch, signIn, visitor } from './browser';
 import { KadenzaNode } from './node';
-import { bufferFirst, counter, faults, hum, humErrors, period, record, recording, tapModule, total, uploadAlbum } from './samples';
+import {
+  bufferFirst,
+  counter,
+  faults,
+  hum,
+  humErrors,
+  period,
+  record,
+  recording,
+  tapModule,
+  total,
+  uploadAlbum,
+} from './samples';
 
 let browser: Browser;
 let node: KadenzaNode;
@@ -29,7 +41,10 @@ async function play(album: string, sampleRate: number, short = true): Promise<Pa
 }
 
 async function heardToEnd(page: Page, lastTitle = 'Part 3'): Promise<number[]> {
-  await page.locator('.dock', { hasText: lastTitle }).getByRole('button', { name: 'Play', exact: true }).waitFor({ timeout: 60_000 });
+  await page
+    .locator('.dock', { hasText: lastTitle })
+    .getByRole('button', { name: 'Play', exact: true })
+    .waitFor({ timeout: 60_000 });
   const samples = await page.evaluate(recording);
   await page.context().close();
   return samples.split(',').map(Number);
@@ -55,7 +70,11 @@ it('keeps the join exact after a seek, and leaves out a song that was removed fr
   expect(faults(sound, parts[0] - 44_100)).toEqual([`ends at ${parts[0] + parts[1]}`]);
 });
 
-it.each([['mp3', 44_100], ['m4a', 44_100], ['opus', 48_000]])('cuts the encoder delay and padding of an album in %s', async (format, rate) => {
+it.each([
+  ['mp3', 44_100],
+  ['m4a', 44_100],
+  ['opus', 48_000],
+])('cuts the encoder delay and padding of an album in %s', async (format, rate) => {
   const page = await play(await uploadAlbum(node, format, rate, hum(rate)), rate);
   const { extra, atJoins } = humErrors(await heardToEnd(page), rate);
   expect(extra).toBeLessThan(200);

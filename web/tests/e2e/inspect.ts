@@ -7,14 +7,27 @@ import { expect } from 'vitest';
 import { violations } from './axe';
 
 const inspected: BrowserContextOptions = { bypassCSP: true, reducedMotion: 'reduce' };
-export const phone: BrowserContextOptions = { ...inspected, viewport: { width: 360, height: 640 }, isMobile: true, hasTouch: true, colorScheme: 'dark' };
-export const laptop: BrowserContextOptions = { ...inspected, viewport: { width: 1366, height: 657 }, colorScheme: 'light' };
+export const phone: BrowserContextOptions = {
+  ...inspected,
+  viewport: { width: 360, height: 640 },
+  isMobile: true,
+  hasTouch: true,
+  colorScheme: 'dark',
+};
+export const laptop: BrowserContextOptions = {
+  ...inspected,
+  viewport: { width: 1366, height: 657 },
+  colorScheme: 'light',
+};
 
 /** Checks that a view is accessible and fits the window. Saves a screenshot if KADENZA_PICTURES names a folder. */
 export async function inspect(page: Page, name: string): Promise<void> {
   const { width } = page.viewportSize()!;
   expect.soft(await violations(page), name).toEqual([]);
-  const widest = await page.evaluate(() => Math.max(...[...document.querySelectorAll('html, dialog')].map((element) => element.scrollWidth)));
+  const widest = await page.evaluate(() =>
+    Math.max(...[...document.querySelectorAll('html, dialog')].map((element) => element.scrollWidth)),
+  );
   expect.soft(widest, name).toBeLessThanOrEqual(width);
-  if (process.env.KADENZA_PICTURES) await page.screenshot({ path: join(process.env.KADENZA_PICTURES, `${width}_${name}.png`) });
+  if (process.env.KADENZA_PICTURES)
+    await page.screenshot({ path: join(process.env.KADENZA_PICTURES, `${width}_${name}.png`) });
 }

@@ -10,14 +10,25 @@ export const joins = [lengths[0], lengths[0] + lengths[1]];
 export const total = joins[1] + lengths[2];
 
 /** Cuts one signal into the tracks "Part 1", "Part 2" and so on. Resolves to the album's id. */
-export async function uploadAlbum(node: KadenzaNode, format: string, rate: number, sample: (index: number) => number, parts = lengths): Promise<string> {
+export async function uploadAlbum(
+  node: KadenzaNode,
+  format: string,
+  rate: number,
+  sample: (index: number) => number,
+  parts = lengths,
+): Promise<string> {
   let start = 0;
   let id = '';
   for (const [index, length] of parts.entries()) {
     const wav = tone(0, length / rate, { rate });
     for (let i = 0; i < length; i += 1) wav.writeInt16LE(Math.round(sample(start + i)), 44 + 2 * i);
     start += length;
-    ({ id } = await node.upload(encode(wav, format), { title: `Part ${index + 1}`, artist: 'Gapless', album: `${format} ${parts[0]}`, track: String(index + 1) }));
+    ({ id } = await node.upload(encode(wav, format), {
+      title: `Part ${index + 1}`,
+      artist: 'Gapless',
+      album: `${format} ${parts[0]}`,
+      track: String(index + 1),
+    }));
   }
   return (await node.api<Song>(`/songs/${id}`)).album_id!;
 }
@@ -34,7 +45,12 @@ export async function record({ sampleRate, tapUrl }: { sampleRate: number; tapUr
   tap.port.onmessage = ({ data }) => heard.push(data);
   tap.connect(context.destination);
   Object.defineProperty(context, 'destination', { value: tap });
-  Object.assign(window, { heard, AudioContext: function () { return context; } });
+  Object.assign(window, {
+    heard,
+    AudioContext: function () {
+      return context;
+    },
+  });
 }
 
 /** Runs in the page. Delays playback until a short album is all buffered: a busy machine might not keep ahead of it. */
@@ -51,7 +67,8 @@ export async function recording(): Promise<string> {
   const { heard } = window as unknown as { heard: Float32Array[] };
   const length = heard.length;
   if (length === 0) throw new Error('the audio output never started');
-  while (heard.length < length + 100 || heard.slice(-100).some((block) => block.some(Boolean))) await new Promise((done) => setTimeout(done, 50));
+  while (heard.length < length + 100 || heard.slice(-100).some((block) => block.some(Boolean)))
+    await new Promise((done) => setTimeout(done, 50));
   return heard.flatMap((block) => [...block].map((sample) => Math.round(sample * 32_768))).join();
 }
 
@@ -82,7 +99,11 @@ export const hum = (rate: number) => (index: number) => 12_000 * Math.sin((2 * M
 export function humErrors(samples: number[], rate: number): { extra: number; atJoins: number[] } {
   const sound = samples.filter((sample, at) => sample !== 0 || (samples[at - 1] && samples[at + 1]));
   const error = (from: number, shift: number) =>
-    Math.sqrt(sound.slice(from + shift, from + shift + 2_000).reduce((sum, one, i) => sum + (one - hum(rate)(from + i)) ** 2, 0) / 2_000);
+    Math.sqrt(
+      sound
+        .slice(from + shift, from + shift + 2_000)
+        .reduce((sum, one, i) => sum + (one - hum(rate)(from + i)) ** 2, 0) / 2_000,
+    );
   const errors = Array.from({ length: 401 }, (_, by) => error(30_000, by - 200));
   const shift = errors.indexOf(Math.min(...errors)) - 200;
   return { extra: sound.length - total, atJoins: joins.map((join) => Math.round(error(join - 1_000, shift))) };

@@ -15,13 +15,15 @@ const audio = [tone(220, 240, { channels: 2 }), tone(330, 2), tone(440, 2)];
 
 /** Uploads the album and returns a new user's app password. */
 async function prepare(node: KadenzaNode): Promise<string> {
-  for (const [at, title] of titles.entries()) await node.upload(audio[at], { title, artist: 'Tones', album: 'Pure', track: `${at + 1}` });
+  for (const [at, title] of titles.entries())
+    await node.upload(audio[at], { title, artist: 'Tones', album: 'Pure', track: `${at + 1}` });
   await node.api('/users', { method: 'POST', body: JSON.stringify({ user, password: 'account password' }) });
   const command = ['account', 'app-password', 'add', user, '--label', 'phone', '--data', node.data, '--json'];
   return JSON.parse(execFileSync(program, command, { env: node.environment, encoding: 'utf8' })).password;
 }
 
-const connect = (url: string, password: string, post = false) => new SubsonicAPI({ url, auth: { username: user, password }, post });
+const connect = (url: string, password: string, post = false) =>
+  new SubsonicAPI({ url, auth: { username: user, password }, post });
 const hashOf = async (response: Response) => sha256(Buffer.from(await response.arrayBuffer()));
 
 /** Signs in, syncs, plays and edits a playlist. Returns the song ids in album order. */
@@ -34,7 +36,12 @@ async function listen(app: SubsonicAPI): Promise<string[]> {
   await app.scrobble({ id: songs[1], submission: true });
   await app.star({ id: songs[2] });
   const { playlist } = await app.createPlaylist({ name: 'Draft', songId: songs.slice(0, 2) });
-  await app.updatePlaylist({ playlistId: playlist.id, name: 'Evening', songIndexToRemove: [0], songIdToAdd: [songs[2], songs[0]] });
+  await app.updatePlaylist({
+    playlistId: playlist.id,
+    name: 'Evening',
+    songIndexToRemove: [0],
+    songIdToAdd: [songs[2], songs[0]],
+  });
   await app.savePlayQueue({ id: songs, current: songs[1], position: 1500 });
   return songs;
 }
@@ -54,7 +61,9 @@ async function expectEverything(app: SubsonicAPI, songs: string[]): Promise<void
 async function startProxy(nodes: KadenzaNode[]): Promise<{ url: string; log: () => string }> {
   const address = `127.0.0.1:${await freePort()}`;
   const servers = nodes.map((node) => node.url).join(',');
-  const proxy = spawn(program, ['proxy', '--listen', address, '--server', servers, '--log-level', 'debug'], { env: nodes[0].environment });
+  const proxy = spawn(program, ['proxy', '--listen', address, '--server', servers, '--log-level', 'debug'], {
+    env: nodes[0].environment,
+  });
   onTestFinished(() => void proxy.kill('SIGKILL'));
   let log = '';
   proxy.stderr.on('data', (text: Buffer) => (log += text));
@@ -80,10 +89,14 @@ test('everything is there through another node, and the proxy keeps a song playi
   const nodes = await cluster.grow(3);
   const password = await prepare(nodes[0]);
   for (const node of nodes)
-    await until(`${node.url} has the album and the app password`, async () => {
-      const passwords = await node.api<{ items: unknown[] }>(`/app-passwords?user=${user}`).catch(() => undefined);
-      return passwords?.items.length && (await node.api<{ songs: number }>('/totals')).songs === titles.length;
-    }, 60_000);
+    await until(
+      `${node.url} has the album and the app password`,
+      async () => {
+        const passwords = await node.api<{ items: unknown[] }>(`/app-passwords?user=${user}`).catch(() => undefined);
+        return passwords?.items.length && (await node.api<{ songs: number }>('/totals')).songs === titles.length;
+      },
+      60_000,
+    );
 
   const songs = await listen(connect(nodes[0].url, password));
   await nodes[0].kill();

@@ -23,8 +23,13 @@ export class Firefox {
     mkdirSync(this.downloads);
     const sound = join(this.#profile, 'sound');
     const env = { ...process.env, HOME: this.#profile, XDG_RUNTIME_DIR: this.#profile, PULSE_SERVER: `unix:${sound}` };
-    const modules = ['module-null-sink', `module-native-protocol-unix auth-anonymous=1 socket=${sound}`].map((name) => `--load=${name}`);
-    this.#pulse = spawn('pulseaudio', ['-n', '--exit-idle-time=-1', '--use-pid-file=no', '--disable-shm', ...modules], { env, stdio: 'ignore' });
+    const modules = ['module-null-sink', `module-native-protocol-unix auth-anonymous=1 socket=${sound}`].map(
+      (name) => `--load=${name}`,
+    );
+    this.#pulse = spawn('pulseaudio', ['-n', '--exit-idle-time=-1', '--use-pid-file=no', '--disable-shm', ...modules], {
+      env,
+      stdio: 'ignore',
+    });
     await until('PulseAudio listens', () => existsSync(sound));
     const preferences = {
       'network.dns.disabled': true,
@@ -32,10 +37,20 @@ export class Firefox {
       'browser.download.folderList': 2,
       'browser.download.dir': this.downloads,
     };
-    writeFileSync(join(this.#profile, 'user.js'), Object.entries(preferences).map(([name, value]) => `user_pref("${name}", ${JSON.stringify(value)});\n`).join(''));
-    this.#process = spawn('firefox-esr', ['--headless', '--no-remote', '--profile', this.#profile, '--remote-debugging-port', '0'], {
-      env, stdio: ['ignore', 'ignore', 'pipe'],
-    });
+    writeFileSync(
+      join(this.#profile, 'user.js'),
+      Object.entries(preferences)
+        .map(([name, value]) => `user_pref("${name}", ${JSON.stringify(value)});\n`)
+        .join(''),
+    );
+    this.#process = spawn(
+      'firefox-esr',
+      ['--headless', '--no-remote', '--profile', this.#profile, '--remote-debugging-port', '0'],
+      {
+        env,
+        stdio: ['ignore', 'ignore', 'pipe'],
+      },
+    );
     let log = '';
     this.#process.stderr!.on('data', (text: Buffer) => (log += text));
     const url = await until('Firefox listens', () => /ws:\/\/\S+(?=\s)/.exec(log)?.[0], 120_000);
@@ -62,24 +77,37 @@ export class Firefox {
   /** Runs a function in the page, as if in a user gesture. Its argument and result pass as JSON. */
   async evaluate<T, A = undefined>(run: (argument: A) => T, argument?: A): Promise<Awaited<T>> {
     const expression = `Promise.resolve((${run})(${JSON.stringify(argument)})).then((value) => JSON.stringify(value ?? null))`;
-    const { result, exceptionDetails } = await this.#send<{ result?: { value: string }; exceptionDetails?: { text: string } }>(
-      'script.evaluate', { expression, target: { context: this.#context }, awaitPromise: true, userActivation: true });
+    const { result, exceptionDetails } = await this.#send<{
+      result?: { value: string };
+      exceptionDetails?: { text: string };
+    }>('script.evaluate', { expression, target: { context: this.#context }, awaitPromise: true, userActivation: true });
     if (!result) throw new Error(exceptionDetails?.text);
     return JSON.parse(result.value);
   }
 
   /** Clicks the first button whose label or text starts like this, once there is one. */
   async click(name: string): Promise<void> {
-    await until(`a button "${name}"`, () => this.evaluate((start) => {
-      const button = [...document.querySelectorAll('button')].find((one) => (one.ariaLabel ?? one.innerText).trim().startsWith(start));
-      button?.click();
-      return button !== undefined;
-    }, name), 60_000);
+    await until(
+      `a button "${name}"`,
+      () =>
+        this.evaluate((start) => {
+          const button = [...document.querySelectorAll('button')].find((one) =>
+            (one.ariaLabel ?? one.innerText).trim().startsWith(start),
+          );
+          button?.click();
+          return button !== undefined;
+        }, name),
+      60_000,
+    );
   }
 
   #send<T>(method: string, params: object): Promise<T> {
     const id = this.#replies.size + 1;
     this.#socket!.send(JSON.stringify({ id, method, params }));
-    return new Promise((resolve, reject) => this.#replies.set(id, ({ result, message }) => (result ? resolve(result as T) : reject(new Error(`${method}: ${message}`)))));
+    return new Promise((resolve, reject) =>
+      this.#replies.set(id, ({ result, message }) =>
+        result ? resolve(result as T) : reject(new Error(`${method}: ${message}`)),
+      ),
+    );
   }
 }

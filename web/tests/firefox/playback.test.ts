@@ -49,21 +49,30 @@ async function* impaired(source: AsyncIterable<Buffer>, path: string): AsyncGene
 
 beforeAll(async () => {
   [node] = await Promise.all([KadenzaNode.start(), firefox.start()]);
-  song = await node.api<Song>(`/songs/${(await node.upload(long, { title: 'Long', artist: 'Test', album: 'Slow' })).id}`);
+  song = await node.api<Song>(
+    `/songs/${(await node.upload(long, { title: 'Long', artist: 'Test', album: 'Slow' })).id}`,
+  );
   proxy = createServer((from, to) => {
     if (from.url === '/tap.js') return void to.writeHead(200, { 'Content-Type': 'text/javascript' }).end(tapModule);
     if (!resumable) delete from.headers.range;
-    from.pipe(request(node.url + from.url, { method: from.method, headers: from.headers }, (answer) => {
-      if (!from.url!.includes(`${song.id}/audio`)) return void pipeline(answer, to.writeHead(answer.statusCode!, answer.headers), () => {});
-      if (cutAfter < Infinity) delete answer.headers['content-length'];
-      to.writeHead(answer.statusCode!, { ...answer.headers, 'cache-control': 'no-store' });
-      pipeline(impaired(answer, from.url!), to, () => {});
-    }).on('error', () => to.destroy()));
+    from.pipe(
+      request(node.url + from.url, { method: from.method, headers: from.headers }, (answer) => {
+        if (!from.url!.includes(`${song.id}/audio`))
+          return void pipeline(answer, to.writeHead(answer.statusCode!, answer.headers), () => {});
+        if (cutAfter < Infinity) delete answer.headers['content-length'];
+        to.writeHead(answer.statusCode!, { ...answer.headers, 'cache-control': 'no-store' });
+        pipeline(impaired(answer, from.url!), to, () => {});
+      }).on('error', () => to.destroy()),
+    );
   }).listen(0, '127.0.0.1');
   await once(proxy, 'listening');
   url = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
   await firefox.goto((await node.oneTimeLink()).replace(node.url, url));
-  await until('signed in, with a worker', () => firefox.evaluate(() => !!navigator.serviceWorker.controller && !!document.querySelector('#main')), 60_000);
+  await until(
+    'signed in, with a worker',
+    () => firefox.evaluate(() => !!navigator.serviceWorker.controller && !!document.querySelector('#main')),
+    60_000,
+  );
   await firefox.evaluate(() => localStorage.setItem('kadenza.preferences', '{"levelling":false}'));
 });
 afterAll(async () => {
@@ -78,22 +87,34 @@ const shows = (text: string) => firefox.evaluate((wanted) => document.body.inner
 const isDownloaded = () => firefox.evaluate(() => !!document.querySelector('[aria-label=Downloaded]'));
 
 /** The hash of the downloaded audio, or null. */
-const storedHash = () => firefox.evaluate(async (id) => {
-  const stored = await caches.match(`/kept/${id}/audio`);
-  if (!stored) return null;
-  const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', await stored.arrayBuffer()));
-  return [...digest].map((byte) => byte.toString(16).padStart(2, '0')).join('');
-}, song.id);
+const storedHash = () =>
+  firefox.evaluate(async (id) => {
+    const stored = await caches.match(`/kept/${id}/audio`);
+    if (!stored) return null;
+    const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', await stored.arrayBuffer()));
+    return [...digest].map((byte) => byte.toString(16).padStart(2, '0')).join('');
+  }, song.id);
 
 /** How many bytes one request through the worker yields. */
 const fetchedBytes = () =>
-  firefox.evaluate((id) => fetch(`/api/v1/songs/${id}/audio`).then((answer) => answer.blob()).then(({ size }) => size, () => 0), song.id);
+  firefox.evaluate(
+    (id) =>
+      fetch(`/api/v1/songs/${id}/audio`)
+        .then((answer) => answer.blob())
+        .then(
+          ({ size }) => size,
+          () => 0,
+        ),
+    song.id,
+  );
 
 async function heardOf(album: string, sampleRate: number): Promise<number[]> {
   await firefox.goto(`${url}/album/${album}`);
   await firefox.evaluate(record, { sampleRate, tapUrl: '/tap.js' });
   await firefox.click('Play Part 1');
-  const ended = () => document.querySelector('.dock .title')?.textContent === 'Part 3' && !!document.querySelector('.dock [aria-label=Play]');
+  const ended = () =>
+    document.querySelector('.dock .title')?.textContent === 'Part 3' &&
+    !!document.querySelector('.dock [aria-label=Play]');
   await until('the end of the album', () => firefox.evaluate(ended), 60_000);
   return (await firefox.evaluate(recording)).split(',').map(Number);
 }
@@ -102,7 +123,11 @@ it.each(['flac', 'alac'])('joins the tracks of an album in %s sample for sample'
   expect(faults(await heardOf(await uploadAlbum(node, format, 44_100, counter), 44_100))).toEqual([`ends at ${total}`]);
 });
 
-it.each([['mp3', 44_100], ['m4a', 44_100], ['opus', 48_000]])('cuts the encoder delay and padding of an album in %s', async (format, rate) => {
+it.each([
+  ['mp3', 44_100],
+  ['m4a', 44_100],
+  ['opus', 48_000],
+])('cuts the encoder delay and padding of an album in %s', async (format, rate) => {
   const { extra, atJoins } = humErrors(await heardOf(await uploadAlbum(node, format, rate, hum(rate)), rate), rate);
   expect(Math.abs(extra)).toBeLessThan(200);
   expect(Math.max(...atJoins)).toBeLessThan(2_000);
@@ -150,9 +175,13 @@ it('plays, downloads and saves a song whose transfer takes that long', async () 
   await until('second 50', async () => (await position()) >= 50, 150_000);
   await until('the download', isDownloaded);
   expect(await storedHash()).toBe(sha256(long));
-  const saved = () => join(firefox.downloads, readdirSync(firefox.downloads).find((name) => name.endsWith('.wav')) ?? 'none');
+  const saved = () =>
+    join(firefox.downloads, readdirSync(firefox.downloads).find((name) => name.endsWith('.wav')) ?? 'none');
   await until('the saved file', () => existsSync(saved()) && sha256(readFileSync(saved())) === sha256(long), 60_000);
-  expect(transfers.filter(({ path }) => path.includes('download')).map(({ bytes }) => bytes), 'neither was interrupted').toEqual([long.length, long.length]);
+  expect(
+    transfers.filter(({ path }) => path.includes('download')).map(({ bytes }) => bytes),
+    'neither was interrupted',
+  ).toEqual([long.length, long.length]);
 
   await node.kill();
   await firefox.goto(`${url}/kept`);

@@ -25,21 +25,33 @@ describe('a download', () => {
   const whole = Uint8Array.from({ length: 1_000 }, (_, index) => index % 251);
   async function run(answer: (from: number) => Response, size: number | null = whole.length) {
     vi.useFakeTimers();
-    vi.stubGlobal('fetch', async (_: string, init: { headers: { Range?: string } }) => answer(Number(/\d+/.exec(init.headers.Range ?? '0')![0])));
-    const result = transfer({ url: async () => '/', size, signal: new AbortController().signal, onprogress: () => {} }).catch(() => null);
+    vi.stubGlobal('fetch', async (_: string, init: { headers: { Range?: string } }) =>
+      answer(Number(/\d+/.exec(init.headers.Range ?? '0')![0])),
+    );
+    const result = transfer({
+      url: async () => '/',
+      size,
+      signal: new AbortController().signal,
+      onprogress: () => {},
+    }).catch(() => null);
     await vi.advanceTimersByTimeAsync(60_000);
     const blob = await result;
     return blob && new Uint8Array(await blob.arrayBuffer());
   }
 
   it('resumes responses that end early without an error', async () => {
-    expect(await run((from) => new Response(whole.slice(from, from + 90), { status: from ? 206 : 200 }))).toEqual(whole);
+    expect(await run((from) => new Response(whole.slice(from, from + 90), { status: from ? 206 : 200 }))).toEqual(
+      whole,
+    );
   });
   it('fails rather than return a short file', async () => {
     expect(await run(() => new Response(whole.slice(0, 400)))).toBeNull();
   });
   it('starts a broken transcode again', async () => {
-    const broken = new ReadableStream({ start: (stream) => stream.enqueue(whole.slice(0, 5)), pull: (stream) => stream.error(new Error('reset')) });
+    const broken = new ReadableStream({
+      start: (stream) => stream.enqueue(whole.slice(0, 5)),
+      pull: (stream) => stream.error(new Error('reset')),
+    });
     const responses = [new Response(broken), new Response(whole)];
     expect(await run(() => responses.shift()!, null)).toEqual(whole);
   });
@@ -48,7 +60,9 @@ describe('a download', () => {
 it('serves downloaded albums in track order, and searches them', () => {
   const songs = [song('c', { disc: 2, title: 'Canción' }), song('b', { track: 10 }), song('a', { track: 2 })];
   expect((offlineAnswer(songs, '/albums/album', {}) as AlbumDetail).songs.map(({ id }) => id)).toEqual(['a', 'b', 'c']);
-  expect((offlineAnswer(songs, '/search', { q: 'artist CANCION' }) as SearchResults).songs.map(({ id }) => id)).toEqual(['c']);
+  expect((offlineAnswer(songs, '/search', { q: 'artist CANCION' }) as SearchResults).songs.map(({ id }) => id)).toEqual(
+    ['c'],
+  );
   expect(offlineAnswer(songs, '/albums/other', {})).toBeUndefined();
 });
 
@@ -62,13 +76,17 @@ it('transcodes down to the quality setting, but never up', () => {
 it('names a work once and its movements apart', () => {
   const work = 'Symphony No. 9 in D minor, Op. 125';
   expect(movements([`${work}: I. Allegro`, `${work}: II. Molto vivace`, 'Overture: Egmont', 'Encore'])).toEqual([
-    { heading: work, title: 'I. Allegro' }, { heading: undefined, title: 'II. Molto vivace' }, {}, {},
+    { heading: work, title: 'I. Allegro' },
+    { heading: undefined, title: 'II. Molto vivace' },
+    {},
+    {},
   ]);
 });
 
 it('puts a numbered movement before its work', () => {
-  expect(['Symphony No. 9: III. Adagio', 'Symphony No. 9, IV. Finale', 'Overture: Egmont', 'Encore'].map(movementFirst))
-    .toEqual(['III. Adagio · Symphony No. 9', 'IV. Finale · Symphony No. 9', 'Overture: Egmont', 'Encore']);
+  expect(
+    ['Symphony No. 9: III. Adagio', 'Symphony No. 9, IV. Finale', 'Overture: Egmont', 'Encore'].map(movementFirst),
+  ).toEqual(['III. Adagio · Symphony No. 9', 'IV. Finale · Symphony No. 9', 'Overture: Egmont', 'Encore']);
 });
 
 it('sends moves that give the order it shows, for every selection and target', () => {
@@ -77,10 +95,22 @@ it('sends moves that give the order it shows, for every selection and target', (
     for (let before = 0; before <= entries.length; before += 1) {
       const result = reorder(entries, new Set([...'abcde'].filter((_, bit) => bits & (1 << bit))), before);
       const stored = [...entries];
-      for (const { entry, index } of result.moves) stored.splice(index, 0, ...stored.splice(stored.findIndex(({ id }) => id === entry), 1));
+      for (const { entry, index } of result.moves)
+        stored.splice(
+          index,
+          0,
+          ...stored.splice(
+            stored.findIndex(({ id }) => id === entry),
+            1,
+          ),
+        );
       expect(stored).toEqual(result.entries);
     }
-  expect(reorder(entries, new Set('ae'), 2).entries.map(({ id }) => id).join('')).toBe('baecd');
+  expect(
+    reorder(entries, new Set('ae'), 2)
+      .entries.map(({ id }) => id)
+      .join(''),
+  ).toBe('baecd');
 });
 
 describe('plays', () => {
@@ -97,7 +127,11 @@ describe('plays', () => {
     vi.stubGlobal('fetch', () => Promise.reject(new TypeError('offline')));
     for (const [time, id] of ['removed', 'a'].entries()) recordPlay('ana', { song: id, time });
     const accepted: string[] = [];
-    vi.stubGlobal('fetch', async (_: string, { body }: { body: string }) => new Response(null, { status: body.includes('removed') ? 404 : (accepted.push(body), 204) }));
+    vi.stubGlobal(
+      'fetch',
+      async (_: string, { body }: { body: string }) =>
+        new Response(null, { status: body.includes('removed') ? 404 : (accepted.push(body), 204) }),
+    );
     await sendPlays('ana');
     await sendPlays('ana');
     expect(accepted).toEqual(['{"plays":[{"song":"a","time":1}]}']);
@@ -106,18 +140,35 @@ describe('plays', () => {
 
 it('sends only the tags that were edited', () => {
   const before = formOf(song('a', { genres: ['Folk'], artists: [{ id: '1', name: 'Artist' }] }), songFields);
-  expect(changesOf(before, { ...before, year: '', track: '7', genres: 'Folk; Jazz, Modal' })).toEqual({ year: null, track: 7, genres: ['Folk', 'Jazz, Modal'] });
+  expect(changesOf(before, { ...before, year: '', track: '7', genres: 'Folk; Jazz, Modal' })).toEqual({
+    year: null,
+    track: 7,
+    genres: ['Folk', 'Jazz, Modal'],
+  });
 });
 
 it('gives the files of an archive safe and distinct names', () => {
-  const songs = [song('a', { title: '../A/B?' }), song('b', { title: '../A/B?' }), song('c', { disc: 2, format: 'alac', content_type: 'audio/mp4' })];
+  const songs = [
+    song('a', { title: '../A/B?' }),
+    song('b', { title: '../A/B?' }),
+    song('c', { disc: 2, format: 'alac', content_type: 'audio/mp4' }),
+  ];
   expect(fileNames(songs, true)).toEqual(['1-01 _A_B_.mp3', '1-01 _A_B_ (2).mp3', '2-01 c.m4a']);
 });
 
 it('plans disc and artwork folders together with their album', () => {
-  const at = (path: string) => ({ folders: path.split('/').slice(0, -1), file: { name: path.split('/').at(-1) } as File });
-  const folders = groupByFolder(['M/A/CD1/1.mp3', 'M/A/Disc 2/1.mp3', 'M/B/1.mp3'].map(at), ['M/A/Scans/front.jpg', 'M/A/rip.log', 'M/B/1.lrc', 'M/x.jpg'].map(at));
-  expect(folders.map(({ audio, sidecars }) => [audio.length, sidecars.map(({ file }) => file.name)])).toEqual([[2, ['front.jpg']], [1, ['1.lrc']]]);
+  const at = (path: string) => ({
+    folders: path.split('/').slice(0, -1),
+    file: { name: path.split('/').at(-1) } as File,
+  });
+  const folders = groupByFolder(
+    ['M/A/CD1/1.mp3', 'M/A/Disc 2/1.mp3', 'M/B/1.mp3'].map(at),
+    ['M/A/Scans/front.jpg', 'M/A/rip.log', 'M/B/1.lrc', 'M/x.jpg'].map(at),
+  );
+  expect(folders.map(({ audio, sidecars }) => [audio.length, sidecars.map(({ file }) => file.name)])).toEqual([
+    [2, ['front.jpg']],
+    [1, ['1.lrc']],
+  ]);
 });
 
 it('reads the gapless tag of iTunes', () => {
@@ -132,10 +183,18 @@ it('repeats a write on another node only if the first could not be reached', asy
   for (const failure of [async () => new Response('', { status: 504 }), () => Promise.reject(new TypeError('reset'))]) {
     book.succeeded('https://own.example', 1);
     const written: string[] = [];
-    await askNodes(book, async (url, { method }) => (method === 'GET' ? new Response('') : (written.push(url), failure())), ask);
+    await askNodes(
+      book,
+      async (url, { method }) => (method === 'GET' ? new Response('') : (written.push(url), failure())),
+      ask,
+    );
     expect(written).toEqual(['https://own.example/api/v1/playlists']);
   }
   book.succeeded('https://own.example', 1);
-  const answered = await askNodes(book, async (url) => (url.includes('own') ? Promise.reject(new TypeError('refused')) : new Response('')), ask);
+  const answered = await askNodes(
+    book,
+    async (url) => (url.includes('own') ? Promise.reject(new TypeError('refused')) : new Response('')),
+    ask,
+  );
   expect(answered?.node).toBe('https://other.example/music');
 });

@@ -22,7 +22,8 @@ const remuxTypes: Record<string, string[] | undefined> = {
 const scanBytesMax: Record<string, number | undefined> = { flac: 4e6, mp3: 16e6 };
 
 /** WebKit is left out: Media Source through Web Audio is untested there, and a failure would be silence without an error. */
-const supports = (type: string) => !navigator.vendor?.startsWith('Apple') && (globalThis.MediaSource?.isTypeSupported(type) ?? false);
+const supports = (type: string) =>
+  !navigator.vendor?.startsWith('Apple') && (globalThis.MediaSource?.isTypeSupported(type) ?? false);
 
 /** Null if the song has to play in an element of its own. */
 export function feedFor(song: Song, atS: number): Feed | null {
@@ -37,5 +38,11 @@ export function feedFor(song: Song, atS: number): Feed | null {
 /** Whether `next` continues `song` on one album and can share its SourceBuffer. */
 export function splices(song: Song, next: Song): boolean {
   const [type, nextType] = [feedFor(song, 0)?.type, feedFor(next, 0)?.type];
-  return song.album_id !== null && song.album_id === next.album_id && song.sample_rate === next.sample_rate && type !== undefined && type === nextType;
+  return (
+    song.album_id !== null &&
+    song.album_id === next.album_id &&
+    song.sample_rate === next.sample_rate &&
+    type !== undefined &&
+    type === nextType
+  );
 }

@@ -1,8 +1,19 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Repackages a song's packets for a SourceBuffer, without decoding them. Loaded when first needed.
 import {
-  EncodedAudioPacketSource, EncodedPacketSink, FLAC, Input, MP3, MP4, Mp4OutputFormat, NullTarget, OGG, Output, UrlSource,
-  type EncodedPacket, type InputAudioTrack,
+  EncodedAudioPacketSource,
+  EncodedPacketSink,
+  FLAC,
+  Input,
+  MP3,
+  MP4,
+  Mp4OutputFormat,
+  NullTarget,
+  OGG,
+  Output,
+  UrlSource,
+  type EncodedPacket,
+  type InputAudioTrack,
 } from 'mediabunny';
 
 import { id3Size, itunesLength, lameLength, lastGranule } from './padding';
@@ -30,7 +41,13 @@ async function readRange(url: string, first: number, count: number, signal: Abor
 }
 
 /** The encoder delay shows as negative timestamps; the padding has to be read from the file. */
-async function timingOf(url: string, type: string, track: InputAudioTrack, first: EncodedPacket, signal: AbortSignal): Promise<Timing> {
+async function timingOf(
+  url: string,
+  type: string,
+  track: InputAudioTrack,
+  first: EncodedPacket,
+  signal: AbortSignal,
+): Promise<Timing> {
   const [codec, rate] = await Promise.all([track.getCodec(), track.getSampleRate()]);
   if (codec === 'mp3') {
     const frame = await readRange(url, id3Size(await readRange(url, 0, 10, signal)), 2_048, signal);
@@ -75,7 +92,14 @@ async function mp4Packager(track: InputAudioTrack, ready: Uint8Array[]): Promise
   const [codec, decoderConfig] = [(await track.getCodec())!, (await track.getDecoderConfig())!];
   if (codec === 'opus') decoderConfig.description = opusHeader(decoderConfig.description as Uint8Array);
   const keep = (data: Uint8Array) => ready.push(data);
-  const format = new Mp4OutputFormat({ fastStart: 'fragmented', minimumFragmentDuration: segmentS, onFtyp: keep, onMoov: keep, onMoof: keep, onMdat: keep });
+  const format = new Mp4OutputFormat({
+    fastStart: 'fragmented',
+    minimumFragmentDuration: segmentS,
+    onFtyp: keep,
+    onMoov: keep,
+    onMoof: keep,
+    onMdat: keep,
+  });
   const output = new Output({ format, target: new NullTarget() });
   const source = new EncodedAudioPacketSource(codec);
   output.addAudioTrack(source);
@@ -86,7 +110,10 @@ async function mp4Packager(track: InputAudioTrack, ready: Uint8Array[]): Promise
 function mp3Packager(ready: Uint8Array[]): Packager {
   const frames: Uint8Array[] = [];
   const finish = async () => void ready.push(...frames.splice(0));
-  return { add: async ({ data, duration }) => (frames.push(data) * duration >= segmentS ? finish() : undefined), finish };
+  return {
+    add: async ({ data, duration }) => (frames.push(data) * duration >= segmentS ? finish() : undefined),
+    finish,
+  };
 }
 
 function joined(parts: Uint8Array[]): Uint8Array<ArrayBuffer> {
@@ -97,7 +124,11 @@ function joined(parts: Uint8Array[]): Uint8Array<ArrayBuffer> {
 
 /** The song at `url` from shortly before `atS` to its end, as segments of the SourceBuffer type `type`. */
 export async function* remux(url: string, type: string, atS: number, signal: AbortSignal): AsyncGenerator<Segment> {
-  const source = new UrlSource(url, { maxCacheSize: 16 << 20, getRetryDelay: (attempts) => (attempts < 4 ? attempts : null), handleUnhandledError: () => {} });
+  const source = new UrlSource(url, {
+    maxCacheSize: 16 << 20,
+    getRetryDelay: (attempts) => (attempts < 4 ? attempts : null),
+    handleUnhandledError: () => {},
+  });
   const input = new Input({ source, formats: [FLAC, MP4, OGG, MP3] });
   const dispose = () => input.dispose();
   signal.addEventListener('abort', dispose);
@@ -111,10 +142,20 @@ export async function* remux(url: string, type: string, atS: number, signal: Abo
     const start = (atS > prerollS && (await sink.getPacket(atS - prerollS))) || first;
     const ready: Uint8Array[] = [];
     const packager = type === 'audio/mpeg' ? mp3Packager(ready) : await mp4Packager(track, ready);
-    const segment = () => ({ bytes: joined(ready.splice(0)), startS: start.timestamp - timing.delayS, lengthS: timing.lengthS, trimmed });
+    const segment = () => ({
+      bytes: joined(ready.splice(0)),
+      startS: start.timestamp - timing.delayS,
+      lengthS: timing.lengthS,
+      trimmed,
+    });
     // Containers shorten the last packet to mark its padding, but the decoder returns all of it.
     const add = (packet: EncodedPacket) =>
-      packager.add(packet.clone({ timestamp: packet.timestamp - start.timestamp, duration: trimmed ? Math.max(packet.duration, first.duration) : packet.duration }));
+      packager.add(
+        packet.clone({
+          timestamp: packet.timestamp - start.timestamp,
+          duration: trimmed ? Math.max(packet.duration, first.duration) : packet.duration,
+        }),
+      );
 
     const held: EncodedPacket[] = [];
     for (let packet: EncodedPacket | null = start; packet; packet = await sink.getNextPacket(packet)) {

@@ -32,7 +32,8 @@ const shortByS = 2;
 /** Browsers keep microseconds, and Firefox drops a whole sample for the smallest overlap. */
 const roundedUp = (seconds: number) => (Math.floor(seconds * 1e6 + 1e-3) + 1.25) / 1e6;
 
-const next = (target: EventTarget, type: string) => new Promise((done) => target.addEventListener(type, done, { once: true }));
+const next = (target: EventTarget, type: string) =>
+  new Promise((done) => target.addEventListener(type, done, { once: true }));
 
 async function* transcoded(song: Song, atS: number, signal: AbortSignal): AsyncGenerator<Segment> {
   const offsetMs = Math.floor(atS * 1000);
@@ -56,7 +57,12 @@ export class Splicer {
   #feeding = true;
 
   /** `following` gives the queue's entry after another one. */
-  constructor(private readonly element: HTMLMediaElement, first: Entry, atS: number, private readonly following: (entry: Entry) => Entry | null) {
+  constructor(
+    private readonly element: HTMLMediaElement,
+    first: Entry,
+    atS: number,
+    private readonly following: (entry: Entry) => Entry | null,
+  ) {
     this.parts = [{ entry: first, originS: 0, lengthS: null }];
     const url = URL.createObjectURL(this.#source);
     void next(this.#source, 'sourceopen').then(() => {
@@ -80,7 +86,9 @@ export class Splicer {
 
   /** Call when the queue has changed: drops the songs that no longer follow. */
   replan(): void {
-    const stale = this.parts.findIndex((part, index) => index > 0 && this.#after(this.parts[index - 1].entry)?.key !== part.entry.key);
+    const stale = this.parts.findIndex(
+      (part, index) => index > 0 && this.#after(this.parts[index - 1].entry)?.key !== part.entry.key,
+    );
     if (stale < 0) return;
     this.#controller.abort();
     void this.#end(this.parts.splice(stale)[0].originS);
@@ -127,7 +135,8 @@ export class Splicer {
     const { signal } = this.#controller;
     const { type, via } = feedFor(song, atS)!;
     const url = new URL(audioUrl(song), document.baseURI).href;
-    const segments = via === 'remux' ? (await import('./remux')).remux(url, type, atS, signal) : transcoded(song, atS, signal);
+    const segments =
+      via === 'remux' ? (await import('./remux')).remux(url, type, atS, signal) : transcoded(song, atS, signal);
     let last: Segment | null = null;
     for await (const segment of segments) {
       signal.throwIfAborted();
