@@ -152,10 +152,6 @@ Result<void> Music::Parts::open_member() {
       .enrolled = [&document, self = options.self.id] { return document.view()->active_members(self); },
       .quorum_advice =
           [this, &document](core::Message refusal) {
-            if (document.is_removed(options.self.id)) {
-              return core::message("quorum_after_removal",
-                                   "{}. This node was removed from the cluster; see kadenza doctor", refusal);
-            }
             if (options.cluster.cut_off()) {
               refusal = core::message(
                   "quorum_without_relay",

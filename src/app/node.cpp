@@ -420,6 +420,8 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
                                        [this] { return https->authority(); }};
   dependencies.health = health.get();
   dependencies.ingest = &library->ingest();
+  if (cluster)
+    dependencies.is_removed = [this] { return cluster->document().is_removed(cluster->document().self()); };
   dependencies.announced_urls = [this] { return public_urls; };
   dependencies.doctor = [this]() -> core::Task<std::string> {
     const auto findings = co_await doctor->examine();

@@ -108,6 +108,11 @@ core::Task<std::vector<ClusterHealth::NodeInventory>> ClusterHealth::list_member
     co_return true;
   };
   co_await repair::in_lanes(list_next);
+  if (parts_.document.is_removed(parts_.document.self())) {  // it still serves its songs
+    all.push_back(co_await services::library::own_inventory(parts_.songs));
+    all.back().node.id = parts_.document.self();
+    all.back().node.name = all.back().node.id.text().substr(0, 8);
+  }
   std::ranges::sort(all, {}, [](const NodeInventory& one) -> const std::string& { return one.node.name; });
   co_return all;
 }

@@ -197,20 +197,22 @@ core::Task<Dispatched> dispatch_route(Environment& environment, Request& request
     request.second_argument = found.second_argument;
     std::erase_if(request.target.query, [&](const auto& pair) { return !takes(*found.route, pair.first); });
     request.receipt = core::Receipt(prefers_async(request));
-    const auto authorised = authorise(environment, *found.route, request);
-    if (authorised) {
+    const bool writes = request.method != http::verb::get && request.method != http::verb::head;
+    auto admitted = authorise(environment, *found.route, request);
+    if (admitted && writes && !done.route.starts_with("/api/v1/session"))
+      admitted = environment.check_writable();
+    if (admitted) {
       try {
         done.response = co_await found.route->handler(environment, request);
       } catch (const std::exception& error) {
         done.response = failure(request, done.route, error);
       }
-      const bool writes = request.method != http::verb::get && request.method != http::verb::head;
       if (writes && done.response.status == http::status::not_found && environment.is_cut_off())
         done.response = problem(unproven_absence());
       add_replication(request, done.response);
       reserve_memory(environment, request, done.response);
     } else {
-      done.response = problem(authorised.error());
+      done.response = problem(admitted.error());
     }
   }
   add_cors(environment, request, done.response);

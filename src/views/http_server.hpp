@@ -60,6 +60,7 @@ struct HttpDependencies {
   /// Creates a join token and returns the JSON of POST /api/v1/network/invitations; null = standalone.
   std::function<core::Task<core::Result<std::string>>(std::string name, std::chrono::seconds)> invite_node;
   core::ingest::MediaReader* ingest = nullptr;  ///< null = no folder rules
+  std::function<bool()> is_removed;             ///< from its cluster; may be null
   /// Where listeners are told to reach this node; may be null.
   std::function<std::vector<std::string>()> announced_urls;
 };

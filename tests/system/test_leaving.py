@@ -41,6 +41,9 @@ def test_songs_that_only_one_node_has_stop_its_removal_and_return_with_it(new_no
     assert "--join TOKEN" in wait_problem(founder, "own_node_removed")
     assert "member_not_responding" not in problems(founder)
     assert "was removed" in founder.upload(next_tune(seconds=0.2)).text
+    refused = founder.request("PUT", f"/songs/{songs[0]['id']}/star", headers={"Prefer": "respond-async"})
+    assert refused.status_code == 503 and "was removed" in refused.text
+    assert founder.json("/health")["unavailable"]["count"] == 0
     wait_until(lambda: "This node was removed" in founder.log(), "the log says so")
     founder.stop()
     key = (founder.data / "node.key").read_bytes()

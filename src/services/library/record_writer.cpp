@@ -107,10 +107,11 @@ Result<std::size_t> RecordWriter::reconcile(std::span<const core::SongId> ids) {
     found.push_back(std::move(*record));
   }
   std::vector<core::Song> restored;
-  KADENZA_TRY_VOID(parts_.database.write([&](catalogue::Transaction& transaction) -> Result<void> {
+  const auto restore_all = [&](catalogue::Transaction& transaction) -> Result<void> {
     for (const auto& record : found) KADENZA_TRY_VOID(restore(transaction, record, restored));
     return {};
-  }));
+  };
+  KADENZA_TRY_VOID(parts_.database.write(restore_all));
   for (const auto& song : restored) announce(song);
   for (const auto& song : restored) {
     if (core::replaced_audio_of(song)) KADENZA_TRY_VOID(write_sidecar(song.id));

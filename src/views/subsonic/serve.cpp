@@ -168,6 +168,7 @@ Outcome run_handler(Call& call, const Endpoint& endpoint) {
   } else if (endpoint.kind == Endpoint::Kind::kWrite) {
     co_return core::fail(core::Errc::kInvalidArgument, "This endpoint changes data. Use GET or POST.");
   }
+  if (endpoint.kind == Endpoint::Kind::kWrite) KADENZA_CO_TRY_VOID(call.environment.check_writable());
   if (endpoint.kind != Endpoint::Kind::kList) co_return co_await endpoint.handler(call);
   call.annotations = co_await call.listeners().annotations(call.who(), call.deadline());
   const auto permit =
