@@ -104,7 +104,9 @@ Member::Member(Parts parts)
                         .random = document_random_,
                         .executor = parts_.executor,
                         .settings = repair_settings_,
-                        .schedule = parts_.repair.schedule}),
+                        .schedule = parts_.repair.schedule,
+                        .is_synchronised =
+                            [this](const core::DocumentId& id) { return documents_->is_synchronised(id); }}),
       documents_(documents::Documents::create({.directory = *directory_,
                                                .peers = peers_,
                                                .copies = copies_,

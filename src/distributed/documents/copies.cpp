@@ -2,6 +2,7 @@
 #include "distributed/documents/copies.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include <fmt/format.h>
@@ -52,9 +53,23 @@ core::Task<Result<void>> Copies::load() {
     for (const auto& stored : page) {
       if (stored.state) held_.put_if_absent(held_document(stored.id, *stored.state));
     }
-    if (page.size() < kPage) co_return Result<void>();
+    if (page.size() < kPage) break;
     after = page.back().id;
   }
+  const bool empty = held_.total().songs.count == 0;
+  const std::lock_guard lock(catch_up_mutex_);
+  catch_up_.began_empty = empty;
+  co_return Result<void>();
+}
+
+void Copies::note_caught_up(const core::NodeId& other) {
+  const std::lock_guard lock(catch_up_mutex_);
+  catch_up_.with.insert(other);
+}
+
+CatchUp Copies::catch_up() const {
+  const std::lock_guard lock(catch_up_mutex_);
+  return catch_up_;
 }
 
 core::Task<Result<Copies::State>> Copies::state(core::DocumentId id) {
@@ -100,6 +115,11 @@ Result<std::string> Copies::merged(const core::DocumentId& id, const State& befo
   if (before && !core::planted(core::PlantedBug::kStatesReplaced)) {
     // A copy whose bytes are none of ours any more is worth less than the one that comes.
     if (auto ours = decode(*before)) document = std::move(*ours);
+  }
+  if (core::planted(core::PlantedBug::kTombstonesExpire) && before) {
+    const auto long_ago = parts_.clock.wall_now() - std::chrono::days(90);
+    if (document.removed && document.removed->wall() < long_ago) return encode(theirs);
+    if (theirs.removed && theirs.removed->wall() < long_ago) return *before;
   }
   document.merge(theirs);
   if (filter_) filter_(id, document);

@@ -4,6 +4,7 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -13,6 +14,7 @@
 #include "core/ids.hpp"
 #include "core/task.hpp"
 #include "distributed/documents/document.hpp"
+#include "distributed/documents/read_proof.hpp"
 #include "distributed/placement/partition.hpp"
 #include "distributed/repair/held_copies.hpp"
 #include "services/documents/document_store.hpp"
@@ -51,9 +53,9 @@ class Copies {
   core::Task<core::Result<void>> load();
   void set_current(bool current) noexcept { current_ = current; }
   bool is_current() const noexcept { return current_; }
-  /// Repair has caught up with other nodes since this one started, so a missing copy means something.
-  void set_synchronised() noexcept { synchronised_ = true; }
-  bool is_synchronised() const noexcept { return synchronised_; }
+  /// Repair has fetched all that this node had for it.
+  void note_caught_up(const core::NodeId& other);
+  CatchUp catch_up() const;
 
   using State = services::documents::DocumentStore::State;
   /// Its bytes, as they are kept and sent; nothing when it is not held here.
@@ -81,7 +83,8 @@ class Copies {
   std::function<void(const repair::RowVersion&)> on_merged_;
   Filter filter_;
   std::atomic<bool> current_{false};
-  std::atomic<bool> synchronised_{false};
+  mutable std::mutex catch_up_mutex_;
+  CatchUp catch_up_;
 };
 
 }  // namespace kadenza::distributed::documents

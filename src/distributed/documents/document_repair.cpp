@@ -62,7 +62,7 @@ core::Task<Result<v1::ReadDocumentReply>> DocumentRepair::serve_read(v1::ReadDoc
   KADENZA_CO_TRY(const auto id, id_from(request.id()));
   KADENZA_CO_TRY(auto state, co_await parts_.copies.state(id));
   v1::ReadDocumentReply reply;
-  reply.set_unsynchronised(!parts_.copies.is_synchronised());
+  reply.set_unsynchronised(!parts_.is_synchronised(id));
   if (state) reply.set_state(std::move(*state));
   co_return reply;
 }
@@ -153,9 +153,7 @@ core::Task<void> DocumentRepair::run() {
 core::Task<bool> DocumentRepair::compare_with(std::vector<kademlia::Contact> others) {
   if (parts_.directory.is_leaving() || core::planted(core::PlantedBug::kChangesNotCompared)) co_return false;
   bool merged = false;
-  caught_up_with_ = 0;
   for (const auto& other : others) merged |= co_await compare_with(other);
-  if (caught_up_with_ > 0 && (!merged || caught_up_with_ == others.size())) parts_.copies.set_synchronised();
   co_return merged;
 }
 
@@ -197,7 +195,7 @@ core::Task<bool> DocumentRepair::compare_with(kademlia::Contact other) {
     caught_up = false;
     if (is_unreachable(fetched.error())) break;
   }
-  if (caught_up) ++caught_up_with_;
+  if (caught_up) parts_.copies.note_caught_up(other.id);
   co_return merged;
 }
 

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 #include <mutex>
 #include <vector>
 
@@ -59,6 +60,7 @@ class DocumentRepair {
     boost::asio::any_io_executor executor;
     cluster::LiveSettings settings;
     repair::Schedule schedule;
+    std::function<bool(const core::DocumentId&)> is_synchronised;  ///< as in Documents
   };
   explicit DocumentRepair(Parts parts);
   DocumentRepair(const DocumentRepair&) = delete;
@@ -101,7 +103,6 @@ class DocumentRepair {
   repair::HandOver hand_over_;
   repair::Occasions occasions_;
   core::Background background_;
-  std::size_t caught_up_with_ = 0;  ///< other nodes, in this round
   std::atomic<std::uint64_t> merged_{0};
   mutable std::mutex mutex_;  // guards the one below
   Handoff last_handoff_;

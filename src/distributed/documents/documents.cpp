@@ -101,6 +101,13 @@ bool Documents::has_quorum() const {
          !is_minority(online, members, parts_.settings.get());
 }
 
+bool Documents::is_synchronised(const core::DocumentId& id) const {
+  const auto settings = parts_.settings.get();
+  return documents::is_synchronised(parts_.copies.catch_up(), parts_.directory.self().id,
+                                    members_ ? members_() : std::vector<kademlia::Contact>(),
+                                    partition_of(id, settings.partition_bits), settings);
+}
+
 core::Task<placement::Order> Documents::order_of(core::DocumentId id, core::Deadline deadline) {
   return parts_.directory.order(partition_of(id, parts_.settings.partition_bits), deadline);
 }
@@ -161,7 +168,8 @@ core::Task<Documents::Reading> Documents::read_replicas(core::DocumentId id, cor
   }
   if (members_) read.members = members_();
   read.past_grace = parts_.clock.now() - started_ > parts_.grace;
-  const auto proof = proof_of(read, partition_of(id, settings.partition_bits), settings);
+  auto proof = proof_of(read, partition_of(id, settings.partition_bits), settings);
+  if (core::planted(core::PlantedBug::kEmptyReplicaTrusted)) proof = Proof::kComplete;
   seen.complete = proof == Proof::kComplete || seen.document.removed;
   seen.partial = proof == Proof::kNone && (!found || is_partial(seen.document));
   if (gathered.answers.size() < needed) {
@@ -227,6 +235,7 @@ core::Task<Result<Documents::Seen>> Documents::edit_locked(core::DocumentId id, 
   // A node that is cut off does not wait for the others a second time.
   auto order = std::move(reading.responders);
   const bool cut_off = !seen.complete && order.size() < parts_.settings.write_quorum_of(parts_.enrolled());
+  if (may_stay_here && cut_off && core::planted(core::PlantedBug::kHintNotStored)) co_return std::move(seen);
   if (!may_stay_here || !cut_off) order = co_await order_of(id, deadline);
   KADENZA_CO_TRY(seen.copies,
                  co_await write(id, std::move(changed), std::move(order), fallback.receipt, deadline));
@@ -285,7 +294,7 @@ core::Task<Result<Documents::Held>> Documents::read_copy(Candidate from, core::D
                                                          core::Deadline deadline, bool hurry) {
   Held held;
   if (from.self) {
-    held.synchronised = parts_.copies.is_synchronised();
+    held.synchronised = is_synchronised(id);
     KADENZA_CO_TRY(held.document, co_await parts_.copies.read(id));
     co_return held;
   }

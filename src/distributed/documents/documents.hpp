@@ -58,6 +58,9 @@ class Documents : public std::enable_shared_from_this<Documents> {
   /// the members of a preference list count.
   void set_members(std::function<std::vector<kademlia::Contact>()> members) { members_ = std::move(members); }
 
+  /// Whether this node's lack of a copy means something.
+  bool is_synchronised(const core::DocumentId& id) const;
+
   using Fallback = services::listeners::Store::Fallback;
   /// Makes a change to the document, with as many stamps as it likes. What it returns is handed on.
   using Change = std::function<core::Result<void>(Document&, const NextStamp&)>;

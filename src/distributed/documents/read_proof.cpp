@@ -34,6 +34,26 @@ bool is_in_minority(const ReadReplies& read, const cluster::Settings& settings) 
 
 }  // namespace
 
+bool is_synchronised(const CatchUp& catch_up, const core::NodeId& self,
+                     std::vector<kademlia::Contact> members, const placement::Partition& partition,
+                     const cluster::Settings& settings) {
+  if (catch_up.with.empty()) return false;
+  const std::size_t replicas = settings.replicas_in_use();
+  // A new disk may have taken one of the copies with it, which matters where one reply is a read quorum.
+  const bool one_lost = catch_up.began_empty && replies_needed(settings, members.size()) == 1;
+  const auto copies = std::max<std::size_t>(replicas - (one_lost ? 1 : 0), 1);
+  std::erase_if(members, [&](const auto& member) { return member.id == self; });
+  const auto unseen = [&] {
+    return static_cast<std::size_t>(std::ranges::count_if(
+        members, [&](const auto& member) { return !catch_up.with.contains(member.id); }));
+  };
+  if (unseen() < copies) return true;
+  // Members that have joined since a write have pushed its replicas down the list.
+  members = placement::order(partition, members, settings.candidates);
+  members.resize(std::min(members.size(), 2 * replicas));
+  return unseen() < copies;
+}
+
 std::size_t replies_needed(const cluster::Settings& settings, std::size_t members) {
   return settings.write_quorum == 1 ? 1 : settings.read_quorum_of(members);
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <set>
 #include <vector>
 
 #include "core/ids.hpp"
@@ -17,7 +18,7 @@ struct ReadReplies {
   struct Reply {
     core::NodeId from;
     bool has_copy = false;      ///< other than one that was begun without the earlier state
-    bool synchronised = false;  ///< the node has finished a round of repair since it started
+    bool synchronised = false;  ///< is_synchronised() on that node
   };
   std::vector<Reply> replies;
   /// The preference list; nodes that failed to reply are marked silent.
@@ -27,6 +28,18 @@ struct ReadReplies {
   /// This node has run for the grace period, so members that `order` lacks have been replaced by repair.
   bool past_grace = false;
 };
+
+/// How far one node's repair has come since it started.
+struct CatchUp {
+  std::set<core::NodeId> with;  ///< it has fetched all that these nodes had for it
+  bool began_empty = false;     ///< it is a new member, or has a new disk
+};
+
+/// Whether a missing copy on `self` means something: the nodes that it has not caught up with are too few to
+/// have all copies of a document of this partition. `members` as in ReadReplies.
+bool is_synchronised(const CatchUp& catch_up, const core::NodeId& self,
+                     std::vector<kademlia::Contact> members, const placement::Partition& partition,
+                     const cluster::Settings& settings);
 
 enum class Proof {
   kNone,       ///< nobody who replied would know the document

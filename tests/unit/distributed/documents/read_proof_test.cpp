@@ -3,6 +3,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <gtest/gtest.h>
 
@@ -28,6 +29,36 @@ Proof proof(std::string_view members, bool past_grace = false, std::uint32_t wri
     if (state != 'f' && state != 's') read.replies.push_back({ranked[i].id, state == 'c', state != 'u'});
   }
   return proof_of(read, partition, {.write_quorum = write_quorum});
+}
+
+/// One letter per other member, in the order of the preference list: this node has caught up with it (y) or
+/// not.
+bool synchronised(std::string_view others, bool began_empty = false, std::uint32_t write_quorum = 2) {
+  const placement::Partition partition{};
+  std::vector<kademlia::Contact> members;
+  for (std::size_t i = 0; i < others.size(); ++i)
+    members.push_back({.id = {core::sha256(std::to_string(i)).bytes}, .endpoint = {}, .capacity_class = 5});
+  const auto ranked = placement::order(partition, members, 40);
+  CatchUp catch_up{.with = {}, .began_empty = began_empty};
+  for (std::size_t i = 0; i < others.size(); ++i) {
+    if (others[i] == 'y') catch_up.with.insert(ranked[i].id);
+  }
+  return is_synchronised(catch_up, {}, members, partition, {.write_quorum = write_quorum});
+}
+
+TEST(ReadProof, ANodeIsSynchronisedWhenTheNodesThatItMissedCannotHaveAllCopies) {
+  EXPECT_FALSE(synchronised("--"));
+  EXPECT_TRUE(synchronised("-y"));
+  EXPECT_TRUE(synchronised("--yy"));
+  EXPECT_FALSE(synchronised("---y"));
+  EXPECT_FALSE(synchronised("y--y-y")) << "the first may have joined since the write";
+  EXPECT_TRUE(synchronised("y--yyy---")) << "the last three have no part in this partition";
+}
+
+TEST(ReadProof, ANewDiskMustHaveCaughtUpWithOneMoreNodeIfItsWordAloneCounts) {
+  EXPECT_TRUE(synchronised("--yy", true));
+  EXPECT_FALSE(synchronised("--yy", true, 1));
+  EXPECT_TRUE(synchronised("-yyy", true, 1));
 }
 
 TEST(ReadProof, FewerMissingMembersThanAWriteQuorumHideNothing) {
