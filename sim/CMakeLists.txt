@@ -21,9 +21,12 @@ kadenza_library(kadenza_sim_lookups SOURCES swarm_lookups.cpp LINK kadenza_sim P
 kadenza_library(kadenza_sim_library
   SOURCES enrolled.cpp idle.cpp lease_ledger.cpp library_checks.cpp library_documents.cpp library_faults.cpp library_options.cpp library_run.cpp library_work.cpp library_world.cpp
           member_process.cpp
-  LINK kadenza_sim_lookups kadenza_sim_stores kadenza_distributed_member kadenza_distributed_membership PRECOMPILED_ASIO)
+  LINK kadenza_sim_lookups kadenza_sim_stores kadenza_distributed_member kadenza_distributed_membership
+       kadenza_services_listeners PRECOMPILED_ASIO)
 
-target_sources(kadenza_sim_library PRIVATE library_corrections.cpp)
+target_sources(kadenza_sim_library PRIVATE
+  library_accounts.cpp library_annotations.cpp library_clients.cpp library_corrections.cpp library_playlists.cpp
+  library_tracks.cpp seeded_sodium.cpp visit.cpp write_history.cpp)
 
 kadenza_library(kadenza_sim_listening
   SOURCES listening.cpp listening_world.cpp player.cpp streaming_process.cpp

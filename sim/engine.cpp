@@ -32,7 +32,7 @@ void Engine::run_next() {
   std::pop_heap(heap_.begin(), heap_.end(), Later{});
   const Entry entry = heap_.back();
   heap_.pop_back();
-  now_ = entry.at;
+  now_ = std::max(now_, entry.at);
   ++events_;
   trace_.mix(static_cast<std::uint64_t>(entry.at.time_since_epoch().count()));
   trace_.mix(std::uint64_t{entry.handler} << 32 | entry.slot);

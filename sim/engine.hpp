@@ -51,6 +51,9 @@ class Engine {
   /// Runs all events up to and including `until`, then sets the clock to it.
   void run_until(core::Instant until);
   void run_for(core::Duration duration) { run_until(now_ + duration); }
+  /// Time passes and nothing happens, as if every machine were suspended. Events that were due meanwhile
+  /// happen afterwards, in their order.
+  void skip(core::Duration duration) { now_ += duration; }
   /// Runs until nothing is left to happen. Never returns for worlds with periodic events.
   void run() {
     while (step()) {
@@ -91,6 +94,8 @@ class SimClock final : public core::Clock {
 
   core::Instant now() const noexcept override { return engine_.now(); }
   core::WallTime wall_now() const noexcept override;
+  /// The wall clock jumps; the monotonic one does not.
+  void set_wall_error(core::Duration error) { wall_error_ = error; }
 
  private:
   const Engine& engine_;

@@ -135,7 +135,7 @@ void KademliaSwarm::deliver(std::uint32_t slot) {
 
 void KademliaSwarm::wake(HostId id) {
   Host& host = hosts_[id];
-  if (!host.node || host.armed != engine_.now()) return;
+  if (!host.node || host.armed > engine_.now()) return;
   if (host.stalled_until > engine_.now()) {
     host.armed = host.stalled_until;
     return engine_.schedule(host.armed, wake_up_id_, id);

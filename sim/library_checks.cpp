@@ -3,9 +3,13 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <vector>
 
 #include <fmt/format.h>
+
+#include "core/amendments.hpp"
+#include "distributed/documents/copies.hpp"
 
 namespace kadenza::sim {
 namespace {
@@ -68,6 +72,7 @@ std::optional<std::string> copies_are_missing(LibraryWorld& world, const Rows& r
       std::ranges::any_of(running, [](const LibraryHost* host) { return host->disk.capacity != UINT64_MAX; });
   const auto wanted = std::min<std::size_t>(world.options().settings.replicas, running.size());
   for (const auto& [id, song] : rows) {
+    if (core::is_expired(song)) continue;  // each replica frees it in its own time
     const auto copies = world.intact_copies(song);
     if (copies == 0) continue;  // nobody was told that it is stored, or the world would have said so
     // Two departures at once can leave fewer hosts with free space than there are replicas.
@@ -90,6 +95,41 @@ std::optional<std::string> copies_are_missing(LibraryWorld& world, const Rows& r
   return std::nullopt;
 }
 
+std::optional<std::string> replicas_differ(LibraryWorld& world, const core::DocumentId& id) {
+  const auto order = world.order_of(distributed::documents::key_of(id));
+  const auto wanted = std::min<std::size_t>(world.options().settings.replicas, order.size());
+  const std::string* first = nullptr;
+  for (const auto* host : world.running()) {
+    const auto rank = static_cast<std::size_t>(std::ranges::find(order, host) - order.begin());
+    const auto& states = host->documents.states();
+    const auto state = states.find(id);
+    if ((state != states.end()) != (rank < wanted)) {
+      return fmt::format("document {} is {} on rank {} of its partition", id.text(),
+                         state != states.end() ? "still" : "not yet", rank + 1);
+    }
+    if (state == states.end()) continue;
+    if (first != nullptr && *first != state->second)
+      return fmt::format("holders differ in document {}", id.text());
+    first = &state->second;
+  }
+  return std::nullopt;
+}
+
+std::optional<std::string> documents_differ(LibraryWorld& world) {
+  std::set<core::DocumentId> ids;
+  const auto running = world.running();
+  const auto cluster = running.front()->running()->enrolled().document().view();
+  for (const auto* host : running) {
+    if (host->running()->enrolled().document().view()->digest != cluster->digest)
+      return fmt::format("{} has another cluster document than the first host", host->id.text());
+    for (const auto& [id, state] : host->documents.states()) ids.insert(id);
+  }
+  for (const auto& id : ids) {
+    if (auto missing = replicas_differ(world, id)) return missing;
+  }
+  return std::nullopt;
+}
+
 }  // namespace
 
 std::optional<std::string> what_is_missing(LibraryWorld& world) {
@@ -97,7 +137,8 @@ std::optional<std::string> what_is_missing(LibraryWorld& world) {
   if (auto missing = members_differ(world)) return missing;
   if (auto missing = catalogues_differ(world, rows)) return missing;
   if (auto missing = loser_is_held(world, rows)) return missing;
-  return copies_are_missing(world, rows);
+  if (auto missing = copies_are_missing(world, rows)) return missing;
+  return documents_differ(world);
 }
 
 }  // namespace kadenza::sim

@@ -81,6 +81,7 @@ LibraryCommand::LibraryCommand(CLI::App& app) {
       one_->add_option("--scenario", scenario_, "Fixed options instead of those that the seed draws")
           ->check(CLI::IsMember(scenarios));
   one_->add_option("--nodes", nodes_, "The scenario's hosts")->check(CLI::Range(6, 1024))->needs(scenario);
+  one_->add_flag("--verbose", verbose_, "Print every write and fault");
   many_ = app.add_subcommand("libraries", "Many such runs, one after the other");
   many_->add_option("--from", from_, "The first seed")->capture_default_str();
   many_->add_option("--count", count_, "The range of seeds")->capture_default_str();
@@ -96,8 +97,10 @@ bool LibraryCommand::chosen() const {
 bool LibraryCommand::run() const {
   spdlog::set_level(spdlog::level::off);  // what a node logs of faults is no news here
   if (many_->parsed()) return run_many(from_, count_, step_);
-  return run_one(
-      seed_, scenario_.empty() ? LibraryOptions::draw(seed_) : LibraryOptions::scenario(scenario_, nodes_));
+  auto options =
+      scenario_.empty() ? LibraryOptions::draw(seed_) : LibraryOptions::scenario(scenario_, nodes_);
+  options.verbose = verbose_;
+  return run_one(seed_, options);
 }
 
 }  // namespace kadenza::sim

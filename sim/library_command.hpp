@@ -21,6 +21,7 @@ class LibraryCommand {
  private:
   CLI::App* one_ = nullptr;
   CLI::App* many_ = nullptr;
+  bool verbose_ = false;
   std::string scenario_;
   std::uint32_t nodes_ = 0;
   std::uint64_t seed_ = 1;

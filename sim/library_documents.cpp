@@ -8,7 +8,6 @@
 
 #include <fmt/format.h>
 
-#include "distributed/documents/copies.hpp"
 #include "distributed/documents/documents.hpp"
 
 namespace kadenza::sim {
@@ -152,30 +151,10 @@ void LibraryDocuments::check_nothing_lost() {
   }
 }
 
-std::optional<std::string> LibraryDocuments::holders_differ(const core::DocumentId& id) const {
-  const auto order = world_.order_of(documents::key_of(id));
-  const auto wanted = std::min<std::size_t>(world_.options().settings.replicas, order.size());
-  const std::string* first = nullptr;
-  for (std::size_t rank = 0; rank < order.size(); ++rank) {
-    const auto& states = order[rank]->documents.states();
-    const auto state = states.find(id);
-    if ((state != states.end()) != (rank < wanted)) {
-      return fmt::format("document {} is {} on rank {} of its partition", id.text(),
-                         state != states.end() ? "still" : "not yet", rank + 1);
-    }
-    if (state == states.end()) continue;
-    if (first != nullptr && *first != state->second)
-      return fmt::format("holders differ in document {}", id.text());
-    first = &state->second;
-  }
-  return std::nullopt;
-}
-
 std::optional<std::string> LibraryDocuments::what_is_missing() {
   for (const auto& [id, expected] : expected_) {
     const auto all = world_.document_on_disks(id);
     if (all == Document()) continue;
-    if (auto missing = holders_differ(id)) return missing;
     if (auto wrong = differs(expected, all, true)) return fmt::format("document {}: {}", id.text(), *wrong);
   }
   return std::nullopt;

@@ -18,7 +18,7 @@
 namespace kadenza::sim {
 
 /// The people's documents: few of them, so that several change the same one at the same time through
-/// different nodes. Checks that no acknowledged change is ever lost, and that all holders agree at last.
+/// different nodes. Checks that no acknowledged change is ever lost.
 /// Lives as long as the world runs.
 class LibraryDocuments {
  public:
@@ -29,7 +29,7 @@ class LibraryDocuments {
 
   /// What must be on some disk at every moment.
   void check_nothing_lost();
-  /// Why the documents are not whole yet: some holder lacks one, holders differ, or a change is not there.
+  /// A change that is not there yet.
   std::optional<std::string> what_is_missing();
 
  private:
@@ -49,7 +49,6 @@ class LibraryDocuments {
   core::Task<void> edit(MemberProcess& process, core::DocumentId id);
   std::string some_token(const std::map<std::string, Fate>& tokens);
   std::optional<std::string> differs(const Expected& expected, const Document& document, bool at_last) const;
-  std::optional<std::string> holders_differ(const core::DocumentId& id) const;
 
   LibraryWorld& world_;
   Random random_;

@@ -14,6 +14,8 @@ using namespace std::chrono_literals;
 constexpr core::Duration kDiskSync = 5ms;
 constexpr core::Duration kDepartureMax = 3min;
 constexpr core::Duration kCommitMax = 3s;  // how long a crash waits for one to cut
+constexpr int kAbsenceSteps = 4;           // between them, the hosts that stay do their daily work
+constexpr core::Duration kAbsenceStepWork = 15s;
 
 }  // namespace
 
@@ -23,17 +25,25 @@ void LibraryFaults::begin(core::Instant until) {
   until_ = until;
   const auto& options = world_.options();
   world_.network().faults.loss = options.loss;
+  world_.neglect_clocks();
   now_and_then(options.crashes, [this] { return crash(); });
   now_and_then(options.lost_disks, [this] { return lose_disk(); });
   now_and_then(options.rot, [this] { return rot(); });
   now_and_then(options.stalls, [this] { return stall(); });
   now_and_then(options.partitions, [this] { return partition(); });
   now_and_then(options.slow_disks, [this] { return slow_down(); });
+  now_and_then(options.clock_jumps, [this] { return jump_clock(); });
   now_and_then(options.departures, [this] { return depart(false); });
   now_and_then(options.cancelled_drains, [this] { return depart(true); });
   if (options.new_replicas > 0) world_.spawn([this] { return change_replication(); });
   for (auto i = world_.hosts().size() - options.late_hosts; i < world_.hosts().size(); ++i) {
     world_.spawn([this, i] { return join_late(i); });
+  }
+  auto present = world_.running();
+  for (auto left = options.absent_hosts; left > 0 && !present.empty(); --left) {
+    const auto chosen = present.begin() + static_cast<std::ptrdiff_t>(random_.below(present.size()));
+    world_.spawn([this, host = *chosen] { return go_away(*host); });
+    present.erase(chosen);
   }
 }
 
@@ -64,7 +74,7 @@ LibraryHost* LibraryFaults::some_host() {
 }
 
 void LibraryFaults::come_back(LibraryHost& host) {
-  if (!over_ && host.member && !host.running()) world_.start(host);
+  if (!over_ && host.member && !host.away && !host.running()) world_.start(host);
 }
 
 /// Crashes at any moment seldom meet one: it takes a few milliseconds.
@@ -110,20 +120,25 @@ Task<void> LibraryFaults::stall() {
   auto* host = some_host();
   if (!host) co_return;
   world_.happened("stalls");
+  world_.narrate("host {} is cut off", host->address);
   world_.network().set_up(host->address, false);
   co_await rest(1, 40);
+  world_.narrate("host {} is connected", host->address);
   world_.network().set_up(host->address, true);
 }
 
 Task<void> LibraryFaults::partition() {
   for (auto& host : world_.hosts()) {
-    world_.network().set_group(host.address, random_.chance(0.4) ? 1 : 0);
+    const bool apart = random_.chance(0.4);
+    if (apart) world_.narrate("host {} is on the other side", host.address);
+    world_.network().set_group(host.address, apart ? 1 : 0);
   }
   const bool symmetric = random_.chance(0.6);
   world_.happened(symmetric ? "partitions" : "one-way partitions");
   world_.network().cut(0, 1);
   if (symmetric) world_.network().cut(1, 0);
   co_await rest(5, 60);
+  world_.narrate("the partition heals");
   world_.network().heal();
 }
 
@@ -134,6 +149,25 @@ Task<void> LibraryFaults::slow_down() {
   host->disk.sync = std::chrono::milliseconds(random_.between(200, 6'000));
   co_await rest(5, 40);
   host->disk.sync = kDiskSync;
+}
+
+Task<void> LibraryFaults::jump_clock() {
+  auto* host = some_host();
+  if (!host) co_return;
+  world_.happened("clock jumps");
+  const auto* process = host->running();
+  const auto error = std::chrono::hours(random_.between(24, 24 * 40));
+  world_.set_clock(*host, random_.chance(0.6) ? error : -error);
+  co_await rest(5, 60);
+  if (!over_ && process->alive()) world_.set_clock(*host, std::nullopt);
+}
+
+Task<void> LibraryFaults::go_away(LibraryHost& host) {
+  const auto left = (until_ - world_.now()) / 1s;
+  co_await rest(5, left * 2 / 3);
+  world_.happened("absences of months");
+  host.away = true;
+  if (host.running()) world_.crash(host);
 }
 
 /// Empties itself first, and stays when that takes too long.
@@ -191,8 +225,31 @@ void LibraryFaults::end() {
     world_.network().set_up(host.address, true);
     host.disk.sync = kDiskSync;
     if (auto* process = host.running()) process->member().stay();
-    if (host.member && !host.running()) world_.start(host);
+    if (host.member && !host.away && !host.running()) world_.start(host);
   }
+}
+
+void LibraryFaults::let_months_pass() {
+  for (int step = 0; step < kAbsenceSteps; ++step) {
+    world_.run_for(kAbsenceStepWork);
+    world_.skip(std::chrono::hours(random_.between(24 * 25, 24 * 50)));
+  }
+  world_.run_for(kAbsenceStepWork);
+}
+
+void LibraryFaults::bring_back_absent(core::Instant until) {
+  for (auto& host : world_.hosts()) {
+    if (!host.away) continue;
+    const auto when =
+        world_.now() + std::chrono::milliseconds(random_.between(0, (until - world_.now()) / 1ms));
+    world_.spawn([this, &host, when] { return return_at(host, when); });
+  }
+}
+
+Task<void> LibraryFaults::return_at(LibraryHost& host, core::Instant when) {
+  co_await world_.timers().sleep_until(when);
+  host.away = false;
+  if (host.member) world_.start(host);
 }
 
 }  // namespace kadenza::sim

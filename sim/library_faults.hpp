@@ -18,8 +18,12 @@ class LibraryFaults {
 
   /// Until then. What has begun may last longer: see end().
   void begin(core::Instant until);
-  /// Everything works again, and everybody is back with the right time.
+  /// Everything works again, and everybody but the absent hosts is back with the right time.
   void end();
+  /// After end(). Runs the world while months pass, at the cost of a minute.
+  void let_months_pass();
+  /// The absent hosts start one by one, the last of them by then.
+  void bring_back_absent(core::Instant until);
 
  private:
   void now_and_then(double per_minute, std::function<core::Task<void>()> fault);
@@ -31,6 +35,9 @@ class LibraryFaults {
   core::Task<void> stall();
   core::Task<void> partition();
   core::Task<void> slow_down();
+  core::Task<void> jump_clock();
+  core::Task<void> go_away(LibraryHost& host);
+  core::Task<void> return_at(LibraryHost& host, core::Instant when);
   core::Task<void> depart(bool cancelled);
   core::Task<void> change_replication();
   core::Task<void> join_late(std::size_t host);

@@ -5,13 +5,23 @@
 
 #include <fmt/format.h>
 
+#include "sim/durations.hpp"
+
 namespace kadenza::sim {
 namespace {
 
 constexpr std::uint32_t kSmallCluster = 40;
+constexpr core::Duration kSynchronisedClocks = std::chrono::milliseconds(20);
 
 double sometimes(Random& random, double most) {
   return random.chance(0.5) ? random.uniform() * most : 0;
+}
+
+void focus_on_clients(LibraryOptions& options) {
+  options.requests = 150;
+  options.uploads = options.plays = 2;
+  options.edits = 0;
+  options.clock_error = kSynchronisedClocks;
 }
 
 }  // namespace
@@ -50,6 +60,19 @@ LibraryOptions LibraryOptions::draw(std::uint64_t seed) {
         static_cast<std::uint32_t>(random.between(2, std::min(4U, options.hosts - options.laptops)));
     options.new_write_quorum = static_cast<std::uint32_t>(random.between(2, options.new_replicas));
   }
+  options.requests = 30 + random.uniform() * 70;
+  if (random.chance(0.2)) settings.write_quorum = 1;
+  if (random.chance(0.6)) {
+    // Only with right clocks does the history know which of two writes is the later one.
+    options.wrong_clocks = 0;
+    options.clock_error = kSynchronisedClocks;
+  } else {
+    options.clock_jumps = sometimes(random, 3);
+  }
+  if (random.chance(0.3)) {
+    options.absent_hosts =
+        random.chance(0.3) ? options.hosts : static_cast<std::uint32_t>(random.between(1, options.hosts - 1));
+  }
   return options;
 }
 
@@ -80,6 +103,19 @@ LibraryOptions LibraryOptions::scenario(std::string_view name, std::uint32_t hos
     options.crashes = 4;
     options.stalls = 2;
     options.retain_surplus = false;
+  } else if (name == "cut-off") {
+    focus_on_clients(options);
+    options.partitions = 4;
+    options.stalls = 4;
+    options.crashes = 1;
+  } else if (name == "absence") {
+    focus_on_clients(options);
+    options.absent_hosts = options.hosts / 2;
+  } else if (name == "wrong-clocks") {
+    focus_on_clients(options);
+    options.settings.write_quorum = 1;
+    options.clock_jumps = 4;
+    options.partitions = 1;
   } else {
     options.laptops = options.hosts / 8;
     options.unreachable = 0.5;
@@ -106,11 +142,12 @@ std::string LibraryOptions::text() const {
       "{:.1f}/min, edits {:.1f}/min, loss {:.3f}; per minute: crashes {:.1f}, lost disks {:.1f}, rot {:.1f}, "
       "stalls {:.1f}, "
       "partitions {:.1f}, slow disks {:.1f}, departures {:.1f}; wrong clocks {:.0f} %; {} of class 0, "
-      "{:.0f} % unreachable, {:.0f} % slow links; surplus {}; new R {}, W {}",
+      "{:.0f} % unreachable, {:.0f} % slow links; surplus {}; new R {}, W {}; requests {:.0f}/min, clocks "
+      "within {} s, clock jumps {:.1f}/min, {} absent",
       hosts, late_hosts, small_disks, settings.text(), uploads, conflicts * 100, plays, edits, loss, crashes,
       lost_disks, rot, stalls, partitions, slow_disks, departures, wrong_clocks * 100, laptops,
       unreachable * 100, slow_links * 100, retain_surplus ? "retained" : "dropped", new_replicas,
-      new_write_quorum);
+      new_write_quorum, requests, in_seconds(clock_error), clock_jumps, absent_hosts);
 }
 
 }  // namespace kadenza::sim

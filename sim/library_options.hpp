@@ -23,6 +23,7 @@ struct LibraryOptions {
   double conflicts = 0.2;  ///< share of the uploads: the title, artist and album of an earlier one
   double plays = 20;
   double edits = 30;               ///< of documents
+  double requests = 15;            ///< about accounts, personal data and corrections
   std::uint32_t small_disks = 0;   ///< hosts whose disk holds a few songs only
   std::uint32_t laptops = 0;       ///< hosts of class 0
   double unreachable = 0;          ///< share of the hosts: they are reached through a relay
@@ -41,18 +42,22 @@ struct LibraryOptions {
   double slow_disks = 0;
   double departures = 0;    ///< after handing everything over
   double wrong_clocks = 0;  ///< share of the first host's starts: its calendar is off by up to 10 minutes
+  double clock_jumps = 0;   ///< of a running node's calendar, by up to 40 days and for up to a minute
+  core::Duration clock_error = std::chrono::seconds(30);  ///< of a clock that somebody looks after, at most
+  std::uint32_t absent_hosts = 0;  ///< are switched off during the faults, and return after months
 
   core::Duration grace = std::chrono::seconds(20);
   core::Duration compare = std::chrono::seconds(20);  ///< between comparisons
   core::Duration promise = std::chrono::seconds(80);
-  core::Duration safety = std::chrono::minutes(3);   ///< how long the phase with faults lasts
-  core::Duration healing = std::chrono::minutes(8);  ///< until everything must be whole again, at most
+  core::Duration safety = std::chrono::minutes(3);    ///< how long the phase with faults lasts
+  core::Duration healing = std::chrono::minutes(10);  ///< until everything must be whole again, at most
+  bool verbose = false;                               ///< prints every write and fault
 
   static LibraryOptions draw(std::uint64_t seed);
   /// One of kScenarios; `hosts` 0 is its own size.
   static LibraryOptions scenario(std::string_view name, std::uint32_t hosts);
-  static constexpr std::array kScenarios{"homes", "cancelled-drain", "replication", "conflicts",
-                                         "failing-disks"};
+  static constexpr std::array kScenarios{"homes",         "cancelled-drain", "replication", "conflicts",
+                                         "failing-disks", "cut-off",         "absence",     "wrong-clocks"};
   std::string text() const;
 };
 

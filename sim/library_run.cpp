@@ -4,8 +4,10 @@
 #include <chrono>
 #include <exception>
 #include <memory>
+#include <utility>
 
 #include "sim/library_checks.hpp"
+#include "sim/library_clients.hpp"
 #include "sim/library_documents.hpp"
 #include "sim/library_faults.hpp"
 #include "sim/library_work.hpp"
@@ -18,6 +20,10 @@ using namespace std::chrono_literals;
 
 constexpr core::Duration kLastAnswers = 2min;  // the deadlines of uploads and reads under way
 constexpr core::Duration kFinalPlays = 5min;
+constexpr core::Duration kReturnTime = 1min;  // of the absent hosts
+constexpr core::Duration kCachesExpire =
+    1min;  // also for work that follows from a change, such as an erasure
+constexpr core::Duration kSurveyPause = 12s;
 
 std::optional<std::string> change_is_unfinished(LibraryWorld& world) {
   for (const auto* host : world.running()) {
@@ -28,34 +34,93 @@ std::optional<std::string> change_is_unfinished(LibraryWorld& world) {
   return std::nullopt;
 }
 
-void safety_phase(LibraryWorld& world, LibraryFaults& faults, LibraryWork& work,
-                  LibraryDocuments& documents) {
-  const auto until = world.now() + world.options().safety;
-  work.begin(until);
-  documents.begin(until);
-  faults.begin(until);
+/// Everything that acts on the world. It outlives the world, whose coroutines refer to it.
+struct Actors {
+  explicit Actors(LibraryWorld& world) : faults(world), work(world), documents(world), clients(world) {}
+
+  LibraryFaults faults;
+  LibraryWork work;
+  LibraryDocuments documents;
+  LibraryClients clients;
+};
+
+void serve_until(LibraryWorld& world, Actors& actors, core::Instant until) {
+  actors.work.begin(until);
+  actors.documents.begin(until);
+  actors.clients.begin(until);
   while (world.now() < until) {
     world.run_for(5s);
-    work.check_all_end();
-    documents.check_nothing_lost();
+    actors.work.check_all_end();
+    actors.documents.check_nothing_lost();
   }
 }
 
+void wait_for_answers(LibraryWorld& world, Actors& actors) {
+  const auto all_ended = [&] {
+    return actors.work.has_ended() && actors.documents.has_ended() && actors.clients.has_ended();
+  };
+  for (const auto end = world.now() + kLastAnswers; !all_ended() && world.now() < end;) world.run_for(1s);
+  actors.work.check_all_end();
+  if (!actors.work.has_ended()) world.violation("an upload or a stream never ends");
+  if (!actors.documents.has_ended()) world.violation("a change of a document never ends");
+  if (!actors.clients.has_ended()) world.violation("a client's request never ends");
+}
+
 /// How long it took.
-core::Duration wait_until_whole(LibraryWorld& world, LibraryDocuments& documents) {
+core::Duration wait_until_whole(LibraryWorld& world, Actors& actors) {
   const auto begun = world.now();
   const auto look = [&] {
     auto missing = what_is_missing(world);
     if (!missing) missing = change_is_unfinished(world);
-    return missing ? missing : documents.what_is_missing();
+    return missing ? missing : actors.documents.what_is_missing();
   };
   auto missing = look();
   while (missing && world.now() - begun < world.options().healing) {
-    world.run_for(1s);
-    missing = look();
+    world.run_for(2s);
+    if (const auto before = std::exchange(missing, look()); before != missing) world.narrate("{}", *before);
   }
   if (missing) world.violation("not whole: {}", *missing);
   return world.now() - begun;
+}
+
+/// For a cluster whose disks agree.
+void check_outcome(LibraryWorld& world, Actors& actors) {
+  auto wrong = actors.clients.survey();
+  for (const auto end = world.now() + kCachesExpire; wrong && world.now() < end;) {
+    world.narrate("{}", *wrong);
+    world.run_for(kSurveyPause);
+    wrong = actors.clients.survey();
+  }
+  if (wrong) world.violation("after healing: {}", *wrong);
+}
+
+void preparation(LibraryWorld& world, Actors& actors) {
+  world.form();
+  actors.clients.prepare();
+  wait_until_whole(world, actors);
+  actors.clients.settle();
+}
+
+void safety_phase(LibraryWorld& world, Actors& actors) {
+  auto until = world.now() + world.options().safety;
+  actors.faults.begin(until);
+  serve_until(world, actors, until);
+  actors.faults.end();
+  wait_for_answers(world, actors);
+  if (world.options().absent_hosts == 0) return;
+  actors.faults.let_months_pass();
+  until = world.now() + kReturnTime;
+  actors.faults.bring_back_absent(until);
+  serve_until(world, actors, until);
+  wait_for_answers(world, actors);
+}
+
+/// Whatever stamps the faults have left behind, new writes must succeed and win.
+void last_writes(LibraryWorld& world, Actors& actors) {
+  actors.clients.settle();
+  actors.clients.write_again();
+  wait_until_whole(world, actors);
+  check_outcome(world, actors);
 }
 
 void final_plays(LibraryWorld& world, LibraryWork& work) {
@@ -73,26 +138,25 @@ void mix_disks(LibraryWorld& world) {
   }
 }
 
-LibraryReport run_phases(LibraryWorld& world, LibraryFaults& faults, LibraryWork& work,
-                         LibraryDocuments& documents) {
+LibraryReport run_phases(LibraryWorld& world, Actors& actors) {
   LibraryReport report;
+  const auto sound = [&] { return world.violations().empty(); };
   try {
-    world.form();
-    safety_phase(world, faults, work, documents);
-    faults.end();
-    world.run_for(kLastAnswers);
-    work.check_all_end();
-    if (!work.has_ended()) world.violation("an upload or a stream never ends");
-    if (!documents.has_ended()) world.violation("a change of a document never ends");
-    report.healed = wait_until_whole(world, documents);
-    if (world.violations().empty()) final_plays(world, work);
+    preparation(world, actors);
+    if (sound()) {
+      safety_phase(world, actors);
+      report.healed = wait_until_whole(world, actors);
+      check_outcome(world, actors);
+    }
+    if (sound()) last_writes(world, actors);
+    if (sound()) final_plays(world, actors.work);
   } catch (const std::exception& error) {
     world.violation("a coroutine ended by an exception: {}", error.what());
   }
   mix_disks(world);
   report.trace_hash = world.engine().trace().value();
   report.events = world.engine().events();
-  const auto hours = std::chrono::duration<double, std::ratio<3600>>(world.now().time_since_epoch()).count();
+  const auto hours = std::chrono::duration<double, std::ratio<3600>>(world.simulated_time()).count();
   report.node_hours = hours * world.options().hosts;
   report.happened = world.events();
   report.violations = world.violations();
@@ -102,15 +166,10 @@ LibraryReport run_phases(LibraryWorld& world, LibraryFaults& faults, LibraryWork
 }  // namespace
 
 LibraryReport run_library(std::uint64_t seed, const LibraryOptions& options) {
-  // They outlive the world, whose coroutines refer to them.
-  std::unique_ptr<LibraryFaults> faults;
-  std::unique_ptr<LibraryWork> work;
-  std::unique_ptr<LibraryDocuments> documents;
+  std::unique_ptr<Actors> actors;
   LibraryWorld world(seed, options);
-  faults = std::make_unique<LibraryFaults>(world);
-  work = std::make_unique<LibraryWork>(world);
-  documents = std::make_unique<LibraryDocuments>(world);
-  return run_phases(world, *faults, *work, *documents);
+  actors = std::make_unique<Actors>(world);
+  return run_phases(world, *actors);
 }
 
 }  // namespace kadenza::sim

@@ -22,7 +22,8 @@ struct LibraryReport {
 
 /// One run of whole members: people upload and listen under the faults of `options` (safety phase: nothing
 /// acknowledged is lost, no wrong byte delivered, everything ends), then the faults stop, and after a while
-/// every song must be whole, in its place, and playable everywhere (liveness phase).
+/// every song must be whole, in its place, and playable everywhere, and all nodes must show the outcome of
+/// the clients' writes (liveness phase).
 LibraryReport run_library(std::uint64_t seed, const LibraryOptions& options);
 
 }  // namespace kadenza::sim

@@ -69,13 +69,19 @@ Task<void> LibraryWork::play_now_and_then(core::Instant until) {
     const auto running = world_.running();
     if (running.empty()) continue;
     auto* host = running[random_.below(running.size())];
-    const auto rows = host->rows.all();
+    const auto rows = own_rows(*host);
     if (rows.empty()) continue;
     const auto song =
         std::next(rows.begin(), static_cast<std::ptrdiff_t>(random_.below(rows.size())))->second;
     world_.spawn(
         [this, process = host->running(), song]() -> Task<void> { (void)co_await play(*process, song); });
   }
+}
+
+std::map<core::SongId, core::Song> LibraryWork::own_rows(const LibraryHost& host) const {
+  auto rows = host.rows.all();
+  std::erase_if(rows, [this](const auto& row) { return !uploaded_.contains(row.first); });
+  return rows;
 }
 
 LibraryWork::Bytes LibraryWork::some_audio() {
@@ -153,7 +159,7 @@ void LibraryWork::begin_to_play_everything() {
 
 Task<void> LibraryWork::play_everything() {
   const auto hosts = world_.running();
-  const auto rows = hosts.front()->rows.all();
+  const auto rows = own_rows(*hosts.front());
   for (const auto& [id, song] : rows) {
     if (world_.intact_copies(song) == 0) continue;
     for (int listener = 0; listener < kListenersPerSong; ++listener) {

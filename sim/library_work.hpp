@@ -44,6 +44,8 @@ class LibraryWork {
   core::Task<void> play_everything();
   core::Task<void> upload_now_and_then(core::Instant until);
   core::Task<void> play_now_and_then(core::Instant until);
+  /// Of the songs that were uploaded here.
+  std::map<core::SongId, core::Song> own_rows(const LibraryHost& host) const;
   Bytes some_audio();
   core::Task<void> upload(MemberProcess& process, Bytes audio);
   /// Whether all of the song came, as one of its uploads has it.

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <tuple>
 
+#include "core/amendments.hpp"
 #include "core/check.hpp"
 #include "core/sha256.hpp"
 #include "core/spawn.hpp"
@@ -14,6 +15,7 @@
 #include "distributed/placement/order.hpp"
 #include "distributed/placement/partition.hpp"
 #include "distributed/repair/methods.hpp"
+#include "services/catalogue/row_version.hpp"
 
 namespace kadenza::sim {
 namespace {
@@ -21,7 +23,6 @@ namespace {
 using core::Duration;
 using namespace std::chrono_literals;
 
-constexpr Duration kClockError = 30s;  // of a clock that somebody looks after
 constexpr Duration kWrongClockError = 10min;
 constexpr Duration kAhead = 60s;                 // what a node may be ahead of one that believes it
 constexpr std::uint64_t kSmallDisk = 1'500'000;  // a dozen songs
@@ -32,9 +33,11 @@ constexpr Duration kFormingTime = 10s;
 constexpr std::size_t kSeedHosts = 3;
 constexpr double kSlowUplinkMin = 62'500;  // bytes per second: 0.5 Mbit/s
 
-/// Said here anew, not asked from the code under test.
+/// A replacement counts as stored before what it replaces. Said here anew, not asked from the code under
+/// test.
 bool stored_before(const core::Song& a, const core::Song& b) {
-  return std::tie(a.first_stored, a.audio) < std::tie(b.first_stored, b.audio);
+  return std::tie(b.stamp, b.generation, a.first_stored, a.audio) <
+         std::tie(a.stamp, a.generation, b.first_stored, b.audio);
 }
 
 distributed::repair::SongRepair::Options repair_of(const LibraryOptions& options) {
@@ -52,7 +55,9 @@ LibraryWorld::LibraryWorld(std::uint64_t seed, const LibraryOptions& options)
       engine_(seed),
       network_(engine_.random().fork()),
       peer_network_(engine_, coroutines_, network_),
-      random_(engine_.random().fork()) {
+      random_(engine_.random().fork()),
+      sodium_(seed),
+      account_keys_(std::make_shared<services::accounts::AccountKeys>()) {
   kademlia_.rate_sources = KademliaSwarm::kRateSources;
   peer_network_.observe(distributed::peers::MethodOf<v1::KeepRequest>::kPath,
                         [this](HostId host, const std::string& request, const std::string& reply) {
@@ -158,16 +163,16 @@ core::Task<void> LibraryWorld::remove_member(core::NodeId id) {
 }
 
 bool LibraryWorld::is_known_elsewhere(const LibraryHost& host) {
-  return std::ranges::any_of(running(), [&](const LibraryHost* other) {
-    return other != &host && other->running()->enrolled().knows(host.running()->enrolled());
-  });
+  return std::ranges::any_of(running(),
+                             [&](const LibraryHost* other) {
+                               return other != &host &&
+                                      other->running()->enrolled().knows(host.running()->enrolled());
+                             }) &&
+         !has_a_last_row(host);
 }
 
 void LibraryWorld::start(LibraryHost& host) {
   KADENZA_CHECK(!host.running() && host.member);
-  host.wrong_clock = !clocks_are_right_ && &host == &hosts_.front() && random_.chance(options_.wrong_clocks);
-  const auto most = host.wrong_clock ? kWrongClockError : kClockError;
-  const auto calendar_error = std::chrono::milliseconds(random_.between(-most / 1ms, most / 1ms));
   const auto seeds = seeds_for(host);
   std::vector<distributed::kademlia::Contact> seed_contacts;
   for (const HostId seed : seeds) seed_contacts.push_back(swarm_.contact(seed));
@@ -190,9 +195,12 @@ void LibraryWorld::start(LibraryHost& host) {
                                                            .timers = timers_,
                                                            .grace = options_.grace,
                                                            .repair = repair_of(options_),
-                                                           .calendar_error = calendar_error,
+                                                           .number = ++processes_,
+                                                           .account_keys = account_keys_,
                                                            .retains_surplus = options_.retain_surplus,
                                                            .random = random_.fork()}));
+  set_clock(host, draw_wrong_clock(host));
+  narrate("host {} starts", host.address);
   peer_network_.start(host.address, process->handlers());
   process->start();
   choose_relays();
@@ -207,6 +215,7 @@ void LibraryWorld::form() {
 }
 
 void LibraryWorld::crash(LibraryHost& host) {
+  narrate("host {} stops", host.address);
   host.running()->kill();
   host.disk.crash();
   peer_network_.crash(host.address);
@@ -242,13 +251,38 @@ bool LibraryWorld::may_retain(const LibraryHost& host, const core::SongId& id) {
   return steady_ahead < options_.settings.replicas;
 }
 
+std::optional<Duration> LibraryWorld::draw_wrong_clock(const LibraryHost& host) {
+  if (clocks_are_right_ || &host != &hosts_.front() || !random_.chance(options_.wrong_clocks))
+    return std::nullopt;
+  return std::chrono::milliseconds(random_.between(-kWrongClockError / 1ms, kWrongClockError / 1ms));
+}
+
+void LibraryWorld::set_clock(LibraryHost& host, std::optional<Duration> error) {
+  host.wrong_clock = error.has_value();
+  const auto most = options_.clock_error / 1ms;
+  if (error) narrate("the clock of host {} is off by {:.0f} s", host.address, in_seconds(*error));
+  if (!error) error = std::chrono::milliseconds(random_.between(-most, most));
+  host.running()->set_calendar_error(*error);
+  slowest_clock_ = std::min(slowest_clock_, *error);
+  fastest_clock_ = std::max(fastest_clock_, *error);
+}
+
+void LibraryWorld::neglect_clocks() {
+  clocks_are_right_ = false;
+  auto& first = hosts_.front();
+  if (const auto error = draw_wrong_clock(first); error && first.running()) set_clock(first, error);
+}
+
 void LibraryWorld::set_clocks_right() {
   clocks_are_right_ = true;
-  for (auto& host : hosts_) {
-    if (!host.wrong_clock || !host.running()) continue;
-    crash(host);
-    start(host);
+  for (auto* host : running()) {
+    if (host->wrong_clock) set_clock(*host, std::nullopt);
   }
+}
+
+void LibraryWorld::skip(Duration time) {
+  engine_.skip(time);
+  skipped_ += time;
 }
 
 void LibraryWorld::wipe(LibraryHost& host) {
@@ -345,6 +379,16 @@ bool LibraryWorld::has_a_last_change(const LibraryHost& host) const {
   });
 }
 
+/// Whether its catalogue has a song or a correction that no other has.
+bool LibraryWorld::has_a_last_row(const LibraryHost& host) const {
+  return std::ranges::any_of(host.rows.all(), [&](const auto& own) {
+    return std::ranges::none_of(hosts_, [&](const LibraryHost& other) {
+      const auto theirs = &other == &host ? std::nullopt : other.rows.row(own.first);
+      return theirs && services::catalogue::merged_row(*theirs, own.second) == *theirs;
+    });
+  });
+}
+
 distributed::documents::Document LibraryWorld::document_on_disks(const core::DocumentId& id,
                                                                  const LibraryHost* except) const {
   distributed::documents::Document all;
@@ -373,7 +417,7 @@ std::vector<const LibraryHost*> LibraryWorld::order_of(const core::SongId& id) {
 }
 
 bool LibraryWorld::has_a_last_copy(const LibraryHost& host) const {
-  if (has_a_last_change(host)) return true;
+  if (has_a_last_change(host) || has_a_last_row(host)) return true;
   return std::ranges::any_of(host.disk.ids(), [&](const core::SongId& id) {
     return host.disk.intact(id) && intact_copies(host.disk.record(id)->song, &host) == 0;
   });
@@ -386,7 +430,9 @@ std::size_t LibraryWorld::lost_lately() const {
 
 void LibraryWorld::acknowledged(const core::Song& song) {
   acknowledged_.try_emplace({song.id, song.audio}, song);
-  if (song.first_stored > SimClock(engine_).wall_now() + kClockError + kAhead) {
+  // A write quorum refuses such a date, unless all its clocks are wrong.
+  const bool has_right_clock = lowest_.write_quorum > 1 && options_.clock_jumps == 0;
+  if (has_right_clock && song.first_stored > SimClock(engine_).wall_now() + options_.clock_error + kAhead) {
     violation("song {} was acknowledged with a time that is to come", song.id.text());
   }
   const auto wanted = std::min<std::size_t>(lowest_.write_quorum, members());
@@ -399,6 +445,8 @@ void LibraryWorld::acknowledged(const core::Song& song) {
 
 void LibraryWorld::check_removal(const LibraryHost& host, const core::Song& song) {
   happened("copies let go");
+  // LibraryTracks finds out whether it was right to expire.
+  if (const auto row = host.rows.row(song.id); row && core::is_expired(*row)) return;
   const auto others = intact_copies(song, &host) + lost_lately();
   if (leases_.binds(host.address, song, now())) {
     violation("{} dropped song {} during its retention lease", host.id.text(), song.id.text());
@@ -424,12 +472,14 @@ void LibraryWorld::check_capacities() {
 }
 
 void LibraryWorld::happened(const std::string& what) {
+  narrate("{}", what);
   ++events_[what];
   for (const auto byte : what) engine_.trace().mix(static_cast<std::uint8_t>(byte));
   engine_.trace().mix(static_cast<std::uint64_t>(now().time_since_epoch().count()));
 }
 
 void LibraryWorld::note_violation(std::string text) {
+  narrate("violation: {}", text);
   if (violations_.size() >= kViolationsKept) return;
   const auto at = std::chrono::duration<double>(now().time_since_epoch()).count();
   violations_.push_back(fmt::format("at {:.1f} s: {}", at, std::move(text)));

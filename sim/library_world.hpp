@@ -5,6 +5,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -14,7 +15,9 @@
 #include "core/ids.hpp"
 #include "core/song.hpp"
 #include "distributed/documents/document.hpp"
+#include "services/accounts/account_keys.hpp"
 #include "sim/coroutines.hpp"
+#include "sim/durations.hpp"
 #include "sim/engine.hpp"
 #include "sim/lease_ledger.hpp"
 #include "sim/library_options.hpp"
@@ -24,6 +27,7 @@
 #include "sim/memory_song_store.hpp"
 #include "sim/network.hpp"
 #include "sim/peer_network.hpp"
+#include "sim/seeded_sodium.hpp"
 
 namespace kadenza::sim {
 
@@ -42,6 +46,7 @@ struct LibraryHost {
   std::vector<std::unique_ptr<MemberProcess>> processes;  ///< the last one runs, or none
   bool member = false;                                    ///< false: it did not join yet, or it left
   bool wrong_clock = false;                               ///< of the process that runs
+  bool away = false;                                      ///< switched off for months
 
   MemberProcess* running() const {
     return !processes.empty() && processes.back()->alive() ? processes.back().get() : nullptr;
@@ -84,14 +89,24 @@ class LibraryWorld {
   /// Whether the host may retain a copy of the song although it is no replica: it is one without the members
   /// that have been away beyond the grace period.
   bool may_retain(const LibraryHost& host, const core::SongId& id);
-  /// Somebody looks after the clocks from now on: whoever had a wrong one starts again.
+  /// From now on the first host's clock may be wrong, as the options say.
+  void neglect_clocks();
+  /// Somebody looks after the clocks from now on.
   void set_clocks_right();
+  /// The calendar of the host, which runs, jumps to this error. None: to that of a clock that is looked
+  /// after.
+  void set_clock(LibraryHost& host, std::optional<core::Duration> error);
+  /// The largest difference between the errors that clocks have had so far.
+  core::Duration clock_spread() const { return fastest_clock_ - slowest_clock_; }
+  /// Engine::skip(), which does not count as simulated time.
+  void skip(core::Duration time);
+  core::Duration simulated_time() const { return now().time_since_epoch() - skipped_; }
   /// The host, which must not run, gets an empty disk. False, and nothing happens, when the old one has the
   /// last intact copy of something: then nobody could be blamed for its loss.
   bool replace_disk(LibraryHost& host);
   /// Flips a bit of one of its songs. False when there is none of which others have intact copies.
   bool rot(LibraryHost& host, Random& random);
-  /// Whether some other member knows all that the host, which runs, knows of who belongs to the cluster.
+  /// Whether some other member knows all that the host, which runs, knows of the cluster and its catalogue.
   bool is_known_elsewhere(const LibraryHost& host);
   /// The host, which handed over what it had, goes for good, and is removed from the cluster.
   void depart(LibraryHost& host);
@@ -121,18 +136,27 @@ class LibraryWorld {
     note_violation(fmt::format(text, std::forward<T>(values)...));
   }
   const std::vector<std::string>& violations() const { return violations_; }
+  /// Printed if the options say so.
+  template <class... T>
+  void narrate(fmt::format_string<T...> text, T&&... values) const {
+    if (!options_.verbose) return;
+    fmt::print("{:.3f} s: {}\n", in_seconds(now().time_since_epoch()),
+               fmt::format(text, std::forward<T>(values)...));
+  }
   /// Part of the trace, and counted.
   void happened(const std::string& what);
   const std::map<std::string, std::uint64_t>& events() const { return events_; }
 
  private:
   void note_violation(std::string text);
+  std::optional<core::Duration> draw_wrong_clock(const LibraryHost& host);
   void add_host(std::uint32_t index);
   std::vector<HostId> seeds_for(const LibraryHost& host);
   /// Gives each unreachable host a relay that runs and that it reaches, if there is one.
   void choose_relays();
   bool has_a_last_copy(const LibraryHost& host) const;
   bool has_a_last_change(const LibraryHost& host) const;
+  bool has_a_last_row(const LibraryHost& host) const;
   void wipe(LibraryHost& host);
   /// One whose clock the others believe; null: none runs.
   LibraryHost* some_issuer();
@@ -157,7 +181,12 @@ class LibraryWorld {
   PeerNetwork peer_network_;
   LeaseLedger leases_;
   Random random_;
-  bool clocks_are_right_ = false;
+  SeededSodium sodium_;
+  const std::shared_ptr<const services::accounts::AccountKeys> account_keys_;
+  bool clocks_are_right_ = true;
+  core::Duration slowest_clock_{}, fastest_clock_{};
+  core::Duration skipped_{};
+  std::uint64_t processes_ = 0;
 
   std::map<std::pair<core::SongId, core::Digest>, core::Song> acknowledged_;
   std::vector<core::Instant> losses_;

@@ -5,7 +5,10 @@
 #include <span>
 #include <utility>
 
+#include <boost/asio/strand.hpp>
+
 #include "core/spawn.hpp"
+#include "distributed/cluster/document_book.hpp"
 #include "distributed/replication/replicated_upload.hpp"
 #include "distributed/streaming/failover_stream.hpp"
 
@@ -20,6 +23,10 @@ namespace {
 
 constexpr std::size_t kUploadPiece = 16 << 10;
 constexpr auto kPieceTime = std::chrono::milliseconds(20);
+/// The least that Argon2id allows.
+constexpr services::accounts::PasswordCost kCheapestHash{.passes = 1, .memory_bytes = 8 << 10};
+/// For invitations, which are files and not simulated.
+constexpr auto kNoDirectory = "/nonexistent";
 
 /// A song from the disk of the process itself.
 class DiskStream final : public core::AudioStream {
@@ -137,7 +144,7 @@ class MemberProcess::Lookups final : public distributed::placement::Routing {
 
 MemberProcess::MemberProcess(Parts parts)
     : parts_(std::move(parts)),
-      clock_(parts_.engine, parts_.calendar_error),
+      clock_(parts_.engine),
       songs_(parts_.disk, clock_, parts_.timers),
       rows_(std::make_unique<Rows>(*this)),
       documents_(std::make_unique<Documents>(*this)),
@@ -172,7 +179,21 @@ MemberProcess::MemberProcess(Parts parts)
                .enrolled = [this] { return enrolled_.count(); },
                .on_round = [this](unsigned) { return upkeep_.round(); }}),
       upkeep_({member_, enrolled_.document(), enrolled_.exchange(), clock_,
-               parts_.coroutines.context().get_executor()}) {
+               parts_.coroutines.context().get_executor()}),
+      accounts_(
+          std::make_shared<distributed::cluster::DocumentBook>(enrolled_.document(), enrolled_.exchange(),
+                                                               parts_.account_keys),
+          {.blocking = parts_.coroutines.context().get_executor(), .clock = &clock_, .cost = kCheapestHash}),
+      users_(accounts_, {.directory = kNoDirectory, .urls = {}}),
+      library_(parts_.rows),
+      personal_data_(member_.documents()),
+      listeners_random_(random_.fork()),
+      listeners_({personal_data_, library_, clock_, listeners_random_,
+                  [this](std::string_view user) { return accounts_.principal_of(user); }}),
+      eraser_({*documents_, clock_, parts_.timers, [this] { return accounts_.book().removed_accounts(); },
+               std::bind_front(&MemberProcess::store_erased, this)}),
+      erasing_(boost::asio::make_strand(parts_.coroutines.context().get_executor())) {
+  member_.document_copies().set_filter(std::bind_front(&services::listeners::Eraser::filter, &eraser_));
   for (const auto& seed : parts_.seeds) contacts_[seed.id] = seed;
   enrolled_.serve(handlers_);
   member_.serve(handlers_);
@@ -202,6 +223,12 @@ distributed::repair::SongRepair::Options MemberProcess::repair_options() {
 void MemberProcess::start() {
   enrolled_.start();
   member_.start();
+  erasing_.spawn([this] { return eraser_.run(); });
+}
+
+Task<Result<void>> MemberProcess::store_erased(core::DocumentId id, services::documents::Document document) {
+  KADENZA_CO_TRY_VOID(co_await member_.document_copies().merge(id, std::move(document)));
+  co_return Result<void>();
 }
 
 void MemberProcess::kill() {
@@ -212,12 +239,14 @@ void MemberProcess::kill() {
 }
 
 Task<void> MemberProcess::stop() {
+  co_await erasing_.stop();
   co_await member_.stop();
   co_await enrolled_.stop();
 }
 
 Task<Result<core::UploadOutcome>> MemberProcess::upload(std::vector<std::uint8_t> audio,
-                                                        core::Deadline deadline) {
+                                                        core::Deadline deadline,
+                                                        core::TagOverrides overrides) {
   const auto replicator = member_.replicator();
   KADENZA_CO_TRY_VOID(co_await replicator->check_quorum(deadline));
   auto incoming = co_await songs_.receive(audio.size(), SongStore::Purpose::upload("ana"), deadline);
@@ -228,8 +257,7 @@ Task<Result<core::UploadOutcome>> MemberProcess::upload(std::vector<std::uint8_t
     KADENZA_CO_TRY_VOID(co_await upload.write(piece, deadline));
     co_await parts_.timers.sleep_until(clock_.now() + kPieceTime);
   }
-  core::TagOverrides no_overrides;
-  co_return co_await upload.finish(std::move(no_overrides), deadline);
+  co_return co_await upload.finish(std::move(overrides), deadline);
 }
 
 Task<Result<std::unique_ptr<core::AudioStream>>> MemberProcess::open(core::SongId id, core::Digest audio,

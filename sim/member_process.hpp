@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -9,12 +10,19 @@
 #include <vector>
 
 #include "core/audio_stream.hpp"
+#include "core/background.hpp"
 #include "core/music_library.hpp"
+#include "distributed/documents/replicated_store.hpp"
 #include "distributed/member.hpp"
 #include "distributed/member_upkeep.hpp"
 #include "distributed/peers/handlers.hpp"
 #include "distributed/peers/peers.hpp"
 #include "distributed/placement/routing.hpp"
+#include "services/accounts/account_keys.hpp"
+#include "services/accounts/password_accounts.hpp"
+#include "services/accounts/user_manager.hpp"
+#include "services/listeners/eraser.hpp"
+#include "services/listeners/stored_listeners.hpp"
 #include "sim/coroutines.hpp"
 #include "sim/engine.hpp"
 #include "sim/enrolled.hpp"
@@ -23,13 +31,14 @@
 #include "sim/memory_song_store.hpp"
 #include "sim/mortal_peers.hpp"
 #include "sim/random.hpp"
+#include "sim/row_library.hpp"
 #include "sim/swarm_lookups.hpp"
 
 namespace kadenza::sim {
 
-/// One run of a member's program, on a simulated host: production's Member over disks, clock and network that
-/// end with it. What its coroutines still try to do after kill() fails, as it does for a process that is
-/// gone. Outlives them all.
+/// One run of a member's program, on a simulated host: production's Member, accounts and personal data over
+/// disks, clock and network that end with it. What its coroutines still try to do after kill() fails, as it
+/// does for a process that is gone. Outlives them all.
 class MemberProcess {
  public:
   struct Parts {
@@ -48,7 +57,8 @@ class MemberProcess {
     SimTimers& timers;
     core::Duration grace;
     distributed::repair::SongRepair::Options repair;
-    core::Duration calendar_error;  ///< of its wall clock
+    std::uint64_t number = 0;  ///< no other process of the world has it
+    std::shared_ptr<const services::accounts::AccountKeys> account_keys;
     bool retains_surplus = false;
     Random random;
   };
@@ -61,14 +71,20 @@ class MemberProcess {
   /// From now on it does nothing to the world. Before the Coroutines go, it needs some time to end.
   void kill();
   bool alive() const { return alive_; }
+  std::uint64_t number() const { return parts_.number; }
+  void set_calendar_error(core::Duration error) { clock_.set_wall_error(error); }
 
   const distributed::peers::Handlers& handlers() const { return handlers_; }
   distributed::Member& member() { return member_; }
   Enrolled& enrolled() { return enrolled_; }
+  services::accounts::PasswordAccounts& accounts() { return accounts_; }
+  core::Users& users() { return users_; }
+  core::Listeners& listeners() { return listeners_; }
 
   /// As DistributedLibrary does for the Views.
   core::Task<core::Result<core::UploadOutcome>> upload(std::vector<std::uint8_t> audio,
-                                                       core::Deadline deadline);
+                                                       core::Deadline deadline,
+                                                       core::TagOverrides overrides = {});
   core::Task<core::Result<std::unique_ptr<core::AudioStream>>> open(core::SongId id, core::Digest audio,
                                                                     core::ByteRange range,
                                                                     core::Deadline deadline);
@@ -79,6 +95,7 @@ class MemberProcess {
   class Lookups;
 
   core::Task<void> stop();
+  core::Task<core::Result<void>> store_erased(core::DocumentId id, services::documents::Document document);
   /// As in production: the seeds, and whoever has been in the routing table.
   std::vector<distributed::kademlia::Contact> known_contacts();
   distributed::repair::SongRepair::Options repair_options();
@@ -97,6 +114,14 @@ class MemberProcess {
   Enrolled enrolled_;
   distributed::Member member_;
   distributed::MemberUpkeep upkeep_;
+  services::accounts::PasswordAccounts accounts_;
+  services::accounts::UserManager users_;
+  RowLibrary library_;
+  distributed::documents::ReplicatedStore personal_data_;
+  Random listeners_random_;
+  services::listeners::StoredListeners listeners_;
+  services::listeners::Eraser eraser_;
+  core::Background erasing_;
 };
 
 }  // namespace kadenza::sim

@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "core/identity.hpp"
+#include "core/planted_bugs.hpp"
 #include "core/sha256.hpp"
 #include "core/tag_fields.hpp"
 
@@ -69,6 +70,7 @@ Origin Origin::of(const Song& record) {
 
 bool Origin::differs_from(const Origin& other) const {
   if (!known() || !other.known() || audio == other.audio) return false;
+  if (planted(PlantedBug::kReleasesConfused)) return false;
   constexpr std::uint64_t kTolerance = std::chrono::milliseconds(kDurationTolerance).count();
   const auto gap = std::max(duration, other.duration) - std::min(duration, other.duration);
   return release != other.release || (first_stored != other.first_stored && gap > kTolerance);

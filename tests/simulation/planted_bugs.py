@@ -9,6 +9,7 @@ SWARM = ["run", "--nodes", "300"]
 LIBRARY = ["library"]
 HOMES, DRAIN, CONFLICTS, DISKS = ([*LIBRARY, "--scenario", name]
                                   for name in ("homes", "cancelled-drain", "conflicts", "failing-disks"))
+CUT_OFF, ABSENCE, CLOCKS = ([*LIBRARY, "--scenario", name] for name in ("cut-off", "absence", "wrong-clocks"))
 SEEDS = range(1, 13)  # any change of the protocols changes what a seed does
 
 # bug: (run, what the checker says); docs/simulation.md has the list for people.
@@ -37,6 +38,14 @@ CAUGHT = {
     22: (CONFLICTS, "the set has lost or kept"),
     23: (CONFLICTS, "holders differ in document"),
     24: (LIBRARY, "members of"),
+    25: (CUT_OFF, "was acknowledged at"),
+    26: (CLOCKS, "was acknowledged at"),
+    27: (CUT_OFF, "wrong answer of host"),
+    28: (CUT_OFF, "was acknowledged at"),
+    29: (ABSENCE, "is back after its deletion"),
+    30: (CUT_OFF, "are one account"),
+    31: (CUT_OFF, ": audio is"),
+    32: (CUT_OFF, " of song "),
 }
 
 

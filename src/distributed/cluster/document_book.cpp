@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "cluster.pb.h"
+#include "core/planted_bugs.hpp"
 #include "core/sha256.hpp"
 #include "distributed/cluster/account_entries.hpp"
 #include "distributed/cluster/login_names.hpp"
@@ -269,6 +270,7 @@ Result<StoredUser> DocumentBook::add_user(StoredUser user) {
     const bool alone = now.users.entries().empty() ||
                        (now.members.entries().size() == 1 && document_.is_member(document_.self()));
     user.account_id = has_account_keys(now) && !alone ? new_account_id(stamp) : "";
+    if (core::planted(core::PlantedBug::kAccountIsItsName)) user.account_id.clear();
     put_user(delta, user.key(), user, stamp);
     return {};
   };
@@ -284,6 +286,9 @@ Result<void> DocumentBook::update_user(std::string_view name, const UserChange& 
         const bool was_disabled = stored_user(*view, account).disabled;
         const bool disabled = wanted.disabled.value_or(was_disabled);
         const bool locked = disabled && now.feature_level() < core::kExtensibleFormats;
+        if (core::planted(core::PlantedBug::kUnchangedNotWritten) &&
+            (wanted.role == now.role_of(account) || wanted.disabled == was_disabled))
+          return {};
         if (wanted.role) delta.roles.put(account, encode_role(*wanted.role), stamp);
         if (wanted.disabled && disabled) delta.settings.put(disabled_key(account), "", stamp);
         if (wanted.disabled && !disabled) delta.settings.remove(disabled_key(account), stamp);

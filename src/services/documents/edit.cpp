@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/message.hpp"
+#include "core/planted_bugs.hpp"
 
 namespace kadenza::services::documents {
 namespace {
@@ -25,6 +26,7 @@ void restamp_fields(crdt::LwwMap& fields, const crdt::LwwMap& before, crdt::Stam
     const auto old = before.entries().find(name);
     if (old != before.entries().end()) replaced = std::max(replaced, old->second.stamp);
   }
+  if (core::planted(core::PlantedBug::kStampFromClockAlone)) replaced = {};
   // One stamp for all, so that fields written together win or lose together.
   for (auto* stamp : written) *stamp = crdt::next_stamp(now, writer, newest, replaced);
   fields = crdt::LwwMap(std::move(entries));

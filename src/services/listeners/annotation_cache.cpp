@@ -5,6 +5,7 @@
 #include <chrono>
 #include <utility>
 
+#include "core/planted_bugs.hpp"
 #include "services/documents/codec.hpp"
 #include "services/listeners/fields.hpp"
 #include "services/listeners/parallel.hpp"
@@ -233,6 +234,7 @@ Task<Result<void>> AnnotationCache::edit(core::Principal who, Changes changes, c
     const std::lock_guard lock(user->mutex);
     return user->head;
   };
+  if (core::planted(core::PlantedBug::kHeadNotStamped) && remembered_head()) co_return written;
   Store::Fallback last_known{who.receipt, remembered_head};
   KADENZA_CO_TRY_VOID(
       co_await store_.edit_available(head_name(who), std::move(stamp), std::move(last_known), deadline));

@@ -47,6 +47,20 @@ TEST(Engine, RunUntilStopsAtTheMomentAndSetsTheClock) {
   EXPECT_EQ(engine.now(), start + seconds(2));
 }
 
+TEST(Engine, EventsOfASkippedTimeHappenLateAndInOrder) {
+  Engine engine(1);
+  Recorder recorder;
+  const auto id = engine.add_handler(recorder);
+  const auto start = engine.now();
+  engine.schedule(start + seconds(2), id, 2);
+  engine.schedule(start + seconds(1), id, 1);
+  engine.skip(std::chrono::days(100));
+  EXPECT_TRUE(recorder.seen.empty());
+  engine.run();
+  EXPECT_EQ(recorder.seen, (std::vector<std::uint32_t>{1, 2}));
+  EXPECT_EQ(engine.now(), start + std::chrono::days(100));
+}
+
 TEST(Engine, DoesReadyWorkBeforeTimeJumps) {
   Engine engine(1);
   Recorder recorder;
