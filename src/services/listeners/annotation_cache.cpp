@@ -110,6 +110,7 @@ std::vector<AnnotationCache::Stale> AnnotationCache::take_head(User& user, Store
   }
   // No other node shows a part whose edit failed before it reached the head.
   const auto is_orphan = [&](const auto& part) {
+    if (head.document.removed) return true;  // the account has been erased
     return head.document.fields.find(part.first) == nullptr && now - part.second.at > kEditTimeMax;
   };
   if (head.complete && std::erase_if(user.parts, is_orphan) > 0) {
