@@ -80,6 +80,7 @@ std::size_t LibraryAccounts::some_person() {
 
 Task<void> LibraryAccounts::request(Visit& visit) {
   if (people_.empty() || credentials_.empty()) co_return;
+  if (world_.options().stale_admins) co_await confirm_stale_roles(visit);
   auto& person = people_[some_person()];
   const auto& credential = credentials_[random_.below(credentials_.size())];
   const auto choice = random_.below(100);
@@ -143,6 +144,7 @@ Task<void> LibraryAccounts::update(Visit& visit, Person& person) {
     writes.push_back(visit.begin(person.label + ": password", *change.password, saw));
   } else if (choice == 1) {
     change.role = random_.chance(0.5) ? core::Role::kListener : core::Role::kUploader;
+    person.last_role = *change.role;
     writes.push_back(visit.begin(person.label + ": role", std::string(to_string(*change.role)),
                                  std::string(to_string(account->role))));
   } else {
@@ -152,6 +154,20 @@ Task<void> LibraryAccounts::update(Visit& visit, Person& person) {
   }
   const auto updated = co_await visit.process().users().update(account->login(), std::move(change));
   visit.end("account changes", writes, updated);
+}
+
+/// To this node the write changes nothing, but it must undo the one that the node has missed.
+Task<void> LibraryAccounts::confirm_stale_roles(Visit& visit) {
+  for (auto& person : people_) {
+    const auto account = account_of(visit, person);
+    if (!account || !person.last_role || account->role == *person.last_role) continue;
+    person.last_role.reset();
+    core::UserUpdate change{.role = account->role};
+    const auto write = visit.begin(person.label + ": role", std::string(to_string(account->role)));
+    const auto updated = co_await visit.process().users().update(account->login(), std::move(change));
+    visit.end("stale roles confirmed", write, updated);
+    co_return;  // people may have been added meanwhile
+  }
 }
 
 Task<void> LibraryAccounts::remove(Visit& visit, Person& person) {

@@ -23,6 +23,7 @@ struct Person {
   std::vector<std::string> passwords;  ///< all that were ever set or tried; nobody else has one of them
   bool permanent = false;              ///< never removed or disabled
   bool removal_begun = false;
+  std::optional<core::Role> last_role = {};  ///< that was requested, until a stale node undoes it
 
   bool is(const core::Principal& other) const { return other.key() == principal.key(); }
 };
@@ -62,6 +63,7 @@ class LibraryAccounts {
   std::string new_password();
   core::Task<void> create(Visit& visit, std::string name);
   core::Task<void> update(Visit& visit, Person& person);
+  core::Task<void> confirm_stale_roles(Visit& visit);
   core::Task<void> remove(Visit& visit, Person& person);
   core::Task<void> log_in(Visit& visit, const Person& person);
   core::Task<void> add_app_password(Visit& visit, const Person& person);

@@ -105,6 +105,7 @@ LibraryOptions LibraryOptions::scenario(std::string_view name, std::uint32_t hos
     options.retain_surplus = false;
   } else if (name == "cut-off") {
     focus_on_clients(options);
+    options.stale_admins = true;
     options.partitions = 4;
     options.stalls = 4;
     options.crashes = 1;

@@ -24,6 +24,7 @@ struct LibraryOptions {
   double plays = 20;
   double edits = 30;               ///< of documents
   double requests = 15;            ///< about accounts, personal data and corrections
+  bool stale_admins = false;       ///< they confirm a role on a node that has missed its change
   std::uint32_t small_disks = 0;   ///< hosts whose disk holds a few songs only
   std::uint32_t laptops = 0;       ///< hosts of class 0
   double unreachable = 0;          ///< share of the hosts: they are reached through a relay

@@ -38,7 +38,7 @@ CAUGHT = {
     22: (CONFLICTS, "the set has lost or kept"),
     23: (CONFLICTS, "holders differ in document"),
     24: (LIBRARY, "members of"),
-    25: (CUT_OFF, "was acknowledged at"),
+    25: (CUT_OFF, ": role is"),
     26: (CLOCKS, "was acknowledged at"),
     27: (CUT_OFF, "wrong answer of host"),
     28: (CUT_OFF, "was acknowledged at"),
