@@ -40,7 +40,8 @@ core::Task<void> probe_member(Cluster& cluster, const core::Clock& clock, core::
   if (!endpoint) co_return;
   const auto until = std::chrono::steady_clock::now() + kTcpProbeTimeout;
   const auto socket = co_await distributed::rpc::connect_to(*endpoint, until);
-  if (socket) probe.stalled[id] = reply.error().detail;
+  // A TLS alert is an answer, so the path carries the handshake.
+  if (socket && !reply.error().detail.contains(" alert ")) probe.stalled[id] = reply.error().detail;
 }
 
 }  // namespace

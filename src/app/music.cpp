@@ -103,10 +103,12 @@ Result<void> Music::Parts::open() {
       return other.id != self && !other.authority.empty();
     });
   };
+  auto can_read_audio = [this] { return core::is_readable(options.local.songs().disk().state); };
   add_drain_commands(options.cluster.control(), {.member = *member,
                                                  .clock = clock,
                                                  .timers = timers,
-                                                 .others_can_invite = std::move(others_can_invite)});
+                                                 .others_can_invite = std::move(others_can_invite),
+                                                 .can_read_audio = std::move(can_read_audio)});
   add_replication_command(options.cluster.control(), {*member, options.cluster.document(),
                                                       options.cluster.exchange(), options.blocking});
   return {};

@@ -29,6 +29,12 @@ std::size_t others_that_store(const Member& member) {
 
 Result<void> begin(const DrainParts& parts) {
   if (parts.member.repair_state().departure) return {};
+  if (!parts.can_read_audio()) {
+    return core::fail(Errc::kConflict,
+                      core::message("drain_disk_down",
+                                    "this node cannot read its audio disk, so it cannot hand off its songs; "
+                                    "mount the disk, or remove the node from another one"));
+  }
   if (!parts.others_can_invite()) {
     return core::fail(Errc::kConflict,
                       core::message("drain_last_issuer",

@@ -16,6 +16,7 @@ struct DrainParts {
   const core::Clock& clock;
   core::Timers& timers;
   std::function<bool()> others_can_invite;  ///< another member is an issuer
+  std::function<bool()> can_read_audio;
 };
 
 /// The control socket's requests `drain`, `drain.progress` and `drain.cancel` (docs/control-socket.md): the

@@ -73,6 +73,7 @@ def test_an_unplugged_disk_is_repaired_elsewhere_and_returns_without_a_restart(n
     disk.unplug()
     wait_for_disk(usb, "missing")
     assert usb.get("/readyz").status_code == 503
+    assert "cannot read its audio disk" in usb.cli("node", "drain", "--data", usb.data).stderr
     assert usb.audio(song["id"]).content == tune
     assert "audio_disk_missing" in problems(usb) and "node1" in problems(first)["member_disk_down"]
     wait_until(lambda: first.holds(song) and third.holds(song), "the song is copied in its place")

@@ -143,3 +143,17 @@ def test_removal_counts_personal_data_and_restorable_songs_without_another_copy(
         assert first.request("POST", "/playlists", json={"name": str(number)}).ok
     said = refused_removal(first, second)
     assert "personal data" in said and "store: 1 (" in said
+
+
+def test_a_drain_goes_on_once_a_full_node_has_space(new_node, next_tune):
+    cluster = Cluster(new_node)
+    leaving = cluster.add("--replicas", 1)
+    tunes = [next_tune() for _ in range(3)]
+    songs = [leaving.stored(tune) for tune in tunes]
+    friend = cluster.add("--capacity", int(1.5 * len(tunes[0])))
+    cluster.wait_complete()
+    wait_until(lambda: "free space" in at_node(leaving, "node", "drain").stderr, "the drain is stuck")
+    friend.stop()
+    friend.options[friend.options.index("--capacity") + 1] = "1GB"
+    friend.start()
+    wait_until(lambda: all(map(friend.holds, songs)), "the drain goes on", 120)

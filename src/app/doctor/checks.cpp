@@ -227,7 +227,8 @@ void check_missing_songs(const NodeFacts& facts, Check& check) {
   if (facts.health->lost.count > 0) {
     check.error(core::message("songs_lost",
                               "Lost songs, of which no node has a copy: {}. “kadenza health” lists them. "
-                              "Upload them again, or remove them with “kadenza song remove”.",
+                              "If you still have their disk, mount it and restart its node. Otherwise upload "
+                              "them again, or remove them with “kadenza song remove”.",
                               facts.health->lost.count));
   }
   if (facts.health->unavailable.count > 0 && !has_outdated_node(*facts.health)) {

@@ -20,6 +20,7 @@ namespace kadenza::distributed::repair {
 namespace {
 
 constexpr auto kNextHoldersTime = std::chrono::seconds(5);
+constexpr auto kRetryFullAfter = std::chrono::seconds(10);
 /// Others get the thread after so many songs.
 constexpr std::size_t kSongsAtOnce = 200;
 
@@ -97,6 +98,11 @@ std::vector<core::NodeId> HandOver::without_room(const Offer& offer) const {
 std::vector<HandOver::Recipient> HandOver::recipients(const Offer& offer, const placement::Order& order) {
   auto& answers = answers_.at(offer.song.version.id);
   const auto now = parts_.clock.now();
+  if (answers.homeless && parts_.directory.is_leaving()) {
+    // Somebody is waiting for the drain, and has been told to add space.
+    std::erase_if(answers.no_room_until,
+                  [&](const auto& full) { return full.second - no_room_time() + kRetryFullAfter < now; });
+  }
   const auto without = without_room(offer);
   const auto duty = duty_of(order, parts_.settings, without);
   const auto others = duty.keepers.size() - (duty.keeps(parts_.directory.self().id) ? 1 : 0);
