@@ -14,6 +14,6 @@ kadenza_library(kadenza_core
   LINK kadenza_boost PkgConfig::ICU OpenSSL::Crypto fmt::fmt spdlog::spdlog)
 # Apart, so that the media process, which logs nothing, links no spdlog: it unmaps the libraries it does not need, and others of
 # its libraries would have taken some templates from there.
-set_source_files_properties(log.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(background.cpp log.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 add_subdirectory(ingest)
