@@ -54,6 +54,7 @@ def test_friends_behind_routers_upload_store_and_serve(internet, next_tune):
     assert [line for line in shown.splitlines() if ben.name in line and f"relayed through {public.name}" in line]
 
 
+@pytest.mark.full
 @pytest.mark.timeout(600)
 def test_double_nat_and_blocked_udp(internet, next_tune):
     public = found(internet.host())
@@ -106,6 +107,7 @@ def test_routers_that_forget_after_30_seconds(internet, next_tune):
     check_shared(nodes, next_tune)
 
 
+@pytest.mark.full
 @pytest.mark.timeout(600)
 def test_two_nodes_in_a_home_without_hairpin(internet, next_tune):
     home = internet.router()

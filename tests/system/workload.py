@@ -135,8 +135,8 @@ class Workload:
                 created, made = self.created[kind].pop()
             except IndexError:
                 return
-            # Accounts are authorised by a node's last view, which may lack a new one.
-            write((kind, created), None, "DELETE", f"{path}/{made[name]}", may_not_exist=kind in ("user", "app"))
+            # It may still be on fallback replicas, or on the node that was cut off.
+            write((kind, created), None, "DELETE", f"{path}/{made[name]}", may_not_exist=True)
 
         def set_cover():
             picture = io.BytesIO()
