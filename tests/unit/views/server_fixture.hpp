@@ -45,6 +45,7 @@ class ServerFixture : public ::testing::Test {
                          site,
                          web_authority,
                          {},
+                         nullptr,
                          users,
                          listeners},
         options);
