@@ -63,7 +63,8 @@ std::vector<core::Song> LibraryTracks::rows_of(const Visit& visit, const Track& 
 Task<void> LibraryTracks::prepare(Visit& visit) {
   for (int i = 0; i < kFixedSongs; ++i) {
     auto audio = pretended_audio(fmt::format("Evergreen {}", i), "Band", "", 0, kTrackBytes);
-    const auto stored = co_await visit.process().upload(std::move(audio), visit.deadline());
+    core::TagOverrides none;
+    const auto stored = co_await visit.process().upload(std::move(audio), visit.deadline(), std::move(none));
     if (visit.end("tracks uploaded", Visit::Writes(), stored)) fixed_songs_.push_back(stored->song.id);
   }
   for (std::uint16_t number = 1; number <= kPreparedTracks; ++number)

@@ -101,7 +101,8 @@ Task<void> LibraryWork::upload(MemberProcess& process, Bytes audio) {
   const auto digest = core::sha256(audio);
   const auto deadline = world_.now() + kUploadTime;
   const UnderWay under_way(*this, "an upload", deadline);
-  const auto outcome = co_await process.upload(std::move(audio), deadline);
+  core::TagOverrides none;
+  const auto outcome = co_await process.upload(std::move(audio), deadline, std::move(none));
   if (!process.alive()) {
     world_.happened("uploads cut off");
   } else if (!outcome) {

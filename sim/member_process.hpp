@@ -83,8 +83,7 @@ class MemberProcess {
 
   /// As DistributedLibrary does for the Views.
   core::Task<core::Result<core::UploadOutcome>> upload(std::vector<std::uint8_t> audio,
-                                                       core::Deadline deadline,
-                                                       core::TagOverrides overrides = {});
+                                                       core::Deadline deadline, core::TagOverrides overrides);
   core::Task<core::Result<std::unique_ptr<core::AudioStream>>> open(core::SongId id, core::Digest audio,
                                                                     core::ByteRange range,
                                                                     core::Deadline deadline);

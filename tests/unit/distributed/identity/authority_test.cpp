@@ -150,11 +150,14 @@ TEST(NodeIdentity, LearnsAuthoritiesOnceAndForgetsTheOldest) {
   NodeIdentity identity{{}, "attic", certified(*authority, *key), {}, {}};
   EXPECT_TRUE(identity.learn(std::vector{authority->certificate()}));
   EXPECT_FALSE(identity.learn(std::vector{authority->certificate()}));
+  const auto oldest_other = Authority::create(kNow);
+  EXPECT_TRUE(identity.learn(std::vector{oldest_other->certificate()}));
   for (std::size_t i = 0; i < NodeIdentity::kAuthoritiesMax; ++i) {
     identity.learn(std::vector{Authority::create(kNow)->certificate()});
   }
   EXPECT_EQ(identity.authorities.size(), NodeIdentity::kAuthoritiesMax);
-  EXPECT_TRUE(identity.learn(std::vector{authority->certificate()}));
+  EXPECT_FALSE(identity.learn(std::vector{authority->certificate()})) << "its own issuer stays";
+  EXPECT_TRUE(identity.learn(std::vector{oldest_other->certificate()}));
 }
 
 }  // namespace
