@@ -36,7 +36,8 @@ core::Result<core::UploadOutcome> try_upload(LibraryWorld& world, LibraryHost& t
   const auto audio = pretended_audio("Song " + std::to_string(number), "Somebody", "", 0, 1000);
   world.spawn(
       [outcome, audio, process = through.running(), deadline = world.now() + 30s]() -> core::Task<void> {
-        *outcome = co_await process->upload(audio, deadline);
+        core::TagOverrides none;
+        *outcome = co_await process->upload(audio, deadline, std::move(none));
       });
   EXPECT_TRUE(comes_true(world, 1min, [&] { return outcome->has_value(); }));
   return outcome->value_or(core::fail(core::Errc::kDeadlineExceeded));
