@@ -291,7 +291,9 @@ Task<Result<void>> Enrolment::refresh() {
   if (!learnt) co_return learnt;
   const core::WallTime now = options_.clock->wall_now();
   KADENZA_CO_TRY_VOID(identity::check_clock(now));
-  if (own.authority) KADENZA_CO_TRY_VOID(certify_for_joiners(*own.authority));
+  // An authority that was created while the clock was not set can certify only after its renewal below.
+  if (own.authority && core::is_plausible(own.authority->certificate().not_before()))
+    KADENZA_CO_TRY_VOID(certify_for_joiners(*own.authority));
   const bool issuer_is_there =
       std::ranges::any_of(known, [&](const Certificate& one) { return certificate.signed_by(one); });
   if (issuer_is_there && !identity::due_for_renewal(certificate, now)) co_return Result<void>();
@@ -305,6 +307,8 @@ Task<Result<void>> Enrolment::refresh() {
     };
     auto renewed = co_await core::run_on(owner_, std::move(renew_self));
     if (!renewed) co_return renewed;
+    const Standing current = co_await standing();
+    if (current.authority) KADENZA_CO_TRY_VOID(certify_for_joiners(*current.authority));
     co_return co_await register_self();
   }
   core::Error failure{Errc::kUnavailable, "no known issuer can renew this node's certificate"};
