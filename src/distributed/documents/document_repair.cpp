@@ -90,7 +90,7 @@ core::Task<Result<v1::CompareDocumentsReply>> DocumentRepair::serve_compare(
     peers::Caller caller, v1::CompareDocumentsRequest request) {
   v1::CompareDocumentsReply reply;
   reply.set_was_away(!parts_.copies.is_current());
-  // Releases up to 0.2 discard their documents after 90 days offline if a node was present before they left.
+  // Nodes below level 3 discard their documents after 90 days offline if a node was present before they left.
   reply.set_present_since_ms(std::numeric_limits<std::int64_t>::max());
   if (reply.was_away()) co_return reply;
   KADENZA_CO_TRY(

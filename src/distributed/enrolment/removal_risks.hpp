@@ -20,7 +20,7 @@ struct RemovalFacts {
   /// The members that answered, this node included, with the number of their undelivered documents.
   std::map<core::NodeId, std::uint64_t> online;
   core::Result<core::SongSet> songs;  ///< those that no other online member has
-  /// The web authority of this node's HTTPS certificate, if `member` created it. Release 0.1.0 publishes
+  /// The web authority of this node's HTTPS certificate, if `member` created it. Level 1 publishes
   /// none.
   std::optional<core::Digest> web_root;
 };
