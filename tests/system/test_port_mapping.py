@@ -58,8 +58,8 @@ def test_a_upnp_mapping_follows_the_lan_address(internet):
     wait_mapped(node)
     assert home.mapped_hosts() == {node.host.addresses[0]}
     node.host.change_address(f"{home.lan.subnet}.77")
-    wait_until(lambda: home.mapped_hosts() == {node.host.addresses[0]}, "the mapping has moved", 90)
-    assert home.mappings() == [RPC_PORT] * 2
+    wait_until(lambda: home.mapped_hosts() == {node.host.addresses[0]} and home.mappings() == [RPC_PORT] * 2,
+               "the TCP and UDP mappings have moved", 90)
 
 
 def test_no_router_is_asked_without_the_flag_or_on_loopback(internet):
