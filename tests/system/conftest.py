@@ -166,6 +166,15 @@ def build_released(which):
     return Path(built.stdout.strip())
 
 
+def pytest_collection_finish(session):
+    """Builds the releases that the selected tests use, which takes longer than a test's timeout.
+    The fixtures report a failure."""
+    used = {name for item in session.items for name in item.fixturenames}
+    for which, fixture in ("first", "first_released_binary"), ("last", "released_binary"):
+        if used & {fixture, "each_released_binary"} and not session.config.option.collectonly:
+            subprocess.run([REPOSITORY / "scripts" / "build_released", which], stdout=subprocess.DEVNULL, check=False)
+
+
 @pytest.fixture(scope="session")
 def released_binary():
     """The `kadenza` of the last release: KADENZA_RELEASED_BIN, or else built once and cached."""
