@@ -202,16 +202,12 @@ core::Task<Dispatched> dispatch_route(Environment& environment, Request& request
     if (admitted && writes && !done.route.starts_with("/api/v1/session"))
       admitted = environment.check_writable();
     if (admitted) {
-      // A failed lookup gives offline nodes another chance, so the node may no longer seem cut off
-      // afterwards.
-      const bool was_cut_off = writes && environment.is_cut_off();
       try {
         done.response = co_await found.route->handler(environment, request);
       } catch (const std::exception& error) {
         done.response = failure(request, done.route, error);
       }
-      if (writes && done.response.status == http::status::not_found &&
-          (was_cut_off || environment.is_cut_off()))
+      if (writes && done.response.status == http::status::not_found && environment.is_cut_off())
         done.response = problem(unproven_absence());
       add_replication(request, done.response);
       reserve_memory(environment, request, done.response);

@@ -59,8 +59,7 @@ def test_a_lone_node_keeps_changes_and_says_so(cluster, next_tune, tmp_path):
     assert app.raw("updatePlaylist", playlistId="a" * 52, name="Unknown").status_code == 503
     unheard_of = "a" * 51 + "q"
     assert app.raw("scrobble", id=unheard_of).status_code == 503
-    for path in ("/users/carl", f"/songs/{unheard_of}"):
-        assert app.raw("setRating", id=a["id"], rating=4).headers["Kadenza-Replicated"] == "false"
+    for path in (f"/songs/{unheard_of}", "/users/carl"):
         assert_problem(home.request("DELETE", path, headers=ASYNC), 503, "unavailable")
     m3u = tmp_path / "Imported.m3u"
     m3u.write_text(ana.cli("playlist", "export", "Mix").stdout)

@@ -97,11 +97,7 @@ core::Task<Order> Directory::order(Partition partition, core::Deadline deadline)
 }
 
 core::Task<void> Directory::renew(Partition partition, core::Deadline deadline) {
-  {
-    const std::lock_guard lock(mutex_);  // who answers now lives, whatever failed a moment ago
-    for (auto& [id, member] : members_) set_heard(member);
-  }
-  co_await look_up(partition.key, deadline);
+  return look_up(partition.key, deadline, /*overrides_failures=*/true);
 }
 
 core::Task<void> Directory::maintain(core::Deadline deadline) {
@@ -218,7 +214,7 @@ core::Duration Directory::pace() const {
   return std::min(wanted, options_.grace / (2 * regions_in_use()));
 }
 
-core::Task<void> Directory::look_up(kademlia::Key key, core::Deadline deadline) {
+core::Task<void> Directory::look_up(kademlia::Key key, core::Deadline deadline, bool overrides_failures) {
   const auto patience = std::min(deadline, clock_.now() + kLookupPatience);
   const auto found = co_await routing_.nearest(key, options_.candidates, patience);
   if (!found) co_return;
@@ -243,8 +239,8 @@ core::Task<void> Directory::look_up(kademlia::Key key, core::Deadline deadline) 
   }
   const std::lock_guard lock(mutex_);
   const auto now = clock_.now();
-  note_live(*found, now);
-  note_live(confirmed, now);
+  note_live(*found, now, overrides_failures);
+  note_live(confirmed, now, overrides_failures);
   note_missing(key, *found, now);
   note_seen(key, *found, now);
   last_found_ = found->size();
@@ -291,12 +287,13 @@ void Directory::Member::note_round_trip(core::Duration took) {
   round_trip = round_trip ? (*round_trip * 7 + took) / 8 : took;
 }
 
-void Directory::note_live(const std::vector<Found>& found, core::Instant now) {
+void Directory::note_live(const std::vector<Found>& found, core::Instant now, bool overrides_failures) {
   for (const auto& [contact, round_trip] : found) {
     auto& member = heard(contact, now);
     if (round_trip) member.note_round_trip(*round_trip);
     // A node that answers datagrams may still refuse calls: those decide for a while.
-    if (member.failing_since && now - *member.failing_since > options_.fresh) set_heard(member);
+    if (overrides_failures || (member.failing_since && now - *member.failing_since > options_.fresh))
+      set_heard(member);
   }
 }
 

@@ -71,7 +71,8 @@ class Directory : public std::enable_shared_from_this<Directory> {
   /// answer in time it is what is known. Never empty: this node knows itself, unless it stores nothing.
   core::Task<Order> order(Partition partition, core::Deadline deadline);
 
-  /// Looks for the partition's members now, however fresh what is known may be.
+  /// Looks for the partition's members now, however fresh what is known may be. Those that the lookup finds
+  /// are online even if a call to them has just failed.
   core::Task<void> renew(Partition partition, core::Deadline deadline);
 
   /// Keeps the vicinity known and follows the routing table. To be called about once a second.
@@ -136,8 +137,8 @@ class Directory : public std::enable_shared_from_this<Directory> {
     core::Instant valid_until{};  ///< when the grace of one of them ends, unless it is heard again
   };
 
-  core::Task<void> look_up(kademlia::Key key, core::Deadline deadline);
-  void note_live(const std::vector<Found>& found, core::Instant now);
+  core::Task<void> look_up(kademlia::Key key, core::Deadline deadline, bool overrides_failures = false);
+  void note_live(const std::vector<Found>& found, core::Instant now, bool overrides_failures);
   void note_missing(const kademlia::Key& key, const std::vector<Found>& found, core::Instant now);
   void note_seen(const kademlia::Key& key, const std::vector<Found>& found, core::Instant now);
   /// Where to look in the background now, if anywhere; renew_in_background() has to follow.

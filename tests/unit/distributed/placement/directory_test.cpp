@@ -243,6 +243,29 @@ TEST_F(DirectoryTest, ACallThatFailsMakesItsMemberSilentAtOnceAndAnAnswerMakesIt
   EXPECT_FALSE(find(order_of(), member.id)->silent);
 }
 
+TEST_F(DirectoryTest, ARenewalMarksOnlineOnlyTheMembersThatItFinds) {
+  others(2);
+  order_of();
+  const auto returned = routing.alive[0].id;
+  const auto dead = routing.alive[1].id;
+  routing.alive.pop_back();
+  directory->failed(returned);
+  directory->failed(dead);
+  const auto renew = [this] {
+    core::spawn(coroutines.context().get_executor(), directory->renew(partition(0), core::Deadline::max()));
+    engine.run_for(1ms);
+  };
+
+  routing.broken = true;
+  renew();
+  EXPECT_EQ(std::ranges::count_if(directory->members(), &Candidate::silent), 2);
+
+  routing.broken = false;
+  renew();
+  EXPECT_FALSE(find(order_of(), returned)->silent);
+  EXPECT_TRUE(find(order_of(), dead)->silent);
+}
+
 TEST_F(DirectoryTest, KnowsHowNearAMemberIsByTheLookupThatFoundIt) {
   others(2);
   order_of();
