@@ -33,7 +33,7 @@ Proof proof(std::string_view members, bool past_grace = false, std::uint32_t wri
 
 /// One letter per other member, in the order of the preference list: this node has caught up with it (y) or
 /// not.
-bool synchronised(std::string_view others, bool began_empty = false, std::uint32_t write_quorum = 2) {
+bool synchronised(std::string_view others, bool began_empty = false, const cluster::Settings& settings = {}) {
   const placement::Partition partition{};
   std::vector<kademlia::Contact> members;
   for (std::size_t i = 0; i < others.size(); ++i)
@@ -43,7 +43,7 @@ bool synchronised(std::string_view others, bool began_empty = false, std::uint32
   for (std::size_t i = 0; i < others.size(); ++i) {
     if (others[i] == 'y') catch_up.with.insert(ranked[i].id);
   }
-  return is_synchronised(catch_up, {}, members, partition, {.write_quorum = write_quorum});
+  return is_synchronised(catch_up, {}, members, partition, settings);
 }
 
 TEST(ReadProof, ANodeIsSynchronisedWhenTheNodesThatItMissedCannotHaveAllCopies) {
@@ -57,8 +57,16 @@ TEST(ReadProof, ANodeIsSynchronisedWhenTheNodesThatItMissedCannotHaveAllCopies) 
 
 TEST(ReadProof, ANewDiskMustHaveCaughtUpWithOneMoreNodeIfItsWordAloneCounts) {
   EXPECT_TRUE(synchronised("--yy", true));
-  EXPECT_FALSE(synchronised("--yy", true, 1));
-  EXPECT_TRUE(synchronised("-yyy", true, 1));
+  EXPECT_FALSE(synchronised("--yy", true, {.write_quorum = 1}));
+  EXPECT_TRUE(synchronised("-yyy", true, {.write_quorum = 1}));
+}
+
+TEST(ReadProof, WhileReplicasAreRaisedADocumentMayHaveTheOldNumberOfCopies) {
+  const cluster::Settings raised{.replicas = 3, .previous_replicas = 2, .previous_write_quorum = 2};
+  EXPECT_FALSE(synchronised("--yy", false, raised));
+  EXPECT_TRUE(synchronised("-yyy", false, raised));
+  const cluster::Settings lowered{.replicas = 2, .previous_replicas = 3, .previous_write_quorum = 2};
+  EXPECT_TRUE(synchronised("--yy", false, lowered)) << "writes still go to three";
 }
 
 TEST(ReadProof, FewerMissingMembersThanAWriteQuorumHideNothing) {
