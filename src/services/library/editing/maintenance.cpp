@@ -15,7 +15,10 @@ using core::Song;
 using core::Task;
 
 constexpr auto kLevelCheckInterval = std::chrono::seconds(2);
-constexpr auto kExpiryInterval = std::chrono::minutes(20);
+/// The pause between expiry passes doubles from the first to the last. A node that has just started may hold
+/// copies that expired meanwhile; no replica accepts them, so they delay drains and changes of R until freed.
+constexpr std::chrono::minutes kFirstExpiryInterval{1};
+constexpr std::chrono::minutes kExpiryInterval{20};
 constexpr auto kStepTimeout = std::chrono::minutes(2);
 /// Leaves the disk and the media workers to listeners and uploads.
 constexpr auto kRereadPause = std::chrono::milliseconds(20);
@@ -185,9 +188,9 @@ Task<void> maintain_songs(const Editing& editing, const core::Clock& clock, core
   while (!editing.songs.check_extended()) co_await timers.sleep_until(clock.now() + kLevelCheckInterval);
   bool reread = false;
   auto counted = clock.now();
-  while (true) {
+  for (auto pause = kFirstExpiryInterval;; pause = std::min(2 * pause, kExpiryInterval)) {
     if (!reread) reread = co_await reread_songs(editing, clock, timers);
-    co_await timers.sleep_until(clock.now() + kExpiryInterval);
+    co_await timers.sleep_until(clock.now() + pause);
     const auto now = clock.now();
     const auto expired = co_await expire_removals(editing, now - counted);
     counted = now;

@@ -289,6 +289,22 @@ TEST_F(StaleCorrections, UnusedCoversAreFreedOnlyWhenEveryMemberHasAnswered) {
   EXPECT_EQ(copies(new_cover), 3);
 }
 
+TEST_F(StaleCorrections, AReplicaThatMissedAnExpiryFreesItsCopySoonAfterItStarts) {
+  const auto song = stored_everywhere();
+  ASSERT_TRUE(correct(kLeft, song.id, Correction::Remove{}));
+  settle();
+  auto& absent =
+      *std::ranges::find_if(world_.hosts(), [&](const auto& host) { return host.disk.holds(song.id); });
+  world_.crash(absent);
+  world_.run_for(5min);
+  age(2 * core::kRetention);
+  ASSERT_EQ(copies(file(1)), 0);
+  world_.start(absent);
+  ASSERT_EQ(copies(file(1)), 1);
+  world_.run_for(4min);
+  EXPECT_EQ(copies(file(1)), 0);
+}
+
 TEST_F(StaleCorrections, ACoverThatIsReusedWhileItExpiresStays) {
   const auto song = stored_everywhere();
   const Bytes cover{1, 2, 3};
