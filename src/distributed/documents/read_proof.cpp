@@ -13,6 +13,11 @@ const ReadReplies::Reply* reply_of(const ReadReplies& read, const core::NodeId& 
   return found == read.replies.end() ? nullptr : &*found;
 }
 
+/// Until a change of R is done, repair may not have made the additional copies.
+std::size_t replicas_repaired(const cluster::Settings& settings) {
+  return settings.changing() ? settings.previous_replicas : settings.replicas;
+}
+
 /// An acknowledged write is on W members, so it cannot hide on fewer than that.
 bool leaves_no_write_quorum(const ReadReplies& read, const cluster::Settings& settings) {
   const auto members = read.members.size();
@@ -41,9 +46,7 @@ bool is_synchronised(const CatchUp& catch_up, const core::NodeId& self,
   const std::size_t replicas = settings.replicas_in_use();
   // A new disk may have taken one of the copies with it, which matters where one reply is a read quorum.
   const bool one_lost = catch_up.began_empty && replies_needed(settings, members.size()) == 1;
-  // Until a change of R is done, repair may not have made the additional copies.
-  const std::size_t stored = settings.changing() ? settings.previous_replicas : settings.replicas;
-  const auto copies = std::max<std::size_t>(stored - (one_lost ? 1 : 0), 1);
+  const auto copies = std::max<std::size_t>(replicas_repaired(settings) - (one_lost ? 1 : 0), 1);
   std::erase_if(members, [&](const auto& member) { return member.id == self; });
   const auto unseen = [&] {
     return static_cast<std::size_t>(std::ranges::count_if(
@@ -77,9 +80,12 @@ Proof proof_of(const ReadReplies& read, const placement::Partition& partition,
   replicas.resize(std::min<std::size_t>(replicas.size(), settings.replicas_in_use()));
   std::size_t witnesses = 0;
   std::size_t expected = 0;
-  for (const auto& replica : replicas) {
+  for (std::size_t rank = 0; rank < replicas.size(); ++rank) {
+    const auto& replica = replicas[rank];
     const auto* reply = reply_of(read, replica.id);
-    if (reply != nullptr && (reply->synchronised || reply->has_copy)) ++witnesses;
+    // A replica that a change of R has added can only confirm what another one says.
+    const bool would_know = rank < replicas_repaired(settings) || witnesses > 0;
+    if (reply != nullptr && (reply->has_copy || (reply->synchronised && would_know))) ++witnesses;
     const auto is_it = [&](const placement::Candidate& one) { return one.contact.id == replica.id; };
     if (!read.past_grace || std::ranges::any_of(read.order, is_it)) ++expected;
   }

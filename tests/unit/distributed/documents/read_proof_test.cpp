@@ -15,7 +15,7 @@ namespace {
 
 /// One letter per member, in the order of the full preference list. It replied with a (c)opy, (e)mpty, or
 /// empty and (u)nsynchronised; it is (s)ilent; or the preference list has (f)orgotten it.
-Proof proof(std::string_view members, bool past_grace = false, std::uint32_t write_quorum = 2) {
+Proof proof(std::string_view members, bool past_grace = false, const cluster::Settings& settings = {}) {
   const placement::Partition partition{};
   ReadReplies read;
   read.past_grace = past_grace;
@@ -28,7 +28,7 @@ Proof proof(std::string_view members, bool past_grace = false, std::uint32_t wri
     if (state != 'f') read.order.push_back({.contact = ranked[i], .silent = state == 's'});
     if (state != 'f' && state != 's') read.replies.push_back({ranked[i].id, state == 'c', state != 'u'});
   }
-  return proof_of(read, partition, {.write_quorum = write_quorum});
+  return proof_of(read, partition, settings);
 }
 
 /// One letter per other member, in the order of the preference list: this node has caught up with it (y) or
@@ -96,6 +96,13 @@ TEST(ReadProof, EmptyFallbackReplicasProveNothingEvenInAMajority) {
   EXPECT_EQ(proof("ffeee"), Proof::kLastKnown);
 }
 
+TEST(ReadProof, AnEmptyReplicaThatARaiseOfRAddedProvesNothingAlone) {
+  const cluster::Settings raised{.replicas = 3, .previous_replicas = 2, .previous_write_quorum = 2};
+  EXPECT_EQ(proof("ssef", false, raised), Proof::kNone);
+  EXPECT_EQ(proof("sesf", false, raised), Proof::kLastKnown);
+  EXPECT_EQ(proof("seee", false, raised), Proof::kComplete);
+}
+
 TEST(ReadProof, AMajorityNeedsAReadQuorumOfSynchronisedReplicas) {
   EXPECT_EQ(proof("seese"), Proof::kComplete);
   EXPECT_EQ(proof("seuse"), Proof::kLastKnown);
@@ -108,8 +115,8 @@ TEST(ReadProof, ReplicasThatRepairHasReplacedAreNotAwaited) {
 }
 
 TEST(ReadProof, OneOfTwoNodesIsEnoughWithAWriteQuorumOfOne) {
-  EXPECT_EQ(proof("es", false, 1), Proof::kComplete);
-  EXPECT_EQ(proof("uf", false, 1), Proof::kNone);
+  EXPECT_EQ(proof("es", false, {.write_quorum = 1}), Proof::kComplete);
+  EXPECT_EQ(proof("uf", false, {.write_quorum = 1}), Proof::kNone);
 }
 
 }  // namespace
