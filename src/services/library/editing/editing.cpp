@@ -70,6 +70,13 @@ Task<Result<Song>> refreshed_row(const Editing& editing, Song row, core::Deadlin
   std::vector rows{row};
   KADENZA_CO_TRY_VOID(co_await editing.replication.refresh(std::move(rows), deadline));
   KADENZA_CO_TRY(const auto current, co_await find_row(editing, row.id));
+  if (current && core::are_distinct_recordings(row, *current)) {
+    co_return core::fail(
+        core::Errc::kConflict,
+        core::message(
+            "song_id_reassigned",
+            "this id has just gone to another recording with the same names; find the song and try again"));
+  }
   co_return current.value_or(row);
 }
 

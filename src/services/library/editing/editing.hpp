@@ -64,7 +64,8 @@ core::Result<void> check_row_size(const core::Song& row);
 core::Song with_amendments(const Editing& editing, const core::Song& song, const core::TagValues& values);
 /// Merges the rows into this node's catalogue and spreads them. False if they lack the write quorum.
 core::Task<core::Result<bool>> publish(const Editing& editing, std::vector<core::Song> rows);
-/// The row with what the write quorum knows of it. Fails as Replication::refresh().
+/// The row with what the write quorum knows of it. Fails as Replication::refresh(), and with kConflict if
+/// another recording has won its id.
 core::Task<core::Result<core::Song>> refreshed_row(const Editing& editing, core::Song row,
                                                    core::Deadline deadline);
 /// The stamp of a record that replaces one with this stamp. Unchanged below feature level 3.

@@ -148,6 +148,22 @@ TEST_F(StaleCorrections, TheSameTrackOfTwoReleasesSurvivesAPartitionWithItsOwnCo
   EXPECT_EQ(copies(file(2)), 3);
 }
 
+TEST_F(StaleCorrections, AStaleRowIsNotRefreshedIntoTheTrackThatHasWonItsId) {
+  split();
+  const auto winner = upload(kLeft, 1, {.track = 1});
+  const auto loser = upload(kRight, 2, {.track = 2});
+  ASSERT_EQ(winner.id, loser.id);
+  settle();
+  const auto refreshed = [this](const Song& stale) {
+    return wait(services::library::refreshed_row(*editing(kRight), stale, world_.now() + 1min));
+  };
+  ASSERT_FALSE(refreshed(loser));
+  EXPECT_EQ(refreshed(loser).error().code, core::Errc::kConflict);
+
+  const auto replaced = upload(kLeft, 3, {.replace = winner.id});
+  EXPECT_EQ(refreshed(winner).value().audio, replaced.audio);
+}
+
 TEST_F(StaleCorrections, AnAlbumThatAPartitionMixedTakesTheMissingTracksOfBothReleases) {
   const auto of_release = [](std::string release, std::string title) {
     return core::TagOverrides{.title = std::move(title),
