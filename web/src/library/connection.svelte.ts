@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import { offline, replication, type Query } from '../api/client';
+import { t } from '../i18n/index.svelte';
 import { downloadedPlaylists } from '../playlists/downloaded.svelte';
+import { toast } from '../ui/toasts.svelte';
 import { kept } from './kept.svelte';
 import { offlineAnswer } from './offline';
 
@@ -31,7 +33,11 @@ function answer(path: string, query: Query): unknown {
 export async function startOffline(): Promise<void> {
   offline.reachable = (reachable) => (connection.reachable = reachable);
   offline.answer = answer;
-  replication.report = (replicated) => (connection.replicated = replicated);
+  replication.report = (replicated) => {
+    // The notice at the top of the page may have scrolled out of view.
+    if (connection.replicated && !replicated) toast(t('state.unreplicated'));
+    connection.replicated = replicated;
+  };
   connection.reachable = navigator.onLine;
   addEventListener('online', () => (connection.reachable = true));
   addEventListener('offline', () => (connection.reachable = false));

@@ -124,3 +124,15 @@ it('plays a song to its end though the node that the page came from is killed', 
   expect(complaints()).toEqual([]);
   await context.close();
 });
+
+it('shows a toast when a change stays on a node that is cut off', async () => {
+  const [, lone, , fourth] = cluster.nodes;
+  const { page, context } = await visitor(browser);
+  await signIn(page, lone);
+  await page.goto(`${lone.url}/search?q=small`);
+  await page.getByRole('button', { name: 'More options for Small' }).click();
+  await fourth.kill();
+  await page.getByRole('menuitem', { name: 'Add to favorites' }).click();
+  await page.locator('[popover="manual"]').getByText('Saved on this node').waitFor();
+  await context.close();
+});
