@@ -27,18 +27,17 @@
 #include "app/doctor/doctor.hpp"
 #include "app/health_monitor.hpp"
 #include "app/https.hpp"
+#include "app/joining.hpp"
 #include "app/music.hpp"
 #include "app/network.hpp"
 #include "app/personal_data.hpp"
 #include "app/public_urls.hpp"
-#include "app/saved_cluster.hpp"
 #include "app/standing.hpp"
 #include "core/background.hpp"
 #include "core/clock.hpp"
 #include "core/log.hpp"
 #include "core/loopback.hpp"
 #include "core/plausible_time.hpp"
-#include "core/replace_file.hpp"
 #include "core/spawn.hpp"
 #include "core/system_timers.hpp"
 #include "distributed/control/account_commands.hpp"
@@ -49,7 +48,6 @@
 #include "services/blobs/blob_store.hpp"
 #include "services/library/local_library.hpp"
 #include "services/listeners/eraser.hpp"
-#include "services/listeners/foreign_documents.hpp"
 #include "services/transcoding/sandbox_transcoder.hpp"
 #include "views/http_server.hpp"
 #include "web/site.hpp"
@@ -149,7 +147,7 @@ struct Node::Parts {
 
   Result<void> start(const interface::ServeOptions& options);
   Result<void> start_network(const interface::ServeOptions& options);
-  Result<void> set_aside_documents(const std::filesystem::path& folder);
+  Result<void> check_writable();
   void start_eraser();
   Result<void> open_https(const interface::ServeOptions& options);
   Result<void> start_control(const interface::ServeOptions& options);
@@ -258,16 +256,8 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
     const auto totals = wait_for(library->totals(core::Deadline::max()));
     return !totals || totals->songs > 0 || has_audio_files(options.data);
   };
-  KADENZA_TRY(const auto before, read_saved_document(options.data));
-  std::error_code unknown;
-  const bool was_standalone =
-      !before && exists(options.data / "accounts", unknown) &&
-      !exists(distributed::enrolment::IdentityFiles(options.data).membership, unknown);
   KADENZA_TRY(auto standing, take_standing(*options.network, options.data, clock, has_songs));
-  if (standing.how == distributed::enrolment::Standing::How::kJoined &&
-      (was_standalone || (before && before->cluster != standing.identity.cluster))) {
-    KADENZA_TRY_VOID(set_aside_documents(options.data / "documents-before-join"));
-  }
+  KADENZA_TRY_VOID(wait_for(finish_join(options.data, library->documents())));
   began_cluster = standing.how == distributed::enrolment::Standing::How::kBegan;
   KADENZA_TRY(network, NodeNetwork::start({.network = *options.network,
                                            .id = standing.key->id(),
@@ -314,22 +304,12 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
   return {};
 }
 
-Result<void> Node::Parts::set_aside_documents(const std::filesystem::path& folder) {
-  const auto save = [&](const core::DocumentId& id, const std::string& state) {
-    std::error_code reported_by_the_write;
-    create_directory(folder, reported_by_the_write);
-    return core::replace_file(folder / id.text(), state, 0600);
-  };
-  KADENZA_TRY(const auto moved,
-              wait_for(services::listeners::set_aside_foreign(
-                  library->documents(), std::string(services::accounts::kFirstUser), save)));
-  if (moved > 0) {
-    core::log::warn(
-        "this folder's accounts do not exist in the cluster; except for admin's, their personal data "
-        "was moved to {}",
-        folder.string());
-  }
-  return {};
+Result<void> Node::Parts::check_writable() {
+  if (!cluster || !cluster->document().is_removed(cluster->document().self())) return {};
+  return core::fail(core::Errc::kUnavailable,
+                    core::message("write_after_removal",
+                                  "This node was removed from the cluster, so no other node would get this "
+                                  "change. Use another node, or see “kadenza doctor” on its host."));
 }
 
 void Node::Parts::start_eraser() {
@@ -382,6 +362,7 @@ Result<void> Node::Parts::start_control(const interface::ServeOptions& options) 
       accounts(), services::accounts::UserManager::Config{options.data, known_urls});
   distributed::control::AccountParts account_parts{
       .accounts = accounts(), .users = *users, .urls = known_urls};
+  account_parts.check_writable = [this] { return check_writable(); };
   if (cluster) account_parts.unreached = [this] { return cluster->status().unreached(); };
   distributed::control::add_account_commands(control, std::move(account_parts));
   return control.start(options.data);
@@ -420,8 +401,7 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
                                        [this] { return https->authority(); }};
   dependencies.health = health.get();
   dependencies.ingest = &library->ingest();
-  if (cluster)
-    dependencies.is_removed = [this] { return cluster->document().is_removed(cluster->document().self()); };
+  dependencies.check_writable = [this] { return check_writable(); };
   dependencies.announced_urls = [this] { return public_urls; };
   dependencies.doctor = [this]() -> core::Task<std::string> {
     const auto findings = co_await doctor->examine();

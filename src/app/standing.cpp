@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 
 #include "app/data_folder.hpp"
+#include "app/joining.hpp"
 #include "app/machine_addresses.hpp"
 #include "app/saved_cluster.hpp"
 #include "core/log.hpp"
@@ -88,22 +89,6 @@ core::Task<Result<std::string>> join_at(const core::Clock& clock, interface::Lis
   co_return answer;
 }
 
-/// A member that joins its cluster again may have changes that the others lack. What a removed node wrote is
-/// dropped.
-enrolment::SaveDocument save_document_in(const std::filesystem::path& data) {
-  return [data](std::string_view document) -> Result<void> {
-    using distributed::cluster::ClusterState;
-    const auto save = distributed::cluster::save_to(document_file(data).string());
-    std::error_code unknown;
-    if (!exists(enrolment::IdentityFiles(data).membership, unknown)) return save(document);
-    KADENZA_TRY(const SavedDocument saved, read_saved_document(data));
-    KADENZA_TRY(ClusterState state, ClusterState::decode(document));
-    if (!saved || !state.merge(*saved)) return save(document);
-    const std::string merged = state.encode();
-    return save(state.fits(merged) ? merged : document);
-  };
-}
-
 void log_standing(const enrolment::Standing& standing, const interface::NetworkOptions& options,
                   const std::filesystem::path& data) {
   const std::string cluster = standing.identity.cluster.text().substr(0, 10);
@@ -145,10 +130,11 @@ Result<enrolment::Standing> take_standing(const interface::NetworkOptions& optio
     return saved && saved->members.was_removed(distributed::cluster::key_of(self));
   };
   start.may_leave = [&](const core::NodeId& self) { return check_may_leave(saved, self, has_songs()); };
+  enrolment::SaveDocument save = save_document_in(data, saved);
   std::optional<Result<enrolment::Standing>> standing;
   auto taking = [&]() -> core::Task<void> {
     standing.emplace(
-        co_await enrolment::take_standing(std::move(start), std::move(call), save_document_in(data), clock));
+        co_await enrolment::take_standing(std::move(start), std::move(call), std::move(save), clock));
   };
   auto taken = core::spawn_future(io.get_executor(), taking);
   io.run();
@@ -227,9 +213,9 @@ Result<std::string> recover(const interface::RecoverRequest& request) {
   const enrolment::IdentityFiles files(request.data);
   const core::SystemClock clock;
   const std::string name = request.name.empty() ? enrolment::machine_name() : request.name;
-  KADENZA_TRY(const auto identity,
-              enrolment::recover_cluster(files, request.exported, request.passphrase, name,
-                                         save_document_in(request.data), clock.wall_now()));
+  const auto save = save_document_in(request.data, read_saved_document(request.data).value_or(std::nullopt));
+  KADENZA_TRY(const auto identity, enrolment::recover_cluster(files, request.exported, request.passphrase,
+                                                              name, save, clock.wall_now()));
   KADENZA_TRY(const core::NodeId id, identity.certificate.node());
   return id.text();
 }

@@ -43,6 +43,13 @@ bool write_all(int descriptor, std::string_view content) {
   return true;
 }
 
+Result<void> sync_folder_of(const std::filesystem::path& file) {
+  const std::filesystem::path folder = file.has_parent_path() ? file.parent_path() : ".";
+  const Descriptor directory(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+  if (directory.get() < 0 || ::fsync(directory.get()) != 0) return io_error(folder, "sync the folder");
+  return {};
+}
+
 }  // namespace
 
 Result<void> replace_file(const std::filesystem::path& file, std::string_view content, mode_t mode) {
@@ -64,11 +71,12 @@ Result<void> replace_file(const std::filesystem::path& file, std::string_view co
     }
   }
   if (::rename(temporary.c_str(), file.c_str()) != 0) return io_error(file, "replace");
+  return sync_folder_of(file);
+}
 
-  const std::filesystem::path folder = file.has_parent_path() ? file.parent_path() : ".";
-  const Descriptor directory(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-  if (directory.get() < 0 || ::fsync(directory.get()) != 0) return io_error(folder, "sync the folder");
-  return {};
+Result<void> remove_file(const std::filesystem::path& file) {
+  if (::unlink(file.c_str()) != 0) return io_error(file, "remove");
+  return sync_folder_of(file);
 }
 
 }  // namespace kadenza::core

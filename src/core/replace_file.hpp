@@ -14,4 +14,7 @@ namespace kadenza::core {
 /// the old file or the new one. Blocking; one caller at a time for one file. kNoSpace, kInternal.
 Result<void> replace_file(const std::filesystem::path& file, std::string_view content, mode_t mode);
 
+/// Removes `file` durably. Blocking. kInternal, also if it does not exist.
+Result<void> remove_file(const std::filesystem::path& file);
+
 }  // namespace kadenza::core

@@ -88,7 +88,8 @@ ExitCode run_health(const CommandLine& line, Console& console) {
     print_copy_counts(console, *health);
     print_node_health(console, *health);
     print_song_set(console, health->at("lost"),
-                   tr("Lost songs. Upload them again, or remove them with “kadenza song remove ID”:"));
+                   tr("Lost songs. If you still have their disk, mount it and restart its node. Otherwise "
+                      "upload them again, or remove them with “kadenza song remove ID”:"));
     print_song_set(console, health->at("unavailable"),
                    tr("Unavailable songs. The nodes marked ? may have them:"));
   }

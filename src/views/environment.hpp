@@ -51,7 +51,7 @@ struct Environment {
   /// As in HttpDependencies.
   std::function<core::Task<core::Result<std::string>>(std::string name, std::chrono::seconds)> invite_node;
   core::ingest::MediaReader* ingest;                         ///< likewise
-  std::function<bool()> is_removed;                          ///< likewise
+  std::function<core::Result<void>()> write_check;           ///< likewise
   std::function<std::vector<std::string>()> announced_urls;  ///< likewise
   const core::Clock& clock;
   std::shared_ptr<spdlog::logger> access_log;
@@ -63,13 +63,7 @@ struct Environment {
   Budgets budgets{options.limits};
   CoverLoader covers{library, clock, budgets};
 
-  core::Result<void> check_writable() const {
-    if (!is_removed || !is_removed()) return {};
-    return core::fail(core::Errc::kUnavailable,
-                      core::message("write_after_removal",
-                                    "This node was removed from the cluster, so no other node would get this "
-                                    "change. Use another node, or see “kadenza doctor” on its host."));
-  }
+  core::Result<void> check_writable() const { return write_check ? write_check() : core::Result<void>(); }
   bool is_cut_off() const { return network != nullptr && !network->has_quorum(); }
 };
 

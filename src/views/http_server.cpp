@@ -78,7 +78,7 @@ struct HttpServer::State : std::enable_shared_from_this<State> {
                     .transcoder = dependencies.transcoder,
                     .invite_node = std::move(dependencies.invite_node),
                     .ingest = dependencies.ingest,
-                    .is_removed = std::move(dependencies.is_removed),
+                    .write_check = std::move(dependencies.check_writable),
                     .announced_urls = std::move(dependencies.announced_urls),
                     .clock = dependencies.clock,
                     .access_log = std::move(dependencies.access_log),

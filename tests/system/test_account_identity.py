@@ -6,6 +6,7 @@ import sqlite3
 import pytest
 from cluster import Cluster
 from kadenza import wait_until
+from machines import operate, refusal, token_of, wait_problem
 from test_account import account, as_user, log_in
 
 
@@ -87,7 +88,8 @@ def test_the_command_line_keeps_its_data_when_the_first_admin_is_removed(new_nod
     assert playlist_names(node, node.token) == ["Summer"]
 
 
-def test_a_folder_that_joins_brings_nothing_into_accounts_with_the_same_names(cluster, new_node):
+@pytest.mark.parametrize("interrupted", [False, True])
+def test_a_folder_that_joins_brings_nothing_into_accounts_with_the_same_names(cluster, new_node, interrupted):
     first = cluster.add()
     ana = new_user(first, "ana", "the first password")
     new_playlist(first, ana, "Ours")
@@ -95,11 +97,60 @@ def test_a_folder_that_joins_brings_nothing_into_accounts_with_the_same_names(cl
     new_playlist(alone, new_user(alone, "ana", "the second password"), "Diary")
     new_playlist(alone, alone.token, "Summer")
     alone.stop()
-    joined = cluster.add(data=alone.data)
+    joined = cluster.add(data=alone.data, start=False)
+    if interrupted:
+        obstacle = joined.data / "documents-before-join"
+        obstacle.touch()
+        assert "has joined" in refusal(joined)
+        obstacle.unlink()
+    joined.start()
     cluster.wait_complete()
     wait_until(lambda: playlist_names(first, first.token) == ["Summer"], "the admin's playlist has arrived")
     assert playlist_names(first, ana) == ["Ours"] and not stores(joined, "Diary")
     assert any(b"Diary" in file.read_bytes() for file in (joined.data / "documents-before-join").iterdir())
+
+    wait_until(lambda: stores(joined, "Ours"), "the cluster's playlist has arrived")
+    joined.stop()
+    joined.start()
+    assert not any(b"Ours" in file.read_bytes() for file in (joined.data / "documents-before-join").iterdir())
+
+
+def test_a_removal_that_a_rejoin_drops_erases_nothing_on_other_nodes(cluster):
+    one, leaver = cluster.grow(2)
+    ana = new_user(one, "ana", "the first password")
+    new_playlist(one, ana, "Diary")
+    new_playlist(one, ana, "Summer", "shared")
+    wait_until(lambda: len(account(leaver, "list")["users"]) == 2, "both nodes have the user")
+    one.stop()
+    account(leaver, "remove", "ana")
+    wait_until(lambda: not stores(leaver, "Diary") and not stores(leaver, "Summer"), "her playlists are erased")
+    leaver.stop()
+    one.start()
+    operate(one, "cluster", "remove", leaver.name, "--yes")
+
+    leaver.start()
+    wait_problem(leaver, "own_node_removed")
+    refused = leaver.cli("account", "invite", "--data", leaver.data)
+    assert refused.returncode != 0 and "was removed" in refused.stderr
+    leaver.stop()
+    leaver.options[-1] = token_of(one)
+    leaver.start()
+    for node in (leaver, one):
+        wait_until(lambda: playlist_names(node, ana) == ["Diary", "Summer"], "she has her playlists")
+        wait_until(lambda: playlist_names(node, node.token) == ["Summer"], "the shared one is listed")
+
+
+def test_a_node_that_joins_again_without_its_membership_file_keeps_its_new_users(cluster):
+    one, other = cluster.grow(2)
+    one.stop()
+    dora = new_user(other, "dora", "the first password")
+    assert "membership" in wait_problem(other, "no_member_responds")
+    other.stop()
+    one.start()
+    (other.data / "membership").unlink()
+    other.options[-1] = token_of(one)
+    other.start()
+    wait_until(lambda: as_user(one, dora, "GET", "/session").ok, "the other node knows her")
 
 
 def test_a_node_that_was_off_erases_a_removed_users_data(cluster):

@@ -281,6 +281,16 @@ std::string name_of(const core::NetworkSnapshot& network, const core::NodeId& id
 }
 
 void check_paths(const ClusterFacts& cluster, Check check) {
+  const auto responds = [&](const core::NetworkMember& member) {
+    return !member.self && cluster.versions.contains(member.id);
+  };
+  if (cluster.network.members.size() > 1 && std::ranges::none_of(cluster.network.members, responds)) {
+    check.warn(core::message("no_member_responds",
+                             "No other member responds. If one is running, do not remove it: check this "
+                             "node's connection. If the member that invited this node has been removed, the "
+                             "others may refuse it: stop it, delete “membership” in its data folder, and "
+                             "start it with a new token (--join)."));
+  }
   for (const auto& member : cluster.network.members) {
     if (member.self) continue;
     if (const auto stalled = cluster.stalled.find(member.id); stalled != cluster.stalled.end()) {

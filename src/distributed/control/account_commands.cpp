@@ -204,28 +204,40 @@ Reply revoke_invitation(const AccountParts& parts, json::object params) {
   co_return json::object{{"id", id}};
 }
 
+using AccountHandler = Reply (*)(const AccountParts&, json::object);
+
+Reply if_writable(const AccountParts& parts, AccountHandler handler, json::object params) {
+  KADENZA_CO_TRY_VOID(parts.check_writable());
+  co_return co_await handler(parts, std::move(params));
+}
+
 }  // namespace
 
 void add_account_commands(ControlServer& control, AccountParts parts) {
-  const auto offer = [&](const char* method, Reply (*handler)(const AccountParts&, json::object)) {
+  const auto offer = [&](const char* method, AccountHandler handler) {
     control.add(method, [parts, handler](json::object params) { return handler(parts, std::move(params)); });
   };
+  const auto offer_change = [&](const char* method, AccountHandler handler) {
+    control.add(method, [parts, handler](json::object params) {
+      return if_writable(parts, handler, std::move(params));
+    });
+  };
   offer("account.list", list);
-  offer("account.add", add);
-  offer("account.password", set_password);
-  offer("account.role", set_role);
-  offer("account.disable", set_disabled<true>);
-  offer("account.enable", set_disabled<false>);
-  offer("account.remove", remove_user);
+  offer_change("account.add", add);
+  offer_change("account.password", set_password);
+  offer_change("account.role", set_role);
+  offer_change("account.disable", set_disabled<true>);
+  offer_change("account.enable", set_disabled<false>);
+  offer_change("account.remove", remove_user);
   offer("account.link", sign_in_link);
   offer("account.session.list", list_sessions);
-  offer("account.session.end", end_sessions);
+  offer_change("account.session.end", end_sessions);
   offer("account.app-password.list", list_app_passwords);
-  offer("account.app-password.add", add_app_password);
-  offer("account.app-password.remove", remove_app_password);
-  offer("account.invite", invite);
+  offer_change("account.app-password.add", add_app_password);
+  offer_change("account.app-password.remove", remove_app_password);
+  offer_change("account.invite", invite);
   offer("account.invitation.list", list_invitations);
-  offer("account.invitation.revoke", revoke_invitation);
+  offer_change("account.invitation.revoke", revoke_invitation);
 }
 
 }  // namespace kadenza::distributed::control

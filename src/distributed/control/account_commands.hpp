@@ -18,6 +18,7 @@ struct AccountParts {
   std::function<std::vector<std::string>()> urls;  ///< where listeners reach the node; none while it starts
   /// The members that lack a change, as `[{id, name}]`; null on a standalone node.
   std::function<core::Task<boost::json::array>()> unreached;
+  std::function<core::Result<void>()> check_writable;  ///< why changes are refused
 };
 
 /// Adds what `kadenza account` asks for (docs/control-socket.md).

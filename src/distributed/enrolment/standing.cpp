@@ -106,8 +106,9 @@ Task<Result<NodeIdentity>> join_with_new_key(const TokenJoin& join) {
   const std::filesystem::path file = join.options.folder / "node.key.new";
   KADENZA_CO_TRY(const auto key, identity::NodeKey::load_or_create(file));
   const SaveDocument save = [&](std::string_view document) -> Result<void> {
-    KADENZA_TRY_VOID(replace_identity(join.files, file));
-    return join.save_document(document);
+    // First, so that what the removed id wrote is gone before the folder has an id that is trusted.
+    KADENZA_TRY_VOID(join.save_document(document));
+    return replace_identity(join.files, file);
   };
   const TokenJoin with_new_key{join.options, join.files, join.name,   join.call,
                                save,         join.clock, join.current};

@@ -13,6 +13,14 @@
 namespace kadenza::services::listeners {
 namespace {
 
+/// Tells an erasure from a user's own deletion, whose writer is random.
+constexpr crdt::Writer kEraser = 0;
+
+/// The documents that all users share and that have a field for each user.
+bool has_user_fields(const core::DocumentId& id) {
+  return id == documents::document_id("now-playing") || id == documents::document_id("playlist-owners");
+}
+
 std::string user_suffix(std::string_view user, std::string_view account_id) {
   core::Principal who;
   who.user = user;
@@ -61,7 +69,7 @@ bool ErasedAccounts::owns(const core::DocumentId& id, const Document& document) 
 std::vector<std::string> ErasedAccounts::fields_in(const core::DocumentId& id,
                                                    const Document& document) const {
   std::vector<std::string> fields;
-  if (id == documents::document_id("now-playing") || id == documents::document_id("playlist-owners")) {
+  if (has_user_fields(id)) {
     for (const auto& [field, entry] : document.fields.entries()) {
       const auto slash = field.find('/');
       if (entry.value && slash != std::string::npos && suffixes_.contains(field.substr(slash)))
@@ -83,7 +91,7 @@ std::vector<std::string> ErasedAccounts::fields_in(const core::DocumentId& id,
 bool ErasedAccounts::erase(const core::DocumentId& id, Document& document, core::WallTime now) const {
   if (keys_.empty() || document.removed) return false;
   if (owns(id, document)) {
-    document.remove({crdt::hybrid_time(now) + 1, 0});  // a time of 0 would mean that it is not removed
+    document.remove({crdt::hybrid_time(now) + 1, kEraser});  // a time of 0 would mean that it is not removed
     return true;
   }
   const auto fields = fields_in(id, document);
@@ -94,6 +102,18 @@ bool ErasedAccounts::erase(const core::DocumentId& id, Document& document, core:
     document.fields.remove(field, stamp);
   }
   return !fields.empty();
+}
+
+bool ErasedAccounts::withdraw(const core::DocumentId& id, Document& document) {
+  if (document.removed && document.removed->writer == kEraser) {
+    document = {};
+    return true;
+  }
+  if (!has_user_fields(id) && id != documents::document_id("playlists")) return false;
+  auto entries = document.fields.entries();
+  if (std::erase_if(entries, [](const auto& field) { return !field.second.value; }) == 0) return false;
+  document.fields = crdt::LwwMap(std::move(entries));
+  return true;
 }
 
 }  // namespace kadenza::services::listeners

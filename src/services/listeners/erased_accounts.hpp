@@ -26,6 +26,9 @@ class ErasedAccounts {
   /// Turns a document of such an account into a tombstone, and removes their entries from one that all users
   /// share. The result wins when it is merged with the original. False if there was nothing to erase.
   bool erase(const core::DocumentId& id, documents::Document& document, core::WallTime now) const;
+  /// Drops every tombstone that erase() may have left, for any account; an erased document becomes empty.
+  /// False if there was none.
+  static bool withdraw(const core::DocumentId& id, documents::Document& document);
   bool owns(const core::DocumentId& id, const documents::Document& document) const;
   /// Their entries in a document that all users share.
   std::vector<std::string> fields_in(const core::DocumentId& id, const documents::Document& document) const;

@@ -22,4 +22,9 @@ using SaveDocument = std::function<core::Result<void>(const core::DocumentId&, c
 core::Task<core::Result<std::size_t>> set_aside_foreign(documents::DocumentStore& store,
                                                         std::string kept_account, SaveDocument save);
 
+/// For a node whose cluster document was replaced, before it replicates anything. The removal of a user may
+/// have gone with the old document, and then its tombstones must not reach the other nodes. Those nodes erase
+/// the accounts that are removed in the cluster by themselves. Can be repeated after an error.
+core::Task<core::Result<void>> withdraw_erasures(documents::DocumentStore& store);
+
 }  // namespace kadenza::services::listeners
