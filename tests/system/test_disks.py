@@ -82,7 +82,8 @@ def test_an_unplugged_disk_is_repaired_elsewhere_and_returns_without_a_restart(n
 
     disk.plug_in()
     wait_for_disk(usb, "working")
-    wait_until(lambda: len(health(first)["copies"]) == 4, "the returned copy counts")
+    assert usb.holds(song)
+    wait_until(lambda: health(first)["nodes"][1].get("songs"), "the returned disk's copies count")
     assert usb.get("/readyz").status_code == 200
     usb.stored(next_tune())
     assert usb.json("/network")["repair"]["rotten"] == 0
