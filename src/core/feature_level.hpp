@@ -13,7 +13,11 @@ inline constexpr FeatureLevel kFirstFeatureLevel = 1;
 inline constexpr FeatureLevel kExtensibleFormats = 2;
 /// Writes made during a partition or a long absence merge without loss.
 inline constexpr FeatureLevel kPartitionTolerance = 3;
+/// The cluster document may hold a domain and its sealed secrets.
+inline constexpr FeatureLevel kClusterDomain = 4;
+/// A song may have its only copy in a library folder, and carries further credits.
+inline constexpr FeatureLevel kLibraryFolders = 5;
 /// The highest level that this program supports.
-inline constexpr FeatureLevel kFeatureLevel = kPartitionTolerance;
+inline constexpr FeatureLevel kFeatureLevel = kLibraryFolders;
 
 }  // namespace kadenza::core
