@@ -485,7 +485,7 @@ paths:
       summary: Invite a node (administrators, on an issuer)
       requestBody: { required: true, content: { application/json: { schema: { type: object, properties: { name: { type: string }, hours: { type: integer, minimum: 1, maximum: 168, default: 24 } } } } } }
       responses:
-        "201": { description: The command to run on the new node., content: { application/json: { schema: { type: object, required: [token, expires], properties: { token: { type: string }, command: { type: string }, expires: { type: string }, expires_ms: { type: integer }, addresses: { type: array, items: { type: string } }, warnings: { type: array, items: { type: object, required: [code, detail] } } } } } } }
+        "201": { description: The command to run on the new node., content: { application/json: { schema: { type: object, required: [token, command, expires], properties: { token: { type: string }, command: { type: string }, expires: { type: string }, expires_ms: { type: integer }, addresses: { type: array, items: { type: string } }, warnings: { type: array, items: { allOf: [{ $ref: "#/components/schemas/Message" }, { type: object, required: [code], properties: { code: { type: string } } }] } } } } } } }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/songs/{id}/transcode:
     get:
@@ -1137,7 +1137,7 @@ components:
         copies:
           type: array
           description: Songs by their number of readable copies on online nodes, from 0.
-          items: { type: object, properties: { copies: { type: integer }, songs: { type: integer } } }
+          items: { type: object, required: [copies, songs], properties: { copies: { type: integer }, songs: { type: integer } } }
         under_replicated: { type: integer, description: "Songs with a copy, but fewer than `replicas`." }
         lost: { $ref: "#/components/schemas/SongSet", description: "Songs without a copy, when every storing node was counted." }
         unavailable: { $ref: "#/components/schemas/SongSet", description: "Songs without a copy, when some node was not." }
@@ -1156,20 +1156,23 @@ components:
               only_here: { $ref: "#/components/schemas/SongSet" }
     SongSet:
       type: object
+      required: [count, bytes, songs]
       properties:
         count: { type: integer }
         bytes: { type: integer }
         songs:
           type: array
           description: At most 10,000; in `only_here`, 100.
-          items: { type: object, properties: { id: { $ref: "#/components/schemas/Id" }, title: { type: string }, artist: { type: string }, album: { type: string } } }
+          items: { type: object, required: [id, title, artist, album], properties: { id: { $ref: "#/components/schemas/Id" }, title: { type: string }, artist: { type: string }, album: { type: string } } }
     Findings:
       type: object
+      required: [findings]
       properties:
         findings:
           type: array
           items:
             type: object
+            required: [check, severity, detail]
             properties:
               check: { enum: [reachability, path, membership, version, issuer, replication, certificate, clock, disk, file_system, sandbox] }
               severity: { enum: [error, warning, ok] }
@@ -1482,7 +1485,7 @@ components:
         size: { type: integer }
         audio_hash: { $ref: "#/components/schemas/Id" }
         cover_hash: { anyOf: [{ $ref: "#/components/schemas/Id" }, { type: "null" }] }
-        artists: { type: array, items: { type: object, properties: { id: { $ref: "#/components/schemas/Id" }, name: { type: string } } } }
+        artists: { type: array, items: { type: object, required: [id, name], properties: { id: { $ref: "#/components/schemas/Id" }, name: { type: string } } } }
         title_sort: { type: string }
         artist_sort: { type: string }
         album_sort: { type: string }
@@ -1587,6 +1590,7 @@ components:
       properties:
         loudness:
           type: [object, "null"]
+          required: [integrated_lufs, true_peak, range_lu, track_gain_db]
           properties:
             integrated_lufs: { type: number }
             true_peak: { type: number }
@@ -1617,7 +1621,7 @@ components:
       required: [synced, lines, text]
       properties:
         synced: { type: boolean }
-        lines: { type: array, items: { type: object, properties: { start_ms: { type: [integer, "null"] }, text: { type: string } } } }
+        lines: { type: array, items: { type: object, required: [start_ms, text], properties: { start_ms: { type: [integer, "null"] }, text: { type: string } } } }
         text: { type: string, description: As it was stored. }
     AlbumLoudness:
       type: object

@@ -1,57 +1,16 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Accounts, sessions, invitations and administration.
 import { get, request } from './client';
-import type { Role, ServerMessage, Session } from './types';
+import type { ResponseOf, Role, Schemas, Session } from './types';
 
-export interface User {
-  user: string;
-  role: Role;
-  disabled: boolean;
-  renamed_from?: string;
-}
-export interface ActiveSession {
-  id: string;
-  client: string;
-  last_used: string | null;
-  current: boolean;
-}
-export interface AppPassword {
-  id: string;
-  label: string;
-  created: string;
-}
-export interface Invitation {
-  id: string;
-  role: Role;
-  label: string;
-  expires: string;
-}
-export interface Finding extends ServerMessage {
-  check: string;
-  severity: 'ok' | 'warning' | 'error';
-}
-
-export interface SongSet {
-  count: number;
-  songs: { id: string; title: string; artist: string; album: string }[];
-}
-
-export interface NodeHealth {
-  name: string;
-  status: 'online' | 'offline' | 'outdated';
-  disk?: 'working' | 'full' | 'read_only' | 'missing' | 'not_responding';
-  free_bytes?: number;
-  songs?: number;
-  only_here?: SongSet;
-}
-
-export interface LibraryHealth {
-  replicas: number;
-  copies: { copies: number; songs: number }[];
-  lost: SongSet;
-  unavailable: SongSet;
-  nodes: NodeHealth[];
-}
+export type User = Schemas['User'];
+export type ActiveSession = Schemas['SessionInfo'];
+export type AppPassword = Schemas['AppPassword'];
+export type Invitation = Schemas['Invitation'];
+export type Finding = Schemas['Findings']['findings'][number];
+export type SongSet = Schemas['SongSet'];
+export type LibraryHealth = Schemas['Health'];
+export type NodeHealth = LibraryHealth['nodes'][number];
 
 export const roles: Role[] = ['listener', 'uploader', 'admin'];
 export const passwordLengthMin = 8;
@@ -59,7 +18,7 @@ export const passwordLengthMin = 8;
 const items = async <T>(path: string) => (await get<{ items: T[] }>(path)).items;
 const userPath = (name: string) => `/users/${encodeURIComponent(name)}`;
 
-export const checkInvitation = (code: string) => request<{ role: Role }>('POST', '/signup/check', { code });
+export const checkInvitation = (code: string) => request<ResponseOf<'/api/v1/signup/check', 'post'>>('POST', '/signup/check', { code });
 export const signUp = (code: string, user: string, password: string) =>
   request<Session>('POST', '/signup', { code, user, password });
 export const changePassword = (current_password: string, password: string) =>
@@ -71,7 +30,7 @@ export const endOtherSessions = () => request<void>('DELETE', '/sessions');
 
 export const appPasswords = () => items<AppPassword>('/app-passwords');
 export const createAppPassword = (label: string) =>
-  request<AppPassword & { password: string; server?: string }>('POST', '/app-passwords', { label });
+  request<AppPassword & { password: string }>('POST', '/app-passwords', { label });
 export const revokeAppPassword = (id: string) => request<void>('DELETE', `/app-passwords/${id}`);
 
 export const users = () => items<User>('/users');
@@ -84,7 +43,7 @@ export const invite = (role: Role, label: string) =>
   request<Invitation & { code: string; url: string }>('POST', '/invitations', { role, label });
 export const revokeInvitation = (id: string) => request<void>('DELETE', `/invitations/${id}`);
 export const inviteNode = () =>
-  request<{ command: string; expires: string; warnings?: ServerMessage[] }>('POST', '/network/invitations', {});
+  request<ResponseOf<'/api/v1/network/invitations', 'post'>>('POST', '/network/invitations', {});
 
 export const libraryHealth = () => get<LibraryHealth>('/health');
-export const findings = async () => (await get<{ findings: Finding[] }>('/doctor')).findings;
+export const findings = async () => (await get<Schemas['Findings']>('/doctor')).findings;

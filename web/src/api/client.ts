@@ -98,9 +98,9 @@ export const derivedFacts = (id: string, signal?: AbortSignal) =>
   get<api.DerivedFacts>(`/songs/${id}/waveform`, {}, signal);
 /** The song as which a file with this hash would be found to be there; null: it has to be sent. */
 export const findUploaded = (hash: string, query: URLSearchParams, signal: AbortSignal) =>
-  request<{ song: api.Song | null }>('GET', `/audio/${hash}?${query}`, undefined, signal);
+  request<api.Schemas['Found']>('GET', `/audio/${hash}?${query}`, undefined, signal);
 export const lyrics = (id: string) => get<api.Lyrics>(`/songs/${id}/lyrics`);
-export const albumLoudness = (id: string) => get<{ integrated_lufs: number | null; album_peak: number | null }>(`/albums/${id}/loudness`);
+export const albumLoudness = (id: string) => get<api.Schemas['AlbumLoudness']>(`/albums/${id}/loudness`);
 export const totals = () => get<api.Totals>('/totals');
 export const network = () => get<api.Network>('/network');
 /** A real lookup: whoever it meets on its way, the node asked hears of. */
@@ -111,7 +111,7 @@ export const logIn = (user: string, password: string) =>
   request<api.Session>('POST', '/session', { user, password });
 export const redeem = (code: string) => request<api.Session>('POST', '/session', { code });
 export const logOut = () => request<void>('DELETE', '/session');
-export const oneTimeCode = () => request<{ code: string; url?: string; expires_in_s: number }>('POST', '/session/code');
+export const oneTimeCode = () => request<api.Schemas['Code']>('POST', '/session/code');
 
 /**
  * The address of a song's audio or cover for elements, which cannot set header fields. The service worker adds the

@@ -1,43 +1,19 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // A listener's own data: playlists, favourites, ratings, plays, queue and share links.
 import { get, request, withQuery } from './client';
-import type { Album, Artist, Page, Song } from './types';
+import type { Album, Artist, Page, ResponseOf, Schemas, Song } from './types';
 
-export type Visibility = 'private' | 'shared' | 'collaborative';
-export interface PlaylistInfo {
-  id: string;
-  name: string;
-  comment: string;
-  owner: string;
-  visibility: Visibility;
-  owned: boolean;
-  editable: boolean;
-  song_count: number;
-  duration_ms: number;
-  cover_song: string | null;
-}
-export interface PlaylistEntry {
-  id: string;
-  song: Song;
-}
-export type Playlist = PlaylistInfo & { entries: PlaylistEntry[] };
-export interface PlaylistChanges {
-  name?: string;
-  comment?: string;
-  visibility?: Visibility;
-  add?: string[];
-  remove?: string[];
-  move?: { entry: string; index: number }[];
-}
-export interface ImportedPlaylist {
-  playlist: PlaylistInfo;
-  matched: number;
-  unmatched: { line: number; text: string }[];
-}
+export type Visibility = Schemas['Visibility'];
+export type PlaylistInfo = Schemas['PlaylistInfo'];
+/** Only a request with `entries=0` leaves the entries out. */
+export type Playlist = PlaylistInfo & Required<Pick<Schemas['Playlist'], 'entries'>>;
+export type PlaylistEntry = Playlist['entries'][number];
+export type PlaylistChanges = Schemas['PlaylistEdit'];
+export type ImportedPlaylist = ResponseOf<'/api/v1/playlists/import', 'post'>;
 
 export const playlists = async () => (await get<{ items: PlaylistInfo[] }>('/playlists')).items;
 export const playlist = (id: string) => get<Playlist>(`/playlists/${id}`);
-export const createPlaylist = (details: PlaylistChanges & { songs?: string[] }) =>
+export const createPlaylist = (details: PlaylistChanges) =>
   request<PlaylistInfo>('POST', '/playlists?entries=0', details);
 export const changePlaylist = (id: string, changes: PlaylistChanges) =>
   request<PlaylistInfo>('PATCH', `/playlists/${id}?entries=0`, changes);
@@ -52,10 +28,7 @@ export interface Kinds {
 }
 export type Kind = keyof Kinds;
 export type Ranking = 'starred' | 'rated' | 'frequent' | 'recent';
-export interface Annotation {
-  starred: string | null;
-  rating: number;
-}
+export type Annotation = Pick<Schemas['Annotation'], 'starred' | 'rating'>;
 
 export const annotations = () => get<Record<Kind, Record<string, Annotation>>>('/me/annotations');
 export const star = (kind: Kind, id: string, on: boolean) =>
@@ -83,36 +56,14 @@ export interface Play {
 }
 export const reportPlays = (plays: Play[]) => request<void>('POST', '/me/plays', { plays });
 
-export interface SavedQueue {
-  songs: Song[];
-  current: number;
-  position_ms: number;
-  client: string;
-  changed: string | null;
-}
+export type SavedQueue = ResponseOf<'/api/v1/me/queue', 'get'>;
 export const savedQueue = () => get<SavedQueue>('/me/queue');
 export const saveQueue = (queue: { songs: string[]; current: number; position_ms: number; client: string }) =>
   request<void>('PUT', '/me/queue', queue);
 
-export interface ShareItem {
-  type: 'song' | 'album' | 'playlist';
-  id: string;
-}
-export interface Share {
-  id: string;
-  path: string;
-  url?: string;
-  description: string;
-  expires: string | null;
-  visits: number;
-}
-export interface Shared {
-  title: string;
-  description: string;
-  owner: string;
-  expires: string | null;
-  songs: Song[];
-}
+export type ShareItem = Schemas['SharedItem'];
+export type Share = Schemas['Share'];
+export type Shared = ResponseOf<'/api/v1/shared', 'get'>;
 export const shares = async () => (await get<{ items: Share[] }>('/shares')).items;
 export const createShare = (item: ShareItem, description: string, expires: number | null) =>
   request<Share>('POST', '/shares', { items: [item], description, expires });

@@ -1,195 +1,44 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-// What nodes answer; docs/openapi.yaml says more.
+// Short names for the types that `npm run types` generates from docs/openapi.yaml.
+import type { components, paths } from './schema';
 
-export interface Song {
-  id: string;
-  title: string;
-  artist: string;
-  album: string;
-  album_artist: string;
-  album_id: string | null;
-  artist_id: string;
-  /** Missing in songs that an earlier release saved in this browser. */
-  artists?: { id: string; name: string }[];
-  track: number | null;
-  disc: number | null;
-  year: number | null;
-  genres: string[];
-  duration_ms: number;
-  format: string;
-  content_type: string;
-  bit_rate: number | null;
-  sample_rate: number | null;
-  bits_per_sample: number | null;
-  size: number;
-  audio_hash: string;
-  cover_hash: string | null;
-  first_stored: string;
-  composers?: string[];
-  compilation?: boolean;
-  disc_subtitle?: string;
-  album_gain_db?: number | null;
-  album_peak?: number | null;
-  lyrics_hash?: string | null;
-  /** The uploader; empty if only admins may edit the song. */
-  owner?: string;
-  /** Rises when the audio is replaced. */
-  generation?: number;
-  removed?: string | null;
-}
+export type Schemas = components['schemas'];
 
-export interface Lyrics {
-  synced: boolean;
-  lines: { start_ms: number | null; text: string }[];
-  text: string;
+type Json<T> = T extends { content: { 'application/json': infer Body } } ? Body : never;
+/** The JSON of a successful response, for routes whose schema has no name. */
+export type ResponseOf<Path extends keyof paths, Method extends keyof paths[Path]> = paths[Path][Method] extends {
+  responses: infer Responses;
 }
+  ? Json<Responses[keyof Responses & (200 | 201)]>
+  : never;
 
-export interface Album {
-  id: string;
-  title: string;
-  artist: string;
-  artist_id: string;
-  year: number | null;
-  genres: string[];
-  song_count: number;
-  duration_ms: number;
-  cover_song: string | null;
-  cover_hash?: string | null;
-  compilation?: boolean;
-  newest: string;
-}
+export type Song = Schemas['Song'];
+export type Lyrics = Schemas['Lyrics'];
+export type Album = Schemas['Album'];
+export type AlbumDetail = Schemas['AlbumDetail'];
+export type Artist = Schemas['Artist'];
+export type ArtistDetail = Schemas['ArtistDetail'];
+export type Genre = Schemas['Genre'];
+export type Page<T> = Schemas['Page'] & { items: T[] };
 
-export interface Artist {
-  id: string;
-  name: string;
-  album_count: number;
-  song_count: number;
-  cover_song: string | null;
-}
+export type Match = Schemas['Match'];
+export type Highlight = Match['highlights'][number];
+export type SearchResults = Schemas['SearchResults'];
 
-export interface Genre {
-  name: string;
-  song_count: number;
-  album_count: number;
-}
+export type DerivedFacts = Schemas['Waveform'];
+export type Loudness = NonNullable<DerivedFacts['loudness']>;
+export type Totals = Schemas['Totals'];
 
-export interface Page<T> {
-  items: T[];
-  next: string | null;
-  partial: boolean;
-}
+export type Session = Schemas['NewSession'];
+export type Role = Session['role'];
+export type Uploaded = Schemas['Uploaded'];
 
-export type AlbumDetail = Album & { songs: Song[]; partial: boolean };
-export type ArtistDetail = Artist & { albums: Album[]; appears_on: Album[]; partial: boolean };
+export type Contact = Schemas['NetworkContact'];
+export type ContactState = Contact['state'];
+/** A node as the player shows it: a member, or a contact, of which less is known. */
+export type Member = Partial<Omit<Schemas['Member'], 'state'>> & Pick<Contact, 'id' | 'state' | 'round_trip_ms'>;
+export type Network = Schemas['Network'];
+export type Holders = Schemas['Holders'] & { source?: string };
 
-/** Offset and length count Unicode code points. */
-export interface Highlight {
-  field: 'title' | 'artist' | 'album';
-  offset: number;
-  length: number;
-}
-export interface Match {
-  score: number;
-  highlights: Highlight[];
-}
-
-export interface SearchResults {
-  songs: (Song & Match)[];
-  albums: (Album & Match)[];
-  artists: (Artist & Match)[];
-  next: string | null;
-  partial: boolean;
-}
-
-export interface Loudness {
-  integrated_lufs: number;
-  true_peak: number;
-  range_lu: number;
-  track_gain_db: number;
-}
-export interface DerivedFacts {
-  loudness: Loudness | null;
-  waveform: number[];
-  damaged: string | null;
-}
-
-export interface Totals {
-  songs: number;
-  albums: number;
-  artists: number;
-  genres: number;
-  bytes: number;
-  duration_ms: number;
-}
-
-export type Role = 'listener' | 'uploader' | 'admin';
-export interface Session {
-  token: string;
-  user: string;
-  /** The name that the account was created with, if another account keeps it. */
-  renamed_from?: string;
-  role: Role;
-  expires: string;
-}
-
-export interface Uploaded {
-  song: Song;
-  added: boolean;
-  same_audio: boolean;
-  searchable: boolean;
-  guessed: boolean;
-  updated?: boolean;
-  /** The fields in which the file differs from the stored song with the same audio. */
-  differences?: string[];
-  warning_messages?: ServerMessage[];
-}
-
-export type ContactState = 'live' | 'suspected' | 'dead' | 'candidate';
-export interface Contact {
-  id: string;
-  endpoint: string;
-  state: ContactState;
-  round_trip_ms: number | null;
-}
-/** A member as the node asked sees it. */
-export interface Member {
-  id: string;
-  name?: string;
-  /** Where listeners reach it. */
-  http?: string[];
-  state: ContactState;
-  /** It hands its songs over before it ends. */
-  leaving?: boolean;
-  round_trip_ms: number | null;
-  stored_bytes?: number | null;
-  capacity_bytes?: number | null;
-}
-export interface Network {
-  self: string;
-  endpoint: string;
-  estimated_nodes: number;
-  joined: boolean;
-  link_suspected: boolean;
-  buckets: { shared_bits: number; contacts: Contact[]; candidates: Contact[] }[];
-  nodes?: Member[];
-}
-
-export interface Holders {
-  holders: { node: string; state: ContactState; self: boolean }[];
-  source: string | null;
-}
-
-export interface ServerMessage {
-  detail: string;
-  message_id?: string;
-  message_args?: (ServerMessage | string)[];
-}
-
-/** RFC 9457. */
-export interface Problem extends ServerMessage {
-  status: number;
-  title: string;
-  code: string;
-  missing?: ('title' | 'artist')[];
-  guess?: { title: string; artist: string; album: string };
-}
+export type ServerMessage = Schemas['Message'];
+export type Problem = Schemas['Problem'];

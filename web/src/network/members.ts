@@ -5,7 +5,7 @@ import type { Contact, ContactState, Member, Network } from '../api/types';
  * All nodes that one node knows. Its list of members says most; a node that gives none still knows its contacts.
  * In the order of the ring. Pure.
  */
-export function members(network: Network): Member[] {
+export function members(network: Pick<Network, 'self' | 'buckets'> & { nodes?: Member[] }): Member[] {
   const known = new Map<string, Member>();
   const self: Member = { id: network.self, name: '', state: 'live', round_trip_ms: null };
   known.set(self.id, self);

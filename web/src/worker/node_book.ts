@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-import type { Network } from '../api/types';
+import type { Member } from '../api/types';
 import type { RememberedNode } from '../storage/database';
 
 const backOffMs = 1_000;
@@ -14,7 +14,7 @@ interface Entry extends RememberedNode {
 }
 
 /** Everything at which a network's nodes say that they can be reached; a node may have several addresses. Pure. */
-export const addressesIn = ({ nodes = [] }: Pick<Network, 'nodes'>): RememberedNode[] =>
+export const addressesIn = ({ nodes = [] }: { nodes?: Member[] }): RememberedNode[] =>
   nodes.flatMap(({ http = [], name = '' }) => http.map((url) => ({ url, name })));
 
 /**

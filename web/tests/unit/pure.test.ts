@@ -58,7 +58,7 @@ describe('ids', () => {
 });
 
 describe('the picture of the network', () => {
-  const contact = (id: string) => ({ id, endpoint: `host-${id}:1`, state: 'live' as const, round_trip_ms: 2 });
+  const contact = (id: string) => ({ id, endpoint: `host-${id}:1`, state: 'live' as const, round_trip_ms: 2, capacity_class: 1, heard_ago_ms: 0 });
   const network = {
     self: 'b', endpoint: 'x:1', estimated_nodes: 3, joined: true, link_suspected: false,
     buckets: [{ shared_bits: 0, contacts: [contact('a'), contact('c')], candidates: [contact('z')] }],
