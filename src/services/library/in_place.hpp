@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "core/music_library.hpp"
+#include "services/blobs/folder_file.hpp"
+#include "services/library/song_store.hpp"
+
+/// Songs whose files stay in a library folder (docs/replication.md). Nothing here writes to a folder.
+namespace kadenza::services::library {
+
+using blobs::FolderFile;
+
+/// A file of a library folder that has been hashed. One owner, one call at a time. Calls fail with kConflict
+/// if the file has changed since it was opened, and with kUnavailable if its folder is offline.
+class InPlaceFile {
+ public:
+  virtual ~InPlaceFile() = default;
+
+  /// SHA-256 of the file.
+  virtual core::Digest audio() const = 0;
+  /// Tags, stream hash, cover and lyrics, as an upload would find them. Stores nothing. The file is parsed
+  /// only once, whichever calls follow.
+  virtual core::Task<core::Result<ExaminedSong>> examine(core::TagOverrides overrides,
+                                                         core::Deadline deadline) = 0;
+  /// As core::Upload::finish(), but needs no other node. The file is referenced if the outcome's song has
+  /// audio(). Otherwise the song keeps the file that it has.
+  virtual core::Task<core::Result<core::UploadOutcome>> add(core::TagOverrides overrides,
+                                                            core::Deadline deadline) = 0;
+  /// The file at this path had the hash `previous`, and has been retagged or rewritten. It becomes a new
+  /// generation of the song if the song's audio is `previous` and the owner may edit it; tags stay as they
+  /// are. Always forgets the reference to `previous`. Returns the song as it is now.
+  virtual core::Task<core::Result<core::Song>> replace(core::SongId id, core::Digest previous, bool by_admin,
+                                                       core::Deadline deadline) = 0;
+};
+
+/// A file of a folder, and the song that it became.
+struct FileSong {
+  core::SongId id;
+  core::Digest audio;
+};
+
+struct Backup {
+  struct Song {
+    bool exact = false;        ///< the song's audio is this very file, not another rip or version
+    bool removed = false;      ///< the song is removed, or unknown
+    bool stored_here = false;  ///< this node also has it in its own store
+    std::uint32_t copies = 0;  ///< of the song's audio, in the stores of other nodes; references do not count
+    std::uint64_t bytes = 0;   ///< of the song's audio
+  };
+  std::vector<Song> songs;          ///< in the order of the request
+  std::uint32_t copies_wanted = 0;  ///< on other nodes; 0 on a lone node
+  std::uint64_t bytes_left = 0;     ///< of the exact songs that have no copy on another node yet
+  bool complete = true;             ///< false: a storing node did not answer, so there may be more copies
+};
+
+struct Released {
+  std::uint64_t songs = 0;
+  std::uint64_t bytes = 0;
+  std::uint64_t kept = 0;  ///< duplicates that are still needed
+};
+
+/// Thread-safe, as core::MusicLibrary is. Concurrent calls share database commits, so a scan should keep
+/// about 32 files in flight.
+class InPlaceSongs {
+ public:
+  virtual ~InPlaceSongs() = default;
+
+  /// Fails while the cluster lacks feature level 5, and so does open(). Never blocks.
+  virtual core::Result<void> check_level() const = 0;
+
+  /// Reads and hashes the file. `owner` is a core::owner_key(). kNotFound if it is gone or no regular file;
+  /// kForbidden if it is unreadable; kTooLarge above the upload limit; kUnavailable if the folder is offline.
+  virtual core::Task<core::Result<std::unique_ptr<InPlaceFile>>> open(FolderFile file, std::string owner,
+                                                                      core::Deadline deadline) = 0;
+  /// Makes the references that were added or forgotten so far durable. Call it before saving a file list.
+  virtual core::Task<core::Result<void>> flush() = 0;
+  /// Whether some file is referenced for this audio. Never blocks. A known file for which it is false, as
+  /// after the loss of the data folder, has to be added again.
+  virtual bool is_referenced(const core::Digest& audio) const = 0;
+
+  /// The same bytes have another path. Reads nothing. kNotFound if `from` is not referenced.
+  virtual core::Task<core::Result<void>> move(FolderFile from, FolderFile to, core::Digest audio) = 0;
+  /// The file is gone, excluded, or has other content. If it was this node's last copy, repair fetches
+  /// another one; if there is none, the song is marked missing. No error if it was not referenced.
+  virtual core::Task<core::Result<void>> forget(FolderFile file, core::Digest audio,
+                                                core::Deadline deadline) = 0;
+  /// A folder that is missing, empty or hung is found offline without this call. Not persisted. Never blocks.
+  virtual void set_offline(const std::filesystem::path& folder, bool offline) = 0;
+
+  /// Lists the files of every node, so call it once for a whole folder, and not more than every few seconds.
+  virtual core::Task<core::Result<Backup>> backup(std::vector<FileSong> songs) = 0;
+  /// Deletes this node's stored copies of songs that it also has in a folder, after verifying each file.
+  /// With `dry_run` it only counts them.
+  virtual core::Task<core::Result<Released>> release_duplicates(std::vector<FileSong> songs,
+                                                                bool dry_run) = 0;
+};
+
+}  // namespace kadenza::services::library
