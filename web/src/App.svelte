@@ -1,10 +1,9 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
 <script lang="ts">
-  import { tick } from 'svelte';
   import { pageFor } from './pages';
   import SignIn from './pages/SignIn.svelte';
   import { preferences } from './preferences.svelte';
-  import { current, revision, takeScroll } from './router.svelte';
+  import { current, revision } from './router.svelte';
   import { session } from './session.svelte';
   import Shell from './shell/Shell.svelte';
   import Lazy from './ui/Lazy.svelte';
@@ -22,14 +21,6 @@
   const user = $derived(session.originalName);
   const path = $derived(current().path);
   const found = $derived(pageFor(path));
-
-  $effect(() => {
-    void current();
-    const y = takeScroll();
-    // A list that is read anew needs a moment until it is as long as it was.
-    void tick().then(() => scrollTo(0, y));
-    if (y > 0) setTimeout(() => scrollTo(0, y), 250);
-  });
 </script>
 
 {#if path === '/share'}

@@ -3,7 +3,7 @@ import { mount } from 'svelte';
 
 import './app.css';
 import App from './App.svelte';
-import { startLanguage } from './i18n/index.svelte';
+import { startLanguage, t } from './i18n/index.svelte';
 import { startOffline } from './library/connection.svelte';
 import { middleware } from './middleware.svelte';
 import { startRouter } from './router.svelte';
@@ -16,4 +16,6 @@ const refused: unknown = await session.start().then(
   () => null,
   (error: unknown) => error,
 );
-mount(App, { target: document.getElementById('app')!, props: { refused } });
+const target = document.getElementById('app')!;
+if ('popover' in target) mount(App, { target, props: { refused } });
+else document.body.textContent = t('state.old_browser');

@@ -1,19 +1,41 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-
 import { basePath } from './base';
+import { restoreScroll } from './scroll';
 
 export interface Place {
   path: string;
   query: URLSearchParams;
 }
 
+/**
+ * The state of a history entry. A visit to a page has one entry at depth 0, and one more for each layer (a dialog, a
+ * menu, Now Playing) that opens over it, so that Back closes the layer. An entry outlives a layer that was closed in
+ * another way: history.back() is asynchronous and could cancel the next navigation. Such a spare entry is reused by
+ * the next layer or page, and Back and Forward skip it.
+ */
+interface Entry {
+  visit: number;
+  depth: number;
+}
+
+interface Visit {
+  url: string;
+  scrollY: number;
+  memory: Map<string, unknown>;
+}
+
+/** Visits further back than this forget their lists. */
+const rememberedMax = 10;
+
 const here = (): Place => ({ path: location.pathname.slice(basePath.length) || '/', query: new URLSearchParams(location.search) });
+const entryOf = (state: unknown): Entry => ({ visit: 0, depth: 0, ...(state as Partial<Entry> | null) });
 
 let place = $state.raw<Place>(here());
-/** How far each visited place was scrolled, by its number in the history. */
-const scrolled = new Map<number, number>();
-let visit = (history.state as { visit?: number } | null)?.visit ?? 0;
-let restore: number | null = null;
+let entry = entryOf(history.state);
+const visits: (Visit | undefined)[] = [];
+let layers: { close: () => void }[] = [];
+
+const thisVisit = (): Visit => (visits[entry.visit] ??= { url: '', scrollY: 0, memory: new Map() });
 
 export const current = (): Place => place;
 
@@ -22,24 +44,59 @@ export const revision = (): number => reloads;
 
 /** Has the current page read its data again, after an edit. */
 export function reloadPage(): void {
-  restore = scrollY;
+  for (const visit of visits) visit?.memory.clear();
+  restoreScroll(scrollY);
   reloads += 1;
   place = here();
 }
 
-/** Where the page that is shown next should be scrolled to; asked once, when it has its content. */
-export function takeScroll(): number {
-  const y = restore ?? 0;
-  restore = null;
-  return y;
+/** Makes a value once per visit, so that Back finds the same list or random order again. */
+export function remember<T>(key: string, make: () => T): T {
+  const { memory } = thisVisit();
+  if (!memory.has(key)) memory.set(key, make());
+  return memory.get(key) as T;
+}
+
+/** Has Back call `close` instead of leaving the page. Call the result when the layer has closed. */
+export function closeOnBack(close: () => void): () => void {
+  const layer = { close };
+  layers.push(layer);
+  if (entry.depth < layers.length) {
+    thisVisit().url = location.pathname + location.search;
+    history.pushState((entry = { ...entry, depth: entry.depth + 1 }), '');
+  }
+  return () => (layers = layers.filter((one) => one !== layer));
 }
 
 export function go(url: string, { replace = false } = {}): void {
-  scrolled.set(visit, scrollY);
-  if (!replace) visit += 1;
-  history[replace ? 'replaceState' : 'pushState']({ visit }, '', basePath + url);
-  restore = replace ? scrollY : 0;
+  const reuses = replace || entry.depth > 0;
+  if (!replace) {
+    thisVisit().scrollY = scrollY;
+    entry = { visit: entry.visit + 1, depth: 0 };
+    visits.length = entry.visit;
+    visits[entry.visit - rememberedMax]?.memory.clear();
+  }
+  history[reuses ? 'replaceState' : 'pushState'](entry, '', basePath + url);
+  thisVisit().url = basePath + url;
+  if (!replace) restoreScroll(0);
   place = here();
+}
+
+function traversed({ state }: PopStateEvent): void {
+  // The address bar changed only the fragment.
+  if (!state) return history.replaceState(entry, '');
+  const from = entry;
+  thisVisit().scrollY = scrollY;
+  entry = entryOf(state);
+  // A replacing go() reaches only one of a visit's entries.
+  if (thisVisit().url) history.replaceState(entry, '', thisVisit().url);
+  if (entry.visit !== from.visit) {
+    for (const layer of layers.splice(0)) layer.close();
+    restoreScroll(thisVisit().scrollY);
+    place = here();
+  } else if (entry.depth > from.depth) history.forward();
+  else if (layers.length > 0) layers.pop()!.close();
+  else history.back();
 }
 
 /** Plain clicks on links within the player change the place without loading a page. */
@@ -52,16 +109,12 @@ function follow(event: MouseEvent): void {
   if (!link.pathname.startsWith(basePath + '/') || path.startsWith('/api/')) return;
   event.preventDefault();
   if (link.href !== location.href) go(path + link.search);
+  else for (const layer of layers.splice(0)) layer.close();
 }
 
 export function startRouter(): void {
   history.scrollRestoration = 'manual';
-  history.replaceState({ visit }, '');
+  history.replaceState(entry, '');
   window.addEventListener('click', follow);
-  window.addEventListener('popstate', (event) => {
-    scrolled.set(visit, scrollY);
-    visit = (event.state as { visit?: number } | null)?.visit ?? 0;
-    restore = scrolled.get(visit) ?? 0;
-    place = here();
-  });
+  window.addEventListener('popstate', traversed);
 }

@@ -2,15 +2,16 @@
 import { access, get, logIn, logOut, redeem } from './api/client';
 import type { Session } from './api/types';
 import { t } from './i18n/index.svelte';
-import { setSetting, setting } from './storage/database';
+import { setSetting, setting, updateSetting } from './storage/database';
 import { middleware } from './middleware.svelte';
 import { toast } from './ui/toasts.svelte';
 
 const invitationOfLink = () => /^#invite=([^&]+)$/.exec(location.hash)?.[1];
 const codeOfLink = () => /^#code=([^&]+)$/.exec(location.hash)?.[1];
 
-/** Who listens. Tokens are kept in IndexedDB, where the worker finds them too. */
+/** Who listens. All tabs and the worker share one session, in IndexedDB. */
 class CurrentSession {
+  #tabs: BroadcastChannel | undefined;
   current = $state.raw<Session | null>(null);
   /** A log-in that had been valid was refused. */
   expired = $state(false);
@@ -38,8 +39,10 @@ class CurrentSession {
 
   /** Takes up the last session, or exchanges the one-time code of a link (#code=…). */
   async start(): Promise<void> {
-    access.refused = () => void this.#refused();
-    await this.#take((await setting('session')) ?? null);
+    access.refused = (token) => this.#refused(token);
+    this.#tabs = new BroadcastChannel('kadenza.session');
+    this.#tabs.onmessage = () => void this.#followStored();
+    await this.#followStored();
     await this.#redeemLink();
   }
 
@@ -64,11 +67,12 @@ class CurrentSession {
     const before = this.current;
     const now = before && (await get<Pick<Session, 'user' | 'role' | 'renamed_from'>>('/session').catch(() => null));
     if (!now || this.current !== before || (now.role === before.role && now.user === before.user)) return;
-    await this.#take({ ...before, ...now });
+    await this.#takeInPlaceOf(before.token, { ...before, ...now });
     if (this.renameNotice && now.user !== before.user) toast(this.renameNotice);
   }
 
   async logOut(): Promise<void> {
+    await this.#followStored();
     await logOut().catch(() => {}); // a node that cannot be reached lets the token expire
     await this.#take(null);
   }
@@ -83,14 +87,31 @@ class CurrentSession {
     await this.#take(await redeem(decodeURIComponent(code)));
   }
 
-  async #refused(): Promise<void> {
-    if (!this.current) return;
-    await this.#take(null);
-    this.expired = true;
+  async #refused(token: string): Promise<void> {
+    if (this.current?.token !== token) return;
+    await this.#takeInPlaceOf(token, null);
+    this.expired = this.current === null;
   }
 
   async #take(session: Session | null): Promise<void> {
     await setSetting('session', session ?? undefined);
+    this.#tabs?.postMessage('changed');
+    this.#use(session);
+  }
+
+  /** If another tab has stored a newer session meanwhile, that one stays and is used here too. */
+  async #takeInPlaceOf(token: string, session: Session | null): Promise<void> {
+    const stored = await updateSetting('session', (old) => (old?.token === token ? (session ?? undefined) : old));
+    this.#tabs?.postMessage('changed');
+    this.#use(stored ?? null);
+  }
+
+  async #followStored(): Promise<void> {
+    const stored = (await setting('session')) ?? null;
+    if (JSON.stringify(stored) !== JSON.stringify(this.current)) this.#use(stored);
+  }
+
+  #use(session: Session | null): void {
     access.token = session?.token ?? '';
     middleware.sessionChanged();
     this.expired = false;

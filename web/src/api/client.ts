@@ -18,7 +18,7 @@ export class ApiError extends Error {
 }
 
 /** Who is logged in; kept by the session. */
-export const access = { token: '', refused: () => {} };
+export const access = { token: '', refused: (async () => {}) as (token: string) => Promise<void> };
 
 /** Answers a GET request from downloaded songs while no node is reachable; undefined if it cannot. */
 export const offline = {
@@ -44,7 +44,8 @@ export async function problemOf(response: Response): Promise<ApiError> {
 /** A Blob is sent as it is, any other body as JSON. */
 export async function request<T>(method: string, path: string, body?: object, signal?: AbortSignal): Promise<T> {
   const headers: Record<string, string> = {};
-  if (access.token) headers.Authorization = `Bearer ${access.token}`;
+  const { token } = access;
+  if (token) headers.Authorization = `Bearer ${token}`;
   if (body) headers['Content-Type'] = body instanceof Blob ? body.type || 'application/octet-stream' : 'application/json';
   if (method !== 'GET') headers.Prefer = 'respond-async';
   let response: Response;
@@ -57,7 +58,11 @@ export async function request<T>(method: string, path: string, body?: object, si
   }
   offline.reachable(true);
   // A log-in is refused for the password or code that it brings, not for who is logged in.
-  if (response.status === 401 && access.token && path !== '/session') access.refused();
+  if (response.status === 401 && token && path !== '/session') {
+    await access.refused(token);
+    // Another tab had replaced the session. A write is not repeated, since the user may be another one.
+    if (method === 'GET' && access.token && access.token !== token) return request(method, path, body, signal);
+  }
   if (!response.ok) throw await problemOf(response);
   if (method !== 'GET') replication.report(response.headers.get('Kadenza-Replicated') !== 'false');
   return response.status === 204 ? (undefined as T) : ((await response.json()) as T);
@@ -78,7 +83,7 @@ export async function get<T>(path: string, query: Query = {}, signal?: AbortSign
   try {
     return await request<T>('GET', withQuery(path, query), undefined, signal);
   } catch (error) {
-    const local = error instanceof ApiError && error.unreachable ? offline.answer(path, query) : undefined;
+    const local = error instanceof ApiError && error.unreachable ? await offline.answer(path, query) : undefined;
     if (local === undefined) throw error;
     return local as T;
   }
@@ -128,9 +133,14 @@ export const audioUrl = (song: api.Song, transcoding: Query | null = null) =>
   mediaUrl(audioPath(song.id, transcoding), { ...transcoding, v: song.audio_hash });
 /** Finds out why a media element could not load a song. */
 export async function probeAudio(song: api.Song, query: Query | null): Promise<'served' | 'refused' | 'unreachable'> {
+  const { token } = access;
   const response = await fetch(audioUrl(song, query), { headers: query ? {} : { Range: 'bytes=0-0' } }).catch(() => null);
   void response?.body?.cancel();
-  if (response?.status === 401) access.refused();
+  if (!response) offline.reachable(false);
+  if (response?.status === 401) {
+    await access.refused(token);
+    return 'unreachable';
+  }
   if (response?.ok) return 'served';
   return response && response.status < 500 && response.status !== 429 ? 'refused' : 'unreachable';
 }

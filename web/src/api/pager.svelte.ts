@@ -13,6 +13,11 @@ export class Pager<T> {
 
   constructor(private readonly read: (cursor: string | null) => Promise<Page<T>>) {}
 
+  /** Of the next page. */
+  get cursor(): string | null {
+    return this.#cursor;
+  }
+
   /** Reads the next page, unless one is being read or there is none. */
   async more(): Promise<void> {
     if (this.loading || this.done) return;

@@ -28,7 +28,7 @@ export interface Kinds {
 }
 export type Kind = keyof Kinds;
 export type Ranking = 'starred' | 'rated' | 'frequent' | 'recent';
-export type Annotation = Pick<Schemas['Annotation'], 'starred' | 'rating'>;
+export type Annotation = Schemas['Annotation'];
 
 export const annotations = () => get<Record<Kind, Record<string, Annotation>>>('/me/annotations');
 export const star = (kind: Kind, id: string, on: boolean) =>

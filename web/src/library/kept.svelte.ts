@@ -6,17 +6,22 @@ import type { Playlist } from '../api/personal';
 import type { Song } from '../api/types';
 import { t } from '../i18n/index.svelte';
 import { middleware } from '../middleware.svelte';
-import { downloadTranscoding } from '../player/transcoding';
+import { downloadTranscoding, type Transcoding } from '../player/transcoding';
 import { downloadedPlaylists } from '../playlists/downloaded.svelte';
 import { keptSongs, putKept, removeKept, setSetting, setting, type KeptSong } from '../storage/database';
 import { putBytes, removeBytes } from '../storage/kept';
 import { toast } from '../ui/toasts.svelte';
 import { hashOf } from './base32';
+import { isPlayable, withFlacLength } from './playable';
 import { transfer } from './transfer';
 
 const coverPixels = 768;
 /** After this many failures in a row the connection is taken to be down. */
 const failuresMax = 3;
+
+function explainMissingWorker(): void {
+  toast(t('kept.off'), { label: t('kept.why'), run: async () => (await import('../router.svelte')).go('/certificate') });
+}
 
 /** The songs kept in this browser for the time without a network. */
 class Kept {
@@ -25,6 +30,7 @@ class Kept {
   readonly fetching = new SvelteMap<string, number>();
   #byId = $derived(new Map(this.songs.map((kept) => [kept.id, kept])));
   #transfers = new Map<string, AbortController>();
+  #converted = new Set<string>();
   /** These songs go with the last downloaded playlist that has them. */
   #playlistOnly = $state.raw<ReadonlySet<string>>(new Set());
 
@@ -51,6 +57,7 @@ class Kept {
   }
 
   async keep(songs: Song[]): Promise<void> {
+    if (middleware.missing) return explainMissingWorker();
     await Promise.all([this.#mark(songs.map(({ id }) => id), false), this.#fetchMissing(songs)]);
   }
 
@@ -61,6 +68,7 @@ class Kept {
 
   /** Downloads a playlist, or follows its changes. */
   async keepPlaylist(playlist: Playlist): Promise<void> {
+    if (middleware.missing) return explainMissingWorker();
     const songs = playlist.entries.map(({ song }) => song);
     const added = songs.map(({ id }) => id).filter((id) => !this.has(id) && !this.fetching.has(id));
     await Promise.all([downloadedPlaylists.put(playlist), this.#mark(added, true), this.#dropUnneeded(), this.#fetchMissing(songs)]);
@@ -82,9 +90,9 @@ class Kept {
   }
 
   /** Fetches songs one after the other; each original is checked against the hash that names its audio. */
-  async #fetchMissing(songs: Song[]): Promise<void> {
+  async #fetchMissing(songs: Song[], convert = false): Promise<void> {
     void navigator.storage?.persist?.();
-    const wanted = songs.filter((song) => this.get(song.id)?.song.audio_hash !== song.audio_hash && !this.fetching.has(song.id));
+    const wanted = songs.filter((song) => (convert || this.get(song.id)?.song.audio_hash !== song.audio_hash) && !this.fetching.has(song.id));
     for (const song of wanted) this.fetching.set(song.id, 0);
     let kept = 0;
     let failures = 0;
@@ -94,7 +102,7 @@ class Kept {
       this.#transfers.set(song.id, controller);
       try {
         if (failures >= failuresMax) continue;
-        await this.#fetch(song, controller.signal);
+        await this.#fetch(song, downloadTranscoding(song, convert), controller.signal);
         kept += 1;
         failures = 0;
       } catch (error) {
@@ -120,6 +128,14 @@ class Kept {
     this.songs = this.songs.map((kept) => (kept === before ? one : kept));
   }
 
+  /** Replaces a downloaded original that the browser turned out not to play. Tries once per page load. */
+  async convert(song: Song): Promise<void> {
+    const download = this.get(song.id);
+    if (!download || download.transcodedBytes || this.#converted.has(song.id)) return;
+    this.#converted.add(song.id);
+    await this.#fetchMissing([song], true);
+  }
+
   /** Removes downloads and cancels those in progress. */
   async drop(ids: string[]): Promise<void> {
     for (const id of ids) {
@@ -132,16 +148,17 @@ class Kept {
     this.songs = this.songs.filter((kept) => !dropped.has(kept.id));
   }
 
-  async #fetch(song: Song, signal: AbortSignal): Promise<void> {
-    const transcoding = downloadTranscoding(song);
-    const expected = transcoding ? (transcoding.bitrate! * song.duration_ms) / 8 : song.size;
-    const audio = await transfer({
+  async #fetch(song: Song, transcoding: Transcoding | null, signal: AbortSignal): Promise<void> {
+    const expected = transcoding?.bitrate ? (transcoding.bitrate * song.duration_ms) / 8 : song.size;
+    let audio = await transfer({
       url: async () => downloadUrl(await middleware.liveNode(), audioPath(song.id, transcoding), transcoding ?? {}),
       size: transcoding ? null : song.size,
       signal,
       onprogress: (bytes) => signal.aborted || this.fetching.set(song.id, Math.min(1, bytes / expected)),
     });
     if (!transcoding && (await hashOf(audio)) !== song.audio_hash) throw new Error('these are not the bytes of the song');
+    if (!transcoding && !(await isPlayable(song, audio))) return this.#fetch(song, downloadTranscoding(song, true), signal);
+    if (transcoding?.format === 'flac') audio = await withFlacLength(audio, song.duration_ms);
     const cover = song.cover_hash ? await fetch(coverUrl(song.id, coverPixels, song.cover_hash)).catch(() => null) : null;
     signal.throwIfAborted();
     await putBytes(song.id, new Response(audio, { headers: { 'Content-Type': audio.type } }), cover?.ok ? cover : null);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // The library as far as it is downloaded, in the shapes that the API returns. Pure.
 import type { Query } from '../api/client';
+import type { Annotation, Kind, Ranking } from '../api/personal';
 import type { Album, Artist, Genre, Page, Song } from '../api/types';
 
 const folded = (text: string) => text.normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
@@ -80,6 +81,27 @@ const genresOf = (all: readonly Song[]): Genre[] =>
 
 const page = <T>(items: T[]): Page<T> => ({ items, next: null, partial: false });
 const unranked = <T>(items: T[]) => items.map((item) => ({ ...item, score: 0, highlights: [] }));
+
+/** The response to /me/songs, /me/albums or /me/artists. */
+export function offlineRanking(
+  downloaded: readonly Song[],
+  kind: Kind,
+  order: Ranking,
+  annotationOf: (id: string) => Annotation,
+): { items: { id: string }[]; more: boolean } {
+  const scoreOf = (id: string): number => {
+    const { starred, rating, plays, last_played } = annotationOf(id);
+    return {
+      starred: Date.parse(starred ?? ''),
+      rated: rating,
+      frequent: plays,
+      recent: Date.parse(last_played ?? ''),
+    }[order];
+  };
+  const all: { id: string }[] = { songs: inAlbumOrder, albums: albumsOf, artists: artistsOf }[kind](downloaded);
+  const scored = all.map((item) => ({ item, score: scoreOf(item.id) })).filter(({ score }) => score > 0);
+  return { items: scored.sort((a, b) => b.score - a.score).map(({ item }) => item), more: false };
+}
 
 /** The response to a GET request; undefined if the downloads have nothing for it. */
 export function offlineAnswer(downloaded: readonly Song[], path: string, query: Query): unknown {

@@ -10,6 +10,7 @@
   import { t } from '../i18n/index.svelte';
   import Favorite from '../personal/Favorite.svelte';
   import { startRadio } from '../personal/radio';
+  import { inArtistOrder, playArtist, playQuery } from '../player/lists';
   import { player } from '../player/player.svelte';
   import AlbumCard from '../ui/AlbumCard.svelte';
   import Grid from '../ui/Grid.svelte';
@@ -27,7 +28,7 @@
   const answer = new Answer(() => api.artist(id));
   const songs = new Answer(() => api.songs({ artist: id, order: 'newest', limit: queuedMax }));
   const artist = $derived(answer.value);
-  const mine = $derived(songs.value?.items ?? []);
+  const mine = $derived(artist && songs.value ? inArtistOrder(artist, songs.value.items) : []);
 </script>
 
 {#snippet skeleton()}<SkeletonGrid count={6} />{/snippet}
@@ -46,8 +47,8 @@
     <PageTitle title={artist.name} inline />
     <p class="muted">{joined(artist.album_count > 0 && albumCount(artist.album_count), songCount(artist.song_count))}</p>
     <div class="actions">
-      <button class="button primary" disabled={mine.length === 0} onclick={() => player.playSongs(mine)}><Play size={18} fill="currentColor" /> {t('album.play_button')}</button>
-      <button class="icon" disabled={mine.length === 0} aria-label={t('album.shuffle')} title={t('album.shuffle')} onclick={() => player.playShuffled(mine)}><Shuffle size={21} /></button>
+      <button class="button primary" disabled={mine.length === 0} onclick={() => playArtist(artist)}><Play size={18} fill="currentColor" /> {t('album.play_button')}</button>
+      <button class="icon" disabled={mine.length === 0} aria-label={t('album.shuffle')} title={t('album.shuffle')} onclick={() => playQuery({ artist: id }, true)}><Shuffle size={21} /></button>
       <button class="icon" aria-label={t('radio.start')} title={t('radio.start')} onclick={() => startRadio('artists', artist.id, mine[Math.floor(Math.random() * mine.length)])}><Radio size={21} /></button>
       <Favorite kind="artists" id={artist.id} />
     </div>

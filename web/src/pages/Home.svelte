@@ -11,6 +11,7 @@
   import { t } from '../i18n/index.svelte';
   import ContinueQueue from '../personal/ContinueQueue.svelte';
   import { player } from '../player/player.svelte';
+  import { remember } from '../router.svelte';
   import { session } from '../session.svelte';
   import AlbumCard from '../ui/AlbumCard.svelte';
   import Grid from '../ui/Grid.svelte';
@@ -24,13 +25,13 @@
   const randomCount = 14;
 
   const newest = new Answer(() => api.albums({ order: 'newest', limit: newestCount }));
-  let seed = Math.floor(Math.random() * 1e6);
-  const random = new Answer(() => api.albums({ order: 'random', seed, limit: randomCount }));
+  const dice = remember('dice', () => ({ seed: Math.floor(Math.random() * 1e6) }));
+  const random = new Answer(() => api.albums({ order: 'random', seed: dice.seed, limit: randomCount }));
   const played = (['recent', 'frequent'] as const).map((order) => ({ order, answer: new Answer(() => ranked('albums', order, randomCount)) }));
   const first = $derived(newest.value?.items[0]);
 
   function roll() {
-    seed += 1;
+    dice.seed += 1;
     void random.load();
   }
   async function play(id: string, shuffled: boolean) {

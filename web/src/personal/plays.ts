@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Reports plays. Those made offline wait in localStorage; the server counts a repeated report once.
-import { ApiError } from '../api/client';
+import { access, ApiError } from '../api/client';
 import { reportPlays, type Play } from '../api/personal';
 
 const waitingMax = 5_000;
@@ -23,6 +23,7 @@ export function recordPlay(user: string, play: Play): void {
 }
 
 export async function sendPlays(user: string, size = batch): Promise<void> {
+  const { token } = access;
   for (let plays = waiting(user).slice(0, size); plays.length > 0; plays = waiting(user).slice(0, size)) {
     try {
       await reportPlays(plays);
@@ -33,6 +34,8 @@ export async function sendPlays(user: string, size = batch): Promise<void> {
     }
     const sent = (play: Play) => plays.some(({ song, time }) => song === play.song && time === play.time);
     localStorage.setItem(keyFor(user), JSON.stringify(waiting(user).filter((play) => !sent(play))));
+    // The remaining plays are not the next user's.
+    if (access.token !== token) return;
   }
 }
 

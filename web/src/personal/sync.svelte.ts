@@ -5,6 +5,7 @@ import { untrack } from 'svelte';
 import { deviceName } from '../account/device';
 import { savedQueue, saveQueue, type SavedQueue } from '../api/personal';
 import { connection } from '../library/connection.svelte';
+import { learnNodes } from '../library/other_nodes';
 import { player } from '../player/player.svelte';
 import { session } from '../session.svelte';
 import { annotations } from './annotations.svelte';
@@ -12,6 +13,7 @@ import { PlayCounter, recordPlay, sendPlays } from './plays';
 
 const saveEveryMs = 30_000;
 const saveDelayMs = 1_000;
+const reconnectEveryMs = 5_000;
 const songsMax = 1_000;
 const deviceKey = 'kadenza.device';
 const dismissedKey = 'kadenza.queue.dismissed';
@@ -55,11 +57,26 @@ export function startSync(user: string): void {
   let wasPlaying = false;
 
   function refresh() {
-    if (!document.hidden) void Promise.all([session.refresh(), annotations.load(), readQueue(), sendPlays(user)]);
+    if (!document.hidden) void Promise.all([session.refresh(), learnNodes(), readQueue(), sendChanges()]);
   }
+  const sendChanges = () => Promise.all([annotations.sync(), sendPlays(user)]);
 
   $effect(() => {
-    if (connection.reachable) untrack(refresh);
+    untrack(() => {
+      annotations.open(user);
+      void player.open(user);
+    });
+    return () => {
+      annotations.close();
+      player.close();
+      elsewhere = null;
+    };
+  });
+  $effect(() => {
+    if (connection.reachable) return untrack(() => (document.hidden ? void sendChanges() : refresh()));
+    // Nothing else tells that a node is back.
+    const timer = setInterval(() => void session.refresh(), reconnectEveryMs);
+    return () => clearInterval(timer);
   });
   $effect(() => {
     const { entry, timeS, durationS } = player;
@@ -83,11 +100,6 @@ export function startSync(user: string): void {
   });
   $effect(() => {
     document.addEventListener('visibilitychange', refresh);
-    return () => {
-      document.removeEventListener('visibilitychange', refresh);
-      annotations.clear();
-      elsewhere = null;
-      player.pause();
-    };
+    return () => document.removeEventListener('visibilitychange', refresh);
   });
 }

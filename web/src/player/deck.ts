@@ -5,12 +5,12 @@ import { kept } from '../library/kept.svelte';
 import { feedFor, splices } from './gapless/choice';
 import { Splicer } from './gapless/splicer';
 import type { Entry } from './queue';
-import { bitRateLimit, transcodingFor, type Transcoding } from './transcoding';
+import { bitRateLimit, mp3, transcodingFor, type Transcoding } from './transcoding';
 
 const rampS = 0.02;
 
-/** `best` splices where it can. The others are fallbacks: a plain element, then one that plays a transcoded stream. */
-export type Mode = 'best' | 'plain' | 'transcoded';
+/** `best` splices where it can. The others are fallbacks: a plain element, a transcoded stream, and MP3. */
+export type Mode = 'best' | 'plain' | 'transcoded' | 'mp3';
 
 /**
  * One audio element with its own level. It plays one song, or several of an album as one stream. Two decks take turns,
@@ -22,6 +22,7 @@ export class Deck {
   #entry: Entry | null = null;
   #splicer: Splicer | null = null;
   transcoding: Transcoding | null = null;
+  #mode: Mode = 'best';
   /** Where in the song a transcoded stream starts. */
   #offsetS = 0;
 
@@ -44,6 +45,19 @@ export class Deck {
   get spliced(): boolean {
     return this.#splicer !== null;
   }
+  /** Whether the browser has failed to decode the original. */
+  get fellBack(): boolean {
+    return this.#mode === 'transcoded' || this.#mode === 'mp3';
+  }
+  /** The mode in which to load the same format again. */
+  get retryMode(): Mode {
+    return this.#mode === 'best' ? 'plain' : this.#mode;
+  }
+  /** The mode to try if the browser cannot decode this format; null after the last. */
+  get fallbackMode(): Mode | null {
+    if (!this.transcoding) return 'transcoded';
+    return this.transcoding.format === 'mp3' ? null : 'mp3';
+  }
   /** Whether this deck plays the following song too. */
   get continues(): boolean {
     return this.#splicer?.continues ?? false;
@@ -53,11 +67,13 @@ export class Deck {
     const { song } = entry;
     const next = this.following(entry)?.song;
     this.#reset(entry);
+    this.#mode = mode;
     if (mode === 'best' && next && splices(song, next) && feedFor(song, atS)) {
       this.#splicer = new Splicer(this.element, entry, atS, this.following);
     } else {
       const canPlay = (type: string) => this.element.canPlayType(type) !== '';
-      this.transcoding = kept.has(song.id) ? null : transcodingFor(song, bitRateLimit(), canPlay, mode === 'transcoded');
+      if (mode === 'mp3') this.transcoding = mp3(bitRateLimit());
+      else if (this.fellBack || !kept.has(song.id)) this.transcoding = transcodingFor(song, bitRateLimit(), canPlay, this.fellBack);
       const offsetMs = this.transcoding ? Math.floor(atS * 1000) : 0;
       this.#offsetS = offsetMs / 1000;
       this.element.src = audioUrl(song, this.transcoding && { ...this.transcoding, offset_ms: offsetMs || null });
@@ -91,7 +107,7 @@ export class Deck {
   /** Streams have no byte ranges, so seeking in them can start a new one, which leaves the element paused. */
   seek(seconds: number): void {
     const target = seconds + this.#originS;
-    if (this.transcoding) this.reload(seconds, 'transcoded');
+    if (this.transcoding) this.reload(seconds, this.retryMode);
     else if (this.#splicer && this.#bufferedUntil(target) === null) this.reload(seconds, 'best');
     else this.element.currentTime = target;
   }

@@ -33,6 +33,10 @@ export function showSong({ song }: Player): void {
   session.metadata = new MediaMetadata({ title, artist, album, artwork });
 }
 
+export function showNothing(): void {
+  if (session) [session.metadata, session.playbackState] = [null, 'none'];
+}
+
 export function showState({ playing }: Player): void {
   if (session) session.playbackState = playing ? 'playing' : 'paused';
 }

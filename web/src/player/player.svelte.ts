@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-import { probeAudio } from '../api/client';
+import { ApiError, probeAudio, songs as songPage } from '../api/client';
 import type { DerivedFacts, Song } from '../api/types';
 import { t } from '../i18n/index.svelte';
+import { connection } from '../library/connection.svelte';
 import { kept } from '../library/kept.svelte';
 import { preferences } from '../preferences.svelte';
 import { toast } from '../ui/toasts.svelte';
-import { Deck } from './deck';
+import { Deck, type Mode } from './deck';
 import { factsOf } from './facts';
 import { Leveller } from './leveller';
 import * as media from './media_session';
 import * as queues from './queue';
-import { loadQueue, saveQueue } from './saved_queue';
+import { SavedQueue } from './saved_queue';
 
 const watchMs = 200;
 const saveMs = 5_000;
@@ -25,6 +26,8 @@ const stallMs = 12_000;
 /** A stream that ends this long before the song does was cut off. */
 const cutOffS = 3;
 const volumeRampS = 0.015;
+/** With fewer songs to come, the next page of a long list is loaded. */
+const upcomingMin = 100;
 
 export type Trouble = 'none' | 'reconnecting' | 'unreachable' | 'unplayable';
 export type Sleep = { kind: 'off' } | { kind: 'end' } | { kind: 'at'; time: number };
@@ -60,14 +63,43 @@ export class Player {
   #cutOffAtS: number | null = null;
   /** The listener picked this song, so a failure must not start another. */
   #picked = false;
+  #saved: SavedQueue | null = null;
+  readonly #tabs = new BroadcastChannel('kadenza.playback');
+  /** Another tab has played since this one, so its queue is the one to keep. */
+  #superseded = false;
+  /** Counts the listener's choices, so that a list that loads slowly does not replace a later one. */
+  #choices = 0;
+  #loadingRest: queues.Rest | null = null;
 
   constructor() {
-    const saved = loadQueue();
+    media.connect(this);
+    addEventListener('pagehide', () => this.#save());
+    this.#tabs.onmessage = () => {
+      this.#superseded = true;
+      if (this.playing) this.pause();
+    };
+  }
+
+  /** Restores this user's queue and saves it from now on. Without a user, as on the share page, nothing is saved. */
+  async open(user: string): Promise<void> {
+    const store = (this.#saved = new SavedQueue(user));
+    const saved = await store.load();
+    if (!saved || store !== this.#saved || this.entry) return;
     this.queue = saved.queue;
     this.timeS = saved.timeS;
     this.durationS = (this.song?.duration_ms ?? 0) / 1000;
-    media.connect(this);
-    addEventListener('pagehide', () => this.#save());
+  }
+
+  /** Saves the queue and leaves nothing of it for the next user. */
+  close(): void {
+    this.#save();
+    this.#saved = null;
+    this.#choices += 1;
+    this.queue = queues.emptyQueue;
+    this.sleep = { kind: 'off' };
+    this.stop();
+    this.durationS = 0;
+    media.showNothing();
   }
 
   get entry(): queues.Entry | null {
@@ -96,24 +128,52 @@ export class Player {
 
   // ---- what listeners do
 
-  playSongs(songs: Song[], index = 0, atS = 0): void {
+  /** `rest` continues the list after these songs. */
+  playSongs(songs: Song[], index = 0, atS = 0, rest: queues.Rest | null = null): void {
     if (songs.length === 0) return;
-    this.#setQueue(queues.playAll(this.queue, songs, index, Math.random));
+    this.#choices += 1;
+    this.#setQueue(queues.playAll(this.queue, songs, index, Math.random, rest));
     this.#begin(atS);
     this.#picked = true;
   }
 
-  playShuffled(songs: Song[]): void {
+  playShuffled(songs: Song[], rest: queues.Rest | null = null): void {
     if (songs.length === 0) return;
+    this.#choices += 1;
     const plain = { ...this.queue, unshuffled: null };
     const first = Math.floor(Math.random() * songs.length);
-    this.#setQueue(queues.shuffle(queues.playAll(plain, songs, first, Math.random), Math.random));
+    this.#setQueue(queues.shuffle(queues.playAll(plain, songs, first, Math.random, rest), Math.random));
     this.#begin(0);
+  }
+
+  /** Call within the listener's gesture: WebKit allows sound only to elements that were made during one. */
+  async playWhenLoaded(list: Promise<queues.SongList>, shuffled: boolean): Promise<void> {
+    const choice = (this.#choices += 1);
+    this.#prepare();
+    void this.#context!.resume();
+    const { songs, rest } = await list;
+    if (choice !== this.#choices) return;
+    if (shuffled) this.playShuffled(songs, rest);
+    else this.playSongs(songs, 0, 0, rest);
+  }
+
+  /** Appends the next page of a long list. After a failure, the next song tries again. */
+  async loadMore(): Promise<void> {
+    const { rest } = this.queue;
+    if (!rest || rest === this.#loadingRest || queues.upcoming(this.queue) + queues.restPageSize >= queues.lengthMax) return;
+    this.#loadingRest = rest;
+    const page = await songPage({ ...rest.query, limit: queues.restPageSize, cursor: rest.cursor }).catch((error: unknown) =>
+      error instanceof ApiError && error.status === 400 ? { items: [], next: null } : null);
+    if (rest === this.#loadingRest) this.#loadingRest = null;
+    if (!page || rest !== this.queue.rest) return;
+    this.#setQueue(queues.extend(this.queue, page.items, page.next));
+    this.#refill();
   }
 
   playEntry(key: number): void {
     const index = this.queue.entries.findIndex((entry) => entry.key === key);
     if (index < 0) return;
+    this.#choices += 1;
     this.#jump(index);
     this.#picked = true;
   }
@@ -198,15 +258,17 @@ export class Player {
   }
 
   next(): void {
-    const index = queues.afterSkip(this.queue);
+    const index = this.#afterSkip(this.queue);
     if (index === null) this.stop();
-    else this.#jump(index);
+    else if (this.#isAvailable(this.queue.entries[index]) || !kept.has(this.song!.id)) this.#jump(index);
+    else toast(t('queue.no_downloads'));
   }
 
   /** To the beginning of the song, or to the one before when it has just begun. */
   previous(): void {
     if (this.timeS > backToStartS) this.seek(0);
-    else this.#jump(queues.beforeSkip(this.queue));
+    else if (connection.reachable || !this.song || kept.songs.length === 0) this.#jump(queues.beforeSkip(this.queue));
+    else this.#jump(queues.nearest(this.queue, -1, (entry) => this.#isAvailable(entry)) ?? this.queue.index);
   }
 
   setSleep(sleep: Sleep): void {
@@ -243,8 +305,23 @@ export class Player {
       deck.element.addEventListener('error', () => deck === this.#deck && this.#failed());
       deck.element.addEventListener('waiting', () => deck === this.#deck && (this.waiting = this.playing));
       deck.element.addEventListener('playing', () => deck === this.#deck && this.#sounding());
+      deck.element.addEventListener('pause', () => deck === this.#deck && this.#isPausedFromOutside && this.pause());
+      deck.element.addEventListener('play', () => deck === this.#deck && !this.playing && !deck.element.paused && this.play());
     }
+    // iOS interrupts the audio graph for a call, and may let the element run on in silence.
+    let wasRunning = this.#context.state === 'running';
+    this.#context.onstatechange = () => {
+      const running = this.#context!.state === 'running';
+      if (wasRunning && !running && this.playing) this.pause();
+      wasRunning = running;
+    };
     this.#watch ??= setInterval(() => this.#look(), watchMs);
+  }
+
+  /** By a phone call, unplugged headphones or another app. An element also pauses at its end and after an error. */
+  get #isPausedFromOutside(): boolean {
+    const { paused, ended, error } = this.#deck!.element;
+    return this.playing && paused && !ended && !error;
   }
 
   get #outputGain(): number {
@@ -259,6 +336,7 @@ export class Player {
 
   #setQueue(queue: queues.Queue): void {
     this.queue = queue;
+    this.#superseded = false;
     this.#handover = void clearTimeout(this.#handover);
     for (const deck of this.#decks) deck.replan();
     const idle = this.#idle;
@@ -269,8 +347,26 @@ export class Player {
 
   #followingEntry(after = this.entry): queues.Entry | null {
     if (this.sleep.kind === 'end') return null;
-    const index = queues.following({ ...this.queue, index: this.queue.entries.findIndex(({ key }) => key === after?.key) });
+    const index = this.#following({ ...this.queue, index: this.queue.entries.findIndex(({ key }) => key === after?.key) });
     return index === null ? null : this.queue.entries[index];
+  }
+
+  /** While no node is reachable: the downloads, and a song that is prefetched. */
+  #isAvailable({ key, song }: queues.Entry): boolean {
+    return connection.reachable || kept.has(song.id) || (this.#idle?.holds(key) ?? false);
+  }
+
+  /** Passes over songs that are not available, if one that is comes later. */
+  #afterSkip(queue: queues.Queue): number | null {
+    return queues.nearest(queue, 1, (entry) => this.#isAvailable(entry)) ?? queues.afterSkip(queue);
+  }
+
+  #following(queue: queues.Queue): number | null {
+    return queue.index < 0 || queue.repeat === 'one' ? queues.following(queue) : this.#afterSkip(queue);
+  }
+
+  #refill(): void {
+    if (queues.upcoming(this.queue) < upcomingMin) void this.loadMore();
   }
 
   #jump(index: number): void {
@@ -320,9 +416,12 @@ export class Player {
     media.showSong(this);
     media.showPosition(this);
     this.#save();
+    this.#refill();
   }
 
   #startElement(deck: Deck): void {
+    this.#superseded = false;
+    this.#tabs.postMessage('playing');
     this.#progressAt = performance.now();
     deck.element.play().catch((error: DOMException) => {
       // AbortError: something else was loaded meanwhile. Failures to load come as "error" events.
@@ -359,7 +458,7 @@ export class Player {
       this.pause();
     }
     if (!this.playing) return;
-    if (performance.now() - this.#progressAt > stallMs) return this.#failed();
+    if (performance.now() - this.#progressAt > stallMs) return this.#isPausedFromOutside ? this.pause() : this.#failed();
     if (performance.now() - this.#savedAt > saveMs) this.#save();
     if (deck.continues || this.#isCutOff(deck.durationS)) return;
     if (deck.leftS < prefetchS) this.#prefetch();
@@ -411,7 +510,8 @@ export class Player {
   /** The active deck plays the following entry already. */
   #advance(): void {
     this.#handover = undefined;
-    this.queue = { ...this.queue, index: queues.following(this.queue) ?? this.queue.index };
+    const index = this.queue.entries.findIndex(({ key }) => key === this.#deck!.key);
+    if (index >= 0) this.queue = { ...this.queue, index };
     this.#entered(0);
   }
 
@@ -421,6 +521,7 @@ export class Player {
     this.#retries = 0;
     this.#wasServed = false;
     this.#unplayable = 0;
+    if (this.#deck!.fellBack && this.song) void kept.convert(this.song);
     media.showPosition(this);
   }
 
@@ -432,7 +533,7 @@ export class Player {
       return this.#failed();
     }
     const sleeps = this.sleep.kind === 'end';
-    const index = sleeps ? queues.afterSkip(this.queue) : queues.following(this.queue);
+    const index = sleeps ? this.#afterSkip(this.queue) : this.#following(this.queue);
     if (sleeps) this.sleep = { kind: 'off' };
     if (index === null) return this.stop();
     this.#setQueue({ ...this.queue, index });
@@ -446,7 +547,7 @@ export class Player {
     this.#progressAt = performance.now();
     const { code } = deck.element.error ?? {};
     const undecodable = code === MediaError.MEDIA_ERR_DECODE;
-    if (undecodable && deck.transcoding) return this.#skipUnplayable();
+    if (undecodable && deck.transcoding) return this.#fallBack();
     if (this.#retries >= retriesMs.length) {
       this.pause();
       this.trouble = 'unreachable';
@@ -462,18 +563,41 @@ export class Player {
       const verdict = (refused || undecodable) && !spliced ? await probeAudio(song, deck.transcoding) : 'unreachable';
       if (deck !== this.#deck || deck.key !== key || !this.playing) return;
       if (verdict === 'refused') return this.#skipUnplayable();
-      // The connection may have just come back, so the original gets a second chance.
-      const unsupported = verdict === 'served' && (undecodable || this.#wasServed);
+      if (verdict === 'unreachable' && this.#skipToDownload()) return;
+      // The connection may have just come back, so each format gets a second chance.
+      if (verdict === 'served' && (undecodable || this.#wasServed)) return this.#fallBack();
       this.#wasServed = verdict === 'served';
-      deck.reload(this.timeS, unsupported || deck.transcoding ? 'transcoded' : 'plain');
-      this.#startElement(deck);
+      this.#reload(deck.retryMode);
     }, retriesMs[this.#retries++]);
+  }
+
+  #reload(mode: Mode): void {
+    this.#deck!.reload(this.timeS, mode);
+    this.#startElement(this.#deck!);
+  }
+
+  /** The browser cannot decode what the deck has loaded. */
+  #fallBack(): void {
+    const mode = this.#deck!.fallbackMode;
+    if (!mode) return this.#skipUnplayable();
+    this.#wasServed = false;
+    this.#retries = 0;
+    this.#reload(mode);
+  }
+
+  /** Leaves a song that cannot start without a node, if a download comes later in the queue. */
+  #skipToDownload(): boolean {
+    if (connection.reachable || this.#picked || this.timeS > 0 || (kept.has(this.song!.id) && !this.#deck!.fellBack)) return false;
+    const index = queues.nearest(this.queue, 1, ({ song }) => kept.has(song.id) && song.id !== this.song!.id);
+    if (index === null || (this.#unplayable += 1) >= this.queue.entries.length) return false;
+    this.#jump(index);
+    return true;
   }
 
   /** Goes on with the next song, unless nothing in the queue can be played. */
   #skipUnplayable(): void {
     this.#unplayable += 1;
-    const index = queues.afterSkip(this.queue);
+    const index = this.#afterSkip(this.queue);
     if (this.#picked || index === null || this.#unplayable >= this.queue.entries.length) {
       this.pause();
       this.trouble = 'unplayable';
@@ -485,7 +609,7 @@ export class Player {
 
   #save(): void {
     this.#savedAt = performance.now();
-    saveQueue({ queue: this.queue, timeS: this.timeS });
+    if (!this.#superseded) this.#saved?.save({ queue: this.queue, timeS: this.timeS });
   }
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // What is played, in which order. Pure: every function returns a new queue.
+import type { Query } from '../api/client';
 import type { Song } from '../api/types';
 
 export type Repeat = 'off' | 'all' | 'one';
@@ -10,6 +11,17 @@ export interface Entry {
   song: Song;
 }
 
+/** The part of a list that is not loaded yet: a query of /songs, and where it goes on. */
+export interface Rest {
+  query: Query;
+  cursor: string | null;
+}
+
+export interface SongList {
+  songs: Song[];
+  rest?: Rest | null;
+}
+
 export interface Queue {
   entries: Entry[];
   /** Of the song that plays; -1 when there is none. */
@@ -18,12 +30,15 @@ export interface Queue {
   /** Keys in the order before shuffling; null when not shuffled. */
   unshuffled: number[] | null;
   nextKey: number;
+  rest: Rest | null;
 }
 
 export type Random = () => number;
 
-export const emptyQueue: Queue = { entries: [], index: -1, repeat: 'off', unshuffled: null, nextKey: 1 };
-const lengthMax = 2_000;
+export const emptyQueue: Queue = { entries: [], index: -1, repeat: 'off', unshuffled: null, nextKey: 1, rest: null };
+/** As long as the longest playlist. */
+export const lengthMax = 10_000;
+export const restPageSize = 200;
 
 export const currentEntry = (queue: Queue): Entry | null => queue.entries[queue.index] ?? null;
 
@@ -36,7 +51,7 @@ function shuffled<T>(items: readonly T[], random: Random): T[] {
   return result;
 }
 
-function spliced<T>(items: readonly T[], at: number, without: number, ...added: T[]): T[] {
+function spliced<T>(items: readonly T[], at: number, without: number, added: T[] = []): T[] {
   return [...items.slice(0, at), ...added, ...items.slice(at + without)];
 }
 
@@ -44,22 +59,44 @@ function entriesFor(queue: Queue, songs: Song[]): Entry[] {
   return songs.map((song, index) => ({ key: queue.nextKey + index, song }));
 }
 
+/** The whole list, also the part before the letter that `start` jumped to. */
+export const inRandomOrder = (query: Query, random: Random): Query =>
+  ({ ...query, start: null, order: 'random', seed: Math.floor(random() * 1e6) });
+
 /** Replaces what was queued by these songs, beginning with the one at `index`. */
-export function playAll(queue: Queue, songs: Song[], index: number, random: Random): Queue {
-  const from = Math.max(0, Math.min(index, songs.length - 1) - lengthMax / 2);
+export function playAll(queue: Queue, songs: Song[], index: number, random: Random, rest: Rest | null = null): Queue {
+  const from = Math.max(0, Math.min(index - lengthMax / 2, songs.length - lengthMax));
   const entries = entriesFor(queue, songs.slice(from, from + lengthMax));
-  const replaced = { ...queue, entries, index: index - from, unshuffled: null, nextKey: queue.nextKey + entries.length };
+  const replaced = { ...queue, entries, index: index - from, unshuffled: null, nextKey: queue.nextKey + entries.length, rest };
   return queue.unshuffled ? shuffle(replaced, random) : replaced;
 }
 
+/** Drops played songs, oldest first, as far as `count` more need the room. */
+function withRoom(queue: Queue, count: number): Queue {
+  const dropped = Math.min(queue.index, queue.entries.length + count - lengthMax);
+  if (dropped <= 0) return queue;
+  const entries = queue.entries.slice(dropped);
+  const keys = new Set(entries.map(({ key }) => key));
+  return { ...queue, entries, index: queue.index - dropped, unshuffled: queue.unshuffled?.filter((key) => keys.has(key)) ?? null };
+}
+
+export const upcoming = (queue: Queue): number => queue.entries.length - queue.index - 1;
+
+/** Appends a page of the queue's rest, without the songs that it has already. */
+export function extend(queue: Queue, songs: Song[], cursor: string | null): Queue {
+  const queued = new Set(queue.entries.map(({ song }) => song.id));
+  const longer = add(queue, songs.filter(({ id }) => !queued.has(id)), 'last');
+  return { ...longer, rest: queue.rest && cursor !== null ? { ...queue.rest, cursor } : null };
+}
+
 /** Puts songs behind the one that plays, or at the end. */
-export function add(queue: Queue, songs: Song[], where: 'next' | 'last'): Queue {
-  const room = songs.slice(0, Math.max(0, lengthMax - queue.entries.length));
-  const added = entriesFor(queue, room);
+export function add(before: Queue, songs: Song[], where: 'next' | 'last'): Queue {
+  const queue = withRoom(before, songs.length);
+  const added = entriesFor(queue, songs.slice(0, Math.max(0, lengthMax - queue.entries.length)));
   const at = where === 'next' ? queue.index + 1 : queue.entries.length;
   return {
     ...queue,
-    entries: spliced(queue.entries, at, 0, ...added),
+    entries: spliced(queue.entries, at, 0, added),
     index: queue.index < 0 && added.length > 0 ? 0 : queue.index,
     unshuffled: queue.unshuffled && [...queue.unshuffled, ...added.map((entry) => entry.key)],
     nextKey: queue.nextKey + added.length,
@@ -79,14 +116,14 @@ export function move(queue: Queue, from: number, to: number): Queue {
   const entry = queue.entries[from];
   if (!entry || to < 0 || to >= queue.entries.length) return queue;
   const playing = currentEntry(queue);
-  const entries = spliced(spliced(queue.entries, from, 1), to, 0, entry);
+  const entries = spliced(spliced(queue.entries, from, 1), to, 0, [entry]);
   return { ...queue, entries, index: playing ? entries.indexOf(playing) : -1 };
 }
 
 /** Only what plays remains. */
 export function clear(queue: Queue): Queue {
   const playing = currentEntry(queue);
-  return { ...queue, entries: playing ? [playing] : [], index: playing ? 0 : -1, unshuffled: null };
+  return { ...queue, entries: playing ? [playing] : [], index: playing ? 0 : -1, unshuffled: null, rest: null };
 }
 
 /** The songs to come in any order; what plays goes first, so that all the others come. */
@@ -101,6 +138,7 @@ export function shuffle(queue: Queue, random: Random): Queue {
     entries: playing ? [playing, ...others] : others,
     index: playing ? 0 : -1,
     unshuffled: queue.entries.map((entry) => entry.key),
+    rest: queue.rest && queue.rest.query.order !== 'random' ? { query: inRandomOrder(queue.rest.query, random), cursor: null } : queue.rest,
   };
 }
 
@@ -127,6 +165,17 @@ export function afterSkip(queue: Queue): number | null {
 export function beforeSkip(queue: Queue): number {
   if (queue.index > 0) return queue.index - 1;
   return queue.repeat === 'all' ? queue.entries.length - 1 : 0;
+}
+
+/** The nearest entry after (1) or before (-1) the current one that `wanted` accepts. Wraps around when repeating. */
+export function nearest(queue: Queue, step: 1 | -1, wanted: (entry: Entry) => boolean): number | null {
+  const { length } = queue.entries;
+  for (let distance = 1; distance <= length; distance += 1) {
+    const index = queue.index + step * distance;
+    if (queue.repeat === 'off' && (index < 0 || index >= length)) break;
+    if (wanted(queue.entries[(index + length) % length])) return (index + length) % length;
+  }
+  return null;
 }
 
 export const nextRepeat: Record<Repeat, Repeat> = { off: 'all', all: 'one', one: 'off' };

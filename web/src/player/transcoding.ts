@@ -11,6 +11,12 @@ const losslessFormats = ['flac', 'alac', 'wav', 'aiff', 'wavpack', 'ape', 'dsf',
 
 export const isLossless = (song: Song): boolean => losslessFormats.includes(song.format);
 
+/** Safari, and every browser on iOS. */
+export const isWebKit = (): boolean => globalThis.navigator?.vendor?.startsWith('Apple') ?? false;
+
+/** What every browser plays, with or without byte ranges. */
+export const mp3 = (limit: number | null): Transcoding => ({ format: 'mp3', bitrate: limit ?? fallbackKbps });
+
 /** The type to pass to canPlayType(): for a bare container, browsers say "maybe" without having the codec. */
 export function mediaType({ format, content_type }: Song): string {
   return ['alac', 'vorbis', 'opus'].includes(format) && !content_type.includes('codecs')
@@ -28,7 +34,7 @@ export function bitRateLimit(): number | null {
   return exempt ? null : kbps[preferences.quality];
 }
 
-/** Null for the original. `force`: the browser claimed to play the original and failed. Pure. */
+/** Null for the original. `force`: the browser claimed to play the original and failed. */
 export function transcodingFor(
   song: Song,
   limit: number | null,
@@ -37,16 +43,15 @@ export function transcodingFor(
 ): Transcoding | null {
   const tooLarge = limit !== null && (song.bit_rate ?? (song.size * 8000) / song.duration_ms) > limit * 1100;
   if (!force && !tooLarge && canPlay(mediaType(song))) return null;
+  // WebKit claims FLAC and Opus, but fails on them in a stream that has no byte ranges.
+  if (isWebKit()) return mp3(limit);
   if (limit === null && isLossless(song) && canPlay('audio/flac')) return { format: 'flac' };
-  return { format: canPlay('audio/ogg; codecs="opus"') ? 'opus' : 'mp3', bitrate: limit ?? fallbackKbps };
+  return canPlay('audio/ogg; codecs="opus"') ? { format: 'opus', bitrate: limit ?? fallbackKbps } : mp3(limit);
 }
 
-/** Downloads use MP3, in which every browser can seek without an index. */
-export function downloadTranscoding(song: Song): Transcoding | null {
-  const chosen = transcodingFor(
-    song,
-    bitRateLimit(),
-    (type) => document.createElement('audio').canPlayType(type) !== '',
-  );
-  return chosen && { format: 'mp3', bitrate: chosen.bitrate ?? fallbackKbps };
+/** Lossy downloads use MP3, in which every browser can seek without an index. */
+export function downloadTranscoding(song: Song, force = false): Transcoding | null {
+  const limit = bitRateLimit();
+  const chosen = transcodingFor(song, limit, (type) => document.createElement('audio').canPlayType(type) !== '', force);
+  return chosen?.format === 'opus' ? mp3(limit) : chosen;
 }

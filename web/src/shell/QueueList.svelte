@@ -1,47 +1,122 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later
-  The songs to come; they can be dragged, or moved by the keyboard. -->
+  The whole queue, of which only the rows in view are in the page. A handle moves a song, by pointer or arrow keys. -->
 <script lang="ts">
-  import ArrowDown from '@lucide/svelte/icons/arrow-down';
-  import ArrowUp from '@lucide/svelte/icons/arrow-up';
+  import Grip from '@lucide/svelte/icons/grip-vertical';
   import X from '@lucide/svelte/icons/x';
+  import { tick, untrack } from 'svelte';
   import { clock, joined, songCount, span } from '../format';
   import { t } from '../i18n/index.svelte';
+  import { connection } from '../library/connection.svelte';
+  import { kept } from '../library/kept.svelte';
   import { movementFirst } from '../library/works';
   import { player } from '../player/player.svelte';
   import Cover from '../ui/Cover.svelte';
   import { openDialog } from '../ui/dialogs.svelte';
   import Playing from '../ui/Playing.svelte';
+  import { windowOf } from '../ui/window';
 
-  const shownMax = 100;
-  let dragged = $state<number | null>(null);
-  let over = $state<number | null>(null);
+  const rowHeight = 56;
+  const spare = 6;
+  const playedShown = 3;
+  /** Dragging this near the edge of the scrolling panel scrolls it. */
+  const edge = { size: 56, speed: 0.25 };
+
+  let list: HTMLElement;
+  let top = $state(0);
+  let viewHeight = $state(0);
+  let showsPlayed = $state(false);
+  let drag = $state.raw<{ key: number; y: number; to: number | null } | null>(null);
+  let announcement = $state('');
 
   const entries = $derived(player.queue.entries);
-  const from = $derived(Math.max(0, player.queue.index - 3));
-  const shown = $derived(entries.slice(from, from + shownMax));
+  const from = $derived(showsPlayed ? 0 : Math.max(0, player.queue.index - playedShown));
+  const shown = $derived(windowOf(top, viewHeight, rowHeight, entries.length - from, spare));
   const left = $derived(entries.slice(player.queue.index + 1));
   const leftMs = $derived(left.reduce((sum, entry) => sum + entry.song.duration_ms, 0));
+  const indexOf = (key: number) => entries.findIndex((entry) => entry.key === key);
 
-  function drop(at: number) {
-    if (dragged !== null) player.move(dragged, at);
-    dragged = over = null;
+  function look() {
+    top = -list.getBoundingClientRect().top;
+    viewHeight = innerHeight;
+  }
+  // The dialog around the list opens, and so gets its layout, after this effect.
+  $effect(() => {
+    const observer = new ResizeObserver(look);
+    observer.observe(list);
+    return () => observer.disconnect();
+  });
+  $effect(() => {
+    if (from + shown.last >= entries.length) untrack(() => void player.loadMore());
+  });
+
+  function scroller(): Element {
+    for (let parent = list.parentElement; parent; parent = parent.parentElement)
+      if (parent.scrollHeight > parent.clientHeight && /auto|scroll/.test(getComputedStyle(parent).overflowY)) return parent;
+    return document.documentElement;
+  }
+
+  // The list captures the pointer, because the dragged row leaves the page when it scrolls out of view.
+  function grab(event: PointerEvent, key: number) {
+    if (event.button !== 0) return;
+    list.setPointerCapture(event.pointerId);
+    drag = { key, y: event.clientY, to: null };
+    requestAnimationFrame(() => scrollAtEdges(scroller()));
+  }
+  function follow(y: number) {
+    if (!drag) return;
+    const row = Math.floor((y - list.getBoundingClientRect().top) / rowHeight);
+    drag = { ...drag, y, to: Math.max(from, Math.min(entries.length - 1, from + row)) };
+  }
+  function scrollAtEdges(panel: Element) {
+    if (!drag || !list?.isConnected) return;
+    if (drag.to !== null) {
+      const box = panel.getBoundingClientRect();
+      const [upper, lower] = [Math.max(0, box.top) + edge.size, Math.min(innerHeight, box.bottom) - edge.size];
+      panel.scrollBy(0, edge.speed * (Math.min(0, drag.y - upper) + Math.max(0, drag.y - lower)));
+      follow(drag.y);
+    }
+    requestAnimationFrame(() => scrollAtEdges(panel));
+  }
+  function drop() {
+    if (drag && drag.to !== null) player.move(indexOf(drag.key), drag.to);
+    drag = null;
+  }
+
+  async function moveByKey(event: KeyboardEvent, at: number) {
+    const wanted = { ArrowUp: at - 1, ArrowDown: at + 1, Home: player.queue.index + 1, End: Infinity }[event.key];
+    if (wanted === undefined) return;
+    event.preventDefault();
+    event.stopPropagation();
+    const to = Math.max(from, Math.min(entries.length - 1, wanted));
+    const { title } = entries[at].song;
+    player.move(at, to);
+    if (Math.abs(to - at) > 1) scroller().scrollBy(0, (to - at) * rowHeight);
+    look();
+    await tick();
+    list.querySelector<HTMLElement>(`[aria-posinset="${to + 1}"] .handle`)?.focus();
+    announcement = t('playlist.moved', { title, n: to + 1, of: entries.length });
   }
 </script>
 
+<svelte:window onscrollcapture={look} onresize={look} />
+
 <div class="head">
-  <span class="muted">{left.length > 0 ? joined(t('queue.left'), songCount(left.length), span(leftMs)) : t('queue.none_left')}</span>
+  <span class="muted">{left.length > 0 ? joined(t('queue.left'), songCount(left.length), player.queue.rest ? t('queue.more') : span(leftMs)) : t('queue.none_left')}</span>
   <span class="toolbar">
+    {#if from > 0}<button class="chip" onclick={() => (showsPlayed = true)}>{t('queue.played')}</button>{/if}
     <button class="chip" onclick={() => openDialog(import('../playlists/AddDialog.svelte'), { songs: entries.map(({ song }) => song) })}>{t('playlist.add')}</button>
     {#if left.length > 0}<button class="chip" onclick={() => player.clear()}>{t('queue.clear')}</button>{/if}
   </span>
 </div>
-<ol aria-label={t('queue.label')}>
-  {#each shown as entry, index (entry.key)}
-    {@const at = from + index}
+<ol bind:this={list} aria-label={t('queue.label')} style:height="{(entries.length - from) * rowHeight}px"
+  onpointermove={(event) => follow(event.clientY)} onpointerup={drop} onpointercancel={() => (drag = null)}>
+  {#each entries.slice(from + shown.first, from + shown.last) as entry, index (entry.key)}
+    {@const at = from + shown.first + index}
     {@const playing = at === player.queue.index}
-    <li class:past={at < player.queue.index} class:over={over === at} draggable="true"
-      ondragstart={() => (dragged = at)} ondragover={(event) => { event.preventDefault(); over = at; }}
-      ondragend={() => (dragged = over = null)} ondrop={() => drop(at)}>
+    {@const moved = drag?.to === at ? at - indexOf(drag.key) : 0}
+    <li aria-setsize={entries.length} aria-posinset={at + 1} style:height="{rowHeight}px" style:top="{(at - from) * rowHeight}px"
+      class:dim={at < player.queue.index || (!connection.reachable && !kept.has(entry.song.id))}
+      class:lifted={drag?.key === entry.key} class:before={moved < 0} class:after={moved > 0}>
       <span class="cover">
         <Cover song={entry.song.cover_hash ? entry.song.id : null} version={entry.song.cover_hash} seed={entry.song.album_id ?? entry.song.artist_id} size={42} --cover-radius="7px" />
         {#if playing}<span class="mark"><Playing paused={!player.playing} /></span>{/if}
@@ -51,15 +126,16 @@
           aria-label={t('song.play', { title: movementFirst(entry.song.title), artist: entry.song.artist })}>{movementFirst(entry.song.title)}</button>
         <span class="cut muted small">{entry.song.artist}</span>
       </span>
+      <span class="figures muted small time">{clock(entry.song.duration_ms / 1000)}</span>
       <span class="tools">
-        <button class="icon" disabled={at === 0} aria-label={t('queue.up', { title: entry.song.title })} onclick={() => player.move(at, at - 1)}><ArrowUp size={17} /></button>
-        <button class="icon" disabled={at === entries.length - 1} aria-label={t('queue.down', { title: entry.song.title })} onclick={() => player.move(at, at + 1)}><ArrowDown size={17} /></button>
         <button class="icon" aria-label={t('queue.remove', { title: entry.song.title })} onclick={() => player.remove(entry.key)}><X size={17} /></button>
+        <button class="icon handle" aria-label={t('playlist.move', { title: entry.song.title })} title={t('playlist.move.how')}
+          onpointerdown={(event) => grab(event, entry.key)} onkeydown={(event) => moveByKey(event, at)}><Grip size={18} /></button>
       </span>
-      <span class="figures muted small">{clock(entry.song.duration_ms / 1000)}</span>
     </li>
   {/each}
 </ol>
+<p class="hidden" role="status">{announcement}</p>
 
 <style>
   .head {
@@ -71,25 +147,35 @@
     min-height: 36px;
     margin-bottom: 8px;
   }
-  li {
+  ol {
     position: relative;
+    overflow-anchor: none;
+    user-select: none;
+  }
+  li {
+    position: absolute;
+    inset-inline: 0;
     display: grid;
-    grid-template-columns: 42px minmax(0, 1fr) auto 44px;
+    grid-template-columns: 42px minmax(0, 1fr) auto auto;
     align-items: center;
     gap: 12px;
-    min-height: 56px;
     padding: 0 8px;
     border-radius: var(--radius-small);
   }
+  .lifted,
   li:hover,
   li:focus-within {
     background: var(--line);
   }
-  .past {
+  .dim .cover,
+  .dim .names button {
     opacity: 0.7;
   }
-  .over {
+  .before {
     box-shadow: inset 0 2px 0 var(--accent);
+  }
+  .after {
+    box-shadow: inset 0 -2px 0 var(--accent);
   }
   .cover {
     position: relative;
@@ -130,8 +216,12 @@
     opacity: 1;
   }
   .tools .icon {
-    width: 32px;
-    height: 36px;
+    width: 36px;
+    height: 44px;
+  }
+  .handle {
+    cursor: grab;
+    touch-action: none;
   }
   .small {
     font-size: 13.5px;
@@ -141,7 +231,12 @@
     .tools {
       opacity: 1;
     }
-    .tools .icon:not(:last-child) {
+  }
+  @media (max-width: 480px) {
+    li {
+      grid-template-columns: 42px minmax(0, 1fr) auto;
+    }
+    .time {
       display: none;
     }
   }

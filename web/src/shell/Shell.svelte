@@ -4,8 +4,10 @@
   import type { Snippet } from 'svelte';
   import { t } from '../i18n/index.svelte';
   import { connection } from '../library/connection.svelte';
+  import Unreachable from '../library/Unreachable.svelte';
   import { startSync } from '../personal/sync.svelte';
   import { player } from '../player/player.svelte';
+  import { closeOnBack } from '../router.svelte';
   import { session } from '../session.svelte';
   import { currentDialog } from '../ui/dialogs.svelte';
   import Toasts from '../ui/Toasts.svelte';
@@ -21,6 +23,8 @@
   const dialog = $derived(currentDialog());
 
   startSync(session.originalName!);
+  const covered = $derived(open && player.song !== null);
+  $effect(() => (covered ? closeOnBack(() => (open = false)) : undefined));
 </script>
 
 <svelte:window onkeydown={(event) => shortcuts(event, { nowPlaying: () => (open = !open) })} onclick={releaseClicked} />
@@ -29,7 +33,7 @@
 <Sidebar />
 <div class="side">
   <TopBar />
-  {#if !connection.reachable}<p class="offline" role="status">{t('state.offline')} <a href="kept">{t('nav.kept')}</a></p>
+  {#if !connection.reachable}<p class="offline" role="status"><Unreachable /></p>
   {:else if !connection.replicated}<p class="offline" role="status">{t('state.unreplicated')}</p>{/if}
   <main id="main" tabindex="-1" class:docked={player.song}>{@render children()}</main>
 </div>
@@ -69,8 +73,5 @@
     border-radius: var(--radius);
     background: var(--surface);
     color: var(--warn);
-  }
-  .offline a {
-    text-decoration: underline;
   }
 </style>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // What this browser remembers, shared by the page and its service worker (IndexedDB).
-import type { Playlist } from '../api/personal';
+import type { Annotation, Playlist } from '../api/personal';
 import type { Session, Song } from '../api/types';
 
 /** A song that can be heard without any node; its bytes are in the cache of `kept.ts`. */
@@ -29,6 +29,9 @@ interface Settings {
   playlistOnly: string[];
   session: Session;
   nodes: RememberedNode[];
+  /** By user, as JSON. */
+  [name: `queue/${string}`]: string;
+  [name: `annotations/${string}`]: [key: string, annotation: Annotation][];
 }
 
 let opened: Promise<IDBDatabase> | undefined;
@@ -68,6 +71,17 @@ export async function setting<K extends keyof Settings>(name: K): Promise<Settin
 }
 export async function setSetting<K extends keyof Settings>(name: K, value: Settings[K] | undefined): Promise<void> {
   await write('settings', (settings) => (value === undefined ? settings.delete(name) : settings.put(value, name)));
+}
+
+/** Changes a setting in one transaction, so that no other tab writes in between. Resolves to the new value. */
+export async function updateSetting<K extends keyof Settings>(
+  name: K,
+  change: (stored: Settings[K] | undefined) => Settings[K] | undefined,
+): Promise<Settings[K] | undefined> {
+  const settings = await store('settings', 'readwrite');
+  const value = change(await settled(settings.get(name)));
+  await settled<unknown>((value === undefined ? settings.delete(name) : settings.put(value, name)) as IDBRequest);
+  return value;
 }
 
 export async function keptSongs(): Promise<KeptSong[]> {

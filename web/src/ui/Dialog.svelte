@@ -3,6 +3,7 @@
 <script lang="ts">
   import type { Snippet } from 'svelte';
   import { t } from '../i18n/index.svelte';
+  import { closeOnBack } from '../router.svelte';
   import { errorText } from './attempt';
   import { closeDialog } from './dialogs.svelte';
 
@@ -21,6 +22,7 @@
   let problem = $state('');
 
   $effect(() => dialog.showModal());
+  $effect(() => closeOnBack(() => dialog.close()));
 
   async function submit(event: SubmitEvent) {
     event.preventDefault();

@@ -8,6 +8,7 @@
   import type { ApiError } from '../api/client';
   import { t } from '../i18n/index.svelte';
   import { problemText } from '../i18n/problem';
+  import { unreachableAdvice } from '../library/connection.svelte';
 
   interface Props {
     loading?: boolean;
@@ -32,7 +33,7 @@
   <div class="state" role="alert">
     {#if error.unreachable}<CloudOff size={40} strokeWidth={1.4} />{:else}<TriangleAlert size={40} strokeWidth={1.4} />{/if}
     <h2>{error.unreachable ? t('state.unreachable') : error.status === 404 ? t('state.not_found') : t('state.error')}</h2>
-    <p class="muted">{error.unreachable ? t('state.unreachable.why') : problemText(error)}</p>
+    <p class="muted">{error.unreachable ? unreachableAdvice() : problemText(error)}</p>
     <div class="actions">
       {#if retry && error.status !== 404}<button type="button" class="button" onclick={retry}>{t('state.retry')}</button>{/if}
       {#if error.unreachable}<a class="button" href="kept">{t('nav.kept')}</a>{/if}

@@ -72,6 +72,7 @@ it('shows the nodes, where the song is stored, and who dies and who joins', asyn
   await page.getByRole('button', { name: 'Invite a node' }).click();
   expect(await page.getByRole('textbox', { name: 'Command' }).inputValue()).toContain('--join');
   await page.keyboard.press('Escape');
+  await page.locator('dialog').waitFor({ state: 'detached' });
   await page.goBack();
   await third.kill();
   await row('node3').getByText(/Not responding|Offline/).waitFor();

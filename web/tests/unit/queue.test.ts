@@ -24,10 +24,10 @@ describe('the queue', () => {
   });
 
   it('keeps a window of a very long list, around the chosen song', () => {
-    const many = Array.from({ length: 5000 }, (_, index) => song(String(index)));
-    const queue = queues.playAll(queues.emptyQueue, many, 4000, never);
-    expect(queue.entries.length).toBe(2000);
-    expect(playing(queue)).toBe('4000');
+    const many = Array.from({ length: 25_000 }, (_, index) => song(String(index)));
+    const queue = queues.playAll(queues.emptyQueue, many, 24_000, never);
+    expect(queue.entries.length).toBe(10_000);
+    expect(playing(queue)).toBe('24000');
   });
 
   it('stops at its end, or begins again, or stays', () => {

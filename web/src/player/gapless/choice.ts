@@ -2,7 +2,7 @@
 // Decides which songs can be spliced, and how their audio gets into a SourceBuffer.
 import type { Song } from '../../api/types';
 import { kept } from '../../library/kept.svelte';
-import { bitRateLimit, isLossless, transcodingFor } from '../transcoding';
+import { bitRateLimit, isLossless, isWebKit, transcodingFor } from '../transcoding';
 
 export interface Feed {
   /** The SourceBuffer's type. */
@@ -22,8 +22,7 @@ const remuxTypes: Record<string, string[] | undefined> = {
 const scanBytesMax: Record<string, number | undefined> = { flac: 4e6, mp3: 16e6 };
 
 /** WebKit is left out: Media Source through Web Audio is untested there, and a failure would be silence without an error. */
-const supports = (type: string) =>
-  !navigator.vendor?.startsWith('Apple') && (globalThis.MediaSource?.isTypeSupported(type) ?? false);
+const supports = (type: string) => !isWebKit() && (globalThis.MediaSource?.isTypeSupported(type) ?? false);
 
 /** Null if the song has to play in an element of its own. */
 export function feedFor(song: Song, atS: number): Feed | null {
