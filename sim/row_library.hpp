@@ -44,6 +44,7 @@ class RowLibrary final : public core::MusicLibrary {
                                                  Deadline) override {
     co_return missing();
   }
+  Async<core::Image> artist_picture(core::ArtistId, std::uint32_t, Deadline) override { co_return missing(); }
   Async<core::Image> cover(core::SongId, std::uint32_t, Deadline) override { co_return missing(); }
   Async<std::string> lyrics(core::SongId, Deadline) override { co_return missing(); }
   Async<core::DerivedFacts> derived_facts(core::SongId, Deadline) override { co_return missing(); }

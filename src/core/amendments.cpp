@@ -40,11 +40,25 @@ void apply_amendment(const Amendment& amendment, Song& song) {
     song.cover = Digest::parse(value);
   } else if (field == kLyricsField) {
     song.lyrics = Digest::parse(value);
+  } else if (field == kArtistPictureField) {
+    song.artist_picture = Digest::parse(value);
   } else if (field == kStreamField && song.generation == 0) {
     song.stream = Digest::parse(value);
   } else if (field == kRemovedField && !value.empty()) {
     song.removed = removal_date(amendment);
   }
+}
+
+/// A node that does not know `album_artists` renames the album artist and leaves the list as it was.
+bool has_stale_album_artists(const Song& song) {
+  if (song.tags.album_artists.empty()) return false;
+  const auto* credit = find_amendment(song, "album_artist");
+  if (credit == nullptr || !credit->from_user()) return false;
+  const auto* list = find_amendment(song, "album_artists");
+  if (list != nullptr && list->from_user() && list->stamp >= credit->stamp) return false;
+  const auto shown = normalise(credit->value);
+  return std::ranges::none_of(song.tags.album_artists,
+                              [&](const std::string& name) { return shown.contains(normalise(name)); });
 }
 
 }  // namespace
@@ -121,6 +135,7 @@ Song amended(const Song& song, std::span<const Amendment> more) {
   for (const auto& amendment : overlay->amendments) {
     if (find_amendment(result, amendment.field) == &amendment) apply_amendment(amendment, result);
   }
+  if (has_stale_album_artists(result)) result.tags.album_artists.clear();
   return result;
 }
 

@@ -55,9 +55,10 @@ struct Amendment {
   friend auto operator<=>(const Amendment&, const Amendment&) = default;
 };
 
-inline constexpr std::string_view kCoverField = "cover";      ///< a digest as text; empty = none
-inline constexpr std::string_view kLyricsField = "lyrics";    ///< likewise
-inline constexpr std::string_view kStreamField = "stream";    ///< likewise, for generation 0
+inline constexpr std::string_view kCoverField = "cover";                   ///< a digest as text; empty = none
+inline constexpr std::string_view kLyricsField = "lyrics";                 ///< likewise
+inline constexpr std::string_view kArtistPictureField = "artist_picture";  ///< likewise
+inline constexpr std::string_view kStreamField = "stream";                 ///< likewise, for generation 0
 inline constexpr std::string_view kRemovedField = "removed";  ///< the date in ms, or "1"; empty = restored
 inline constexpr std::string_view kExpiredField = "expired";  ///< the retention_of() that has ended
 inline constexpr std::string_view kParserField = "parser";  ///< its stamp is the version of the last re-read

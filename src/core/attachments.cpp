@@ -26,7 +26,9 @@ std::set<SongId> attachments_of(const Song& row) {
   const bool expired = is_expired(row);
   if (row.lyrics && !expired) ids.insert(attachment_id(*row.lyrics));
   for (const auto& amendment : amendments_of(row)) {
-    if (amendment.field != kCoverField && amendment.field != kLyricsField) continue;
+    if (amendment.field != kCoverField && amendment.field != kLyricsField &&
+        amendment.field != kArtistPictureField)
+      continue;
     const bool in_effect = !expired && find_amendment(row, amendment.field) == &amendment;
     const auto content = Digest::parse(amendment.value);
     if (content && (in_effect || !applies_to(amendment, row))) ids.insert(attachment_id(*content));

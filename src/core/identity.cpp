@@ -74,6 +74,16 @@ std::string normalise_ascii(std::string_view text) {
   return lower;
 }
 
+std::string with_replaced(std::string_view name, std::initializer_list<std::string_view> variants,
+                          char plain) {
+  std::string folded(name);
+  for (const auto variant : variants) {
+    for (auto at = folded.find(variant); at != std::string::npos; at = folded.find(variant, at))
+      folded.replace(at, variant.size(), 1, plain);
+  }
+  return folded;
+}
+
 }  // namespace
 
 std::string normalise(std::string_view utf8) {
@@ -91,18 +101,16 @@ SongId song_id(std::string_view title, std::string_view artist, std::string_view
 }
 
 std::string fold_apostrophes(std::string_view name) {
-  constexpr std::array<std::string_view, 6> kApostrophes{"’", "‘", "ʼ", "′", "´", "`"};
-  std::string folded(name);
-  for (const auto apostrophe : kApostrophes) {
-    for (auto at = folded.find(apostrophe); at != std::string::npos; at = folded.find(apostrophe, at)) {
-      folded.replace(at, apostrophe.size(), 1, '\'');
-    }
-  }
-  return folded;
+  return with_replaced(name, {"’", "‘", "ʼ", "′", "´", "`"}, '\'');
+}
+
+std::string fold_hyphens(std::string_view name) {
+  if (is_ascii(name)) return std::string(name);
+  return with_replaced(name, {"\u2010", "\u2011", "\u2012", "\u2013", "\u2014", "\u2015", "\u2212"}, '-');
 }
 
 ArtistId artist_id(std::string_view name) {
-  return unfolded_artist_id(fold_apostrophes(name));
+  return unfolded_artist_id(fold_hyphens(fold_apostrophes(name)));
 }
 
 AlbumId album_id(std::string_view album_artist, std::string_view album) {

@@ -25,7 +25,9 @@ AlbumId album_id(std::string_view album_artist, std::string_view album);
 
 /// Replaces typographic apostrophes with "'". Artists and albums are grouped by names in this form.
 std::string fold_apostrophes(std::string_view name);
-/// The same ids without that folding, as feature level 1 has them. They still decide a row's shard.
+/// Replaces typographic hyphens and dashes with "-". Artists, but not albums, are also grouped by this form.
+std::string fold_hyphens(std::string_view name);
+/// The same ids without any folding, as feature level 1 has them. They still decide a row's shard.
 ArtistId unfolded_artist_id(std::string_view name);
 AlbumId unfolded_album_id(std::string_view album_artist, std::string_view album);
 

@@ -19,16 +19,22 @@ std::optional<int> take_digits(std::string_view& text, std::size_t most) {
   return number;
 }
 
-/// "mm:ss", "mm:ss.xx" or "mm:ss:xx".
+/// "mm:ss", "mm:ss.xx", "mm:ss,xx", "mm:ss:xx" or "hh:mm:ss.xx".
 std::optional<std::chrono::milliseconds> parse_timestamp(std::string_view text) {
-  const auto minutes = take_digits(text, 4);
-  if (!minutes || !text.starts_with(':')) return std::nullopt;
-  text.remove_prefix(1);
-  const auto seconds = take_digits(text, 2);
-  if (!seconds) return std::nullopt;
-  const std::chrono::milliseconds whole = std::chrono::minutes(*minutes) + std::chrono::seconds(*seconds);
+  const bool has_hours =
+      std::ranges::count(text, ':') == 2 && text.find_first_of(".,") != std::string_view::npos;
+  const auto first = take_digits(text, 4);
+  if (!first) return std::nullopt;
+  std::chrono::seconds whole(*first);
+  for (int part = has_hours ? 2 : 1; part > 0; --part) {
+    if (!text.starts_with(':')) return std::nullopt;
+    text.remove_prefix(1);
+    const auto sixtieths = take_digits(text, 2);
+    if (!sixtieths) return std::nullopt;
+    whole = 60 * whole + std::chrono::seconds(*sixtieths);
+  }
   if (text.empty()) return whole;
-  if (text.front() != '.' && text.front() != ':') return std::nullopt;
+  if (text.find_first_of(".,:") != 0) return std::nullopt;
   const auto padded = std::string(text.substr(1)) + "000";
   if (padded.find_first_not_of("0123456789") != std::string::npos) return std::nullopt;
   std::string_view fraction = padded;
@@ -44,10 +50,12 @@ std::string without_word_timestamps(std::string_view text) {
   constexpr std::size_t kTimestampBytesMax = 16;
   std::string plain;
   while (!text.empty()) {
-    const auto end =
-        text.front() == '<' ? text.substr(0, kTimestampBytesMax).find('>') : std::string_view::npos;
+    const bool opens = text.front() == '<' || text.front() == '[';
+    const char close = text.front() == '<' ? '>' : ']';
+    const auto end = opens ? text.substr(0, kTimestampBytesMax).find(close) : std::string_view::npos;
     if (end != std::string_view::npos && parse_timestamp(text.substr(1, end - 1))) {
       text.remove_prefix(end + 1);
+      if (plain.ends_with(' ') && text.starts_with(' ')) text.remove_prefix(1);
     } else {
       plain += text.front();
       text.remove_prefix(1);
@@ -62,8 +70,9 @@ void add_timed_lines(std::string_view line, std::vector<Lyrics::Line>& lines) {
        end = line.find(']')) {
     const auto start = parse_timestamp(line.substr(1, end - 1));
     if (!start) break;
-    if (starts.size() < kLineRepeatsMax) starts.push_back(*start);
-    line.remove_prefix(end + 1);
+    if (starts.size() < kLineRepeatsMax && std::ranges::find(starts, *start) == starts.end())
+      starts.push_back(*start);
+    line = without_blanks(line.substr(end + 1));
   }
   const auto text = without_word_timestamps(line);
   for (const auto start : starts) lines.push_back({start, text});

@@ -35,9 +35,10 @@ struct TagOverrides {
   TagValues defaults;  ///< used only where file and overrides give nothing, such as a disc folder's number
 
   // For the tag reader.
-  std::string encoding;               ///< of legacy tags; empty = detect
-  std::optional<Image> cover;         ///< the folder's cover
-  std::optional<std::string> lyrics;  ///< of an .lrc file, UTF-8
+  std::string encoding;                 ///< of legacy tags; empty = detect
+  std::optional<Image> cover;           ///< the folder's cover
+  std::optional<std::string> lyrics;    ///< of an .lrc file, UTF-8
+  std::optional<Image> artist_picture;  ///< of the album artist
 
   // If the song exists. Each needs its owner or an admin (Errc::kForbidden).
   bool update = false;            ///< apply the tags, cover and lyrics of a file with the same audio
@@ -139,6 +140,7 @@ struct AlbumListRequest {
   std::uint16_t year_from = 0;       ///< for kYear: years from … to, descending when from > to; 0 = open
   std::uint16_t year_to = 0;
   PageRequest page;
+  std::string added_by;  ///< only albums with this Album::added_by; empty = all
 };
 
 struct SongListRequest {
@@ -162,7 +164,7 @@ struct AlbumDetail {
 
 struct ArtistDetail {
   Artist artist;
-  std::vector<Album> albums;      ///< listed under the artist, newest year first
+  std::vector<Album> albums;      ///< listed under the artist, latest original release first
   std::vector<Album> appears_on;  ///< others' albums with songs of the artist
   bool partial = false;
 };
@@ -171,7 +173,8 @@ struct LibraryTotals {
   std::uint64_t songs = 0, albums = 0, artists = 0, genres = 0;
   std::uint64_t bytes = 0;  ///< of audio
   std::chrono::milliseconds duration{0};
-  std::uint64_t version = 0;  ///< grows with every change of this node's catalogue
+  std::uint64_t version = 0;              ///< grows with every change of this node's catalogue
+  std::vector<std::string> contributors;  ///< every Album::added_by, sorted
 };
 
 struct LookupRequest {
@@ -213,6 +216,8 @@ class MusicLibrary {
                                                           Deadline deadline) = 0;
   /// The song's cover, at most `pixels` wide and high (0 = as stored). kNotFound when it has none.
   virtual Task<Result<Image>> cover(SongId id, std::uint32_t pixels, Deadline deadline) = 0;
+  /// Likewise for the picture of an artist.
+  virtual Task<Result<Image>> artist_picture(ArtistId id, std::uint32_t pixels, Deadline deadline) = 0;
   /// LRC or plain UTF-8 text, for parse_lyrics(). kNotFound when the song has none.
   virtual Task<Result<std::string>> lyrics(SongId id, Deadline deadline) = 0;
   /// kUnavailable while they are not computed yet.

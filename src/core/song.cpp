@@ -5,12 +5,15 @@
 #include <array>
 #include <cctype>
 #include <cmath>
+#include <utility>
 
 #include <boost/beast/core/string.hpp>
+#include <fmt/format.h>
 #include <unicode/uchar.h>
 #include <unicode/unistr.h>
 
 #include "core/identity.hpp"
+#include "core/tag_fields.hpp"
 
 namespace kadenza::core {
 namespace {
@@ -20,7 +23,7 @@ struct FormatNames {
   std::string_view name, content_type, extension;
 };
 
-constexpr std::array<FormatNames, 18> kFormats{{
+constexpr std::array<FormatNames, 21> kFormats{{
     {AudioFormat::kMp3, "mp3", "audio/mpeg", "mp3"},
     {AudioFormat::kFlac, "flac", "audio/flac", "flac"},
     {AudioFormat::kVorbis, "vorbis", "audio/ogg", "ogg"},
@@ -39,6 +42,9 @@ constexpr std::array<FormatNames, 18> kFormats{{
     {AudioFormat::kOggFlac, "oggflac", "audio/ogg", "oga"},
     {AudioFormat::kWebM, "webm", "audio/webm", "webm"},
     {AudioFormat::kMatroska, "matroska", "audio/x-matroska", "mka"},
+    {AudioFormat::kMp4Flac, "mp4flac", "audio/mp4", "m4a"},
+    {AudioFormat::kMp4Opus, "mp4opus", "audio/mp4", "m4a"},
+    {AudioFormat::kMp4, "mp4", "audio/mp4", "m4a"},
 }};
 
 const FormatNames& names_of(AudioFormat format) noexcept {
@@ -57,9 +63,16 @@ bool is_control(UChar32 c) {
   return type == U_CONTROL_CHAR || type == U_LINE_SEPARATOR || type == U_PARAGRAPH_SEPARATOR;
 }
 
+void truncate_utf8(std::string& text, std::size_t bytes) {
+  if (text.size() <= bytes) return;
+  while (bytes > 0 && (static_cast<unsigned char>(text[bytes]) & 0xC0) == 0x80) --bytes;
+  text.resize(bytes);
+}
+
 /// Valid UTF-8 without control characters, trimmed, at most kTagTextBytesMax bytes. Joiners stay: Persian
 /// words and emoji are written with them.
 std::string clean_text(const std::string& raw) {
+  if (raw.empty()) return {};
   auto text = icu::UnicodeString::fromUTF8(raw);
   icu::UnicodeString cleaned;
   for (int32_t i = 0; i < text.length(); i = text.moveIndex32(i, 1)) {
@@ -69,11 +82,7 @@ std::string clean_text(const std::string& raw) {
   cleaned.trim();
   std::string utf8;
   cleaned.toUTF8String(utf8);
-  if (utf8.size() > kTagTextBytesMax) {
-    std::size_t end = kTagTextBytesMax;
-    while (end > 0 && (static_cast<unsigned char>(utf8[end]) & 0xC0) == 0x80) --end;
-    utf8.resize(end);
-  }
+  truncate_utf8(utf8, kTagTextBytesMax);
   return utf8;
 }
 
@@ -86,6 +95,40 @@ std::vector<std::string> clean_list(const std::vector<std::string>& raw) {
       cleaned.push_back(std::move(text));
   }
   return cleaned;
+}
+
+struct CleanTag {
+  void operator()(std::string& text) const { text = clean_text(text); }
+  void operator()(std::vector<std::string>& list) const { list = clean_list(list); }
+  void operator()(std::optional<double>& real) const {
+    if (real && !std::isfinite(*real)) real.reset();
+  }
+  void operator()(const auto& /*number*/) const {}
+};
+
+/// Cuts the values that it is given to the room that the earlier ones have left.
+struct FitCredits {
+  static constexpr std::size_t kFramingBytes = 4;  ///< a protobuf key and length
+  std::size_t room = kCreditBytesMax;
+
+  void operator()(std::string& text) {
+    truncate_utf8(text, room - std::min(room, kFramingBytes));
+    while (text.ends_with(' ')) text.pop_back();
+    if (!text.empty()) room -= text.size() + kFramingBytes;
+  }
+  void operator()(std::vector<std::string>& list) {
+    auto end = list.begin();
+    for (; end != list.end() && end->size() + kFramingBytes <= room; ++end)
+      room -= end->size() + kFramingBytes;
+    list.erase(end, list.end());
+  }
+  void operator()(const auto& /*number*/) const {}
+};
+
+/// Leaves `names` empty where it says no more than `credit`.
+void drop_redundant_names(std::vector<std::string>& names, const std::string& credit) {
+  std::erase_if(names, [](const std::string& name) { return normalise(name).empty(); });
+  if (names.size() == 1 && names.front() == credit) names.clear();
 }
 
 bool names_guests(std::string_view text) {
@@ -166,6 +209,10 @@ std::string_view Tags::listed_artist() const noexcept {
   return compilation && !album.empty() ? kVariousArtists : main_artist();
 }
 
+std::vector<std::string> Tags::listed_artists() const {
+  return album_artists.empty() ? std::vector{std::string(listed_artist())} : album_artists;
+}
+
 std::optional<AlbumId> Song::album_id() const {
   if (tags.album.empty()) return std::nullopt;
   return core::album_id(tags.listed_artist(), tags.qualified_album());
@@ -175,25 +222,20 @@ ArtistId Song::artist_id() const {
   return core::artist_id(tags.main_artist());
 }
 ArtistId Song::listed_artist_id() const {
-  return core::artist_id(tags.listed_artist());
+  return core::artist_id(tags.album_artists.empty() ? tags.listed_artist() : tags.album_artists.front());
 }
 
 Result<Tags> checked_tags(Tags tags) {
-  for (auto* text :
-       {&tags.title, &tags.artist, &tags.album, &tags.album_artist, &tags.isrc, &tags.musicbrainz_recording,
-        &tags.title_sort, &tags.artist_sort, &tags.album_sort, &tags.album_artist_sort, &tags.disc_subtitle,
-        &tags.musicbrainz_release, &tags.musicbrainz_artist, &tags.musicbrainz_album_artist,
-        &tags.title_qualifier, &tags.album_qualifier}) {
-    *text = clean_text(*text);
-  }
-  tags.genres = clean_list(tags.genres);
-  tags.composers = clean_list(tags.composers);
-  tags.artists = clean_list(tags.artists.empty() ? split_guests(tags.artist) : tags.artists);
-  std::erase_if(tags.artists, [](const std::string& name) { return normalise(name).empty(); });
-  if (tags.artists.size() == 1 && tags.artists.front() == tags.artist) tags.artists.clear();
-  auto& gain = tags.replay_gain;
-  for (auto* value : {&gain.track_gain, &gain.track_peak, &gain.album_gain, &gain.album_peak}) {
-    if (*value && !std::isfinite(**value)) value->reset();
+  for (const auto& field : tag_fields()) field.visit(tags, CleanTag());
+  if (tags.artists.empty()) tags.artists = clean_list(split_guests(tags.artist));
+  drop_redundant_names(tags.artists, tags.artist);
+  if (normalise(tags.album_artist).empty())
+    tags.album_artist = clean_text(fmt::format("{}", fmt::join(tags.album_artists, "; ")));
+  drop_redundant_names(tags.album_artists, tags.album_artist);
+  if (!is_tag_date(tags.original_date)) tags.original_date.clear();
+  FitCredits fit;
+  for (const auto& field : tag_fields()) {
+    if (field.level == kLibraryFolders) field.visit(tags, fit);
   }
 
   // A name of only invisible characters normalises to nothing and would name no song.

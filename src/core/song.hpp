@@ -37,6 +37,9 @@ enum class AudioFormat : std::uint8_t {
   kOggFlac = 16,
   kWebM = 17,
   kMatroska = 18,
+  kMp4Flac = 19,
+  kMp4Opus = 20,
+  kMp4 = 21,  ///< any other codec in MP4, such as E-AC-3
 };
 std::string_view to_string(AudioFormat format) noexcept;  ///< "mp3", "flac", "vorbis", …
 std::optional<AudioFormat> parse_audio_format(std::string_view name) noexcept;
@@ -50,7 +53,8 @@ struct ReplayGain {
   friend bool operator==(const ReplayGain&, const ReplayGain&) = default;
 };
 
-/// What a file's tags say. Strings are UTF-8; zero and empty mean "not given".
+/// What a file's tags say. Strings are UTF-8; zero and empty mean "not given". Each member has a row in
+/// core/tag_fields.cpp.
 struct Tags {
   std::string title;
   std::string artist;
@@ -77,6 +81,15 @@ struct Tags {
   /// Tell apart equal names, such as "track 3" or "2008". Part of the ids, not of the shown names.
   std::string title_qualifier, album_qualifier;
 
+  // Nodes below feature level 5 keep these without knowing them.
+  std::vector<std::string> album_artists;  ///< each one, main one first; empty if `album_artist` names one
+  std::string album_version;               ///< "mono", "2011 remaster"
+  std::string original_date;               ///< of the first release: "1987", "1987-05" or "1987-05-03"
+  std::string work;
+  std::vector<std::string> conductors;
+  std::vector<std::string> performers;  ///< "Teo Lind (violin)"
+  std::string comment;
+
   std::string qualified_title() const;  ///< "Allegro (track 3)"
   std::string qualified_album() const;
   /// The id of a new song with these tags.
@@ -87,6 +100,8 @@ struct Tags {
   /// The artist under whom the album is listed: the album artist, "Various Artists" for a compilation
   /// without one, else the song's main artist.
   std::string_view listed_artist() const noexcept;
+  /// The artists whose pages list the album: `album_artists`, or listed_artist() alone.
+  std::vector<std::string> listed_artists() const;
 
   friend bool operator==(const Tags&, const Tags&) = default;
 };
@@ -104,7 +119,7 @@ struct AudioProperties {
 };
 
 /// Version of the tag reader. Songs that an older one has read are read again in the background.
-inline constexpr std::uint32_t kParserVersion = 2;
+inline constexpr std::uint32_t kParserVersion = 3;
 
 struct Overlay;  // core/amendments.hpp
 
@@ -133,13 +148,16 @@ struct Song {
   bool attachment = false;           ///< not a song: `audio` is a cover, lyrics or replaced audio
   std::uint64_t stamp = 0;           ///< orders replacements of the record; needs feature level 3
   std::optional<WallTime> removed;
+  std::optional<Digest> artist_picture;  ///< SHA-256 of a picture of listed_artist_id(); only by amendment
+  std::optional<NodeId> source;  ///< the node that has the file in a library folder; needs feature level 5
+  bool missing = false;          ///< its file was deleted and no node has a copy; from an amendment
   SharedOverlay overlay;
 
   /// Whether it stays out of lists, search and lookups.
   bool hidden() const noexcept { return attachment || removed.has_value(); }
   std::optional<AlbumId> album_id() const;  ///< none when the song has no album
   ArtistId artist_id() const;               ///< of tags.main_artist()
-  ArtistId listed_artist_id() const;        ///< of tags.listed_artist()
+  ArtistId listed_artist_id() const;        ///< of the first of tags.listed_artists()
 
   friend bool operator==(const Song&, const Song&) = default;
 };
@@ -195,7 +213,11 @@ struct Album {
   std::string sort_title;            ///< from the tags; may be empty
   std::string musicbrainz_release;
   bool compilation = false;
-  std::optional<Digest> cover;  ///< that of `cover_song`
+  std::optional<Digest> cover;       ///< that of `cover_song`
+  std::vector<std::string> artists;  ///< those whose pages list it; empty if that is `artist` alone
+  std::string original_date;         ///< the latest of its songs'; may be empty
+  std::string version;               ///< may be empty
+  std::string added_by;              ///< the name of the owner of its oldest song; may be empty
 
   friend bool operator==(const Album&, const Album&) = default;
 };
@@ -208,6 +230,7 @@ struct Artist {
   std::optional<SongId> cover_song;
   std::string
       sort_name;  ///< the list of artists is ordered by it: "Birch, Zora", or "Anvils" for "The Anvils"
+  std::optional<Digest> picture;  ///< the one that was last given to a song of the artist
 
   friend bool operator==(const Artist&, const Artist&) = default;
 };
@@ -226,6 +249,9 @@ struct Genre {
 Result<Tags> checked_tags(Tags tags);
 
 inline constexpr std::size_t kTagTextBytesMax = 1024;  ///< longer tag texts are cut at a character boundary
-inline constexpr std::size_t kTagListMax = 16;         ///< genres, composers, artists
+inline constexpr std::size_t kTagListMax = 16;         ///< values of a list, such as genres
+/// Of the fields of feature level 5 together. Older nodes refuse a song with over 2,048 bytes that they do
+/// not know.
+inline constexpr std::size_t kCreditBytesMax = 1900;
 
 }  // namespace kadenza::core

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <chrono>
 #include <cmath>
 
 #include <fmt/format.h>
@@ -66,47 +67,87 @@ bool from_text(std::string_view text, bool& out) {
   return true;
 }
 
-/// `Path`: the member pointers that lead from Tags to the field.
-template <auto... Path>
-constexpr TagField field(std::string_view name, TagField::Type type = TagField::Type::kText) {
-  return {name, type, [](const Tags& tags) { return as_text((tags.*....*Path)); },
-          [](Tags& tags, std::string_view value) { return from_text(value, (tags.*....*Path)); }};
-}
+constexpr auto kName = TagField::kName, kSingle = TagField::kSingle, kSearched = TagField::kSearched,
+               kArtists = TagField::kArtists, kDate = TagField::kDate;
+constexpr auto kSortName = kName | kSingle | kSearched;
 
-constexpr std::array kTagFields{
-    field<&Tags::title>("title"),
-    field<&Tags::artist>("artist"),
-    field<&Tags::album>("album"),
-    field<&Tags::album_artist>("album_artist"),
-    field<&Tags::track>("track", TagField::Type::kNumber),
-    field<&Tags::track_total>("track_total", TagField::Type::kNumber),
-    field<&Tags::disc>("disc", TagField::Type::kNumber),
-    field<&Tags::disc_total>("disc_total", TagField::Type::kNumber),
-    field<&Tags::year>("year", TagField::Type::kNumber),
-    field<&Tags::bpm>("bpm", TagField::Type::kNumber),
-    field<&Tags::genres>("genres", TagField::Type::kList),
-    field<&Tags::composers>("composers", TagField::Type::kList),
-    field<&Tags::artists>("artists", TagField::Type::kList),
-    field<&Tags::compilation>("compilation", TagField::Type::kFlag),
-    field<&Tags::isrc>("isrc"),
-    field<&Tags::musicbrainz_recording>("musicbrainz_recording"),
-    field<&Tags::title_sort>("title_sort"),
-    field<&Tags::artist_sort>("artist_sort"),
-    field<&Tags::album_sort>("album_sort"),
-    field<&Tags::album_artist_sort>("album_artist_sort"),
-    field<&Tags::disc_subtitle>("disc_subtitle"),
-    field<&Tags::musicbrainz_release>("musicbrainz_release"),
-    field<&Tags::musicbrainz_artist>("musicbrainz_artist"),
-    field<&Tags::musicbrainz_album_artist>("musicbrainz_album_artist"),
-    field<&Tags::title_qualifier>("title_qualifier"),
-    field<&Tags::album_qualifier>("album_qualifier"),
-    field<&Tags::replay_gain, &ReplayGain::track_gain>("track_gain_db", TagField::Type::kReal),
-    field<&Tags::replay_gain, &ReplayGain::track_peak>("track_peak", TagField::Type::kReal),
-    field<&Tags::replay_gain, &ReplayGain::album_gain>("album_gain_db", TagField::Type::kReal),
-    field<&Tags::replay_gain, &ReplayGain::album_peak>("album_peak", TagField::Type::kReal),
-};
+// Name, member, protobuf number, feature level, traits, keys in files. The fields of level 5 share
+// kCreditBytesMax in this order.
+constexpr auto kTagFields = std::to_array<TagField>({
+    {"title", &Tags::title, 2, 1, kName, "TITLE"},
+    {"artist", &Tags::artist, 3, 1, kName, "ARTIST"},
+    {"album", &Tags::album, 4, 1, kName, "ALBUM"},
+    {"album_artist", &Tags::album_artist, 5, 1, kName, "ALBUMARTIST|ALBUM ARTIST|ALBUM_ARTIST"},
+    {"track", &Tags::track, 6, 1},
+    {"track_total", &Tags::track_total, 7, 1},
+    {"disc", &Tags::disc, 8, 1},
+    {"disc_total", &Tags::disc_total, 9, 1},
+    {"year", &Tags::year, 10, 1, kSearched},
+    {"bpm", &Tags::bpm, 13, 1, 0, "BPM|TEMPO"},
+    {"genres", &Tags::genres, 11, 1, kName | kSearched},
+    {"composers", &Tags::composers, 12, 1, kName | kSearched, "COMPOSER"},
+    {"artists", &Tags::artists, 40, 2, kName | kSearched | kArtists},
+    {"compilation", &Tags::compilation, 16, 1, 0, "COMPILATION|WM/ISCOMPILATION"},
+    {"isrc", &Tags::isrc, 14, 1, 0, "ISRC"},
+    {"musicbrainz_recording", &Tags::musicbrainz_recording, 15, 1, 0, "MUSICBRAINZ_TRACKID"},
+    {"title_sort", &Tags::title_sort, 41, 2, kSortName, "TITLESORT|TITLE-SORT|SORT_NAME"},
+    {"artist_sort", &Tags::artist_sort, 42, 2, kSortName, "ARTISTSORT|ARTIST-SORT|SORT_ARTIST"},
+    {"album_sort", &Tags::album_sort, 43, 2, kSortName, "ALBUMSORT|ALBUM-SORT|SORT_ALBUM"},
+    {"album_artist_sort", &Tags::album_artist_sort, 44, 2, kSortName,
+     "ALBUMARTISTSORT|TSO2|SORT_ALBUM_ARTIST"},
+    {"disc_subtitle", &Tags::disc_subtitle, 45, 2, kName, "DISCSUBTITLE|SETSUBTITLE|TSST|WM/SETSUBTITLE"},
+    {"musicbrainz_release", &Tags::musicbrainz_release, 46, 2, kSingle,
+     "MUSICBRAINZ_ALBUMID|MUSICBRAINZ ALBUM ID"},
+    {"musicbrainz_artist", &Tags::musicbrainz_artist, 47, 2, kSingle,
+     "MUSICBRAINZ_ARTISTID|MUSICBRAINZ ARTIST ID"},
+    {"musicbrainz_album_artist", &Tags::musicbrainz_album_artist, 48, 2, kSingle,
+     "MUSICBRAINZ_ALBUMARTISTID|MUSICBRAINZ ALBUM ARTIST ID"},
+    {"title_qualifier", &Tags::title_qualifier, 53, 2},
+    {"album_qualifier", &Tags::album_qualifier, 54, 2},
+    {"track_gain_db", &ReplayGain::track_gain, 49, 2},
+    {"track_peak", &ReplayGain::track_peak, 50, 2},
+    {"album_gain_db", &ReplayGain::album_gain, 51, 2},
+    {"album_peak", &ReplayGain::album_peak, 52, 2},
+    {"original_date", &Tags::original_date, 70, 5, kDate,
+     "ORIGINALDATE|ORIGINAL_DATE|ORIGINAL "
+     "DATE|ORIGINALRELEASEDATE|TDOR|WM/ORIGINALRELEASETIME|ORIGINALYEAR|ORIGINAL_YEAR|ORIGINAL "
+     "YEAR|ORIGYEAR|TORY|WM/ORIGINALRELEASEYEAR"},
+    {"album_artists", &Tags::album_artists, 71, 5, kName | kSearched | kArtists},
+    {"album_version", &Tags::album_version, 72, 5, kName | kSearched,
+     "ALBUMVERSION|ALBUM VERSION|MUSICBRAINZ_ALBUMCOMMENT|MUSICBRAINZ ALBUM COMMENT"},
+    {"work", &Tags::work, 73, 5, kName | kSearched, "WORK|WM/WORK"},
+    {"conductors", &Tags::conductors, 74, 5, kName | kSearched, "CONDUCTOR|WM/CONDUCTOR|TPE3"},
+    {"performers", &Tags::performers, 75, 5, kName | kSearched, "PERFORMER"},
+    {"comment", &Tags::comment, 76, 5, kName, "COMMENT|COMMENTS|DESCRIPTION|WM/COMMENTS"},
+});
 
 }  // namespace
+
+std::string TagField::get(const Tags& tags) const {
+  return visit(tags, [](const auto& value) { return as_text(value); });
+}
+
+bool TagField::set(Tags& tags, std::string_view value) const {
+  if (is(kDate) && !is_tag_date(value)) return false;
+  return visit(tags, [value](auto& target) { return from_text(value, target); });
+}
+
+bool is_tag_date(std::string_view text) {
+  if (text.empty()) return true;
+  if (text.size() != 4 && text.size() != 7 && text.size() != 10) return false;
+  const auto part = [text](std::size_t at, unsigned& number) {
+    return at > text.size() || (text[at - 1] == '-' && parse_whole(text.substr(at, 2), number));
+  };
+  unsigned month = 1, day = 1;
+  const std::chrono::year year(year_of_tag_date(text));
+  return year >= std::chrono::year(1000) && part(5, month) && part(8, day) &&
+         (year / std::chrono::month(month) / std::chrono::day(day)).ok();
+}
+
+std::uint16_t year_of_tag_date(std::string_view text) {
+  std::uint16_t year = 0;
+  return parse_whole(text.substr(0, 4), year) ? year : std::uint16_t{0};
+}
 
 std::span<const TagField> tag_fields() {
   return kTagFields;
@@ -133,7 +174,10 @@ Tags with_values(Tags tags, const TagValues& values) {
   };
   if (renames("title", tags.title)) tags.title_sort = tags.title_qualifier = "";
   if (renames("album", tags.album)) tags.album_sort = tags.album_qualifier = "";
-  if (renames("album_artist", tags.album_artist)) tags.album_artist_sort = tags.musicbrainz_album_artist = "";
+  if (renames("album_artist", tags.album_artist)) {
+    tags.album_artist_sort = tags.musicbrainz_album_artist = "";
+    tags.album_artists.clear();
+  }
   if (renames("artist", tags.artist)) {
     tags.artist_sort = tags.musicbrainz_artist = "";
     tags.artists.clear();

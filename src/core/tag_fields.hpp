@@ -1,29 +1,86 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstdint>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
+#include <type_traits>
+#include <utility>
+#include <variant>
+#include <vector>
 
+#include "core/feature_level.hpp"
 #include "core/song.hpp"
 
-/// The fields of Tags by name, with values as text. The names are those of the REST API and are stored in
-/// amendments: never rename one. Numbers are decimal, flags "1", list items separated by line feeds; the
-/// empty text means "not given". Pure functions.
+/// The table of the fields of Tags, which drives every codec. A new field is a member of Tags, a row of the
+/// table and a line in song.proto. Pure functions.
 namespace kadenza::core {
 
 using TagValues = std::map<std::string, std::string, std::less<>>;
 
 struct TagField {
+  /// In the order of Member.
   enum class Type : std::uint8_t { kText, kList, kNumber, kReal, kFlag };
+  using Member = std::variant<std::string Tags::*, std::vector<std::string> Tags::*, std::uint16_t Tags::*,
+                              std::optional<double> ReplayGain::*, bool Tags::*>;
+  using Traits = unsigned;
+  static constexpr Traits kName = 1U;  ///< language, which may be in a legacy encoding
+  static constexpr Traits kSingle =
+      2U;  ///< of several values in a file the first counts; else they are joined
+  static constexpr Traits kSearched = 4U;  ///< found by search, besides title, artist and album
+  static constexpr Traits kArtists = 8U;   ///< a list of artists, each of whom has an id
+  static constexpr Traits kDate = 16U;     ///< a text for which is_tag_date() holds
 
-  std::string_view name;
+  constexpr TagField(std::string_view field_name, Member tags_member, int proto_number, FeatureLevel since,
+                     Traits field_traits = 0, std::string_view keys = {})
+      : name(field_name),
+        member(tags_member),
+        type(static_cast<Type>(tags_member.index())),
+        number(proto_number),
+        level(since),
+        traits(field_traits),
+        file_keys(keys) {}
+
+  std::string_view name;  ///< in the REST API and in stored amendments: never rename one
+  Member member;
   Type type;
-  std::string (*get)(const Tags& tags);
+  int number;          ///< in the protobuf message Song
+  FeatureLevel level;  ///< of the first release that knows it
+  Traits traits;
+  /// The names under which files have it, separated by '|', the Vorbis comment first. Empty if the tag reader
+  /// has a rule of its own for it.
+  std::string_view file_keys;
+
+  bool is(Traits trait) const { return (traits & trait) != 0; }
+
+  /// Calls `visitor` with a reference to the field in `tags`.
+  template <class MaybeConstTags, class Visitor>
+  decltype(auto) visit(MaybeConstTags& tags, Visitor&& visitor) const {
+    return std::visit(
+        [&]<class Value, class Owner>(Value Owner::*pointer) -> decltype(auto) {
+          if constexpr (std::is_same_v<Owner, ReplayGain>) {
+            return std::forward<Visitor>(visitor)(tags.replay_gain.*pointer);
+          } else {
+            return std::forward<Visitor>(visitor)(tags.*pointer);
+          }
+        },
+        member);
+  }
+
+  /// The value as text. Numbers are decimal, flags "1", list items separated by line feeds; the empty text
+  /// means "not given".
+  std::string get(const Tags& tags) const;
   /// False, with `tags` unchanged, if the value does not fit the type.
-  bool (*set)(Tags& tags, std::string_view value);
+  bool set(Tags& tags, std::string_view value) const;
 };
+
+/// Empty, "1987", "1987-05" or "1987-05-03". Such texts sort by time.
+bool is_tag_date(std::string_view text);
+/// The year of such a text; 0 for the empty one.
+std::uint16_t year_of_tag_date(std::string_view text);
 
 std::span<const TagField> tag_fields();
 /// Null for an unknown name.

@@ -6,6 +6,7 @@
 #include "distributed/replication/replicator.hpp"
 #include "distributed/streaming/failover_stream.hpp"
 #include "distributed/streaming/remote_songs.hpp"
+#include "services/library/editing/artist_picture.hpp"
 #include "services/library/image_type.hpp"
 #include "services/library/local_library.hpp"
 #include "services/library/song_store.hpp"
@@ -102,6 +103,15 @@ Task<Result<core::Image>> DistributedLibrary::cover(core::SongId id, std::uint32
     return read_cover(song, picture, deadline);
   };
   co_return co_await local_.scaled_cover(*known->cover, pixels, deadline, std::move(original));
+}
+
+Task<Result<core::Image>> DistributedLibrary::artist_picture(core::ArtistId id, std::uint32_t pixels,
+                                                             core::Deadline deadline) {
+  auto local = co_await local_.artist_picture(id, pixels, deadline);
+  if (local) co_return local;
+  KADENZA_CO_TRY(const auto picture, co_await services::library::find_artist_picture(local_, id, deadline));
+  auto original = [this, picture, deadline] { return read_cover(core::Song(), picture, deadline); };
+  co_return co_await local_.scaled_cover(picture, pixels, deadline, std::move(original));
 }
 
 Task<Result<core::DerivedFacts>> DistributedLibrary::derived_facts(core::SongId id, core::Deadline deadline) {

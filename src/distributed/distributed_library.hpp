@@ -37,6 +37,8 @@ class DistributedLibrary final : public core::MusicLibrary {
   core::Task<core::Result<std::unique_ptr<core::AudioStream>>> open(core::SongId id, core::Digest audio,
                                                                     core::ByteRange range,
                                                                     core::Deadline deadline) override;
+  core::Task<core::Result<core::Image>> artist_picture(core::ArtistId id, std::uint32_t pixels,
+                                                       core::Deadline deadline) override;
   core::Task<core::Result<core::Image>> cover(core::SongId id, std::uint32_t pixels,
                                               core::Deadline deadline) override;
   core::Task<core::Result<core::DerivedFacts>> derived_facts(core::SongId id,

@@ -4,6 +4,7 @@
 #include "core/amendments.hpp"
 #include "core/identity.hpp"
 #include "core/song_editor.hpp"
+#include "core/tag_fields.hpp"
 #include "views/http_date.hpp"
 #include "views/message_writer.hpp"
 #include "views/url.hpp"
@@ -34,41 +35,33 @@ void texts(JsonWriter& json, std::string_view name, const std::vector<std::strin
   json.end_array();
 }
 
+void artist_links(JsonWriter& json, std::string_view name, const std::vector<std::string>& artists) {
+  json.key(name).begin_array();
+  for (const auto& artist : artists)
+    json.begin_object().member("id", core::artist_id(artist).text()).member("name", artist).end_object();
+  json.end_array();
+}
+
+struct JsonTagWriter {
+  JsonWriter& json;
+  const core::TagField& field;
+
+  void operator()(const std::string& text) const { json.member(field.name, text); }
+  void operator()(const std::vector<std::string>& list) const {
+    (field.is(core::TagField::kArtists) ? artist_links : texts)(json, field.name, list);
+  }
+  void operator()(std::uint16_t number) const { number_or_null(json, field.name, number); }
+  void operator()(const std::optional<double>& real) const { real_or_null(json, field.name, real); }
+  void operator()(bool flag) const { json.member(field.name, flag); }
+};
+
 void write_tags(JsonWriter& json, const core::Song& song) {
-  const auto& tags = song.tags;
-  json.member("title", tags.title).member("artist", tags.artist).member("album", tags.album);
-  json.member("album_artist", tags.album_artist);
+  for (const auto& field : core::tag_fields()) {
+    if (field.name != "artists") field.visit(song.tags, JsonTagWriter{json, field});
+  }
+  artist_links(json, "artists", song.tags.credited_artists());
   id_or_null(json, "album_id", song.album_id());
   json.member("artist_id", song.artist_id().text());
-  number_or_null(json, "track", tags.track);
-  number_or_null(json, "track_total", tags.track_total);
-  number_or_null(json, "disc", tags.disc);
-  number_or_null(json, "disc_total", tags.disc_total);
-  number_or_null(json, "year", tags.year);
-  texts(json, "genres", tags.genres);
-  texts(json, "composers", tags.composers);
-  number_or_null(json, "bpm", tags.bpm);
-  json.member("isrc", tags.isrc).member("musicbrainz_recording", tags.musicbrainz_recording);
-  json.member("compilation", tags.compilation);
-  json.key("artists").begin_array();
-  for (const auto& name : tags.credited_artists()) {
-    json.begin_object().member("id", core::artist_id(name).text()).member("name", name).end_object();
-  }
-  json.end_array();
-  json.member("title_sort", tags.title_sort);
-  json.member("artist_sort", tags.artist_sort);
-  json.member("album_sort", tags.album_sort);
-  json.member("album_artist_sort", tags.album_artist_sort);
-  json.member("disc_subtitle", tags.disc_subtitle);
-  json.member("musicbrainz_release", tags.musicbrainz_release);
-  json.member("musicbrainz_artist", tags.musicbrainz_artist);
-  json.member("musicbrainz_album_artist", tags.musicbrainz_album_artist);
-  json.member("title_qualifier", tags.title_qualifier);
-  json.member("album_qualifier", tags.album_qualifier);
-  real_or_null(json, "track_gain_db", tags.replay_gain.track_gain);
-  real_or_null(json, "track_peak", tags.replay_gain.track_peak);
-  real_or_null(json, "album_gain_db", tags.replay_gain.album_gain);
-  real_or_null(json, "album_peak", tags.replay_gain.album_peak);
 }
 
 void write_corrections(JsonWriter& json, const core::Song& song) {
@@ -116,6 +109,9 @@ void write_members(JsonWriter& json, const core::Album& album) {
   json.member("compilation", album.compilation).member("sort_title", album.sort_title);
   json.member("musicbrainz_release", album.musicbrainz_release);
   id_or_null(json, "cover_hash", album.cover);
+  artist_links(json, "artists", album.artists.empty() ? std::vector{album.artist} : album.artists);
+  json.member("original_date", album.original_date).member("version", album.version);
+  json.member("added_by", album.added_by);
 }
 
 void write_members(JsonWriter& json, const core::Artist& artist) {
@@ -123,6 +119,7 @@ void write_members(JsonWriter& json, const core::Artist& artist) {
   json.member("album_count", artist.album_count).member("song_count", artist.song_count);
   id_or_null(json, "cover_song", artist.cover_song);
   json.member("sort_name", artist.sort_name);
+  id_or_null(json, "picture_hash", artist.picture);
 }
 
 using Field = core::Highlight::Field;

@@ -110,6 +110,9 @@ class FakeLibrary final : public core::MusicLibrary {
   Answer<core::Image> cover(core::SongId, std::uint32_t, core::Deadline) override {
     return say("cover", image);
   }
+  Answer<core::Image> artist_picture(core::ArtistId, std::uint32_t, core::Deadline) override {
+    return say("artist_picture", image);
+  }
   Answer<core::DerivedFacts> derived_facts(core::SongId, core::Deadline) override {
     return say("derived_facts", facts);
   }

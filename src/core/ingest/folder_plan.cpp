@@ -32,7 +32,8 @@ Tags album_tags(const Tags& image) {
   Tags tags;
   for (const std::string_view name :
        {"artist", "album", "album_artist", "disc", "disc_total", "year", "genres", "compilation",
-        "album_sort", "disc_subtitle", "musicbrainz_release"}) {
+        "album_sort", "disc_subtitle", "musicbrainz_release", "album_artists", "album_version",
+        "original_date", "conductors"}) {
     const TagField* field = find_tag_field(name);
     field->set(tags, field->get(image));
   }

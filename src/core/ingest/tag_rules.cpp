@@ -1,22 +1,28 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "core/ingest/tag_rules.hpp"
 
+#include <type_traits>
+
 #include <fmt/format.h>
 
 #include "core/ingest/pattern.hpp"
 #include "core/ingest/text.hpp"
+#include "core/tag_fields.hpp"
 
 namespace kadenza::core::ingest {
 namespace {
 
 template <class MaybeConstTags, class Visit>
 void for_each_name(MaybeConstTags& tags, Visit visit) {
-  for (auto* text : {&tags.title, &tags.artist, &tags.album, &tags.album_artist, &tags.title_sort,
-                     &tags.artist_sort, &tags.album_sort, &tags.album_artist_sort, &tags.disc_subtitle}) {
-    visit(*text);
-  }
-  for (auto* list : {&tags.artists, &tags.genres, &tags.composers}) {
-    for (auto& text : *list) visit(text);
+  const auto visit_texts = [&visit]<class Value>(Value& value) {
+    if constexpr (std::is_same_v<std::remove_const_t<Value>, std::string>) {
+      visit(value);
+    } else if constexpr (std::is_same_v<std::remove_const_t<Value>, std::vector<std::string>>) {
+      for (auto& text : value) visit(text);
+    }
+  };
+  for (const auto& field : tag_fields()) {
+    if (field.is(TagField::kName)) field.visit(tags, visit_texts);
   }
 }
 
@@ -55,7 +61,9 @@ bool is_placeholder_album(std::string_view album) {
 
 std::vector<std::string> legacy_texts(const Tags& tags) {
   std::vector<std::string> texts;
-  for_each_name(tags, [&texts](const std::string& text) {
+  Tags names = tags;
+  names.comment.clear();  // often written by another program, in another encoding
+  for_each_name(names, [&texts](const std::string& text) {
     if (auto bytes = legacy_bytes(text)) texts.push_back(std::move(*bytes));
   });
   return texts;
@@ -83,7 +91,10 @@ Tags recoded(Tags tags, const std::string& encoding) {
 Tags without_placeholders(Tags tags) {
   if (is_placeholder_title(tags.title)) tags.title = tags.title_sort = "";
   if (is_placeholder_album(tags.album)) tags.album = tags.album_sort = "";
-  if (is_placeholder_artist(tags.album_artist)) tags.album_artist = tags.album_artist_sort = "";
+  if (is_placeholder_artist(tags.album_artist)) {
+    tags.album_artist = tags.album_artist_sort = "";
+    tags.album_artists.clear();
+  }
   if (is_placeholder_artist(tags.artist)) {
     tags.artist = tags.album_artist;
     tags.artist_sort.clear();

@@ -29,23 +29,22 @@ bool fits(const std::string& text) {
   return text.size() <= core::kTagTextBytesMax;
 }
 
-bool list_fits(const std::vector<std::string>& list) {
-  return list.size() <= core::kTagListMax && std::ranges::all_of(list, fits);
-}
+struct TagFits {
+  bool operator()(const std::string& text) const { return fits(text); }
+  bool operator()(const std::vector<std::string>& list) const {
+    return list.size() <= core::kTagListMax && std::ranges::all_of(list, fits);
+  }
+  bool operator()(const auto& /*number*/) const { return true; }
+};
 
 bool tags_fit(const core::Tags& tags) {
-  return fits(tags.title) && fits(tags.artist) && fits(tags.album) && fits(tags.album_artist) &&
-         fits(tags.isrc) && fits(tags.musicbrainz_recording) && !tags.title.empty() && !tags.artist.empty() &&
-         list_fits(tags.genres) && list_fits(tags.composers);
+  const auto field_fits = [&](const core::TagField& field) { return field.visit(tags, TagFits()); };
+  return !tags.title.empty() && !tags.artist.empty() && std::ranges::all_of(core::tag_fields(), field_fits);
 }
 
 bool extensions_fit(const core::Song& song) {
-  const auto field_fits = [&](const core::TagField& field) {
-    return field.type != core::TagField::Type::kText || fits(field.get(song.tags));
-  };
   const auto stamp_fits = [](const core::Amendment& amendment) { return amendment.stamp <= kStampMax; };
-  return fits(song.owner) && song.stamp <= kStampMax && list_fits(song.tags.artists) &&
-         std::ranges::all_of(core::tag_fields(), field_fits) &&
+  return fits(song.owner) && song.stamp <= kStampMax &&
          std::ranges::all_of(core::amendments_of(song), stamp_fits);
 }
 

@@ -26,24 +26,25 @@ using Order = core::AlbumListRequest::Order;
 #define KADENZA_ALBUM_LIST                                                 \
   "SELECT " KADENZA_ALBUM_COLUMNS                                          \
   " FROM album_lists AS l CROSS JOIN albums ON albums.position = l.album " \
-  "WHERE l.genre = ?1 AND "
+  "WHERE l.genre = ?1 AND ?2 IN ('', albums.added_by) AND "
 constexpr std::string_view kNewestSql =
-    KADENZA_ALBUM_LIST "(l.newest, l.album) < (?2, ?3) ORDER BY l.newest DESC, l.album DESC";
+    KADENZA_ALBUM_LIST "(l.newest, l.album) < (?3, ?4) ORDER BY l.newest DESC, l.album DESC";
 constexpr std::string_view kTitleSql =
-    KADENZA_ALBUM_LIST "(l.title_key, l.album) > (?2, ?3) ORDER BY l.title_key, l.album";
+    KADENZA_ALBUM_LIST "(l.title_key, l.album) > (?3, ?4) ORDER BY l.title_key, l.album";
 constexpr std::string_view kArtistSql = KADENZA_ALBUM_LIST
-    "(l.artist_key, l.title_key, l.album) > (?2, ?3, ?4) ORDER BY l.artist_key, l.title_key, l.album";
+    "(l.artist_key, l.title_key, l.album) > (?3, ?4, ?5) ORDER BY l.artist_key, l.title_key, l.album";
 constexpr std::string_view kYearUpSql =
-    KADENZA_ALBUM_LIST "(l.year, l.album) > (?2, ?3) AND l.year <= ?4 ORDER BY l.year, l.album";
+    KADENZA_ALBUM_LIST "(l.year, l.album) > (?3, ?4) AND l.year <= ?5 ORDER BY l.year, l.album";
 constexpr std::string_view kYearDownSql =
-    KADENZA_ALBUM_LIST "(l.year, l.album) < (?2, ?3) AND l.year >= ?4 ORDER BY l.year DESC, l.album DESC";
+    KADENZA_ALBUM_LIST "(l.year, l.album) < (?3, ?4) AND l.year >= ?5 ORDER BY l.year DESC, l.album DESC";
 #undef KADENZA_ALBUM_LIST
 /// ?2 is a JSON array. A statement for each album would spend as long on opening the tables as on reading
 /// them.
 constexpr std::string_view kOrdinalsSql = "SELECT " KADENZA_ALBUM_COLUMNS
                                           " FROM json_each(?2) AS wanted CROSS JOIN album_lists AS l CROSS "
                                           "JOIN albums ON albums.position = l.album "
-                                          "WHERE l.genre = ?1 AND l.ordinal = wanted.value";
+                                          "WHERE l.genre = ?1 AND l.ordinal = wanted.value "
+                                          "AND ?3 IN ('', albums.added_by)";
 
 struct List {
   std::int64_t genre = kAllAlbums;
@@ -59,9 +60,9 @@ struct Place {
 };
 
 std::string describe(const AlbumListRequest& request) {
-  return fmt::format("albums {} {} {} {} {}", static_cast<int>(request.order), request.seed,
-                     request.year_from, request.year_to,
-                     request.genre ? "=" + genre_key(*request.genre) : "");
+  return fmt::format("albums {} {} {} {} {}{}", static_cast<int>(request.order), request.seed,
+                     request.year_from, request.year_to, request.genre ? "=" + genre_key(*request.genre) : "",
+                     request.added_by.empty() ? "" : "\n" + request.added_by);
 }
 
 Result<std::optional<List>> find_list(Connection& connection, const AlbumListRequest& request) {
@@ -142,7 +143,8 @@ Result<Page<Album>> by_year(Connection& connection, const List& list, const Albu
   const std::int64_t last = request.year_to == 0 ? UINT16_MAX : request.year_to;
   if (place.start) place = {false, first, down ? INT64_MAX : -1, {}, {}};
   const auto sql = down ? kYearDownSql : kYearUpSql;
-  return fill(Query(connection, sql, list.genre, place.value, place.album, last), request, name);
+  return fill(Query(connection, sql, list.genre, request.added_by, place.value, place.album, last), request,
+              name);
 }
 
 Result<Page<Album>> ordered(Connection& connection, const List& list, const AlbumListRequest& request,
@@ -151,12 +153,14 @@ Result<Page<Album>> ordered(Connection& connection, const List& list, const Albu
   switch (request.order) {
     case Order::kNewest:
       if (place.start) place.value = place.album = INT64_MAX;
-      return fill(Query(connection, kNewestSql, list.genre, place.value, place.album), request, name);
+      return fill(Query(connection, kNewestSql, list.genre, request.added_by, place.value, place.album),
+                  request, name);
     case Order::kTitle:
-      return fill(Query(connection, kTitleSql, list.genre, std::span(place.title_key), place.album), request,
-                  name);
+      return fill(
+          Query(connection, kTitleSql, list.genre, request.added_by, std::span(place.title_key), place.album),
+          request, name);
     case Order::kArtist:
-      return fill(Query(connection, kArtistSql, list.genre, std::span(place.artist_key),
+      return fill(Query(connection, kArtistSql, list.genre, request.added_by, std::span(place.artist_key),
                         std::span(place.title_key), place.album),
                   request, name);
     default:
@@ -169,12 +173,12 @@ Result<Page<Album>> shuffled(Connection& connection, const List& list, const Alb
   KADENZA_TRY(auto next, RandomPlace::of(request.page, name, list.size));
   const Permutation order(request.seed, next.size);
   PageFiller<Album> filler(name, request.page.limit);
-  // More than once only when the list has become shorter since its first page.
+  // More than once only with `added_by`, or when the list has become shorter since its first page.
   for (std::size_t room = request.page.limit; room > 0 && next.place < next.size;) {
     std::vector<std::uint64_t> ordinals;
     while (ordinals.size() < room && next.place < next.size) ordinals.push_back(order.at(next.place++));
     const auto wanted = fmt::format("[{}]", fmt::join(ordinals, ","));
-    for (Query query(connection, kOrdinalsSql, list.genre, wanted); query.step(); --room) {
+    for (Query query(connection, kOrdinalsSql, list.genre, wanted, request.added_by); query.step(); --room) {
       KADENZA_TRY(auto row, read_album(query));
       filler.take(std::move(row.item), next.cursor());
     }

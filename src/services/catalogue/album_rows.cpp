@@ -3,9 +3,11 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "core/identity.hpp"
+#include "core/song_editor.hpp"
 #include "services/catalogue/lists.hpp"
 #include "services/catalogue/rows.hpp"
 #include "services/catalogue/song_codec.hpp"
@@ -47,6 +49,7 @@ struct AlbumRows::Facts {
     const auto& oldest = songs.front();
     title = oldest.tags.album;
     artist_name = oldest.tags.listed_artist();
+    added_by = core::owner_name(oldest.owner);
     newest = songs.back().first_stored.time_since_epoch().count();
     for (const auto& song : songs) {
       duration_ms += song.properties.duration.count();
@@ -57,11 +60,24 @@ struct AlbumRows::Facts {
       if (sort_title.empty()) sort_title = song.tags.album_sort;
       if (release.empty()) release = song.tags.musicbrainz_release;
       compilation |= song.tags.compilation;
+      original_date = std::max(original_date, song.tags.original_date);
+      if (version.empty()) version = song.tags.album_version;
+      for (auto& name : song.tags.listed_artists()) add_artist(std::move(name));
     }
+    if (artist_names.size() == 1 && artist_names.front() == artist_name) artist_names.clear();
+  }
+
+  void add_artist(std::string name) {
+    const auto id = core::artist_id(name);
+    if (std::ranges::find(artists, id) != artists.end() || artists.size() == core::kTagListMax) return;
+    artists.push_back(id);
+    artist_names.push_back(std::move(name));
   }
 
   std::int64_t count;
-  std::string title, artist_name, sort_title, release;
+  std::string title, artist_name, sort_title, release, original_date, version, added_by;
+  std::vector<core::ArtistId> artists;
+  std::vector<std::string> artist_names;
   bool compilation = false;
   std::int64_t newest = 0, duration_ms = 0;
   std::int32_t year = 0;
@@ -75,11 +91,12 @@ Result<std::int64_t> AlbumRows::add_song(const StoredSong& song, std::int64_t li
   const auto id = *song.song.album_id();
   std::int64_t album = 0, newest = 0;
   std::vector<std::string> genres;
-  bool adds_facts = false;
+  bool adds_facts = !song.song.tags.album_artists.empty();
   {
-    Query known(
-        writing_.connection,
-        "SELECT position, newest, genres, sort_title, release_id, compilation FROM albums WHERE id = ?1", id);
+    Query known(writing_.connection,
+                "SELECT position, newest, genres, sort_title, release_id, compilation, original_date, "
+                "album_version, artist_names FROM albums WHERE id = ?1",
+                id);
     if (known.step()) {
       auto decoded = decode_texts(known.blob(2));
       if (!decoded) return core::fail(Errc::kCorrupted, "an album row in library.db is corrupt");
@@ -89,7 +106,9 @@ Result<std::int64_t> AlbumRows::add_song(const StoredSong& song, std::int64_t li
       const auto& tags = song.song.tags;
       adds_facts = (!tags.album_sort.empty() && known.text(3).empty()) ||
                    (!tags.musicbrainz_release.empty() && known.text(4).empty()) ||
-                   (tags.compilation && known.integer(5) == 0);
+                   (tags.compilation && known.integer(5) == 0) || tags.original_date > known.text(6) ||
+                   (!tags.album_version.empty() && known.text(7).empty()) ||
+                   decode_texts(known.blob(8)) != tags.album_artists;
     }
   }
   if (album == 0) album = create(song, id, listed);
@@ -113,15 +132,18 @@ std::int64_t AlbumRows::create(const StoredSong& song, const core::AlbumId& id, 
   const auto& tags = song.song.tags;
   const std::string artist(tags.listed_artist());
   const auto key = sort_key(sort_name(tags.album, tags.album_sort));
-  const auto no_genres = encode_texts({});
+  const std::string added_by(core::owner_name(song.song.owner));
+  const auto no_texts = encode_texts({});
   Query(writing_.connection,
         "INSERT INTO albums VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, 0, ?10, 0, 0, NULL, 0, ?11, ?12, "
-        "?13, NULL)",
+        "?13, NULL, ?10, ?14, ?15, ?16)",
         position, writing_.change, id, std::int32_t{core::shard_of(id)}, tags.album, artist, listed,
-        core::artist_id(artist), std::span(key), std::span(no_genres), tags.album_sort,
-        tags.musicbrainz_release, std::int32_t{tags.compilation})
+        core::artist_id(artist), std::span(key), std::span(no_texts), tags.album_sort,
+        tags.musicbrainz_release, std::int32_t{tags.compilation}, tags.original_date, tags.album_version,
+        added_by)
       .run();
   writing_.note_written(RowKind::kAlbum, position);
+  Query(writing_.connection, "INSERT INTO album_artists VALUES (?1, ?2)", listed, position).run();
   artists_.count_album(listed, 1);
   add_to_album_list(writing_.connection, kAllAlbums, position, writing_.albums);
   ++writing_.albums;
@@ -187,6 +209,7 @@ Result<void> AlbumRows::make_anew(std::int64_t album, Unsettled what) {
   std::ranges::sort(songs, is_older);
   const Facts facts(songs);
   save(album, facts);
+  list_under(album, facts.artists);
   move_genres(album, genres, facts.genres);
   return {};
 }
@@ -206,9 +229,35 @@ void AlbumRows::save(std::int64_t album, const Facts& facts) {
         facts.duration_ms, facts.cover_song, facts.newest, facts.sort_title, facts.release,
         std::int32_t{facts.compilation}, facts.cover)
       .run();
-  Query(writing_.connection, "UPDATE album_lists SET newest = ?2, year = ?3, title_key = ?4 WHERE album = ?1",
-        album, facts.newest, facts.year, std::span(key))
+  const auto artist_names = encode_texts(facts.artist_names);
+  Query(writing_.connection,
+        "UPDATE albums SET artist_id = ?2, artist = (SELECT position FROM artists WHERE id = ?2), "
+        "artist_names = ?3, original_date = ?4, album_version = ?5, added_by = ?6 WHERE position = ?1",
+        album, facts.artists.front(), std::span(artist_names), facts.original_date, facts.version,
+        facts.added_by)
       .run();
+  Query(writing_.connection,
+        "UPDATE album_lists SET newest = ?2, year = ?3, title_key = ?4, "
+        "artist_key = (SELECT name_key FROM artists WHERE id = ?5) WHERE album = ?1",
+        album, facts.newest, facts.year, std::span(key), facts.artists.front())
+      .run();
+}
+
+void AlbumRows::list_under(std::int64_t album, const std::vector<core::ArtistId>& artists) {
+  auto& connection = writing_.connection;
+  std::set<std::int64_t> former;
+  for (Query rows(connection, "SELECT artist FROM album_artists WHERE album = ?1", album); rows.step();)
+    former.insert(rows.integer(0));
+  for (const auto& id : artists) {
+    const auto artist = find_integer(connection, "SELECT position FROM artists WHERE id = ?1", id);
+    if (!artist || former.erase(*artist) != 0) continue;
+    Query(connection, "INSERT INTO album_artists VALUES (?1, ?2)", *artist, album).run();
+    artists_.count_album(*artist, 1);
+  }
+  for (const auto artist : former) {
+    Query(connection, "DELETE FROM album_artists WHERE artist = ?1 AND album = ?2", artist, album).run();
+    artists_.count_album(artist, -1);
+  }
 }
 
 void AlbumRows::move_genres(std::int64_t album, const std::vector<std::string>& before,
@@ -221,10 +270,7 @@ void AlbumRows::move_genres(std::int64_t album, const std::vector<std::string>& 
 }
 
 void AlbumRows::erase(std::int64_t album) {
-  if (const auto listed =
-          find_integer(writing_.connection, "SELECT artist FROM albums WHERE position = ?1", album)) {
-    artists_.count_album(*listed, -1);
-  }
+  list_under(album, {});
   remove_from_album_list(writing_.connection, kAllAlbums, album, writing_.albums);
   Query(writing_.connection, "DELETE FROM albums WHERE position = ?1", album).run();
   writing_.note_removed(RowKind::kAlbum, album);

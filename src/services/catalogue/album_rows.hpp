@@ -37,6 +37,8 @@ class AlbumRows {
                             std::vector<std::string> known_genres);
   core::Result<void> make_anew(std::int64_t album, Unsettled what);
   void save(std::int64_t album, const Facts& facts);
+  /// Lists the album under exactly these artists.
+  void list_under(std::int64_t album, const std::vector<core::ArtistId>& artists);
   void move_genres(std::int64_t album, const std::vector<std::string>& before,
                    const std::vector<std::string>& after);
   void erase(std::int64_t album);

@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <optional>
 #include <string>
+#include <tuple>
 
+#include "core/amendments.hpp"
 #include "core/identity.hpp"
 #include "services/catalogue/lists.hpp"
 #include "services/catalogue/rows.hpp"
@@ -33,7 +35,15 @@ std::vector<Credit> credits_of(const core::Song& song) {
   const auto& tags = song.tags;
   // With several artists, the sort name is that of their joined names.
   for (const auto& name : tags.credited_artists()) add(name, tags.artists.size() > 1 ? "" : tags.artist_sort);
-  add(tags.listed_artist(), tags.album_artist.empty() ? "" : tags.album_artist_sort).listed = true;
+  const bool sorted = !tags.album_artist.empty() && tags.album_artists.size() <= 1;
+  const auto listed = tags.listed_artists();
+  for (const auto& name : listed) add(name, sorted ? tags.album_artist_sort : "").listed = true;
+  if (const auto* picture = core::find_amendment(song, core::kArtistPictureField);
+      picture != nullptr && song.artist_picture) {
+    auto& credit = add(listed.front(), "");
+    credit.picture = song.artist_picture;
+    credit.picture_stamp = picture->stamp;
+  }
   return credits;
 }
 
@@ -67,9 +77,9 @@ std::int64_t ArtistRows::create(const StoredSong& song, const Credit& credit) {
   while (find_integer(writing_.connection, "SELECT 1 FROM artists WHERE position = ?1", position)) ++position;
   const auto key = sort_key(sort_name(credit.name, credit.sort_name));
   Query(writing_.connection,
-        "INSERT INTO artists VALUES (?1, ?2, ?3, ?4, ?5, ?6, 0, 0, 0, NULL, ?7, ?8, NULL, ?9)", position,
-        writing_.change, credit.id, std::int32_t{core::shard_of(credit.id)}, credit.name, std::span(key),
-        song.stored_ms(), song.song.id, credit.sort_name)
+        "INSERT INTO artists VALUES (?1, ?2, ?3, ?4, ?5, ?6, 0, 0, 0, NULL, ?7, ?8, NULL, ?9, NULL, 0)",
+        position, writing_.change, credit.id, std::int32_t{core::shard_of(credit.id)}, credit.name,
+        std::span(key), song.stored_ms(), song.song.id, credit.sort_name)
       .run();
   writing_.note_written(RowKind::kArtist, position);
   ++writing_.artists;
@@ -89,7 +99,7 @@ void ArtistRows::rename(std::int64_t artist, const std::string& name, const std:
       .run();
 }
 
-void ArtistRows::add_song(const StoredSong& song, std::int64_t artist) {
+void ArtistRows::add_song(const StoredSong& song, const Credit& credit, std::int64_t artist) {
   const auto cover = song.cover_song();
   std::int64_t count = 0;
   {
@@ -107,6 +117,13 @@ void ArtistRows::add_song(const StoredSong& song, std::int64_t artist) {
           artist, song.stored_ms(), cover)
         .run();
   }
+  if (credit.picture) {
+    Query(writing_.connection,
+          "UPDATE artists SET picture_stamp = ?2, picture = ?3 WHERE position = ?1 "
+          "AND (picture IS NULL OR (?2, ?3) > (picture_stamp, picture))",
+          artist, credit.picture_stamp, credit.picture)
+        .run();
+  }
   add_to_song_list(writing_.connection, songs_of_artist(artist), song, count - 1);
 }
 
@@ -119,7 +136,7 @@ void ArtistRows::remove_song(const StoredSong& song, const Credit& credit, std::
                   artist, song.stored_ms(), song.song.id);
     counted.step();
     count = counted.integer(0);
-    if (counted.integer(1) != 0 || !credit.sort_name.empty()) unsettled_.insert(artist);
+    if (counted.integer(1) != 0 || !credit.sort_name.empty() || credit.picture) unsettled_.insert(artist);
   }
   remove_from_song_list(writing_.connection, songs_of_artist(artist), song.position, count + 1);
 }
@@ -146,6 +163,8 @@ core::Result<void> ArtistRows::settle() {
 core::Result<void> ArtistRows::look_again(std::int64_t artist) {
   std::optional<core::Song> lead, cover;
   std::int64_t newest = 0;
+  std::optional<core::Digest> picture;
+  std::uint64_t picture_stamp = 0;
   core::ArtistId id;
   std::string shown, shown_sort, name, sort;
   {
@@ -170,6 +189,8 @@ core::Result<void> ArtistRows::look_again(std::int64_t artist) {
         if (credit.id != id) continue;
         sort = preferred_sort_name(sort, credit.sort_name);
         if (leads) name = credit.name;
+        if (std::tie(credit.picture_stamp, credit.picture) > std::tie(picture_stamp, picture))
+          std::tie(picture_stamp, picture) = std::tie(credit.picture_stamp, credit.picture);
       }
       if (leads) lead = std::move(row.item);
     }
@@ -179,10 +200,10 @@ core::Result<void> ArtistRows::look_again(std::int64_t artist) {
   const auto cover_time =
       cover ? std::optional(std::int64_t{cover->first_stored.time_since_epoch().count()}) : std::nullopt;
   Query(writing_.connection,
-        "UPDATE artists SET newest = ?2, lead_time = ?3, lead = ?4, cover_time = ?5, cover_song = ?6 "
-        "WHERE position = ?1",
+        "UPDATE artists SET newest = ?2, lead_time = ?3, lead = ?4, cover_time = ?5, cover_song = ?6, "
+        "picture_stamp = ?7, picture = ?8 WHERE position = ?1",
         artist, newest, std::int64_t{lead->first_stored.time_since_epoch().count()}, lead->id, cover_time,
-        cover_song)
+        cover_song, picture_stamp, picture)
       .run();
 
   if (name != shown || sort != shown_sort) rename(artist, name, sort);

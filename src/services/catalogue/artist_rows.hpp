@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -18,8 +19,10 @@ struct Credit {
   std::string name;
   std::string sort_name;  ///< as this song's tags give it
   bool listed = false;    ///< the song's album is listed under the artist
+  std::optional<core::Digest> picture = {};
+  std::uint64_t picture_stamp = 0;  ///< of an artist's pictures, the one with the highest stamp is shown
 };
-/// The credited artists and the listed one, each once.
+/// The credited artists and the listed ones, each once.
 std::vector<Credit> credits_of(const core::Song& song);
 
 /// Keeps the table of artists and the lists of their songs. A song that goes may have been the one that named
@@ -30,7 +33,7 @@ class ArtistRows {
 
   /// The artist's position; a new one gets a row.
   std::int64_t ensure(const StoredSong& song, const Credit& credit);
-  void add_song(const StoredSong& song, std::int64_t artist);
+  void add_song(const StoredSong& song, const Credit& credit, std::int64_t artist);
   void remove_song(const StoredSong& song, const Credit& credit, std::int64_t artist);
   void count_album(std::int64_t artist, std::int64_t difference);
 

@@ -229,15 +229,20 @@ Result<core::ArtistDetail> Catalogue::artist(core::ArtistId id) const {
     detail.artist = std::move(row.item);
 
     std::vector<Row<core::Album>> own, others;
-    Query listed(connection,
-                 "SELECT " KADENZA_ALBUM_COLUMNS
-                 " FROM albums WHERE artist = ?1 ORDER BY year DESC, title_key LIMIT ?2",
-                 row.position, kDetailRowsMax);
+    Query listed(
+        connection,
+        "SELECT " KADENZA_ALBUM_COLUMNS
+        " FROM album_artists CROSS JOIN albums ON albums.position = album_artists.album "
+        "WHERE album_artists.artist = ?1 "
+        "ORDER BY iif(original_date = '', printf('%04d', year), original_date) DESC, title_key LIMIT ?2",
+        row.position, kDetailRowsMax);
     KADENZA_TRY_VOID(read_all(listed, read_album, own));
     Query appears(connection,
                   "SELECT " KADENZA_ALBUM_COLUMNS
                   " FROM appearances CROSS JOIN albums ON albums.position = appearances.album "
-                  "WHERE appearances.artist = ?1 ORDER BY appearances.album DESC LIMIT ?2",
+                  "WHERE appearances.artist = ?1 AND appearances.album NOT IN (SELECT album FROM "
+                  "album_artists WHERE artist = ?1) "
+                  "ORDER BY appearances.album DESC LIMIT ?2",
                   row.position, kDetailRowsMax);
     KADENZA_TRY_VOID(read_all(appears, read_album, others));
     const bool more_own = take_items(std::move(own), detail.albums);
@@ -299,6 +304,12 @@ Result<core::LibraryTotals> Catalogue::totals() const {
       if (name == "changes") totals.version = value;
       if (name == "bytes") totals.bytes = value;
       if (name == "duration_ms") totals.duration = std::chrono::milliseconds(value);
+    }
+    for (std::string last;;) {
+      Query next(connection, "SELECT added_by FROM albums WHERE added_by > ?1 ORDER BY added_by LIMIT 1",
+                 last);
+      if (!next.step()) break;
+      last = totals.contributors.emplace_back(next.text(0));
     }
     return totals;
   });

@@ -102,8 +102,9 @@ Result<void> RowWriter::add_at(const core::Song& song, std::int64_t position) {
   std::vector<std::int64_t> guests;
   for (const auto& credit : credits_of(song)) {
     const auto artist = artists_.ensure(row, credit);
-    artists_.add_song(row, artist);
-    (credit.listed ? listed : guests.emplace_back()) = artist;
+    artists_.add_song(row, credit, artist);
+    if (!credit.listed) guests.push_back(artist);
+    if (credit.listed && listed == 0) listed = artist;
   }
   genres_.add_song(row);
   std::optional<std::int64_t> album;

@@ -70,7 +70,8 @@ std::uint64_t change_number(Connection& connection) {
 
 core::Result<Row<core::Album>> read_album(const Query& query) {
   auto genres = decode_texts(query.blob(6));
-  if (!genres) return core::fail(core::Errc::kCorrupted, "an album row in library.db is corrupt");
+  auto artists = decode_texts(query.blob(15));
+  if (!genres || !artists) return core::fail(core::Errc::kCorrupted, "an album row in library.db is corrupt");
   Row<core::Album> row{static_cast<Position>(query.integer(0)), wall_time(query.integer(10)), {}};
   auto& album = row.item;
   album.id = query.id<core::AlbumId>(1);
@@ -87,6 +88,10 @@ core::Result<Row<core::Album>> read_album(const Query& query) {
   album.musicbrainz_release = query.text(12);
   album.compilation = query.integer(13) != 0;
   if (!query.is_null(14)) album.cover = query.id<core::Digest>(14);
+  album.artists = std::move(*artists);
+  album.original_date = query.text(16);
+  album.version = query.text(17);
+  album.added_by = query.text(18);
   return row;
 }
 
@@ -99,6 +104,7 @@ core::Result<Row<core::Artist>> read_artist(const Query& query) {
   artist.song_count = static_cast<std::uint32_t>(query.integer(4));
   artist.cover_song = cover_song(query, 5);
   artist.sort_name = sort_name(artist.name, query.text(7));
+  if (!query.is_null(8)) artist.picture = query.id<core::Digest>(8);
   return row;
 }
 

@@ -16,11 +16,12 @@ namespace kadenza::services::catalogue {
 #define KADENZA_ALBUM_COLUMNS                                                                     \
   "albums.position, albums.id, albums.title, albums.artist_name, albums.artist_id, albums.year, " \
   "albums.genres, albums.song_count, albums.duration_ms, albums.cover_song, albums.newest, "      \
-  "albums.sort_title, albums.release_id, albums.compilation, albums.cover"
+  "albums.sort_title, albums.release_id, albums.compilation, albums.cover, albums.artist_names, " \
+  "albums.original_date, albums.album_version, albums.added_by"
 #define KADENZA_ARTIST_COLUMNS                                                            \
   "artists.position, artists.id, artists.name, artists.album_count, artists.song_count, " \
   "artists.cover_song, "                                                                  \
-  "artists.newest, artists.sort_name"
+  "artists.newest, artists.sort_name, artists.picture"
 
 // Each reads the row a query stands on; kCorrupted when it is not what this program writes.
 core::Result<Row<core::Song>> read_song(const Query& query);

@@ -217,19 +217,33 @@ core::Result<void> index_attachments(Connection& connection) {
   return {};
 }
 
+constexpr const char* kCredits = R"sql(
+ALTER TABLE albums ADD COLUMN artist_names BLOB NOT NULL DEFAULT x'00';
+ALTER TABLE albums ADD COLUMN original_date TEXT NOT NULL DEFAULT '';
+ALTER TABLE albums ADD COLUMN album_version TEXT NOT NULL DEFAULT '';
+ALTER TABLE albums ADD COLUMN added_by TEXT NOT NULL DEFAULT '';
+CREATE INDEX albums_by_contributor ON albums(added_by);
+CREATE TABLE album_artists(
+  artist INTEGER NOT NULL, album INTEGER NOT NULL, PRIMARY KEY(artist, album)) WITHOUT ROWID;
+CREATE INDEX album_artists_by_album ON album_artists(album);
+ALTER TABLE artists ADD COLUMN picture BLOB;
+ALTER TABLE artists ADD COLUMN picture_stamp INTEGER NOT NULL DEFAULT 0;
+)sql";
+
 struct Step {
   const char* sql;
   core::Result<void> (*then)(Connection&) = nullptr;
 };
 // regroup() needs the current schema: move it to a later step that changes the tables it writes.
-constexpr std::array<Step, 8> kSteps{{{kTables},
+constexpr std::array<Step, 9> kSteps{{{kTables},
                                       {kSuperseded},
                                       {kShardsAndReplacement, fill_shards},
                                       {kDocuments},
                                       {kAudioHashes, fill_audio_hashes},
                                       {kProtobufRows, convert_to_protobuf},
-                                      {kAmendments, regroup},
-                                      {kRetainedAttachments, index_attachments}}};
+                                      {kAmendments},
+                                      {kRetainedAttachments, index_attachments},
+                                      {kCredits, regroup}}};
 
 int version_of(Connection& connection) {
   return connection.raw().execAndGet("PRAGMA user_version").getInt();

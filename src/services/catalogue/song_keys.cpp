@@ -58,8 +58,9 @@ void put_attachment_uses(Connection& connection, const core::Song& row, const co
 
 void put_retired_ids(Connection& connection, const core::Tags& former, const core::Song& row) {
   const auto put_artist = [&](std::int32_t kind, std::string_view name, std::string_view current) {
-    if (name == current && core::fold_apostrophes(name) == name) return;
-    for (const auto& id : {core::artist_id(name), core::unfolded_artist_id(name)}) {
+    if (name == current && core::fold_hyphens(core::fold_apostrophes(name)) == name) return;
+    for (const auto& id : {core::artist_id(name), core::unfolded_artist_id(name),
+                           core::unfolded_artist_id(core::fold_apostrophes(name))}) {
       if (id != core::artist_id(current)) put_key(connection, kind, id, row);
     }
   };
@@ -67,7 +68,10 @@ void put_retired_ids(Connection& connection, const core::Tags& former, const cor
   for (std::size_t i = 0; i < std::min(credits.size(), current.size()); ++i) {
     put_artist(kCreditKey + static_cast<std::int32_t>(i), credits[i], current[i]);
   }
-  put_artist(kListedArtistKey, former.listed_artist(), row.tags.listed_artist());
+  const auto listed = row.tags.listed_artists();
+  put_artist(kListedArtistKey, former.listed_artist(), listed.front());
+  if (!former.album_artists.empty())
+    put_artist(kListedArtistKey, former.album_artists.front(), listed.front());
   if (former.album.empty()) return;
   const auto album = row.album_id();
   for (const auto& id : {core::album_id(former.listed_artist(), former.qualified_album()),

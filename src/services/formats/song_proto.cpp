@@ -2,15 +2,16 @@
 #include "services/formats/song_proto.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cmath>
 #include <cstring>
 #include <limits>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "core/amendments.hpp"
 #include "core/check.hpp"
+#include "core/tag_fields.hpp"
 #include "song.pb.h"
 
 namespace kadenza::services::formats {
@@ -46,19 +47,83 @@ void set_unknown_fields(google::protobuf::Message& message, const std::string& b
   KADENZA_CHECK(message.GetReflection()->MutableUnknownFields(&message)->ParseFromString(bytes));
 }
 
+using google::protobuf::FieldDescriptor;
+using google::protobuf::Reflection;
+
+struct ProtoTag {
+  const core::TagField* tag;
+  const FieldDescriptor* field;
+};
+
+const std::vector<ProtoTag>& proto_tags() {
+  static const auto all = [] {
+    std::vector<ProtoTag> found;
+    for (const auto& tag : core::tag_fields()) {
+      found.push_back({&tag, v1::Song::descriptor()->FindFieldByNumber(tag.number)});
+      KADENZA_CHECK(found.back().field != nullptr);
+    }
+    return found;
+  }();
+  return all;
+}
+
+/// Each call is false for a value out of range.
+struct ProtoTagReader {
+  const v1::Song& message;
+  const Reflection& reflection;
+  const FieldDescriptor* field;
+
+  bool operator()(std::string& text) const {
+    const auto& value = reflection.GetStringReference(message, field, &text);
+    if (!value.empty()) text = value;
+    return true;
+  }
+  bool operator()(std::vector<std::string>& list) const {
+    const int size = reflection.FieldSize(message, field);
+    for (int i = 0; i < size; ++i) list.push_back(reflection.GetRepeatedString(message, field, i));
+    return true;
+  }
+  bool operator()(std::uint16_t& number) const {
+    return narrow(reflection.GetUInt32(message, field), number);
+  }
+  bool operator()(std::optional<double>& real) const {
+    if (reflection.HasField(message, field)) real = reflection.GetDouble(message, field);
+    return std::isfinite(real.value_or(0));
+  }
+  bool operator()(bool& flag) const {
+    flag = reflection.GetBool(message, field);
+    return true;
+  }
+};
+
+struct ProtoTagWriter {
+  v1::Song& message;
+  const Reflection& reflection;
+  const FieldDescriptor* field;
+
+  void operator()(const std::string& text) const {
+    if (!text.empty()) reflection.SetString(&message, field, text);
+  }
+  void operator()(const std::vector<std::string>& list) const {
+    for (const auto& text : list) reflection.AddString(&message, field, text);
+  }
+  void operator()(std::uint16_t number) const { reflection.SetUInt32(&message, field, number); }
+  void operator()(const std::optional<double>& real) const {
+    if (real) reflection.SetDouble(&message, field, *real);
+  }
+  void operator()(bool flag) const { reflection.SetBool(&message, field, flag); }
+};
+
 bool read_tags(const v1::Song& message, core::Tags& tags) {
-  tags.title = message.title();
-  tags.artist = message.artist();
-  tags.album = message.album();
-  tags.album_artist = message.album_artist();
-  tags.isrc = message.isrc();
-  tags.musicbrainz_recording = message.musicbrainz_recording();
-  tags.compilation = message.compilation();
-  tags.genres.assign(message.genres().begin(), message.genres().end());
-  tags.composers.assign(message.composers().begin(), message.composers().end());
-  return narrow(message.track(), tags.track) && narrow(message.track_total(), tags.track_total) &&
-         narrow(message.disc(), tags.disc) && narrow(message.disc_total(), tags.disc_total) &&
-         narrow(message.year(), tags.year) && narrow(message.bpm(), tags.bpm);
+  const auto& reflection = *v1::Song::GetReflection();
+  return std::ranges::all_of(proto_tags(), [&](const ProtoTag& entry) {
+    return entry.tag->visit(tags, ProtoTagReader{message, reflection, entry.field});
+  });
+}
+
+void write_tags(const core::Tags& tags, v1::Song& message) {
+  const auto& reflection = *v1::Song::GetReflection();
+  for (const auto& [tag, field] : proto_tags()) tag->visit(tags, ProtoTagWriter{message, reflection, field});
 }
 
 bool read_properties(const v1::Song& message, core::AudioProperties& properties) {
@@ -77,57 +142,23 @@ bool read_digest(const std::string& bytes, std::optional<core::Digest>& digest) 
 }
 
 bool read_extensions(const v1::Song& message, core::Song& song) {
-  auto& tags = song.tags;
-  tags.artists.assign(message.artists().begin(), message.artists().end());
-  tags.title_sort = message.title_sort();
-  tags.artist_sort = message.artist_sort();
-  tags.album_sort = message.album_sort();
-  tags.album_artist_sort = message.album_artist_sort();
-  tags.disc_subtitle = message.disc_subtitle();
-  tags.musicbrainz_release = message.musicbrainz_release();
-  tags.musicbrainz_artist = message.musicbrainz_artist();
-  tags.musicbrainz_album_artist = message.musicbrainz_album_artist();
-  tags.title_qualifier = message.title_qualifier();
-  tags.album_qualifier = message.album_qualifier();
-  if (message.has_track_gain()) tags.replay_gain.track_gain = message.track_gain();
-  if (message.has_track_peak()) tags.replay_gain.track_peak = message.track_peak();
-  if (message.has_album_gain()) tags.replay_gain.album_gain = message.album_gain();
-  if (message.has_album_peak()) tags.replay_gain.album_peak = message.album_peak();
   song.owner = message.owner();
   song.generation = message.generation();
   song.parser_version = message.parser_version();
   song.attachment = message.attachment();
   song.stamp = message.stamp();
-  const auto is_number = [](const std::optional<double>& value) { return std::isfinite(value.value_or(0)); };
-  const auto& gain = tags.replay_gain;
-  return std::ranges::all_of(std::array{gain.track_gain, gain.track_peak, gain.album_gain, gain.album_peak},
-                             is_number) &&
-         read_digest(message.lyrics(), song.lyrics) && read_digest(message.stream(), song.stream);
+  if (!message.source().empty() && !read_id(message.source(), song.source.emplace())) return false;
+  return read_digest(message.lyrics(), song.lyrics) && read_digest(message.stream(), song.stream);
 }
 
 void write_extensions(const core::Song& song, v1::Song& message) {
-  const auto& tags = song.tags;
-  message.mutable_artists()->Assign(tags.artists.begin(), tags.artists.end());
-  message.set_title_sort(tags.title_sort);
-  message.set_artist_sort(tags.artist_sort);
-  message.set_album_sort(tags.album_sort);
-  message.set_album_artist_sort(tags.album_artist_sort);
-  message.set_disc_subtitle(tags.disc_subtitle);
-  message.set_musicbrainz_release(tags.musicbrainz_release);
-  message.set_musicbrainz_artist(tags.musicbrainz_artist);
-  message.set_musicbrainz_album_artist(tags.musicbrainz_album_artist);
-  message.set_title_qualifier(tags.title_qualifier);
-  message.set_album_qualifier(tags.album_qualifier);
-  if (tags.replay_gain.track_gain) message.set_track_gain(*tags.replay_gain.track_gain);
-  if (tags.replay_gain.track_peak) message.set_track_peak(*tags.replay_gain.track_peak);
-  if (tags.replay_gain.album_gain) message.set_album_gain(*tags.replay_gain.album_gain);
-  if (tags.replay_gain.album_peak) message.set_album_peak(*tags.replay_gain.album_peak);
   message.set_owner(song.owner);
   message.set_generation(song.generation);
   message.set_parser_version(song.parser_version);
   message.set_attachment(song.attachment);
   message.set_stamp(song.stamp);
   if (song.lyrics) message.set_lyrics(bytes_of(*song.lyrics));
+  if (song.source) message.set_source(bytes_of(*song.source));
   if (song.stream) message.set_stream(bytes_of(*song.stream));
 }
 
@@ -148,6 +179,7 @@ std::optional<core::Song> with_amendments(core::Song song, const v1::Song& messa
 }  // namespace
 
 void to_proto(const core::Song& row, v1::Song& message) {
+  message.Clear();
   for (const auto& amendment : core::amendments_of(row)) {
     auto& entry = *message.add_amendments();
     entry.set_field(amendment.field);
@@ -164,23 +196,8 @@ void to_proto(const core::Song& row, v1::Song& message) {
   }
   const auto& song = core::as_stored(row);
   write_extensions(song, message);
-  const auto& tags = song.tags;
   message.set_id(bytes_of(song.id));
-  message.set_title(tags.title);
-  message.set_artist(tags.artist);
-  message.set_album(tags.album);
-  message.set_album_artist(tags.album_artist);
-  message.set_track(tags.track);
-  message.set_track_total(tags.track_total);
-  message.set_disc(tags.disc);
-  message.set_disc_total(tags.disc_total);
-  message.set_year(tags.year);
-  message.mutable_genres()->Assign(tags.genres.begin(), tags.genres.end());
-  message.mutable_composers()->Assign(tags.composers.begin(), tags.composers.end());
-  message.set_bpm(tags.bpm);
-  message.set_isrc(tags.isrc);
-  message.set_musicbrainz_recording(tags.musicbrainz_recording);
-  message.set_compilation(tags.compilation);
+  write_tags(song.tags, message);
 
   const auto& properties = song.properties;
   message.set_format(static_cast<std::uint32_t>(properties.format));
@@ -242,23 +259,14 @@ bool is_extended(const core::Song& song) {
 }
 
 core::Song without_extensions(const core::Song& song) {
-  const auto& tags = song.tags;
+  auto tags = song.tags;
+  tags.title = song.tags.qualified_title();
+  tags.album = song.tags.qualified_album();
+  for (const auto& field : core::tag_fields()) {
+    if (field.level > core::kFirstFeatureLevel) field.set(tags, "");
+  }
   return {.id = song.id,
-          .tags = {.title = tags.qualified_title(),
-                   .artist = tags.artist,
-                   .album = tags.qualified_album(),
-                   .album_artist = tags.album_artist,
-                   .track = tags.track,
-                   .track_total = tags.track_total,
-                   .disc = tags.disc,
-                   .disc_total = tags.disc_total,
-                   .year = tags.year,
-                   .genres = tags.genres,
-                   .composers = tags.composers,
-                   .bpm = tags.bpm,
-                   .isrc = tags.isrc,
-                   .musicbrainz_recording = tags.musicbrainz_recording,
-                   .compilation = tags.compilation},
+          .tags = std::move(tags),
           .properties = song.properties,
           .size = song.size,
           .audio = song.audio,

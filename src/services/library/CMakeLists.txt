@@ -7,7 +7,7 @@ kadenza_library(kadenza_services_copies
   PRECOMPILED_ASIO)
 
 kadenza_library(kadenza_services_editing
-  SOURCES editing/editing.cpp editing/editor.cpp editing/filed_upload.cpp editing/maintenance.cpp editing/matching.cpp
+  SOURCES editing/artist_picture.cpp editing/editing.cpp editing/editor.cpp editing/filed_upload.cpp editing/maintenance.cpp editing/matching.cpp
   LINK kadenza_core kadenza_services_catalogue kadenza_services_formats
   PRECOMPILED_ASIO)
 

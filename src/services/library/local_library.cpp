@@ -11,6 +11,7 @@
 #include "core/attachments.hpp"
 #include "core/blocking.hpp"
 #include "core/log.hpp"
+#include "services/library/editing/artist_picture.hpp"
 #include "services/library/editing/filed_upload.hpp"
 #include "services/library/editing/maintenance.hpp"
 #include "services/library/image_type.hpp"
@@ -312,6 +313,13 @@ core::Task<Result<core::Image>> LocalLibrary::cover(core::SongId id, std::uint32
     co_return core::fail(Errc::kNotFound, core::message("song_cover_missing", "this song has no cover"));
   auto original = [this, found, picture = *stored] { return read_cover(parts_->song_store, found, picture); };
   co_return co_await scaled_cover(*stored, pixels, deadline, std::move(original));
+}
+
+core::Task<Result<core::Image>> LocalLibrary::artist_picture(core::ArtistId id, std::uint32_t pixels,
+                                                             core::Deadline deadline) {
+  KADENZA_CO_TRY(const auto picture, co_await find_artist_picture(*this, id, deadline));
+  auto original = [this, picture] { return read_cover(parts_->song_store, core::Song(), picture); };
+  co_return co_await scaled_cover(picture, pixels, deadline, std::move(original));
 }
 
 core::Task<Result<core::Image>> LocalLibrary::scaled_cover(

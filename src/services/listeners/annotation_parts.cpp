@@ -186,6 +186,7 @@ core::Task<core::Result<Part>> decode_part(std::string name, const Document& doc
     if (const auto album = song->album_id()) part.items.push_back({ItemRef::of(*album), tally.annotation});
     std::set artists{song->artist_id(), song->listed_artist_id()};
     for (const auto& credited : song->tags.artists) artists.insert(core::artist_id(credited));
+    for (const auto& listed : song->tags.album_artists) artists.insert(core::artist_id(listed));
     for (const auto& artist : artists) part.items.push_back({ItemRef::of(artist), tally.annotation});
   }
   part.items = combined(std::move(part.items));

@@ -6,6 +6,9 @@
 
 #include <fmt/format.h>
 
+#include "core/ingest/text.hpp"
+#include "core/tag_fields.hpp"
+
 namespace kadenza::services::media {
 namespace {
 
@@ -26,6 +29,14 @@ std::vector<std::string> vorbis_comments(const core::Tags& tags) {
   add("ISRC", tags.isrc);
   for (const auto& genre : tags.genres) add("GENRE", genre);
   for (const auto& composer : tags.composers) add("COMPOSER", composer);
+  // The lines above are fixed, because a track that is cut again must have the same bytes.
+  for (const auto& artist : tags.album_artists) add("ALBUMARTISTS", artist);
+  for (const auto& field : core::tag_fields()) {
+    if (field.level < core::kLibraryFolders || field.file_keys.empty()) continue;
+    const auto key = field.file_keys.substr(0, field.file_keys.find('|'));
+    const auto values = field.get(tags);
+    for (std::string_view rest = values; !rest.empty();) add(key, core::ingest::take_line(rest));
+  }
   return comments;
 }
 

@@ -7,6 +7,8 @@
 #include <concepts>
 #include <utility>
 
+#include "core/tag_fields.hpp"
+
 namespace kadenza::services::media {
 namespace {
 
@@ -129,49 +131,40 @@ std::unexpected<core::Error> malformed() {
                     "the parser returned an invalid response; the file is corrupt or malicious"));
 }
 
-using core::ReplayGain;
 using core::Tags;
-constexpr std::array kTagTexts{&Tags::title,
-                               &Tags::artist,
-                               &Tags::album,
-                               &Tags::album_artist,
-                               &Tags::isrc,
-                               &Tags::musicbrainz_recording,
-                               &Tags::title_sort,
-                               &Tags::artist_sort,
-                               &Tags::album_sort,
-                               &Tags::album_artist_sort,
-                               &Tags::disc_subtitle,
-                               &Tags::musicbrainz_release,
-                               &Tags::musicbrainz_artist,
-                               &Tags::musicbrainz_album_artist};
-constexpr std::array kTagNumbers{&Tags::track,      &Tags::track_total, &Tags::disc,
-                                 &Tags::disc_total, &Tags::year,        &Tags::bpm};
-constexpr std::array kTagLists{&Tags::genres, &Tags::composers, &Tags::artists};
-constexpr std::array kGains{&ReplayGain::track_gain, &ReplayGain::track_peak, &ReplayGain::album_gain,
-                            &ReplayGain::album_peak};
+
+struct TagWriter {
+  Writer& out;
+
+  void operator()(const std::string& text) const { out.text(text); }
+  void operator()(const std::vector<std::string>& list) const { out.texts(list); }
+  void operator()(std::uint16_t number) const { out.number(number); }
+  void operator()(bool flag) const { out.flag(flag); }
+  void operator()(const std::optional<double>& real) const {
+    out.flag(real.has_value());
+    if (real) out.real(*real);
+  }
+};
+
+struct TagReader {
+  Reader& in;
+
+  void operator()(std::string& text) const { text = in.text(); }
+  void operator()(std::vector<std::string>& list) const { list = in.texts(); }
+  void operator()(std::uint16_t& number) const { number = in.number<std::uint16_t>(); }
+  void operator()(bool& flag) const { flag = in.flag(); }
+  void operator()(std::optional<double>& real) const {
+    if (in.flag()) real = in.real();
+  }
+};
 
 void write(Writer& out, const Tags& tags) {
-  for (const auto field : kTagTexts) out.text(tags.*field);
-  for (const auto field : kTagNumbers) out.number(tags.*field);
-  for (const auto field : kTagLists) out.texts(tags.*field);
-  out.flag(tags.compilation);
-  for (const auto field : kGains) {
-    const auto& value = tags.replay_gain.*field;
-    out.flag(value.has_value());
-    if (value) out.real(*value);
-  }
+  for (const auto& field : core::tag_fields()) field.visit(tags, TagWriter{out});
 }
 
 Tags read_tags(Reader& in) {
   Tags tags;
-  for (const auto field : kTagTexts) tags.*field = in.text();
-  for (const auto field : kTagNumbers) tags.*field = in.number<std::uint16_t>();
-  for (const auto field : kTagLists) tags.*field = in.texts();
-  tags.compilation = in.flag();
-  for (const auto field : kGains) {
-    if (in.flag()) tags.replay_gain.*field = in.real();
-  }
+  for (const auto& field : core::tag_fields()) field.visit(tags, TagReader{in});
   return tags;
 }
 
@@ -188,7 +181,7 @@ core::AudioProperties read_properties(Reader& in) {
   core::AudioProperties properties;
   const auto format = in.number<std::uint8_t>();
   if (format < static_cast<std::uint8_t>(core::AudioFormat::kMp3) ||
-      format > static_cast<std::uint8_t>(core::AudioFormat::kMatroska)) {
+      format > static_cast<std::uint8_t>(core::AudioFormat::kMp4)) {
     in.refuse();
   } else {
     properties.format = static_cast<core::AudioFormat>(format);

@@ -4,11 +4,13 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <ranges>
 #include <span>
 #include <string>
 #include <string_view>
 #include <utility>
 
+#include "core/tag_fields.hpp"
 #include "services/search/transliteration.hpp"
 
 namespace kadenza::services::search {
@@ -98,14 +100,12 @@ std::vector<ExtraWord> extra_words(const SearchedRow& row) {
     Speller{row.fields[field].shown, field, words}.add(row.fields[field].tokens);
   if (const auto* tags = row.tags) {
     Speller{tags->listed_artist(), std::nullopt, words}.add(row.fields[1].unshown);
-    // To make another tag searchable, add it here and raise the version of the index.
-    if (tags->year != 0) add_hidden(std::to_string(tags->year));
-    for (const auto* sort :
-         {&tags->artist_sort, &tags->album_artist_sort, &tags->title_sort, &tags->album_sort})
-      add_hidden(*sort);
-    std::ranges::for_each(tags->artists, add_hidden);
-    std::ranges::for_each(tags->composers, add_hidden);
-    std::ranges::for_each(tags->genres, add_hidden);
+    // Raise the version of the index when the set of these fields changes.
+    for (const auto& field : core::tag_fields()) {
+      if (!field.is(core::TagField::kSearched)) continue;
+      const auto values = field.get(*tags);
+      for (const auto value : std::views::split(values, '\n')) add_hidden({value.begin(), value.end()});
+    }
   }
   add_hidden(row.sort_name);
   if (words.size() > kExtraWordsMax) words.resize(kExtraWordsMax);

@@ -27,7 +27,7 @@ using core::SearchRequest;
 using core::SearchResults;
 
 /// Of the documents and terms. With another number, an index is begun anew.
-constexpr int kVersion = 4;
+constexpr int kVersion = 5;
 
 /// What a search found in the index, before the rows are loaded. One song more than asked for tells whether
 /// there are further ones.

@@ -26,7 +26,7 @@ core::TagValues values_for_album_song(core::TagValues values, const Song& song) 
   const auto artist = values.find("artist");
   if (artist == values.end()) return values;
   values.emplace("album_artist", artist->second);
-  if (core::artist_id(song.tags.artist) != song.listed_artist_id()) values.erase(artist);
+  if (core::artist_id(song.tags.artist) != core::artist_id(song.tags.listed_artist())) values.erase(artist);
   return values;
 }
 

@@ -8,6 +8,7 @@
 #include "core/attachments.hpp"
 #include "core/sha256.hpp"
 #include "services/formats/song_proto.hpp"
+#include "services/library/editing/artist_picture.hpp"
 #include "services/library/editing/matching.hpp"
 
 namespace kadenza::services::library {
@@ -92,6 +93,13 @@ FiledUpload::Outcome FiledUpload::finish(core::TagOverrides overrides, core::Dea
   auto filing = target ? replace(std::move(*target)) : file();
   KADENZA_CO_TRY(auto outcome, co_await std::move(filing));
   outcome.warnings = std::move(examined_.warnings);
+  if (overrides_.artist_picture) {
+    auto by = principal();
+    by.receipt = overrides_.receipt;
+    KADENZA_CO_TRY(outcome.song,
+                   co_await attach_artist_picture(*editing_, outcome.song, *overrides_.artist_picture, by,
+                                                  overrides_.update, deadline));
+  }
   co_return outcome;
 }
 

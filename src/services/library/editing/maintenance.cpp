@@ -90,8 +90,16 @@ Task<Result<void>> reread_song(const Editing& editing, Song song) {
     auto tags = file.tags;
     if (tags.title.empty()) tags.title = song.tags.title;
     if (tags.artist.empty()) tags.artist = song.tags.artist;
-    if (const auto checked = core::checked_tags(std::move(tags)))
-      values.merge(reread_values(song.tags, *checked));
+    if (const auto checked = core::checked_tags(std::move(tags))) {
+      values.merge(song.parser_version == 0 ? reread_values(song.tags, *checked)
+                                            : reread_credits(song.tags, *checked));
+    }
+  } else if (read.error().code != Errc::kDamagedMedia && read.error().code != Errc::kUnsupportedMedia) {
+    co_return std::unexpected(read.error());
+  }
+  // A later reader has taken all of these, unless the uploader chose otherwise.
+  if (read && song.parser_version == 0) {
+    const auto& file = read->record.song;
     if (file.stream && song.generation == 0) values.emplace(core::kStreamField, file.stream->text());
     if (read->cover && !song.cover) {
       KADENZA_CO_TRY(const auto cover,
@@ -103,8 +111,6 @@ Task<Result<void>> reread_song(const Editing& editing, Song song) {
       KADENZA_CO_TRY(const auto lyrics, co_await store_attachment(editing, std::move(text), deadline));
       values.emplace(core::kLyricsField, lyrics.text());
     }
-  } else if (read.error().code != Errc::kDamagedMedia && read.error().code != Errc::kUnsupportedMedia) {
-    co_return std::unexpected(read.error());
   }
   std::vector<core::Amendment> amendments;
   for (const auto& [field, value] : values)
@@ -152,11 +158,30 @@ core::TagValues reread_values(const core::Tags& stored, const core::Tags& read) 
     if (name == "title_sort") return !is_files(&core::Tags::title);
     if (name == "album_sort") return !is_files(&core::Tags::album);
     if (name == "album_artist" && old.empty()) return !is_files(&core::Tags::artist);
+    if (name == "album_artists") return !is_files(&core::Tags::album_artist);
     if (name == "album_artist_sort")
       return !old.empty() || (!stored.album_artist.empty() && !is_files(&core::Tags::album_artist));
     if (name == "year" && stored.year < kYearMin) return false;
     return !old.empty() && !garbled(old, value);
   });
+  return values;
+}
+
+core::TagValues reread_credits(const core::Tags& stored, const core::Tags& read) {
+  auto values = reread_values(stored, read);
+  std::erase_if(values, [](const auto& entry) {
+    return core::find_tag_field(entry.first)->level < core::kLibraryFolders;
+  });
+  const auto is_split = [&read](const std::string& genre) {
+    auto rest = genre;
+    for (const auto& part : read.genres) {
+      if (const auto at = rest.find(part); at != std::string::npos) rest.erase(at, part.size());
+    }
+    return rest.find_first_not_of(",/\\ ") == std::string::npos;
+  };
+  if (!stored.genres.empty() && read.genres.size() > stored.genres.size() &&
+      std::ranges::all_of(stored.genres, is_split))
+    values.emplace("genres", core::find_tag_field("genres")->get(read));
   return values;
 }
 

@@ -18,6 +18,10 @@ core::Task<bool> reread_songs(const Editing& editing, const core::Clock& clock, 
 /// is known to have garbled; any other value may have come from the uploader and stays. Pure.
 core::TagValues reread_values(const core::Tags& stored, const core::Tags& read);
 
+/// The same for a song that parser version 2 has read: only the fields that it did not know, and genres that
+/// it did not split.
+core::TagValues reread_credits(const core::Tags& stored, const core::Tags& read);
+
 /// Does both of the above for as long as the node runs, once it has feature level 2. Ends by cancellation.
 /// `clock` is the one that `timers` follow.
 core::Task<void> maintain_songs(const Editing& editing, const core::Clock& clock, core::Timers& timers);

@@ -54,7 +54,7 @@ Task<Result<std::optional<Song>>> find_by_audio(const Editing& editing, const So
   KADENZA_CO_TRY(auto rows, co_await editing.rows.find(by_file));
   for (auto& row : rows) {
     // An older tag reader may have read other names from this very file.
-    const bool misread = row.parser_version < core::kParserVersion && overrides.lead_to(row);
+    const bool misread = row.parser_version < 2 && overrides.lead_to(row);
     if (!row.attachment && (misread || is_retagged(row, upload, false))) co_return std::move(row);
   }
   if (!upload.stream) co_return std::nullopt;

@@ -44,6 +44,8 @@ constexpr std::array kDecoders{
     NamedDecoder{AV_CODEC_ID_MUSEPACK8, "mpc8"},
     NamedDecoder{AV_CODEC_ID_DSD_LSBF_PLANAR, "dsd_lsbf_planar"},
     NamedDecoder{AV_CODEC_ID_DSD_MSBF_PLANAR, "dsd_msbf_planar"},
+    NamedDecoder{AV_CODEC_ID_AC3, "ac3"},
+    NamedDecoder{AV_CODEC_ID_EAC3, "eac3"},
     NamedDecoder{AV_CODEC_ID_PCM_ALAW, "pcm_alaw"},
     NamedDecoder{AV_CODEC_ID_PCM_MULAW, "pcm_mulaw"},
     NamedDecoder{AV_CODEC_ID_ADPCM_MS, "adpcm_ms"},

@@ -73,6 +73,19 @@ EmbeddedCover from_pictures(const TagLib::List<TagLib::FLAC::Picture*>& pictures
   return choice.take();
 }
 
+EmbeddedCover from_ape(const TagLib::APE::Tag* tag) {
+  Choice choice;
+  if (tag == nullptr) return {};
+  for (const auto& [key, item] : tag->itemListMap()) {
+    if (!key.startsWith("COVER ART")) continue;
+    const auto data = item.binaryData();  // a description, a zero byte, the picture; or the picture alone
+    const auto picture = data.mid(static_cast<unsigned>(data.find('\0') + 1));
+    choice.offer(image_content_type(bytes_of(picture)) != nullptr ? picture : data,
+                 key == "COVER ART (FRONT)");
+  }
+  return choice.take();
+}
+
 EmbeddedCover from_xiph(TagLib::Ogg::XiphComment* comment) {
   if (comment == nullptr) return {};
   return from_pictures(comment->pictureList());
@@ -107,11 +120,24 @@ core::Result<core::Image> fit_cover(std::span<const std::uint8_t> bytes) {
 
 EmbeddedCover read_cover(TagLib::MPEG::File& file) {
   if (auto cover = from_id3(file.ID3v2Tag()); cover.image || file.APETag() == nullptr) return cover;
+  return from_ape(file.APETag());
+}
+EmbeddedCover read_cover(TagLib::APE::File& file) {
+  return from_ape(file.APETag());
+}
+EmbeddedCover read_cover(TagLib::WavPack::File& file) {
+  return from_ape(file.APETag());
+}
+EmbeddedCover read_cover(TagLib::MPC::File& file) {
+  return from_ape(file.APETag());
+}
+
+EmbeddedCover read_cover(TagLib::ASF::File& file) {
   Choice choice;
-  for (const auto& [key, item] : file.APETag()->itemListMap()) {
-    if (!key.startsWith("COVER ART")) continue;
-    const auto data = item.binaryData();  // a file name, a zero byte, the picture
-    choice.offer(data.mid(static_cast<unsigned>(data.find('\0') + 1)), key == "COVER ART (FRONT)");
+  for (const auto& attribute : file.tag()->attribute("WM/Picture")) {
+    const auto picture = attribute.toPicture();
+    if (picture.isValid())
+      choice.offer(picture.picture(), picture.type() == TagLib::ASF::Picture::FrontCover);
   }
   return choice.take();
 }

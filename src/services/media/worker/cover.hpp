@@ -6,12 +6,16 @@
 #include <string>
 
 #include <taglib/aifffile.h>
+#include <taglib/apefile.h>
+#include <taglib/asffile.h>
 #include <taglib/flacfile.h>
 #include <taglib/mp4file.h>
+#include <taglib/mpcfile.h>
 #include <taglib/mpegfile.h>
 #include <taglib/opusfile.h>
 #include <taglib/vorbisfile.h>
 #include <taglib/wavfile.h>
+#include <taglib/wavpackfile.h>
 
 #include "core/music_library.hpp"
 #include "services/media/worker/ffmpeg.hpp"
@@ -41,6 +45,10 @@ EmbeddedCover read_cover(TagLib::Ogg::Opus::File& file);
 EmbeddedCover read_cover(TagLib::MP4::File& file);
 EmbeddedCover read_cover(TagLib::RIFF::WAV::File& file);
 EmbeddedCover read_cover(TagLib::RIFF::AIFF::File& file);
+EmbeddedCover read_cover(TagLib::APE::File& file);
+EmbeddedCover read_cover(TagLib::WavPack::File& file);
+EmbeddedCover read_cover(TagLib::MPC::File& file);
+EmbeddedCover read_cover(TagLib::ASF::File& file);
 EmbeddedCover read_cover(const AVFormatContext& file);
 
 }  // namespace kadenza::services::media

@@ -10,6 +10,7 @@
 
 extern "C" {
 #include <libavutil/murmur3.h>
+#include <taglib/asffile.h>
 }
 
 #include "core/lyrics.hpp"
@@ -126,6 +127,20 @@ void shorten_to_musepack_header(FileSource& source, core::AudioProperties& prope
   if (stated > 0) properties.duration = std::min(properties.duration, std::chrono::milliseconds(stated));
 }
 
+/// ASF has the times at which packets begin, and a packet may last seconds. The header knows the end, but a
+/// file that was cut or recorded from a stream has one that is far off.
+void adjust_to_asf_header(FileSource& source, core::AudioProperties& properties) {
+  constexpr std::chrono::seconds kPacketMax{3};
+  TagStream stream(source);
+  const TagLib::ASF::File file(&stream);
+  const std::chrono::milliseconds stated(
+      file.audioProperties() != nullptr ? file.audioProperties()->lengthInMilliseconds() : 0);
+  if (stated.count() <= 0 || std::chrono::abs(stated - properties.duration) >= kPacketMax) return;
+  properties.bit_rate = static_cast<std::uint32_t>(
+      std::min<std::int64_t>(properties.bit_rate * properties.duration / stated, UINT32_MAX));
+  properties.duration = stated;
+}
+
 }  // namespace
 
 core::Result<Probe> probe(FileSource& source) {
@@ -146,6 +161,7 @@ core::Result<Probe> probe(FileSource& source) {
   Probe probed;
   probed.properties = file->properties(decoder.context());
   if (container == Container::kMusepack8) shorten_to_musepack_header(source, probed.properties);
+  if (container == Container::kAsf) adjust_to_asf_header(source, probed.properties);
   probed.stream = fingerprint.finish();
   auto read = read_tags(source, container, file.get());
   probed.tags = std::move(read.tags);

@@ -15,6 +15,7 @@ extern "C" {
 #include "services/media/worker/cover.hpp"
 #include "services/media/worker/ffmpeg.hpp"
 #include "services/media/worker/jobs.hpp"
+#include "services/media/worker/orientation.hpp"
 
 namespace kadenza::services::media {
 namespace {
@@ -77,13 +78,34 @@ Size fitted(const AVFrame& image, std::uint32_t pixels) {
   return {scaled(image.width), scaled(image.height)};
 }
 
-core::Result<Frame> converted(const AVFrame& image, Size size, AVPixelFormat format) {
+Frame blank_frame(Size size, AVPixelFormat format) {
   Frame out(av_frame_alloc());
   if (!out) throw std::bad_alloc();
   out->width = size.width;
   out->height = size.height;
   out->format = format;
   if (av_frame_get_buffer(out.get(), 0) < 0) throw std::bad_alloc();
+  return out;
+}
+
+Frame turned_upright(const AVFrame& rgba, Orientation orientation) {
+  constexpr std::ptrdiff_t kPixelBytes = 4;
+  const auto size = orientation.transposed ? Size{rgba.height, rgba.width} : Size{rgba.width, rgba.height};
+  auto out = blank_frame(size, AV_PIX_FMT_RGBA);
+  for (std::ptrdiff_t y = 0; y < size.height; ++y) {
+    for (std::ptrdiff_t x = 0; x < size.width; ++x) {
+      auto [column, row] = orientation.transposed ? std::pair(y, x) : std::pair(x, y);
+      if (orientation.mirrored_x) column = rgba.width - 1 - column;
+      if (orientation.mirrored_y) row = rgba.height - 1 - row;
+      std::copy_n(rgba.data[0] + row * rgba.linesize[0] + column * kPixelBytes, kPixelBytes,
+                  out->data[0] + y * out->linesize[0] + x * kPixelBytes);
+    }
+  }
+  return out;
+}
+
+core::Result<Frame> converted(const AVFrame& image, Size size, AVPixelFormat format) {
+  auto out = blank_frame(size, format);
   const Scaler scaler(sws_getContext(image.width, image.height, static_cast<AVPixelFormat>(image.format),
                                      size.width, size.height, format, SWS_AREA, nullptr, nullptr, nullptr));
   if (!scaler ||
@@ -139,7 +161,11 @@ core::Result<core::Image> resize(FileSource& source, std::uint32_t pixels) {
 }
 
 core::Result<core::Image> resize(std::span<const std::uint8_t> picture, std::uint32_t pixels) {
-  KADENZA_TRY(const auto image, decode_frame(picture));
+  KADENZA_TRY(auto image, decode_frame(picture));
+  if (const auto orientation = exif_orientation(picture); !orientation.is_upright()) {
+    KADENZA_TRY(const auto scaled, converted(*image, fitted(*image, pixels), AV_PIX_FMT_RGBA));
+    image = turned_upright(*scaled, orientation);
+  }
   const auto size = fitted(*image, pixels);
   if (may_be_transparent(*image)) {
     KADENZA_TRY(const auto rgba, converted(*image, size, AV_PIX_FMT_RGBA));

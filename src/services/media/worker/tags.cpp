@@ -3,10 +3,11 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <memory>
 #include <string_view>
+#include <type_traits>
 
-#include <fmt/format.h>
 #include <taglib/aifffile.h>
 #include <taglib/apefile.h>
 #include <taglib/apetag.h>
@@ -20,13 +21,13 @@
 #include <taglib/mpegfile.h>
 #include <taglib/oggflacfile.h>
 #include <taglib/opusfile.h>
-#include <taglib/synchronizedlyricsframe.h>
 #include <taglib/textidentificationframe.h>
 #include <taglib/unsynchronizedlyricsframe.h>
 #include <taglib/vorbisfile.h>
 #include <taglib/wavfile.h>
 #include <taglib/wavpackfile.h>
 
+#include "services/media/worker/synced_lyrics.hpp"
 #include "services/media/worker/tag_map.hpp"
 #include "services/media/worker/tag_stream.hpp"
 
@@ -77,13 +78,12 @@ std::string ogg_signature(FileSource& source) {
   return {packet.begin(), packet.end()};
 }
 
-TagLib::String as_lrc(const id3::SynchronizedLyricsFrame& frame) {
-  std::string text;
-  for (const auto& line : frame.synchedText()) {
-    text += fmt::format("[{:02}:{:02}.{:03}]{}\n", line.time / 60'000, line.time / 1000 % 60,
-                        line.time % 1000, line.text.stripWhiteSpace().to8Bit(true));
-  }
-  return {text, TagLib::String::UTF8};
+/// ID3v2.3 has one list for musicians and for the people behind the desk.
+bool is_production_role(const TagLib::String& role) {
+  constexpr auto kRoles = std::to_array<const char*>(
+      {"PRODUC", "ENGINEER", "MIX", "ARRANG", "MASTER", "RECORD", "WRIT", "DESIGN", "PHOTO"});
+  return std::ranges::any_of(kRoles,
+                             [upper = role.upper()](const char* word) { return upper.find(word) >= 0; });
 }
 
 class TagReader {
@@ -166,7 +166,11 @@ class TagReader {
     if constexpr (requires { file.ID3v1Tag(); }) note_id3v1(file.ID3v1Tag());
     if constexpr (requires { read_cover(file); }) {
       result_.cover = read_cover(file);
-      cover_read_ = true;
+      // FFmpeg also finds an ID3v2 tag in front of a format that should have none.
+      constexpr bool kComplete =
+          !std::is_same_v<File, TagLib::APE::File> && !std::is_same_v<File, TagLib::WavPack::File> &&
+          !std::is_same_v<File, TagLib::MPC::File> && !std::is_same_v<File, TagLib::ASF::File>;
+      cover_read_ = kComplete || result_.cover.image || !result_.cover.warning.empty();
     }
   }
 
@@ -194,16 +198,31 @@ class TagReader {
       if (const auto* text = dynamic_cast<const id3::TextIdentificationFrame*>(frame)) {
         note_encoding(text, text->toString());
         if (frame->frameID() == "TSST") add_missing("DISCSUBTITLE", text->fieldList());
+        if (frame->frameID() == "TIPL") add_musicians(text->fieldList());
+        if (frame->frameID() == "TXXX") prefer_work(text->fieldList());
       } else if (const auto* plain = dynamic_cast<const id3::UnsynchronizedLyricsFrame*>(frame)) {
         note_encoding(plain, plain->text());
-      } else if (const auto* timed = dynamic_cast<const id3::SynchronizedLyricsFrame*>(frame)) {
-        if (timed->timestampFormat() != id3::SynchronizedLyricsFrame::AbsoluteMilliseconds) continue;
-        const auto lyrics = as_lrc(*timed);
-        note_encoding(timed, lyrics);
-        add_missing("SYNCEDLYRICS", lyrics);
       }
     }
+    if (const auto* timed = find_synced_lyrics(*tag)) {
+      const auto lyrics = as_lrc(*timed);
+      note_encoding(timed, lyrics);
+      add_missing("SYNCEDLYRICS", lyrics);
+    }
     add_missing(tag->properties());
+  }
+
+  /// `pairs`: a role, a name, a role, and so on.
+  void add_musicians(const TagLib::StringList& pairs) {
+    for (auto role = pairs.begin(); role != pairs.end() && std::next(role) != pairs.end();
+         std::advance(role, 2)) {
+      if (!is_production_role(*role)) map_.insert("PERFORMER:" + *role, *std::next(role));
+    }
+  }
+
+  /// TagLib also reads TIT1 as the work, where most taggers keep a grouping.
+  void prefer_work(const TagLib::StringList& user_text) {
+    if (user_text.size() > 1 && user_text.front().upper() == "WORK") map_.replace("WORK", user_text[1]);
   }
 
   void note_id3v1(const TagLib::ID3v1::Tag* tag) {
@@ -231,14 +250,22 @@ class TagReader {
     }
   }
 
+  const char* key_for_ffmpeg(const char* key) const {
+    constexpr std::array kWithId3{Container::kMpeg, Container::kMp2,  Container::kAdts,
+                                  Container::kWav,  Container::kAiff, Container::kDsf};
+    const std::string_view name = key;
+    if (name == "author" && container_ == Container::kAiff) return "ARTIST";
+    const bool is_tpe3 = name == "performer" && std::ranges::find(kWithId3, container_) != kWithId3.end();
+    return is_tpe3 ? "CONDUCTOR" : key;
+  }
+
   /// FFmpeg keeps the bytes of Vorbis comments and APE items that are not UTF-8, and reads AIFF's own chunks.
   void add_from_ffmpeg() {
     for (const AVDictionary* tags :
          {audio_->metadata(), static_cast<const AVDictionary*>(audio_->stream().metadata)}) {
       for (const AVDictionaryEntry* tag = nullptr;
            (tag = av_dict_get(tags, "", tag, AV_DICT_IGNORE_SUFFIX)) != nullptr;) {
-        const bool is_author = container_ == Container::kAiff && std::string_view(tag->key) == "author";
-        const TagLib::String key(is_author ? "ARTIST" : tag->key, TagLib::String::UTF8);
+        const TagLib::String key(key_for_ffmpeg(tag->key), TagLib::String::UTF8);
         if (!has(key)) map_.replace(key, utf8_or_latin1(tag->value, result_.legacy_text));
       }
     }
@@ -263,8 +290,11 @@ bool looks_lossless(FileSource& source, Container container) {
   if (container == Container::kMp4) {
     TagStream stream(source);
     const TagLib::MP4::File file(&stream);
-    return file.audioProperties() != nullptr &&
-           file.audioProperties()->codec() == TagLib::MP4::Properties::ALAC;
+    using Codec = TagLib::MP4::Properties;
+    const auto codec = file.audioProperties() != nullptr ? file.audioProperties()->codec() : Codec::Unknown;
+    if (codec != Codec::Unknown || source.missing()) return codec == Codec::ALAC;
+    const auto audio = AudioFile::open(source, container);
+    return audio && (*audio)->is_lossless();
   }
   return container == Container::kFlac || container == Container::kWav || container == Container::kAiff ||
          container == Container::kApe || container == Container::kWavPack;

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/library/editing/artist_picture.hpp"
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/amendments.hpp"
+#include "core/identity.hpp"
+#include "core/sha256.hpp"
+#include "services/library/editing/editing.hpp"
+
+namespace kadenza::services::library {
+
+core::Task<core::Result<core::Song>> attach_artist_picture(const Editing& editing, core::Song song,
+                                                           core::Image picture, core::Principal by,
+                                                           bool replace, core::Deadline deadline) {
+  const bool wanted = !picture.bytes.empty() && song.artist_picture != core::sha256(picture.bytes) &&
+                      (replace || !song.artist_picture) &&
+                      song.listed_artist_id() != core::artist_id(core::kVariousArtists);
+  if (!wanted || song.hidden() || !editing.songs.check_extended() || !check_permission(song, by))
+    co_return song;
+  KADENZA_CO_TRY(const auto digest, co_await store_attachment(editing, std::move(picture.bytes), deadline));
+  const core::TagValues values{{std::string(core::kArtistPictureField), digest.text()}};
+  song = with_amendments(editing, song, values);
+  std::vector rows{song};
+  KADENZA_CO_TRY(const bool replicated, co_await publish(editing, std::move(rows)));
+  if (!replicated) by.receipt.note_unreplicated();
+  co_return song;
+}
+
+core::Task<core::Result<core::Digest>> find_artist_picture(core::MusicLibrary& library, core::ArtistId id,
+                                                           core::Deadline deadline) {
+  core::LookupRequest request;
+  request.artists.push_back(id);
+  KADENZA_CO_TRY(const auto found, co_await library.lookup(std::move(request), deadline));
+  const auto& artist = found.artists.front();
+  if (artist && artist->picture) co_return *artist->picture;
+  co_return core::fail(core::Errc::kNotFound,
+                       core::message("artist_picture_missing", "this artist has no picture"));
+}
+
+}  // namespace kadenza::services::library
