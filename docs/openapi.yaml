@@ -1471,12 +1471,19 @@ components:
         year: { type: [integer, "null"] }
         genres: { type: array, items: { type: string } }
         composers: { type: array, items: { type: string } }
+        conductors: { type: array, items: { type: string } }
+        performers: { type: array, items: { type: string } }
+        work: { type: string }
+        comment: { type: string }
+        original_date: { type: string, description: "Of the first release: YYYY, YYYY-MM, YYYY-MM-DD or empty." }
+        album_version: { type: string }
+        album_artists: { type: array, description: Empty if `album_artist` names one artist., items: { $ref: "#/components/schemas/ArtistLink" } }
         bpm: { type: [integer, "null"] }
         isrc: { type: string }
         musicbrainz_recording: { type: string }
         compilation: { type: boolean }
         duration_ms: { type: integer }
-        format: { type: string, enum: [mp3, flac, vorbis, opus, aac, alac, wav, aiff, wavpack, ape, wma, musepack, dsf, mp2, adts, oggflac, webm, matroska, unknown] }
+        format: { type: string, enum: [mp3, flac, vorbis, opus, aac, alac, wav, aiff, wavpack, ape, wma, musepack, dsf, mp2, adts, oggflac, webm, matroska, mp4flac, mp4opus, mp4, unknown] }
         content_type: { type: string }
         bit_rate: { type: [integer, "null"] }
         sample_rate: { type: [integer, "null"] }
@@ -1506,6 +1513,7 @@ components:
         removed: { type: [string, "null"], format: date-time }
         corrected: { type: array, items: { type: string }, description: "The fields that users have changed." }
         first_stored: { type: string, format: date-time }
+    ArtistLink: { type: object, required: [id, name], properties: { id: { $ref: "#/components/schemas/Id" }, name: { type: string } } }
     Album:
       type: object
       required: [id, title, artist, artist_id, year, genres, song_count, duration_ms, cover_song, newest]
@@ -1522,6 +1530,10 @@ components:
         newest: { type: string, format: date-time }
         compilation: { type: boolean }
         sort_title: { type: string }
+        artists: { type: array, description: The artists whose pages list it., items: { $ref: "#/components/schemas/ArtistLink" } }
+        original_date: { type: string, description: The latest of its songs' original dates; may be empty. }
+        version: { type: string }
+        added_by: { type: string, description: The user who added its first song; empty if unknown. }
         musicbrainz_release: { type: string }
         cover_hash: { anyOf: [{ $ref: "#/components/schemas/Id" }, { type: "null" }] }
     Artist:
@@ -1532,6 +1544,7 @@ components:
         name: { type: string }
         album_count: { type: integer }
         sort_name: { type: string }
+        picture_hash: { anyOf: [{ $ref: "#/components/schemas/Id" }, { type: "null" }] }
         song_count: { type: integer }
         cover_song: { anyOf: [{ $ref: "#/components/schemas/Id" }, { type: "null" }] }
     Genre:
@@ -1614,7 +1627,7 @@ components:
     Invitation: { type: object, required: [id, role, label, created_by, expires], properties: { id: { type: string }, role: { type: string, enum: [listener, uploader, admin] }, label: { type: string }, created_by: { type: [string, "null"] }, expires: { type: string, format: date-time }, code: { type: string }, url: { type: string } } }
     TagEdits:
       type: object
-      description: Any tags of Song, with `artists` as a list of names. Null or "" clears a tag.
+      description: Any tags of Song, with `artists` and `album_artists` as lists of names. Null or "" clears a tag.
       minProperties: 1
     Lyrics:
       type: object
