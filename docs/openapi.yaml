@@ -93,6 +93,7 @@ paths:
         - { $ref: "#/components/parameters/to" }
         - { $ref: "#/components/parameters/limit" }
         - { $ref: "#/components/parameters/cursor" }
+        - { $ref: "#/components/parameters/start" }
       responses:
         "200": { description: A page., content: { application/json: { schema: { $ref: "#/components/schemas/Songs" } } } }
         default: { $ref: "#/components/responses/Problem" }
@@ -253,6 +254,7 @@ paths:
         - { $ref: "#/components/parameters/to" }
         - { $ref: "#/components/parameters/limit" }
         - { $ref: "#/components/parameters/cursor" }
+        - { $ref: "#/components/parameters/start" }
       responses:
         "200": { description: A page., content: { application/json: { schema: { $ref: "#/components/schemas/Albums" } } } }
         default: { $ref: "#/components/responses/Problem" }
@@ -285,6 +287,7 @@ paths:
       parameters:
         - { $ref: "#/components/parameters/limit" }
         - { $ref: "#/components/parameters/cursor" }
+        - { $ref: "#/components/parameters/start" }
       responses:
         "200": { description: A page., content: { application/json: { schema: { $ref: "#/components/schemas/Artists" } } } }
         default: { $ref: "#/components/responses/Problem" }
@@ -697,6 +700,7 @@ paths:
       parameters:
         - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
         - { $ref: "#/components/parameters/entries" }
+        - { name: limit, in: query, description: "Only the first entries. `song_count` and `duration_ms` still cover all.", schema: { type: integer, minimum: 1 } }
       responses:
         "200": { description: "Another user's private playlist is 404.", content: { "application/json": { schema: { $ref: "#/components/schemas/Playlist" } } } }
         default: { $ref: "#/components/responses/Problem" }
@@ -1113,6 +1117,7 @@ components:
   parameters:
     limit: { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 500, default: 50 } }
     cursor: { name: cursor, in: query, description: "`next` of the page before.", schema: { type: string } }
+    start: { name: start, in: query, description: "Begin at the first item that does not sort before this text, ignoring case and accents; up to 64 bytes. Alphabetical orders only. A cursor overrides it.", schema: { type: string, maxLength: 64 } }
     seed: { name: seed, in: query, description: "For order=random: the same seed gives the same order.", schema: { type: integer, minimum: 0 } }
     genre: { name: genre, in: query, description: Only of this genre., schema: { type: string } }
     from: { name: from, in: query, description: "First year; 0 = open. Albums take it with order=year only, and come in descending order when from > to.", schema: { type: integer, minimum: 0, maximum: 9999 } }

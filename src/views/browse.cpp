@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "core/identity.hpp"
+#include "core/name_cursor.hpp"
 #include "views/answer.hpp"
 #include "views/handlers.hpp"
 
@@ -16,15 +17,24 @@ using core::fail;
 namespace {
 
 constexpr std::size_t kCursorBytesMax = 1024;
+constexpr std::size_t kStartBytesMax = 64;
 constexpr std::uint64_t kYearMax = 9999;
 
-core::Result<core::PageRequest> page_of(const Request& request) {
+core::Result<core::PageRequest> page_of(const Request& request, bool alphabetical = true) {
   core::PageRequest page;
   KADENZA_TRY(const auto limit, request.number("limit", 1, core::kPageLimitMax, page.limit));
   page.limit = static_cast<std::uint32_t>(limit);
   page.cursor = request.parameter("cursor").value_or("");
   if (page.cursor.size() > kCursorBytesMax)
     return fail(Errc::kInvalidArgument, "cursor was not issued by this server.");
+  if (const auto start = request.parameter("start")) {
+    if (!alphabetical)
+      return fail(Errc::kInvalidArgument, "start needs an alphabetical order, such as order=title.");
+    if (start->size() > kStartBytesMax)
+      return fail(Errc::kInvalidArgument,
+                  fmt::format("start must be at most {} bytes long.", kStartBytesMax));
+    if (page.cursor.empty()) page.cursor = core::name_cursor(*start);
+  }
   return page;
 }
 
@@ -43,14 +53,14 @@ core::Result<Order> order_of(const Request& request,
 
 /// What songs' and albums' lists have in common: seed, genre, years, page.
 template <class ListRequest>
-core::Result<void> read_filters(const Request& request, ListRequest& list) {
+core::Result<void> read_filters(const Request& request, ListRequest& list, bool alphabetical) {
   KADENZA_TRY(list.seed, request.number("seed", 0, std::numeric_limits<std::uint64_t>::max(), 0));
   KADENZA_TRY(const auto from, request.number("from", 0, kYearMax, 0));
   KADENZA_TRY(const auto to, request.number("to", 0, kYearMax, 0));
   list.year_from = static_cast<std::uint16_t>(from);
   list.year_to = static_cast<std::uint16_t>(to);
   if (const auto genre = request.parameter("genre")) list.genre = *genre;
-  KADENZA_TRY(list.page, page_of(request));
+  KADENZA_TRY(list.page, page_of(request, alphabetical));
   return {};
 }
 
@@ -60,7 +70,7 @@ core::Result<core::SongListRequest> song_list(const Request& request) {
       {{"newest", Order::kNewest}, {"random", Order::kRandom}, {"title", Order::kTitle}}};
   core::SongListRequest list;
   KADENZA_TRY(list.order, order_of(request, kOrders));
-  KADENZA_TRY_VOID(read_filters(request, list));
+  KADENZA_TRY_VOID(read_filters(request, list, list.order == Order::kTitle));
   if (const auto artist = request.parameter("artist")) {
     list.artist = core::ArtistId::parse(*artist);
     if (!list.artist) return fail(Errc::kInvalidArgument, "artist must be the id of an artist.");
@@ -77,7 +87,7 @@ core::Result<core::AlbumListRequest> album_list(const Request& request) {
                                                                        {"year", Order::kYear}}};
   core::AlbumListRequest list;
   KADENZA_TRY(list.order, order_of(request, kOrders));
-  KADENZA_TRY_VOID(read_filters(request, list));
+  KADENZA_TRY_VOID(read_filters(request, list, list.order == Order::kTitle || list.order == Order::kArtist));
   return list;
 }
 

@@ -26,6 +26,21 @@ def pages(node, path, **params):
             return items
 
 
+def test_alphabetical_lists_start_at_a_name(node, next_tune):
+    for name in ("Xa", "y", "Ýb", "The Yc", "Za"):
+        node.stored(next_tune(title=name, artist=name, album=name, album_artist=name, genre="Alphabet"))
+
+    def titles(path, order):
+        return [item["title"] for item in pages(node, path, genre="Alphabet", order=order, start="Y", limit=1)]
+    assert titles("/albums", "title") == titles("/albums", "artist") == ["y", "Ýb", "The Yc", "Za"]
+    assert titles("/songs", "title") == ["y", "Ýb", "Za"]
+    artists = [artist["name"] for artist in pages(node, "/artists", start="Y", limit=2)]
+    assert artists[0] == "y" and "The Yc" in artists and "Xa" not in artists
+    for params in ({"order": "newest", "start": "Y"}, {"order": "title", "start": "Y" * 65}):
+        refused = node.get("/songs", params=params)
+        assert refused.status_code == 400 and "start" in refused.json()["detail"]
+
+
 def test_albums_of_a_genre_in_each_order(node, shelf):
     def titles(**params):
         return [album["title"] for album in pages(node, "/albums", genre="Shelf Music", limit=1, **params)]

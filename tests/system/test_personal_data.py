@@ -52,6 +52,8 @@ def test_a_playlist_is_edited(ana, songs):
     playlist = ana.new_playlist("Road <trip> & \"more\"", some(songs, "ABAC"), comment="two\nlines")
     entries = ids(playlist["entries"])
     assert titles(playlist) == list("ABAC") and len(set(entries)) == 4
+    head = ana.get(f"/playlists/{playlist['id']}?limit=2")
+    assert (titles(head), head["song_count"]) == (list("AB"), 4)
     edited = ana.edit(playlist, remove=[entries[0]], move=[{"entry": entries[3], "index": 0}],
                       add=ids(some(songs, "DE")), at=1)
     assert titles(edited) == list("CDEBA")

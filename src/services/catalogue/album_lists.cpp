@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "core/name_cursor.hpp"
 #include "services/catalogue/catalogue.hpp"
 #include "services/catalogue/lists.hpp"
 #include "services/catalogue/page_filler.hpp"
@@ -100,6 +101,10 @@ Result<Place> former_place(Connection& connection, const AlbumListRequest& reque
 
 Result<Place> find_place(Connection& connection, const AlbumListRequest& request, const std::string& name) {
   if (request.page.cursor.empty()) return Place{};
+  if (const auto start = core::name_in_cursor(request.page.cursor)) {
+    if (request.order == Order::kTitle) return Place{false, 0, 0, start_key(*start), {}};
+    if (request.order == Order::kArtist) return Place{false, 0, 0, {}, start_key(*start)};
+  }
   KADENZA_TRY(const auto cursor, Cursor::parse(request.page.cursor, name));
   const core::AlbumId id{cursor.id};
   Query last(connection,

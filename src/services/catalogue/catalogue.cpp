@@ -6,11 +6,13 @@
 
 #include <fmt/format.h>
 
+#include "core/name_cursor.hpp"
 #include "services/catalogue/page_filler.hpp"
 #include "services/catalogue/row_version.hpp"
 #include "services/catalogue/row_writer.hpp"
 #include "services/catalogue/rows.hpp"
 #include "services/catalogue/song_keys.hpp"
+#include "services/catalogue/sort_key.hpp"
 #include "services/catalogue/writing.hpp"
 
 namespace kadenza::services::catalogue {
@@ -195,7 +197,9 @@ Result<Page<core::Artist>> Catalogue::artists(const core::PageRequest& request) 
     Page<core::Artist> page;
     std::vector<std::uint8_t> key;
     std::int64_t position = 0;
-    if (!request.cursor.empty()) {
+    if (const auto start = core::name_in_cursor(request.cursor)) {
+      key = start_key(*start);
+    } else if (!request.cursor.empty()) {
       KADENZA_TRY(const auto cursor, Cursor::parse(request.cursor, kList));
       const core::ArtistId id{cursor.id};
       Query last(connection, "SELECT name_key, position FROM artists WHERE id = ?1", id);

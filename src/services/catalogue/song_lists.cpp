@@ -5,11 +5,13 @@
 #include <fmt/format.h>
 
 #include "core/check.hpp"
+#include "core/name_cursor.hpp"
 #include "services/catalogue/catalogue.hpp"
 #include "services/catalogue/lists.hpp"
 #include "services/catalogue/page_filler.hpp"
 #include "services/catalogue/permutation.hpp"
 #include "services/catalogue/rows.hpp"
+#include "services/catalogue/sort_key.hpp"
 #include "services/catalogue/writing.hpp"
 
 namespace kadenza::services::catalogue {
@@ -122,7 +124,9 @@ Result<Page<Song>> ordered(Connection& connection, const SongList& list, const S
   const bool newest = request.order == SongListRequest::Order::kNewest;
   auto position = newest ? std::int64_t{INT64_MAX} : std::int64_t{0};
   std::vector<std::uint8_t> title_key;
-  if (!request.page.cursor.empty()) {
+  if (const auto start = core::name_in_cursor(request.page.cursor); start && !newest) {
+    title_key = start_key(*start);
+  } else if (!request.page.cursor.empty()) {
     KADENZA_TRY(const auto cursor, Cursor::parse(request.page.cursor, name));
     const core::SongId id{cursor.id};
     Query last(connection, "SELECT position, title_key FROM songs WHERE id = ?1", id);

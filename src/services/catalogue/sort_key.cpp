@@ -47,4 +47,11 @@ std::vector<std::uint8_t> sort_key(std::string_view name) {
   return {key.begin(), key.begin() + static_cast<std::ptrdiff_t>(kept)};
 }
 
+std::vector<std::uint8_t> start_key(std::string_view name) {
+  constexpr std::uint8_t kLevelSeparator = 1;  // the weights of accents and case follow it
+  auto key = sort_key(name);
+  key.erase(std::ranges::find(key, kLevelSeparator), key.end());
+  return key;
+}
+
 }  // namespace kadenza::services::catalogue

@@ -12,6 +12,10 @@ namespace kadenza::services::catalogue {
 /// names that are equal that far have equal keys. Thread-safe.
 std::vector<std::uint8_t> sort_key(std::string_view name);
 
+/// Less than the sort_key() of every name that equals or follows `name` when case and accents are ignored,
+/// and greater than that of the others.
+std::vector<std::uint8_t> start_key(std::string_view name);
+
 /// What an artist or album is sorted by: `tagged` if the tags give one, else the name without a leading
 /// article.
 std::string_view sort_name(std::string_view name, std::string_view tagged);

@@ -97,7 +97,9 @@ Reply post_playlist(Environment& environment, Request& request) {
 }
 
 Reply get_playlist(Environment& environment, Request& request) {
-  KADENZA_CO_TRY(const auto playlist, co_await playlist_argument(environment, request));
+  KADENZA_CO_TRY(const auto limit, request.number("limit", 1, UINT32_MAX, UINT32_MAX));
+  KADENZA_CO_TRY(auto playlist, co_await playlist_argument(environment, request));
+  if (limit < playlist.entries.size()) playlist.entries.resize(limit);
   co_return playlist_response(request, playlist, http::status::ok);
 }
 
@@ -158,7 +160,7 @@ std::vector<Route> playlist_routes() {
        kLogIn,
        handle<import_m3u>,
        {"name", "visibility", "encoding"}},
-      {verb::get, "/api/v1/playlists/{id}", kLogIn, handle<get_playlist>, {"entries"}},
+      {verb::get, "/api/v1/playlists/{id}", kLogIn, handle<get_playlist>, {"entries", "limit"}},
       {verb::patch, "/api/v1/playlists/{id}", kLogIn, handle<patch_playlist>, {"entries"}},
       {verb::delete_, "/api/v1/playlists/{id}", kLogIn, handle<delete_playlist>, {}},
       {verb::get, "/api/v1/playlists/{id}/m3u", kLogIn, handle<get_m3u>, {"access_token"}},
