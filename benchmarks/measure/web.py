@@ -37,4 +37,5 @@ def rows(bench):
               reached=max(samples["silence"]) < 60)
     yield Row("player: click on a playlist of 10,000 songs until it is drawn", "ms", samples["playlist"],
               target="< 500 ms", reached=max(samples["playlist"]) < PLAYLIST_MAX)
+    yield Row("player: click on that playlist until all its songs are loaded", "ms", samples["wholePlaylist"])
     yield Row("player: time between frames while scrolling that playlist", "ms", samples["frames"])

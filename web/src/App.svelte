@@ -1,5 +1,6 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
 <script lang="ts">
+  import { access } from './api/client';
   import { pageFor } from './pages';
   import SignIn from './pages/SignIn.svelte';
   import { preferences } from './preferences.svelte';
@@ -23,7 +24,7 @@
   const found = $derived(pageFor(path));
 </script>
 
-{#if path === '/share'}
+{#if access.share}
   <Lazy load={() => import('./pages/Shared.svelte')} />
 {:else if session.invitation}
   <Lazy load={() => import('./pages/SignUp.svelte')} />

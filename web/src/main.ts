@@ -2,20 +2,21 @@
 import { mount } from 'svelte';
 
 import './app.css';
+import { access } from './api/client';
 import App from './App.svelte';
 import { startLanguage, t } from './i18n/index.svelte';
 import { startOffline } from './library/connection.svelte';
 import { middleware } from './middleware.svelte';
-import { startRouter } from './router.svelte';
+import { shareToken } from './paths';
+import { current, startRouter } from './router.svelte';
 import { session } from './session.svelte';
 
 startRouter();
-middleware.start();
-await Promise.all([startLanguage(), startOffline()]);
-const refused: unknown = await session.start().then(
-  () => null,
-  (error: unknown) => error,
-);
+// A share page leaves this browser's account, downloads and queue alone.
+access.share = shareToken(current().path, current().query);
+if (!access.share) middleware.start();
+await Promise.all([startLanguage(), access.share || startOffline()]);
+const refused: unknown = access.share ? null : await session.start().catch((error: unknown) => error);
 const target = document.getElementById('app')!;
 if ('popover' in target) mount(App, { target, props: { refused } });
 else document.body.textContent = t('state.old_browser');

@@ -14,3 +14,8 @@ export function match(pattern: string, path: string): Record<string, string> | n
   }
   return values;
 }
+
+/** The token of a share link, or '' at any other address. Earlier releases put it in the query. Pure. */
+export function shareToken(path: string, query: URLSearchParams): string {
+  return (path === '/share' ? query.get('token') : /^\/share\/([^/]+)\/?$/.exec(path)?.[1]) ?? '';
+}

@@ -22,7 +22,7 @@
       .map((row) => ({
         name: t('copies.count', { n: row.copies }),
         detail: songCount(row.songs),
-        label: row.copies < replicas ? t('copies.few') : undefined,
+        label: row.copies < replicas ? t(row.copies === 0 ? 'copies.none' : 'copies.few') : undefined,
         bad: row.copies < replicas,
       }));
   }

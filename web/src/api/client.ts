@@ -17,8 +17,8 @@ export class ApiError extends Error {
   }
 }
 
-/** Who is logged in; kept by the session. */
-export const access = { token: '', refused: (async () => {}) as (token: string) => Promise<void> };
+/** Who is logged in; kept by the session. On a share page nobody is, and `share` is the token of the link. */
+export const access = { token: '', share: '', refused: (async () => {}) as (token: string) => Promise<void> };
 
 /** Answers a GET request from downloaded songs while no node is reachable; undefined if it cannot. */
 export const offline = {
@@ -80,6 +80,7 @@ export function withQuery(path: string, query: Query): string {
 }
 
 export async function get<T>(path: string, query: Query = {}, signal?: AbortSignal): Promise<T> {
+  if (access.share && !path.startsWith('/shared')) throw new ApiError('forbidden', 403, 'A share link does not cover this.');
   try {
     return await request<T>('GET', withQuery(path, query), undefined, signal);
   } catch (error) {
@@ -123,6 +124,8 @@ export const oneTimeCode = () => request<api.Schemas['Code']>('POST', '/session/
  * log-in to them; without it the log-in goes into the address (RFC 6750, section 2.3), which nodes leave out of logs.
  */
 function mediaUrl(path: string, query: Query = {}): string {
+  if (access.share)
+    return withQuery(`api/v1/shared${path}`, { ...query, v: path.endsWith('/transcode') ? null : query.v, token: access.share });
   const worker = globalThis.navigator?.serviceWorker?.controller;
   return 'api/v1' + withQuery(path, worker ? query : { ...query, access_token: access.token });
 }

@@ -12,7 +12,7 @@ export type PlaylistChanges = Schemas['PlaylistEdit'];
 export type ImportedPlaylist = ResponseOf<'/api/v1/playlists/import', 'post'>;
 
 export const playlists = async () => (await get<{ items: PlaylistInfo[] }>('/playlists')).items;
-export const playlist = (id: string) => get<Playlist>(`/playlists/${id}`);
+export const playlist = (id: string, limit?: number) => get<Playlist>(`/playlists/${id}`, { limit });
 export const createPlaylist = (details: PlaylistChanges) =>
   request<PlaylistInfo>('POST', '/playlists?entries=0', details);
 export const changePlaylist = (id: string, changes: PlaylistChanges) =>

@@ -124,6 +124,9 @@ export const messages = {
   'order.rated': 'Top rated',
   'order.recent': 'Recently played',
   'order.frequent': 'Most played',
+  'letters.label': 'Jump to a letter',
+  'letters.top': 'From the beginning',
+  'letters.nothing': 'Nothing from {letter} onwards.',
 
   'search.label': 'Search',
   'search.placeholder': 'Songs, albums, artists',
@@ -138,6 +141,7 @@ export const messages = {
   'song.to_album': 'Go to album',
   'song.to_artist': 'Go to artist',
   'song.download': 'Save file',
+  'song.download.about': 'A copy for other apps ({file})',
   'song.damaged': 'Part of this file cannot be decoded.',
   'song.kbps': '{n} kbps',
   'song.khz': '{n} kHz',
@@ -192,6 +196,7 @@ export const messages = {
   'sleep.at_end': 'Stops after this song',
 
   'kept.keep': 'Download',
+  'kept.keep.about': 'To listen offline in Kadenza',
   'kept.drop': 'Remove download',
   'kept.is': 'Downloaded',
   'kept.under_way': { one: 'Downloading {n} song', other: 'Downloading {n} songs' },
@@ -441,6 +446,7 @@ export const messages = {
   'copies.again': 'Count again',
   'copies.count': { one: '{n} copy', other: '{n} copies' },
   'copies.few': 'Too few',
+  'copies.none': 'Can’t be played',
   'copies.only': '{n} only here',
   'copies.free': '{size} free',
   'copies.more': '{n} more',
@@ -471,8 +477,8 @@ export const messages = {
   'doctor.membership': 'Membership',
 
   'favorites.add': 'Add to favorites',
+  'favorites.named': 'Favorite: {title}',
   'favorites.remove': 'Remove from favorites',
-  'favorites.is': 'Favorite',
   'favorites.empty': 'No favorites yet. Tap the heart on a song, album or artist.',
 
   'rating.label': 'Rating',
@@ -499,6 +505,7 @@ export const messages = {
   'share.gone': 'This link has expired or was revoked. Ask for a new one.',
 
   'zip.save': 'Save as ZIP',
+  'zip.about': 'The original files, for other apps',
   'zip.preparing': 'Preparing the ZIP file ({size}). Keep this page open.',
   'zip.too_large': 'A ZIP file can hold up to {size}. Save the albums one by one.',
 
@@ -516,6 +523,11 @@ export const messages = {
   'playlist.collaborative.about': 'Everyone with an account can add, remove and reorder songs.',
   'playlist.add': 'Add to playlist',
   'playlist.added': 'Added to {name}',
+  'playlist.duplicate': '“{title}” is already in {name}.',
+  'playlist.duplicates': { one: '{n} of these songs is already in {name}.', other: '{n} of these songs are already in {name}.' },
+  'playlist.add_anyway': 'Add anyway',
+  'playlist.add_all': 'Add all',
+  'playlist.skip_duplicates': 'Skip duplicates',
   'playlist.remove': 'Remove from this playlist',
   'playlist.none': 'No playlists yet. Create one or import an M3U file.',
   'playlist.empty': 'This playlist is empty. Choose Add to playlist in the menu of a song or album.',

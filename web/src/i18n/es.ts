@@ -119,8 +119,11 @@ export const messages: Messages = {
   'order.show': 'Mostrar',
   'order.starred': 'Favoritos',
   'order.rated': 'Mejor valorado',
-  'order.recent': 'Escuchado recientemente',
+  'order.recent': 'Escuchado hace poco',
   'order.frequent': 'Más escuchado',
+  'letters.label': 'Ir a una letra',
+  'letters.top': 'Desde el principio',
+  'letters.nothing': 'No hay nada a partir de la {letter}.',
 
   'search.label': 'Buscar',
   'search.placeholder': 'Buscar música',
@@ -135,6 +138,7 @@ export const messages: Messages = {
   'song.to_album': 'Ir al álbum',
   'song.to_artist': 'Ir al artista',
   'song.download': 'Guardar archivo',
+  'song.download.about': 'Una copia para otras apps ({file})',
   'song.damaged': 'Una parte de este archivo no se puede descodificar.',
   'song.kbps': '{n} kbps',
   'song.khz': '{n} kHz',
@@ -189,6 +193,7 @@ export const messages: Messages = {
   'sleep.at_end': 'Se detiene tras esta canción',
 
   'kept.keep': 'Descargar',
+  'kept.keep.about': 'Para escuchar sin conexión en Kadenza',
   'kept.drop': 'Eliminar descarga',
   'kept.is': 'Descargada',
   'kept.under_way': { one: 'Descargando {n} canción', other: 'Descargando {n} canciones' },
@@ -438,6 +443,7 @@ export const messages: Messages = {
   'copies.again': 'Volver a contar',
   'copies.count': { one: '{n} copia', other: '{n} copias' },
   'copies.few': 'Insuficientes',
+  'copies.none': 'No se puede reproducir',
   'copies.only': '{n} solo aquí',
   'copies.free': '{size} libres',
   'copies.more': '{n} más',
@@ -468,8 +474,8 @@ export const messages: Messages = {
   'doctor.membership': 'Miembros',
 
   'favorites.add': 'Añadir a favoritos',
+  'favorites.named': 'Favorita: {title}',
   'favorites.remove': 'Quitar de favoritos',
-  'favorites.is': 'Favorita',
   'favorites.empty': 'Aún no tienes favoritos. Toca el corazón de una canción, un álbum o un artista.',
 
   'rating.label': 'Valoración',
@@ -496,6 +502,7 @@ export const messages: Messages = {
   'share.gone': 'Este enlace ha caducado o se ha revocado. Pide uno nuevo.',
 
   'zip.save': 'Guardar como ZIP',
+  'zip.about': 'Los archivos originales, para otras apps',
   'zip.preparing': 'Preparando el archivo ZIP ({size}). No cierres esta página.',
   'zip.too_large': 'Un archivo ZIP admite hasta {size}. Guarda los álbumes uno a uno.',
 
@@ -513,6 +520,11 @@ export const messages: Messages = {
   'playlist.collaborative.about': 'Todos los usuarios pueden añadir, quitar y reordenar canciones.',
   'playlist.add': 'Añadir a una lista',
   'playlist.added': 'Añadido a {name}',
+  'playlist.duplicate': '«{title}» ya está en {name}.',
+  'playlist.duplicates': { one: '{n} de estas canciones ya está en {name}.', other: '{n} de estas canciones ya están en {name}.' },
+  'playlist.add_anyway': 'Añadir de nuevo',
+  'playlist.add_all': 'Añadir todas',
+  'playlist.skip_duplicates': 'Omitir repetidas',
   'playlist.remove': 'Quitar de esta lista',
   'playlist.none': 'Aún no hay listas. Crea una o importa un archivo M3U.',
   'playlist.empty': 'Esta lista está vacía. Elige Añadir a una lista en el menú de una canción o un álbum.',

@@ -4,10 +4,11 @@
   import { Pager } from '../api/pager.svelte';
   import type { Album } from '../api/types';
   import { t } from '../i18n/index.svelte';
-  import { current, go } from '../router.svelte';
+  import { current, go, remember } from '../router.svelte';
   import AlbumCard from '../ui/AlbumCard.svelte';
   import Choice from '../ui/Choice.svelte';
   import Grid from '../ui/Grid.svelte';
+  import Letters from '../ui/Letters.svelte';
   import More from '../ui/More.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
   import Shelf from '../ui/Shelf.svelte';
@@ -16,10 +17,11 @@
 
   const orders = ['newest', 'title', 'artist', 'year', 'random'] as const;
   const order = $derived(orders.find((one) => one === current().query.get('order')) ?? 'newest');
-  const seed = Math.floor(Math.random() * 1e6);
+  const alphabetical = $derived(order === 'title' || order === 'artist');
+  const start = $derived(alphabetical ? current().query.get('start') : null);
   const pager = $derived.by(() => {
-    const chosen = order;
-    return new Pager<Album>((cursor) => api.albums({ order: chosen, seed: chosen === 'random' ? seed : null, limit: 60, cursor }));
+    const query = { order, start, seed: order === 'random' ? Math.floor(Math.random() * 1e6) : null, limit: 60 };
+    return remember(`albums ${order} ${start}`, () => new Pager<Album>((cursor) => api.albums({ ...query, cursor })));
   });
 </script>
 
@@ -28,8 +30,10 @@
   <Choice label={t('order.label')} value={order} options={orders.map((value) => ({ value, text: t(`order.${value}`) }))}
     onchoose={(value) => go(`/albums?order=${value}`, { replace: true })} />
 </PageTitle>
+{#if alphabetical}<Letters />{/if}
 {#snippet skeleton()}<SkeletonGrid />{/snippet}
 <States partial={pager.partial} />
 <Grid>{#each pager.items as album (album.id)}<AlbumCard {album} />{/each}</Grid>
-<States loading={pager.loading} error={pager.error} retry={() => pager.more()} empty={pager.done && pager.items.length === 0} {skeleton} />
+<States loading={pager.loading} error={pager.error} retry={() => pager.more()} empty={pager.done && pager.items.length === 0}
+  nothing={start ? t('letters.nothing', { letter: start }) : undefined} {skeleton} />
 <More {pager} />

@@ -1,8 +1,6 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
 <script lang="ts">
-  import Play from '@lucide/svelte/icons/play';
   import Radio from '@lucide/svelte/icons/radio';
-  import Shuffle from '@lucide/svelte/icons/shuffle';
   import * as api from '../api/client';
   import { Answer } from '../api/pager.svelte';
   import type { Album } from '../api/types';
@@ -16,6 +14,7 @@
   import Grid from '../ui/Grid.svelte';
   import Hero from '../ui/Hero.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
+  import PlayButtons from '../ui/PlayButtons.svelte';
   import SkeletonGrid from '../ui/SkeletonGrid.svelte';
   import SongRow from '../ui/SongRow.svelte';
   import States from '../ui/States.svelte';
@@ -47,8 +46,7 @@
     <PageTitle title={artist.name} inline />
     <p class="muted">{joined(artist.album_count > 0 && albumCount(artist.album_count), songCount(artist.song_count))}</p>
     <div class="actions">
-      <button class="button primary" disabled={mine.length === 0} onclick={() => playArtist(artist)}><Play size={18} fill="currentColor" /> {t('album.play_button')}</button>
-      <button class="icon" disabled={mine.length === 0} aria-label={t('album.shuffle')} title={t('album.shuffle')} onclick={() => playQuery({ artist: id }, true)}><Shuffle size={21} /></button>
+      <PlayButtons disabled={mine.length === 0} onplay={(shuffled) => (shuffled ? playQuery({ artist: id }, true) : playArtist(artist))} />
       <button class="icon" aria-label={t('radio.start')} title={t('radio.start')} onclick={() => startRadio('artists', artist.id, mine[Math.floor(Math.random() * mine.length)])}><Radio size={21} /></button>
       <Favorite kind="artists" id={artist.id} />
     </div>

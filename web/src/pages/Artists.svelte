@@ -4,21 +4,29 @@
   import { Pager } from '../api/pager.svelte';
   import type { Artist } from '../api/types';
   import { t } from '../i18n/index.svelte';
+  import { current, remember } from '../router.svelte';
   import ArtistCard from '../ui/ArtistCard.svelte';
   import Grid from '../ui/Grid.svelte';
+  import Letters from '../ui/Letters.svelte';
   import More from '../ui/More.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
   import Shelf from '../ui/Shelf.svelte';
   import SkeletonGrid from '../ui/SkeletonGrid.svelte';
   import States from '../ui/States.svelte';
 
-  const pager = new Pager<Artist>((cursor) => api.artists({ limit: 60, cursor }));
+  const start = $derived(current().query.get('start'));
+  const pager = $derived.by(() => {
+    const query = { start, limit: 60 };
+    return remember(`artists ${start}`, () => new Pager<Artist>((cursor) => api.artists({ ...query, cursor })));
+  });
 </script>
 
 <Shelf />
 <PageTitle title={t('nav.artists')} />
+<Letters />
 {#snippet skeleton()}<SkeletonGrid round />{/snippet}
 <States partial={pager.partial} />
 <Grid>{#each pager.items as artist (artist.id)}<ArtistCard {artist} />{/each}</Grid>
-<States loading={pager.loading} error={pager.error} retry={() => pager.more()} empty={pager.done && pager.items.length === 0} {skeleton} />
+<States loading={pager.loading} error={pager.error} retry={() => pager.more()} empty={pager.done && pager.items.length === 0}
+  nothing={start ? t('letters.nothing', { letter: start }) : undefined} {skeleton} />
 <More {pager} />

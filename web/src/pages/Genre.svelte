@@ -4,10 +4,12 @@
   import { Answer, Pager } from '../api/pager.svelte';
   import type { Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
-  import { player } from '../player/player.svelte';
+  import { playPaged, playQuery } from '../player/lists';
+  import { remember } from '../router.svelte';
   import AlbumCard from '../ui/AlbumCard.svelte';
   import Grid from '../ui/Grid.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
+  import PlayButtons from '../ui/PlayButtons.svelte';
   import Shelf from '../ui/Shelf.svelte';
   import SkeletonRows from '../ui/SkeletonRows.svelte';
   import SongRow from '../ui/SongRow.svelte';
@@ -17,12 +19,17 @@
   let { name }: { name: string } = $props();
 
   const albums = new Answer(() => api.albums({ genre: name, order: 'newest', limit: 14 }));
-  const pager = new Pager<Song>((cursor) => api.songs({ genre: name, order: 'title', limit: 200, cursor }));
-  void pager.more();
+  const query = $derived({ genre: name, order: 'title', limit: 200 });
+  const pager = remember('genre', () => new Pager<Song>((cursor) => api.songs({ ...query, cursor })));
+  if (pager.items.length === 0) void pager.more();
 </script>
 
 <Shelf />
-<PageTitle title={name} />
+<PageTitle title={name}>
+  <div class="toolbar">
+    <PlayButtons disabled={pager.items.length === 0} onplay={(shuffled) => playQuery({ genre: name, order: 'title' }, shuffled)} />
+  </div>
+</PageTitle>
 {#snippet skeleton()}<SkeletonRows />{/snippet}
 {#if albums.value && albums.value.items.length > 0}
   <section>
@@ -34,7 +41,7 @@
   <h2>{t('nav.songs')}</h2>
   <States partial={pager.partial || albums.value?.partial} />
   <VirtualList items={pager.items} rowHeight={60} label={name} onend={() => pager.more()}>
-    {#snippet row(song: Song, index: number)}<SongRow {song} onplay={() => player.playSongs(pager.items, index)} />{/snippet}
+    {#snippet row(song: Song, index: number)}<SongRow {song} onplay={() => playPaged(query, pager, index)} />{/snippet}
   </VirtualList>
   <States loading={pager.loading} error={pager.error} retry={() => pager.more()} empty={pager.done && pager.items.length === 0} {skeleton} />
 </section>

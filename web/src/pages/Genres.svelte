@@ -5,6 +5,7 @@
   import type { Genre } from '../api/types';
   import { albumCount, joined, songCount } from '../format';
   import { t } from '../i18n/index.svelte';
+  import { remember } from '../router.svelte';
   import More from '../ui/More.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
   import Shelf from '../ui/Shelf.svelte';
@@ -12,7 +13,7 @@
   import States from '../ui/States.svelte';
   import { hueOf } from '../ui/tint';
 
-  const pager = new Pager<Genre>((cursor) => api.genres({ limit: 200, cursor }));
+  const pager = remember('genres', () => new Pager<Genre>((cursor) => api.genres({ limit: 200, cursor })));
 </script>
 
 <Shelf />
@@ -23,7 +24,7 @@
   {#each pager.items as genre (genre.name)}
     <li>
       <a href="genre/{encodeURIComponent(genre.name)}" style:--tint-h={hueOf(genre.name)}>
-        <strong>{genre.name}</strong>
+        <strong class="clamp">{genre.name}</strong>
         <span class="muted">{joined(songCount(genre.song_count), albumCount(genre.album_count))}</span>
       </a>
     </li>
@@ -42,7 +43,7 @@
     display: grid;
     align-content: end;
     height: 118px;
-    padding: 16px 18px;
+    padding: 14px clamp(12px, 3.6vw, 18px);
     border-radius: 16px;
     background: oklch(var(--tint-l) calc(var(--tint-c) * 1.5) var(--tint-h));
     --muted: color-mix(in oklab, var(--text) 80%, oklch(var(--tint-l) var(--tint-c) var(--tint-h)));
@@ -53,9 +54,9 @@
     text-decoration: none;
   }
   strong {
-    font: 680 21px/1.15 var(--display);
+    font: 680 clamp(18px, 5vw, 21px)/1.2 var(--display);
     letter-spacing: -0.01em;
-    overflow-wrap: anywhere;
+    hyphens: auto;
   }
   .muted {
     font-size: 13.5px;

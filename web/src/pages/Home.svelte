@@ -1,8 +1,6 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
 <script lang="ts">
   import Dices from '@lucide/svelte/icons/dices';
-  import Play from '@lucide/svelte/icons/play';
-  import Shuffle from '@lucide/svelte/icons/shuffle';
   import Upload from '@lucide/svelte/icons/arrow-up-from-line';
   import * as api from '../api/client';
   import { Answer } from '../api/pager.svelte';
@@ -17,6 +15,7 @@
   import Grid from '../ui/Grid.svelte';
   import Hero from '../ui/Hero.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
+  import PlayButtons from '../ui/PlayButtons.svelte';
   import SkeletonGrid from '../ui/SkeletonGrid.svelte';
   import States from '../ui/States.svelte';
   import { toast } from '../ui/toasts.svelte';
@@ -54,13 +53,10 @@
 {#if first}
   <Hero song={first.cover_song} version={first.cover_hash} seed={first.id} href="album/{first.id}">
     <span class="muted">{t('home.latest')}</span>
-    <h2><a href="album/{first.id}">{first.title || t('album.none')}</a></h2>
-    <p><a href="artist/{first.artist_id}">{first.artist}</a></p>
+    <h2 class="clamp"><a href="album/{first.id}">{first.title || t('album.none')}</a></h2>
+    <p class="clamp"><a href="artist/{first.artist_id}">{first.artist}</a></p>
     <p class="muted">{joined(first.year, songCount(first.song_count), span(first.duration_ms))}</p>
-    <div class="actions">
-      <button class="button primary" onclick={() => play(first.id, false)}><Play size={18} fill="currentColor" /> {t('album.play_button')}</button>
-      <button class="button" onclick={() => play(first.id, true)}><Shuffle size={18} /> {t('album.shuffle')}</button>
-    </div>
+    <div class="actions"><PlayButtons onplay={(shuffled) => play(first.id, shuffled)} /></div>
   </Hero>
 {/if}
 
@@ -104,7 +100,7 @@
   }
   h2:has(a) {
     font-size: clamp(22px, min(4.2vw, 5vh), 50px);
-    overflow-wrap: anywhere;
+    line-height: 1.18;
   }
   .hero {
     height: clamp(220px, 28vw, 366px);

@@ -5,6 +5,7 @@
   import Pencil from '@lucide/svelte/icons/pencil';
   import Trash from '@lucide/svelte/icons/trash';
   import { untrack } from 'svelte';
+  import { ApiError } from '../api/client';
   import { Answer } from '../api/pager.svelte';
   import * as api from '../api/personal';
   import { joined, songCount, span } from '../format';
@@ -12,8 +13,10 @@
   import { connection } from '../library/connection.svelte';
   import { kept } from '../library/kept.svelte';
   import { saveFile } from '../library/save_file';
+  import { player } from '../player/player.svelte';
   import { downloadedPlaylists } from '../playlists/downloaded.svelte';
   import Entries from '../playlists/Entries.svelte';
+  import { refreshPlaylists } from '../playlists/listed.svelte';
   import { reorder } from '../playlists/reorder';
   import { go } from '../router.svelte';
   import { session } from '../session.svelte';
@@ -27,24 +30,57 @@
 
   let { id }: { id: string } = $props();
 
-  const answer = new Answer(() => api.playlist(id));
-  const playlist = $derived(answer.value);
-  const songs = $derived(playlist?.entries.map(({ song }) => song) ?? []);
+  /** 10,000 entries are 12 MB of JSON, so this many are shown first. Editing and downloading wait for the rest. */
+  const headLength = 200;
+  let head = $state.raw<api.Playlist | null>(null);
+  const answer = new Answer(read);
+  const playlist = $derived(answer.value ?? head);
+  const songs = $derived(answer.value?.entries.map(({ song }) => song) ?? []);
+  /** `nextKey` of a queue made from the head. It gets the rest too, unless other songs have been queued since. */
+  let headQueued: number | null = null;
   let editing = $state(false);
   let saving: Promise<unknown> = Promise.resolve();
 
+  async function read(): Promise<api.Playlist> {
+    const playlistId = id;
+    const first = await api.playlist(playlistId, headLength).catch((error: unknown) => {
+      // Older nodes do not know the limit.
+      if (error instanceof ApiError && error.status === 400) return null;
+      throw error;
+    });
+    if (first && first.entries.length !== headLength) return first;
+    head = first;
+    const whole = await api.playlist(playlistId);
+    if (headQueued === player.queue.nextKey)
+      player.add(
+        whole.entries.slice(headLength).map(({ song }) => song),
+        'last',
+      );
+    headQueued = null;
+    return whole;
+  }
+  function play(index: number) {
+    player.playSongs(
+      playlist!.entries.map(({ song }) => song),
+      index,
+    );
+    if (!answer.value) headQueued = player.queue.nextKey;
+  }
+
   // A downloaded playlist follows its changes whenever it is opened online.
   $effect(() => {
-    if (!playlist) return;
+    const whole = answer.value;
+    if (!whole) return;
     untrack(() => {
-      if (connection.reachable && downloadedPlaylists.has(id)) void kept.keepPlaylist(playlist);
+      if (connection.reachable && downloadedPlaylists.has(id)) void kept.keepPlaylist(whole);
     });
   });
 
   /** Shows the edit at once. Edits are sent in order; a failed one reloads the playlist. */
   function edit(entries: api.PlaylistEntry[], changes: api.PlaylistChanges) {
     const playlistId = id;
-    answer.value = { ...playlist!, entries, song_count: entries.length };
+    const duration_ms = entries.reduce((sum, { song }) => sum + song.duration_ms, 0);
+    answer.value = { ...playlist!, entries, song_count: entries.length, duration_ms };
     saving = saving.then(async () => (await attempt(() => api.changePlaylist(playlistId, changes))) || answer.load());
   }
   function move(ids: ReadonlySet<string>, before: number) {
@@ -62,6 +98,7 @@
     confirmAction(t('action.delete_named', { name }), t('playlist.delete.why'), t('action.delete'), async () => {
       await api.deletePlaylist(id);
       await kept.releasePlaylist(id);
+      refreshPlaylists();
       go('/playlists', { replace: true });
     });
   }
@@ -77,8 +114,8 @@
       {joined(
         t(`playlist.${playlist.visibility}`),
         playlist.owner,
-        songCount(songs.length),
-        songs.length > 0 && span(songs.reduce((sum, song) => sum + song.duration_ms, 0)),
+        songCount(playlist.song_count),
+        playlist.song_count > 0 && span(playlist.duration_ms),
       )}
     </p>
     <SongsActions {songs} name={playlist.name} item={{ type: 'playlist', id }} {playlist}>
@@ -108,12 +145,21 @@
   <Entries
     entries={playlist.entries}
     label={playlist.name}
-    editable={playlist.editable}
+    editable={playlist.editable && answer.value !== null}
     {editing}
+    onplay={play}
     onmove={move}
     onremove={remove}
   />
-  <States empty={songs.length === 0} nothing={t('playlist.empty')} {remedy} />
+  <States
+    loading={!answer.value}
+    error={answer.value ? null : answer.error}
+    retry={answer.load}
+    {skeleton}
+    empty={songs.length === 0}
+    nothing={t('playlist.empty')}
+    {remedy}
+  />
 {:else}
   <States loading error={answer.error} retry={answer.load} {skeleton} />
 {/if}

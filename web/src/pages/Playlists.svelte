@@ -2,8 +2,9 @@
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
   import { Answer } from '../api/pager.svelte';
-  import { importPlaylist, playlists, type ImportedPlaylist } from '../api/personal';
+  import { importPlaylist, type ImportedPlaylist } from '../api/personal';
   import { t } from '../i18n/index.svelte';
+  import { readPlaylists } from '../playlists/listed.svelte';
   import PlaylistCard from '../playlists/PlaylistCard.svelte';
   import { attempt } from '../ui/attempt';
   import { openDialog } from '../ui/dialogs.svelte';
@@ -13,7 +14,7 @@
   import SkeletonGrid from '../ui/SkeletonGrid.svelte';
   import States from '../ui/States.svelte';
 
-  const answer = new Answer(playlists);
+  const answer = new Answer(readPlaylists);
   let input: HTMLInputElement;
   let imported = $state.raw<ImportedPlaylist[]>([]);
 

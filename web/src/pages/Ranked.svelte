@@ -6,6 +6,7 @@
   import { ranked, type Kind, type Kinds, type Ranking } from '../api/personal';
   import type { Album, Artist, Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
+  import { playRanked } from '../player/lists';
   import { player } from '../player/player.svelte';
   import { current, go } from '../router.svelte';
   import AlbumCard from '../ui/AlbumCard.svelte';
@@ -14,6 +15,7 @@
   import Grid from '../ui/Grid.svelte';
   import More from '../ui/More.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
+  import PlayButtons from '../ui/PlayButtons.svelte';
   import Shelf from '../ui/Shelf.svelte';
   import SkeletonRows from '../ui/SkeletonRows.svelte';
   import SongRow from '../ui/SongRow.svelte';
@@ -35,23 +37,28 @@
     go(`${path}?kind=${wantedKind}&order=${wantedOrder}`, { replace: true });
 </script>
 
-<Shelf />
+{#if name === 'history'}<Shelf />{/if}
 <PageTitle title={t(`nav.${name}`)}>
-  <div class="toolbar">
-    <Choice
-      label={t('order.label')}
-      value={order}
-      options={orders.map((value) => ({ value, text: t(`order.${value}`) }))}
-      onchoose={(value) => show(kind, value)}
-    />
-    <Choice
-      label={t('order.show')}
-      value={kind}
-      options={kinds.map((value) => ({ value, text: t(`nav.${value}`) }))}
-      onchoose={(value) => show(value, order)}
-    />
-  </div>
+  {#if kind === 'songs'}
+    <div class="toolbar">
+      <PlayButtons disabled={pager.items.length === 0} onplay={(shuffled) => playRanked(order, shuffled)} />
+    </div>
+  {/if}
 </PageTitle>
+<div class="toolbar choices">
+  <Choice
+    label={t('order.label')}
+    value={order}
+    options={orders.map((value) => ({ value, text: t(`order.${value}`) }))}
+    onchoose={(value) => show(kind, value)}
+  />
+  <Choice
+    label={t('order.show')}
+    value={kind}
+    options={kinds.map((value) => ({ value, text: t(`nav.${value}`) }))}
+    onchoose={(value) => show(value, order)}
+  />
+</div>
 {#snippet skeleton()}<SkeletonRows />{/snippet}
 {#if kind === 'songs'}
   {@const songs = pager.items as Song[]}
@@ -76,8 +83,8 @@
 <More {pager} />
 
 <style>
-  .toolbar {
+  .choices {
     gap: 8px 24px;
-    max-width: 100%;
+    margin-bottom: 18px;
   }
 </style>

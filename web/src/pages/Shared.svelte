@@ -1,135 +1,148 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later
-  The public page of a share link. It needs no account. -->
+  The public page of a share link: the player, without what needs an account. -->
 <script lang="ts">
-  import Download from '@lucide/svelte/icons/download';
-  import { tick } from 'svelte';
-  import { withQuery, type Query } from '../api/client';
+  import Save from '@lucide/svelte/icons/download';
+  import { untrack } from 'svelte';
+  import { access, withQuery } from '../api/client';
   import { Answer } from '../api/pager.svelte';
   import { shared } from '../api/personal';
   import type { Song } from '../api/types';
-  import { clock, date, joined, songCount } from '../format';
+  import { date, joined, songCount, span } from '../format';
   import { t } from '../i18n/index.svelte';
-  import { transcodingFor } from '../player/transcoding';
-  import { current } from '../router.svelte';
+  import { movements } from '../library/works';
+  import { player } from '../player/player.svelte';
+  import { closeOnBack } from '../router.svelte';
   import Brand from '../shell/Brand.svelte';
+  import Dock from '../shell/Dock.svelte';
+  import NowPlaying from '../shell/NowPlaying.svelte';
+  import { releaseClicked, shortcuts } from '../shell/shortcuts';
+  import WindowTitle from '../shell/WindowTitle.svelte';
+  import Hero from '../ui/Hero.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
+  import PlayButtons from '../ui/PlayButtons.svelte';
   import SkeletonRows from '../ui/SkeletonRows.svelte';
+  import SongRow from '../ui/SongRow.svelte';
   import States from '../ui/States.svelte';
+  import Toasts from '../ui/Toasts.svelte';
   import VirtualList from '../ui/VirtualList.svelte';
 
-  const token = current().query.get('token') ?? '';
+  const token = access.share;
   const answer = new Answer(() => shared(token));
   const songs = $derived(answer.value?.songs ?? []);
-  let index = $state(0);
-  let failed = $state(false);
-  let audio: HTMLAudioElement | undefined = $state();
-  const song = $derived(songs.at(index));
+  const pictured = $derived(songs.find((song) => song.cover_hash));
+  const oneAlbum = $derived(songs.every(({ album_id }) => album_id !== null && album_id === songs[0].album_id));
+  const artist = $derived(
+    songs.length === 1 ? songs[0].artist : oneAlbum && (songs[0]?.album_artist || songs[0]?.artist),
+  );
+  /** Titles without the name of a work that all of them share, which then stands above the list. */
+  const parts = $derived(movements(songs.map(({ title }) => title)));
+  const work = $derived(
+    parts.every(({ title, heading }, index) => title && (index === 0 || !heading)) && parts[0]?.heading,
+  );
+  let open = $state(false);
 
-  const url = ({ id }: Song, part: string, query: Query = {}) =>
-    withQuery(`api/v1/shared/songs/${id}/${part}`, { token, ...query });
-  function source(one: Song): string {
-    const transcoding = transcodingFor(one, null, (type) => document.createElement('audio').canPlayType(type) !== '');
-    return transcoding ? url(one, 'transcode', transcoding) : url(one, 'audio');
-  }
-  async function play(wanted: number) {
-    if (wanted >= songs.length) return;
-    [index, failed] = [wanted, false];
-    await tick();
-    await audio?.play().catch(() => {});
-  }
+  $effect(() => (open ? closeOnBack(() => (open = false)) : undefined));
+  // Cued without sound, so that the controls are there from the start.
+  $effect(() => {
+    const all = songs;
+    untrack(() => player.add(all, 'last'));
+  });
 </script>
 
+<svelte:window onkeydown={(event) => shortcuts(event, { nowPlaying: () => (open = !open) })} onclick={releaseClicked} />
+<WindowTitle />
+
 {#snippet skeleton()}<SkeletonRows />{/snippet}
-<main>
-  <Brand />
-  {#if answer.value}
-    {@const { title, description, owner, expires } = answer.value}
-    {#if song?.cover_hash}<img src={url(song, 'cover', { size: 384 })} alt="" width="200" height="200" />{/if}
-    <PageTitle title={title || description} inline />
-    <p class="muted">
-      {joined(
-        t('share.by', { user: owner }),
-        songCount(songs.length),
-        expires && t('time.expires', { date: date(expires) }),
-      )}
-    </p>
-    {#if song}
-      <audio
-        bind:this={audio}
-        controls
-        preload="metadata"
-        src={source(song)}
-        aria-label={song.title}
-        onended={() => play(index + 1)}
-        onerror={() => (failed = true)}
-      ></audio>
-      {#if failed}<p class="problem" role="alert">{t('trouble.unplayable')}</p>{/if}
-    {/if}
-    <VirtualList items={songs} rowHeight={68} label={t('nav.songs')}>
-      {#snippet row(one: Song, at: number)}
-        <div class="row">
-          <button aria-current={at === index || undefined} onclick={() => play(at)}>
-            <span class="hidden">{t('player.play')}</span> <span class="title">{one.title}</span>
-            <span class="cut muted">{one.artist}</span>
-          </button>
-          <span class="muted figures">{clock(one.duration_ms / 1000)}</span>
-          <a
-            class="icon"
-            href={url(one, 'audio', { download: 1 })}
-            download
-            aria-label="{t('song.download')}: {one.title}"><Download size={18} /></a
-          >
+<div class="page">
+  <header><Brand /></header>
+  <main>
+    {#if answer.value}
+      {@const { title, description, owner, expires } = answer.value}
+      <Hero
+        song={pictured?.id ?? null}
+        version={pictured?.cover_hash}
+        seed={songs[0]?.album_id ?? songs[0]?.artist_id ?? token}
+      >
+        <span class="muted clamp">{t('share.by', { user: owner })}</span>
+        <PageTitle title={title || description} inline />
+        {#if artist}<p class="by clamp">{artist}</p>{/if}
+        {#if title && description !== title}<p class="about" dir="auto">{description}</p>{/if}
+        <p class="muted">
+          {joined(
+            songCount(songs.length),
+            songs.length > 0 && span(songs.reduce((sum, song) => sum + song.duration_ms, 0)),
+            expires && t('time.expires', { date: date(expires) }),
+          )}
+        </p>
+        <div class="actions">
+          <PlayButtons
+            disabled={songs.length === 0}
+            onplay={(shuffled) => (shuffled ? player.playShuffled(songs) : player.playSongs(songs))}
+          />
         </div>
-      {/snippet}
-    </VirtualList>
-    <States empty={songs.length === 0} />
-  {:else if answer.error?.status === 404 || answer.error?.status === 400}
-    <PageTitle title={t('state.not_found')} inline />
-    <p role="alert">{t('share.gone')}</p>
-  {:else}
-    <States loading error={answer.error} retry={answer.load} {skeleton} />
-  {/if}
-</main>
+      </Hero>
+      {#if work}<p class="work muted">{work}</p>{/if}
+      <VirtualList items={songs} rowHeight={60} label={t('nav.songs')}>
+        {#snippet row(song: Song, index: number)}
+          <SongRow
+            {song}
+            lead={oneAlbum ? 'track' : 'cover'}
+            showAlbum={false}
+            shortTitle={work ? parts[index].title : undefined}
+            onplay={() => player.playSongs(songs, index)}
+          >
+            {#snippet actions()}
+              <a
+                class="icon"
+                href={withQuery(`api/v1/shared/songs/${song.id}/audio`, { token, download: 1 })}
+                download
+                title={t('song.download')}
+                aria-label="{t('song.download')}: {song.title}"><Save size={18} /></a
+              >
+            {/snippet}
+          </SongRow>
+        {/snippet}
+      </VirtualList>
+      <States empty={songs.length === 0} />
+    {:else if answer.error?.status === 404 || answer.error?.status === 400}
+      <PageTitle title={t('state.not_found')} />
+      <p class="panel" role="alert">{t('share.gone')}</p>
+    {:else}
+      <States loading error={answer.error} retry={answer.load} {skeleton} />
+    {/if}
+  </main>
+  {#if player.song}<Dock onopen={() => (open = true)} />{/if}
+  {#if open && player.song}<NowPlaying onclose={() => (open = false)} />{/if}
+  <Toasts />
+</div>
 
 <style>
-  main {
-    display: grid;
-    grid-template-columns: minmax(0, 1fr);
-    gap: 14px;
-    max-width: 720px;
+  .page {
+    max-width: 980px;
     margin-inline: auto;
-    padding: 24px var(--gutter);
+    padding: 0 var(--gutter) calc(140px + env(safe-area-inset-bottom));
+    --tabs: 0px;
+    --sidebar: 0px;
+  }
+  header {
+    display: flex;
+    padding-block: min(22px, 2.4vh);
+  }
+  .by {
+    font-size: 18px;
+    font-weight: 560;
+  }
+  .about,
+  .work {
     overflow-wrap: anywhere;
   }
-  img {
-    border-radius: var(--radius);
-    object-fit: cover;
+  .work {
+    margin: 10px 0 2px;
+    font-weight: 600;
   }
-  audio {
-    position: sticky;
-    top: 8px;
-    z-index: 1;
-    width: 100%;
-  }
-  .row {
-    display: flex;
-    align-items: center;
-    gap: 10px;
-    height: 68px;
-  }
-  button {
-    display: grid;
-    flex: 1;
-    min-width: 0;
-    text-align: start;
-  }
-  .title {
-    max-height: 2.3em;
-    overflow: hidden;
-    line-height: 1.15;
-    unicode-bidi: plaintext;
-  }
-  button[aria-current] {
-    color: var(--accent-text);
+  @media (min-width: 1240px) {
+    .page :global(section.dock) {
+      inset-inline: calc(50% - 600px);
+    }
   }
 </style>

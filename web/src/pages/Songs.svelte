@@ -5,42 +5,35 @@
   import { Pager } from '../api/pager.svelte';
   import type { Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
-  import { player } from '../player/player.svelte';
-  import { current, go } from '../router.svelte';
+  import { playPaged, playQuery } from '../player/lists';
+  import { current, go, remember } from '../router.svelte';
   import Choice from '../ui/Choice.svelte';
+  import Letters from '../ui/Letters.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
   import Shelf from '../ui/Shelf.svelte';
   import SkeletonRows from '../ui/SkeletonRows.svelte';
   import SongRow from '../ui/SongRow.svelte';
   import States from '../ui/States.svelte';
   import VirtualList from '../ui/VirtualList.svelte';
-  import { toast } from '../ui/toasts.svelte';
 
   const orders = ['title', 'newest'] as const;
-  const shuffledCount = 200;
 
   const order = $derived(orders.find((one) => one === current().query.get('order')) ?? 'title');
   const artist = $derived(current().query.get('artist'));
   const title = $derived(artist ? (current().query.get('name') ?? t('nav.songs')) : t('nav.songs'));
+  const start = $derived(order === 'title' ? current().query.get('start') : null);
+  const query = $derived({ order, artist, start, limit: 200 });
   const pager = $derived.by(() => {
-    const chosen = { order, artist, limit: 200 };
-    const made = new Pager<Song>((cursor) => api.songs({ ...chosen, cursor }));
-    void made.more();
-    return made;
+    const chosen = query;
+    return remember(`songs ${order} ${artist} ${start}`, () => {
+      const made = new Pager<Song>((cursor) => api.songs({ ...chosen, cursor }));
+      void made.more();
+      return made;
+    });
   });
 
   function choose(value: (typeof orders)[number]) {
-    const query = new URLSearchParams(current().query);
-    query.set('order', value);
-    go(`/songs?${query}`, { replace: true });
-  }
-  async function shuffleAll() {
-    try {
-      const seed = Math.floor(Math.random() * 1e6);
-      player.playSongs((await api.songs({ order: 'random', seed, artist, limit: shuffledCount })).items);
-    } catch {
-      toast(t('state.unreachable'));
-    }
+    go(api.withQuery('/songs', { ...Object.fromEntries(current().query), order: value, start: null }), { replace: true });
   }
 </script>
 
@@ -48,20 +41,30 @@
 <PageTitle {title}>
   <div class="tools">
     <Choice label={t('order.label')} value={order} options={orders.map((value) => ({ value, text: t(`order.${value}`) }))} onchoose={choose} />
-    <button class="button small" onclick={shuffleAll}><Shuffle size={16} /> {t('songs.shuffle_all')}</button>
+    <button class="button small" aria-label={t('songs.shuffle_all')} onclick={() => playQuery({ artist }, true)}><Shuffle size={16} /> <span>{t('songs.shuffle_all')}</span></button>
   </div>
 </PageTitle>
+{#if order === 'title'}<Letters />{/if}
 {#snippet skeleton()}<SkeletonRows />{/snippet}
 <States partial={pager.partial} />
 <VirtualList items={pager.items} rowHeight={60} label={title} onend={() => pager.more()}>
-  {#snippet row(song: Song, index: number)}<SongRow {song} onplay={() => player.playSongs(pager.items, index)} />{/snippet}
+  {#snippet row(song: Song, index: number)}<SongRow {song} onplay={() => playPaged(query, pager, index)} />{/snippet}
 </VirtualList>
-<States loading={pager.loading} error={pager.error} retry={() => pager.more()} empty={pager.done && pager.items.length === 0} {skeleton} />
+<States loading={pager.loading} error={pager.error} retry={() => pager.more()} empty={pager.done && pager.items.length === 0}
+  nothing={start ? t('letters.nothing', { letter: start }) : undefined} {skeleton} />
 
 <style>
   .tools {
     display: flex;
-    flex-wrap: wrap;
-    gap: 8px 20px;
+    gap: 20px;
+  }
+  @media (max-width: 440px) {
+    .tools {
+      justify-content: space-between;
+      width: 100%;
+    }
+    span {
+      display: none;
+    }
   }
 </style>

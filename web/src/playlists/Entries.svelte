@@ -17,10 +17,11 @@
     editable: boolean;
     /** Narrow screens show the checkboxes and handles only while editing. */
     editing: boolean;
+    onplay: (index: number) => void;
     onmove: (ids: ReadonlySet<string>, before: number) => void;
     onremove: (ids: string[]) => void;
   }
-  let { entries, label, editable, editing, onmove, onremove }: Props = $props();
+  let { entries, label, editable, editing, onplay, onmove, onremove }: Props = $props();
 
   const rowHeight = 60;
   const edge = { top: 110, bottom: 170, speed: 0.25 };
@@ -114,11 +115,7 @@
             onclick={(event) => select(event, index)}
           />
         </label>
-        <SongRow
-          {song}
-          onplay={() => player.playSongs(songsOf(entries), index)}
-          onremove={editable ? () => remove([id]) : undefined}
-        />
+        <SongRow {song} onplay={() => onplay(index)} onremove={editable ? () => remove([id]) : undefined} />
         {#if editable}
           <button
             class="icon handle tool"
@@ -202,9 +199,6 @@
     .list:not(.editing) .tool,
     .editing :global(.row > button) {
       display: none;
-    }
-    .editing .entry > :global(.row) {
-      grid-template-columns: 44px minmax(0, 1fr) auto;
     }
   }
 </style>

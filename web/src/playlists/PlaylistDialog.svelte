@@ -6,6 +6,7 @@
   import { t } from '../i18n/index.svelte';
   import { go, reloadPage } from '../router.svelte';
   import Dialog from '../ui/Dialog.svelte';
+  import { refreshPlaylists } from './listed.svelte';
 
   let { playlist }: { playlist?: PlaylistInfo } = $props();
 
@@ -16,6 +17,7 @@
   async function run() {
     if (playlist) await changePlaylist(playlist.id, details).then(reloadPage);
     else go(`/playlist/${(await createPlaylist(details)).id}`);
+    refreshPlaylists();
   }
 </script>
 

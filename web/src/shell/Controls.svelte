@@ -82,8 +82,8 @@
     height: 48px;
   }
   .large .play {
-    width: 70px;
-    height: 70px;
+    width: var(--play, 70px);
+    height: var(--play, 70px);
     background: var(--accent);
     color: var(--on-accent);
   }

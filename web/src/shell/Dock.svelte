@@ -2,8 +2,7 @@
   What plays, at the lower edge of every page. -->
 <script lang="ts">
   import ChevronUp from '@lucide/svelte/icons/chevron-up';
-  import Volume from '@lucide/svelte/icons/volume-2';
-  import VolumeOff from '@lucide/svelte/icons/volume-x';
+  import { access } from '../api/client';
   import { clock } from '../format';
   import { t } from '../i18n/index.svelte';
   import { movementFirst } from '../library/works';
@@ -14,16 +13,15 @@
   import Waveform from '../ui/Waveform.svelte';
   import Controls from './Controls.svelte';
   import SleepMenu from './SleepMenu.svelte';
+  import Volume from './Volume.svelte';
 
   let { onopen }: { onopen: () => void } = $props();
 
   const song = $derived(player.song!);
-  const muteLabel = $derived(t(player.muted ? 'player.unmute' : 'player.mute'));
-  const shownVolume = $derived(player.muted ? 0 : player.volume);
   let hue = $state<number | null>(null);
 </script>
 
-<section class="dock" aria-label={t('player.label')} style:--tint-h={hue ?? 205} style:--tint-c={hue === null ? 0.012 : undefined}
+<section class="dock" class:shared={access.share} aria-label={t('player.label')} style:--tint-h={hue ?? 205} style:--tint-c={hue === null ? 0.012 : undefined}
   style:--share={player.durationS > 0 ? player.timeS / player.durationS : 0}>
   <div class="song">
     <button class="cover" aria-label={t('player.open')} onclick={onopen}>
@@ -48,16 +46,8 @@
     <span class="figures small">{clock(player.durationS)}</span>
   </div>
   <div class="more">
-    <Favorite kind="songs" id={song.id} />
-    <SleepMenu />
-    <button class="icon" aria-label={muteLabel} title={muteLabel} onclick={() => player.toggleMute()}>
-      {#if player.muted}<VolumeOff size={20} />{:else}<Volume size={20} />{/if}
-    </button>
-    <label class="volume">
-      <span class="hidden">{t('player.volume')}</span>
-      <input type="range" min="0" max="1" step="0.01" value={shownVolume} style:--share={shownVolume}
-        oninput={(event) => (player.volume = event.currentTarget.valueAsNumber)} />
-    </label>
+    {#if !access.share}<Favorite kind="songs" id={song.id} /><SleepMenu />{/if}
+    <Volume />
     <button class="icon" aria-label={t('player.open')} title={t('player.open')} onclick={onopen}><ChevronUp size={22} /></button>
   </div>
 </section>
@@ -134,47 +124,19 @@
     align-items: center;
     gap: 6px;
   }
-  .volume {
-    display: flex;
-    align-items: center;
-    gap: 8px;
-    margin-right: 6px;
-    color: var(--muted);
-  }
-  input {
-    width: 92px;
-    height: 24px;
-    margin: 0;
-    background: none;
-    appearance: none;
-    cursor: pointer;
-  }
-  input::-webkit-slider-runnable-track {
-    height: 4px;
-    border-radius: 2px;
-    background: linear-gradient(90deg, var(--text) calc(var(--share) * 100%), var(--wave) 0);
-  }
-  input::-moz-range-track {
-    height: 4px;
-    border-radius: 2px;
-    background: linear-gradient(90deg, var(--text) calc(var(--share) * 100%), var(--wave) 0);
-  }
-  input::-webkit-slider-thumb {
-    appearance: none;
-    width: 14px;
-    height: 14px;
-    margin-top: -5px;
-    border-radius: 50%;
-    background: var(--text);
+  @media (min-width: 1340px) {
+    .dock {
+      left: calc(var(--sidebar) + 12px);
+    }
   }
   @media (max-width: 1180px) {
-    .volume {
+    .more :global(input) {
       display: none;
     }
   }
   @media (max-width: 899px) {
     .dock {
-      inset: auto 8px calc(var(--tabs) + 8px + env(safe-area-inset-bottom));
+      inset: auto max(8px, env(safe-area-inset-right)) calc(var(--tabs) + 8px + env(safe-area-inset-bottom)) calc(var(--sidebar) + 8px);
       grid-template-columns: minmax(0, 1fr) auto;
       gap: 8px;
       min-height: 64px;
@@ -182,7 +144,7 @@
       border-radius: 16px;
       overflow: hidden;
     }
-    .dock::after {
+    .dock:not(.shared)::after {
       content: '';
       position: absolute;
       inset: auto 0 0;
@@ -208,6 +170,32 @@
     .seek,
     .more {
       display: none;
+    }
+    /* A visitor does not know that the title opens the rest. */
+    .shared .seek {
+      display: flex;
+      grid-column: 1 / -1;
+      margin-block: -8px -4px;
+      padding-inline: 4px;
+    }
+  }
+  @media (max-height: 500px) and (min-width: 560px) and (max-width: 899px) {
+    .dock {
+      grid-template-columns: minmax(0, 1fr) auto minmax(0, 1fr);
+      min-height: 0;
+      padding-block: 4px;
+    }
+    .dock:not(.shared)::after {
+      display: none;
+    }
+    .cover {
+      width: 44px;
+    }
+    .dock .seek {
+      display: flex;
+      grid-column: auto;
+      margin: 0;
+      padding-inline: 4px;
     }
   }
 </style>

@@ -51,8 +51,10 @@
 <style>
   ol {
     position: relative;
-    max-height: calc(100dvh - 170px);
+    height: 100%;
+    padding-bottom: 28px;
     overflow-y: auto;
+    mask-image: linear-gradient(#000 calc(100% - 28px), transparent);
     font: 600 21px/1.3 var(--display);
     scrollbar-width: thin;
   }

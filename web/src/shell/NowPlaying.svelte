@@ -1,8 +1,9 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later
-  The song that plays, over everything else: its cover, its waveform, the queue, and where it is stored. -->
+  The song that plays, over everything else: its cover, its waveform, the queue, its lyrics and where it is stored.
+  On small screens a chosen tab takes the place of the large cover, so that the title and the controls stay in view. -->
 <script lang="ts">
   import ChevronDown from '@lucide/svelte/icons/chevron-down';
-  import { tick } from 'svelte';
+  import { access } from '../api/client';
   import { clock, joined } from '../format';
   import { t } from '../i18n/index.svelte';
   import Favorite from '../personal/Favorite.svelte';
@@ -10,19 +11,24 @@
   import { current } from '../router.svelte';
   import ArtistLinks from '../ui/ArtistLinks.svelte';
   import Cover from '../ui/Cover.svelte';
+  import { phone, wide } from '../ui/screen';
   import SongMenu from '../ui/SongMenu.svelte';
   import Waveform from '../ui/Waveform.svelte';
   import Controls from './Controls.svelte';
   import Lyrics from './Lyrics.svelte';
   import QueueList from './QueueList.svelte';
   import SleepMenu from './SleepMenu.svelte';
+  import Volume from './Volume.svelte';
   import WhereStored from './WhereStored.svelte';
 
   let { onclose }: { onclose: () => void } = $props();
 
   let dialog: HTMLDialogElement;
   let hue = $state<number | null>(null);
-  let tab = $state<'queue' | 'lyrics' | 'stored'>('queue');
+  const tabs = ['queue', 'lyrics', 'stored'] as const;
+  let chosen = $state<(typeof tabs)[number] | null>(null);
+  const compact = $derived(phone.current || !wide.current);
+  const tab = $derived(access.share ? null : (chosen ?? (compact ? null : 'queue')));
   const song = $derived(player.song!);
   const opened = current();
 
@@ -31,58 +37,61 @@
     // Otherwise the Close button has the focus, and Space presses it.
     dialog.focus();
   });
-  async function show(wanted: typeof tab) {
-    tab = wanted;
-    await tick();
-    dialog.querySelector('.beside')?.scrollIntoView({ block: 'nearest' });
-  }
   // A link to an album or artist leads to its page.
   $effect(() => {
     if (current() !== opened) dialog.close();
   });
 </script>
 
-<dialog bind:this={dialog} tabindex="-1" aria-label={t('player.now')} {onclose} style:--tint-h={hue ?? 205} style:--tint-c={hue === null ? 0.012 : undefined}>
+<dialog bind:this={dialog} tabindex="-1" class:compact class:split={tab !== null} aria-label={t('player.now')} {onclose} style:--tint-h={hue ?? 205} style:--tint-c={hue === null ? 0.012 : undefined}>
   <header>
     <button class="icon" aria-label={t('player.close')} onclick={() => dialog.close()}><ChevronDown size={26} /></button>
     <span class="muted cut">{song.album}</span>
-    <div class="tools"><Favorite kind="songs" id={song.id} /><SleepMenu /><SongMenu {song} /></div>
+    <div class="tools">{#if !access.share}<Favorite kind="songs" id={song.id} /><SleepMenu /><SongMenu {song} />{/if}</div>
   </header>
   <div class="stage">
-    <section class="now">
+    <div class="now">
       <div class="cover">
         {#key song.id}
           <Cover song={song.cover_hash ? song.id : null} version={song.cover_hash} seed={song.album_id ?? song.artist_id} size={560} eager onhue={(found) => (hue = found)} --cover-radius="16px" />
         {/key}
       </div>
       <div class="names">
-        <h2>{song.title}</h2>
-        <p class="cut"><ArtistLinks {song} />{#if song.album_id}{' · '}<a href="album/{song.album_id}">{song.album}</a>{/if}</p>
-        <p class="muted small">{joined(song.year, song.format.toUpperCase(), song.bit_rate && t('song.kbps', { n: Math.round(song.bit_rate / 1000) }),
+        <h2 class="clamp">{song.title}</h2>
+        <p class="cut"><ArtistLinks {song} />{#if song.album_id && !access.share}{' · '}<a href="album/{song.album_id}">{song.album}</a>{/if}</p>
+        <p class="format muted small cut">{joined(song.year, song.format.toUpperCase(), song.bit_rate && t('song.kbps', { n: Math.round(song.bit_rate / 1000) }),
           song.sample_rate && t('song.khz', { n: song.sample_rate / 1000 }))}</p>
+        {#if player.facts?.damaged}<p class="damaged small">{t('song.damaged')}</p>{/if}
       </div>
-      <div>
+      <div class="seek">
         <Waveform values={player.facts?.waveform ?? []} timeS={player.timeS} durationS={player.durationS} bufferedS={player.bufferedS}
-          height={52} onseek={(seconds) => player.seek(seconds)} />
+          height={compact ? 38 : 52} onseek={(seconds) => player.seek(seconds)} />
         <p class="times figures muted small"><span>{clock(player.timeS)}</span>
           <span role="status">{player.trouble === 'none' ? '' : t(`trouble.${player.trouble}`)}</span>
           <span>{clock(player.durationS)}</span></p>
       </div>
       <div class="controls"><Controls large /></div>
-      {#if player.facts?.damaged}<p class="damaged small">{t('song.damaged')}</p>{/if}
-    </section>
-    <section class="beside">
-      <div class="tabs" role="tablist">
-        {#each ['queue', 'lyrics', 'stored'] as const as name (name)}
-          <button class="chip" role="tab" id="tab-{name}" aria-selected={tab === name} aria-controls="panel-{name}" onclick={() => show(name)}>{t(`player.tab.${name}`)}</button>
-        {/each}
+      <div class="loudness"><Volume /></div>
+    </div>
+    {#if !access.share}
+      <div class="beside">
+        <div class="tabs" role="tablist">
+          {#each tabs as name (name)}
+            <button class="chip" role="tab" id="tab-{name}" aria-selected={tab === name} aria-controls={tab === name ? 'now-panel' : undefined}
+              onclick={() => (chosen = compact && tab === name ? null : name)}>{t(`player.tab.${name}`)}</button>
+          {/each}
+        </div>
+        {#if tab}
+          {#key tab}
+            <div id="now-panel" role="tabpanel" tabindex="0" aria-labelledby="tab-{tab}">
+              {#if tab === 'queue'}<QueueList />
+              {:else if tab === 'lyrics'}{#key song}<Lyrics {song} />{/key}
+              {:else}<WhereStored {song} />{/if}
+            </div>
+          {/key}
+        {/if}
       </div>
-      <div id="panel-{tab}" role="tabpanel" aria-labelledby="tab-{tab}">
-        {#if tab === 'queue'}<QueueList />
-        {:else if tab === 'lyrics'}{#key song}<Lyrics {song} />{/key}
-        {:else}<WhereStored {song} />{/if}
-      </div>
-    </section>
+    {/if}
   </div>
 </dialog>
 
@@ -95,11 +104,13 @@
     max-width: none;
     max-height: none;
     margin: 0;
-    padding: 0;
+    padding: env(safe-area-inset-top) env(safe-area-inset-right) env(safe-area-inset-bottom) env(safe-area-inset-left);
     border: 0;
     overflow-y: auto;
+    overscroll-behavior: contain;
     color: var(--text);
     background: linear-gradient(160deg, oklch(calc(var(--tint-l) + 0.05) calc(var(--tint-c) * 1.5) var(--tint-h)), var(--ground) 78%);
+    --header: 60px;
     animation: up 0.3s var(--ease);
     --wave: color-mix(in oklab, var(--text) 38%, transparent);
     --muted: color-mix(in oklab, var(--text) 76%, oklch(var(--tint-l) var(--tint-c) var(--tint-h)));
@@ -114,7 +125,7 @@
     display: grid;
     grid-template-columns: minmax(40px, 1fr) minmax(0, auto) minmax(120px, 1fr);
     align-items: center;
-    height: 60px;
+    height: var(--header);
     padding: 0 clamp(10px, 2vw, 26px);
     text-align: center;
   }
@@ -124,97 +135,174 @@
   }
   .stage {
     display: grid;
-    grid-template-columns: minmax(0, 11fr) minmax(320px, 9fr);
-    gap: clamp(28px, 5vw, 90px);
+    grid-template: minmax(0, 1fr) / minmax(0, 640px);
+    justify-content: center;
+    column-gap: clamp(28px, 5vw, 90px);
     max-width: 1400px;
+    height: calc(100% - var(--header));
     margin-inline: auto;
-    padding: 0 clamp(20px, 5vw, 72px) 40px;
+    padding: 0 clamp(20px, 5vw, 72px) 16px;
   }
-  /* Fills the window. The cover gets the height that the controls leave. */
+  .split .stage {
+    grid-template-columns: minmax(0, 11fr) minmax(320px, 9fr);
+  }
+  /* The cover gets the height that the controls leave. */
   .now {
     display: flex;
     flex-direction: column;
     justify-content: center;
-    gap: 12px;
-    height: calc(100dvh - 80px);
+    gap: 10px;
     min-width: 0;
   }
   .cover {
     display: grid;
     place-items: center;
-    flex: 0 1 min(560px, 100vw - 40px);
+    flex: 0 1 560px;
     min-height: 0;
     container-type: size;
   }
   .cover :global(.cover) {
-    width: 100cqmin;
+    width: min(100cqmin, 560px);
     box-shadow: 0 20px 60px #0007;
   }
   .names {
     position: relative; /* above the cover's shadow */
     display: grid;
     grid-template-columns: minmax(0, 1fr);
-    gap: 5px;
+    gap: 3px;
     text-align: center;
   }
   h2 {
-    display: -webkit-box;
-    -webkit-box-orient: vertical;
-    -webkit-line-clamp: 2;
-    line-clamp: 2;
-    overflow: hidden;
-    overflow-wrap: anywhere;
+    padding-inline: 0.6em; /* the ellipsis of a centred line can stick out */
     font-size: clamp(22px, min(2.6vw, 4.4vh), 36px);
     line-height: 1.2;
   }
   .small {
     font-size: 13.5px;
   }
-  .times,
-  .controls {
+  .times {
     display: flex;
-    align-items: center;
     justify-content: space-between;
-    margin-top: 6px;
+    gap: 12px;
+    margin-top: 4px;
+    text-align: center;
   }
-  .controls {
-    justify-content: center;
+  .loudness {
+    width: min(100%, 240px);
+    margin-inline: auto;
   }
   .damaged {
     color: var(--warn);
-    text-align: center;
+  }
+  .beside {
+    display: grid;
+    grid-template: auto minmax(0, 1fr) / minmax(0, 1fr);
+    gap: 16px;
   }
   .tabs {
     display: flex;
     gap: 8px;
-    margin-bottom: 16px;
   }
-  .beside {
-    min-width: 0;
+  [role='tabpanel'] {
+    overflow-y: auto;
+    overscroll-behavior: contain;
+    scrollbar-width: thin;
   }
-  @media (min-width: 900px) {
-    .beside {
-      position: sticky;
-      top: 12px;
-      height: calc(100vh - 110px);
-      overflow-y: auto;
-      scrollbar-width: thin;
-    }
+
+  .compact {
+    --header: 52px;
   }
-  @media (max-width: 899px) {
-    .stage {
-      grid-template-columns: minmax(0, 1fr);
-    }
-    .now {
-      height: calc(100dvh - 140px);
-    }
-    .beside {
-      min-height: calc(100dvh - 60px);
-    }
+  .compact :is(.now, .beside) {
+    display: contents;
   }
-  @media (max-width: 400px) {
-    .controls > :global(div.large) {
-      gap: 6px;
+  .compact .stage {
+    grid-template: 'cover' minmax(72px, 1fr) 'names' 'seek' 'controls' 'loudness' 'tabs' / minmax(0, 560px);
+    gap: 0;
+    padding: 0 20px 12px;
+  }
+  .compact.split .stage {
+    grid-template: 'cover names' 'panel panel' minmax(96px, 1fr) 'seek seek' 'controls controls' 'tabs tabs' / 52px minmax(0, 508px);
+    column-gap: 12px;
+  }
+  .compact .cover {
+    grid-area: cover;
+  }
+  .compact .names {
+    grid-area: names;
+    margin-top: 14px;
+  }
+  .compact .seek {
+    grid-area: seek;
+    margin-top: 10px;
+  }
+  .compact .controls {
+    grid-area: controls;
+    margin-top: 2px;
+  }
+  .compact .loudness {
+    grid-area: loudness;
+  }
+  .compact .tabs {
+    grid-area: tabs;
+    justify-content: center;
+    margin-top: 8px;
+  }
+  .compact [role='tabpanel'] {
+    grid-area: panel;
+    margin-top: 12px;
+  }
+  .compact .controls > :global(.large) {
+    gap: 4px;
+    --play: 62px;
+  }
+  .compact.split :is(.format, .loudness) {
+    display: none;
+  }
+  .compact.split .cover :global(.cover) {
+    border-radius: 9px;
+    box-shadow: none;
+  }
+  .compact.split .names {
+    align-content: center;
+    gap: 0;
+    min-height: 52px;
+    margin: 0;
+    text-align: start;
+  }
+  .compact.split h2 {
+    padding: 0;
+    font-size: 17px;
+  }
+  @media (max-height: 500px) and (min-width: 560px) {
+    .compact {
+      --header: 42px;
+    }
+    .compact .stage {
+      grid-template:
+        'cover .' 1fr 'cover names' 'cover seek' 'cover controls' 'cover loudness' 'cover tabs' 'cover .' 1fr
+        / minmax(0, 4fr) minmax(280px, 5fr);
+      column-gap: 24px;
+    }
+    .compact.split .stage {
+      grid-template:
+        'panel . .' 1fr 'panel cover names' 'panel seek seek' 'panel controls controls' 'panel tabs tabs' 'panel . .' 1fr
+        / minmax(0, 1fr) 52px minmax(204px, 30%);
+    }
+    .compact .names {
+      margin: 0;
+    }
+    .compact:not(.split) h2 {
+      --lines: 1;
+    }
+    .compact .format {
+      display: none;
+    }
+    .compact [role='tabpanel'] {
+      margin: 0 8px 0 0;
+    }
+    .compact .controls > :global(.large) {
+      gap: 0;
+      --play: 54px;
     }
   }
 </style>

@@ -16,6 +16,7 @@
   import Sidebar from './Sidebar.svelte';
   import Tabs from './Tabs.svelte';
   import TopBar from './TopBar.svelte';
+  import WindowTitle from './WindowTitle.svelte';
   import { releaseClicked, shortcuts } from './shortcuts';
 
   let { children }: { children: Snippet } = $props();
@@ -30,6 +31,7 @@
 <svelte:window onkeydown={(event) => shortcuts(event, { nowPlaying: () => (open = !open) })} onclick={releaseClicked} />
 
 <a class="skip button" href="#main" onclick={(event) => { event.preventDefault(); document.getElementById('main')?.focus(); }}>{t('nav.skip')}</a>
+<WindowTitle />
 <Sidebar />
 <div class="side">
   <TopBar />

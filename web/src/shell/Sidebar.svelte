@@ -1,12 +1,22 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
 <script lang="ts">
+  import { untrack } from 'svelte';
   import { t } from '../i18n/index.svelte';
+  import { connection } from '../library/connection.svelte';
+  import { listedPlaylists, refreshPlaylists } from '../playlists/listed.svelte';
   import { current } from '../router.svelte';
   import { session } from '../session.svelte';
+  import Cover from '../ui/Cover.svelte';
+  import { wide } from '../ui/screen';
   import Brand from './Brand.svelte';
   import { admin, home, isAt, library, network, playlists, upload } from './places';
 
-  const groups = $derived([[home, playlists], library, [...(session.mayUpload ? [upload] : []), network, ...(session.isAdmin ? [admin] : [])]]);
+  const groups = $derived([[home, ...library], [...(session.mayUpload ? [upload] : []), network, ...(session.isAdmin ? [admin] : [])], [{ ...playlists, also: [] }]]);
+  const listed = $derived(wide.current ? listedPlaylists() : []);
+
+  $effect(() => {
+    if (wide.current && connection.reachable) untrack(refreshPlaylists);
+  });
 </script>
 
 <nav aria-label={t('nav.main')}>
@@ -23,6 +33,18 @@
       {/each}
     </ul>
   {/each}
+  {#if listed.length > 0}
+    <ul class="playlists" aria-label={t('nav.playlists')}>
+      {#each listed as { id, name, cover_song } (id)}
+        <li>
+          <a href="playlist/{id}" title={name} aria-current={current().path === `/playlist/${id}` ? 'page' : undefined}>
+            <span class="cover"><Cover song={cover_song} seed={id} size={22} --cover-radius="5px" /></span>
+            <span class="cut">{name}</span>
+          </a>
+        </li>
+      {/each}
+    </ul>
+  {/if}
 </nav>
 
 <style>
@@ -34,6 +56,7 @@
     width: var(--sidebar);
     padding: 26px 14px 120px;
     overflow-y: auto;
+    scrollbar-width: thin;
     border-right: 1px solid var(--line);
   }
   @media (min-width: 900px) {
@@ -49,7 +72,7 @@
   .brand:hover {
     text-decoration: none;
   }
-  ul + ul {
+  ul + ul:not(.playlists) {
     margin-top: clamp(4px, 1vh, 18px);
     padding-top: clamp(4px, 1vh, 18px);
     border-top: 1px solid var(--line);
@@ -58,11 +81,20 @@
     display: flex;
     align-items: center;
     gap: 13px;
-    min-height: clamp(32px, 5.4vh, 42px);
+    min-height: clamp(32px, 4.6vh, 40px);
     padding: 0 12px;
     border-radius: var(--radius-small);
     color: var(--muted);
     font-weight: 540;
+  }
+  .playlists a {
+    font-size: 14px;
+    font-weight: 440;
+  }
+  .cover {
+    flex: none;
+    width: 22px;
+    margin-inline: -1.5px;
   }
   li a:hover {
     color: var(--text);

@@ -1,19 +1,19 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later
-  The places, at the lower edge of a phone. -->
+  The places, at the lower edge of a phone, or at its side when it is held sideways. -->
 <script lang="ts">
   import LibraryBig from '@lucide/svelte/icons/library-big';
   import { t } from '../i18n/index.svelte';
   import { current } from '../router.svelte';
   import { session } from '../session.svelte';
-  import { home, isAt, library, network, playlists, upload } from './places';
+  import { favorites, home, isAt, playlists, shelves, upload } from './places';
 
   const shelf = {
     path: '/albums',
     label: 'nav.library',
     icon: LibraryBig,
-    also: library.flatMap((place) => [place.path, ...place.also]),
+    also: shelves.flatMap((place) => [place.path, ...place.also]),
   } as const;
-  const tabs = $derived([home, shelf, playlists, ...(session.mayUpload ? [upload] : []), network]);
+  const tabs = $derived([home, shelf, playlists, favorites, ...(session.mayUpload ? [upload] : [])]);
 </script>
 
 <nav aria-label={t('nav.main')}>
@@ -37,6 +37,17 @@
     padding-bottom: env(safe-area-inset-bottom);
     background: var(--ground);
     border-top: 1px solid var(--line);
+  }
+  @media (max-height: 500px) and (min-width: 560px) {
+    nav {
+      inset: 0 auto 0 0;
+      grid-auto-flow: row;
+      width: var(--sidebar);
+      height: auto;
+      padding-left: env(safe-area-inset-left);
+      border-top: 0;
+      border-right: 1px solid var(--line);
+    }
   }
   @media (min-width: 900px) {
     nav {

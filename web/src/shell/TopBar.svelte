@@ -4,6 +4,7 @@
   import Languages from '@lucide/svelte/icons/languages';
   import LogOut from '@lucide/svelte/icons/log-out';
   import Moon from '@lucide/svelte/icons/moon';
+  import Orbit from '@lucide/svelte/icons/orbit';
   import SearchIcon from '@lucide/svelte/icons/search';
   import Settings from '@lucide/svelte/icons/settings';
   import Shield from '@lucide/svelte/icons/shield';
@@ -49,6 +50,7 @@
     {#snippet button()}<User size={24} strokeWidth={1.7} />{/snippet}
     <a role="menuitem" href="account"><User size={18} /> {t('nav.account')}</a>
     {#if session.isAdmin}<a role="menuitem" href="admin"><Shield size={18} /> {t('nav.admin')}</a>{/if}
+    <a role="menuitem" href="network"><Orbit size={18} /> {t('nav.network')}</a>
     <a role="menuitem" href="settings"><Settings size={18} /> {t('nav.settings')}</a>
     <button role="menuitem" onclick={() => (preferences.theme = isDark() ? 'light' : 'dark')}>
       {#if isDark()}<Sun size={18} /> {t('theme.to_light')}{:else}<Moon size={18} /> {t('theme.to_dark')}{/if}
@@ -73,9 +75,10 @@
     max-width: 1480px;
     margin-inline: auto;
     padding: 14px var(--gutter);
-    background: linear-gradient(var(--ground) 70%, transparent);
+    background: var(--ground);
   }
   .brand {
+    display: flex;
     flex: none;
   }
   form {
@@ -134,6 +137,12 @@
   @media (min-width: 900px) {
     .brand {
       display: none;
+    }
+  }
+  @media (max-height: 500px) and (min-width: 560px) {
+    header {
+      position: static;
+      padding-block: 8px;
     }
   }
   @media (hover: none) {

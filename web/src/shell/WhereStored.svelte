@@ -45,6 +45,12 @@
     display: grid;
     gap: 12px;
   }
+  /* In a small panel the ring would hide the facts. */
+  @media (max-width: 899px), (max-height: 500px) {
+    dl {
+      order: -1;
+    }
+  }
   dt {
     font-size: 13.5px;
     color: var(--muted);

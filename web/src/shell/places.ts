@@ -14,15 +14,18 @@ import Shield from '@lucide/svelte/icons/shield';
 
 /** The places of the player; `also`: paths that belong to one. */
 export const home = { path: '/', label: 'nav.home', icon: House, also: [] as string[] } as const;
+export const favorites = { path: '/favorites', label: 'nav.favorites', icon: Heart, also: [] } as const;
 export const library = [
   { path: '/albums', label: 'nav.albums', icon: Disc, also: ['/album/'] },
   { path: '/artists', label: 'nav.artists', icon: Mic, also: ['/artist/'] },
   { path: '/songs', label: 'nav.songs', icon: Music, also: [] },
   { path: '/genres', label: 'nav.genres', icon: Shapes, also: ['/genre/'] },
-  { path: '/favorites', label: 'nav.favorites', icon: Heart, also: [] },
+  favorites,
   { path: '/history', label: 'nav.history', icon: History, also: [] },
   { path: '/kept', label: 'nav.kept', icon: CloudOff, also: [] },
 ] as const;
+/** What a phone's Library tab leads to. Favorites have a tab of their own. */
+export const shelves = library.filter((place) => place !== favorites);
 export const playlists = { path: '/playlists', label: 'nav.playlists', icon: ListMusic, also: ['/playlist/'] } as const;
 export const admin = { path: '/admin', label: 'nav.admin', icon: Shield, also: [] as string[] } as const;
 export const upload = { path: '/upload', label: 'nav.upload', icon: ArrowUpFromLine, also: [] as string[] } as const;

@@ -1,12 +1,17 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
 <script lang="ts">
+  import Mic from '@lucide/svelte/icons/mic-vocal';
   import Play from '@lucide/svelte/icons/play';
   import { album as albumOf } from '../api/client';
   import type { Album, Highlight } from '../api/types';
   import { t } from '../i18n/index.svelte';
+  import Favorite from '../personal/Favorite.svelte';
   import { player } from '../player/player.svelte';
   import Cover from './Cover.svelte';
   import Highlighted from './Highlighted.svelte';
+  import Menu from './Menu.svelte';
+  import SongsItems from './SongsItems.svelte';
+  import Subject from './Subject.svelte';
   import { toast } from './toasts.svelte';
 
   interface Props {
@@ -16,9 +21,12 @@
   }
   let { album, detail }: Props = $props();
 
+  const title = $derived(album.title || t('album.none'));
+  const songs = async () => (await albumOf(album.id)).songs;
+
   async function play() {
     try {
-      player.playSongs((await albumOf(album.id)).songs);
+      player.playSongs(await songs());
     } catch {
       toast(t('state.unreachable'));
     }
@@ -32,12 +40,19 @@
     </a>
     <button class="play" aria-label={t('album.play', { title: album.title })} onclick={play}><Play size={20} fill="currentColor" /></button>
   </div>
-  <a class="title cut" href="album/{album.id}"><Highlighted text={album.title || t('album.none')} field="title" highlights={album.highlights} /></a>
+  <a class="title cut" href="album/{album.id}"><Highlighted text={title} field="title" highlights={album.highlights} /></a>
   {#if detail !== undefined}
     <span class="muted cut">{detail}</span>
   {:else}
     <a class="muted cut" href="artist/{album.artist_id}"><Highlighted text={album.artist} field="artist" highlights={album.highlights} /></a>
   {/if}
+  <Menu label={t('song.more', { title })} context>
+    {#snippet heading()}<Subject {title} detail={album.artist} song={album.cover_song} version={album.cover_hash} seed={album.id} />{/snippet}
+    <button role="menuitem" onclick={play}><Play size={18} /> {t('album.play_button')}</button>
+    <SongsItems {songs} name={title} item={{ type: 'album', id: album.id }} />
+    <Favorite kind="albums" id={album.id} item />
+    <a role="menuitem" href="artist/{album.artist_id}"><Mic size={18} /> {t('song.to_artist')}</a>
+  </Menu>
 </article>
 
 <style>

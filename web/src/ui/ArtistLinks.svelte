@@ -1,6 +1,7 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later
-  A song's artists, each linked to its page. -->
+  A song's artists, each linked to its page, except on a share page. -->
 <script lang="ts">
+  import { access } from '../api/client';
   import type { Highlight, Song } from '../api/types';
   import { creditsOf } from '../library/offline';
   import Highlighted from './Highlighted.svelte';
@@ -20,10 +21,11 @@
   }
 </script>
 
-{#each credits as { id, name }, index (id)}{index > 0 ? ', ' : ''}<a href="artist/{id}"
-    ><Highlighted
-      text={credits.length > 1 ? name : song.artist}
-      field="artist"
-      highlights={credits.length > 1 ? highlightsIn(name) : song.highlights}
-    /></a
-  >{/each}
+{#if access.share}{song.artist}{:else}{#each credits as { id, name }, index (id)}{index > 0 ? ', ' : ''}<a
+      href="artist/{id}"
+      ><Highlighted
+        text={credits.length > 1 ? name : song.artist}
+        field="artist"
+        highlights={credits.length > 1 ? highlightsIn(name) : song.highlights}
+      /></a
+    >{/each}{/if}

@@ -40,7 +40,7 @@
 
 <dialog bind:this={dialog} class="form" aria-label={title} onclose={closeDialog}>
   <form onsubmit={submit} aria-busy={busy}>
-    <h2>{title}</h2>
+    <h2 class="clamp">{title}</h2>
     {@render children()}
     {#if problem}<p class="problem" role="alert">{problem}</p>{/if}
     <div class="toolbar">
@@ -73,6 +73,9 @@
     gap: 14px;
     padding: 20px 20px 0;
     overflow-wrap: anywhere;
+  }
+  h2 {
+    line-height: 1.2;
   }
   .toolbar {
     position: sticky;

@@ -8,8 +8,8 @@
   import type { Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
   import { kept } from '../library/kept.svelte';
-  import { middleware } from '../middleware.svelte';
   import { downloadedPlaylists } from '../playlists/downloaded.svelte';
+  import ExplainedItem from './ExplainedItem.svelte';
 
   interface Props {
     songs: Song[];
@@ -28,6 +28,7 @@
   const pending = $derived(own.filter(({ id }) => kept.fetching.has(id)));
   const done = $derived(songs.length > 0 && own.length === songs.length && own.every(({ id }) => kept.has(id)));
   const label = $derived(t(pending.length > 0 ? 'kept.cancel' : done ? 'kept.drop' : 'kept.keep'));
+  const about = $derived(pending.length > 0 || done ? undefined : t('kept.keep.about'));
   const Icon = $derived(pending.length > 0 ? Stop : done ? Check : Down);
 
   function toggle() {
@@ -38,12 +39,15 @@
   }
 </script>
 
-{#if middleware.missing}
-  {#if item}<a role="menuitem" href="kept"><Down size={18} /> {label}</a>{/if}
-{:else if item}
-  <button role="menuitem" onclick={toggle}><Icon size={18} /> {label}</button>
+{#if item}
+  <ExplainedItem icon={Icon} {label} {about} onclick={toggle} />
 {:else}
-  <button class="icon" class:on={done} disabled={songs.length === 0} aria-label={label} title={label} onclick={toggle}
-    ><Icon size={22} /></button
+  <button
+    class="icon"
+    class:on={done}
+    disabled={songs.length === 0}
+    aria-label={label}
+    title={about ? `${label}: ${about}` : label}
+    onclick={toggle}><Icon size={22} /></button
   >
 {/if}

@@ -25,7 +25,7 @@
     padding-top: 6px;
     margin-top: -6px;
   }
-  @media (max-width: 640px) {
+  @media (max-width: 559px), (max-width: 640px) and (min-height: 501px) {
     div {
       gap: 22px 14px;
     }
@@ -46,6 +46,13 @@
     }
     .row > :global(*) {
       scroll-snap-align: start;
+    }
+  }
+  @media (max-height: 500px) and (min-width: 560px) {
+    div,
+    .small {
+      grid-template-columns: repeat(auto-fill, minmax(116px, 1fr));
+      column-gap: 14px;
     }
   }
 </style>

@@ -45,12 +45,12 @@
   }
   .words {
     display: grid;
+    grid-template-columns: minmax(0, 1fr);
     justify-items: start;
     gap: 4px;
     min-width: 0;
   }
   .words :global(h1) {
-    overflow-wrap: anywhere;
     font-size: clamp(22px, min(4.2vw, 5vh), 52px);
   }
   .words :global(.actions) {
@@ -60,7 +60,7 @@
     gap: 8px;
     margin-top: 6px;
   }
-  @media (max-width: 560px) {
+  @media (max-width: 559px) {
     section {
       gap: 14px;
       grid-template-columns: minmax(0, 1fr);
@@ -69,8 +69,19 @@
       justify-self: center;
       width: min(100%, 22vh);
     }
+    /* One row in every language: the main button takes the width that the icons leave. */
     .words :global(.actions) {
-      gap: 4px;
+      flex-wrap: nowrap;
+      gap: 2px;
+      width: 100%;
+    }
+    .words :global(.actions > .primary) {
+      flex: 1;
+      gap: 6px;
+      min-width: 0;
+      max-width: 170px;
+      margin-right: 2px;
+      padding-inline: 10px;
     }
   }
 </style>

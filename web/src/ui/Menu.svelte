@@ -1,36 +1,51 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later
-  A button that opens a list of actions beside it. Closed by a choice, Escape or a click elsewhere. -->
+  A list of actions: beside its button or the pointer, and on a phone in a bottom sheet. Closed by a choice, Escape,
+  Back or a click elsewhere. -->
 <script lang="ts">
   import { tick, type Snippet } from 'svelte';
+  import { closeOnBack } from '../router.svelte';
+  import { onContextMenu, type Point } from './context_menu';
+  import { phone } from './screen';
 
   interface Props {
     label: string;
     class?: string;
-    button: Snippet;
+    /** Without a button the menu needs `context`. */
+    button?: Snippet;
+    /** A right click or long press on the parent element opens it too. */
+    context?: boolean;
+    /** What the sheet is about, since it covers that. The label if missing. */
+    heading?: Snippet;
     children: Snippet;
   }
-  let { label, class: style = 'icon', button, children }: Props = $props();
+  let { label, class: style = 'icon', button, context = false, heading, children }: Props = $props();
 
   const id = $props.id();
   const margin = 8;
-  let opener: HTMLButtonElement;
-  let list: HTMLElement;
+  let opener: HTMLButtonElement | undefined = $state();
+  let popover: HTMLElement;
   let open = $state(false);
+  let pointer: Point | null = null;
+  let position = $state.raw<Point>({ x: 0, y: 0 });
+
+  const choices = () => [...popover.querySelectorAll<HTMLElement>('a, button:not(:disabled)')];
 
   function place() {
-    const from = opener.getBoundingClientRect();
-    const size = list.getBoundingClientRect();
-    const below = from.bottom + 4 + size.height < innerHeight - margin;
-    list.style.top = `${Math.max(margin, below ? from.bottom + 4 : from.top - size.height - 4)}px`;
-    list.style.left = `${Math.max(margin, Math.min(from.right - size.width, innerWidth - size.width - margin))}px`;
-    choices()[0]?.focus();
+    const { width, height } = popover.getBoundingClientRect();
+    const from = pointer ? new DOMRect(pointer.x, pointer.y) : opener!.getBoundingClientRect();
+    const below = from.bottom + 4 + height < innerHeight - margin;
+    position = {
+      x: Math.max(margin, Math.min(pointer ? from.left : from.right - width, innerWidth - width - margin)),
+      y: Math.max(margin, below ? from.bottom + 4 : from.top - height - 4),
+    };
   }
-  const choices = () => [...list.querySelectorAll<HTMLElement>('a, button:not(:disabled)')];
-
   async function toggled(event: ToggleEvent) {
     open = event.newState === 'open';
     await tick();
-    if (open) place();
+    if (!open) return;
+    place();
+    pointer = null;
+    choices()[0]?.focus({ preventScroll: true });
   }
   function key(event: KeyboardEvent) {
     const all = choices();
@@ -41,48 +56,88 @@
     event.stopPropagation();
     all[to % all.length]?.focus();
   }
+  function clicked({ target }: MouseEvent) {
+    if (target === popover || (target as Element).closest('a, button')) popover.hidePopover();
+  }
+
+  $effect(() => {
+    if (!context) return;
+    return onContextMenu(popover.parentElement!, (point) => {
+      pointer = point;
+      popover.togglePopover(true);
+    });
+  });
+  $effect(() => {
+    if (open) return closeOnBack(() => popover.hidePopover());
+  });
 </script>
 
-<button bind:this={opener} class={style} aria-label={label} title={label} aria-haspopup="menu" aria-expanded={open}
-  popovertarget={id}>
-  {@render button()}
-</button>
-<div bind:this={list} {id} class="menu" popover="auto" role="menu" tabindex="-1" aria-label={label}
-  ontoggle={toggled} onkeydown={key}
-  onclick={(event) => (event.target as Element).closest('a, button') && list.hidePopover()}>
-  {#if open}{@render children()}{/if}
+{#if button}
+  <button bind:this={opener} class={style} aria-label={label} title={label} aria-haspopup="menu" aria-expanded={open}
+    popovertarget={id}>
+    {@render button()}
+  </button>
+{/if}
+<!-- As a sheet the popover fills the window: a tap on ::backdrop would reach the page below. -->
+<div bind:this={popover} {id} class={phone.current ? 'sheet' : 'beside'} popover="auto" role="presentation"
+  style:--x="{position.x}px" style:--y="{position.y}px" ontoggle={toggled} onkeydown={key} onclick={clicked}>
+  {#if open}
+    <div class="card">
+      {#if phone.current}
+        <div class="heading">{#if heading}{@render heading()}{:else}<strong class="cut">{label}</strong>{/if}</div>
+      {/if}
+      <div class="menu" role="menu" aria-label={label}>{@render children()}</div>
+    </div>
+  {/if}
 </div>
 
 <style>
-  .menu {
-    position: fixed;
-    inset: auto;
+  [popover] {
     margin: 0;
-    min-width: 210px;
-    max-width: calc(100vw - 16px);
-    max-height: calc(100dvh - 16px);
-    padding: 6px;
+    padding: 0;
     border: 0;
+    overflow: visible;
+    background: none;
+    color: var(--text);
+  }
+  .beside {
+    inset: var(--y) auto auto var(--x);
+    width: max-content;
+  }
+  .card {
+    display: flex;
+    flex-direction: column;
+    min-width: 210px;
+    max-width: min(420px, 100vw - 16px);
+    max-height: calc(100dvh - 16px);
     border-radius: var(--radius);
     background: var(--raised);
-    color: var(--text);
     box-shadow:
       inset 0 0 0 1px var(--line),
       var(--shadow);
+  }
+  .menu {
+    padding: 6px;
+    overflow-y: auto;
+    overscroll-behavior: contain;
   }
   .menu :global(:is(a, button)) {
     display: flex;
     align-items: center;
     gap: 11px;
     width: 100%;
-    min-height: 40px;
+    min-height: 38px;
     padding: 0 12px;
     border-radius: var(--radius-small);
     text-align: start;
-  }
-  .menu :global(:is(a, button):is(:hover, :focus-visible)) {
-    background: var(--line);
     text-decoration: none;
+  }
+  .menu :global(svg) {
+    flex: none;
+  }
+  .menu :global(:is(a, button):is(:active, :focus-visible)),
+  .beside .menu :global(:is(a, button):hover) {
+    background: var(--line);
     outline-offset: -2px;
   }
   .menu :global(:is(a, button)[aria-checked='true']) {
@@ -93,5 +148,39 @@
     margin: 6px 4px;
     border: 0;
     border-top: 1px solid var(--line);
+  }
+
+  .sheet {
+    inset: 0;
+    width: 100%;
+    height: 100%;
+    overflow: hidden;
+    background: #0009;
+    touch-action: none;
+  }
+  .sheet .card {
+    position: absolute;
+    inset: auto 0 0;
+    max-width: 480px;
+    max-height: 86%;
+    margin-inline: auto;
+    padding-bottom: env(safe-area-inset-bottom);
+    border-radius: 20px 20px 0 0;
+    animation: rise 0.25s var(--ease);
+  }
+  .sheet .menu :global(:is(a, button)) {
+    gap: 14px;
+    min-height: 46px;
+  }
+  .heading {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    padding: 14px 18px 12px;
+    border-bottom: 1px solid var(--line);
+  }
+  @keyframes rise {
+    from {
+      translate: 0 100%;
+    }
   }
 </style>

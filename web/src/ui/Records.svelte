@@ -25,7 +25,7 @@
   <ul>
     {#each answer.value as item (item)}
       <li>
-        <span class="names"><strong class="cut">{name(item)}</strong><span class="muted">{detail(item)}</span></span
+        <span class="names"><strong dir="auto">{name(item)}</strong><span class="muted">{detail(item)}</span></span
         >{@render actions(item)}
       </li>
     {/each}
@@ -48,6 +48,9 @@
   }
   strong {
     font-weight: 600;
+    line-height: 1.3;
+    text-align: left;
+    overflow-wrap: anywhere;
   }
   .muted {
     font-size: 14px;

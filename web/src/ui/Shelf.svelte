@@ -3,7 +3,7 @@
 <script lang="ts">
   import { t } from '../i18n/index.svelte';
   import { current } from '../router.svelte';
-  import { isAt, library } from '../shell/places';
+  import { isAt, shelves } from '../shell/places';
 
   let nav: HTMLElement;
   $effect(() => {
@@ -13,13 +13,14 @@
 </script>
 
 <nav bind:this={nav} aria-label={t('nav.library')}>
-  {#each library as place (place.path)}
+  {#each shelves as place (place.path)}
     <a class="chip" href=".{place.path}" aria-current={isAt(place, current().path) ? 'page' : undefined}>{t(place.label)}</a>
   {/each}
 </nav>
 
 <style>
   nav {
+    position: relative;
     display: flex;
     gap: 8px;
     margin: 6px calc(-1 * var(--gutter)) 4px;

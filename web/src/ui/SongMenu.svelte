@@ -1,8 +1,8 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
 <script lang="ts">
   import Disc from '@lucide/svelte/icons/disc-3';
-  import Download from '@lucide/svelte/icons/download';
   import Ellipsis from '@lucide/svelte/icons/ellipsis';
+  import FileMusic from '@lucide/svelte/icons/file-music';
   import ListEnd from '@lucide/svelte/icons/list-end';
   import ListPlus from '@lucide/svelte/icons/list-plus';
   import ListStart from '@lucide/svelte/icons/list-start';
@@ -12,6 +12,7 @@
   import Share from '@lucide/svelte/icons/share-2';
   import type { Song } from '../api/types';
   import EditItems from '../edit/EditItems.svelte';
+  import { bytes } from '../format';
   import { t } from '../i18n/index.svelte';
   import { creditsOf } from '../library/offline';
   import { saveFile } from '../library/save_file';
@@ -21,10 +22,12 @@
   import { player } from '../player/player.svelte';
   import { openDialog } from './dialogs.svelte';
   import DownloadButton from './DownloadButton.svelte';
+  import ExplainedItem from './ExplainedItem.svelte';
   import Menu from './Menu.svelte';
+  import Subject from './Subject.svelte';
   import { toast } from './toasts.svelte';
 
-  let { song, onremove }: { song: Song; onremove?: () => void } = $props();
+  let { song, context = false, onremove }: { song: Song; context?: boolean; onremove?: () => void } = $props();
 
   function queue(where: 'next' | 'last') {
     player.add([song], where);
@@ -32,8 +35,11 @@
   }
 </script>
 
-<Menu label={t('song.more', { title: song.title })}>
+<Menu label={t('song.more', { title: song.title })} {context}>
   {#snippet button()}<Ellipsis size={20} />{/snippet}
+  {#snippet heading()}
+    <Subject title={song.title} detail={song.artist} song={song.cover_hash ? song.id : null} version={song.cover_hash} seed={song.album_id ?? song.artist_id} />
+  {/snippet}
   <button role="menuitem" onclick={() => queue('next')}><ListStart size={18} /> {t('queue.play_next')}</button>
   <button role="menuitem" onclick={() => queue('last')}><ListEnd size={18} /> {t('queue.add')}</button>
   <button role="menuitem" onclick={() => openDialog(import('../playlists/AddDialog.svelte'), { songs: [song] })}><ListPlus size={18} /> {t('playlist.add')}</button>
@@ -50,6 +56,7 @@
   <button role="menuitem" onclick={() => openDialog(import('../personal/ShareDialog.svelte'), { item: { type: 'song', id: song.id }, name: song.title })}>
     <Share size={18} /> {t('share.action')}</button>
   <DownloadButton songs={[song]} item />
-  <button role="menuitem" onclick={() => saveFile(`/songs/${song.id}/audio`)}><Download size={18} /> {t('song.download')}</button>
+  <ExplainedItem icon={FileMusic} label={t('song.download')} onclick={() => saveFile(`/songs/${song.id}/audio`)}
+    about={t('song.download.about', { file: `${song.format.toUpperCase()}, ${bytes(song.size)}` })} />
   <EditItems item={song} />
 </Menu>

@@ -3,9 +3,11 @@
 <script lang="ts">
   import Download from '@lucide/svelte/icons/circle-check-big';
   import Heart from '@lucide/svelte/icons/heart';
+  import type { Snippet } from 'svelte';
   import type { Highlight, Song } from '../api/types';
   import { clock } from '../format';
   import { t } from '../i18n/index.svelte';
+  import { connection } from '../library/connection.svelte';
   import { kept } from '../library/kept.svelte';
   import { annotations } from '../personal/annotations.svelte';
   import { player } from '../player/player.svelte';
@@ -25,13 +27,17 @@
     shortTitle?: string;
     /** Offers to remove the song from the playlist that shows it. */
     onremove?: () => void;
+    /** Instead of the heart and the menu, which need an account. */
+    actions?: Snippet;
   }
-  let { song, onplay, lead = 'cover', showAlbum = true, shortTitle, onremove }: Props = $props();
+  let { song, onplay, lead = 'cover', showAlbum = true, shortTitle, onremove, actions }: Props = $props();
 
   const current = $derived(player.song?.id === song.id);
+  const starred = $derived(annotations.of('songs', song.id).starred !== null);
+  const unavailable = $derived(!connection.reachable && !kept.has(song.id));
 </script>
 
-<div class="row" class:current class:wide={showAlbum} class:numbered={lead === 'track'}>
+<div class="row" class:current class:unavailable class:numbered={lead === 'track'}>
   <span class="lead">
     {#if lead === 'track'}
       {#if current}<Playing paused={!player.playing} />{:else}<span class="muted figures">{song.track ?? '·'}</span>{/if}
@@ -41,31 +47,34 @@
     {/if}
   </span>
   <span class="names">
-    <button class="title cut" aria-label={t('song.play', { title: song.title, artist: song.artist })}
-      aria-current={current || undefined} onclick={onplay}><Highlighted text={shortTitle ?? song.title} field="title" highlights={song.highlights} /></button>
+    <button class="title" aria-label={t('song.play', { title: song.title, artist: song.artist })}
+      aria-current={current || undefined} onclick={onplay}><span class="clamp"><Highlighted text={shortTitle ?? song.title} field="title" highlights={song.highlights} /></span></button>
     <span class="artist muted cut"><ArtistLinks {song} /></span>
   </span>
   {#if showAlbum}
-    {#if song.album_id}
-      <a class="album muted cut" href="album/{song.album_id}"><Highlighted text={song.album} field="album" highlights={song.highlights} /></a>
-    {:else}<span class="album"></span>{/if}
+    <span class="album muted cut">
+      {#if song.album_id}<a href="album/{song.album_id}"><Highlighted text={song.album} field="album" highlights={song.highlights} /></a>{/if}
+    </span>
   {/if}
   <span class="marks">
-    {#if annotations.of('songs', song.id).starred}<Heart class="heart" size={15} fill="currentColor" role="img" aria-label={t('favorites.is')} />{/if}
     {#if kept.has(song.id)}<Download size={16} role="img" aria-label={t('kept.is')} />
     {:else if kept.fetching.has(song.id)}<span class="muted figures">{Math.floor(kept.fetching.get(song.id)! * 100)}%</span>{/if}
   </span>
+  {#if !actions}
+    <button class="icon heart" aria-label={t('favorites.named', { title: song.title })} aria-pressed={starred}
+      title={t(starred ? 'favorites.remove' : 'favorites.add')} onclick={() => annotations.toggleStar('songs', song.id)}>
+      <Heart size={18} fill={starred ? 'currentColor' : 'none'} /></button>
+  {/if}
   <span class="length muted figures">{clock(song.duration_ms / 1000)}</span>
-  <SongMenu {song} {onremove} />
+  {#if actions}{@render actions()}{:else}<SongMenu {song} {onremove} context />{/if}
 </div>
 
 <style>
   .row {
     position: relative;
-    display: grid;
-    grid-template-columns: 44px minmax(0, 1fr) 48px 46px 40px;
+    display: flex;
     align-items: center;
-    gap: 14px;
+    gap: 6px;
     height: 60px;
     padding: 0 8px 0 10px;
     border-radius: var(--radius-small);
@@ -77,7 +86,9 @@
     position: relative;
     display: grid;
     place-items: center;
+    flex: none;
     width: 44px;
+    margin-right: 8px;
   }
   .over {
     position: absolute;
@@ -89,6 +100,7 @@
   }
   .names {
     display: grid;
+    flex: 5;
     min-width: 0;
     justify-items: start;
   }
@@ -98,11 +110,19 @@
   .title {
     font-weight: 560;
     text-align: start;
+    --lines: 1;
   }
   .title::after {
     content: '';
     position: absolute;
     inset: 0;
+  }
+  .unavailable .title {
+    color: var(--muted);
+    font-weight: 400;
+  }
+  .unavailable .lead {
+    opacity: 0.45;
   }
   .current .title {
     color: var(--accent-text);
@@ -111,8 +131,8 @@
     font-size: 14px;
   }
   .artist,
-  .album,
-  .row > :global(button) {
+  .album a,
+  .row > :global(.icon) {
     position: relative;
     z-index: 1;
   }
@@ -120,14 +140,17 @@
     display: flex;
     align-items: center;
     justify-content: flex-end;
-    gap: 6px;
+    flex: none;
+    min-width: 32px;
     color: var(--good);
     font-size: 12px;
   }
-  .marks :global(.heart) {
-    color: var(--accent-text);
+  .row:not(:hover, :focus-within) .heart[aria-pressed='false'] {
+    opacity: 0.7;
   }
   .length {
+    flex: none;
+    width: 46px;
     text-align: end;
     font-size: 14px;
   }
@@ -136,35 +159,35 @@
     font-size: 14px;
   }
   @media (min-width: 760px) {
-    .wide {
-      grid-template-columns: 44px minmax(0, 5fr) minmax(0, 4fr) 48px 46px 40px;
-    }
     .album {
       display: block;
-      justify-self: start;
-      max-width: 100%;
+      flex: 4;
+      margin-left: 8px;
     }
   }
   @media (max-width: 480px) {
     .row {
-      grid-template-columns: 44px minmax(0, 1fr) auto 40px;
-      gap: 8px;
+      gap: 0;
       padding-inline: 0;
     }
-    .numbered {
-      grid-template-columns: 24px minmax(0, 1fr) auto 40px;
+    .lead {
+      margin-right: 10px;
     }
     .numbered .lead {
       width: 24px;
     }
+    .marks {
+      min-width: 0;
+    }
     .length {
       display: none;
     }
+    .row > :global(.icon) {
+      width: 36px;
+    }
     .title {
-      max-height: 2.4em;
       line-height: 1.2;
-      white-space: normal;
-      overflow-wrap: anywhere;
+      --lines: 2;
     }
     /* A tap on the row plays; the menu leads to the artist. */
     .artist {

@@ -5,7 +5,7 @@
   import Disc from '@lucide/svelte/icons/disc-3';
   import TriangleAlert from '@lucide/svelte/icons/triangle-alert';
   import type { Snippet } from 'svelte';
-  import type { ApiError } from '../api/client';
+  import { access, type ApiError } from '../api/client';
   import { t } from '../i18n/index.svelte';
   import { problemText } from '../i18n/problem';
   import { unreachableAdvice } from '../library/connection.svelte';
@@ -36,7 +36,7 @@
     <p class="muted">{error.unreachable ? unreachableAdvice() : problemText(error)}</p>
     <div class="actions">
       {#if retry && error.status !== 404}<button type="button" class="button" onclick={retry}>{t('state.retry')}</button>{/if}
-      {#if error.unreachable}<a class="button" href="kept">{t('nav.kept')}</a>{/if}
+      {#if error.unreachable && !access.share}<a class="button" href="kept">{t('nav.kept')}</a>{/if}
     </div>
   </div>
 {:else if loading}
@@ -66,6 +66,8 @@
   }
   .actions {
     display: flex;
+    flex-wrap: wrap;
+    justify-content: center;
     gap: 10px;
     margin-top: 6px;
   }

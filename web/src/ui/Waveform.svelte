@@ -26,7 +26,7 @@
 
   const count = $derived(Math.max(1, Math.floor(width / step)));
   const path = $derived(
-    bars(values, count)
+    values.length === 0 ? `M2 ${height / 2}H${Math.max(2, width - 2)}` : bars(values, count)
       .map((level, index) => {
         const half = Math.max(1, (level * (height - 2)) / 2);
         return `M${index * step + barWidth / 2} ${height / 2 - half}v${2 * half}`;
@@ -68,6 +68,7 @@
 
 <div
   class="wave"
+  class:plain={values.length === 0}
   role="slider"
   tabindex="0"
   aria-label={t('player.seek')}
@@ -109,6 +110,9 @@
   path {
     stroke-width: 2;
     stroke-linecap: round;
+  }
+  .plain path {
+    stroke-width: 4;
   }
   .rest {
     stroke: var(--wave);

@@ -28,6 +28,7 @@ interface Samples {
   play: number[];
   silence: number[];
   playlist: number[];
+  wholePlaylist: number[];
   frames: number[];
 }
 
@@ -164,13 +165,18 @@ async function longPlaylist(page: Page, { url, token, rounds }: Task, samples: S
   const { id } = (await created.json()) as { id: string };
   for (let round = 0; round < rounds; round += 1) {
     await page.goto(`${url}/playlists`);
-    samples.playlist.push(await page.locator(`a[href="playlist/${id}"]`).evaluate(async (link: HTMLElement) => {
+    const [drawn, whole] = await page.locator(`main a[href="playlist/${id}"]`).evaluate(async (link: HTMLElement) => {
       const clicked = performance.now();
+      const shown = async (selector: string) => {
+        while (!document.querySelector(selector)) await new Promise(requestAnimationFrame);
+        await new Promise(requestAnimationFrame);
+        return performance.now() - clicked;
+      };
       link.click();
-      while (!document.querySelector('main .row')) await new Promise(requestAnimationFrame);
-      await new Promise(requestAnimationFrame);
-      return performance.now() - clicked;
-    }));
+      return [await shown('main .row'), await shown('main [aria-setsize="10000"]')];
+    });
+    samples.playlist.push(drawn);
+    samples.wholePlaylist.push(whole);
   }
   samples.frames = await page.evaluate(async () => {
     const times: number[] = [];
@@ -184,7 +190,7 @@ async function longPlaylist(page: Page, { url, token, rounds }: Task, samples: S
 }
 
 async function measure(task: Task): Promise<Samples> {
-  const samples: Samples = { scriptBytes: [], firstView: [], secondView: [], search: [], play: [], silence: [], playlist: [], frames: [] };
+  const samples: Samples = { scriptBytes: [], firstView: [], secondView: [], search: [], play: [], silence: [], playlist: [], wholePlaylist: [], frames: [] };
   const browser = await launch();
   try {
     for (let round = 0; round < task.rounds; round += 1) await firstView(browser, task, samples);

@@ -213,7 +213,7 @@ it('imports a playlist and lists the lines that it did not find', async () => {
   await admin.getByText('1 song imported').waitFor();
   await admin.getByText('1 line not found').click();
   await admin.getByText('Nobody/Nothing.mp3').waitFor();
-  await admin.getByRole('link', { name: /Old/ }).click();
+  await admin.getByRole('main').getByRole('link', { name: /Old/ }).click();
   await inspect(admin, 'playlist');
   const saved = admin.waitForEvent('download');
   await choose(admin, 'Old', 'Export M3U');
@@ -272,10 +272,11 @@ it('shares an album with someone who has no account, until the link is revoked',
   await button(friend, 'Create link').click();
   const link = await friend.getByRole('textbox', { name: 'Link' }).inputValue();
   const { page, context } = await visitor(browser, phone);
+  await listen(page);
   await page.goto(link);
   for (const index of [2, 0]) {
     await page.getByRole('button', { name: `Play ${titles[index]}` }).click();
-    await page.waitForFunction(() => document.querySelector('audio')!.currentTime > 0.2);
+    await playsFor(page, 0.2);
   }
   await inspect(page, 'shared');
   await friend.goto(`${node.url}/account`);

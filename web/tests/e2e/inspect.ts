@@ -14,6 +14,7 @@ export const phone: BrowserContextOptions = {
   hasTouch: true,
   colorScheme: 'dark',
 };
+export const sideways: BrowserContextOptions = { ...phone, viewport: { width: 640, height: 360 } };
 export const laptop: BrowserContextOptions = {
   ...inspected,
   viewport: { width: 1366, height: 657 },

@@ -1,0 +1,49 @@
+<!-- SPDX-License-Identifier: AGPL-3.0-or-later
+  The menu items that an album and a playlist have in common. -->
+<script lang="ts">
+  import FolderArchive from '@lucide/svelte/icons/folder-archive';
+  import ListEnd from '@lucide/svelte/icons/list-end';
+  import ListPlus from '@lucide/svelte/icons/list-plus';
+  import ListStart from '@lucide/svelte/icons/list-start';
+  import Share from '@lucide/svelte/icons/share-2';
+  import type { ShareItem } from '../api/personal';
+  import type { Song } from '../api/types';
+  import { t } from '../i18n/index.svelte';
+  import { player } from '../player/player.svelte';
+  import { attempt } from './attempt';
+  import { openDialog } from './dialogs.svelte';
+  import ExplainedItem from './ExplainedItem.svelte';
+  import { toast } from './toasts.svelte';
+
+  interface Props {
+    /** Called when an item is chosen: a card has not read its songs yet. */
+    songs: () => Song[] | Promise<Song[]>;
+    name: string;
+    item: ShareItem;
+  }
+  let { songs, name, item }: Props = $props();
+
+  /** The menu is gone by the time that the songs arrive, so the props are read first. */
+  function withSongs(use: (all: Song[], title: string, shared: ShareItem) => unknown) {
+    const [read, title, shared] = [songs(), name, item];
+    void attempt(async () => use(await read, title, shared));
+  }
+  const queue = (where: 'next' | 'last') =>
+    withSongs((all, title) => {
+      player.add(all, where);
+      toast(t(where === 'next' ? 'queue.added_next' : 'queue.added', { title }));
+    });
+  const addToPlaylist = () => withSongs((all) => openDialog(import('../playlists/AddDialog.svelte'), { songs: all }));
+  const saveZip = () =>
+    withSongs(async (all, title, { type }) => (await import('../library/zip')).saveZip(title, all, type === 'album'));
+</script>
+
+<button role="menuitem" onclick={() => queue('next')}><ListStart size={18} /> {t('queue.play_next')}</button>
+<button role="menuitem" onclick={() => queue('last')}><ListEnd size={18} /> {t('queue.add')}</button>
+<button role="menuitem" onclick={addToPlaylist}><ListPlus size={18} /> {t('playlist.add')}</button>
+<button role="menuitem" onclick={() => openDialog(import('../personal/ShareDialog.svelte'), { item, name })}>
+  <Share size={18} />
+  {t('share.action')}
+</button>
+<ExplainedItem icon={FolderArchive} label={t('zip.save')} about={t('zip.about')} onclick={saveZip} />
+<hr />

@@ -1,0 +1,8 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+import { MediaQuery } from 'svelte/reactivity';
+
+/** A phone, upright or sideways. */
+export const phone = new MediaQuery('(max-width: 559px), (max-height: 500px)');
+
+/** The sidebar is shown. */
+export const wide = new MediaQuery('(min-width: 900px)');
