@@ -61,6 +61,7 @@ inline constexpr std::string_view kArtistPictureField = "artist_picture";  ///< 
 inline constexpr std::string_view kStreamField = "stream";                 ///< likewise, for generation 0
 inline constexpr std::string_view kRemovedField = "removed";  ///< the date in ms, or "1"; empty = restored
 inline constexpr std::string_view kExpiredField = "expired";  ///< the retention_of() that has ended
+inline constexpr std::string_view kAsReadField = "as_read";   ///< TagPrint of the last retag, in base32
 inline constexpr std::string_view kParserField = "parser";  ///< its stamp is the version of the last re-read
 inline constexpr std::string_view kPreviousAudioField =
     "previous_audio";  ///< "DIGEST SIZE [STAMP]" before a replacement

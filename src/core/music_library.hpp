@@ -11,6 +11,7 @@
 #include "core/audio_stream.hpp"
 #include "core/clock.hpp"
 #include "core/error.hpp"
+#include "core/file_identity.hpp"
 #include "core/ids.hpp"
 #include "core/receipt.hpp"
 #include "core/song.hpp"
@@ -47,6 +48,13 @@ struct TagOverrides {
   bool by_admin = false;
   Receipt receipt;
 
+  // Which song it is (docs/song-id.md).
+  Matching match = Matching::kNames;
+  std::vector<PreviousFile> previous{};
+  bool upgrade = false;  ///< a lossless file replaces its lossy song, as with `update`, if that is permitted
+  /// For a library folder: `upgrade`, and `update` where the file is the song's own and that is permitted.
+  bool follow = false;
+
   Tags apply_to(Tags tags) const;
   /// Whether the file of this song, uploaded once more with these overrides, would be this song again.
   bool lead_to(const Song& song) const;
@@ -58,10 +66,12 @@ struct UploadOutcome {
   bool same_audio = true;  ///< false: they were there with other audio, which stays
   bool searchable = true;  ///< false: stored durably, but search will find it only later
   /// If the song was there with the same audio: the tag fields, "cover" and "lyrics" in which the upload
-  /// differs from it. They were applied if `updated`. A removed song has `song.removed` set.
+  /// differs from it. They were applied if `updated`. A removed song has `song.removed` set. "audio" if
+  /// the file is lossless and an update would replace the song's lossy audio with it.
   std::vector<std::string> differences;
   bool updated = false;           ///< the song was updated, restored or replaced as the overrides asked
   std::vector<Message> warnings;  ///< of the tag reader
+  FileIdentity source{};          ///< to be remembered for TagOverrides::previous
 };
 
 /// An upload under way. Destroying it before finish() leaves nothing behind. One owner, one call at a time.

@@ -10,12 +10,12 @@ kadenza_library(kadenza_interface
           replication_command.cpp settings.cpp song_file.cpp suggestion.cpp table.cpp usage_error.cpp
           export/destination.cpp export/export_command.cpp export/file_names.cpp export/selection.cpp
           listening/import_command.cpp listening/personal_export.cpp listening/playlist_command.cpp listening/requests.cpp
-          upload/batch.cpp upload/change_tracker.cpp upload/folder_scan.cpp upload/name_rules.cpp upload/report.cpp
+          upload/batch.cpp upload/change_tracker.cpp upload/folder_scan.cpp upload/report.cpp
           health_command.cpp stopped_node.cpp
           upload/dry_run.cpp upload/folder_groups.cpp upload/planner.cpp upload/retry.cpp upload/sender.cpp upload/upload_cache.cpp
           upload/upload_command.cpp upload/upload_options.cpp upload/watch.cpp
           edit/edit_commands.cpp edit/tag_options.cpp export/sidecars.cpp
-  LINK kadenza_middleware kadenza_core_ingest kadenza_core Boost::json CLI11::CLI11 fmt::fmt tomlplusplus::tomlplusplus
+  LINK kadenza_middleware kadenza_core_ingest_library kadenza_core Boost::json CLI11::CLI11 fmt::fmt tomlplusplus::tomlplusplus
   PRECOMPILED_ASIO)
 
 # Translations lie where the program looks for them: share/locale beside its bin, built or installed.

@@ -3,6 +3,7 @@
 
 #include "core/amendments.hpp"
 #include "core/identity.hpp"
+#include "core/ingest/known_files.hpp"
 #include "core/song_editor.hpp"
 #include "core/tag_fields.hpp"
 #include "views/http_date.hpp"
@@ -262,6 +263,8 @@ std::string to_json(const core::UploadOutcome& outcome, bool guessed) {
   json.member("added", outcome.added).member("same_audio", outcome.same_audio);
   texts(json, "differences", outcome.differences);
   write_warnings(json, outcome.warnings);
+  json.member("source",
+              core::ingest::encode_previous_file({core::PreviousFile::Relation::kSamePath, outcome.source}));
   json.member("updated", outcome.updated).member("removed", outcome.song.removed.has_value());
   json.member("searchable", outcome.searchable).member("guessed", guessed).end_object();
   return json.take();

@@ -90,7 +90,11 @@ class Receiver {
 
   /// A folder's picture and the lyrics precede the audio in the body.
   core::Task<core::Result<void>> receive_sidecars() {
-    if (parameters_.cover_bytes > 0) KADENZA_CO_TRY_VOID(co_await receive_cover());
+    if (const auto bytes = parameters_.cover_bytes + parameters_.artist_picture_bytes; bytes > 0)
+      KADENZA_CO_TRY_VOID(co_await reserve_cover_memory(bytes));
+    KADENZA_CO_TRY_VOID(co_await receive_picture(parameters_.cover_bytes, overrides_.cover));
+    KADENZA_CO_TRY_VOID(
+        co_await receive_picture(parameters_.artist_picture_bytes, overrides_.artist_picture));
     if (parameters_.lyrics_bytes == 0) co_return core::Result<void>{};
     std::vector<std::uint8_t> bytes(parameters_.lyrics_bytes);
     KADENZA_CO_TRY_VOID(co_await read_exactly(bytes));
@@ -102,15 +106,15 @@ class Receiver {
   }
 
   /// A bad picture does not keep the song out.
-  core::Task<core::Result<void>> receive_cover() {
+  core::Task<core::Result<void>> receive_picture(std::size_t bytes, std::optional<core::Image>& image) {
+    if (bytes == 0) co_return core::Result<void>{};
     KADENZA_CO_TRY(auto* const media, media_reader(environment_));
-    KADENZA_CO_TRY_VOID(co_await reserve_cover_memory(parameters_.cover_bytes));
-    std::vector<std::uint8_t> picture(parameters_.cover_bytes);
+    std::vector<std::uint8_t> picture(bytes);
     KADENZA_CO_TRY_VOID(co_await read_exactly(picture));
     auto cover =
         co_await media->prepare_cover(std::move(picture), request_.principal->key(), piece_deadline());
     if (cover) {
-      overrides_.cover = std::move(*cover);
+      image = std::move(*cover);
     } else if (is_fault_of_file(cover.error())) {
       warnings_.push_back(cover.error().detail);
     } else {
@@ -152,7 +156,9 @@ class Receiver {
     const auto missing = missing_tags(outcome.error());
     for (const auto tag : missing) {
       if (tag == "title") overrides_.title = from_path_->title;
-      if (tag == "artist") overrides_.artist = from_path_->artist;
+      if (tag == "artist")
+        overrides_.artist =
+            from_path_->artist.empty() ? core::kUnknownArtist : std::string_view(from_path_->artist);
     }
     if (missing.size() == 2) fill_in_album();
     outcome = co_await upload_->finish(overrides_, deadline);
@@ -190,7 +196,8 @@ class Receiver {
   core::Task<core::Result<void>> receive_raw() {
     if (!parameters_.image.empty()) co_return co_await receive_track();
     auto length = request_.body.length();
-    if (length) *length -= parameters_.cover_bytes + parameters_.lyrics_bytes;
+    if (length)
+      *length -= parameters_.cover_bytes + parameters_.artist_picture_bytes + parameters_.lyrics_bytes;
     if (length == 0) co_return fail(Errc::kInvalidArgument, std::string(kEmptyFile));
     auto started = co_await start(length);
     if (!started) co_return started;

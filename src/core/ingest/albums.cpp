@@ -2,6 +2,7 @@
 #include "core/ingest/albums.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <set>
 
 #include <fmt/format.h>
@@ -31,11 +32,11 @@ std::uint32_t position_of(const Tags& tags) {
   return std::max<std::uint32_t>(tags.disc, 1) << 16U | tags.track;
 }
 
-std::vector<AlbumSongs> by_album_title(const Folder& folder, std::span<PlannedSong> songs) {
+std::vector<AlbumSongs> by_album_title(std::span<PlannedSong> songs) {
   std::map<std::pair<std::string_view, std::string>, AlbumSongs> albums;
   for (PlannedSong& song : songs) {
     if (song.from_manifest || song.tags.album.empty()) continue;
-    albums[{album_folder_of(folder.files[song.file].path), loose_name(song.tags.album)}].push_back(&song);
+    albums[{song.album_folder, loose_name(song.tags.album)}].push_back(&song);
   }
   std::vector<AlbumSongs> list;
   list.reserve(albums.size());
@@ -152,31 +153,105 @@ void unify_album_artist(const AlbumSongs& album) {
   } else if (!compilation) {
     artist = dominant_artist(leads);
   }
+  const auto credited =
+      std::ranges::find_if(album, [](const PlannedSong* song) { return !song->tags.album_artist.empty(); });
   for (PlannedSong* song : album) {
     if (!song->tags.album_artist.empty()) continue;
     song->tags.album_artist = artist.value_or("");
+    if (credited != album.end()) song->tags.album_artists = (*credited)->tags.album_artists;
     if (!artist) song->tags.compilation = true;
   }
 }
 
-bool is_other_release(const Release& a, const Release& b) {
-  if (!a.musicbrainz.empty() && !b.musicbrainz.empty()) return a.musicbrainz != b.musicbrainz;
-  if (a.year == 0 || b.year == 0 || a.year == b.year) return false;
-  std::size_t shared = 0, clashes = 0;
-  for (const auto& [position, title] : a.titles) {
-    const auto other = b.titles.find(position);
-    if (other == b.titles.end()) continue;
-    ++shared;
-    clashes += other->second != title ? 1U : 0U;
+/// Whether numbered folders with one album title are its discs, rather than editions, copies or namesakes.
+bool are_discs(const std::map<std::string_view, AlbumSongs>& folders) {
+  const auto& [first_folder, first_songs] = *folders.begin();
+  const PlannedSong& first = *first_songs.front();
+  const bool inside_album = is_named_after(folder_of(first_folder), first.tags.album) &&
+                            !is_named_after(folder_of(first_folder), lead_artist(first.tags));
+  std::set<std::uint16_t> numbers;
+  for (const auto& [folder, songs] : folders) {
+    const auto numbered = numbered_folder(name_of(folder)).value_or(NumberedFolder());
+    const PlannedSong& song = *songs.front();
+    const bool is_copy = &song != &first && song.lossless != first.lossless &&
+                         loose_name(song.tags.title) == loose_name(first.tags.title);
+    if (!numbers.insert(numbered.number).second || is_copy ||
+        song.tags.album_version != first.tags.album_version)
+      return false;
+    if (!numbered.has_keyword && is_named_after(folder, first.tags.album)) return false;
+    if (!numbered.has_keyword && !inside_album && song.tags.listed_artist() != first.tags.listed_artist())
+      return false;
   }
-  // A few other titles and another year are a retagged copy.
-  return clashes > 0 && clashes * 2 >= shared;
+  return folders.size() > 1 || inside_album;
 }
 
-template <class T>
-T most_common(const std::map<T, std::size_t>& counts) {
-  if (counts.empty()) return {};
-  return std::ranges::max_element(counts, {}, [](const auto& item) { return item.second; })->first;
+void number_disc_folders(const Folder& folder, std::span<PlannedSong> songs) {
+  std::map<std::pair<std::string_view, std::string>, std::map<std::string_view, AlbumSongs>> albums;
+  for (PlannedSong& song : songs) {
+    const auto place = folder_of(folder.files[song.file].path);
+    if (song.from_manifest || song.tags.album.empty() || place != song.album_folder) continue;
+    if (numbered_folder(name_of(place)))
+      albums[{folder_of(place), loose_name(song.tags.album)}][place].push_back(&song);
+  }
+  for (const auto& [key, folders] : albums) {
+    if (!are_discs(folders)) continue;
+    std::set<std::uint16_t> tagged;
+    for (const auto& [place, disc] : folders) tagged.insert(disc.front()->tags.disc);
+    for (const auto& [place, disc] : folders) {
+      const auto number = numbered_folder(name_of(place)).value_or(NumberedFolder()).number;
+      for (PlannedSong* song : disc) {
+        song->album_folder = key.first;
+        if (song->tags.disc != 0 && (tagged.size() > 1 || folders.size() == 1)) continue;
+        song->tags.disc = number;
+        if (song->tags.disc_total == 1) song->tags.disc_total = 0;
+      }
+    }
+  }
+}
+
+/// The tracks at the positions that two releases share, counted by how they differ.
+struct Clashes {
+  std::size_t shared = 0, years = 0, lengths = 0, titles_or_lengths = 0, channels = 0, formats = 0;
+
+  Clashes(const Release& a, const Release& b) {
+    for (const auto& [position, ours] : a.tracks) {
+      const auto found = b.tracks.find(position);
+      if (found == b.tracks.end()) continue;
+      const Release::Track& theirs = found->second;
+      const bool length = is_other_recording({}, ours.audio.duration, {}, theirs.audio.duration);
+      const bool format = ours.audio.lossless != theirs.audio.lossless;
+      const auto [fewer, more] = std::minmax(ours.audio.channels, theirs.audio.channels);
+      ++shared;
+      years += ours.year != 0 && theirs.year != 0 && ours.year != theirs.year ? 1U : 0U;
+      lengths += length ? 1U : 0U;
+      titles_or_lengths += length || ours.title != theirs.title ? 1U : 0U;
+      // A small lossy copy may be mixed down to mono.
+      channels += fewer != 0 && fewer != more && (!format || more > 2) ? 1U : 0U;
+      formats += format ? 1U : 0U;
+    }
+  }
+};
+
+bool have_other_versions(const Release& a, const Release& b) {
+  return !a.version.empty() && !b.version.empty() && normalise(a.version) != normalise(b.version);
+}
+
+bool is_other_release(const Release& a, const Release& b) {
+  if (have_other_versions(a, b)) return true;
+  if (!a.musicbrainz.empty() && !b.musicbrainz.empty()) return a.musicbrainz != b.musicbrainz;
+  const Clashes clashes(a, b);
+  if (clashes.shared == 0) return false;
+  if (a.version.empty() != b.version.empty() && clashes.formats == 0) return true;
+  if (std::max(clashes.years, clashes.channels) * 2 >= clashes.shared) return true;
+  // One track with another name or length is a mistake or a hidden track, unless the album is short.
+  return clashes.titles_or_lengths * 3 >= clashes.shared &&
+         (clashes.titles_or_lengths > 1 || (clashes.lengths > 0 && clashes.shared > 1));
+}
+
+/// Whether `a` cannot be a retagged copy of `b`.
+bool has_other_tracks(const Release& a, const Release& b) {
+  const Clashes clashes(a, b);
+  return have_other_versions(a, b) || clashes.lengths > 0 || clashes.shared < a.tracks.size();
 }
 
 }  // namespace
@@ -191,29 +266,37 @@ void number_songs(const Folder& folder, std::span<PlannedSong> songs) {
     if (tags.disc == 0 && song.cut) tags.disc = folder_disc(fmt::format("{}/x", stem_of(path)));
     if (tags.track == 0) take_track_from_name(path, tags);
   }
-  for (const AlbumSongs& album : by_album_title(folder, songs)) renumber_equal_discs(folder, album);
+  number_disc_folders(folder, songs);
+  for (const AlbumSongs& album : by_album_title(songs)) renumber_equal_discs(folder, album);
 }
 
-void unify_album_artists(const Folder& folder, std::span<PlannedSong> songs) {
-  for (const AlbumSongs& album : by_album_title(folder, songs)) {
-    if (album.size() > 1 && is_one_album(album, songs.size())) unify_album_artist(album);
+void unify_album_artists(std::span<PlannedSong> songs) {
+  std::map<std::string_view, std::size_t> folder_songs;
+  for (const PlannedSong& song : songs) ++folder_songs[song.album_folder];
+  for (const AlbumSongs& album : by_album_title(songs)) {
+    if (album.size() > 1 && is_one_album(album, folder_songs[album.front()->album_folder]))
+      unify_album_artist(album);
   }
 }
 
-Release release_of(std::span<const Tags* const> songs) {
-  Release release;
-  release.name = album_id(songs.front()->listed_artist(), songs.front()->album);
-  release.qualifier = songs.front()->album_qualifier;
-  std::map<std::uint16_t, std::size_t> years;
-  std::map<std::string, std::size_t> ids;
-  for (const Tags* tags : songs) {
-    if (tags->year > 0) ++years[tags->year];
-    if (!tags->musicbrainz_release.empty()) ++ids[tags->musicbrainz_release];
-    if (tags->track > 0) release.titles.emplace(position_of(*tags), loose_name(tags->title));
-  }
-  release.year = most_common(years);
-  release.musicbrainz = most_common(ids);
-  return release;
+bool is_named_after(std::string_view folder, std::string_view name) {
+  const auto letters = [](std::string_view text) {
+    auto loose = loose_name(text);
+    if (loose.starts_with("the ")) loose.erase(0, 4);
+    std::erase_if(loose, [](unsigned char c) { return c < 0x80 && std::isalnum(c) == 0; });
+    return loose;
+  };
+  const auto wanted = letters(name);
+  return !wanted.empty() && letters(name_of(folder)).contains(wanted);
+}
+
+void Release::add(const Tags& tags, Audio audio) {
+  name = album_id(tags.listed_artist(), tags.album);
+  qualifier = tags.album_qualifier;
+  year = std::max(year, tags.year);
+  if (musicbrainz.empty()) musicbrainz = tags.musicbrainz_release;
+  if (version.empty()) version = tags.album_version;
+  if (tags.track > 0) tracks.try_emplace(position_of(tags), Track{loose_name(tags.title), tags.year, audio});
 }
 
 std::vector<std::string> possible_qualifiers(const Release& release) {
@@ -223,30 +306,47 @@ std::vector<std::string> possible_qualifiers(const Release& release) {
     qualifiers.push_back(fmt::format("{:.8}", release.musicbrainz));
     qualifiers.push_back(release.musicbrainz);
   }
+  if (!release.version.empty()) qualifiers.push_back(release.version);
   return qualifiers;
 }
 
-std::string choose_qualifier(const Release& release, std::span<const Release> known) {
+std::string edition_qualifier(std::size_t number) {
+  return fmt::format("edition {}", number);
+}
+
+Edition choose_edition(const Release& release, std::span<const Release> known) {
+  const auto with = [&](std::string qualifier) {
+    const bool is_distinct = std::ranges::any_of(known, [&](const Release& other) {
+      return other.qualifier != qualifier && is_other_release(release, other) &&
+             has_other_tracks(release, other);
+    });
+    return Edition{std::move(qualifier), is_distinct};
+  };
+  for (const Release& other : known) {
+    // Its own files may be retagged in any way, but not be replaced by another edition.
+    const bool is_own =
+        std::ranges::any_of(release.songs, [&](const SongId& id) { return other.songs.contains(id); });
+    const Clashes clashes(release, other);
+    if (is_own && clashes.lengths * 2 <= clashes.shared) return with(other.qualifier);
+  }
   const auto fits = [&](const std::string& qualifier) {
     return std::ranges::none_of(known, [&](const Release& other) {
-      const bool same_year =
-          !qualifier.empty() && other.qualifier.empty() && qualifier == std::to_string(other.year);
-      return other.name == release.name &&
-             (same_year || (other.qualifier == qualifier && is_other_release(release, other)));
+      const bool same_year = other.qualifier.empty() && qualifier == std::to_string(other.year);
+      return same_year || (other.qualifier == qualifier && is_other_release(release, other));
     });
   };
-  auto qualifiers = possible_qualifiers(release);
   const auto is_taken = [&](const std::string& qualifier) {
-    return std::ranges::any_of(known, [&](const Release& other) {
-      return other.name == release.name && other.qualifier == qualifier;
-    });
+    return std::ranges::find(known, qualifier, &Release::qualifier) != known.end();
   };
+  const auto qualifiers = possible_qualifiers(release);
   for (const auto& qualifier : qualifiers) {
-    if (is_taken(qualifier) && fits(qualifier)) return qualifier;
+    if (is_taken(qualifier) && fits(qualifier)) return with(qualifier);
   }
-  if (fits("")) return {};
-  const auto free = std::ranges::find_if(qualifiers, fits);
-  return free == qualifiers.end() ? std::string() : *free;
+  if (fits("")) return with("");
+  if (const auto free = std::ranges::find_if(qualifiers, fits); free != qualifiers.end()) return with(*free);
+  for (std::size_t number = 2;; ++number) {
+    if (fits(edition_qualifier(number))) return with(edition_qualifier(number));
+  }
 }
 
 }  // namespace kadenza::core::ingest

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/ingest/folder_plan.hpp"
@@ -16,24 +19,45 @@ namespace kadenza::core::ingest {
 void number_songs(const Folder& folder, std::span<PlannedSong> songs);
 
 /// Gives songs that share a folder and an album title one album artist, or marks them as a compilation.
-void unify_album_artists(const Folder& folder, std::span<PlannedSong> songs);
+void unify_album_artists(std::span<PlannedSong> songs);
+
+/// Whether the last name of `folder` contains `name`, apart from case, punctuation and a leading "The".
+bool is_named_after(std::string_view folder, std::string_view name);
 
 /// What tells apart albums with the same artist and title.
 struct Release {
+  struct Audio {
+    std::chrono::milliseconds duration{0};  ///< 0: unknown
+    std::uint8_t channels = 0;              ///< likewise
+    bool lossless = false;
+  };
+  struct Track {
+    std::string title;
+    std::uint16_t year = 0;
+    Audio audio;
+  };
+
   AlbumId name;  ///< the id without a qualifier
-  std::string qualifier, musicbrainz;
+  std::string qualifier, musicbrainz, version;
   std::uint16_t year = 0;
-  std::map<std::uint32_t, std::string> titles;  ///< by disc and track; may lack the titles
+  std::map<std::uint32_t, Track> tracks;  ///< by disc and track
+  std::set<SongId> songs;                 ///< the stored songs that it has, or that its files became
+
+  /// Of two songs at one position, the first counts.
+  void add(const Tags& tags, Audio audio);
 };
 
-/// `songs` is not empty and belongs to one album.
-Release release_of(std::span<const Tags* const> songs);
-
-/// The qualifiers that `release` may get, the preferred one first.
+/// The qualifiers that `release` may get, the preferred one first. After them come the numbered ones.
 std::vector<std::string> possible_qualifiers(const Release& release);
+/// From 2.
+std::string edition_qualifier(std::size_t number);
 
-/// Empty unless `release` differs from the known release that has the plain name. A known release without
-/// titles is from another folder of this upload, so any shared track number is a clash.
-std::string choose_qualifier(const Release& release, std::span<const Release> known);
+struct Edition {
+  std::string qualifier;     ///< empty unless it differs from the release that has the plain name
+  bool is_distinct = false;  ///< it is no copy of the others, even if it shares audio with them
+};
+
+/// `known` are the releases with its name.
+Edition choose_edition(const Release& release, std::span<const Release> known);
 
 }  // namespace kadenza::core::ingest

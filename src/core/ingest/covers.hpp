@@ -8,4 +8,7 @@ namespace kadenza::core::ingest {
 /// Gives each song without an embedded cover the best picture of its folder, by name. Pure.
 void choose_covers(const Folder& folder, FolderPlan& plan);
 
+/// Gives the first song of each album the nearest artist.jpg that shows its album artist. Pure.
+void choose_artist_pictures(const Folder& folder, FolderPlan& plan);
+
 }  // namespace kadenza::core::ingest

@@ -224,4 +224,12 @@ DetectedEncoding EncodingDetector::detect(std::span<const std::string> texts, st
   return choose_encoding(joined, costs, declared_unicode);
 }
 
+std::string utf8_name(const std::string& name, const std::string& encoding) {
+  if (is_utf8(name)) return name;
+  const std::span texts(&name, 1);
+  EncodingDetector detector;
+  detector.add(texts);
+  return decode_legacy(name, encoding.empty() ? detector.detect(texts, {}, false).name : encoding);
+}
+
 }  // namespace kadenza::core::ingest

@@ -31,6 +31,9 @@ std::string unify_text_file(std::string_view bytes);
 
 bool is_utf8(std::string_view bytes);
 
+/// A file name as UTF-8. Old collections have names in legacy encodings; an empty `encoding` is detected.
+std::string utf8_name(const std::string& name, const std::string& encoding);
+
 struct EncodingCandidate {
   std::string name;
   std::string sample;  ///< the texts in this encoding

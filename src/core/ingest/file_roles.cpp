@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "core/ingest/file_roles.hpp"
 
+#include <algorithm>
+#include <array>
+#include <string>
+
 #include "core/ingest/pattern.hpp"
 #include "core/ingest/text.hpp"
 
@@ -10,7 +14,7 @@ FileRole role_of(std::string_view path) {
   const auto name = lower_ascii(name_of(path));
   if (name == kManifestName) return FileRole::kManifest;
   if (name.ends_with(".cue")) return FileRole::kCueSheet;
-  if (name.ends_with(".lrc")) return FileRole::kLyrics;
+  if (name.ends_with(".lrc") || name.ends_with(".txt")) return FileRole::kLyrics;
   for (const std::string_view extension : {".jpg", ".jpeg", ".png", ".gif", ".bmp", ".webp"}) {
     if (name.ends_with(extension)) return FileRole::kPicture;
   }
@@ -27,6 +31,32 @@ bool joins_parent(std::string_view name) {
 std::string_view album_folder_of(std::string_view path) {
   const auto folder = folder_of(path);
   return joins_parent(name_of(folder)) ? folder_of(folder) : folder;
+}
+
+std::optional<NumberedFolder> numbered_folder(std::string_view name) {
+  static const NamePattern keyword_pattern(
+      u"(?:|.*?[^a-z])(?:vol(?:umen?)?|parte?|pt|teil|cd|dis[ck]o?|disque|media|medium|tape|cassette|vinyl|"
+      u"record|dvd|sacd|set|act)(?:[ ._#-]*([0-9]{1,2})|[ ._-]+([a-z]{1,6}))(?:[^a-z0-9].*)?");
+  static const NamePattern leading_pattern(u"([0-9]{1,2})(?:[ ._)-]+[^0-9 ._)-].*)?");
+  static constexpr std::array<std::string_view, 30> kNumerals{
+      "one", "two", "three", "four",   "five",  "six",  "seven", "eight", "nine",  "ten",
+      "i",   "ii",  "iii",   "iv",     "v",     "vi",   "vii",   "viii",  "ix",    "x",
+      "uno", "dos", "tres",  "cuatro", "cinco", "seis", "siete", "ocho",  "nueve", "diez"};
+  if (const auto parts = keyword_pattern.match(name)) {
+    if (!parts->front().empty())
+      return NumberedFolder{static_cast<std::uint16_t>(std::stoi(parts->front())), true};
+    const auto* numeral = std::ranges::find(kNumerals, lower_ascii(parts->back()));
+    if (numeral != kNumerals.end())
+      return NumberedFolder{static_cast<std::uint16_t>((numeral - kNumerals.begin()) % 10 + 1), true};
+  }
+  const auto parts = leading_pattern.match(name);
+  if (!parts) return std::nullopt;
+  return NumberedFolder{static_cast<std::uint16_t>(std::stoi(parts->front())), false};
+}
+
+std::string_view group_folder_of(std::string_view path) {
+  const auto folder = album_folder_of(path);
+  return numbered_folder(name_of(folder)) ? folder_of(folder) : folder;
 }
 
 }  // namespace kadenza::core::ingest

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 
 // What the name of a file or folder says about it. Pure.
@@ -19,5 +20,16 @@ bool joins_parent(std::string_view name);
 
 /// The folder of a file, or that folder's parent if it joins it.
 std::string_view album_folder_of(std::string_view path);
+
+/// A folder such as "Vol. 2", "Disc Two" or "02 - Live". Only its songs tell whether it is a disc or an
+/// album.
+struct NumberedFolder {
+  std::uint16_t number = 0;
+  bool has_keyword = false;  ///< "Vol.", "Part" and the like
+};
+std::optional<NumberedFolder> numbered_folder(std::string_view name);
+
+/// album_folder_of(), or that folder's parent if it is numbered.
+std::string_view group_folder_of(std::string_view path);
 
 }  // namespace kadenza::core::ingest

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "core/amendments.hpp"
 #include "core/identity.hpp"
 #include "core/ingest/albums.hpp"
 #include "core/ingest/covers.hpp"
@@ -44,6 +45,10 @@ std::string sibling(std::string_view path, std::string_view name) {
   return normalise(fmt::format("{}/{}", folder_of(path), name));
 }
 
+std::chrono::milliseconds time_of(std::uint32_t cue_frames) {
+  return std::chrono::milliseconds(std::int64_t{cue_frames} * 1000 / kCueFramesPerSecond);
+}
+
 class Planner {
  public:
   explicit Planner(const Folder& folder) : folder_(folder), files_(folder.files) {}
@@ -57,9 +62,10 @@ class Planner {
     }
     for (PlannedSong& song : plan_.songs) name_song(song);
     number_songs(folder_, plan_.songs);
-    unify_album_artists(folder_, plan_.songs);
+    unify_album_artists(plan_.songs);
     choose_covers(folder_, plan_);
     order_songs();
+    choose_artist_pictures(folder_, plan_);
     return std::move(plan_);
   }
 
@@ -133,13 +139,34 @@ class Planner {
     return std::nullopt;
   }
 
+  /// A sheet often outlives the image that was split by it, and then seems to name one of the tracks.
+  bool is_image(std::size_t file, const std::vector<CueTrack>& tracks) const {
+    const FileFacts& facts = files_[file].facts;
+    if (tracks.size() < 2) return true;
+    if (facts.duration.count() > 0 && facts.duration <= time_of(tracks.back().range.start)) return false;
+    const auto is_track = [&](std::size_t other) {
+      const Tags& tags = files_[other].facts.tags;
+      return tags.track > 0 && !tags.title.empty() && std::ranges::any_of(tracks, [&](const CueTrack& track) {
+               return track.tags.track == tags.track && normalise(track.tags.title) == normalise(tags.title);
+             });
+    };
+    // Some taggers give an image the title and number of its first track.
+    if (!is_track(file)) return true;
+    const auto [first, last] = audio_by_folder_.equal_range(folder_of(files_[file].path));
+    return facts.tags.track == 1 && std::none_of(first, last, [&](const auto& other) {
+             return files_[other.second].facts.tags.track > 1 && is_track(other.second);
+           });
+  }
+
   void read_cue_sheet(std::size_t file) {
     const bool embedded = roles_[file] == FileRole::kAudio;
     auto parsed = parse_cue_sheet(text_of(file));
     if (!parsed) {
       auto detail =
           core::message("cue_sheet_ignored", "the CUE sheet is not used: {}", parsed.error().detail);
-      const auto image = embedded ? std::nullopt : image_of(file, "", true);
+      auto image = embedded ? std::nullopt : image_of(file, "", true);
+      // Only a file that the sheet would split has to wait for it.
+      if (image && (!files_[*image].facts.lossless || files_[*image].facts.tags.track > 1)) image.reset();
       if (image)
         broken_sheets_.emplace(
             *image, core::message("file_error", "{}: {}", name_of(files_[file].path), parsed.error().detail));
@@ -148,7 +175,13 @@ class Planner {
     }
     for (CueFile& listed : *parsed) {
       const auto image = embedded ? file : image_of(file, listed.name, parsed->size() == 1);
-      if (image) {
+      if (image && !is_image(*image, listed.tracks)) {
+        if (!embedded) {
+          plan_.warnings.emplace_back(
+              file, core::message("cue_sheet_left_over", "the CUE sheet is not used: “{}” is not its image",
+                                  name_of(files_[*image].path)));
+        }
+      } else if (image) {
         sheets_.try_emplace(*image, Sheet{file, std::move(listed.tracks)});
         if (!embedded) plan_.used.insert(file);
       } else if (!folder_.partial &&
@@ -182,6 +215,10 @@ class Planner {
     const FileFacts& facts = files_[file].facts;
     PlannedSong song;
     song.file = file;
+    song.duration = facts.duration;
+    song.lossless = facts.lossless;
+    song.album_folder = album_folder_of(files_[file].path);
+    song.known_song = files_[file].song;
     song.encoding = encodings_[file].name;
     song.read = usable_tags(song.encoding.empty() ? facts.tags : recoded(facts.tags, song.encoding));
     if (!facts.legacy_text && song.encoding == kWesternEncoding) song.encoding.clear();
@@ -197,8 +234,12 @@ class Planner {
             core::message("cue_sheet_invalid", "its CUE sheet is invalid; fix or remove {}", broken->second)};
       }
       const std::string& path = files_[file].path;
-      const auto lyrics = find(path, fmt::format("{}.lrc", stem_of(path)));
-      attach_lyrics(song, lyrics ? lyrics : find(path, fmt::format("{}.lrc", name_of(path))));
+      auto lyrics = find(path, fmt::format("{}.lrc", stem_of(path)));
+      if (!lyrics) lyrics = find(path, fmt::format("{}.lrc", name_of(path)));
+      // Beside a mix with a sheet, a text is its track list.
+      if (!lyrics && !find(path, fmt::format("{}.cue", stem_of(path))))
+        lyrics = find(path, fmt::format("{}.txt", stem_of(path)));
+      attach_lyrics(song, lyrics);
     }
     plan_.songs.push_back(std::move(song));
   }
@@ -248,6 +289,9 @@ class Planner {
       song.tags = completed(without_placeholders(track.tags), album_tags(whole.tags));
       if (song.tags.title.empty()) song.tags.title = fmt::format("Track {:02}", song.tags.track);
       song.cut = track.range;
+      song.known_song.reset();
+      const auto end = track.range.end > 0 ? time_of(track.range.end) : whole.duration;
+      song.duration = std::max(end - time_of(track.range.start), std::chrono::milliseconds(0));
     }
     return true;
   }
@@ -267,6 +311,17 @@ class Planner {
     }
   }
 
+  /// "Artist/Album/Vol. 2/x" as "Artist/Album/CD2/x", if the album has several such folders.
+  std::string with_plain_disc(std::string_view path, std::string_view whole_path) const {
+    const auto folder = folder_of(whole_path);
+    const auto numbered =
+        std::ranges::count(path, '/') >= 3 ? numbered_folder(name_of(folder)) : std::nullopt;
+    const bool has_sibling = audio_by_folder_.count(folder) < audio_by_folder_.size();
+    if (!numbered || !numbered->has_keyword || !has_sibling || joins_parent(name_of(folder)))
+      return std::string(path);
+    return fmt::format("{}/CD{}/{}", folder_of(folder_of(path)), numbered->number, name_of(path));
+  }
+
   /// The names that are missing or placeholders, from the path.
   Tags guessed_tags(const PlannedSong& song) const {
     Tags tags = without_placeholders(song.tags);
@@ -275,7 +330,12 @@ class Planner {
     std::string_view path = files_[song.file].path;
     for (std::size_t i = 0; i < folder_.skip && path.contains('/'); ++i)
       path.remove_prefix(path.find('/') + 1);
-    const Tags guess = tags_from_path(path);
+    Tags guess = tags_from_path(with_plain_disc(path, files_[song.file].path));
+    if (guess.artist.empty() && trim(song.tags.artist).empty()) {
+      guess.artist = kUnknownArtist;
+      // Without it, every "01.mp3" would have one id.
+      if (guess.album.empty()) guess.album = name_of(album_folder_of(path));
+    }
     // A file that has one of the two names was tagged, and may lack an album on purpose.
     if (song.cut) {
       tags = completed(tags, guess);
@@ -297,7 +357,7 @@ class Planner {
     }
     if (const auto checked = checked_tags(song.tags); !checked) {
       (song.cut ? song.error : song.expected_error) = checked.error();
-    } else if (auto warning = placeholder_warning(song.tags)) {
+    } else if (auto warning = placeholder_warning(song.tags); warning && !song.guessed) {
       song.warnings.push_back(std::move(*warning));
     }
   }
@@ -314,7 +374,16 @@ class Planner {
       if (song.error || song.expected_error) continue;
       const auto [previous, is_first] =
           last.try_emplace(song_id(song.tags.title, song.tags.artist, song.tags.album), i);
-      if (!is_first) song.after = std::exchange(previous->second, i);
+      if (is_first) continue;
+      song.after = std::exchange(previous->second, i);
+      // An album may have one recording twice.
+      for (auto earlier = song.after; earlier; earlier = plan_.songs[*earlier].after) {
+        PlannedSong& twin = plan_.songs[*earlier];
+        if (std::chrono::abs(twin.duration - song.duration) <= kSameAudioTolerance &&
+            twin.album_folder == song.album_folder && !song.tags.album.empty() &&
+            TrackPosition::of(twin.tags).differs_from(TrackPosition::of(song.tags)))
+          twin.match = song.match = Matching::kExact;
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <set>
@@ -25,12 +26,15 @@ struct FileFacts {
   bool lossless = false;
   bool has_cover = false;
   std::optional<Error> error;
+  std::chrono::milliseconds duration{0};  ///< as the header states it; 0: unknown
+  std::uint8_t channels = 0;
 };
 
 struct FolderFile {
   std::string path;
   std::uint64_t size = 0;
   FileFacts facts;
+  std::optional<SongId> song{};  ///< that the file at this path became earlier
 };
 
 /// A song in the manifest of an export. Its values replace those of the file.
@@ -56,7 +60,13 @@ struct PlannedSong {
   Tags tags;  ///< as they shall be stored
   std::string encoding;
   std::optional<CueRange> cut;
-  std::optional<std::size_t> cover;  ///< index of a file
+  std::chrono::milliseconds duration{0};  ///< 0: unknown
+  bool lossless = false;
+  std::string album_folder;  ///< its folder, or the one above if that is a disc
+  std::optional<SongId> known_song;
+  Matching match = Matching::kRecording;
+  std::optional<std::size_t> cover;           ///< index of a file
+  std::optional<std::size_t> artist_picture;  ///< likewise; for one song of an album
   std::optional<std::string> lyrics;
   bool from_manifest = false;  ///< cover and lyrics replace the embedded ones, also if there are none
   bool guessed = false;

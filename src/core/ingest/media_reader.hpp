@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -33,7 +34,9 @@ struct Inspection {
   bool legacy_text = false;  ///< some text is not declared as Unicode
   bool lossless = false;
   bool has_cover = false;
-  std::string cue_sheet;  ///< embedded
+  std::string cue_sheet;                  ///< embedded
+  std::chrono::milliseconds duration{0};  ///< as the header states it; 0: unknown
+  std::uint8_t channels = 0;
 };
 
 /// An album image that is being received. Destroying it before finish() leaves nothing. One owner.

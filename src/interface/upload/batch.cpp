@@ -16,9 +16,9 @@
 #include <boost/json/array.hpp>
 
 #include "core/await_tuple.hpp"
+#include "core/ingest/name_rules.hpp"
 #include "core/ingest/text.hpp"
 #include "interface/i18n.hpp"
-#include "interface/upload/name_rules.hpp"
 #include "interface/upload/sender.hpp"
 #include "interface/upload/upload_cache.hpp"
 #include "middleware/json_answers.hpp"
@@ -301,7 +301,7 @@ class UploadRun {
     for (std::size_t i = 0; i < used_.size(); ++i) {
       const UploadFile& sidecar = batch_.sidecars[i];
       if (!used_[i] && !sidecar.loose)
-        ++unused.other_files[lower_extension(core::ingest::name_of(sidecar.path))];
+        ++unused.other_files[core::ingest::lower_extension(core::ingest::name_of(sidecar.path))];
     }
     batch_.report.exclude(std::move(unused));
   }

@@ -11,11 +11,11 @@ namespace kadenza::interface {
 
 /// Files that are planned together: one folder with its disc and artwork folders. Refers to the scan's files.
 struct FolderGroup {
-  std::string_view folder;  ///< a prefix of every path
+  std::string_view folder;  ///< a prefix of the path of every audio file
   std::vector<const UploadFile*> audio, sidecars;
 };
 
-/// In the order of `audio`. A folder with more files than one plan takes becomes several groups. Pure.
+/// As core::ingest::group_files(). Pure.
 std::vector<FolderGroup> group_by_folder(std::span<const UploadFile> audio,
                                          std::span<const UploadFile> sidecars);
 

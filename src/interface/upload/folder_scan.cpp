@@ -7,13 +7,17 @@
 #include <sys/stat.h>
 
 #include "core/ingest/file_roles.hpp"
+#include "core/ingest/name_rules.hpp"
 #include "interface/i18n.hpp"
-#include "interface/upload/name_rules.hpp"
 
 namespace kadenza::interface {
 namespace {
 
 namespace fs = std::filesystem;
+using core::ingest::file_kind;
+using core::ingest::FileKind;
+using core::ingest::is_hidden_folder;
+using core::ingest::lower_extension;
 
 FileStamp to_stamp(const struct stat& status) {
   const auto nanoseconds = [](const timespec& time) {

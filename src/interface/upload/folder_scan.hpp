@@ -10,16 +10,11 @@
 #include <vector>
 
 #include "core/error.hpp"
+#include "core/ingest/known_files.hpp"
 
 namespace kadenza::interface {
 
-/// Changes when a file is written, replaced or given other permissions.
-struct FileStamp {
-  std::uint64_t size = 0;
-  std::uint64_t modified_ns = 0, changed_ns = 0;
-
-  friend bool operator==(const FileStamp&, const FileStamp&) = default;
-};
+using core::ingest::FileStamp;
 
 /// None if the file is not accessible.
 std::optional<FileStamp> file_stamp(const std::string& path);

@@ -33,16 +33,6 @@ struct InspectedFile {
   std::optional<core::Error> error;
 };
 
-/// JSON takes only UTF-8, but old collections have file names in legacy encodings too.
-std::string utf8_name(const std::string& name, const std::string& encoding) {
-  if (core::ingest::is_utf8(name)) return name;
-  const std::span texts(&name, 1);
-  core::ingest::EncodingDetector detector;
-  detector.add(texts);
-  return core::ingest::decode_legacy(name,
-                                     encoding.empty() ? detector.detect(texts, {}, false).name : encoding);
-}
-
 std::vector<std::string> path_components(std::string_view path) {
   std::vector<std::string> names;
   for (const auto& name : std::filesystem::path(path).relative_path()) {
@@ -51,39 +41,51 @@ std::vector<std::string> path_components(std::string_view path) {
   return names;
 }
 
-/// The node gets the folders below the argument, three at most, or else the name of the group's folder.
+/// The node gets the folders below the argument, three at most, or else the name of the group's folder. It
+/// also gets the names of the folders above in which the group has pictures.
 class GroupPaths {
  public:
   GroupPaths(const FolderGroup& group, const std::string& encoding)
-      : folder_(group.folder), encoding_(encoding) {
+      : depth_(path_components(group.folder).size()), encoding_(encoding) {
     const UploadFile& first = *group.audio.front();
     const std::size_t guessable =
         path_components(std::string_view(first.path).substr(first.root_length)).size();
-    const std::size_t inside = path_components(std::string_view(first.path).substr(folder_.size())).size();
-    const std::size_t wanted = std::clamp<std::size_t>(guessable - std::min(guessable, inside), 1, 3);
+    const std::size_t inside = path_components(first.path).size() - depth_;
+    std::size_t wanted = std::clamp<std::size_t>(guessable - std::min(guessable, inside), 1, 3);
+    const auto folders = path_components(group.folder);
+    for (const UploadFile* file : group.sidecars)
+      wanted = std::max(wanted, depth_ - shared_depth(folders, path_components(file->path)) + 1);
     std::error_code ignored;
     const auto absolute =
-        std::filesystem::absolute(std::filesystem::path(folder_) / ".", ignored).lexically_normal();
+        std::filesystem::absolute(std::filesystem::path(group.folder) / ".", ignored).lexically_normal();
     base_ = path_components(absolute.native());
     base_.erase(base_.begin(), base_.end() - static_cast<std::ptrdiff_t>(std::min(wanted, base_.size())));
     skip_ = base_.size() + inside - std::min(guessable, base_.size() + inside);
+    folders_ = folders;
   }
 
   std::string of(const UploadFile& file) const {
+    const auto own = path_components(file.path);
+    const std::size_t shared = shared_depth(folders_, own);
     auto names = base_;
-    for (auto& name : path_components(std::string_view(file.path).substr(folder_.size())))
-      names.push_back(std::move(name));
+    names.resize(names.size() - std::min(names.size(), depth_ - shared));
+    names.insert(names.end(), own.begin() + static_cast<std::ptrdiff_t>(shared), own.end());
     std::string path;
-    for (const std::string& name : names) path += (path.empty() ? "" : "/") + utf8_name(name, encoding_);
+    for (const std::string& name : names)
+      path += (path.empty() ? "" : "/") + core::ingest::utf8_name(name, encoding_);
     return path;
   }
 
   std::size_t skip() const { return skip_; }
 
  private:
-  std::string_view folder_;
+  static std::size_t shared_depth(const std::vector<std::string>& a, const std::vector<std::string>& b) {
+    return static_cast<std::size_t>(std::ranges::mismatch(a, b).in1 - a.begin());
+  }
+
+  const std::size_t depth_;
   const std::string& encoding_;
-  std::vector<std::string> base_;
+  std::vector<std::string> folders_, base_;
   std::size_t skip_ = 0;
 };
 

@@ -275,6 +275,8 @@ std::vector<std::uint8_t> encode_reply(const core::ingest::Inspection& inspectio
   write(out, inspection.tags);
   for (const bool flag : {inspection.legacy_text, inspection.lossless, inspection.has_cover}) out.flag(flag);
   out.text(inspection.cue_sheet, kLongTextBytesMax);
+  out.number(static_cast<std::uint32_t>(inspection.duration.count()));
+  out.number(inspection.channels);
   return out.take();
 }
 
@@ -357,6 +359,8 @@ core::Result<core::ingest::Inspection> decode_inspection(std::span<const std::ui
     for (bool* flag : {&inspection.legacy_text, &inspection.lossless, &inspection.has_cover})
       *flag = in.flag();
     inspection.cue_sheet = in.text(kLongTextBytesMax);
+    inspection.duration = std::chrono::milliseconds(in.number<std::uint32_t>());
+    inspection.channels = in.number<std::uint8_t>();
     return inspection;
   });
 }

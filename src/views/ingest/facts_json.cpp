@@ -2,8 +2,7 @@
 #include "views/ingest/facts_json.hpp"
 
 #include <algorithm>
-
-#include <fmt/format.h>
+#include <chrono>
 
 #include "core/message_json.hpp"
 #include "views/message_writer.hpp"
@@ -76,6 +75,7 @@ void write_facts(JsonWriter& json, const core::ingest::FileFacts& facts) {
   if (facts.legacy_text) json.member("legacy_text", true);
   if (facts.lossless) json.member("lossless", true);
   if (facts.has_cover) json.member("has_cover", true);
+  json.member("duration_ms", facts.duration.count()).member("channels", unsigned{facts.channels});
   if (facts.error) write_error(json, "error", *facts.error);
   json.end_object();
 }
@@ -87,6 +87,8 @@ core::ingest::FileFacts read_facts(const boost::json::object& object) {
   facts.legacy_text = json_flag(object, "legacy_text");
   facts.lossless = json_flag(object, "lossless");
   facts.has_cover = json_flag(object, "has_cover");
+  facts.duration = std::chrono::milliseconds(json_number(object, "duration_ms") & UINT32_MAX);
+  facts.channels = static_cast<std::uint8_t>(json_number(object, "channels"));
   const auto& error = json_object(object.if_contains("error"));
   if (const auto code = core::parse_errc(json_text(error, "code")))
     facts.error = {*code, core::message_in(error)};
@@ -95,8 +97,19 @@ core::ingest::FileFacts read_facts(const boost::json::object& object) {
 
 void write_release(JsonWriter& json, const core::ingest::Release& release) {
   json.begin_object().member("name", release.name.text()).member("qualifier", release.qualifier);
-  json.member("musicbrainz", release.musicbrainz).member("year", release.year).key("positions").begin_array();
-  for (const auto& [position, title] : release.titles) json.value(position);
+  json.member("musicbrainz", release.musicbrainz)
+      .member("year", release.year)
+      .member("version", release.version)
+      .key("positions")
+      .begin_array();
+  for (const auto& [position, track] : release.tracks) json.value(position);
+  json.end_array().key("tracks").begin_array();
+  for (const auto& [position, track] : release.tracks) {
+    json.begin_object().member("title", track.title).member("year", track.year);
+    json.member("duration_ms", track.audio.duration.count())
+        .member("channels", unsigned{track.audio.channels});
+    json.member("lossless", track.audio.lossless).end_object();
+  }
   json.end_array().end_object();
 }
 
@@ -106,26 +119,20 @@ core::ingest::Release read_release(const boost::json::object& object) {
   release.qualifier = json_text(object, "qualifier");
   release.musicbrainz = json_text(object, "musicbrainz");
   release.year = static_cast<std::uint16_t>(json_number(object, "year"));
-  for (const auto& position : json_items(object, "positions"))
-    release.titles.try_emplace(static_cast<std::uint32_t>(as_number(position)));
-  return release;
-}
-
-core::Result<std::vector<core::ingest::ManifestEntry>> read_manifest(std::string_view text,
-                                                                     std::string_view folder) {
-  const auto manifest = parse_json_object(text);
-  if (!manifest || json_number(*manifest, "version") != 1)
-    return core::fail(core::Errc::kInvalidArgument,
-                      "it is not a manifest that this version of Kadenza can read");
-  std::vector<core::ingest::ManifestEntry> entries;
-  for (const auto& item : json_items(*manifest, "songs")) {
-    const auto& song = json_object(&item);
-    const auto name = json_text(song, "file");
-    entries.push_back({folder.empty() ? name : fmt::format("{}/{}", folder, name), json_number(song, "size"),
-                       read_tag_values(json_object(song.if_contains("tags"))), json_text(song, "cover"),
-                       json_text(song, "lyrics")});
+  release.version = json_text(object, "version");
+  auto tracks = json_items(object, "tracks");
+  for (const auto& position : json_items(object, "positions")) {
+    auto& track = release.tracks[static_cast<std::uint32_t>(as_number(position))];
+    track.year = release.year;
+    if (tracks.empty()) continue;  // from an older node
+    const auto& item = json_object(&tracks.front());
+    tracks = tracks.subspan(1);
+    track = {json_text(item, "title"),
+             static_cast<std::uint16_t>(json_number(item, "year")),
+             {std::chrono::milliseconds(json_number(item, "duration_ms") & UINT32_MAX),
+              static_cast<std::uint8_t>(json_number(item, "channels")), json_flag(item, "lossless")}};
   }
-  return entries;
+  return release;
 }
 
 }  // namespace kadenza::views

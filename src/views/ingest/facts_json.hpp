@@ -31,8 +31,4 @@ core::ingest::FileFacts read_facts(const boost::json::object& object);
 void write_release(JsonWriter& json, const core::ingest::Release& release);
 core::ingest::Release read_release(const boost::json::object& object);
 
-/// The songs of an export's kadenza.json, which lies in `folder`.
-core::Result<std::vector<core::ingest::ManifestEntry>> read_manifest(std::string_view text,
-                                                                     std::string_view folder);
-
 }  // namespace kadenza::views

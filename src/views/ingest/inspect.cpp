@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/ingest/file_roles.hpp"
-#include "core/ingest/tag_rules.hpp"
+#include "core/ingest/library_plan.hpp"
 #include "views/ingest/facts_json.hpp"
 #include "views/ingest/routes.hpp"
 #include "views/problem.hpp"
@@ -23,8 +23,6 @@ using core::ingest::kExcerptsMax;
 constexpr std::size_t kInspectedFilesMax = 256;
 constexpr std::size_t kInspectHeaderBytesMax = 1U << 20U;
 constexpr std::size_t kInspectedTextBytesMax = 16U << 20U;  ///< in one answer
-constexpr std::uint64_t kTextFileBytesMax = 512U << 10U;
-constexpr std::uint64_t kManifestBytesMax = 4U << 20U;
 constexpr std::uint64_t kReadAheadBytes = 64U << 10U;
 
 std::unexpected<core::Error> bad_inspection(std::string_view why) {
@@ -80,18 +78,10 @@ struct Finding {
 Finding inspect_text(Excerpts excerpts, FileRole role) {
   Finding finding;
   const auto size = excerpts.file_size;
-  const auto limit = role == FileRole::kManifest ? kManifestBytesMax : kTextFileBytesMax;
-  if (size > limit) {
-    finding.facts.error = {core::Errc::kTooLarge,
-                           fmt::format("it is larger than {} KiB and is ignored", limit >> 10U)};
-    return finding;
-  }
   const auto bytes = joined_start(std::move(excerpts));
-  if (bytes.size() < size) finding.missing = {bytes.size(), size - bytes.size()};
-  auto& text = finding.facts.text;
-  text = core::ingest::unify_text_file(bytes);
-  finding.facts.legacy_text = !core::ingest::is_utf8(text);
-  if (finding.facts.legacy_text) text = core::ingest::decode_legacy(text, "ISO-8859-1");
+  if (bytes.size() < size && size <= core::ingest::text_bytes_max(role))
+    finding.missing = {bytes.size(), size - bytes.size()};
+  finding.facts = core::ingest::text_facts(role, size, bytes);
   return finding;
 }
 
@@ -165,9 +155,7 @@ class Inspector {
       co_return finding;
     }
     finding.missing = found->missing;
-    finding.facts = {std::move(found->tags), std::move(found->cue_sheet),
-                     found->legacy_text,     found->lossless,
-                     found->has_cover,       std::nullopt};
+    finding.facts = core::ingest::audio_facts(std::move(*found));
     co_return finding;
   }
 

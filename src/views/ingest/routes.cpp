@@ -111,17 +111,18 @@ bool is_fault_of_file(const core::Error& error) {
 
 std::vector<Route> ingest_routes() {
   using http::verb;
+  const std::vector<std::string_view> planned{
+      "title", "artist", "album", "album_artist", "track",  "disc",     "year",        "genre",
+      "path",  "guess",  "tag",   "encoding",     "update", "restore",  "cover_bytes", "lyrics_bytes",
+      "clear", "image",  "start", "end",          "match",  "previous", "upgrade"};
+  auto with_artist = planned;
+  with_artist.emplace_back("artist_picture_bytes");
   return {
       {verb::post, "/api/v1/uploads/inspect", Access::kUploader, post_inspect, {}},
       {verb::post, "/api/v1/uploads/plan", Access::kUploader, post_plan, {}},
-      // Not a part of POST /songs: an older node would take the cover for the start of the audio.
-      {verb::post,
-       "/api/v1/uploads/songs",
-       Access::kUploader,
-       post_song,
-       {"title",       "artist",       "album", "album_artist", "track",    "disc",   "year",
-        "genre",       "path",         "guess", "tag",          "encoding", "update", "restore",
-        "cover_bytes", "lyrics_bytes", "clear", "image",        "start",    "end"}},
+      // Routes of their own, since an older node would take a picture for the start of the audio.
+      {verb::post, "/api/v1/uploads/songs", Access::kUploader, post_song, planned},
+      {verb::put, "/api/v1/uploads/songs", Access::kUploader, post_song, with_artist},
       {verb::post, "/api/v1/uploads/check", Access::kUploader, post_check, {}},
       {verb::post, "/api/v1/uploads/images", Access::kUploader, post_image, {}},
       {verb::delete_, "/api/v1/uploads/images/{id}", Access::kUploader, delete_image, {}},

@@ -7,6 +7,7 @@
 #include <boost/url/rfc/unreserved_chars.hpp>
 #include <fmt/format.h>
 
+#include "core/ingest/known_files.hpp"
 #include "core/lyrics.hpp"
 #include "views/request.hpp"
 
@@ -50,6 +51,16 @@ core::Result<void> set_tag_field(core::TagValues& fields, std::string_view text)
   return {};
 }
 
+core::Result<void> add_previous(core::TagOverrides& overrides, std::string_view text) {
+  constexpr std::size_t kPreviousFilesMax = 64;
+  auto file = core::ingest::decode_previous_file(text);
+  if (!file || overrides.previous.size() == kPreviousFilesMax)
+    return fail(Errc::kInvalidArgument,
+                "The parameter previous must be the source of an earlier upload, at most 64 times.");
+  overrides.previous.push_back(std::move(*file));
+  return {};
+}
+
 template <class T>
 core::Result<void> set_number(T& field, std::string_view name, std::string_view value,
                               std::uint64_t largest = std::numeric_limits<T>::max()) {
@@ -67,6 +78,12 @@ core::Result<void> UploadParameters::take(std::string_view name, std::string val
   if (name == "lyrics_bytes") return set_number(lyrics_bytes, name, value, core::kLyricsBytesMax);
   if (name == "start") return set_number(range.start, name, value);
   if (name == "end") return set_number(range.end, name, value);
+  if (name == "artist_picture_bytes")
+    return set_number(artist_picture_bytes, name, value, core::ingest::kFolderCoverBytesMax);
+  if (name == "previous") return add_previous(overrides, value);
+  if (name == "match" && value == "recording") overrides.match = core::Matching::kRecording;
+  if (name == "match" && value == "exact") overrides.match = core::Matching::kExact;
+  if (name == "upgrade") overrides.upgrade = value == "1";
   if (name == "guess") guess = value == "1";
   if (name == "update") overrides.update = value == "1";
   if (name == "restore") overrides.restore = value == "1";

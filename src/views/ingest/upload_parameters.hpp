@@ -15,8 +15,9 @@ struct UploadParameters {
   core::TagOverrides overrides;
   std::string path;
   bool guess = false;
-  std::size_t cover_bytes = 0, lyrics_bytes = 0;  ///< at the start of a raw body, in this order
-  std::string image;                              ///< the audio is `range` of this image instead of the body
+  /// At the start of a raw body, in this order.
+  std::size_t cover_bytes = 0, artist_picture_bytes = 0, lyrics_bytes = 0;
+  std::string image;  ///< the audio is `range` of this image instead of the body
   core::ingest::CueRange range;
 
   /// Ignores unknown names. kInvalidArgument for a bad value.

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <utility>
 
 #include <boost/asio/post.hpp>
@@ -20,6 +19,7 @@ namespace {
 namespace ingest = core::ingest;
 using core::Result;
 using core::Task;
+using ingest::M3u;
 
 constexpr std::uint32_t kCandidates = 50;
 constexpr std::size_t kSampledEntries = 12;
@@ -28,19 +28,6 @@ constexpr std::array<const char*, 13> kLegacyEncodings{
     "windows-1252", "windows-1251", "windows-1250", "shift_jis", "gbk",    "big5",     "windows-949",
     "windows-1253", "windows-1254", "KOI8-R",       "IBM850",    "IBM866", "macintosh"};
 
-std::string percent_decoded(std::string_view text) {
-  std::string bytes;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    const auto digits = text.substr(at + 1, 2);
-    unsigned char byte = 0;
-    const bool escape = text[at] == '%' && digits.size() == 2 &&
-                        std::from_chars(digits.data(), digits.data() + 2, byte, 16).ptr == digits.data() + 2;
-    bytes += escape ? static_cast<char>(byte) : text[at];
-    if (escape) at += 2;
-  }
-  return bytes;
-}
-
 M3uEntry decoded(M3uEntry entry, const std::string& encoding) {
   for (auto* text : {&entry.location, &entry.label, &entry.artist, &entry.album})
     *text = ingest::decode_legacy(*text, encoding);
@@ -48,7 +35,7 @@ M3uEntry decoded(M3uEntry entry, const std::string& encoding) {
 }
 
 SongClues clues_of(M3uEntry entry) {
-  auto location = percent_decoded(entry.location);
+  auto location = ingest::percent_decoded(entry.location);
   if (ingest::is_utf8(location)) entry.location = std::move(location);
   return SongClues(entry);
 }
@@ -133,7 +120,7 @@ Task<Result<std::string>> choose_encoding(Environment& environment, const M3u& p
 }  // namespace
 
 Task<Result<MatchedM3u>> match_m3u(Environment& environment, std::string_view bytes, std::string encoding) {
-  KADENZA_CO_TRY(const auto playlist, parse_m3u(ingest::unify_text_file(bytes)));
+  KADENZA_CO_TRY(const auto playlist, ingest::parse_m3u(ingest::unify_text_file(bytes)));
   if (encoding.empty()) {
     KADENZA_CO_TRY(encoding, co_await choose_encoding(environment, playlist));
   }

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
+#include "core/ingest/m3u.hpp"
 #include "views/environment.hpp"
-#include "views/listening/m3u.hpp"
 
 namespace kadenza::views::listening {
 
@@ -14,7 +14,7 @@ struct MatchedM3u {
   std::string name;
   std::string encoding;
   std::vector<core::SongId> songs;
-  std::vector<M3uEntry> unmatched;  ///< in UTF-8
+  std::vector<core::ingest::M3uEntry> unmatched;  ///< in UTF-8
 };
 
 /// Finds the songs of an M3U file in the library. Without `encoding`, a legacy file is read in the one in

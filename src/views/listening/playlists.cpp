@@ -2,10 +2,10 @@
 #include <array>
 #include <utility>
 
+#include "core/ingest/m3u.hpp"
 #include "views/handlers.hpp"
 #include "views/json.hpp"
 #include "views/listening/handler.hpp"
-#include "views/listening/m3u.hpp"
 #include "views/listening/m3u_import.hpp"
 #include "views/listening/routes.hpp"
 
@@ -123,7 +123,8 @@ Reply delete_playlist(Environment& environment, Request& request) {
 
 Reply get_m3u(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto playlist, co_await playlist_argument(environment, request));
-  co_return download(playlist.info.name + ".m3u8", "audio/x-mpegurl; charset=utf-8", write_m3u(playlist));
+  co_return download(playlist.info.name + ".m3u8", "audio/x-mpegurl; charset=utf-8",
+                     core::ingest::write_m3u(playlist));
 }
 
 Reply import_m3u(Environment& environment, Request& request) {

@@ -8,10 +8,12 @@
 #include <string_view>
 #include <vector>
 
+#include "core/ingest/m3u.hpp"
 #include "core/song.hpp"
-#include "views/listening/m3u.hpp"
 
 namespace kadenza::views::listening {
+
+using core::ingest::M3uEntry;
 
 /// What a playlist entry from another program says about its song. Names are compared without case, accents
 /// and punctuation, which file systems replace. A missing song must stay unmatched, so an equal title alone

@@ -5,13 +5,17 @@
 #include <boost/json.hpp>
 #include <gtest/gtest.h>
 
+#include "core/ingest/name_rules.hpp"
 #include "core/song.hpp"
 #include "interface/upload/change_tracker.hpp"
-#include "interface/upload/name_rules.hpp"
 #include "interface/upload/report.hpp"
 
 namespace kadenza::interface {
 namespace {
+
+using core::ingest::file_kind;
+using core::ingest::FileKind;
+using core::ingest::is_hidden_folder;
 
 TEST(UploadNames, FollowTheSharedTable) {
   const std::ifstream file(KADENZA_UPLOAD_NAMES);

@@ -66,17 +66,20 @@ std::uint64_t next_record_stamp(const Editing& editing, std::uint64_t replaced) 
   return core::next_stamp(editing.clock.wall_now(), replaced);
 }
 
+Result<void> check_same_recording(const Song& row, const Song& current) {
+  if (!core::are_distinct_recordings(row, current)) return {};
+  return core::fail(
+      core::Errc::kConflict,
+      core::message(
+          "song_id_reassigned",
+          "this id has just gone to another recording with the same names; find the song and try again"));
+}
+
 Task<Result<Song>> refreshed_row(const Editing& editing, Song row, core::Deadline deadline) {
   std::vector rows{row};
   KADENZA_CO_TRY_VOID(co_await editing.replication.refresh(std::move(rows), deadline));
   KADENZA_CO_TRY(const auto current, co_await find_row(editing, row.id));
-  if (current && core::are_distinct_recordings(row, *current)) {
-    co_return core::fail(
-        core::Errc::kConflict,
-        core::message(
-            "song_id_reassigned",
-            "this id has just gone to another recording with the same names; find the song and try again"));
-  }
+  if (current) KADENZA_CO_TRY_VOID(check_same_recording(row, *current));
   co_return current.value_or(row);
 }
 
@@ -90,7 +93,8 @@ Task<Result<bool>> publish(const Editing& editing, std::vector<Song> rows) {
   co_return co_await editing.replication.spread(std::move(rows));
 }
 
-Task<Result<core::TagValues>> tag_amendments(const Editing& editing, Song song, core::TagValues values) {
+Task<Result<core::TagValues>> tag_amendments(const Editing& editing, Song song, core::TagValues values,
+                                             bool retag) {
   for (const auto& [name, value] : values) {
     const auto* field = core::find_tag_field(name);
     core::Tags scratch;
@@ -105,11 +109,14 @@ Task<Result<core::TagValues>> tag_amendments(const Editing& editing, Song song, 
     co_return core::fail(Errc::kInvalidArgument,
                          core::message("song_tags_required", "a song needs a title and an artist"));
 
-  if (const auto alias = core::alias_of(*tags); alias != core::alias_of(song.tags)) {
+  if (const auto alias = core::alias_of(*tags);
+      alias != core::alias_of(song.tags) && (!retag || tags->album != song.tags.album)) {
     const auto query = RowQuery::of(RowQuery::By::kAlias, alias);
     KADENZA_CO_TRY(const auto others, co_await editing.rows.find(query));
     for (const auto& other : others) {
-      if (other.id == song.id || other.hidden()) continue;
+      if (other.id == song.id || other.hidden() ||
+          core::TrackPosition::of(other.tags).differs_from(core::TrackPosition::of(*tags)))
+        continue;
       co_return core::fail(
           Errc::kConflict,
           core::message("song_name_conflict",

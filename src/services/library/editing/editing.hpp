@@ -64,6 +64,8 @@ core::Result<void> check_row_size(const core::Song& row);
 core::Song with_amendments(const Editing& editing, const core::Song& song, const core::TagValues& values);
 /// Merges the rows into this node's catalogue and spreads them. False if they lack the write quorum.
 core::Task<core::Result<bool>> publish(const Editing& editing, std::vector<core::Song> rows);
+/// kConflict if another recording has won the id of `row` and is now `current`.
+core::Result<void> check_same_recording(const core::Song& row, const core::Song& current);
 /// The row with what the write quorum knows of it. Fails as Replication::refresh(), and with kConflict if
 /// another recording has won its id.
 core::Task<core::Result<core::Song>> refreshed_row(const Editing& editing, core::Song row,
@@ -72,9 +74,10 @@ core::Task<core::Result<core::Song>> refreshed_row(const Editing& editing, core:
 std::uint64_t next_record_stamp(const Editing& editing, std::uint64_t replaced);
 
 /// The amendments that give `song` these tags. kInvalidArgument for an unknown field or an unusable value;
-/// kConflict if another song has the resulting names.
+/// kConflict if another song has the resulting names and position. A `retag` is one of many that may swap
+/// the tags of an album's files, so it conflicts only if it changes the album.
 core::Task<core::Result<core::TagValues>> tag_amendments(const Editing& editing, core::Song song,
-                                                         core::TagValues values);
+                                                         core::TagValues values, bool retag = false);
 
 /// Stores a cover or lyrics on its own replicas, as a new version that no earlier expiry applies to. Returns
 /// its hash.

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <charconv>
 #include <set>
+#include <utility>
 
 #include <fmt/format.h>
 
@@ -81,7 +82,12 @@ Editor::Songs Editor::targets(const Correction& correction, core::Deadline deadl
     const auto refreshed = co_await editing_->replication.refresh(songs, deadline);
     if (!refreshed && (needs_replicas || songs.empty())) co_return std::unexpected(refreshed.error());
     cut_off = !refreshed;
+    const auto before = std::move(songs);
     KADENZA_CO_TRY(songs, co_await rows_of(correction));
+    for (const auto& row : before) {
+      const auto current = std::ranges::find(songs, row.id, &Song::id);
+      if (current != songs.end()) KADENZA_CO_TRY_VOID(check_same_recording(row, *current));
+    }
   }
   const auto restorable = [](const Song& song) { return song.removed && !core::is_expired(song); };
   if (restoring && std::ranges::any_of(songs, restorable)) {
@@ -137,7 +143,7 @@ Editor::Songs Editor::amend(std::vector<Song> songs, Correction correction, core
 }
 
 Editor::Songs Editor::set_tags(std::vector<Song> songs, core::TagValues values, bool of_album) {
-  std::set<core::SongId> aliases;
+  std::set<std::pair<core::SongId, core::TrackPosition>> aliases;
   for (auto& song : songs) {
     auto own = of_album ? values_for_album_song(values, song) : values;
     KADENZA_CO_TRY(const auto amendments, co_await tag_amendments(*editing_, song, std::move(own)));
@@ -145,7 +151,7 @@ Editor::Songs Editor::set_tags(std::vector<Song> songs, core::TagValues values, 
     song = with_amendments(*editing_, song, amendments);
     KADENZA_CO_TRY_VOID(check_row_size(song));
     const auto alias = core::alias_of(song.tags);
-    if (!aliases.insert(alias).second && alias != before) {
+    if (!aliases.emplace(alias, core::TrackPosition::of(song.tags)).second && alias != before) {
       co_return core::fail(Errc::kConflict,
                            core::message("album_song_name_conflict",
                                          "two songs of the album would be \"{}\" by {}; rename one first",

@@ -6,6 +6,7 @@
 #include <iterator>
 
 #include "core/attachments.hpp"
+#include "core/base32.hpp"
 #include "core/sha256.hpp"
 #include "services/formats/song_proto.hpp"
 #include "services/library/editing/artist_picture.hpp"
@@ -20,24 +21,36 @@ using core::Song;
 using core::Task;
 using core::UploadOutcome;
 
-/// What an update would change. The file that is stored cannot undo corrections that were made to it.
-core::TagValues differences_of(const Song& existing, const Song& upload) {
+core::TagPrint print_of(const Song& song) {
+  return core::TagPrint::of(song.tags, song.cover, song.lyrics);
+}
+
+/// The tags of the song's file when they were last applied.
+core::TagPrint last_read(const Song& song) {
+  if (const auto* amendment = core::find_amendment(song, core::kAsReadField)) {
+    Bytes bytes(amendment->value.size() * 5 / 8);
+    if (core::base32_decode(amendment->value, bytes)) return {std::string(bytes.begin(), bytes.end())};
+  }
+  return print_of(core::as_stored(song));
+}
+
+/// What an update would change: the fields that have changed in the file since `before`. So corrections of
+/// the others stay.
+core::TagValues differences_of(const Song& existing, const Song& upload, const core::TagPrint& before) {
   auto differences = core::changed_tags(existing.tags, upload.tags);
   differences.erase("title_qualifier");
   differences.erase("album_qualifier");
-  const auto& stored = core::as_stored(existing);
-  const bool same_file = existing.audio == upload.audio;
+  if (upload.cover && upload.cover != existing.cover)
+    differences.emplace(core::kCoverField, upload.cover->text());
+  if (upload.lyrics && upload.lyrics != existing.lyrics)
+    differences.emplace(core::kLyricsField, upload.lyrics->text());
+  const auto& stored = core::as_stored(existing).tags;
   std::erase_if(differences, [&](const auto& entry) {
-    return same_file &&
-           (entry.second.empty() || entry.second == core::find_tag_field(entry.first)->get(stored.tags));
+    // What the record has beyond its own file, the uploader gave.
+    const bool given = existing.audio == upload.audio && entry.second.empty() &&
+                       !core::find_tag_field(entry.first)->get(stored).empty();
+    return given || before.has(entry.first, entry.second);
   });
-  const auto compare_blob = [&](std::string_view field, std::optional<core::Digest> Song::*blob) {
-    const auto& given = upload.*blob;
-    if (given && given != existing.*blob && !(same_file && given == stored.*blob))
-      differences.emplace(field, given->text());
-  };
-  compare_blob(core::kCoverField, &Song::cover);
-  compare_blob(core::kLyricsField, &Song::lyrics);
   return differences;
 }
 
@@ -98,16 +111,19 @@ FiledUpload::Outcome FiledUpload::finish(core::TagOverrides overrides, core::Dea
     by.receipt = overrides_.receipt;
     KADENZA_CO_TRY(outcome.song,
                    co_await attach_artist_picture(*editing_, outcome.song, *overrides_.artist_picture, by,
-                                                  overrides_.update, deadline));
+                                                  overrides_.update || overrides_.follow, deadline));
   }
+  outcome.source = {outcome.song.id, song.audio, song.stream.value_or(core::Digest{}),
+                    applied_.value_or(print_of(song)), outcome.song.first_stored};
   co_return outcome;
 }
 
 FiledUpload::Outcome FiledUpload::file() {
   KADENZA_CO_TRY(auto filing, co_await match_upload(*editing_, examined_.record.song, overrides_));
   examined_.record.song = std::move(filing.song);
-  if (filing.existing) co_return co_await meet(std::move(*filing.existing));
-  co_return co_await add();
+  if (!filing.existing) co_return co_await add();
+  matched_ = filing.existing->id;
+  co_return co_await meet(std::move(*filing.existing));
 }
 
 /// The replicas may know of a song with this id that this node's catalogue does not have yet.
@@ -118,7 +134,8 @@ FiledUpload::Outcome FiledUpload::add() {
     auto stored = extended_ ? song : formats::without_extensions(song);
     KADENZA_CO_TRY(auto outcome, co_await store_as(std::move(stored)));
     if (outcome.added) co_return outcome;
-    if (!is_another_song(outcome.song, song)) co_return co_await compare(std::move(outcome.song), false);
+    if (outcome.song.id == matched_ || !is_another_song(outcome.song, song, overrides_))
+      co_return co_await compare(std::move(outcome.song), false);
     song = with_next_qualifier(std::move(song));
   }
 }
@@ -140,7 +157,7 @@ FiledUpload::Outcome FiledUpload::meet(Song existing) {
     KADENZA_CO_TRY_VOID(co_await publish_row(existing));
   }
   // The same file completes and repairs the song's copies; another file takes the place of a lost one.
-  if (existing.audio != song.audio && existing.id == song.id) {
+  if (existing.audio != song.audio && existing.id == song.id && !upgrades(existing)) {
     KADENZA_CO_TRY(auto outcome, co_await add());
     if (!outcome.added || outcome.song.id != existing.id || !existing.overlay) co_return outcome;
     outcome.song = with_amendments_of(outcome.song, existing);
@@ -191,28 +208,58 @@ Task<Result<void>> FiledUpload::publish_row(Song row) {
   co_return Result<void>();
 }
 
+bool FiledUpload::upgrades(const Song& existing) const {
+  return (overrides_.update || overrides_.upgrade || overrides_.follow) && extended_ && !existing.removed &&
+         is_better_audio(existing, examined_.record.song) &&
+         check_permission(existing, principal()).has_value();
+}
+
 FiledUpload::Outcome FiledUpload::compare(Song existing, bool updated) {
   const auto& song = examined_.record.song;
+  const bool upgraded = upgrades(existing);
+  if (upgraded) {
+    KADENZA_CO_TRY(existing, co_await refreshed_row(*editing_, existing, deadline_));
+    KADENZA_CO_TRY(auto replaced, co_await replace(std::move(existing)));
+    existing = std::move(replaced.song);
+  }
   UploadOutcome outcome{.same_audio = core::have_same_audio(existing, song),
                         .searchable = !existing.removed,
-                        .updated = updated};
-  if (outcome.same_audio && extended_ && !existing.removed) {
-    auto differences = differences_of(existing, song);
+                        .updated = updated || upgraded};
+  const auto* earlier = earlier_file(existing, overrides_);
+  const bool is_its_file = outcome.same_audio || (earlier != nullptr && earlier->stream == song.stream);
+  if (is_its_file && extended_ && !existing.removed) {
+    const auto remembered = earlier != nullptr ? earlier->tags : core::TagPrint();
+    const auto before = remembered.bytes.empty() ? last_read(existing) : remembered;
+    auto differences = differences_of(existing, song, before);
     for (const auto& [field, value] : differences) outcome.differences.push_back(field);
-    if (overrides_.update && !differences.empty()) {
+    const bool permitted = check_permission(existing, principal()).has_value();
+    const bool follows = overrides_.follow && permitted && is_own_file(existing, song, overrides_);
+    // Also a retag that only catches up with a correction, so that it is not taken for a later one.
+    const bool caught_up = permitted && !amendments_of(existing).empty() && print_of(song) != before &&
+                           existing.audio != song.audio;
+    if (!overrides_.update && !follows && !upgraded) {
+      if (!differences.empty() && !overrides_.follow) applied_ = remembered;
+    } else if (!differences.empty() || caught_up) {
+      outcome.updated = outcome.updated || !differences.empty();
       KADENZA_CO_TRY(existing, co_await update(std::move(existing), std::move(differences)));
-      outcome.updated = true;
     }
   }
+  if (extended_ && is_better_audio(existing, song)) outcome.differences.emplace_back("audio");
   outcome.song = std::move(existing);
   co_return outcome;
 }
 
 Task<Result<Song>> FiledUpload::update(Song existing, core::TagValues differences) {
   KADENZA_CO_TRY_VOID(check_permission(existing, principal()));
+  const auto& song = examined_.record.song;
   auto cover = differences.extract(std::string(core::kCoverField));
   auto lyrics = differences.extract(std::string(core::kLyricsField));
-  KADENZA_CO_TRY(auto values, co_await tag_amendments(*editing_, existing, std::move(differences)));
+  // A new name must not merge the album with another release of that name.
+  if (differences.contains("album") && !song.tags.album_qualifier.empty())
+    differences.emplace("album_qualifier", song.tags.album_qualifier);
+  KADENZA_CO_TRY(auto values, co_await tag_amendments(*editing_, existing, std::move(differences), true));
+  const auto print = print_of(song).bytes;
+  values.emplace(core::kAsReadField, core::base32_encode(Bytes(print.begin(), print.end())));
   if (cover && examined_.cover) {
     KADENZA_CO_TRY_VOID(co_await store_attachment(*editing_, examined_.cover->bytes, deadline_));
     values.insert(std::move(cover));

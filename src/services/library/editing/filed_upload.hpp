@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "services/library/editing/editing.hpp"
@@ -36,6 +37,8 @@ class FiledUpload : public core::Upload {
   /// The values that replace the song's cover and lyrics, if those have been freed.
   core::Task<core::Result<core::TagValues>> without_freed_attachments(core::Song song);
   core::Task<core::Result<void>> publish_row(core::Song row);
+  /// Whether the file is to replace the song's lossy audio.
+  bool upgrades(const core::Song& existing) const;
   Outcome compare(core::Song existing, bool updated);
   core::Task<core::Result<core::Song>> update(core::Song existing, core::TagValues differences);
   core::Task<core::Result<core::Digest>> store_lyrics();
@@ -52,8 +55,10 @@ class FiledUpload : public core::Upload {
   core::TagOverrides overrides_;
   core::Deadline deadline_;
   ExaminedSong examined_;
-  bool extended_ = false;  ///< the cluster has feature level 2
-  bool offered_ = false;   ///< `incoming_` may have been committed
+  std::optional<core::SongId> matched_;
+  std::optional<core::TagPrint> applied_;  ///< if the file's tags still wait for an update
+  bool extended_ = false;                  ///< the cluster has feature level 2
+  bool offered_ = false;                   ///< `incoming_` may have been committed
 };
 
 /// Gives a record that lost its id to another recording a qualified id of its own, with a write quorum.

@@ -2,14 +2,15 @@
 #include "services/library/editing/matching.hpp"
 
 #include <algorithm>
+#include <iterator>
 
-#include <fmt/format.h>
-
+#include "core/attachments.hpp"
 #include "core/identity.hpp"
 
 namespace kadenza::services::library {
 namespace {
 
+using core::PreviousFile;
 using core::Result;
 using core::Song;
 using core::Tags;
@@ -34,39 +35,135 @@ bool similar_duration(const Song& a, const Song& b) {
   return std::chrono::abs(a.properties.duration - b.properties.duration) <= core::kDurationTolerance;
 }
 
-/// For a row with the upload's audio. The same audio on another album is another song, unless the uploader
-/// asks for an update.
-bool is_retagged(const Song& row, const Song& upload, bool update) {
-  const auto& theirs = row.tags;
-  const auto& ours = upload.tags;
+/// Whether another file, which still exists, became this song.
+bool is_claimed(const Song& row, const core::TagOverrides& overrides) {
+  return std::ranges::any_of(overrides.previous, [&](const PreviousFile& file) {
+    return file.relation == PreviousFile::Relation::kPresent && file.identity.song == row.id;
+  });
+}
+
+/// For a row with the upload's audio: whether the upload is another occurrence of it, as in a box set.
+bool is_elsewhere(const Song& row, const Song& upload, const core::TagOverrides& overrides) {
+  const auto ours = TrackPosition::of(upload.tags);
+  const auto differs = [&](const Tags& tags) {
+    const auto theirs = TrackPosition::of(tags);
+    if (overrides.match == core::Matching::kExact)
+      return theirs.differs_from(ours) || tags.album_qualifier != upload.tags.album_qualifier;
+    const bool disc = ours.disc != 0 && theirs.disc != 0 && ours.disc != theirs.disc;
+    const bool track = ours.track != 0 && theirs.track != 0 && ours.track != theirs.track;
+    if (upload.tags.album.empty()) return false;
+    return is_claimed(row, overrides) ? disc || track : disc && !overrides.update;
+  };
+  return differs(row.tags) && differs(core::as_stored(row).tags);
+}
+
+/// For a row with the upload's audio: whether it has, or was stored with, the upload's names and place.
+bool is_same_track(const Song& row, const Song& upload, const core::TagOverrides& overrides) {
+  const Tags &theirs = row.tags, &ours = upload.tags;
+  const bool other_release = both_differ(theirs.musicbrainz_release, ours.musicbrainz_release) ||
+                             both_differ(theirs.album_version, ours.album_version);
+  if (other_release && (!overrides.update || row.audio == upload.audio || is_claimed(row, overrides)))
+    return false;
+  return !is_elsewhere(row, upload, overrides) &&
+         (same_names(theirs, ours) || same_names(core::as_stored(row).tags, ours));
+}
+
+/// For a row with the upload's audio and other names, if the uploader knows no earlier file. The same audio
+/// on another album is another song, unless an update finds nothing but the names changed.
+bool looks_retagged(const Song& row, const Song& upload, const core::TagOverrides& overrides) {
+  const Tags &theirs = row.tags, &ours = upload.tags;
+  const bool update = overrides.update && !is_claimed(row, overrides);
+  if (row.audio == upload.audio || is_elsewhere(row, upload, overrides)) return false;
   if (!update && both_differ(theirs.musicbrainz_release, ours.musicbrainz_release)) return false;
-  if (same_names(theirs, ours) || same_names(core::as_stored(row).tags, ours)) return true;
-  if (row.audio == upload.audio) return false;
   const bool title = same_name(theirs.title, ours.title), artist = same_name(theirs.artist, ours.artist);
-  const bool place = !ours.album.empty() && same_name(theirs.album, ours.album) && ours.track != 0 &&
-                     TrackPosition::of(theirs) == TrackPosition::of(ours);
-  return update ? title || place : place && (title || artist);
+  const bool position = TrackPosition::of(theirs) == TrackPosition::of(ours);
+  const bool place = !ours.album.empty() && ours.track != 0 && position;
+  if (same_name(theirs.album, ours.album)) return update ? title || place : place && (title || artist);
+  if (!update) return false;
+  if (theirs.album.empty()) return title;
+  const bool other_year = theirs.year != 0 && ours.year != 0 && theirs.year != ours.year;
+  return !other_year &&
+         (title ? !TrackPosition::of(theirs).differs_from(TrackPosition::of(ours)) : place && artist);
+}
+
+/// The row of the song that `file` became, if the upload has that file's audio.
+Task<Result<std::optional<Song>>> row_of(const Editing& editing, const PreviousFile& file,
+                                         const Song& upload) {
+  const core::FileIdentity& known = file.identity;
+  const bool same_stream = upload.stream == known.stream;
+  if (!same_stream && known.stream != core::Digest{}) co_return std::nullopt;
+  KADENZA_CO_TRY(auto row, co_await find_row(editing, known.song));
+  if (!row || row->attachment) co_return std::nullopt;
+  // The song may have got better audio since.
+  if (!core::have_same_audio(*row, upload) && !(same_stream && row->first_stored == known.first_stored))
+    co_return std::nullopt;
+  co_return row;
+}
+
+/// Whether `file` was only a copy of the song's own file, and is now tagged for another album.
+bool has_left_song(const Song& row, const PreviousFile& file, const Song& upload,
+                   const core::TagOverrides& overrides) {
+  return file.identity.file != row.audio && core::have_same_audio(row, upload) &&
+         is_claimed(row, overrides) && !same_name(row.tags.album, upload.tags.album) &&
+         !file.identity.tags.bytes.empty() && !file.identity.tags.has("album", upload.tags.album);
+}
+
+/// Of several vanished files with this audio, the one whose tags are most alike has moved.
+Task<Result<std::optional<Song>>> find_moved(const Editing& editing, const Song& upload,
+                                             const core::TagOverrides& overrides) {
+  std::optional<Song> best;
+  std::size_t most = 0;
+  for (const PreviousFile& file : overrides.previous) {
+    if (file.relation != PreviousFile::Relation::kVanished) continue;
+    KADENZA_CO_TRY(auto row, co_await row_of(editing, file, upload));
+    if (!row || row->removed || is_claimed(*row, overrides)) continue;
+    // People delete what they have uploaded. Without an update, a doubtful file is better added.
+    const bool doubtful = !same_name(row->tags.album, upload.tags.album) &&
+                          TrackPosition::of(row->tags).differs_from(TrackPosition::of(upload.tags));
+    if (doubtful && !overrides.update && !overrides.follow) continue;
+    const std::size_t shared = core::TagPrint::of(upload.tags).shared_with(file.identity.tags);
+    if (best && shared <= most) continue;
+    best = std::move(row);
+    most = shared;
+  }
+  co_return best;
 }
 
 Task<Result<std::optional<Song>>> find_by_audio(const Editing& editing, const Song& upload,
                                                 const core::TagOverrides& overrides) {
+  for (const PreviousFile& file : overrides.previous) {
+    if (file.relation != PreviousFile::Relation::kSamePath) continue;
+    KADENZA_CO_TRY(auto row, co_await row_of(editing, file, upload));
+    if (row && !has_left_song(*row, file, upload, overrides)) co_return row;
+  }
   const auto by_file = RowQuery::of(RowQuery::By::kAudio, upload.audio);
   KADENZA_CO_TRY(auto rows, co_await editing.rows.find(by_file));
-  for (auto& row : rows) {
-    // An older tag reader may have read other names from this very file.
-    const bool misread = row.parser_version < 2 && overrides.lead_to(row);
-    if (!row.attachment && (misread || is_retagged(row, upload, false))) co_return std::move(row);
+  std::erase_if(rows, [](const Song& row) { return row.attachment; });
+  if (upload.stream) {
+    const auto by_stream = RowQuery::of(RowQuery::By::kStream, *upload.stream);
+    KADENZA_CO_TRY(auto others, co_await editing.rows.find(by_stream));
+    std::ranges::copy_if(others, std::back_inserter(rows),
+                         [&](const Song& row) { return row.audio != upload.audio; });
   }
-  if (!upload.stream) co_return std::nullopt;
-  const auto by_stream = RowQuery::of(RowQuery::By::kStream, *upload.stream);
-  KADENZA_CO_TRY(rows, co_await editing.rows.find(by_stream));
+  std::ranges::stable_partition(rows, [&](const Song& row) {
+    return row.tags.album_qualifier == upload.tags.album_qualifier && same_names(row.tags, upload.tags) &&
+           TrackPosition::of(row.tags) == TrackPosition::of(upload.tags);
+  });
   for (auto& row : rows) {
-    if (same_names(row.tags, upload.tags) && is_retagged(row, upload, overrides.update))
-      co_return std::move(row);
+    // The first tag reader may have read other names from this very file.
+    const bool misread = row.audio == upload.audio && row.parser_version < 2 && overrides.lead_to(row);
+    if (misread || is_same_track(row, upload, overrides)) co_return std::move(row);
   }
-  std::erase_if(rows, [&](const Song& row) { return !is_retagged(row, upload, overrides.update); });
+  KADENZA_CO_TRY(auto moved, co_await find_moved(editing, upload, overrides));
+  if (moved) co_return moved;
+  std::erase_if(rows, [&](const Song& row) { return !looks_retagged(row, upload, overrides); });
   if (rows.size() != 1) co_return std::nullopt;
   co_return std::move(rows.front());
+}
+
+bool was_replaced(const Song& existing, const Song& upload) {
+  const auto previous = core::PreviousAudio::of(existing);
+  return previous && previous->audio == upload.audio;
 }
 
 /// Years alone never tell two releases apart: the album must be of one other year and have this track number.
@@ -127,8 +224,31 @@ Task<Result<std::string>> album_qualifier(const Editing& editing, const Song& up
 
 }  // namespace
 
-bool is_another_song(const Song& existing, const Song& upload) {
-  if (core::have_same_audio(existing, upload)) return false;
+const core::FileIdentity* earlier_file(const Song& existing, const core::TagOverrides& overrides) {
+  const auto found = std::ranges::find_if(overrides.previous, [&](const PreviousFile& file) {
+    return file.relation != PreviousFile::Relation::kPresent && file.identity.song == existing.id &&
+           file.identity.first_stored == existing.first_stored;
+  });
+  return found == overrides.previous.end() ? nullptr : &found->identity;
+}
+
+bool is_own_file(const Song& existing, const Song& upload, const core::TagOverrides& overrides) {
+  return earlier_file(existing, overrides) != nullptr ||
+         (existing.owner == upload.owner && !is_claimed(existing, overrides));
+}
+
+bool is_better_audio(const Song& existing, const Song& upload) {
+  return core::is_lossless(upload.properties) && !core::is_lossless(existing.properties) &&
+         !core::have_same_audio(existing, upload) && similar_duration(existing, upload) &&
+         !was_replaced(existing, upload);
+}
+
+bool is_another_song(const Song& existing, const Song& upload, const core::TagOverrides& overrides) {
+  if (core::have_same_audio(existing, upload)) return is_elsewhere(existing, upload, overrides);
+  if (overrides.match != core::Matching::kNames && !was_replaced(existing, upload) &&
+      core::is_other_recording(existing.tags, existing.properties.duration, upload.tags,
+                               upload.properties.duration))
+    return true;
   if (both_differ(existing.tags.musicbrainz_release, upload.tags.musicbrainz_release)) return true;
   const auto position = TrackPosition::of(upload.tags);
   if (position.differs_from(TrackPosition::of(existing.tags)) && core::are_distinct_tracks(existing, upload))
@@ -137,15 +257,8 @@ bool is_another_song(const Song& existing, const Song& upload) {
   return core::alias_of(existing.tags) != core::alias_of(upload.tags) && !similar_duration(existing, upload);
 }
 
-std::string position_qualifier(TrackPosition position) {
-  if (position.track == 0) return fmt::format("disc {}", std::max<int>(position.disc, 1));
-  if (position.disc <= 1) return fmt::format("track {}", position.track);
-  return fmt::format("disc {}, track {}", position.disc, position.track);
-}
-
 Song with_next_qualifier(Song song) {
-  auto& qualifier = song.tags.title_qualifier;
-  qualifier = qualifier.empty() ? position_qualifier(TrackPosition::of(song.tags)) : qualifier + ", 2";
+  song.tags.title_qualifier = core::next_title_qualifier(song.tags);
   song.id = song.tags.song_id();
   return song;
 }
@@ -162,7 +275,7 @@ Task<Result<Filing>> match_upload(const Editing& editing, Song upload, core::Tag
     if (existing) rows.push_back(std::move(*existing));
     std::ranges::stable_partition(rows, [](const Song& row) { return !row.removed; });
     const auto same =
-        std::ranges::find_if(rows, [&](const Song& row) { return !is_another_song(row, upload); });
+        std::ranges::find_if(rows, [&](const Song& row) { return !is_another_song(row, upload, overrides); });
     if (same != rows.end()) co_return Filing{std::move(upload), std::move(*same)};
     if (rows.empty()) co_return Filing{std::move(upload), std::nullopt};
     upload = with_next_qualifier(std::move(upload));

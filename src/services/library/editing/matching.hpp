@@ -19,10 +19,17 @@ core::Task<core::Result<Filing>> match_upload(const Editing& editing, core::Song
                                               core::TagOverrides overrides);
 
 /// Whether `upload` needs an id of its own although `existing` has its id or its names.
-bool is_another_song(const core::Song& existing, const core::Song& upload);
+bool is_another_song(const core::Song& existing, const core::Song& upload,
+                     const core::TagOverrides& overrides);
 
-/// "track 3", "disc 2, track 3" or "disc 2".
-std::string position_qualifier(core::TrackPosition position);
+/// What the uploader remembers of the file from which it made this song, at this path or before a move; or
+/// null. Points into `overrides`.
+const core::FileIdentity* earlier_file(const core::Song& existing, const core::TagOverrides& overrides);
+/// Whether the upload's tags speak for the song, rather than being those of one more copy.
+bool is_own_file(const core::Song& existing, const core::Song& upload, const core::TagOverrides& overrides);
+/// Whether the upload is the lossless file of a lossy song.
+bool is_better_audio(const core::Song& existing, const core::Song& upload);
+
 /// The song under the next id to try: qualified by its position, and then by a number too.
 core::Song with_next_qualifier(core::Song song);
 

@@ -16,6 +16,7 @@ extern "C" {
 #include "core/lyrics.hpp"
 #include "services/media/worker/decoder.hpp"
 #include "services/media/worker/jobs.hpp"
+#include "services/media/worker/stated_audio.hpp"
 #include "services/media/worker/tag_stream.hpp"
 #include "services/media/worker/tags.hpp"
 
@@ -190,6 +191,7 @@ core::Result<core::ingest::Inspection> inspect(const core::ingest::Excerpts& exc
     inspection.has_cover = read.cover.image.has_value();
     if (read.cue_sheet.size() <= kLongTextBytesMax) inspection.cue_sheet = std::move(read.cue_sheet);
     inspection.lossless = looks_lossless(source, *container);
+    if (!source.missing()) read_stated_audio(source, *container, inspection);
   }
   inspection.missing = source.missing();
   return inspection;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-#include "views/listening/m3u.hpp"
+#include "core/ingest/m3u.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -9,7 +9,7 @@
 #include <boost/beast/core/string.hpp>
 #include <fmt/format.h>
 
-namespace kadenza::views::listening {
+namespace kadenza::core::ingest {
 namespace {
 
 constexpr std::size_t kLineBytesMax = 4096;
@@ -40,11 +40,11 @@ void read_extinf(std::string_view text, M3uEntry& entry) {
   }
 }
 
-std::optional<core::SongId> id_in_url(std::string_view url) {
+std::optional<SongId> id_in_url(std::string_view url) {
   for (const std::string_view before : {"/songs/", "?id=", "&id="}) {
     const auto at = url.find(before);
     if (at == std::string_view::npos) continue;
-    if (auto id = core::SongId::parse(url.substr(at + before.size(), core::SongId::kTextLength))) return id;
+    if (auto id = SongId::parse(url.substr(at + before.size(), SongId::kTextLength))) return id;
   }
   return std::nullopt;
 }
@@ -58,7 +58,13 @@ void read_directive(std::string_view line, M3uEntry& entry, M3u& playlist) {
   } else if (take_prefix(line, "#EXTART:")) {
     entry.artist = line;
   } else if (take_prefix(line, "#KADENZA-ID:")) {
-    entry.id = core::SongId::parse(line);
+    entry.id = SongId::parse(line);
+  } else if (take_prefix(line, "#KADENZA-LINE:")) {
+    std::size_t number = 0;
+    std::from_chars(line.data(), line.data() + line.size(), number);
+    const auto found = std::ranges::lower_bound(playlist.entries, number, {}, &M3uEntry::line);
+    if (found != playlist.entries.end() && found->line == number)
+      found->id = SongId::parse(line.substr(line.find(',') + 1));
   } else if (take_prefix(line, "#PLAYLIST:")) {
     playlist.name = line;
   }
@@ -72,20 +78,18 @@ bool is_directive(std::string_view line) {
   return !named || dot == std::string_view::npos || line.size() - dot < 3 || line.size() - dot > 5;
 }
 
-core::Result<void> check_is_m3u(std::string_view text) {
+Result<void> check_is_m3u(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of(" \t\n"), text.size()));
   if (text.empty())
-    return core::fail(core::Errc::kInvalidArgument,
-                      core::message("playlist_file_empty", "The playlist file is empty."));
+    return fail(Errc::kInvalidArgument, core::message("playlist_file_empty", "The playlist file is empty."));
   const auto binary = [](unsigned char c) { return c < '\t' || (c > '\r' && c < ' ' && c != 0x1b); };
   if (text.starts_with('<') || text.starts_with("{\"") || text.starts_with("{\n") ||
       take_prefix(text, "[playlist]") || text.contains("\n#EXT-X-TARGETDURATION") ||
       std::ranges::any_of(text.substr(0, kLineBytesMax), binary)) {
-    return core::fail(
-        core::Errc::kInvalidArgument,
-        core::message(
-            "playlist_not_m3u",
-            "This is not an M3U playlist. Save it as M3U or M3U8 in your player, and import that."));
+    return fail(Errc::kInvalidArgument,
+                core::message(
+                    "playlist_not_m3u",
+                    "This is not an M3U playlist. Save it as M3U or M3U8 in your player, and import that."));
   }
   return {};
 }
@@ -100,7 +104,7 @@ std::string one_line(std::string_view text, std::string_view also_replaced = {})
   return line;
 }
 
-std::string path_of(const core::Song& song) {
+std::string path_of(const Song& song) {
   const auto segment = [](std::string_view name) {
     auto safe = one_line(name, "/\\:*?\"<>|");
     if (safe.starts_with('.') || safe.starts_with('#')) safe.front() = '_';
@@ -109,12 +113,12 @@ std::string path_of(const core::Song& song) {
   auto path = segment(song.tags.listed_artist()) + "/";
   if (!song.tags.album.empty()) path += segment(song.tags.album) + "/";
   if (song.tags.track > 0) path += fmt::format("{:02} ", song.tags.track);
-  return fmt::format("{}{}.{}", path, segment(song.tags.title), core::file_extension(song.properties.format));
+  return fmt::format("{}{}.{}", path, segment(song.tags.title), file_extension(song.properties.format));
 }
 
 }  // namespace
 
-core::Result<M3u> parse_m3u(std::string_view text) {
+Result<M3u> parse_m3u(std::string_view text) {
   KADENZA_TRY_VOID(check_is_m3u(text));
   M3u playlist;
   M3uEntry entry;
@@ -130,11 +134,11 @@ core::Result<M3u> parse_m3u(std::string_view text) {
       read_directive(line, entry, playlist);
       continue;
     }
-    if (playlist.entries.size() == core::kPlaylistSongsMax) {
-      return core::fail(core::Errc::kTooLarge,
-                        core::message("playlist_file_too_long",
-                                      "A playlist is limited to {} songs. Split the file before line {}.",
-                                      core::kPlaylistSongsMax, number));
+    if (playlist.entries.size() == kPlaylistSongsMax) {
+      return fail(Errc::kTooLarge,
+                  core::message("playlist_file_too_long",
+                                "A playlist is limited to {} songs. Split the file before line {}.",
+                                kPlaylistSongsMax, number));
     }
     entry.line = number;
     entry.location = line;
@@ -144,7 +148,26 @@ core::Result<M3u> parse_m3u(std::string_view text) {
   return playlist;
 }
 
-std::string write_m3u(const core::Playlist& playlist) {
+std::string percent_decoded(std::string_view text) {
+  std::string bytes;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const auto digits = text.substr(at + 1, 2);
+    unsigned char byte = 0;
+    const bool escape = text[at] == '%' && digits.size() == 2 &&
+                        std::from_chars(digits.data(), digits.data() + 2, byte, 16).ptr == digits.data() + 2;
+    bytes += escape ? static_cast<char>(byte) : text[at];
+    if (escape) at += 2;
+  }
+  return bytes;
+}
+
+std::string resolved_lines(const std::map<std::size_t, SongId>& songs) {
+  std::string text = "\n";
+  for (const auto& [line, song] : songs) text += fmt::format("#KADENZA-LINE:{},{}\n", line, song.text());
+  return text;
+}
+
+std::string write_m3u(const Playlist& playlist) {
   auto text = fmt::format("#EXTM3U\n#PLAYLIST:{}\n", one_line(playlist.info.name));
   for (const auto& [id, song] : playlist.entries) {
     const auto seconds = std::chrono::round<std::chrono::seconds>(song.properties.duration).count();
@@ -154,4 +177,4 @@ std::string write_m3u(const core::Playlist& playlist) {
   return text;
 }
 
-}  // namespace kadenza::views::listening
+}  // namespace kadenza::core::ingest

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-#include "interface/upload/name_rules.hpp"
+#include "core/ingest/name_rules.hpp"
 
 #include <algorithm>
 #include <array>
 #include <span>
 
-namespace kadenza::interface {
+#include "core/ingest/text.hpp"
+
+namespace kadenza::core::ingest {
 namespace {
 
 constexpr auto kAudioExtensions = std::to_array<std::string_view>(
@@ -27,14 +29,6 @@ bool is_listed(std::span<const std::string_view> list, std::string_view name) {
   return std::ranges::find(list, name) != list.end();
 }
 
-std::string ascii_lower(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return lower;
-}
-
 /// An ellipsis or a decimal point starts a title, not a hidden name.
 bool has_hiding_dot(std::string_view name) {
   return name.starts_with('.') && name.find_first_of(". 0123456789", 1) != 1;
@@ -54,12 +48,12 @@ FileKind file_kind(std::string_view name) {
 }
 
 bool is_hidden_folder(std::string_view name) {
-  return has_hiding_dot(name) || is_listed(kSystemFolders, ascii_lower(name)) ||
+  return has_hiding_dot(name) || is_listed(kSystemFolders, lower_ascii(name)) ||
          is_listed(kExactSystemFolders, name);
 }
 
 std::string lower_extension(std::string_view name) {
-  return ascii_lower(name.substr(std::min(name.rfind('.'), name.size())));
+  return lower_ascii(name.substr(std::min(name.rfind('.'), name.size())));
 }
 
-}  // namespace kadenza::interface
+}  // namespace kadenza::core::ingest

@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -12,7 +13,7 @@
 #include "core/listeners.hpp"
 
 /// The M3U format. Pure.
-namespace kadenza::views::listening {
+namespace kadenza::core::ingest {
 
 /// A path or URL, and what the directives before it say. Texts are in the encoding of the file.
 struct M3uEntry {
@@ -22,7 +23,7 @@ struct M3uEntry {
   std::string artist;
   std::string album;
   std::optional<std::chrono::seconds> duration;
-  std::optional<core::SongId> id;  ///< from an earlier export, or in a URL
+  std::optional<SongId> id;  ///< from an earlier export, or in a URL
 };
 
 struct M3u {
@@ -31,9 +32,15 @@ struct M3u {
 };
 
 /// `text` has line feeds and no byte order mark. kInvalidArgument for other playlist formats, kTooLarge.
-core::Result<M3u> parse_m3u(std::string_view text);
+Result<M3u> parse_m3u(std::string_view text);
+
+/// Lines to append to a playlist, which tell parse_m3u() the songs of the entries on these lines.
+std::string resolved_lines(const std::map<std::size_t, SongId>& songs);
+
+/// "%20" becomes a space; a malformed escape stays.
+std::string percent_decoded(std::string_view text);
 
 /// UTF-8, with paths of the form Artist/Album/01 Title.ext.
-std::string write_m3u(const core::Playlist& playlist);
+std::string write_m3u(const Playlist& playlist);
 
-}  // namespace kadenza::views::listening
+}  // namespace kadenza::core::ingest

@@ -7,7 +7,7 @@
 
 // Pure rules for the entries of an uploaded folder. web/src/upload/names.ts has the same ones, and
 // tests/unit/interface/upload_names.json tests both.
-namespace kadenza::interface {
+namespace kadenza::core::ingest {
 
 enum class FileKind : std::uint8_t {
   kAudio,        ///< sent; the node checks the content
@@ -25,4 +25,4 @@ bool is_hidden_folder(std::string_view name);
 /// In lower case and with the dot; empty if there is none.
 std::string lower_extension(std::string_view name);
 
-}  // namespace kadenza::interface
+}  // namespace kadenza::core::ingest

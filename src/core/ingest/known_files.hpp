@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/file_identity.hpp"
+
+/// Which file became which song (docs/formats/known-files.md). No I/O.
+namespace kadenza::core::ingest {
+
+/// Changes when a file is written, replaced or given other permissions.
+struct FileStamp {
+  std::uint64_t size = 0;
+  std::uint64_t modified_ns = 0, changed_ns = 0;
+
+  friend bool operator==(const FileStamp&, const FileStamp&) = default;
+};
+
+struct KnownFile {
+  FileStamp stamp;
+  std::vector<FileIdentity> songs;  ///< from UploadOutcome::source; one for each track of a CUE image
+  std::chrono::milliseconds duration{0};
+  bool deleted = false;     ///< it has vanished, and is remembered for a move or a restore
+  std::uint32_t shard = 0;  ///< of a replicated list, from 1; not encoded
+
+  friend bool operator==(const KnownFile&, const KnownFile&) = default;
+};
+
+/// Decoding gives none for malformed bytes, and ignores what a newer version has appended.
+std::string encode_known_file(const KnownFile& file);
+std::optional<KnownFile> decode_known_file(std::string_view bytes);
+/// As text for a URL.
+std::string encode_previous_file(const PreviousFile& file);
+std::optional<PreviousFile> decode_previous_file(std::string_view text);
+
+/// Known files by path, which may be any bytes. About 600 bytes a file. One thread.
+class KnownFiles {
+ public:
+  using Files = std::map<std::string, KnownFile, std::less<>>;
+  /// Whether the file at this path is gone. None: it cannot be told, as on a disk that is unplugged.
+  using IsGone = std::function<std::optional<bool>(const std::string& path, const KnownFile& file)>;
+
+  KnownFiles() = default;
+  KnownFiles(KnownFiles&&) = default;
+  KnownFiles& operator=(KnownFiles&&) = default;
+  ~KnownFiles() = default;
+
+  const Files& files() const { return files_; }
+  /// Null if unknown. Valid until the path is changed.
+  const KnownFile* find(std::string_view path) const;
+  /// Without a shard, a file that replaces another stays in that one's.
+  void put(std::string_view path, KnownFile file);
+  void erase(std::string_view path);
+
+  /// For TagOverrides::previous: the file that was at `path`, and the others with this audio.
+  std::vector<PreviousFile> previous(std::string_view path, const Digest& stream,
+                                     const IsGone& is_gone) const;
+  /// The same for a client, which cannot hash the audio: the few others that are most alike. The node
+  /// compares the audio.
+  std::vector<PreviousFile> previous(std::string_view path, std::chrono::milliseconds duration,
+                                     const TagPrint& tags, const IsGone& is_gone) const;
+  /// The paths that became this song. Those that are gone have moved if another path has just become it.
+  std::vector<std::string> paths_of(const SongId& song) const;
+
+ private:
+  using Entry = const Files::value_type*;
+  using Index = std::set<std::pair<std::uint64_t, Entry>>;
+
+  void index(Entry entry, bool add);
+  std::vector<PreviousFile> same_path(std::string_view path) const;
+
+  Files files_;
+  Index by_song_, by_stream_, by_duration_;
+};
+
+}  // namespace kadenza::core::ingest

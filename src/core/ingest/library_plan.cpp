@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "core/ingest/library_plan.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <map>
+#include <string>
+#include <utility>
+
+#include <boost/json/parse.hpp>
+#include <fmt/format.h>
+
+#include "core/amendments.hpp"
+#include "core/identity.hpp"
+#include "core/ingest/text.hpp"
+
+namespace kadenza::core::ingest {
+namespace {
+
+constexpr std::size_t kEditionsMax = 1000, kQualifiedTitlesMax = 16;
+
+std::string manifest_text(const boost::json::object& object, std::string_view name) {
+  const auto* value = object.if_contains(name);
+  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
+}
+
+ManifestEntry manifest_entry(const boost::json::object& song, std::string_view folder) {
+  const auto name = manifest_text(song, "file");
+  ManifestEntry entry{folder.empty() ? name : fmt::format("{}/{}", folder, name),
+                      0,
+                      {},
+                      manifest_text(song, "cover"),
+                      manifest_text(song, "lyrics")};
+  if (const auto* size = song.if_contains("size"); size != nullptr && size->is_int64())
+    entry.size = static_cast<std::uint64_t>(size->get_int64());
+  if (const auto* tags = song.if_contains("tags"); tags != nullptr && tags->is_object()) {
+    for (const TagField& field : tag_fields()) {
+      const auto value = manifest_text(tags->get_object(), field.name);
+      if (value.size() <= kTagTextBytesMax * kTagListMax) field.set(entry.tags, value);
+    }
+  }
+  return entry;
+}
+
+void take_manifest(FolderFile& file, std::vector<ManifestEntry>& entries) {
+  boost::system::error_code malformed;
+  const auto value = boost::json::parse(std::exchange(file.facts.text, {}), malformed);
+  const auto* version = value.is_object() ? value.get_object().if_contains("version") : nullptr;
+  if (version == nullptr || !version->is_int64() || version->get_int64() != 1) {
+    if (!file.facts.error)
+      file.facts.error = {Errc::kInvalidArgument,
+                          "it is not a manifest that this version of Kadenza can read"};
+    return;
+  }
+  const auto* songs = value.get_object().if_contains("songs");
+  if (songs == nullptr || !songs->is_array()) return;
+  for (const auto& song : songs->get_array()) {
+    if (song.is_object()) entries.push_back(manifest_entry(song.get_object(), folder_of(file.path)));
+  }
+}
+
+struct PlannedAlbum {
+  Release release;
+  Tags names;
+  std::vector<PlannedSong*> songs;
+};
+
+/// In the order of their folders.
+std::map<std::pair<std::string, AlbumId>, PlannedAlbum> planned_albums(const Folder& folder,
+                                                                       FolderPlan& plan) {
+  std::map<std::pair<std::string, AlbumId>, PlannedAlbum> albums;
+  for (PlannedSong& song : plan.songs) {
+    auto tags = checked_tags(song.tags);
+    if (!tags || tags->album.empty() || song.error || song.from_manifest) continue;
+    auto& album = albums[{song.album_folder, album_id(tags->listed_artist(), tags->album)}];
+    const FolderFile& file = folder.files[song.file];
+    album.release.add(*tags, {song.duration, file.facts.channels, file.facts.lossless});
+    if (file.song) album.release.songs.insert(*file.song);
+    if (album.songs.empty()) album.names = std::move(*tags);
+    album.songs.push_back(&song);
+  }
+  return albums;
+}
+
+/// Adds the stored albums with these names and qualifiers to `releases`, and returns whether there were any.
+Task<Result<bool>> add_stored_releases(MusicLibrary& library, Tags names, std::vector<std::string> qualifiers,
+                                       std::vector<Release>& releases, Deadline deadline) {
+  LookupRequest lookup;
+  for (auto& qualifier : qualifiers) {
+    names.album_qualifier = std::move(qualifier);
+    lookup.albums.push_back(album_id(names.listed_artist(), names.qualified_album()));
+  }
+  KADENZA_CO_TRY(const auto found, co_await library.lookup(std::move(lookup), deadline));
+  bool any = false;
+  for (const auto& album : found.albums) {
+    if (!album) continue;
+    any = true;
+    const auto detail = co_await library.album(album->id, deadline);
+    if (!detail || detail->songs.empty()) continue;
+    Release& release = releases.emplace_back();
+    for (const Song& song : detail->songs) {
+      const AudioProperties& audio = song.properties;
+      release.add(song.tags, {audio.duration, audio.channels, is_lossless(audio)});
+      release.songs.insert(song.id);
+    }
+  }
+  co_return any;
+}
+
+/// The albums of the library whose ids `album` could get.
+Task<Result<std::vector<Release>>> stored_releases(MusicLibrary& library, const PlannedAlbum& album,
+                                                   Deadline deadline) {
+  std::vector<Release> releases;
+  auto qualifiers = possible_qualifiers(album.release);
+  qualifiers.emplace_back();
+  for (std::size_t edition = 2; edition <= kEditionsMax; ++edition) {
+    qualifiers.push_back(edition_qualifier(edition));
+    KADENZA_CO_TRY(const bool any,
+                   co_await add_stored_releases(library, album.names, qualifiers, releases, deadline));
+    if (!any) break;
+    qualifiers.clear();
+  }
+  co_return releases;
+}
+
+}  // namespace
+
+std::uint64_t text_bytes_max(FileRole role) {
+  return role == FileRole::kManifest ? 4U << 20U : 512U << 10U;
+}
+
+FileFacts text_facts(FileRole role, std::uint64_t size, std::string_view bytes) {
+  FileFacts facts;
+  if (size > text_bytes_max(role)) {
+    facts.error = {Errc::kTooLarge,
+                   fmt::format("it is larger than {} KiB and is ignored", text_bytes_max(role) >> 10U)};
+    return facts;
+  }
+  facts.text = unify_text_file(bytes);
+  facts.legacy_text = !is_utf8(facts.text);
+  if (facts.legacy_text) facts.text = decode_legacy(facts.text, "ISO-8859-1");
+  return facts;
+}
+
+FileFacts audio_facts(Inspection inspection) {
+  FileFacts facts;
+  facts.tags = std::move(inspection.tags);
+  facts.text = std::move(inspection.cue_sheet);
+  facts.legacy_text = inspection.legacy_text;
+  facts.lossless = inspection.lossless;
+  facts.has_cover = inspection.has_cover;
+  facts.duration = inspection.duration;
+  facts.channels = inspection.channels;
+  return facts;
+}
+
+Task<Result<LibraryPlan>> plan_for_library(MusicLibrary& library, Folder folder, std::vector<Release> earlier,
+                                           Deadline deadline) {
+  for (FolderFile& file : folder.files) {
+    if (role_of(file.path) == FileRole::kManifest) take_manifest(file, folder.manifest);
+  }
+  LibraryPlan planned;
+  planned.plan = plan_folder(folder);
+  auto albums = planned_albums(folder, planned.plan);
+  for (auto& entry : albums) {
+    PlannedAlbum& album = entry.second;
+    KADENZA_CO_TRY(auto known, co_await stored_releases(library, album, deadline));
+    known.insert(known.end(), earlier.begin(), earlier.end());
+    std::erase_if(known, [&album](const Release& other) { return other.name != album.release.name; });
+    const Edition edition = choose_edition(album.release, known);
+    for (PlannedSong* song : album.songs) {
+      song->tags.album_qualifier = edition.qualifier;
+      if (edition.is_distinct) song->match = Matching::kExact;
+    }
+    album.release.qualifier = edition.qualifier;
+    earlier.push_back(album.release);
+    planned.releases.push_back(std::move(album.release));
+  }
+  co_return planned;
+}
+
+Task<Result<std::vector<std::optional<Song>>>> predict_stored(MusicLibrary& library, const FolderPlan& plan,
+                                                              Deadline deadline) {
+  std::vector<std::optional<Song>> stored(plan.songs.size());
+  std::map<std::size_t, Tags> open;
+  for (std::size_t i = 0; i < plan.songs.size(); ++i) {
+    if (auto tags = checked_tags(plan.songs[i].tags)) open.emplace(i, std::move(*tags));
+  }
+  for (std::size_t round = 0; round < kQualifiedTitlesMax && !open.empty(); ++round) {
+    LookupRequest lookup;
+    for (const auto& entry : open) {
+      const SongId id = entry.second.song_id();
+      lookup.songs.push_back(id);
+      lookup.songs.push_back(plan.songs[entry.first].known_song.value_or(id));
+    }
+    KADENZA_CO_TRY(const auto found, co_await library.lookup(std::move(lookup), deadline));
+    auto next = found.songs.begin();
+    for (auto entry = open.begin(); entry != open.end(); next += 2) {
+      const PlannedSong& song = plan.songs[entry->first];
+      Tags& tags = entry->second;
+      const auto &named = next[0], &known = next[1];
+      if (song.known_song && known &&
+          !is_other_recording(tags, song.duration, tags, known->properties.duration)) {
+        stored[entry->first] = known;
+      } else if (named && !is_other_recording(tags, song.duration, named->tags, named->properties.duration) &&
+                 !TrackPosition::of(tags).differs_from(TrackPosition::of(named->tags))) {
+        stored[entry->first] = named;
+      }
+      tags.title_qualifier = next_title_qualifier(tags);
+      entry = stored[entry->first] || !named ? open.erase(entry) : std::next(entry);
+    }
+  }
+  co_return stored;
+}
+
+TagOverrides planned_overrides(const PlannedSong& song) {
+  TagOverrides overrides;
+  overrides.fields = planned_values(song);
+  overrides.encoding = song.encoding;
+  overrides.lyrics = song.lyrics;
+  overrides.match = song.match;
+  if (song.from_manifest && !song.cover) overrides.cover.emplace();
+  if (song.from_manifest && !song.lyrics) overrides.lyrics.emplace();
+  return overrides;
+}
+
+}  // namespace kadenza::core::ingest

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string_view>
+#include <vector>
+
+#include "core/ingest/albums.hpp"
+#include "core/ingest/file_roles.hpp"
+#include "core/ingest/folder_plan.hpp"
+#include "core/ingest/media_reader.hpp"
+#include "core/music_library.hpp"
+
+// From the files of a group to the overrides of its uploads, for `kadenza upload` and library folders alike.
+namespace kadenza::core::ingest {
+
+/// A larger CUE sheet, lyrics file or manifest is not read.
+std::uint64_t text_bytes_max(FileRole role);
+/// The facts of such a file of `size` bytes; an error if it is too large. Pure.
+FileFacts text_facts(FileRole role, std::uint64_t size, std::string_view bytes);
+FileFacts audio_facts(Inspection inspection);
+
+struct LibraryPlan {
+  FolderPlan plan;
+  std::vector<Release> releases;
+};
+
+/// plan_folder(), with the manifests among the files applied, and with qualifiers that keep its albums apart
+/// from other releases with their names. `earlier` are the releases of groups that may not be stored yet.
+/// Stores nothing; errors are the library's.
+Task<Result<LibraryPlan>> plan_for_library(MusicLibrary& library, Folder folder, std::vector<Release> earlier,
+                                           Deadline deadline);
+
+/// For each planned song, the stored song that it probably is, judging by names and lengths.
+Task<Result<std::vector<std::optional<Song>>>> predict_stored(MusicLibrary& library, const FolderPlan& plan,
+                                                              Deadline deadline);
+
+/// All but the pictures: read `song.cover` and `song.artist_picture` and pass them through
+/// MediaReader::prepare_cover(). Pure.
+TagOverrides planned_overrides(const PlannedSong& song);
+
+}  // namespace kadenza::core::ingest

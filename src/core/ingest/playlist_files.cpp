@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "core/ingest/playlist_files.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+#include <fmt/format.h>
+#include <unicode/normalizer2.h>
+#include <unicode/unistr.h>
+
+#include "core/ingest/encoding.hpp"
+#include "core/ingest/m3u.hpp"
+#include "core/ingest/name_rules.hpp"
+#include "core/ingest/text.hpp"
+#include "core/sha256.hpp"
+
+namespace kadenza::core::ingest {
+namespace {
+
+/// Rippers leave a playlist in every album. They must not take the last places from the user's own.
+constexpr std::size_t kSyncedPlaylistsMax = kPlaylistsMax - 100;
+
+/// The comment of a synced playlist is its source, and then a hash of the songs that the file had.
+std::string source_mark(const std::string& source) {
+  auto text = utf8_name(source, "");
+  std::ranges::replace_if(
+      text, [](unsigned char c) { return c < ' '; }, ' ');
+  while (text.size() > kCommentBytesMax / 2) text.erase(0, std::min(text.find('/', 1), text.size()));
+  return text + " #";
+}
+
+std::string songs_mark(const std::vector<SongId>& songs) {
+  Sha256 hash;
+  for (const SongId& song : songs) hash.update(song.bytes);
+  return fmt::format(" #{:.8}", hash.finish().text());
+}
+
+std::string playlist_name(const PlaylistFile& file) {
+  auto name = utf8_name(std::string(trim(file.name.empty() ? stem_of(file.source) : file.name)), "");
+  name.resize(std::min(name.size(), kNameBytesMax));
+  while (!is_utf8(name)) name.pop_back();
+  return name.empty() ? "M3U" : name;
+}
+
+std::vector<std::string> spellings_of(std::string_view location) {
+  std::vector<std::string> spellings{std::string(location), percent_decoded(location)};
+  spellings.push_back(utf8_name(spellings.front(), ""));
+  UErrorCode status = U_ZERO_ERROR;
+  for (const auto* form :
+       {icu::Normalizer2::getNFCInstance(status), icu::Normalizer2::getNFDInstance(status)}) {
+    const auto text = icu::UnicodeString::fromUTF8(utf8_name(spellings[1], ""));
+    form->normalize(text, status).toUTF8String(spellings.emplace_back());
+  }
+  return spellings;
+}
+
+}  // namespace
+
+bool is_playlist_name(std::string_view name) {
+  const auto extension = lower_extension(name);
+  return extension == ".m3u" || extension == ".m3u8";
+}
+
+std::vector<std::string> entry_paths(std::string_view playlist, std::string_view location) {
+  for (const std::string_view scheme : {"file://localhost", "file://", "file:"}) {
+    if (lower_ascii(location).starts_with(scheme)) location.remove_prefix(scheme.size());
+  }
+  std::vector<std::string> paths;
+  if (location.contains("://")) return paths;
+  const auto add = [&paths](std::string_view folder, std::string_view rest) {
+    auto path = (std::filesystem::path(folder) / rest).lexically_normal().string();
+    if (std::ranges::find(paths, path) == paths.end()) paths.push_back(std::move(path));
+  };
+  auto spellings = spellings_of(location);
+  spellings.erase(std::ranges::unique(spellings).begin(), spellings.end());
+  const std::string folder = std::string(folder_of(playlist)) + "/";
+  for (std::string& spelling : spellings) {
+    std::ranges::replace(spelling, '\\', '/');
+    add(folder, spelling);
+  }
+  // Written on another machine, or in another place: the end of the path may lead from here or from the
+  // parent folder. A file's name alone says too little.
+  for (const std::string& spelling : spellings) {
+    for (std::string_view rest = spelling; rest.contains('/'); rest.remove_prefix(rest.find('/') + 1)) {
+      if (rest.starts_with('/') || rest.starts_with("../")) continue;
+      add(folder, rest);
+      add(folder + "..", rest);
+    }
+  }
+  return paths;
+}
+
+Task<Result<std::optional<PlaylistInfo>>> find_synced_playlist(Listeners& listeners, Principal who,
+                                                               std::string source, Deadline deadline) {
+  KADENZA_CO_TRY(auto playlists, co_await listeners.playlists(std::move(who), deadline));
+  const auto mark = source_mark(source);
+  for (PlaylistInfo& info : playlists) {
+    if (info.owned && info.comment.starts_with(mark)) co_return std::move(info);
+  }
+  co_return std::nullopt;
+}
+
+Task<Result<SyncedPlaylist>> sync_playlist(Listeners& listeners, Principal who, PlaylistFile file,
+                                           Deadline deadline) {
+  if (!who.receipt.accepts_unreplicated()) who.receipt = Receipt(false);
+  KADENZA_CO_TRY(auto playlists, co_await listeners.playlists(who, deadline));
+  if (who.receipt.stale()) {
+    co_return fail(Errc::kUnavailable,
+                   core::message("personal_data_unavailable",
+                                 "Too few nodes are online to read all of your data. Try again later."));
+  }
+  std::erase_if(playlists, [](const PlaylistInfo& info) { return !info.owned; });
+  const auto source = source_mark(file.source), songs = songs_mark(file.songs), name = playlist_name(file);
+  auto same = std::ranges::find_if(
+      playlists, [&](const PlaylistInfo& info) { return info.comment.starts_with(source); });
+  if (same == playlists.end()) {
+    same = std::ranges::find_if(playlists, [&](const PlaylistInfo& info) {
+      return info.name == name && info.comment.ends_with(songs);
+    });
+  }
+  PlaylistEdit edit;
+  edit.comment = source + songs.substr(2);
+  SyncedPlaylist synced;
+  if (same == playlists.end()) {
+    if (playlists.size() >= kSyncedPlaylistsMax) {
+      co_return fail(
+          Errc::kTooLarge,
+          core::message("playlist_sync_limit",
+                        "it is not imported, because you have {} playlists; remove some or exclude *.m3u",
+                        playlists.size()));
+    }
+    edit.name = name;
+    edit.add = std::move(file.songs);
+    KADENZA_CO_TRY(auto created, co_await listeners.create_playlist(who, std::move(edit), deadline));
+    synced.info = std::move(created.info);
+    synced.change = SyncedPlaylist::Change::kCreated;
+    co_return synced;
+  }
+  synced.info = *same;
+  if (same->comment == edit.comment) co_return synced;
+  if (!same->comment.ends_with(songs)) {
+    edit.replace = std::move(file.songs);
+    synced.change = SyncedPlaylist::Change::kUpdated;
+  }
+  KADENZA_CO_TRY(auto edited, co_await listeners.edit_playlist(who, same->id, std::move(edit), deadline));
+  synced.info = std::move(edited.info);
+  co_return synced;
+}
+
+}  // namespace kadenza::core::ingest

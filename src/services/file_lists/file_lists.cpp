@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/file_lists/file_lists.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <map>
+#include <optional>
+#include <utility>
+
+#include <fmt/format.h>
+
+namespace kadenza::services::file_lists {
+namespace {
+
+using core::Result;
+using core::Task;
+using core::ingest::KnownFile;
+using listeners::Document;
+using listeners::NextStamp;
+using listeners::Store;
+using Fields = std::map<std::string, std::optional<std::string>>;  ///< none: remove it
+
+constexpr std::string_view kFoldersDocument = "library-folders";
+/// Leaves room for entries to grow when their files are retagged.
+constexpr std::size_t kShardBytes = documents::kDocumentBytesMax / 4;
+constexpr std::size_t kEntryOverheadBytes = 32;
+
+Task<Result<void>> write_fields(Store& store, std::string name, Fields fields, core::Deadline deadline) {
+  Store::Change change = [&fields](Document& document, const NextStamp& next) -> Result<void> {
+    for (const auto& [key, value] : fields)
+      value ? document.fields.put(key, *value, next()) : document.fields.remove(key, next());
+    return {};
+  };
+  Store::Fallback fallback;
+  fallback.receipt = core::Receipt(true);
+  KADENZA_CO_TRY_VOID(
+      co_await store.edit_available(std::move(name), std::move(change), std::move(fallback), deadline));
+  co_return Result<void>();
+}
+
+std::string index_name(std::string_view folder_id) {
+  return fmt::format("folder-files/{}", folder_id);
+}
+
+std::size_t entry_bytes(std::string_view path, std::string_view value) {
+  return path.size() + value.size() + kEntryOverheadBytes;
+}
+
+}  // namespace
+
+Task<Result<std::vector<ListedFolder>>> listed_folders(Store& store, core::Deadline deadline) {
+  std::string name(kFoldersDocument);
+  KADENZA_CO_TRY(const auto read, co_await store.read(std::move(name), deadline));
+  if (!read.complete) co_return listeners::unproven();
+  std::vector<ListedFolder> folders;
+  for (const auto& [id, entry] : read.document.fields.entries()) {
+    if (!entry.value) continue;
+    ListedFolder& folder = folders.emplace_back();
+    folder.id = id;
+    std::string_view rest = *entry.value;
+    for (std::string* text : {&folder.node, &folder.owner, &folder.root}) {
+      *text = rest.substr(0, rest.find('\0'));
+      rest.remove_prefix(std::min(text->size() + 1, rest.size()));
+    }
+  }
+  co_return folders;
+}
+
+Task<Result<void>> list_folder(Store& store, ListedFolder folder, core::Deadline deadline) {
+  Fields fields{{folder.id, folder.node + '\0' + folder.owner + '\0' + folder.root}};
+  return write_fields(store, std::string(kFoldersDocument), std::move(fields), deadline);
+}
+
+Task<Result<void>> unlist_folder(Store& store, std::string id, core::Deadline deadline) {
+  Fields fields{{std::move(id), std::nullopt}};
+  return write_fields(store, std::string(kFoldersDocument), std::move(fields), deadline);
+}
+
+std::string FileList::shard_name(std::uint32_t shard) const {
+  return fmt::format("{}/{}", index_name(id_), shard);
+}
+
+Task<Result<bool>> FileList::load(core::Deadline deadline) {
+  KADENZA_CO_TRY(const auto index, co_await store_.read(index_name(id_), deadline));
+  bool complete = index.complete;
+  for (const auto& [key, entry] : index.document.fields.entries()) {
+    std::uint32_t shard = 0;
+    std::from_chars(key.data(), key.data() + key.size(), shard);
+    announced_shards_ = std::max(announced_shards_, shard);
+  }
+  shards_ = std::max(shards_, announced_shards_);
+  for (std::uint32_t shard = 1; shard <= announced_shards_; ++shard) {
+    KADENZA_CO_TRY(const auto read, co_await store_.read(shard_name(shard), deadline));
+    complete = complete && read.complete;
+    take_shard(shard, read.document);
+  }
+  co_return complete;
+}
+
+/// A path is in two shards if it was added after an incomplete load. The later shard has the later entry.
+void FileList::take_shard(std::uint32_t shard, const Document& document) {
+  if (shard == shards_) last_shard_bytes_ = std::max(last_shard_bytes_, document.live_bytes());
+  for (const auto& [path, entry] : document.fields.entries()) {
+    auto file = entry.value ? core::ingest::decode_known_file(*entry.value) : std::nullopt;
+    if (!file || unsaved_.contains({shard, path})) continue;
+    if (const KnownFile* other = known_.find(path); other != nullptr && other->shard != shard) {
+      unsaved_.emplace(std::min(shard, other->shard), path);
+      if (other->shard > shard) continue;
+    }
+    file->shard = shard;
+    known_.put(path, std::move(*file));
+  }
+}
+
+void FileList::put(std::string_view path, KnownFile file) {
+  if (const KnownFile* before = known_.find(path)) {
+    file.shard = before->shard;
+    if (file == *before) return;
+  } else {
+    if (shards_ == 0 || last_shard_bytes_ >= kShardBytes) {
+      ++shards_;
+      last_shard_bytes_ = 0;
+    }
+    file.shard = shards_;
+    last_shard_bytes_ += entry_bytes(path, core::ingest::encode_known_file(file));
+  }
+  unsaved_.emplace(file.shard, path);
+  known_.put(path, std::move(file));
+}
+
+void FileList::erase(std::string_view path) {
+  const KnownFile* file = known_.find(path);
+  if (file == nullptr) return;
+  unsaved_.emplace(file->shard, path);
+  known_.erase(path);
+}
+
+Task<Result<void>> FileList::save(core::Deadline deadline) {
+  while (!unsaved_.empty()) {
+    const std::uint32_t shard = unsaved_.begin()->first;
+    // First the index, so that no shard is written that a reader would not look for.
+    if (shard > announced_shards_) {
+      const std::uint32_t count = shards_;
+      Fields index;
+      index.emplace(std::to_string(count), "");
+      KADENZA_CO_TRY_VOID(co_await write_fields(store_, index_name(id_), std::move(index), deadline));
+      announced_shards_ = count;
+    }
+    Fields fields;
+    while (!unsaved_.empty() && unsaved_.begin()->first == shard) {
+      auto path = std::move(unsaved_.extract(unsaved_.begin()).value().second);
+      const KnownFile* file = known_.find(path);
+      auto& value = fields[std::move(path)];
+      if (file != nullptr && file->shard == shard) value = core::ingest::encode_known_file(*file);
+    }
+    auto written = co_await write_fields(store_, shard_name(shard), fields, deadline);
+    if (written) continue;
+    for (const auto& field : fields) unsaved_.emplace(shard, field.first);
+    co_return written;
+  }
+  co_return Result<void>();
+}
+
+}  // namespace kadenza::services::file_lists

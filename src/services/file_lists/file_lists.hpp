@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "core/ingest/known_files.hpp"
+#include "services/listeners/store.hpp"
+
+/// The known files of library folders, in documents, so that they outlive a folder's node
+/// (docs/formats/known-files.md). Errors are those of listeners::Store, which must outlive all calls. Writes
+/// succeed on a node that is cut off.
+namespace kadenza::services::file_lists {
+
+struct ListedFolder {
+  std::string id;     ///< unique in the cluster, without a slash
+  std::string node;   ///< the name of its node
+  std::string root;   ///< its path there; any bytes
+  std::string owner;  ///< a core::owner_key()
+
+  friend bool operator==(const ListedFolder&, const ListedFolder&) = default;
+};
+
+/// The folders of all nodes. kUnavailable if too few nodes answer to be sure.
+core::Task<core::Result<std::vector<ListedFolder>>> listed_folders(listeners::Store& store,
+                                                                   core::Deadline deadline);
+core::Task<core::Result<void>> list_folder(listeners::Store& store, ListedFolder folder,
+                                           core::Deadline deadline);
+/// Leaves its files alone.
+core::Task<core::Result<void>> unlist_folder(listeners::Store& store, std::string id,
+                                             core::Deadline deadline);
+
+/// The files of one folder by relative path, in memory, with the changes that are not saved yet. A new file
+/// goes to the last shard, so saving an album writes one document. One strand; one load() or save() at a
+/// time, during which the other methods may be called.
+class FileList {
+ public:
+  FileList(listeners::Store& store, std::string folder_id) : store_(store), id_(std::move(folder_id)) {}
+
+  /// Reads all shards; unsaved changes win. False if too few nodes answered, so that files may be missing.
+  core::Task<core::Result<bool>> load(core::Deadline deadline);
+
+  const core::ingest::KnownFiles& known() const { return known_; }
+  /// Only after load(). `file.shard` is ignored.
+  void put(std::string_view path, core::ingest::KnownFile file);
+  void erase(std::string_view path);
+
+  std::size_t unsaved() const { return unsaved_.size(); }
+  /// What fails stays unsaved.
+  core::Task<core::Result<void>> save(core::Deadline deadline);
+
+ private:
+  std::string shard_name(std::uint32_t shard) const;
+  void take_shard(std::uint32_t shard, const listeners::Document& document);
+
+  listeners::Store& store_;
+  const std::string id_;
+  core::ingest::KnownFiles known_;
+  std::set<std::pair<std::uint32_t, std::string>> unsaved_;  ///< shard and path
+  std::uint32_t shards_ = 0, announced_shards_ = 0;
+  std::size_t last_shard_bytes_ = 0;
+};
+
+}  // namespace kadenza::services::file_lists
