@@ -1516,6 +1516,7 @@ components:
         owner: { type: string, description: "The first uploader; empty if only admins may change the song." }
         generation: { type: integer, description: How often the audio was replaced. }
         removed: { type: [string, "null"], format: date-time }
+        missing: { type: boolean, description: "Only sent when true: the song's file was deleted from its library folder, and no node has a copy." }
         corrected: { type: array, items: { type: string }, description: "The fields that users have changed." }
         first_stored: { type: string, format: date-time }
     ArtistLink: { type: object, required: [id, name], properties: { id: { $ref: "#/components/schemas/Id" }, name: { type: string } } }

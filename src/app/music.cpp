@@ -83,6 +83,7 @@ struct Music::Parts {
   std::unique_ptr<MemberBook> members;
   std::unique_ptr<NetworkView> view;
   std::unique_ptr<ClusterHealth> health;
+  std::unique_ptr<services::library::InPlaceSongs> in_place;
 
   std::optional<core::Instant> drained;  ///< since when; used by keep_books() alone
   bool ended = false;                    ///< likewise
@@ -162,6 +163,7 @@ Result<void> Music::Parts::open_member() {
             }
             return quorum_advice(std::move(refusal), *document.view(), member->directory());
           },
+      .is_removed = [&document](const core::NodeId& id) { return document.view()->removed.contains(id); },
       .on_round = [this](unsigned) { return keep_books(); }});
   upkeep = std::make_unique<MemberUpkeep>(
       MemberUpkeep::Parts{*member, document, options.cluster.exchange(), clock, options.blocking});
@@ -209,6 +211,8 @@ void Music::Parts::open_health() {
       ClusterHealth::Parts{options.cluster.document(), options.cluster.peers(), find, options.local.songs(),
                            options.local.rows(), clock, options.io, options.blocking});
   health->serve(options.cluster.handlers());
+  in_place = services::library::make_in_place_songs(member->replicator()->editing(), member->replicator(),
+                                                    [this] { return health->inventories(); });
 }
 
 void Music::Parts::serve_describe() {
@@ -311,6 +315,10 @@ Task<void> Music::stop() {
 
 core::MusicLibrary& Music::library() {
   return *parts_->library;
+}
+
+services::library::InPlaceSongs& Music::in_place() {
+  return *parts_->in_place;
 }
 
 distributed::documents::Copies& Music::document_copies() {

@@ -31,8 +31,9 @@ namespace kadenza::services::accounts {
 class PasswordAccounts;
 }
 namespace kadenza::services::library {
+class InPlaceSongs;
 class LocalLibrary;
-}
+}  // namespace kadenza::services::library
 
 namespace kadenza::app {
 
@@ -69,6 +70,7 @@ class Music {
   core::Task<void> stop();
 
   core::MusicLibrary& library();
+  services::library::InPlaceSongs& in_place();
   core::Network& network();
   /// On any thread.
   core::Task<core::Result<core::LibraryHealth>> check_health();

@@ -46,6 +46,10 @@ void apply_amendment(const Amendment& amendment, Song& song) {
     song.stream = Digest::parse(value);
   } else if (field == kRemovedField && !value.empty()) {
     song.removed = removal_date(amendment);
+  } else if (field == kSourceField && value.starts_with(song.audio.text() + ' ')) {
+    song.source = NodeId::parse(std::string_view(value).substr(value.find(' ') + 1));
+  } else if (field == kMissingField) {
+    song.missing = value == song.audio.text();
   }
 }
 
@@ -148,6 +152,19 @@ Amendment next_amendment(const Song& song, std::string_view field, std::string v
   const auto* current = find_amendment(song, field);
   return {std::string(field), TrackPosition::of(as_stored(song).tags),
           next_stamp(now, current != nullptr ? current->stamp : 0), std::move(value)};
+}
+
+Song with_source(const Song& row, const std::optional<NodeId>& source) {
+  const auto* current = find_amendment(row, kSourceField);
+  const Amendment amendment{std::string(kSourceField), TrackPosition::of(as_stored(row).tags),
+                            current != nullptr ? current->stamp + 1 : 1,
+                            row.audio.text() + ' ' + (source ? source->text() : "")};
+  return amended(row, std::span(&amendment, 1));
+}
+
+Song with_missing(const Song& row, bool missing, WallTime now) {
+  const auto amendment = next_amendment(row, kMissingField, missing ? row.audio.text() : "", now);
+  return amended(row, std::span(&amendment, 1));
 }
 
 bool have_same_audio(const Song& a, const Song& b) {

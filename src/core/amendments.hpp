@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -63,6 +64,8 @@ inline constexpr std::string_view kRemovedField = "removed";  ///< the date in m
 inline constexpr std::string_view kExpiredField = "expired";  ///< the retention_of() that has ended
 inline constexpr std::string_view kAsReadField = "as_read";   ///< TagPrint of the last retag, in base32
 inline constexpr std::string_view kParserField = "parser";  ///< its stamp is the version of the last re-read
+inline constexpr std::string_view kSourceField = "source";  ///< "AUDIO NODE", or "AUDIO " for none
+inline constexpr std::string_view kMissingField = "missing";  ///< the audio that has no copy; empty = found
 inline constexpr std::string_view kPreviousAudioField =
     "previous_audio";  ///< "DIGEST SIZE [STAMP]" before a replacement
 
@@ -91,6 +94,10 @@ Song amended(const Song& song, std::span<const Amendment> more);
 std::uint64_t next_stamp(WallTime now, std::uint64_t replaced);
 /// An amendment without origin that overrides the song's value of this field.
 Amendment next_amendment(const Song& song, std::string_view field, std::string value, WallTime now);
+
+/// The row with another source for its current audio. Not a user's amendment, so it gets no sidecar.
+Song with_source(const Song& row, const std::optional<NodeId>& source);
+Song with_missing(const Song& row, bool missing, WallTime now);
 
 /// Whether the files are equal, or differ in their tags alone.
 bool have_same_audio(const Song& a, const Song& b);

@@ -37,6 +37,8 @@ std::set<SongId> attachments_of(const Song& row) {
 }
 
 bool retains_audio(const Song& loser, const Song& winner) {
+  // A file that was retagged in a library folder: the old one would be a second copy of the same sound.
+  if (winner.source && have_same_audio(loser, winner)) return false;
   return loser.audio != winner.audio && (winner.generation > 0 || winner.stamp > 0);
 }
 

@@ -44,6 +44,10 @@ core::Task<core::Result<v1::InventoryReply>> ClusterHealth::serve_inventory(v1::
   const auto last = first + std::min(kFingerprintsPerPage, own->copies.end() - first);
   v1::InventoryReply reply;
   reply.mutable_fingerprints()->Add(first, last);
+  for (auto copy = first; copy != last; ++copy) {
+    if (std::ranges::binary_search(own->in_place, *copy)) reply.add_in_place(*copy);
+    if (std::ranges::binary_search(own->offline, *copy)) reply.add_offline(*copy);
+  }
   reply.set_more(last != own->copies.end());
   reply.set_listed(own->node.counted);
   reply.set_disk_state(static_cast<std::uint32_t>(own->node.disk->state));
@@ -70,6 +74,8 @@ core::Task<core::Result<ClusterHealth::NodeInventory>> ClusterHealth::fetch_inve
     found.node.disk = core::DiskStatus{static_cast<core::DiskState>(page.disk_state()), page.free_bytes()};
     found.node.counted = page.listed();
     found.copies.insert(found.copies.end(), page.fingerprints().begin(), page.fingerprints().end());
+    found.in_place.insert(found.in_place.end(), page.in_place().begin(), page.in_place().end());
+    found.offline.insert(found.offline.end(), page.offline().begin(), page.offline().end());
   }
   if (!found.node.counted) found.copies.clear();
   co_return found;
@@ -115,6 +121,11 @@ core::Task<std::vector<ClusterHealth::NodeInventory>> ClusterHealth::list_member
   }
   std::ranges::sort(all, {}, [](const NodeInventory& one) -> const std::string& { return one.node.name; });
   co_return all;
+}
+
+core::Task<std::vector<ClusterHealth::NodeInventory>> ClusterHealth::inventories() {
+  auto on_strand = [this] { return list_members(); };
+  co_return co_await core::await_on(boost::asio::make_strand(parts_.executor), std::move(on_strand));
 }
 
 core::Task<core::Result<core::LibraryHealth>> ClusterHealth::check() {

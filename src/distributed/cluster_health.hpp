@@ -40,6 +40,8 @@ class ClusterHealth {
   void serve(peers::Handlers& handlers);
   /// A member that does not answer is part of the result, not an error.
   core::Task<core::Result<core::LibraryHealth>> check();
+  /// What each member holds, this one included.
+  core::Task<std::vector<services::library::NodeInventory>> inventories();
 
  private:
   using NodeInventory = services::library::NodeInventory;

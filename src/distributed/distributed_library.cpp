@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "distributed/distributed_library.hpp"
 
+#include <algorithm>
+#include <chrono>
+
 #include "core/attachments.hpp"
 #include "distributed/replication/replicated_upload.hpp"
 #include "distributed/replication/replicator.hpp"
@@ -18,6 +21,7 @@ using core::Result;
 using core::Task;
 
 constexpr std::uint64_t kAttachmentBytesMax = 32 << 20;
+constexpr auto kPreviousVersionTimeout = std::chrono::seconds(2);
 
 DistributedLibrary::DistributedLibrary(services::library::LocalLibrary& local,
                                        std::shared_ptr<replication::Replicator> replicator,
@@ -48,8 +52,23 @@ Task<Result<core::Song>> DistributedLibrary::find_uploaded(core::Digest audio, c
   co_return song;
 }
 
+Task<core::Song> DistributedLibrary::playable_version(core::Song row, core::Deadline deadline) {
+  auto record = co_await local_.songs().record(row.id);
+  if (!record) {
+    const auto by = std::min<core::Deadline>(deadline, remote_->clock().now() + kPreviousVersionTimeout);
+    record = co_await remote_->record(row.id, by);
+  }
+  if (record && core::have_same_audio((*record)->song, row)) {
+    row.audio = (*record)->song.audio;
+    row.size = (*record)->song.size;
+  }
+  co_return row;
+}
+
 Task<Result<core::Song>> DistributedLibrary::song(core::SongId id, core::Deadline deadline) {
   auto row = co_await local_.song(id, deadline);
+  if (row && row->generation > 0 && replicator_->is_source_away(*row))
+    co_return co_await playable_version(std::move(*row), deadline);
   if (row || row.error().code != Errc::kNotFound) co_return row;
   const auto editing = replicator_->editing();
   KADENZA_CO_TRY(const auto known, co_await services::library::find_row(*editing, id));
@@ -74,6 +93,7 @@ Task<Result<std::unique_ptr<core::AudioStream>>> DistributedLibrary::open(core::
   if (remote || remote.error().code != Errc::kNotFound) co_return remote;
   const auto known = co_await local_.song(id, deadline);
   if (!known) co_return remote;
+  if (known->missing) co_return std::unexpected(services::library::missing_song_error());
   // Its holders may have come back a moment ago, as after a partition.
   co_await remote_->look_around(id, deadline);
   remote = co_await remote_->open(id, audio, range, deadline);

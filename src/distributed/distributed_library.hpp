@@ -63,6 +63,8 @@ class DistributedLibrary final : public core::MusicLibrary {
   core::SongEditor* editor() override { return &editor_; }
 
  private:
+  /// The row, or its version from before a retag if that is what the replicas have.
+  core::Task<core::Song> playable_version(core::Song row, core::Deadline deadline);
   core::Task<core::Result<std::vector<std::uint8_t>>> read_attachment(core::Digest content,
                                                                       core::Deadline deadline);
   core::Task<core::Result<core::Image>> read_cover(core::Song song, core::Digest cover,

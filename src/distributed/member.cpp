@@ -70,9 +70,11 @@ Member::Member(Parts parts)
                                              [this](core::Song song, core::Deadline deadline) {
                                                return catalogue_->announce(std::move(song), deadline);
                                              },
-                                         .quorum_advice = parts_.quorum_advice})),
-      remote_songs_(std::make_shared<streaming::RemoteSongs>(streaming::RemoteSongs::Parts{
-          *directory_, replicas_, parts_.clock, parts_.timers, parts_.cache, parts_.blocking, settings_})),
+                                         .quorum_advice = parts_.quorum_advice,
+                                         .is_removed = parts_.is_removed})),
+      remote_songs_(std::make_shared<streaming::RemoteSongs>(
+          streaming::RemoteSongs::Parts{*directory_, replicas_, parts_.clock, parts_.timers, parts_.cache,
+                                        parts_.blocking, settings_, &parts_.rows, parts_.is_removed})),
       further_copies_({.directory = *directory_,
                        .peers = peers_,
                        .songs = parts_.songs,
@@ -93,7 +95,9 @@ Member::Member(Parts parts)
                .random = repair_random_,
                .executor = parts_.executor,
                .settings = repair_settings_,
-               .options = parts_.repair}),
+               .options = parts_.repair,
+               .rows = &parts_.rows,
+               .grace = parts_.grace}),
       copies_({parts_.documents, parts_.clock, parts_.settings.partition_bits}),
       document_random_(parts_.random.next()),
       document_repair_({.directory = *directory_,

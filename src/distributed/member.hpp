@@ -69,6 +69,8 @@ class Member {
     std::function<std::size_t()> enrolled;  ///< members that count towards quorums
     /// Returns the error of an upload with what to do about too few online nodes. May be empty.
     std::function<core::Message(core::Message refusal)> quorum_advice = {};
+    /// Whether a node has been removed from the cluster. May be empty.
+    std::function<bool(const core::NodeId&)> is_removed = {};
     /// Runs after each look at the members, about once a second, counted from 0; none: nothing more is done.
     std::function<core::Task<void>(unsigned round)> on_round;
   };

@@ -68,6 +68,7 @@ void write_tags(JsonWriter& json, const core::Song& song) {
 void write_corrections(JsonWriter& json, const core::Song& song) {
   json.member("owner", core::owner_name(song.owner)).member("generation", song.generation).key("removed");
   song.removed ? json.value(rfc3339(*song.removed)) : json.null();
+  if (song.missing) json.member("missing", true);
   json.key("corrected").begin_array();
   for (const auto& amendment : core::amendments_of(song)) {
     const auto& field = amendment.field;

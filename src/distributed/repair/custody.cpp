@@ -64,9 +64,17 @@ v1::Keeping Custody::answer(const HeldCopy& song, const core::NodeId& source) {
   const bool here = ours && ours->version == song.version;
   const auto disk = parts_.songs.disk().state;
   if (here ? !core::is_readable(disk) : !core::is_writable(disk)) return v1::NO_ROOM;
+  using Kind = ReferencedCopies::Kind;
+  const auto kind = here ? parts_.referenced.kind(song.version.id) : Kind::kStored;
+  if (kind == Kind::kPending) return v1::COMING;
+  // A file in a library folder may be deleted at any time, so it is never the one copy.
+  if (kind != Kind::kStored && parts_.settings.replicas() == 1) return v1::NO_ROOM;
+  // Not NO_ROOM, which would have the song copied in its place before the grace period ends.
+  if (kind == Kind::kUnavailable || kind == Kind::kUncounted) return v1::NOT_A_HOLDER;
   // Who gives songs away promises none of them: whoever holds them in its place would wait for it.
-  if (here ? holds_too_much() : !has_room_for(song.bytes)) return v1::NO_ROOM;
-  if (here && parts_.promises.promise(song.version)) return v1::PROMISED;
+  if (here ? kind == Kind::kStored && holds_too_much() : !has_room_for(song.bytes)) return v1::NO_ROOM;
+  if (here && parts_.promises.promise(song.version))
+    return kind == Kind::kStored ? v1::PROMISED : v1::PROMISED_IN_PLACE;
   const std::lock_guard lock(mutex_);
   if (pending_.size() < kPendingMax) pending_.try_emplace(song.version.id, Errand{song, source, false});
   return v1::COMING;
@@ -98,7 +106,11 @@ core::Task<void> Custody::run() {
 
 std::optional<Custody::Errand> Custody::next_errand() {
   const std::lock_guard lock(mutex_);
-  const auto next = std::ranges::find_if(pending_, [](const auto& named) { return !named.second.begun; });
+  // Each replica starts elsewhere, so that they can fetch most songs from each other.
+  const auto waits = [](const auto& named) { return !named.second.begun; };
+  auto next = std::find_if(pending_.lower_bound(core::SongId{parts_.directory.self().id.bytes}),
+                           pending_.end(), waits);
+  if (next == pending_.end()) next = std::ranges::find_if(pending_, waits);
   if (next == pending_.end()) return std::nullopt;
   next->second.begun = true;
   return next->second;

@@ -20,6 +20,7 @@
 #include "distributed/repair/held_copies.hpp"
 #include "distributed/repair/pace.hpp"
 #include "distributed/repair/promises.hpp"
+#include "distributed/repair/referenced_copies.hpp"
 #include "repair.pb.h"
 #include "services/library/song_store.hpp"
 
@@ -36,6 +37,7 @@ class Custody {
   struct Parts {
     placement::Directory& directory;
     const HeldCopies& held;
+    const ReferencedCopies& referenced;
     Promises& promises;
     services::library::SongStore& songs;
     Pace& pace;

@@ -38,11 +38,35 @@ core::Task<Result<std::uint64_t>> Fetcher::fetch(HeldCopy wanted, kademlia::Cont
     const bool adopted = co_await parts_.songs.adopt(record);
     if (adopted) co_return std::uint64_t{0};
   }
-  std::vector<kademlia::Contact> sources{source};
+  auto sources = co_await sources_of(record.song, source);
   const auto stored = co_await parts_.holder.store(record, std::move(sources), OnConflict::kMerge,
                                                    parts_.clock.now() + kStartTimeout, parts_.replicas);
   if (!stored) co_return std::unexpected(stored.error());
   co_return stored->added ? record.song.size : 0;
+}
+
+core::Task<Result<std::uint64_t>> Fetcher::fetch_beside_reference(HeldCopy wanted, kademlia::Contact source) {
+  KADENZA_CO_TRY(const auto ours, co_await parts_.songs.record(wanted.version.id));
+  if (held_song(ours->song).version != wanted.version) co_return co_await fetch(wanted, source);
+  auto sources = co_await sources_of(ours->song, source);
+  KADENZA_CO_TRY_VOID(co_await parts_.holder.mend(*ours, std::move(sources),
+                                                  parts_.clock.now() + kStartTimeout, parts_.replicas));
+  co_return ours->song.size;
+}
+
+core::Task<std::vector<kademlia::Contact>> Fetcher::sources_of(core::Song song, kademlia::Contact source) {
+  std::vector<kademlia::Contact> sources;
+  if (song.source == source.id) {
+    const auto partition = placement::partition_of(song.id, parts_.settings.partition_bits);
+    auto order = co_await parts_.directory.order(partition, parts_.clock.now() + kRecordTime);
+    order.resize(std::min<std::size_t>(order.size(), parts_.settings.replicas()));
+    for (const auto& replica : order) {
+      if (!replica.self && !replica.silent && replica.contact.id != source.id)
+        sources.push_back(replica.contact);
+    }
+  }
+  sources.push_back(source);
+  co_return sources;
 }
 
 core::Task<Result<void>> Fetcher::mend(core::SongId id) {

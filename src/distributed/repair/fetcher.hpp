@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <vector>
 
 #include "core/clock.hpp"
 #include "core/error.hpp"
@@ -36,10 +37,16 @@ class Fetcher {
   /// The bytes that were copied: 0 when what is here stays.
   core::Task<core::Result<std::uint64_t>> fetch(HeldCopy wanted, kademlia::Contact source);
 
+  /// The same for a song of which this node has only a reference that does not count.
+  core::Task<core::Result<std::uint64_t>> fetch_beside_reference(HeldCopy wanted, kademlia::Contact source);
+
   /// Replaces what the disk lost of a held song, from any other holder. kNotFound: it is not held here.
   core::Task<core::Result<void>> mend(core::SongId id);
 
  private:
+  /// `source`, after the other replicas if it has the song in a library folder.
+  core::Task<std::vector<kademlia::Contact>> sources_of(core::Song song, kademlia::Contact source);
+
   const Parts parts_;
 };
 

@@ -35,8 +35,17 @@ std::size_t HandOver::promises_for(const core::SongId& id) const {
   const auto found = answers_.find(id);
   if (found == answers_.end()) return 0;
   const auto until = parts_.clock.now() + margin();
-  return static_cast<std::size_t>(std::ranges::count_if(
-      found->second.promised_until, [until](const auto& promise) { return promise.second > until; }));
+  std::size_t stored = 0;
+  bool in_place = false;
+  for (const auto& [node, end] : found->second.promised_until) {
+    if (end <= until) continue;
+    if (found->second.in_place.contains(node)) {
+      in_place = true;
+    } else {
+      ++stored;
+    }
+  }
+  return stored + (in_place ? 1 : 0);
 }
 
 bool HandOver::is_safe(const core::SongId& id) const {
@@ -164,9 +173,12 @@ bool HandOver::note(const HeldCopy& song, const core::NodeId& node, v1::Keeping 
   const auto found = answers_.find(song.version.id);
   if (found == answers_.end()) return false;
   auto& answers = found->second;
-  if (answer == v1::PROMISED) answers.promised_until[node] = promised_until;
+  const bool leased = answer == v1::PROMISED || answer == v1::PROMISED_IN_PLACE;
+  if (leased) answers.promised_until[node] = promised_until;
+  if (answer == v1::PROMISED) answers.in_place.erase(node);
+  if (answer == v1::PROMISED_IN_PLACE) answers.in_place.insert(node);
   if (answer == v1::NO_ROOM) answers.no_room_until[node] = parts_.clock.now() + no_room_time();
-  return answer == v1::COMING || answer == v1::NO_ROOM || answer == v1::PROMISED;
+  return answer == v1::COMING || answer == v1::NO_ROOM || leased;
 }
 
 core::Task<void> HandOver::let_go(const std::vector<Offer>& offers) {

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <map>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -60,7 +61,8 @@ class HandOver {
   /// Drops those of them that R others have promised to keep, unless this node has promised so, too.
   core::Task<void> let_go(const std::vector<Offer>& offers);
 
-  /// How many others have promised to keep it, for a while from now, and answered since.
+  /// How many others have promised to keep it, for a while from now, and answered since. Files in library
+  /// folders count as one, because they may be one file on a shared mount.
   std::size_t promises_for(const core::SongId& id) const;
   bool is_safe(const core::SongId& id) const;
   /// Fewer than R others can take it, as far as was asked: they have no room, or there are too few of them.
@@ -74,6 +76,7 @@ class HandOver {
     RowVersion version;
     std::map<core::NodeId, core::Instant> promised_until;
     std::map<core::NodeId, core::Instant> no_room_until;
+    std::set<core::NodeId> in_place = {};  ///< whose lease is of a file in a library folder
     bool homeless = false;
   };
   struct Recipient {

@@ -18,13 +18,14 @@ bool Retention::retains(const placement::Order& order, const core::NodeId& self)
   return duty_of(order, settings_, others).keeps(self);
 }
 
-void Retention::note_confirmed(const core::SongId& song, const Duty& duty) {
-  confirmed_[song] = {duty.keepers, clock_.now() + recheck_};
+void Retention::note_confirmed(const RowVersion& song, const Duty& duty) {
+  confirmed_[song.id] = {duty.keepers, clock_.now() + recheck_, song.version};
 }
 
-bool Retention::is_confirmed(const core::SongId& song, const Duty& duty) const {
-  const auto found = confirmed_.find(song);
-  return found != confirmed_.end() && found->second.by == duty.keepers;
+bool Retention::is_confirmed(const RowVersion& song, const Duty& duty) const {
+  const auto found = confirmed_.find(song.id);
+  return found != confirmed_.end() && found->second.by == duty.keepers &&
+         found->second.version == song.version;
 }
 
 }  // namespace kadenza::distributed::repair

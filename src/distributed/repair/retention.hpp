@@ -10,6 +10,7 @@
 #include "core/ids.hpp"
 #include "distributed/cluster/settings.hpp"
 #include "distributed/placement/directory.hpp"
+#include "distributed/repair/branch.hpp"
 #include "distributed/repair/duties.hpp"
 
 namespace kadenza::distributed::repair {
@@ -34,13 +35,14 @@ class Retention {
   bool retains(const placement::Order& order, const core::NodeId& self) const;
 
   /// The replicas have confirmed that they have the song. That makes them read it, so it is not asked daily.
-  void note_confirmed(const core::SongId& song, const Duty& duty);
-  bool is_confirmed(const core::SongId& song, const Duty& duty) const;
+  void note_confirmed(const RowVersion& song, const Duty& duty);
+  bool is_confirmed(const RowVersion& song, const Duty& duty) const;
 
  private:
   struct Confirmation {
     std::vector<core::NodeId> by;
     core::Instant until;
+    std::uint64_t version = 0;
   };
 
   const Options options_;

@@ -8,6 +8,7 @@
 #include "distributed/messages/song_message.hpp"
 #include "distributed/repair/methods.hpp"
 #include "distributed/repair/repair_messages.hpp"
+#include "services/library/file_references.hpp"
 
 namespace kadenza::distributed::repair {
 namespace {
@@ -31,6 +32,13 @@ core::Task<void> SongHandoff::delete_copy(HeldCopy copy) {
   const auto& id = copy.version.id;
   const auto record = co_await parts_.songs.record(id);
   if (!record || held_song((*record)->song).version != copy.version) co_return;
+  if (auto* references = parts_.songs.references();
+      references != nullptr &&
+      references->state((*record)->song.audio) != services::blobs::ReferenceState::kNone) {
+    const auto released = co_await references->release((*record)->song.audio);  // the reference stays
+    if (released) parts_.book.write([](auto& state) { ++state.handed_over; });
+    co_return;
+  }
   parts_.held.erase(copy.version);  // before: what is stored again meanwhile is noted after it
   const auto removed = co_await parts_.songs.remove(id, (*record)->song.audio);
   if (removed) {

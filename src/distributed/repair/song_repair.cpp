@@ -2,6 +2,7 @@
 #include "distributed/repair/song_repair.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include <boost/asio/strand.hpp>
@@ -29,6 +30,12 @@ constexpr auto kPostponed = std::chrono::seconds(30);
 /// Of the capacity.
 constexpr std::uint64_t kRetainUpToPercent = 80;
 constexpr std::size_t kPostponedMax = 10'000;
+/// Copies from one node begin for so long in a round. Over a slow link, kSongsPerRound would take a day.
+constexpr auto kCopyingPerRound = std::chrono::minutes(1);
+/// Files of library folders are offered a window at a time, 48 KiB a replica, so that the offers do not fill
+/// the uplink. It moves on after some rounds even if they are not confirmed.
+constexpr std::size_t kBackupWindow = 1024;
+constexpr unsigned kRoundsPerBackupWindow = 4;
 
 std::function<core::Duration()> served_by(const replication::Holder& holder) {
   return [&holder] { return holder.served(); };
@@ -52,8 +59,10 @@ SongRepair::SongRepair(Parts parts)
       scrubber_({parts_.songs, held_, scrubbing_, book_, parts_.clock, parts_.timers, parts_.random,
                  parts_.options.scrub_every}),
       promises_(parts_.clock, parts_.options.schedule.promise),
-      custody_({parts_.directory, held_, promises_, parts_.songs, reading_, parts_.clock, parts_.timers,
-                parts_.settings,
+      referenced_({parts_.songs.references(), parts_.rows, parts_.directory, held_, promises_, parts_.clock,
+                   parts_.grace}),
+      custody_({parts_.directory, held_, referenced_, promises_, parts_.songs, reading_, parts_.clock,
+                parts_.timers, parts_.settings,
                 [this](kademlia::Contact source, HeldCopy song) -> core::Task<void> {
                   (void)co_await copy(source, song);
                 }}),
@@ -82,6 +91,7 @@ void SongRepair::add_methods(peers::Handlers& handlers) {
 void SongRepair::start() {
   parts_.songs.watch({.stored =
                           [this](const core::Song& song) {
+                            referenced_.note(song);
                             held_.put(song);
                             promises_.stored(held_song(song).version);
                             occasions_.note_write();
@@ -91,8 +101,18 @@ void SongRepair::start() {
                             promises_.doubted(id);
                             mender_.note(id);
                           },
-                      .removed = [this](const core::Song& song) { held_.erase(held_song(song).version); },
-                      .disk_changed = [this] { occasions_.request_round(); }});
+                      .removed =
+                          [this](const core::Song& song) {
+                            if (referenced_.note_removed(song)) occasions_.note_write();
+                            held_.erase(held_song(song).version);
+                          },
+                      .disk_changed = [this] { occasions_.request_round(); },
+                      .referenced =
+                          [this](const core::Song& song) {
+                            referenced_.note(song);
+                            occasions_.note_write();
+                          },
+                      .references_changed = [this] { occasions_.note_write(); }});
   background_.spawn([this] { return run(); });
   background_.spawn([this] { return mender_.run(); });
   background_.spawn([this] { return custody_.run(); });
@@ -133,7 +153,10 @@ core::Task<void> SongRepair::load() {
       co_await parts_.timers.sleep_until(parts_.clock.now() + kPostponed);
       continue;
     }
-    for (const auto& song : *page) held_.put_if_absent(song);
+    for (const auto& song : *page) {
+      if (!held_.find(song.id)) referenced_.note(song);
+      held_.put_if_absent(song);
+    }
     if (page->size() < kSongsPerPage) co_return;
     after = page->back().id;
   }
@@ -156,10 +179,11 @@ core::Task<void> SongRepair::run() {
 }
 
 core::Task<SongRepair::Round> SongRepair::compare_with(std::vector<kademlia::Contact> others) {
+  const bool lost_reference = co_await referenced_.refresh();
   co_await duties_.renew(held_.partitions(), parts_.clock.now() + kOrderTime);
   Round round;
   const auto disk = parts_.songs.disk().state;
-  if (std::exchange(disk_readable_, core::is_readable(disk)) != core::is_readable(disk))
+  if (std::exchange(disk_readable_, core::is_readable(disk)) != core::is_readable(disk) || lost_reference)
     co_await announce_disk_change(others);
   if (parts_.directory.is_leaving() || !core::is_readable(disk)) co_return round;
   for (const auto& other : others) co_await compare_with(other, round);
@@ -223,8 +247,17 @@ core::Task<SongRepair::Wanted> SongRepair::own(std::vector<HeldCopy> missing) {
 }
 
 core::Task<void> SongRepair::fetch_all(kademlia::Contact source, Wanted& wanted, Round& round) {
-  const std::function<core::Task<bool>()> step = [this, source, &wanted, &round]() -> core::Task<bool> {
+  // Each replica starts elsewhere, so that they can fetch most songs from each other.
+  const auto start = wanted.size() * parts_.directory.self().id.bytes.back() / 256;
+  std::ranges::rotate(wanted, wanted.begin() + static_cast<std::ptrdiff_t>(start));
+  const auto until = parts_.clock.now() + kCopyingPerRound;
+  const std::function<core::Task<bool>()> step = [this, source, until, &wanted,
+                                                  &round]() -> core::Task<bool> {
     if (wanted.empty()) co_return false;
+    if (parts_.clock.now() > until) {
+      round.more = true;
+      co_return false;
+    }
     const auto song = wanted.front();
     wanted.pop_front();
     co_await fetch_one(source, song, round);
@@ -243,7 +276,12 @@ core::Task<void> SongRepair::fetch_one(kademlia::Contact source, HeldCopy wanted
 /// How many bytes were copied.
 core::Task<std::uint64_t> SongRepair::copy(kademlia::Contact source, HeldCopy wanted) {
   if (core::planted(core::PlantedBug::kNoRepair)) co_return 0;
-  const auto copied = co_await fetcher_.fetch(wanted, source);
+  const auto& id = wanted.version.id;
+  const bool beside = referenced_.kind(id) == ReferencedCopies::Kind::kUncounted;
+  if (beside && !copying_beside_.insert(id).second) co_return 0;
+  auto fetching = beside ? fetcher_.fetch_beside_reference(wanted, source) : fetcher_.fetch(wanted, source);
+  const auto copied = co_await std::move(fetching);
+  if (beside) copying_beside_.erase(id);
   if (!copied || *copied == 0) {
     if (postponed_.size() >= kPostponedMax) postponed_.clear();
     postponed_[wanted.version.id] = parts_.clock.now() + kPostponed;
@@ -268,21 +306,70 @@ core::Task<bool> SongRepair::hand_over(const Round& round) {
   const bool leaving = parts_.directory.is_leaving();
   if (leaving) co_await handoff_source_.announce_leaving();
   auto here_too_many = surplus();
+  auto offers = lacking(round);
+  std::vector<Offer> backups;
+  if (!leaving) backups = co_await take_in_place(here_too_many, offers);
   const auto surplus_songs = here_too_many.size();
   const auto unconfirmed = co_await take_retained(here_too_many);
-  auto offers = lacking(round);
   offers.insert(offers.end(), unconfirmed.begin(), unconfirmed.end());
   offers.insert(offers.end(), here_too_many.begin(), here_too_many.end());
+  const bool only_backups = offers.empty();
+  offers.insert(offers.end(), backups.begin(), backups.end());
   std::ranges::sort(offers, {}, [](const Offer& offer) { return offer.song.version.id; });
   const bool moves = co_await hand_over_.offer(offers);
   if (!leaving && core::is_writable(parts_.songs.disk().state)) co_await hand_over_.let_go(here_too_many);
   const auto duties = duties_.current();
   for (const auto& offer : unconfirmed) {
     const auto& id = offer.song.version.id;
-    if (hand_over_.is_safe(id)) retention_.note_confirmed(id, duty_in(*duties, id));
+    if (hand_over_.is_safe(id)) retention_.note_confirmed(offer.song.version, duty_in(*duties, id));
   }
   note_handed_over(here_too_many, surplus_songs - here_too_many.size());
-  co_return moves;
+  // A backup may take days. Rounds follow each other quickly only while it advances as quickly.
+  const bool confirmed = co_await confirm_backups(backups);
+  co_return only_backups ? confirmed : moves;
+}
+
+core::Task<Duty> SongRepair::backup_duty(const Offer& offer) {
+  const auto partition = placement::partition_of(offer.song.version.id, parts_.settings.partition_bits);
+  if (!offer.no_room_here) co_return duties_.current()->at(partition.key);
+  const auto order = co_await parts_.directory.order(partition, parts_.clock.now() + kOrderTime);
+  co_return duty_of(order, parts_.settings, {parts_.directory.self().id});
+}
+
+core::Task<std::vector<Offer>> SongRepair::take_in_place(std::vector<Offer>& surplus,
+                                                         std::vector<Offer>& lacking) {
+  std::vector<Offer> due;
+  const auto id_of = [](const Offer& offer) { return offer.song.version.id; };
+  for (auto* offers : {&surplus, &lacking}) {
+    const auto in_place = std::ranges::stable_partition(
+        *offers, [this](const Offer& offer) { return !referenced_.is_in_place(offer.song.version.id); });
+    for (auto& offer : in_place) {
+      if (referenced_.kind(id_of(offer)) != ReferencedCopies::Kind::kCounted) continue;
+      const auto duty = co_await backup_duty(offer);
+      const bool confirmed = offers == &surplus && retention_.is_confirmed(offer.song.version, duty);
+      if (!confirmed && !duty.keepers.empty()) due.push_back(std::move(offer));
+    }
+    offers->erase(in_place.begin(), in_place.end());
+  }
+  if (due.size() <= kBackupWindow) co_return due;
+  std::ranges::sort(due, {}, id_of);
+  std::ranges::rotate(due, std::ranges::lower_bound(due, backup_from_, {}, id_of));
+  if (++backup_rounds_ % kRoundsPerBackupWindow == 0) backup_from_ = id_of(due[kBackupWindow]);
+  due.resize(kBackupWindow);
+  co_return due;
+}
+
+core::Task<bool> SongRepair::confirm_backups(const std::vector<Offer>& offers) {
+  bool any = false;
+  for (const auto& offer : offers) {
+    const auto& id = offer.song.version.id;
+    const auto duty = co_await backup_duty(offer);
+    const auto wanted = std::min<std::size_t>(duty.keepers.size(), parts_.settings.replicas());
+    if (duty.keeps(parts_.directory.self().id) || hand_over_.promises_for(id) < wanted) continue;
+    retention_.note_confirmed(offer.song.version, duty);
+    any = true;
+  }
+  co_return any;
 }
 
 const Duty& SongRepair::duty_in(const Duties::Map& duties, const core::SongId& id) const {
@@ -302,7 +389,7 @@ core::Task<std::vector<Offer>> SongRepair::take_retained(std::vector<Offer>& sur
     const auto order = co_await parts_.directory.order(partition, parts_.clock.now() + kOrderTime);
     if (!retention_.retains(order, parts_.directory.self().id)) {
       going.push_back(std::move(offer));
-    } else if (!retention_.is_confirmed(id, duty_in(*duties, id))) {
+    } else if (!retention_.is_confirmed(offer.song.version, duty_in(*duties, id))) {
       unconfirmed.push_back(std::move(offer));
     }
   }
@@ -316,13 +403,19 @@ std::vector<Offer> SongRepair::surplus() const {
   const auto used = parts_.songs.used_bytes();
   const auto capacity = parts_.songs.capacity_bytes();
   auto too_many = used - std::min(used, capacity);
+  const bool single = parts_.settings.replicas() == 1;
   const auto duties = duties_.current();
   std::vector<Offer> found;
   for (const auto& [key, duty] : *duties) {
     const bool holder = duty.keeps(parts_.directory.self().id);
-    if (holder && too_many == 0) continue;
+    if (holder && too_many == 0 && !single) continue;
     for (const auto& song : held_.songs(placement::Partition{key})) {
-      if (holder && too_many == 0) break;
+      // A reference takes no space. With one replica it does not count, and the next node stores the song.
+      if (referenced_.is_in_place(song.version.id)) {
+        if (!holder || single) found.push_back({song, {}, holder});
+        continue;
+      }
+      if (holder && too_many == 0) continue;
       found.push_back({song, {}, holder});
       too_many -= std::min(too_many, song.bytes);
     }

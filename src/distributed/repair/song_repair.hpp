@@ -31,6 +31,7 @@
 #include "distributed/repair/occasions.hpp"
 #include "distributed/repair/pace.hpp"
 #include "distributed/repair/promises.hpp"
+#include "distributed/repair/referenced_copies.hpp"
 #include "distributed/repair/repair_book.hpp"
 #include "distributed/repair/retention.hpp"
 #include "distributed/repair/scrubber.hpp"
@@ -66,6 +67,8 @@ class SongRepair {
     boost::asio::any_io_executor executor;
     cluster::LiveSettings settings;
     Options options;
+    services::library::RowStore* rows = nullptr;      ///< needed if `songs` has references
+    core::Duration grace = std::chrono::minutes(15);  ///< until an unavailable reference is replaced
   };
   explicit SongRepair(Parts parts);
   SongRepair(const SongRepair&) = delete;
@@ -106,6 +109,12 @@ class SongRepair {
   core::Task<std::uint64_t> copy(kademlia::Contact source, HeldCopy wanted);
   core::Task<bool> hand_over(const Round& round);
   std::vector<Offer> surplus() const;
+  /// Takes the files in library folders out of `surplus` and `lacking`; returns those to offer now.
+  core::Task<std::vector<Offer>> take_in_place(std::vector<Offer>& surplus, std::vector<Offer>& lacking);
+  /// The replicas that back up this file.
+  core::Task<Duty> backup_duty(const Offer& offer);
+  /// True if the replicas have confirmed any.
+  core::Task<bool> confirm_backups(const std::vector<Offer>& offers);
   /// Moves the copies that stay out of `surplus`; returns those that the replicas have yet to confirm.
   core::Task<std::vector<Offer>> take_retained(std::vector<Offer>& surplus);
   const Duty& duty_in(const Duties::Map& duties, const core::SongId& id) const;
@@ -125,6 +134,7 @@ class SongRepair {
   Mender mender_;
   Scrubber scrubber_;
   Promises promises_;
+  ReferencedCopies referenced_;
   Custody custody_;
   SongHandoff handoff_source_;
   HandOver hand_over_;
@@ -133,7 +143,10 @@ class SongRepair {
   core::Background background_;
 
   std::map<core::SongId, core::Instant> postponed_;  ///< copying failed; not before then
-  bool disk_readable_ = true;                        ///< as the others were last told
+  std::set<core::SongId> copying_beside_;            ///< songs with a reference that are being stored too
+  core::SongId backup_from_;                         ///< where the window of offered files begins
+  unsigned backup_rounds_ = 0;
+  bool disk_readable_ = true;  ///< as the others were last told
 };
 
 }  // namespace kadenza::distributed::repair

@@ -36,7 +36,7 @@ core::Task<void> find_lost_winners(services::library::SongStore& songs, services
       co_return;
     }
     for (auto& row : *known) {
-      if (services::library::wins_over(row, *by_id.at(row.id))) take(std::move(row));
+      if (row.missing || services::library::wins_over(row, *by_id.at(row.id))) take(std::move(row));
     }
     if (held->size() < kAtATime) co_return;
     after = held->back().id;

@@ -205,7 +205,9 @@ core::Task<bool> Replicator::has(Candidate candidate, core::Song song, core::Dea
 }
 
 void Replicator::take_winner(core::Song winner) {
-  auto take = [self = shared_from_this(), winner = core::as_stored(winner)]() -> core::Task<void> {
+  auto take = [self = shared_from_this(), missing = winner.missing,
+               winner = core::as_stored(winner)]() -> core::Task<void> {
+    if (missing) co_await self->unmark_if_held(winner.id);
     (void)co_await services::library::forward_amendments(self->editing_, winner.id);
     // Without waiting for the winner's audio, which may be offline or deleted.
     while (true) {
@@ -213,6 +215,7 @@ void Replicator::take_winner(core::Song winner) {
       if (filed) break;
       co_await self->parts_.timers.sleep_until(self->parts_.clock.now() + kTakePause);
     }
+    if (winner.source) co_return co_await self->take_from_folder(winner);
     while (!co_await self->try_to_take(winner)) {
       co_await self->parts_.timers.sleep_until(self->parts_.clock.now() + kTakePause);
     }

@@ -23,6 +23,7 @@
 #include "distributed/replication/holder.hpp"
 #include "distributed/replication/offers.hpp"
 #include "services/library/editing/editing.hpp"
+#include "services/library/editing/in_place_songs.hpp"
 #include "services/library/row_store.hpp"
 
 namespace kadenza::distributed::replication {
@@ -30,6 +31,7 @@ namespace kadenza::distributed::replication {
 /// Makes songs that this node received durable on the nodes that shall hold them (docs/replication.md).
 /// Thread-safe; lives until stop() has answered.
 class Replicator final : public services::library::Replication,
+                         public services::library::InPlaceCluster,
                          public std::enable_shared_from_this<Replicator> {
  public:
   struct Parts {
@@ -49,6 +51,8 @@ class Replicator final : public services::library::Replication,
     std::function<core::Task<bool>(core::Song, core::Deadline)> announce;
     /// Returns the error of an upload that lacks its quorum, with advice added. May be empty.
     std::function<core::Message(core::Message refusal)> quorum_advice = {};
+    /// Whether the node has been removed from the cluster. May be empty.
+    std::function<bool(const core::NodeId&)> is_removed = {};
   };
   explicit Replicator(Parts parts);
 
@@ -69,6 +73,17 @@ class Replicator final : public services::library::Replication,
                                                            core::ByteRange range,
                                                            core::Deadline deadline) override;
   core::Task<core::Result<core::Image>> stored_cover(core::Song song, core::Deadline deadline) override;
+
+  core::NodeId self() const override { return parts_.directory.self().id; }
+  std::uint32_t replicas() const override { return parts_.settings.replicas(); }
+  core::Task<core::Result<services::library::HeldSong>> store_here(
+      std::shared_ptr<services::library::IncomingSong> bytes, services::library::ExaminedSong song,
+      core::Deadline deadline) override;
+  core::Task<void> offer_row(core::Song row) override;
+  core::Task<void> note_copy_lost(core::Song row, core::Deadline deadline) override;
+  bool may_be_source(const core::Song& row) const override;
+  /// Whether the row names a source node that is neither this one nor online.
+  bool is_source_away(const core::Song& row) const;
 
   /// How many durable copies an upload waits for.
   std::size_t quorum() const;
@@ -93,7 +108,18 @@ class Replicator final : public services::library::Replication,
   void take_winner(core::Song winner);
 
  private:
+  enum class Copies : std::uint8_t { kSome, kNone, kUnknown };
+
   std::size_t live_nodes() const;
+  /// Of the row's audio. kNone only if every storing member says so.
+  core::Task<Copies> find_copies(core::Song row, core::Deadline deadline);
+  /// False if it has to be tried again.
+  core::Task<bool> try_to_mark_missing(core::Song song, core::Deadline deadline);
+  core::Task<void> unmark_if_held(core::SongId id);
+  /// Takes the winner, or waits while repair does. Gives up, and puts the held record back, if the winner's
+  /// only copy was a file in a library folder and is gone.
+  core::Task<void> take_from_folder(core::Song winner);
+  core::Task<core::Result<void>> reinstate(core::SongRecord held, core::Song row);
   /// Holder::Admission.
   core::Task<core::Result<void>> admit(core::Song song, services::library::OnConflict on_conflict);
   core::Task<core::Result<void>> exchange_row(kademlia::Contact with, core::Song row,

@@ -111,15 +111,37 @@ core::Task<void> RemoteSongs::look_around(core::SongId id, core::Deadline deadli
   return parts_.directory.renew(placement::partition_of(id, parts_.settings.partition_bits), deadline);
 }
 
+core::Task<std::optional<core::NodeId>> RemoteSongs::source_node(core::SongId id) {
+  if (parts_.rows == nullptr) co_return std::nullopt;
+  std::vector ids{id};
+  const auto rows = co_await parts_.rows->rows(std::move(ids));
+  co_return rows && !rows->empty() ? rows->front().source : std::nullopt;
+}
+
 core::Task<std::vector<Source>> RemoteSongs::ranked_sources(core::SongId id, core::Deadline deadline) {
   const auto partition = placement::partition_of(id, parts_.settings.partition_bits);
   auto order = co_await parts_.directory.order(partition, deadline);
   // Those that should have it by speed, then everybody who may stand in for one, in the order in which they
   // would.
   const auto copies = std::max<std::size_t>(parts_.settings.replicas(), copies_.of(id));
-  const std::vector<placement::Candidate> first(
+  std::vector<placement::Candidate> first(
       order.begin(), order.begin() + static_cast<std::ptrdiff_t>(std::min(copies, order.size())));
+  const auto origin = co_await source_node(id);
+  const auto is_origin = [&origin](const placement::Candidate& one) { return one.contact.id == origin; };
+  std::erase_if(first, is_origin);
   auto result = sources_.ranked(first, parts_.directory);
+  // The node with the library folder comes after the live replicas: its uplink is busy with the backup.
+  if (origin && origin != parts_.directory.self().id) {
+    const auto listed = std::ranges::find_if(order, is_origin);
+    // A node of class 0 is in no directory; the dialer finds it by its id.
+    const kademlia::Contact unlisted{.id = *origin, .endpoint = {}, .capacity_class = 0};
+    const placement::Candidate other{.contact = parts_.directory.contact(*origin).value_or(unlisted)};
+    const auto& node = listed != order.end() ? *listed : other;
+    const auto silent = node.silent ? 0 : std::ranges::count(first, true, &placement::Candidate::silent);
+    if (!parts_.is_removed || !parts_.is_removed(*origin))
+      result.insert(result.end() - std::min(silent, std::ssize(result)),
+                    sources_.source(node, parts_.directory));
+  }
   for (const auto& candidate : placement::by_liveness(std::move(order))) {
     const bool there = std::ranges::any_of(
         result, [&](const auto& source) { return source.contact.id == candidate.contact.id; });

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -25,6 +26,7 @@
 #include "distributed/streaming/shared_fetches.hpp"
 #include "distributed/streaming/song_cache.hpp"
 #include "distributed/streaming/source_book.hpp"
+#include "services/library/row_store.hpp"
 
 namespace kadenza::distributed::streaming {
 
@@ -49,6 +51,8 @@ class RemoteSongs : public std::enable_shared_from_this<RemoteSongs> {
     SongCache* cache = nullptr;  ///< none: nothing is kept
     boost::asio::any_io_executor blocking;
     cluster::LiveSettings settings;
+    services::library::RowStore* rows = nullptr;  ///< names the source of a song in a library folder
+    std::function<bool(const core::NodeId&)> is_removed = {};
   };
   explicit RemoteSongs(Parts parts)
       : parts_(std::move(parts)), sources_(parts_.clock), copies_(parts_.clock) {}
@@ -86,6 +90,7 @@ class RemoteSongs : public std::enable_shared_from_this<RemoteSongs> {
   core::Task<core::Result<Piece>> fetch_first(core::SongId id, std::optional<core::Digest> audio,
                                               std::uint64_t offset, core::Deadline deadline);
   core::Task<core::Result<Piece>> fetch(std::shared_ptr<const Request> request);
+  core::Task<std::optional<core::NodeId>> source_node(core::SongId id);
   core::Task<std::vector<Source>> ranked_sources(core::SongId id, core::Deadline deadline);
   core::Task<std::optional<Piece>> cached(std::shared_ptr<const Request> request);
   core::Task<core::Result<Piece>> fetch_from_others(std::shared_ptr<const Request> request);

@@ -13,6 +13,7 @@ using core::DiskState;
 constexpr int kTicksBetweenProbes = 2;
 /// Counted in ticks, so that a suspended process does not blame the disk when it resumes.
 constexpr int kProbeTimeoutTicks = 8;
+constexpr int kFolderCallTimeoutTicks = 30;
 constexpr std::size_t kDiskThreadsMax = 24;
 
 }  // namespace
@@ -33,9 +34,21 @@ core::Error disk_error(DiskState state) {
                         "this node's audio disk is missing or failing; run “kadenza doctor” on its host")};
 }
 
+core::Error folder_offline_error() {
+  return {core::Errc::kUnavailable,
+          core::message("library_folder_offline",
+                        "the library folder is missing, empty or not responding; check its disk or mount")};
+}
+
+core::Error Disk::error_in(DiskState state) const {
+  return options_.library_folder.empty() ? disk_error(state) : folder_offline_error();
+}
+
 void Disk::start(Prober prober) {
-  const auto first = prober(Probe::kLook);
+  const bool waits = options_.library_folder.empty();
+  const auto first = waits ? prober(Probe::kLook) : DiskState::kWorking;
   Lock lock(mutex_);
+  if (!waits) request(Probe::kLook);
   set_state(first, lock);
   monitor_ = std::thread([this, owned = std::move(prober)] { monitor(owned); });
 }
@@ -73,7 +86,7 @@ void Disk::watch(std::function<void()> listener) {
 core::Result<void> Disk::check(Access access) const {
   const auto now = state();
   if (access == Access::kRead ? core::is_readable(now) : core::is_writable(now)) return {};
-  return std::unexpected(disk_error(now));
+  return std::unexpected(error_in(now));
 }
 
 /// A file is absent or corrupt only if its disk is still there.
@@ -91,11 +104,14 @@ core::Result<void> Disk::execute(std::function<void()> work) {
   Lock lock(mutex_);
   const auto job = enqueue(std::move(work), false);
   const auto over = [&] { return job->done || !core::is_readable(state_); };
-  while (!progressed_.wait_for(lock, options_.tick, over)) request(Probe::kWrite);
+  for (int ticks = 1; !progressed_.wait_for(lock, options_.tick, over); ++ticks) {
+    request(Probe::kWrite);
+    if (ticks == kFolderCallTimeoutTicks && !options_.library_folder.empty()) break;
+  }
   if (job->done) return {};
   job->abandoned = true;
   if (job->started) ++abandoned_;
-  return std::unexpected(disk_error(state_));
+  return std::unexpected(error_in(state_));
 }
 
 void Disk::post(std::function<void()> work) {
@@ -173,7 +189,10 @@ void Disk::set_state(DiskState state, Lock& lock) {
   if (std::exchange(state_, state) == state) return;
   progressed_.notify_all();
   lock.unlock();
-  if (state == DiskState::kWorking) {
+  if (!options_.library_folder.empty()) {
+    core::log::warn("the library folder {} is {}", options_.library_folder.string(),
+                    state == DiskState::kWorking ? "online again" : "offline");
+  } else if (state == DiskState::kWorking) {
     core::log::info("the audio disk is working again");
   } else if (state == DiskState::kFull) {
     core::log::warn("the audio disk is full; this node stores no more songs until space is freed");

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <filesystem>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -36,10 +37,13 @@ class Disk : public std::enable_shared_from_this<Disk> {
     /// False for the data folder's disk: if that hangs, so does the database, and calls save a thread switch.
     bool separate = false;
     core::Duration tick = std::chrono::seconds(1);
+    /// Set for a library folder. It may hang from the start, and one of its files may hang while probes
+    /// succeed, so start() does not wait and calls have a timeout.
+    std::filesystem::path library_folder = {};
   };
   using Prober = std::function<core::DiskState(Probe)>;
 
-  explicit Disk(Options options) : options_(options) {}
+  explicit Disk(Options options) : options_(std::move(options)) {}
 
   /// Probes once on this thread, then in the background until stop(). `prober` must own what it uses.
   void start(Prober prober);
@@ -83,6 +87,7 @@ class Disk : public std::enable_shared_from_this<Disk> {
   };
   using Lock = std::unique_lock<std::mutex>;
 
+  core::Error error_in(core::DiskState state) const;
   core::Result<void> check(Access access) const;
   core::Error explain(Access access, core::Error error);
   core::Result<void> execute(std::function<void()> work);
@@ -110,5 +115,7 @@ class Disk : public std::enable_shared_from_this<Disk> {
 
 /// kUnavailable, with the cause and the remedy, for a state that is not writable.
 core::Error disk_error(core::DiskState state);
+/// kUnavailable.
+core::Error folder_offline_error();
 
 }  // namespace kadenza::services::blobs

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <string>
 
@@ -12,6 +13,13 @@ struct FolderFile {
   std::string path;              ///< relative to it; any bytes
 
   friend bool operator==(const FolderFile&, const FolderFile&) = default;
+};
+
+/// Whether a blob can be read from a library folder.
+enum class ReferenceState : std::uint8_t {
+  kNone,
+  kAvailable,
+  kUnavailable,  ///< each of its files is in an offline folder, or was found changed or gone
 };
 
 }  // namespace kadenza::services::blobs

@@ -7,13 +7,14 @@ kadenza_library(kadenza_services_copies
   PRECOMPILED_ASIO)
 
 kadenza_library(kadenza_services_editing
-  SOURCES editing/artist_picture.cpp editing/editing.cpp editing/editor.cpp editing/filed_upload.cpp editing/maintenance.cpp editing/matching.cpp
+  SOURCES editing/artist_picture.cpp editing/editing.cpp editing/editor.cpp editing/filed_upload.cpp editing/in_place_songs.cpp
+          editing/maintenance.cpp editing/matching.cpp
   LINK kadenza_core kadenza_services_catalogue kadenza_services_formats
   PRECOMPILED_ASIO)
 
 kadenza_library(kadenza_services_library
   SOURCES amendment_sidecars.cpp analyser.cpp blob_references.cpp health_check.cpp
-          local_library.cpp local_rows.cpp
+          local_library.cpp local_references.cpp local_rows.cpp
           local_song_store.cpp local_upload.cpp record_sidecars.cpp record_writer.cpp short_calls.cpp
           recovery/database_file.cpp recovery/orphans.cpp recovery/recovery.cpp
   LINK kadenza_core kadenza_services_blobs kadenza_services_catalogue kadenza_services_copies kadenza_services_documents kadenza_services_media

@@ -25,7 +25,6 @@
 #include "core/log.hpp"
 #include "core/song.hpp"
 #include "core/spawn.hpp"
-#include "services/blobs/blob_store.hpp"
 #include "services/catalogue/database.hpp"
 #include "services/catalogue/record_store.hpp"
 #include "services/media/media_service.hpp"
@@ -66,6 +65,7 @@ struct Analyser::State {
       postponed;  // failed; retried after all others, so that one song cannot block the queue
   std::optional<core::SongId> scanned_to;
   bool scanning = true;
+  bool skipped = false;  // the last file was unavailable, which says nothing about the next one
   // All below belongs to the strand.
   asio::steady_timer wakeup;
   asio::steady_timer ended;  // cancelled when run() has returned
@@ -83,8 +83,10 @@ core::Task<bool> Analyser::State::analyse(core::SongId id) {
     KADENZA_TRY(const auto record, parts.records.get(id));
     if (!record) return core::fail(Errc::kInternal, "the record no longer exists");
     name = fmt::format("{} ({} by {})", id.text(), record->song.tags.title, record->song.tags.artist);
-    return parts.blobs.open_blob(record->song.audio);
+    return parts.open_audio(record->song.audio);
   });
+  skipped = !blob && blob.error().code == Errc::kUnavailable;
+  if (skipped) co_return false;
   core::Result<core::DerivedFacts> facts;
   if (blob) {
     facts = co_await parts.media.analyse(blob->get(), core::Deadline::max());
@@ -147,12 +149,12 @@ core::Result<std::vector<core::SongId>> Analyser::State::scan_for_damaged() {
 
 /// New songs first, then those marked damaged, then those that failed. Blocking.
 core::Result<std::vector<core::SongId>> Analyser::State::next_batch() {
-  KADENZA_TRY(auto ids, parts.records.unanalysed(kBatch + postponed.size()));
+  // Batches grow with the songs to pass over, as when a large folder is offline.
+  KADENZA_TRY(auto ids, parts.records.unanalysed(kBatch + 2 * postponed.size()));
   std::erase_if(ids, [this](core::SongId id) { return postponed.contains(id); });
   if (!ids.empty()) return ids;
   if (scanning) return scan_for_damaged();
-  postponed.clear();
-  return parts.records.unanalysed(kBatch);
+  return ids;
 }
 
 core::Task<void> Analyser::State::run() {
@@ -178,7 +180,14 @@ core::Task<void> Analyser::State::run() {
       const bool analysed = co_await analyse(id);
       if (analysed) continue;
       postponed.insert(id);
-      co_await wait_until(SteadyClock::now() + kPauseAfterFailure);
+      if (!skipped) co_await wait_until(SteadyClock::now() + kPauseAfterFailure);
+    }
+    if (ids->empty() && !scanning && !postponed.empty()) {
+      idle = true;
+      if (!notified) co_await wait_until(SteadyClock::now() + kPauseAfterFailure);
+      idle = false;
+      if (!notified) postponed.clear();
+      continue;
     }
     if (ids->empty() && !notified && !scanning && postponed.empty()) {
       idle = true;

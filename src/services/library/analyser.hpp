@@ -1,15 +1,16 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <functional>
 #include <memory>
 
 #include <boost/asio/any_io_executor.hpp>
 
+#include "core/error.hpp"
+#include "core/ids.hpp"
 #include "core/task.hpp"
+#include "services/blobs/disk_file.hpp"
 
-namespace kadenza::services::blobs {
-class BlobStore;
-}
 namespace kadenza::services::catalogue {
 class Database;
 class RecordStore;
@@ -34,7 +35,7 @@ class Analyser {
     boost::asio::any_io_executor blocking;
     catalogue::Database& database;
     catalogue::RecordStore& records;
-    blobs::BlobStore& blobs;
+    std::function<core::Result<blobs::DiskFile>(const core::Digest&)> open_audio;  ///< blocks
     media::MediaService& media;
   };
 

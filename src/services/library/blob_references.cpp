@@ -51,6 +51,12 @@ core::Result<bool> BlobReferences::remove_if_unused(const core::Digest& digest) 
   return true;
 }
 
+core::Result<void> BlobReferences::remove_duplicate(const core::Digest& digest) {
+  const std::lock_guard lock(mutex_);
+  if (pins_.contains(digest)) return core::fail(core::Errc::kConflict, "the file is being stored again");
+  return store_.remove(digest);
+}
+
 void BlobReferences::note_recorded(const core::Song& song) {
   const std::lock_guard lock(mutex_);
   inherited_.erase(song.audio);

@@ -39,6 +39,10 @@ class BlobReferences {
   /// unless a record names it, it is pinned, or it was an orphan before. True when it was removed.
   core::Result<bool> remove_if_unused(const core::Digest& digest);
 
+  /// Deletes a blob that records still name, because a library folder has the same bytes. kConflict while it
+  /// is pinned.
+  core::Result<void> remove_duplicate(const core::Digest& digest);
+
   /// A record of `song` has been committed.
   void note_recorded(const core::Song& song);
 

@@ -2,11 +2,13 @@
 #include "services/library/health_check.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <numeric>
 #include <tuple>
 #include <utility>
 
 #include "core/blocking.hpp"
+#include "services/library/file_references.hpp"
 
 namespace kadenza::services::library {
 namespace {
@@ -49,27 +51,39 @@ core::LibraryHealth count_copies(std::vector<ListedSong> listed, std::vector<Nod
   core::LibraryHealth health;
   health.replicas = replicas;
   health.by_copies.resize(replicas + 1);
-  using Copy = std::pair<std::uint64_t, std::size_t>;  // a fingerprint and its node
+  struct Copy {
+    std::uint64_t fingerprint = 0;
+    std::uint32_t node = 0;
+    bool in_place = false, offline = false;
+  };
   std::vector<Copy> copies;
   bool all_counted = true;
-  for (auto& [node, inventory] : nodes) {
-    for (const auto fingerprint : inventory) copies.emplace_back(fingerprint, health.nodes.size());
+  for (auto& [node, inventory, in_place, offline] : nodes) {
+    for (const auto fingerprint : inventory) {
+      copies.push_back({fingerprint, static_cast<std::uint32_t>(health.nodes.size()),
+                        std::ranges::binary_search(in_place, fingerprint),
+                        std::ranges::binary_search(offline, fingerprint)});
+    }
     all_counted &= node.counted || !node.stores;
     health.nodes.push_back(std::move(node));
   }
-  std::ranges::sort(copies);
+  std::ranges::sort(copies, {}, &Copy::fingerprint);
   std::ranges::stable_sort(listed, {}, &ListedSong::id);
   for (auto song = listed.begin(); song != listed.end(); ++song) {
     const bool changed_again = song + 1 != listed.end() && (song + 1)->id == song->id;
     if (changed_again || song->attachment) continue;
-    const auto found = std::ranges::equal_range(copies, song->fingerprint, {}, &Copy::first);
-    if (found.size() == 1) add_to(health.nodes[found.front().second].only_here, *song, kOnlyHereNamesMax);
+    const auto found = std::ranges::equal_range(copies, song->fingerprint, {}, &Copy::fingerprint);
+    if (found.size() == 1) add_to(health.nodes[found.front().node].only_here, *song, kOnlyHereNamesMax);
     if (song->removed) continue;  // it matters only for as long as a copy can restore it
     ++health.songs;
-    if (found.size() >= health.by_copies.size()) health.by_copies.resize(found.size() + 1);
-    ++health.by_copies[found.size()];
-    for (const Copy& copy : found) ++health.nodes[copy.second].songs;
-    if (found.empty()) add_to(all_counted ? health.lost : health.unavailable, *song, kMissingNamesMax);
+    // Several nodes may refer to one file on a shared mount, so all references are one copy.
+    auto count = static_cast<std::size_t>(std::ranges::count(found, false, &Copy::in_place));
+    if (std::ranges::any_of(found, [](const Copy& copy) { return copy.in_place && !copy.offline; })) ++count;
+    if (count >= health.by_copies.size()) health.by_copies.resize(count + 1);
+    ++health.by_copies[count];
+    for (const Copy& copy : found) health.nodes[copy.node].songs += copy.offline ? 0 : 1;
+    if (count == 0)
+      add_to(all_counted && found.empty() ? health.lost : health.unavailable, *song, kMissingNamesMax);
   }
   return health;
 }
@@ -96,7 +110,18 @@ core::Task<NodeInventory> own_inventory(SongStore& songs) {
   own.node.status = core::NodeHealth::Status::kOnline;
   own.node.disk = songs.disk();
   own.node.counted = copies.has_value();
-  if (copies) own.copies = std::move(*copies);
+  if (!copies) co_return own;
+  own.copies = std::move(*copies);
+  if (songs.references() == nullptr) co_return own;
+  const auto referenced = co_await songs.references()->inventory();
+  own.node.counted = referenced.has_value();
+  if (!referenced) co_return own;
+  std::ranges::set_difference(referenced->unavailable, own.copies, std::back_inserter(own.offline));
+  own.in_place = own.offline;
+  std::ranges::set_difference(referenced->available, own.copies, std::back_inserter(own.in_place));
+  std::ranges::sort(own.in_place);
+  own.copies.insert(own.copies.end(), own.in_place.begin(), own.in_place.end());
+  std::ranges::sort(own.copies);
   co_return own;
 }
 

@@ -75,7 +75,8 @@ class InPlaceSongs {
   virtual core::Result<void> check_level() const = 0;
 
   /// Reads and hashes the file. `owner` is a core::owner_key(). kNotFound if it is gone or no regular file;
-  /// kForbidden if it is unreadable; kTooLarge above the upload limit; kUnavailable if the folder is offline.
+  /// kForbidden if it is unreadable; kTooLarge above 2 GiB, or the upload limit if that is more; kUnavailable
+  /// if the folder is offline.
   virtual core::Task<core::Result<std::unique_ptr<InPlaceFile>>> open(FolderFile file, std::string owner,
                                                                       core::Deadline deadline) = 0;
   /// Makes the references that were added or forgotten so far durable. Call it before saving a file list.

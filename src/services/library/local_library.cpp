@@ -13,6 +13,7 @@
 #include "core/log.hpp"
 #include "services/library/editing/artist_picture.hpp"
 #include "services/library/editing/filed_upload.hpp"
+#include "services/library/editing/in_place_songs.hpp"
 #include "services/library/editing/maintenance.hpp"
 #include "services/library/image_type.hpp"
 #include "services/library/local_audio_stream.hpp"
@@ -45,11 +46,21 @@ std::uint32_t offered_pixels(std::uint32_t wanted) {
   return *(std::ranges::upper_bound(kCoverPixels, wanted) - 1);
 }
 
+Result<void> check_inside(core::ByteRange range, std::uint64_t size) {
+  if (range.offset <= size && range.length <= size - range.offset) return {};
+  return core::fail(Errc::kInvalidArgument,
+                    fmt::format("the audio is {} bytes long; bytes {} to {} are out of range", size,
+                                range.offset, range.offset + range.length));
+}
+
 }  // namespace
 
-LocalLibrary::Parts::Parts(Options given, blobs::BlobStore store, std::unique_ptr<DatabaseFile> opened)
+LocalLibrary::Parts::Parts(Options given, blobs::BlobStore store,
+                           std::unique_ptr<blobs::ReferenceStore> referenced,
+                           std::unique_ptr<DatabaseFile> opened)
     : options(std::move(given)),
       blobs(std::move(store)),
+      reference_store(std::move(referenced)),
       file(std::move(opened)),
       database(&file->database()),
       records(*database),
@@ -59,11 +70,12 @@ LocalLibrary::Parts::Parts(Options given, blobs::BlobStore store, std::unique_pt
       documents(*database, options.data / "documents", options.blocking),
       references(blobs, records),
       sidecars(options.data, blobs.disk()),
-      writer({*database, records, catalogue, blobs, references, sidecars, *options.clock,
+      writer({*database, records, catalogue, blobs, *reference_store, references, sidecars, *options.clock,
               [this](const core::Song& song) { note_stored(song); }}),
       media(*options.clock, media::MediaOptions{.program = options.media_program}),
       orphans({blobs, references, catalogue, writer, media, *options.clock}),
-      analyser({options.io, options.blocking, *database, records, blobs, media}),
+      analyser({options.io, options.blocking, *database, records,
+                [this](const core::Digest& audio) { return open_audio(audio); }, media}),
       record_cache(kCachedRecords),
       cover_cache(kCachedCoverBytes),
       open_blobs(kOpenBlobs),
@@ -72,14 +84,17 @@ LocalLibrary::Parts::Parts(Options given, blobs::BlobStore store, std::unique_pt
       replication(song_store, *options.clock),
       editing(std::make_shared<const Editing>(Editing{song_store, rows, replication, *options.clock})),
       editor(editing),
+      in_place(make_in_place_songs(editing)),
       maintenance(boost::asio::make_strand(options.io)),
-      recovery({options.data, *file, records, sidecars, blobs, references, writer, orphans, documents,
-                [this](const std::stop_token& stop) { return rows.reconcile_sidecars(stop); },
+      recovery({options.data, *file, records, sidecars, blobs, *reference_store, references, writer, orphans,
+                documents, [this](const std::stop_token& stop) { return rows.reconcile_sidecars(stop); },
                 [this] { expire_superseded(); }}) {}
 
 /// The two threads call each other's owners, so both end before any member does.
 LocalLibrary::Parts::~Parts() {
   blobs.disk()->watch({});
+  reference_store->watch({});
+  folder_files.join();
   recovery.stop();
   index_updater.reset();
 }
@@ -98,6 +113,7 @@ Result<void> LocalLibrary::Parts::start() {
   });
   rows.start(*index_updater);
   blobs.disk()->watch([this] { song_store.note_disk_changed(); });
+  reference_store->watch([this] { song_store.note_references_changed(); });
   analyser.start();
   if (!options.clustered) recovery.note_catalogue_complete();
   recovery.start();
@@ -137,12 +153,7 @@ Result<std::shared_ptr<const core::SongRecord>> LocalLibrary::Parts::record(core
 
 Result<std::unique_ptr<core::AudioStream>> LocalLibrary::Parts::stream(
     std::shared_ptr<const core::SongRecord> record, blobs::DiskFile blob, core::ByteRange range) {
-  const auto size = record->song.size;
-  if (range.offset > size || range.length > size - range.offset) {
-    return core::fail(Errc::kInvalidArgument,
-                      fmt::format("the audio is {} bytes long; bytes {} to {} are out of range", size,
-                                  range.offset, range.offset + range.length));
-  }
+  KADENZA_TRY_VOID(check_inside(range, record->song.size));
   auto marks = verified.of(record->song.audio, blob.get(), record->chunks.size(), options.clock->now());
   auto on_rotten = [this, id = record->song.id] {
     song_store.note_corrupt_audio(id);
@@ -150,6 +161,12 @@ Result<std::unique_ptr<core::AudioStream>> LocalLibrary::Parts::stream(
   };
   return std::make_unique<LocalAudioStream>(std::move(record), std::move(blob), std::move(marks), range,
                                             options.audio, std::move(on_rotten));
+}
+
+Result<blobs::DiskFile> LocalLibrary::Parts::open_audio(const core::Digest& audio) {
+  if (!folder_files.is_in_place(audio)) return blobs.open_blob(audio);
+  KADENZA_TRY(auto opened, blobs::ReferenceStore::Reader(*reference_store, audio).open());
+  return std::move(opened.file);
 }
 
 Result<void> LocalLibrary::Parts::in_time(core::Deadline deadline) const {
@@ -164,8 +181,10 @@ Result<std::unique_ptr<LocalLibrary>> LocalLibrary::open(Options options) {
   blobs::BlobStore::Options store_options{
       .folder = options.data / "blobs", .capacity_bytes = options.capacity, .data = options.data};
   KADENZA_TRY(auto store, blobs::BlobStore::open(std::move(store_options)));
+  KADENZA_TRY(auto referenced, blobs::ReferenceStore::open(options.data / "references.log"));
   KADENZA_TRY(auto database, DatabaseFile::open(options.data, store));
-  auto parts = std::make_unique<Parts>(std::move(options), std::move(store), std::move(database));
+  auto parts = std::make_unique<Parts>(std::move(options), std::move(store), std::move(referenced),
+                                       std::move(database));
   KADENZA_TRY_VOID(parts->start());
   return std::unique_ptr<LocalLibrary>(new LocalLibrary(std::move(parts)));
 }
@@ -179,6 +198,10 @@ core::ingest::MediaReader& LocalLibrary::ingest() {
 
 SongStore& LocalLibrary::songs() {
   return parts_->song_store;
+}
+
+InPlaceSongs& LocalLibrary::in_place() {
+  return *parts_->in_place;
 }
 
 RowStore& LocalLibrary::rows() {
@@ -284,9 +307,17 @@ core::Task<Result<std::unique_ptr<core::AudioStream>>> LocalLibrary::Parts::open
   }
   auto work = [this, id, audio, range]() -> Result<std::unique_ptr<core::AudioStream>> {
     const auto erasures = open_blobs.erasures();
-    KADENZA_TRY(auto found, record(id));
+    auto held = record(id);
+    if (!held && held.error().code == Errc::kNotFound) {
+      if (const auto row = rows.song(id); row && row->missing) return std::unexpected(missing_song_error());
+    }
+    KADENZA_TRY(auto found, std::move(held));
     if (found->song.audio != audio.value_or(found->song.audio)) {
       return core::fail(Errc::kNotFound, "the song has different audio on this node");
+    }
+    if (folder_files.is_in_place(found->song.audio)) {
+      KADENZA_TRY_VOID(check_inside(range, found->song.size));
+      return folder_files.stream(std::move(found), range);
     }
     auto opened = blobs.open_blob(found->song.audio);
     if (!opened) {
@@ -296,7 +327,7 @@ core::Task<Result<std::unique_ptr<core::AudioStream>>> LocalLibrary::Parts::open
     if (!opened->may_hang()) open_blobs.put_if_current(erasures, found->song.audio, *opened);
     return stream(std::move(found), std::move(*opened), range);
   };
-  co_return co_await core::run_on(options.audio, std::move(work));
+  co_return co_await core::run_on(audio_waiters(), std::move(work));
 }
 
 core::Task<Result<std::unique_ptr<core::AudioStream>>> LocalLibrary::open(core::SongId id, core::Digest audio,

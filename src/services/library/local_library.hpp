@@ -22,6 +22,7 @@ class MediaService;
 
 namespace kadenza::services::library {
 
+class InPlaceSongs;
 class SongStore;
 class RowStore;
 
@@ -48,6 +49,8 @@ class LocalLibrary final : public core::MusicLibrary {
     std::function<core::Result<void>()> check_extended;
     /// Whether the cluster has feature level 3. Null: it has.
     std::function<bool()> is_partition_tolerant;
+    /// Fails while the cluster lacks feature level 5. Null: it never does.
+    std::function<core::Result<void>()> check_in_place = {};
   };
 
   /// Opens the library, rebuilding library.db if necessary (docs/recovery.md), and starts indexing, analysis
@@ -67,6 +70,8 @@ class LocalLibrary final : public core::MusicLibrary {
 
   /// The same songs, as the distributed layer stores and reads them. Lives as long as the library.
   SongStore& songs();
+  /// Library folders on a standalone node. Lives as long as the library.
+  InPlaceSongs& in_place();
   /// For folder uploads. Lives as long as the library.
   core::ingest::MediaReader& ingest();
 
@@ -117,6 +122,7 @@ class LocalLibrary final : public core::MusicLibrary {
   core::SongEditor* editor() override;
 
  private:
+  friend class LocalReferences;
   friend class LocalSongStore;
   friend class LocalUpload;
   struct Parts;

@@ -126,7 +126,7 @@ core::Task<Result<void>> LocalSongStore::verify(core::SongId id, std::uint64_t f
     if (!verified && verified.error().code == Errc::kCorrupted) note_rotten(id);
     return verified;
   };
-  co_return co_await core::run_on(library_.options.audio, std::move(work));
+  co_return co_await core::run_on(library_.audio_waiters(), std::move(work));
 }
 
 Result<void> LocalSongStore::verify_now(const core::SongId& id, std::uint64_t first, std::uint64_t count) {
@@ -135,6 +135,15 @@ Result<void> LocalSongStore::verify_now(const core::SongId& id, std::uint64_t fi
     if (!read && read.error().code == Errc::kNotFound) read.error().code = Errc::kCorrupted;
     return read;
   };
+  const auto verify_cover = [&]() -> Result<void> {
+    if (first != 0 || !record->song.cover) return {};
+    const auto cover = there(library_.blobs.read_all(*record->song.cover, kCoverBytesMax));
+    return cover ? Result<void>() : std::unexpected(cover.error());
+  };
+  if (library_.folder_files.is_in_place(record->song.audio)) {
+    KADENZA_TRY_VOID(library_.folder_files.verify_chunks(*record, first, count));
+    return verify_cover();
+  }
   KADENZA_TRY(const auto blob, there(library_.blobs.open_blob(record->song.audio)));
   const auto end = std::min<std::uint64_t>(record->chunks.size(), first + count);
   // What the machine's memory still has says nothing about the disk.
@@ -150,10 +159,7 @@ Result<void> LocalSongStore::verify_now(const core::SongId& id, std::uint64_t fi
     if (read.error().code == Errc::kCorrupted) note_corrupt_audio(id);
     return std::unexpected(read.error());
   }
-  if (first == 0 && record->song.cover) {
-    KADENZA_TRY_VOID(there(library_.blobs.read_all(*record->song.cover, kCoverBytesMax)));
-  }
-  return {};
+  return verify_cover();
 }
 
 void LocalSongStore::watch(Watcher watcher) {
@@ -185,6 +191,20 @@ void LocalSongStore::note_healed(const core::SongId& id) {
 void LocalSongStore::note_disk_changed() {
   const std::lock_guard lock(mutex_);
   if (watcher_.disk_changed) watcher_.disk_changed();
+}
+
+void LocalSongStore::note_referenced(const core::Song& song) {
+  const std::lock_guard lock(mutex_);
+  if (watcher_.referenced) watcher_.referenced(song);
+}
+
+void LocalSongStore::note_references_changed() {
+  const std::lock_guard lock(mutex_);
+  if (watcher_.references_changed) watcher_.references_changed();
+}
+
+FileReferences* LocalSongStore::references() {
+  return &library_.folder_files;
 }
 
 core::DiskStatus LocalSongStore::disk() const {
@@ -259,6 +279,12 @@ Result<void> LocalSongStore::remove_now(const core::SongId& id, const core::Dige
 core::Task<bool> LocalSongStore::adopt(core::SongRecord record) {
   auto work = [this, record = std::move(record)] {
     const auto& song = record.song;
+    if (library_.folder_files.is_in_place(song.audio)) {
+      // Another version of the record, for the file that is referenced already.
+      const auto held = library_.record(song.id);
+      return held && (*held)->song.audio == song.audio && (*held)->song.cover == song.cover &&
+             library_.writer.store({song, (*held)->chunks, {}}, OnConflict::kMerge).has_value();
+    }
     if (!library_.blobs.contains(song.audio) || library_.references.is_arriving(song.audio)) return false;
     // Another recording with this id must be filed again first.
     if (const auto held = library_.record(song.id);
@@ -273,9 +299,9 @@ core::Task<bool> LocalSongStore::adopt(core::SongRecord record) {
 core::Task<Result<ExaminedSong>> LocalSongStore::reread(core::SongId id, core::Deadline deadline) {
   auto open = [this, id]() -> Result<blobs::DiskFile> {
     KADENZA_TRY(const auto record, library_.record(id));
-    return library_.blobs.open_blob(record->song.audio);
+    return library_.open_audio(record->song.audio);
   };
-  KADENZA_CO_TRY(const auto file, co_await core::run_on(library_.options.audio, std::move(open)));
+  KADENZA_CO_TRY(const auto file, co_await core::run_on(library_.audio_waiters(), std::move(open)));
   const std::string no_uploader;
   KADENZA_CO_TRY(auto probe, co_await library_.media.probe(file.get(), no_uploader, deadline));
   media::interpret(probe);

@@ -40,6 +40,7 @@ class LocalSongStore final : public SongStore {
   core::Result<void> check_extended() const override;
   bool is_partition_tolerant() const override;
   void note_alone() override;
+  FileReferences* references() override;
   core::Task<core::Result<Inventory>> inventory() override;
   core::DiskStatus disk() const override;
   void watch(Watcher watcher) override;
@@ -55,6 +56,8 @@ class LocalSongStore final : public SongStore {
   void note_corrupt_audio(const core::SongId& id);
   void note_healed(const core::SongId& id);
   void note_disk_changed();
+  void note_referenced(const core::Song& song);
+  void note_references_changed();
 
  private:
   core::Result<Inventory> inventory_now();

@@ -85,10 +85,7 @@ core::Task<Result<media::Probe>> LocalUpload::probe(core::Deadline deadline) {
 }
 
 core::Task<Result<ExaminedSong>> LocalUpload::examine(core::TagOverrides overrides, core::Deadline deadline) {
-  if (staging_.size() == 0) {
-    co_return core::fail(Errc::kUnsupportedMedia,
-                         core::message("upload_empty", "the file is empty: send the bytes of an audio file"));
-  }
+  if (staging_.size() == 0) co_return core::fail(Errc::kUnsupportedMedia, empty_file_message());
   staging_.write_back();
   auto info = co_await core::run_on(library_.options.audio, [this, deadline]() -> Result<blobs::BlobInfo> {
     KADENZA_TRY_VOID(library_.in_time(deadline));
@@ -98,29 +95,37 @@ core::Task<Result<ExaminedSong>> LocalUpload::examine(core::TagOverrides overrid
   if (!info) co_return std::unexpected(info.error());
   auto probed = co_await probe(deadline);
   if (!probed) co_return std::unexpected(probed.error());
-  media::interpret(*probed, overrides.encoding);
-  auto tags = core::checked_tags(overrides.apply_to(std::move(probed->tags)));
-  if (!tags) co_return std::unexpected(tags.error());
+  co_return examined_song(std::move(*probed), std::move(overrides), std::move(*info));
+}
+
+core::Message empty_file_message() {
+  return core::message("upload_empty", "the file is empty: send the bytes of an audio file");
+}
+
+Result<ExaminedSong> examined_song(media::Probe probed, core::TagOverrides overrides, blobs::BlobInfo info) {
+  media::interpret(probed, overrides.encoding);
+  auto tags = core::checked_tags(overrides.apply_to(std::move(probed.tags)));
+  if (!tags) return std::unexpected(tags.error());
 
   ExaminedSong examined;
   auto& song = examined.record.song;
   song.id = tags->song_id();
   song.tags = std::move(*tags);
-  song.properties = probed->properties;
-  song.stream = probed->stream;
+  song.properties = probed.properties;
+  song.stream = probed.stream;
   // An empty cover or text in the overrides removes the embedded one.
-  examined.cover = std::move(overrides.cover ? overrides.cover : probed->cover);
+  examined.cover = std::move(overrides.cover ? overrides.cover : probed.cover);
   if (examined.cover && examined.cover->bytes.empty()) examined.cover.reset();
-  examined.lyrics = std::move(overrides.lyrics ? overrides.lyrics : probed->lyrics);
+  examined.lyrics = std::move(overrides.lyrics ? overrides.lyrics : probed.lyrics);
   if (examined.lyrics && examined.lyrics->empty()) examined.lyrics.reset();
-  examined.warnings = std::move(probed->warnings);
+  examined.warnings = std::move(probed.warnings);
   if (auto warning = core::ingest::placeholder_warning(song.tags))
     examined.warnings.push_back(std::move(*warning));
   if (examined.cover) song.cover = core::sha256(examined.cover->bytes);
-  song.audio = info->digest;
-  song.size = info->size;
-  examined.record.chunks = std::move(info->chunks);
-  co_return examined;
+  song.audio = info.digest;
+  song.size = info.size;
+  examined.record.chunks = std::move(info.chunks);
+  return examined;
 }
 
 Result<void> LocalUpload::share() {
@@ -220,6 +225,7 @@ Result<HeldSong> LocalUpload::already_there(core::Song stored, const std::option
       if (auto healed = library_.blobs.put(cover->bytes); !healed) return std::unexpected(healed.error());
     }
     library_.song_store.note_healed(stored.id);
+    if (library_.reference_store->contains(info.digest)) library_.folder_files.announce(info.digest);
   }
   return HeldSong{std::move(stored), false};
 }

@@ -9,6 +9,11 @@
 
 namespace kadenza::services::library {
 
+/// The song that a file with this content and these hashes is.
+core::Result<ExaminedSong> examined_song(media::Probe probed, core::TagOverrides overrides,
+                                         blobs::BlobInfo info);
+core::Message empty_file_message();
+
 /// A song that a LocalLibrary, which must outlive it, is receiving: an upload of a library that is alone, or
 /// what the distributed layer places.
 class LocalUpload final : public IncomingSong {

@@ -10,6 +10,7 @@
 #include "core/lru_cache.hpp"
 #include "core/system_timers.hpp"
 #include "services/blobs/blob_store.hpp"
+#include "services/blobs/reference_store.hpp"
 #include "services/catalogue/catalogue.hpp"
 #include "services/catalogue/database.hpp"
 #include "services/catalogue/record_store.hpp"
@@ -17,7 +18,9 @@
 #include "services/library/analyser.hpp"
 #include "services/library/blob_references.hpp"
 #include "services/library/editing/editor.hpp"
+#include "services/library/in_place.hpp"
 #include "services/library/local_library.hpp"
+#include "services/library/local_references.hpp"
 #include "services/library/local_replication.hpp"
 #include "services/library/local_rows.hpp"
 #include "services/library/local_song_store.hpp"
@@ -33,7 +36,8 @@ namespace kadenza::services::library {
 
 /// What a LocalLibrary is made of, in the order of construction. Private to this folder.
 struct LocalLibrary::Parts {
-  Parts(Options given, blobs::BlobStore store, std::unique_ptr<DatabaseFile> opened);
+  Parts(Options given, blobs::BlobStore store, std::unique_ptr<blobs::ReferenceStore> referenced,
+        std::unique_ptr<DatabaseFile> opened);
   core::Result<void> start();
   ~Parts();
   void note_stored(const core::Song& song);
@@ -56,11 +60,19 @@ struct LocalLibrary::Parts {
                                                                     core::ByteRange range,
                                                                     core::Deadline deadline);
 
+  /// Where calls that may read audio wait.
+  boost::asio::any_io_executor audio_waiters() {
+    return reference_store->empty() ? options.audio : folder_files.waiters();
+  }
+  /// The stored file, or else a referenced one, unverified. Blocks.
+  core::Result<blobs::DiskFile> open_audio(const core::Digest& audio);
+
   /// kDeadlineExceeded when a call's turn comes too late.
   core::Result<void> in_time(core::Deadline deadline) const;
 
   const Options options;
   blobs::BlobStore blobs;
+  const std::unique_ptr<blobs::ReferenceStore> reference_store;
   const std::unique_ptr<DatabaseFile> file;
   catalogue::Database* const database;
   catalogue::RecordStore records;
@@ -84,9 +96,11 @@ struct LocalLibrary::Parts {
   core::LruCache<core::Digest, blobs::DiskFile> open_blobs;
   VerifiedChunks verified;
   LocalSongStore song_store;
+  LocalReferences folder_files{*this};
   LocalReplication replication;
   const std::shared_ptr<const Editing> editing;
   Editor editor;
+  const std::unique_ptr<InPlaceSongs> in_place;
   core::SystemClock system_clock;
   core::SystemTimers timers;
   core::Background maintenance;

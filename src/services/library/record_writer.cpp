@@ -39,6 +39,10 @@ Result<HeldSong> RecordWriter::put(catalogue::Transaction& transaction, const co
   if (!rows.stale.empty()) {
     stored.song = core::as_stored(rows.stale.front());
     if (stored.song.audio != song.audio) return HeldSong{std::move(stored.song), false};
+    if (rows.stale.front().missing) {
+      const auto found = core::with_missing(rows.stale.front(), false, parts_.clock.wall_now());
+      KADENZA_TRY_VOID(parts_.catalogue.merge(transaction, std::span(&found, 1)));
+    }
   }
   if (there && there->song.audio == song.audio) {
     KADENZA_TRY_VOID(parts_.records.remove(transaction, song.id, song.audio));
@@ -86,7 +90,9 @@ Result<void> RecordWriter::remove(const core::SongId& id, const core::Digest& au
 
 Result<void> RecordWriter::restore(catalogue::Transaction& transaction, const core::SongRecord& record,
                                    std::vector<core::Song>& added) {
-  if (formats::has_all_chunks(record) && parts_.blobs.contains(record.song.audio)) {
+  const auto& audio = record.song.audio;
+  if (formats::has_all_chunks(record) &&
+      (parts_.referenced.contains(audio) || parts_.blobs.contains(audio))) {
     KADENZA_TRY_VOID(put(transaction, record, OnConflict::kMerge, added));
   } else if (!parts_.catalogue.row(record.song.id)) {
     // The row alone keeps id and tags, and lets the file be adopted whenever it is there.

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/clock.hpp"
+#include "services/blobs/reference_store.hpp"
 #include "services/catalogue/catalogue.hpp"
 #include "services/library/blob_references.hpp"
 #include "services/library/record_sidecars.hpp"
@@ -24,6 +25,7 @@ class RecordWriter {
     catalogue::RecordStore& records;
     catalogue::Catalogue& catalogue;
     const blobs::BlobStore& blobs;
+    const blobs::ReferenceStore& referenced;
     BlobReferences& references;
     const RecordSidecars& sidecars;
     const core::Clock& clock;

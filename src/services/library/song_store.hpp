@@ -68,6 +68,9 @@ class IncomingSong {
  public:
   virtual ~IncomingSong() = default;
 
+  /// The bytes are a file in a library folder, which commit() refers to and may do so more than once.
+  virtual bool is_in_place() const { return false; }
+
   virtual core::Task<core::Result<void>> write(std::span<const std::uint8_t> bytes,
                                                core::Deadline deadline) = 0;
 
@@ -97,6 +100,8 @@ class IncomingSong {
   virtual core::Task<core::Result<HeldSong>> commit(core::SongRecord record, std::optional<core::Image> cover,
                                                     OnConflict on_conflict, core::Deadline deadline) = 0;
 };
+
+class FileReferences;  // file_references.hpp
 
 /// The songs that this node holds, as the distributed layer uses them: a real node's are files and SQLite,
 /// a simulated one's are in memory. Thread-safe; calls resume on their caller's executor.
@@ -177,7 +182,11 @@ class SongStore {
   /// The cluster has no other member, so recovery need not wait for its rows. Never blocks.
   virtual void note_alone() {}
 
-  /// Leaves out songs whose file is missing or was found corrupt. kUnavailable while the disk is unreadable.
+  /// The files in library folders that stand for stored ones. Null if the store has no such thing.
+  virtual FileReferences* references() { return nullptr; }
+
+  /// Leaves out songs whose file is only referenced, missing or was found corrupt. kUnavailable while the
+  /// disk is unreadable.
   virtual core::Task<core::Result<Inventory>> inventory() {
     co_return core::fail(core::Errc::kUnavailable, "this store cannot list its files");
   }
@@ -191,6 +200,9 @@ class SongStore {
     std::function<void(core::SongId)> rotten;        ///< reading found that the disk lost bytes of the song
     std::function<void(const core::Song&)> removed;  ///< remove() has deleted this record
     std::function<void()> disk_changed = {};         ///< disk() has another state
+    /// The song has a reference, and has just got it, or has gained or lost a stored file beside it.
+    std::function<void(const core::Song&)> referenced = {};
+    std::function<void()> references_changed = {};  ///< FileReferences::state() may differ for any song
   };
   /// One at a time; an empty one ends the watching, and is not called any more afterwards.
   virtual void watch(Watcher watcher) = 0;

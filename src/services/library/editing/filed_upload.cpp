@@ -338,7 +338,7 @@ FiledUpload::Outcome FiledUpload::store_as(Song song) {
   }
   stored.record.song = std::move(song);
   auto bytes = incoming_;
-  if (std::exchange(offered_, true)) {
+  if (std::exchange(offered_, true) && !incoming_->is_in_place()) {
     RangeReader read = [this](core::ByteRange range) { return incoming_->read(range); };
     KADENZA_CO_TRY(bytes, co_await receive_copy(*editing_, SongStore::Purpose::replica(),
                                                 stored.record.song.size, std::move(read), deadline_));

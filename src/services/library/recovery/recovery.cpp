@@ -70,7 +70,7 @@ core::Result<void> Recovery::forget_handed_off() {
       KADENZA_TRY(const auto record, parts_.records.get(transaction, id));
       if (!record) continue;
       KADENZA_TRY(const bool stored, parts_.blobs.has(record->song.audio));
-      if (stored) continue;
+      if (stored || parts_.referenced.contains(record->song.audio)) continue;
       KADENZA_TRY_VOID(parts_.records.remove(transaction, id, record->song.audio));
       ++missing;
     }

@@ -27,6 +27,7 @@ class Recovery {
     catalogue::RecordStore& records;
     const RecordSidecars& sidecars;
     const blobs::BlobStore& blobs;
+    const blobs::ReferenceStore& referenced;
     BlobReferences& references;
     RecordWriter& writer;
     Orphans& orphans;

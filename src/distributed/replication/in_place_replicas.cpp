@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// What songs in library folders need of the other nodes.
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <utility>
+#include <vector>
+
+#include <boost/asio/strand.hpp>
+
+#include "core/log.hpp"
+#include "core/spawn.hpp"
+#include "distributed/replication/replicator.hpp"
+
+namespace kadenza::distributed::replication {
+namespace {
+
+using core::Errc;
+using core::Result;
+using core::Task;
+
+constexpr auto kCopyProbeTimeout = std::chrono::seconds(5);
+constexpr auto kFolderRetryPause = std::chrono::seconds(30);
+constexpr auto kReinstateTimeout = std::chrono::hours(6);
+
+}  // namespace
+
+Task<Result<services::library::HeldSong>> Replicator::store_here(
+    std::shared_ptr<services::library::IncomingSong> bytes, services::library::ExaminedSong song,
+    core::Deadline deadline) {
+  const Offer offer{std::move(song.record), std::move(song.cover), std::move(bytes)};
+  co_return co_await parts_.holder.store(offer, offer.record, deadline);
+}
+
+/// Storing nodes follow each other's rows, in batches. Nobody follows a node of class 0.
+Task<void> Replicator::offer_row(core::Song row) {
+  if (parts_.directory.self().capacity_class == 0) (void)co_await announced(std::move(row));
+}
+
+bool Replicator::may_be_source(const core::Song& row) const {
+  if (replicas() == 1 && parts_.enrolled() > 1) return false;
+  if (!row.source || row.source == self()) return true;
+  const auto members = parts_.directory.members();
+  return std::ranges::none_of(members,
+                              [&row](const auto& member) { return member.contact.id == row.source; });
+}
+
+bool Replicator::is_source_away(const core::Song& row) const {
+  if (!row.source || row.source == self()) return false;
+  const auto members = parts_.directory.members();
+  return std::ranges::none_of(
+      members, [&row](const auto& member) { return member.contact.id == row.source && !member.silent; });
+}
+
+Task<Replicator::Copies> Replicator::find_copies(core::Song row, core::Deadline deadline) {
+  const auto own = co_await parts_.songs.record(row.id);
+  if (own && (*own)->song.audio == row.audio) co_return Copies::kSome;
+  if (parts_.directory.members().size() + 1 < parts_.enrolled()) co_await parts_.directory.survey(deadline);
+  auto candidates = co_await order_of(row.id, deadline);
+  for (const auto& member : parts_.directory.members()) {
+    const auto same = [&member](const auto& one) { return one.contact.id == member.contact.id; };
+    if (std::ranges::none_of(candidates, same)) candidates.push_back(member);
+  }
+  std::size_t without = 0;
+  for (const auto& candidate : candidates) {
+    if (candidate.self) ++without;
+    if (candidate.self || candidate.silent) continue;
+    const auto by = std::min<core::Deadline>(deadline, parts_.clock.now() + kCopyProbeTimeout);
+    const auto read = co_await parts_.replicas.read(candidate.contact, row.id, row.audio, {0, 1}, true, by);
+    if (read && !read->cached) co_return Copies::kSome;
+    if (read || read.error().code == Errc::kNotFound) ++without;
+  }
+  co_return without >= std::max(candidates.size(), parts_.enrolled()) ? Copies::kNone : Copies::kUnknown;
+}
+
+Task<bool> Replicator::try_to_mark_missing(core::Song song, core::Deadline deadline) {
+  const auto copies = co_await find_copies(song, deadline);
+  if (copies != Copies::kNone) co_return copies == Copies::kSome;
+  const auto row = co_await row_of(song.id);
+  if (!row || row->audio != song.audio || row->missing) co_return true;
+  std::vector rows{core::with_missing(*row, true, parts_.clock.wall_now())};
+  const auto merged = co_await parts_.rows.merge(rows);
+  if (!merged) co_return false;
+  co_await offer_row(rows.front());
+  co_await unmark_if_held(song.id);  // the file may have returned meanwhile
+  co_return true;
+}
+
+Task<void> Replicator::note_copy_lost(core::Song row, core::Deadline deadline) {
+  const bool settled = co_await try_to_mark_missing(row, deadline);
+  if (settled) co_return;
+  auto retry = [replicator = shared_from_this(), song = std::move(row)]() -> Task<void> {
+    const auto& parts = replicator->parts_;
+    for (bool done = false; !done;) {
+      co_await parts.timers.sleep_until(parts.clock.now() + kFolderRetryPause);
+      if (replicator->live_nodes() >= parts.enrolled())
+        done = co_await replicator->try_to_mark_missing(song, parts.clock.now() + kFolderRetryPause);
+    }
+  };
+  core::spawn(boost::asio::make_strand(parts_.executor), std::move(retry));
+}
+
+Task<void> Replicator::unmark_if_held(core::SongId id) {
+  const auto held = co_await parts_.songs.record(id);
+  const auto row = co_await row_of(id);
+  if (!held || !row || !row->missing || row->audio != (*held)->song.audio) co_return;
+  std::vector rows{core::with_missing(*row, false, parts_.clock.wall_now())};
+  const auto merged = co_await parts_.rows.merge(rows);
+  if (merged) co_await offer_row(rows.front());
+}
+
+/// A whole folder may have been retagged behind a slow uplink, so replicas leave the copying to repair, which
+/// is rate-limited.
+Task<void> Replicator::take_from_folder(core::Song winner) {
+  while (true) {
+    const auto held = co_await parts_.songs.record(winner.id);
+    const auto row = co_await row_of(winner.id);
+    if (!held || !services::library::wins_over(winner, (*held)->song)) co_return;
+    if (row && services::library::wins_over(*row, winner)) co_return;  // that one has a call of its own
+    const auto& ours = (*held)->song;
+    const auto deadline = parts_.clock.now() + kFolderRetryPause;
+    auto order = co_await order_of(winner.id, deadline);
+    order.resize(std::min<std::size_t>(order.size(), replicas()));
+    bool taken = false;
+    if (ours.audio == winner.audio) {
+      core::SongRecord record{winner, (*held)->chunks, {}};
+      taken = co_await parts_.songs.adopt(std::move(record));
+    }
+    if (!taken && (ours.audio == winner.audio || std::ranges::none_of(order, &placement::Candidate::self)))
+      taken = co_await try_to_take(winner);
+    if (taken) co_return;
+
+    const bool orphaned = row && (!row->source || (parts_.is_removed && parts_.is_removed(*row->source)));
+    const bool is_its_past =
+        ours.first_stored == winner.first_stored || !core::are_distinct_recordings(ours, winner);
+    if (orphaned && is_its_past && !row->hidden() && live_nodes() >= parts_.enrolled()) {
+      const auto copies = co_await find_copies(*row, parts_.clock.now() + kFolderRetryPause);
+      if (copies == Copies::kNone) {
+        const auto done = co_await reinstate(**held, *row);
+        if (!done)
+          core::log::debug("song {} cannot be put back yet: {}", row->id.text(), done.error().detail);
+      }
+    }
+    co_await parts_.timers.sleep_until(parts_.clock.now() + kFolderRetryPause);
+  }
+}
+
+Task<Result<void>> Replicator::reinstate(core::SongRecord held, core::Song row) {
+  const auto deadline = parts_.clock.now() + kReinstateTimeout;
+  services::library::ExaminedSong copy{.record = std::move(held)};
+  auto& song = copy.record.song;
+  song.generation = row.generation + 1;
+  song.stamp = services::library::next_record_stamp(editing_, row.stamp);
+  song.source.reset();
+  if (song.cover) {
+    KADENZA_CO_TRY(copy.cover, co_await parts_.songs.cover_of(row.id));
+  }
+  services::library::RangeReader reader = [this, id = row.id](core::ByteRange range) {
+    return parts_.songs.read(id, range);
+  };
+  auto purpose = services::library::SongStore::Purpose::replica();
+  KADENZA_CO_TRY(auto bytes,
+                 co_await receive_copy(editing_, std::move(purpose), song.size, std::move(reader), deadline));
+  KADENZA_CO_TRY_VOID(co_await store(std::move(bytes), std::move(copy), deadline));
+  core::log::warn("song {} is back at its previous file: the newer one was lost before it was copied",
+                  row.id.text());
+  co_return Result<void>();
+}
+
+}  // namespace kadenza::distributed::replication

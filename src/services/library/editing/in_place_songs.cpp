@@ -1,0 +1,376 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/library/editing/in_place_songs.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/log.hpp"
+#include "services/library/editing/filed_upload.hpp"
+#include "services/library/file_references.hpp"
+
+namespace kadenza::services::library {
+namespace {
+
+using blobs::ReferenceState;
+using core::Errc;
+using core::Result;
+using core::Song;
+using core::Task;
+using core::UploadOutcome;
+
+constexpr std::size_t kBackupRowsAtOnce = 500;
+constexpr std::uint32_t kSongsOfOneFileMax = 1000;
+
+/// Lets an upload's logic run without other nodes: it stores here alone, and waits for no quorum.
+class WithoutQuorum final : public Replication {
+ public:
+  WithoutQuorum(std::shared_ptr<const Editing> base, std::shared_ptr<InPlaceCluster> cluster)
+      : base_(std::move(base)), cluster_(std::move(cluster)) {}
+
+  const Editing& editing() const { return editing_; }
+  InPlaceCluster* cluster() const { return cluster_.get(); }
+
+  Task<Result<UploadOutcome>> store(std::shared_ptr<IncomingSong> bytes, ExaminedSong examined,
+                                    core::Deadline deadline) override {
+    auto& song = examined.record.song;
+    const auto audio = song.audio;
+    KADENZA_CO_TRY(const auto row, co_await find_row(editing_, song.id));
+    const bool replaces = row && catalogue::replaces(song, *row);
+    const bool known = row && row->audio == audio;
+    if (row && !known && !replaces) {
+      if (!row->missing || row->removed || core::are_distinct_tracks(*row, song))
+        co_return UploadOutcome{.song = core::as_stored(*row), .same_audio = false};
+      song.generation = row->generation + 1;
+      song.stamp = next_record_stamp(editing_, row->stamp);
+      song.owner = row->owner;
+    }
+    if (known && !replaces) {
+      song.first_stored = row->first_stored;
+    } else if (bytes->is_in_place()) {
+      song.source = cluster_ ? std::optional(cluster_->self()) : std::nullopt;
+    }
+    if (song.first_stored == core::WallTime{})
+      song.first_stored = row ? row->first_stored : base_->clock.wall_now();
+
+    auto storing = cluster_ ? cluster_->store_here(bytes, std::move(examined), deadline)
+                            : bytes->commit(std::move(examined.record), std::move(examined.cover),
+                                            OnConflict::kKeep, deadline);
+    KADENZA_CO_TRY(auto held, co_await std::move(storing));
+    if (held.added && cluster_) co_await cluster_->offer_row(held.song);
+    const bool same_audio = held.song.audio == audio;
+    co_return UploadOutcome{
+        .song = std::move(held.song), .added = held.added && !known, .same_audio = same_audio};
+  }
+  Task<bool> spread(std::vector<Song> rows) override {
+    if (!cluster_) co_return true;
+    for (auto& row : rows) co_await cluster_->offer_row(std::move(row));
+    co_return true;
+  }
+  Task<Result<void>> refresh(std::vector<Song> /*rows*/, core::Deadline /*deadline*/) override {
+    co_return Result<void>();
+  }
+
+  Task<bool> has_every_row(core::Deadline deadline) override {
+    return base_->replication.has_every_row(deadline);
+  }
+  Task<Result<void>> synchronize(Song row, core::Deadline deadline) override {
+    return base_->replication.synchronize(std::move(row), deadline);
+  }
+  Task<bool> confirm(Song row, core::Deadline deadline) override {
+    return base_->replication.confirm(std::move(row), deadline);
+  }
+  Task<Result<Bytes>> read(core::SongId id, core::Digest audio, core::ByteRange range,
+                           core::Deadline deadline) override {
+    return base_->replication.read(id, audio, range, deadline);
+  }
+  Task<Result<core::Image>> stored_cover(Song song, core::Deadline deadline) override {
+    const auto held = co_await base_->songs.record(song.id);
+    if (held && (*held)->song.cover == song.cover) {
+      auto own = co_await base_->songs.cover_of(song.id);
+      if (own) co_return own;
+    }
+    co_return co_await base_->replication.stored_cover(std::move(song), deadline);
+  }
+
+ private:
+  const std::shared_ptr<const Editing> base_;
+  const std::shared_ptr<InPlaceCluster> cluster_;
+  const Editing editing_{base_->songs, base_->rows, *this, base_->clock};
+};
+
+Task<Result<std::vector<Song>>> rows_with_audio(const Editing& editing, core::Digest audio) {
+  return editing.rows.find(RowQuery::of(RowQuery::By::kAudio, audio, kSongsOfOneFileMax));
+}
+
+Task<Result<bool>> is_stored_here(const Editing& editing, core::Digest audio) {
+  std::vector one{audio};
+  KADENZA_CO_TRY(const auto stored, co_await editing.songs.references()->stored(std::move(one)));
+  co_return stored.front();
+}
+
+Task<Result<void>> publish_one(const Editing& editing, Song row) {
+  std::vector rows{std::move(row)};
+  KADENZA_CO_TRY_VOID(co_await publish(editing, std::move(rows)));
+  co_return Result<void>();
+}
+
+/// Each step can be repeated, so a caller that was interrupted calls again.
+Task<Result<void>> forget_file(const WithoutQuorum& node, FolderFile file, core::Digest audio,
+                               core::Deadline deadline) {
+  const auto& editing = node.editing();
+  auto& references = *editing.songs.references();
+  KADENZA_CO_TRY_VOID(co_await references.forget(std::move(file), audio));
+  if (references.state(audio) != ReferenceState::kNone) co_return Result<void>();
+  KADENZA_CO_TRY(const bool stored, co_await is_stored_here(editing, audio));
+  KADENZA_CO_TRY(auto rows, co_await rows_with_audio(editing, audio));
+  for (auto& row : rows) {
+    // A concurrent call may have added another path.
+    if (references.state(audio) != ReferenceState::kNone) break;
+    // Another node that refers to the same bytes takes over.
+    if (node.cluster() != nullptr && row.source == node.cluster()->self()) {
+      row = core::with_source(row, std::nullopt);
+      KADENZA_CO_TRY_VOID(co_await publish_one(editing, row));
+    }
+    if (stored) continue;
+    const auto removed = co_await editing.songs.remove(row.id, audio);
+    if (!removed && removed.error().code != Errc::kNotFound) co_return removed;
+    if (row.hidden() || row.missing) continue;
+    if (node.cluster() != nullptr) {
+      co_await node.cluster()->note_copy_lost(row, deadline);
+    } else {
+      row = core::with_missing(row, true, editing.clock.wall_now());
+      KADENZA_CO_TRY_VOID(co_await publish_one(editing, row));
+    }
+  }
+  co_return Result<void>();
+}
+
+class OpenedFile final : public InPlaceFile {
+ public:
+  OpenedFile(std::shared_ptr<WithoutQuorum> node, std::shared_ptr<IncomingFile> file, FolderFile place,
+             std::string owner)
+      : node_(std::move(node)), file_(std::move(file)), place_(std::move(place)), owner_(std::move(owner)) {}
+
+  core::Digest audio() const override { return file_->audio(); }
+
+  Task<Result<ExaminedSong>> examine(core::TagOverrides overrides, core::Deadline deadline) override {
+    return file_->examine(std::move(overrides), deadline);
+  }
+
+  Task<Result<UploadOutcome>> add(core::TagOverrides overrides, core::Deadline deadline) override {
+    FiledUpload upload({node_, &node_->editing()}, file_, owner_);
+    KADENZA_CO_TRY(auto outcome, co_await upload.finish(overrides, deadline));
+    if (!outcome.added && outcome.song.audio == audio()) {
+      KADENZA_CO_TRY(outcome.song, co_await hold(std::move(outcome.song), std::move(overrides), deadline));
+    }
+    co_return outcome;
+  }
+
+  Task<Result<Song>> replace(core::SongId id, core::Digest previous, bool by_admin,
+                             core::Deadline deadline) override {
+    KADENZA_CO_TRY(auto row, co_await find_row(node_->editing(), id));
+    const core::Principal by{owner_, by_admin ? core::Role::kAdmin : core::Role::kUploader};
+    core::TagOverrides overrides;
+    overrides.by_admin = by_admin;
+    if (row) {
+      overrides.title = row->tags.title;
+      overrides.artist = row->tags.artist;
+    }
+    if (row && row->audio == audio()) {
+      KADENZA_CO_TRY_VOID(co_await hold(*row, std::move(overrides), deadline));
+    } else if (row && row->audio == previous && !row->hidden() && check_permission(*row, by)) {
+      overrides.replace = id;
+      KADENZA_CO_TRY_VOID(co_await add(std::move(overrides), deadline));
+    }
+    if (previous != audio()) KADENZA_CO_TRY_VOID(co_await forget_file(*node_, place_, previous, deadline));
+    KADENZA_CO_TRY(row, co_await find_row(node_->editing(), id));
+    if (!row)
+      co_return core::fail(Errc::kNotFound,
+                           core::message("song_not_found", "there is no song {}", id.text()));
+    co_return std::move(*row);
+  }
+
+ private:
+  /// Makes the file this node's copy of a song that has its bytes, where the upload's logic has not.
+  Task<Result<Song>> hold(Song row, core::TagOverrides overrides, core::Deadline deadline) {
+    const auto& editing = node_->editing();
+    KADENZA_CO_TRY_VOID(co_await file_->refer());
+    const auto held = co_await editing.songs.record(row.id);
+    if (core::is_expired(row) || (held && (*held)->song.audio == row.audio)) co_return row;
+    KADENZA_CO_TRY(auto examined, co_await file_->examine(std::move(overrides), deadline));
+    auto song = core::as_stored(row);
+    if (!song.cover) examined.cover.reset();
+    if (song.cover && song.cover != examined.record.song.cover) {
+      auto cover = co_await node_->stored_cover(song, deadline);
+      if (!cover && cover.error().code != Errc::kNotFound) co_return std::unexpected(cover.error());
+      if (cover) {
+        examined.cover = std::move(*cover);
+      } else {  // it went with the last copy
+        song.cover = examined.record.song.cover;
+        song.stamp = next_record_stamp(editing, song.stamp);
+      }
+    }
+    examined.record.song = std::move(song);
+    KADENZA_CO_TRY_VOID(co_await node_->store(file_, std::move(examined), deadline));
+    KADENZA_CO_TRY(const auto current, co_await find_row(editing, row.id));
+    co_return current.value_or(row);
+  }
+
+  const std::shared_ptr<WithoutQuorum> node_;
+  const std::shared_ptr<IncomingFile> file_;
+  const FolderFile place_;
+  const std::string owner_;
+};
+
+class FolderSongs final : public InPlaceSongs {
+ public:
+  FolderSongs(std::shared_ptr<WithoutQuorum> node, ListNodes list_nodes)
+      : node_(std::move(node)), list_nodes_(std::move(list_nodes)) {}
+
+  Result<void> check_level() const override { return references().check_level(); }
+
+  Task<Result<std::unique_ptr<InPlaceFile>>> open(FolderFile file, std::string owner,
+                                                  core::Deadline deadline) override {
+    KADENZA_CO_TRY_VOID(check_level());
+    KADENZA_CO_TRY(auto incoming, co_await references().open(file, owner, deadline));
+    co_return std::make_unique<OpenedFile>(node_, std::move(incoming), std::move(file), std::move(owner));
+  }
+  Task<Result<void>> flush() override { return references().flush(); }
+  bool is_referenced(const core::Digest& audio) const override {
+    return references().state(audio) != ReferenceState::kNone;
+  }
+  Task<Result<void>> move(FolderFile from, FolderFile to, core::Digest audio) override {
+    return references().move(std::move(from), std::move(to), audio);
+  }
+  Task<Result<void>> forget(FolderFile file, core::Digest audio, core::Deadline deadline) override {
+    return forget_file(*node_, std::move(file), audio, deadline);
+  }
+  void set_offline(const std::filesystem::path& folder, bool offline) override {
+    references().set_offline(folder, offline);
+  }
+
+  Task<Result<Backup>> backup(std::vector<FileSong> songs) override {
+    std::vector<NodeInventory> others;
+    Backup backup;
+    if (const auto* cluster = node_->cluster()) {
+      others = co_await list_nodes_();
+      std::erase_if(others, [self = cluster->self()](const NodeInventory& other) {
+        return other.node.id == self || !other.node.stores;
+      });
+      backup.complete = std::ranges::all_of(others, [](const auto& other) { return other.node.counted; });
+      backup.copies_wanted =
+          std::min(std::max(cluster->replicas(), 2U) - 1, static_cast<std::uint32_t>(others.size()));
+    }
+    for (std::span<const FileSong> rest(songs); !rest.empty();) {
+      const auto page = rest.first(std::min(rest.size(), kBackupRowsAtOnce));
+      KADENZA_CO_TRY_VOID(co_await count_copies(page, others, backup));
+      rest = rest.subspan(page.size());
+    }
+    co_return backup;
+  }
+
+  Task<Result<Released>> release_duplicates(std::vector<FileSong> songs, bool dry_run) override {
+    Released released;
+    std::set<core::Digest> seen;
+    for (const auto& song : songs) {
+      if (!is_referenced(song.audio)) continue;
+      KADENZA_CO_TRY(const bool stored, co_await is_stored_here(node_->editing(), song.audio));
+      if (!stored || !seen.insert(song.audio).second) continue;
+      const auto bytes = co_await release(song, dry_run);
+      if (bytes) {
+        ++released.songs;
+        released.bytes += *bytes;
+      } else {
+        ++released.kept;
+        core::log::debug("the stored copy of song {} is kept: {}", song.id.text(), bytes.error().detail);
+      }
+    }
+    co_return released;
+  }
+
+ private:
+  FileReferences& references() const { return *node_->editing().songs.references(); }
+
+  Task<Result<void>> count_copies(std::span<const FileSong> songs, const std::vector<NodeInventory>& others,
+                                  Backup& backup) {
+    std::vector<core::SongId> ids;
+    std::vector<core::Digest> files;
+    for (const auto& song : songs) {
+      ids.push_back(song.id);
+      files.push_back(song.audio);
+    }
+    KADENZA_CO_TRY(const auto stored, co_await references().stored(std::move(files)));
+    KADENZA_CO_TRY(const auto rows, co_await node_->editing().rows.rows(std::move(ids)));
+    std::map<core::SongId, const Song*> by_id;
+    for (const auto& row : rows) by_id.emplace(row.id, &row);
+    for (std::size_t i = 0; i < songs.size(); ++i) {
+      auto& state = backup.songs.emplace_back();
+      const auto found = by_id.find(songs[i].id);
+      state.stored_here = stored[i];
+      state.removed = found == by_id.end() || found->second->hidden();
+      if (found == by_id.end()) continue;
+      const auto& row = *found->second;
+      state.exact = row.audio == songs[i].audio;
+      state.bytes = row.size;
+      const auto fingerprint = copy_fingerprint(row);
+      for (const auto& other : others) {
+        if (std::ranges::binary_search(other.copies, fingerprint) &&
+            !std::ranges::binary_search(other.in_place, fingerprint))
+          ++state.copies;
+      }
+      if (state.exact && !state.removed && state.copies == 0) backup.bytes_left += row.size;
+    }
+    co_return Result<void>();
+  }
+
+  /// The number of copies stays the same: the reference is verified, and counts once this node is the source.
+  Task<Result<std::uint64_t>> release(FileSong song, bool dry_run) {
+    const auto& editing = node_->editing();
+    const auto* cluster = node_->cluster();
+    KADENZA_CO_TRY(auto rows, co_await rows_with_audio(editing, song.audio));
+    const auto needs_stored_file = [cluster](const Song& row) {
+      return row.hidden() ? !core::is_expired(row) : cluster != nullptr && !cluster->may_be_source(row);
+    };
+    if (std::ranges::find(rows, song.id, &Song::id) == rows.end() ||
+        std::ranges::any_of(rows, needs_stored_file) ||
+        references().state(song.audio) != ReferenceState::kAvailable)
+      co_return core::fail(Errc::kConflict, "the file in the library folder would not count as a copy");
+    if (dry_run) co_return rows.front().size;
+    KADENZA_CO_TRY_VOID(co_await references().verify(song.id));
+    for (auto& row : rows) {
+      if (cluster == nullptr || row.source == cluster->self()) continue;
+      row = core::with_source(row, cluster->self());
+      KADENZA_CO_TRY_VOID(co_await publish_one(editing, row));
+    }
+    KADENZA_CO_TRY_VOID(co_await references().release(song.audio));
+    co_return rows.front().size;
+  }
+
+  const std::shared_ptr<WithoutQuorum> node_;
+  const ListNodes list_nodes_;
+};
+
+}  // namespace
+
+std::unique_ptr<InPlaceSongs> make_in_place_songs(std::shared_ptr<const Editing> editing,
+                                                  std::shared_ptr<InPlaceCluster> cluster,
+                                                  ListNodes list_nodes) {
+  return std::make_unique<FolderSongs>(
+      std::make_shared<WithoutQuorum>(std::move(editing), std::move(cluster)), std::move(list_nodes));
+}
+
+core::Error missing_song_error() {
+  return {Errc::kNotFound,
+          core::message(
+              "song_missing",
+              "this song's file was deleted from its folder and no node has a copy; put the file back")};
+}
+
+}  // namespace kadenza::services::library

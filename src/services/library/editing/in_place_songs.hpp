@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <memory>
+
+#include "services/library/editing/editing.hpp"
+#include "services/library/health_check.hpp"
+#include "services/library/in_place.hpp"
+
+namespace kadenza::services::library {
+
+/// What songs in place need of a cluster. Thread-safe.
+class InPlaceCluster {
+ public:
+  virtual ~InPlaceCluster() = default;
+
+  virtual core::NodeId self() const = 0;
+  virtual std::uint32_t replicas() const = 0;
+  /// Stores the song on this node alone. Repair copies it to its replicas.
+  virtual core::Task<core::Result<HeldSong>> store_here(std::shared_ptr<IncomingSong> bytes,
+                                                        ExaminedSong song, core::Deadline deadline) = 0;
+  /// Sends a row that is merged here to other nodes, unless they fetch it by themselves.
+  virtual core::Task<void> offer_row(core::Song row) = 0;
+  /// This node has lost its copy. Marks the song missing if no member has one, now or when all have answered.
+  virtual core::Task<void> note_copy_lost(core::Song row, core::Deadline deadline) = 0;
+  /// Whether this node's reference would count as a copy of the song.
+  virtual bool may_be_source(const core::Song& row) const = 0;
+};
+
+/// `editing->songs` must have references. A standalone node gives neither `cluster` nor `list_nodes`.
+std::unique_ptr<InPlaceSongs> make_in_place_songs(std::shared_ptr<const Editing> editing,
+                                                  std::shared_ptr<InPlaceCluster> cluster = nullptr,
+                                                  ListNodes list_nodes = {});
+
+/// kNotFound, for the audio of a song that is marked missing.
+core::Error missing_song_error();
+
+}  // namespace kadenza::services::library

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/thread_pool.hpp>
+
+#include "services/library/file_references.hpp"
+#include "services/library/local_library.hpp"
+
+namespace kadenza::services::library {
+
+/// The referenced files of a LocalLibrary, of which it is a part.
+class LocalReferences final : public FileReferences {
+ public:
+  explicit LocalReferences(LocalLibrary::Parts& library) : library_(library) {}
+  ~LocalReferences() override { join(); }
+
+  core::Result<void> check_level() const override;
+  core::Task<core::Result<std::shared_ptr<IncomingFile>>> open(blobs::FolderFile file, std::string owner,
+                                                               core::Deadline deadline) override;
+  core::Task<core::Result<void>> flush() override;
+  core::Task<core::Result<void>> move(blobs::FolderFile from, blobs::FolderFile to,
+                                      core::Digest audio) override;
+  void set_offline(const std::filesystem::path& folder, bool offline) override;
+  core::Task<core::Result<void>> forget(blobs::FolderFile file, core::Digest audio) override;
+  blobs::ReferenceState state(const core::Digest& audio) const override;
+  core::Task<void> recheck() override;
+  core::Task<core::Result<std::vector<bool>>> stored(std::vector<core::Digest> audio) override;
+  core::Task<core::Result<Listing>> inventory() override;
+  core::Task<core::Result<void>> verify(core::SongId id) override;
+  core::Task<core::Result<void>> release(core::Digest audio) override;
+
+  /// The threads that wait for library folders, so that a hung one takes none from the rest of the node.
+  /// They start with the first call.
+  boost::asio::any_io_executor waiters();
+  /// Waits for those threads. Not thread-safe.
+  void join();
+
+  // These block.
+  /// Whether this audio is read from a library folder.
+  bool is_in_place(const core::Digest& audio) const;
+  /// A stream over a range that lies inside the song.
+  core::Result<std::unique_ptr<core::AudioStream>> stream(std::shared_ptr<const core::SongRecord> record,
+                                                          core::ByteRange range);
+  core::Result<void> verify_chunks(const core::SongRecord& record, std::uint64_t first, std::uint64_t count);
+  /// Tells the store's watcher of every record with this audio.
+  void announce(const core::Digest& audio);
+
+ private:
+  class File;
+
+  LocalLibrary::Parts& library_;
+  std::once_flag started_;
+  std::optional<boost::asio::thread_pool> waiters_;
+};
+
+}  // namespace kadenza::services::library
