@@ -115,7 +115,7 @@ it('plays formats that the browser lacks, and seeks in them', async () => {
   await friend.goto(`${node.url}/search?q=allegro`);
   await friend.getByRole('button', { name: `Play ${titles[0]}` }).click();
   await friend.locator('.dock .title').click();
-  const seek = friend.getByRole('dialog').getByRole('slider');
+  const seek = friend.getByRole('dialog').getByRole('slider', { name: 'Seek' });
   for (const key of ['Home', 'PageUp', 'PageUp', 'PageUp']) await seek.press(key);
   await until('playback from 1:30', async () => Number(await seek.getAttribute('aria-valuenow')) > 90);
   await friend.keyboard.press('Escape');

@@ -61,8 +61,8 @@ it('keeps the join exact after a seek, and leaves out a song that was removed fr
   await page.getByRole('button', { name: 'Open Now playing' }).first().click();
   const now = page.getByRole('dialog');
   await now.getByRole('button', { name: 'Pause' }).click();
-  await now.getByRole('slider').press('End');
-  await now.getByRole('slider').press('ArrowLeft');
+  await now.getByRole('slider', { name: 'Seek' }).press('End');
+  await now.getByRole('slider', { name: 'Seek' }).press('ArrowLeft');
   await now.getByRole('button', { name: 'Remove Part 3 from queue' }).press('Enter');
   await now.getByRole('button', { name: 'Play', exact: true }).click();
   await page.keyboard.press('Escape');
