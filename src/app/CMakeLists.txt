@@ -10,6 +10,9 @@ target_link_libraries(kadenza PRIVATE
 target_link_libraries(kadenza PRIVATE kadenza_services_listeners kadenza_services_transcoding)
 target_link_libraries(kadenza PRIVATE kadenza_distributed_connectivity)
 target_sources(kadenza PRIVATE member_probe.cpp)
+target_sources(kadenza PRIVATE domain/certifier.cpp domain/diagnosis.cpp domain/domain.cpp domain/exposure.cpp domain/lego.cpp
+  domain/publisher.cpp domain/store.cpp domain/web_client.cpp)
+target_link_libraries(kadenza PRIVATE kadenza_distributed_domain)
 kadenza_precompile_asio(kadenza)
 target_compile_definitions(kadenza PRIVATE KADENZA_VERSION="${PROJECT_VERSION}")
 add_dependencies(kadenza kadenza-media)

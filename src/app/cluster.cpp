@@ -16,6 +16,7 @@
 #include "core/log.hpp"
 #include "core/spawn.hpp"
 #include "distributed/cluster/document_book.hpp"
+#include "distributed/domain/records.hpp"
 #include "distributed/enrolment/commands.hpp"
 #include "distributed/enrolment/removal_risks.hpp"
 #include "distributed/identity/secret_file.hpp"
@@ -305,6 +306,9 @@ void Cluster::use_account_keys(const identity::KeyRing& ring) {
   account_keys_->set(std::move(keys));
   if (auto resealed = document_->write(cluster::reseal_app_passwords(account_keys_)); !resealed) {
     core::log::warn("cannot encrypt the app passwords with the new key: {}", resealed.error().detail);
+  }
+  if (auto resealed = document_->write(distributed::domain::reseal(account_keys_)); !resealed) {
+    core::log::warn("cannot encrypt the domain's secrets with the new key: {}", resealed.error().detail);
   }
 }
 

@@ -82,6 +82,7 @@ class Cluster {
   /// Connections of others that this node refused, and answers to its own that it did not believe.
   distributed::rpc::RefusalCounters::Snapshot refusals() const;
 
+  distributed::connectivity::Connectivity& connectivity() noexcept { return *connectivity_; }
   bool cut_off() const { return connectivity_->cut_off(); }
   void describe_paths(core::NetworkSnapshot& snapshot) const { connectivity_->describe(snapshot); }
 

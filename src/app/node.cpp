@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <functional>
+#include <mutex>
 #include <optional>
 #include <system_error>
 #include <thread>
@@ -25,6 +26,7 @@
 #include "app/cluster.hpp"
 #include "app/data_folder.hpp"
 #include "app/doctor/doctor.hpp"
+#include "app/domain/domain.hpp"
 #include "app/health_monitor.hpp"
 #include "app/https.hpp"
 #include "app/joining.hpp"
@@ -155,6 +157,7 @@ struct Node::Parts {
   core::Task<void> ready_when_joined();
   services::accounts::PasswordAccounts& accounts();
   std::vector<std::string> urls() const;
+  void announce_urls(const interface::ServeOptions& options);
   void leave_local_tokens();
   void remove_local_tokens();
 
@@ -179,6 +182,7 @@ struct Node::Parts {
   std::unique_ptr<NodeNetwork> network;                             ///< none: --standalone
   std::unique_ptr<Cluster> cluster;                                 ///< likewise
   std::unique_ptr<Music> music;                                     ///< likewise
+  std::unique_ptr<Domain> cluster_domain;                           ///< likewise
   std::unique_ptr<services::accounts::UserManager> users;
   core::SystemTimers eraser_timers;
   std::unique_ptr<services::listeners::Eraser> eraser;
@@ -193,6 +197,7 @@ struct Node::Parts {
   std::unique_ptr<views::HttpServer> http;
   std::vector<std::string> public_urls;  ///< set before `listening`
   std::atomic<bool> listening = false;   ///< `http` has its addresses
+  std::mutex announcing;                 ///< keeps an older list from overwriting a newer one
 
   const middleware::TokenStore tokens;
   std::vector<middleware::Endpoint> endpoints_with_token;
@@ -242,12 +247,22 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
   KADENZA_TRY_VOID(wait_for(https->prepare()));
   KADENZA_TRY_VOID(start_http(options));
   if (music) {
-    music->announce_http(public_urls);
-    cluster->watch_addresses([this, options, bound = http->addresses()] {
-      music->announce_http(app::public_urls(options, bound));
-    });
+    const auto announce = [this, options] { announce_urls(options); };
+    announce();
+    cluster->watch_addresses(announce);
+    cluster_domain->start(http->addresses(), announce);
   }
   return {};
+}
+
+void Node::Parts::announce_urls(const interface::ServeOptions& options) {
+  constexpr std::size_t kUrlsMax = 8;  // of a member's record
+  const std::lock_guard lock(announcing);
+  auto all = app::public_urls(options, http->addresses());
+  const auto named = cluster_domain->node_urls();
+  all.insert(options.public_url ? all.end() : all.begin(), named.begin(), named.end());
+  all.resize(std::min(all.size(), kUrlsMax));
+  music->announce_http(std::move(all));
 }
 
 Result<void> Node::Parts::start_network(const interface::ServeOptions& options) {
@@ -301,6 +316,8 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
                                   .blocking = blocking.get_executor(),
                                   .clock = &clock,
                                   .on_drained = on_drained}));
+  cluster_domain = std::make_unique<Domain>(
+      Domain::Parts{*cluster, music->network(), options, io.get_executor(), blocking.get_executor(), clock});
   start_eraser();
   KADENZA_TRY_VOID(cluster->start());
   music->start();
@@ -353,6 +370,7 @@ Result<void> Node::Parts::start_control(const interface::ServeOptions& options) 
                                                   .health = *health,
                                                   .https = *https,
                                                   .cluster = cluster.get(),
+                                                  .domain = cluster_domain.get(),
                                                   .network = music ? &music->network() : nullptr,
                                                   .clock = clock,
                                                   .io = io.get_executor(),
@@ -360,7 +378,12 @@ Result<void> Node::Parts::start_control(const interface::ServeOptions& options) 
   control.add("doctor", [this](boost::json::object) -> core::Task<Result<boost::json::value>> {
     co_return co_await doctor->examine();
   });
-  const auto known_urls = [this] { return listening ? public_urls : std::vector<std::string>(); };
+  const auto known_urls = [this, configured = options.public_url.has_value()] {
+    auto known = listening ? public_urls : std::vector<std::string>();
+    const std::string outside = cluster_domain && !configured ? cluster_domain->link_url() : "";
+    if (!outside.empty()) known.insert(known.begin(), outside);
+    return known;
+  };
   users = std::make_unique<services::accounts::UserManager>(
       accounts(), services::accounts::UserManager::Config{options.data, known_urls});
   distributed::control::AccountParts account_parts{
@@ -403,6 +426,7 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
                                        web::site(),
                                        [this] { return https->authority(); }};
   dependencies.health = health.get();
+  dependencies.domain = cluster_domain.get();
   dependencies.ingest = &library->ingest();
   dependencies.check_writable = [this] { return check_writable(); };
   dependencies.announced_urls = [this] { return public_urls; };
@@ -527,6 +551,7 @@ void Node::stop() {
   parts.remove_local_tokens();
   if (parts.https) parts.wait_for(parts.https->stop());
   if (parts.http) parts.wait_for(parts.http->stop());
+  if (parts.cluster_domain) parts.wait_for(parts.cluster_domain->stop());
   if (parts.erasing) parts.wait_for(parts.erasing->stop());
   if (parts.health) parts.wait_for(parts.health->stop());
   if (parts.music) parts.wait_for(parts.music->stop());

@@ -9,6 +9,7 @@
 
 #include "interface/command_line.hpp"
 #include "interface/i18n.hpp"
+#include "interface/link_scope.hpp"
 #include "interface/node_socket.hpp"
 #include "interface/secret_input.hpp"
 #include "interface/table.hpp"
@@ -125,6 +126,7 @@ ExitCode AccountCommand::link() const {
                        "--server {} --code {}",
                        text_of(answer, "user"), text_of(answer, "server"), text_of(answer, "code"))
                 << '\n';
+    warn_if_local(console, text_of(answer, "url"));
   });
 }
 
@@ -166,6 +168,7 @@ ExitCode AccountCommand::invite() const {
     console.out << text_of(answer, "url") << '\n' << std::flush;
     console.err << trf("One person can create an account with it, until {}.", text_of(answer, "expires"))
                 << '\n';
+    warn_if_local(console, text_of(answer, "url"));
   });
 }
 

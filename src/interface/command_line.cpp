@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "interface/doctor_command.hpp"
+#include "interface/domain_command.hpp"
 #include "interface/edit/edit_commands.hpp"
 #include "interface/health_command.hpp"
 #include "interface/i18n.hpp"
@@ -95,6 +96,7 @@ CommandLine::CommandLine(const std::string& version)
   add_cluster();
   add_node_command();
   add_replication_command(*this);
+  add_domain_command(*this);
   add_doctor_command(*this);
   add_health_command(*this);
   add_rpc();

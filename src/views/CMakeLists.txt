@@ -14,6 +14,7 @@ kadenza_library(kadenza_views PRECOMPILED_ASIO
   SOURCES
     accounts/common.cpp accounts/invitations.cpp accounts/users.cpp
     admission/cover_loader.cpp admission/descriptors.cpp corrections.cpp
+    domain.cpp
     ingest/facts_json.cpp ingest/inspect.cpp ingest/plan.cpp ingest/routes.cpp ingest/upload_parameters.cpp
     browse.cpp connection.cpp connection_io.cpp dispatch.cpp http_server.cpp json.cpp
     json_writer.cpp link_base.cpp message_writer.cpp metrics.cpp network.cpp network_json.cpp network_metrics.cpp paged_body.cpp problem.cpp response.cpp routes.cpp

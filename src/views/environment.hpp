@@ -34,6 +34,7 @@ class MediaReader;
 
 namespace kadenza::views {
 
+class DomainSource;
 class HealthSource;
 
 /// What every handler may use; owned by the server, lives as long as its connections. Thread-safe.
@@ -53,6 +54,7 @@ struct Environment {
   core::ingest::MediaReader* ingest;                         ///< likewise
   std::function<core::Result<void>()> write_check;           ///< likewise
   std::function<std::vector<std::string>()> announced_urls;  ///< likewise
+  DomainSource* domain;                                      ///< likewise
   const core::Clock& clock;
   std::shared_ptr<spdlog::logger> access_log;
   HttpOptions options;

@@ -18,6 +18,7 @@
 #include "core/spawn.hpp"
 #include "views/admission/descriptors.hpp"
 #include "views/connection.hpp"
+#include "views/domain_source.hpp"
 #include "views/tls_context.hpp"
 
 namespace kadenza::views {
@@ -80,6 +81,7 @@ struct HttpServer::State : std::enable_shared_from_this<State> {
                     .ingest = dependencies.ingest,
                     .write_check = std::move(dependencies.check_writable),
                     .announced_urls = std::move(dependencies.announced_urls),
+                    .domain = dependencies.domain,
                     .clock = dependencies.clock,
                     .access_log = std::move(dependencies.access_log),
                     .options = options,
@@ -301,6 +303,7 @@ core::Result<void> HttpServer::reload_tls() {
   const auto& files = state_->environment.options.tls;
   if (!files) return {};
   KADENZA_TRY(auto context, make_tls_context(*files));
+  if (state_->environment.domain != nullptr) state_->environment.domain->certificate().offer_on(*context);
   state_->environment.metrics.certificate_read(certificate_end(*context));
   const std::lock_guard lock(state_->mutex);
   state_->tls = std::move(context);

@@ -38,6 +38,7 @@ class MediaReader;
 
 namespace kadenza::views {
 
+class DomainSource;
 class HealthSource;
 
 /// What the server speaks to. The references outlive the server and every thread of its executor.
@@ -63,6 +64,7 @@ struct HttpDependencies {
   std::function<core::Result<void>()> check_writable;  ///< why changes are refused; may be null
   /// Where listeners are told to reach this node; may be null.
   std::function<std::vector<std::string>()> announced_urls;
+  DomainSource* domain = nullptr;  ///< null = standalone
 };
 
 /// An address that really is listened on (`port` is never 0), and its URL without a path.

@@ -4,6 +4,7 @@
 #include <boost/url/parse.hpp>
 
 #include "core/loopback.hpp"
+#include "views/domain_source.hpp"
 
 namespace kadenza::views {
 namespace {
@@ -17,6 +18,9 @@ bool is_loopback_url(const std::string& text) {
 
 std::string link_base(const Environment& environment, const Request& request) {
   if (!environment.options.public_url.empty()) return environment.options.public_url;
+  if (environment.domain != nullptr) {
+    if (std::string outside = environment.domain->link_url(); !outside.empty()) return outside;
+  }
   std::string requested = request.base_url();
   if (request.from_loopback && is_loopback_url(requested) && environment.announced_urls) {
     for (const std::string& announced : environment.announced_urls()) {

@@ -8,9 +8,9 @@
 
 namespace kadenza::views {
 
-/// The URL with which the links in a response begin (core/links.hpp): `public-url` if it is set, else the URL
-/// at which the client reached the node. A loopback URL is of no use to others, so the node's announced URL
-/// replaces it.
+/// The URL with which the links in a response begin (core/links.hpp): `public-url` if it is set, else the
+/// domain while it works from outside, else the URL at which the client reached the node. A loopback URL is
+/// of no use to others, so the node's announced URL replaces it.
 std::string link_base(const Environment& environment, const Request& request);
 
 }  // namespace kadenza::views

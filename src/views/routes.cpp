@@ -4,6 +4,7 @@
 
 #include "views/accounts/account_routes.hpp"
 #include "views/corrections.hpp"
+#include "views/domain.hpp"
 #include "views/handlers.hpp"
 #include "views/ingest/routes.hpp"
 #include "views/problem.hpp"
@@ -97,6 +98,7 @@ std::span<const Route> routes() {
     add(transcoding_routes());
     add(user_routes());
     add(invitation_routes());
+    add(domain_routes());
     return all;
   }();
   return table;

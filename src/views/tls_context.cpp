@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "views/tls_context.hpp"
 
+#include <algorithm>
+#include <cctype>
 #include <string>
+#include <utility>
 
 #include <fmt/format.h>
 #include <openssl/err.h>
+#include <openssl/pem.h>
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
 
@@ -35,9 +39,7 @@ int select_protocol(SSL*, const unsigned char** out, unsigned char* out_length, 
   return SSL_TLSEXT_ERR_OK;
 }
 
-}  // namespace
-
-core::Result<std::shared_ptr<SSL_CTX>> make_tls_context(const TlsFiles& files) {
+core::Result<std::shared_ptr<SSL_CTX>> context_without_certificate() {
   const std::shared_ptr<SSL_CTX> context(SSL_CTX_new(TLS_server_method()), SSL_CTX_free);
   if (!context) return fail(Errc::kInternal, "TLS cannot be set up: " + last_tls_error());
   SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);
@@ -51,7 +53,66 @@ core::Result<std::shared_ptr<SSL_CTX>> make_tls_context(const TlsFiles& files) {
   SSL_CTX_set_num_tickets(context.get(), 1);
   SSL_CTX_set_session_id_context(context.get(), reinterpret_cast<const unsigned char*>("kadenza"), 7);
   SSL_CTX_set_alpn_select_cb(context.get(), select_protocol, nullptr);
+  return context;
+}
 
+bool use_pem(SSL_CTX* context, std::string_view chain, std::string_view key) {
+  const auto open = [](std::string_view text) {
+    return std::unique_ptr<BIO, decltype(&BIO_free)>(
+        BIO_new_mem_buf(text.data(), static_cast<int>(text.size())), BIO_free);
+  };
+  const auto certificates = open(chain);
+  for (bool leaf = true;; leaf = false) {
+    const std::unique_ptr<X509, decltype(&X509_free)> one(
+        PEM_read_bio_X509(certificates.get(), nullptr, nullptr, nullptr), X509_free);
+    if (!one) break;
+    if ((leaf ? SSL_CTX_use_certificate(context, one.get()) : SSL_CTX_add1_chain_cert(context, one.get())) !=
+        1)
+      return false;
+  }
+  ERR_clear_error();  // the end of the chain
+  const std::unique_ptr<EVP_PKEY, decltype(&EVP_PKEY_free)> secret(
+      PEM_read_bio_PrivateKey(open(key).get(), nullptr, nullptr, nullptr), EVP_PKEY_free);
+  return secret && SSL_CTX_use_PrivateKey(context, secret.get()) == 1 &&
+         SSL_CTX_check_private_key(context) == 1;
+}
+
+}  // namespace
+
+core::Result<void> NamedCertificate::set(std::string name, std::string_view chain, std::string_view key) {
+  KADENZA_TRY(auto context, context_without_certificate());
+  if (!use_pem(context.get(), chain, key)) return fail(Errc::kInvalidArgument, last_tls_error());
+  const std::lock_guard lock(mutex_);
+  name_ = std::move(name);
+  context_ = std::move(context);
+  return {};
+}
+
+void NamedCertificate::clear() {
+  const std::lock_guard lock(mutex_);
+  context_.reset();
+}
+
+void NamedCertificate::offer_on(SSL_CTX& context) {
+  SSL_CTX_set_tlsext_servername_callback(&context, select);
+  SSL_CTX_set_tlsext_servername_arg(&context, this);
+}
+
+int NamedCertificate::select(SSL* session, int* /*alert*/, void* self) {
+  const char* requested = SSL_get_servername(session, TLSEXT_NAMETYPE_host_name);
+  std::string host = requested != nullptr ? requested : "";
+  std::ranges::transform(host, host.begin(),
+                         [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  auto& named = *static_cast<NamedCertificate*>(self);
+  const std::lock_guard lock(named.mutex_);
+  if (!named.context_ || (host != named.name_ && !host.ends_with("." + named.name_)))
+    return SSL_TLSEXT_ERR_NOACK;
+  SSL_set_SSL_CTX(session, named.context_.get());
+  return SSL_TLSEXT_ERR_OK;
+}
+
+core::Result<std::shared_ptr<SSL_CTX>> make_tls_context(const TlsFiles& files) {
+  KADENZA_TRY(auto context, context_without_certificate());
   if (SSL_CTX_use_certificate_chain_file(context.get(), files.certificate.c_str()) != 1)
     return fail(Errc::kInvalidArgument,
                 core::message("tls_certificate_unusable", "The TLS certificate {} cannot be used: {}.",

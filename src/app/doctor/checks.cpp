@@ -359,6 +359,7 @@ std::vector<Finding> diagnose(const NodeFacts& facts) {
   }
   check_replication(facts, {all, "replication"});
   check_certificates(facts, {all, "certificate"});
+  all.insert(all.end(), facts.domain.begin(), facts.domain.end());
   check_clock(facts, {all, "clock"});
   check_host(facts, all);
   std::ranges::stable_sort(all, {}, &Finding::severity);

@@ -36,6 +36,14 @@ struct ClusterFacts {
   std::optional<core::WallTime> certificate_end;
 };
 
+struct Finding {
+  enum class Severity : std::uint8_t { kError, kWarning, kOk };
+
+  std::string_view check;  ///< stable; points to a literal
+  Severity severity = Severity::kOk;
+  core::Message detail;  ///< what was found and, unless all is well, what to do
+};
+
 /// What the checks look at.
 struct NodeFacts {
   core::WallTime now;
@@ -50,14 +58,7 @@ struct NodeFacts {
   std::optional<core::Message> sandbox_problem;
   std::optional<core::WallTime> https_end;  ///< none: no HTTPS
   std::optional<ClusterFacts> cluster;      ///< none: --standalone
-};
-
-struct Finding {
-  enum class Severity : std::uint8_t { kError, kWarning, kOk };
-
-  std::string_view check;  ///< stable; points to a literal
-  Severity severity = Severity::kOk;
-  core::Message detail;  ///< what was found and, unless all is well, what to do
+  std::vector<Finding> domain;
 };
 
 /// At least one finding for each check that applies, the worst first. Pure.

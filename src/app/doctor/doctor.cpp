@@ -61,6 +61,7 @@ core::Task<NodeFacts> Doctor::gather() {
   } else {
     co_await gather_health(facts);
   }
+  if (parts_.domain != nullptr) facts.domain = co_await parts_.domain->findings();
   facts.now = parts_.clock.wall_now();
   facts.capacity = parts_.capacity;
   facts.stored_bytes = parts_.library.songs().used_bytes();

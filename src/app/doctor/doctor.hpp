@@ -11,6 +11,7 @@
 
 #include "app/cluster.hpp"
 #include "app/doctor/checks.hpp"
+#include "app/domain/domain.hpp"
 #include "app/health_monitor.hpp"
 #include "app/https.hpp"
 #include "core/clock.hpp"
@@ -32,6 +33,7 @@ class Doctor {
     HealthMonitor& health;
     const Https& https;
     Cluster* cluster;        ///< null: --standalone
+    Domain* domain;          ///< likewise
     core::Network* network;  ///< likewise
     const core::Clock& clock;
     boost::asio::any_io_executor io;

@@ -22,12 +22,7 @@ namespace {
 PortMapper::Gateways gateways_for(const Connectivity::Parts& parts) {
   const kademlia::Endpoint local = parts.kademlia.local();
   if (!parts.port_mapping || local.is_loopback()) return nullptr;
-  return [port = local.port] {
-    std::vector<std::unique_ptr<Gateway>> gateways;
-    gateways.push_back(nat_pmp_gateway(port));
-    gateways.push_back(upnp_gateway(port));
-    return gateways;
-  };
+  return [port = local.port] { return home_gateways(port, Protocols::kTcpAndUdp); };
 }
 
 std::optional<core::NodeId> find_issuer(const cluster::View& view, const rpc::Preamble::Value& prefix) {
@@ -148,6 +143,14 @@ std::vector<std::string> Connectivity::token_addresses() const {
   for (const auto& one : relays)
     addresses.push_back(std::string(identity::JoinToken::kRelayPrefix) + one.endpoint.text());
   return addresses;
+}
+
+AddressRecord Connectivity::own_record() const {
+  return state_->presence.record();
+}
+
+void Connectivity::set_domain_addresses(std::vector<std::string> hosts) {
+  state_->dialer.set_domain_addresses(std::move(hosts));
 }
 
 bool Connectivity::cut_off() const {

@@ -15,6 +15,7 @@
 #include "core/task.hpp"
 #include "core/timers.hpp"
 #include "distributed/cluster/document.hpp"
+#include "distributed/connectivity/address_record.hpp"
 #include "distributed/identity/node_key.hpp"
 #include "distributed/peers/handlers.hpp"
 #include "distributed/rpc/kademlia_driver.hpp"
@@ -64,6 +65,10 @@ class Connectivity {
   std::optional<kademlia::Contact> contact(const core::NodeId& member) const;
   /// For a join token: this node's addresses, then its relays.
   std::vector<std::string> token_addresses() const;
+  /// What this node knows of its own addresses now.
+  AddressRecord own_record() const;
+  /// The IPv4 addresses of the cluster's domain. They are tried for a member whose own addresses fail.
+  void set_domain_addresses(std::vector<std::string> hosts);
   /// This node is behind NAT and has no relay: no member is reachable.
   bool cut_off() const;
   /// Fills in `connectivity`, and the paths of the members.

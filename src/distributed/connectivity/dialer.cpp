@@ -81,7 +81,16 @@ std::uint64_t Dialer::routes_version(const core::NodeId& to) const {
   const auto sequence = [this](const core::NodeId& id) {
     return parts_.book.find(id).value_or(AddressRecord{}).sequence;
   };
-  return sequence(to) + sequence(parts_.book.self());
+  const std::uint64_t records = sequence(to) + sequence(parts_.book.self());
+  const std::lock_guard lock(domain_mutex_);
+  return records + domain_version_;
+}
+
+void Dialer::set_domain_addresses(std::vector<std::string> hosts) {
+  const std::lock_guard lock(domain_mutex_);
+  if (hosts == domain_hosts_) return;
+  domain_hosts_ = std::move(hosts);
+  ++domain_version_;
 }
 
 std::vector<std::string> Dialer::addresses_of(const kademlia::Contact& to,
@@ -102,6 +111,12 @@ std::vector<std::string> Dialer::addresses_of(const kademlia::Contact& to,
   // Without a relay, a node whose port has been forwarded since cannot tell us so.
   if (record.observed && parts_.relay_client.connected().empty() && !parts_.relay.has_client(to.id))
     add(record.observed->text());
+  // The member may have moved since its last record; the handshake tells who is at the domain's addresses.
+  if (!parts_.peers.status(to.id).error.empty() && !record.addresses.empty()) {
+    const std::string known = record.verified ? record.verified->text() : record.addresses.front();
+    const std::lock_guard lock(domain_mutex_);
+    for (const std::string& host : domain_hosts_) add(host + ":" + known.substr(known.rfind(':') + 1));
+  }
   return addresses;
 }
 

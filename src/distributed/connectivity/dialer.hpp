@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <mutex>
 #include <string>
 #include <utility>
 #include <vector>
@@ -34,10 +35,12 @@ class Dialer {
 
   /// The contact's endpoint is one more address to try; it may be unspecified.
   std::vector<rpc::Route> routes(const kademlia::Contact& to) const;
-  /// Grows when this node or `to` publishes a new address record.
+  /// Grows when this node or `to` publishes a new address record, or the domain has new addresses.
   std::uint64_t routes_version(const core::NodeId& to) const;
   /// The other members that may relay to a node, those that answered last first.
   std::vector<core::NodeId> relays_of(const core::NodeId& node, const AddressRecord& record) const;
+  /// As Connectivity::set_domain_addresses().
+  void set_domain_addresses(std::vector<std::string> hosts);
 
  private:
   using Opening = core::Task<core::Result<rpc::OpenLink>>;
@@ -56,6 +59,9 @@ class Dialer {
                                                    rpc::TimePoint deadline) const;
 
   const Parts parts_;
+  mutable std::mutex domain_mutex_;  ///< guards the two below
+  std::vector<std::string> domain_hosts_;
+  std::uint64_t domain_version_ = 0;
 };
 
 }  // namespace kadenza::distributed::connectivity

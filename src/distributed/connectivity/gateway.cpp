@@ -22,7 +22,7 @@ std::unexpected<core::Error> gateway_error(std::string detail) {
 
 class NatPmpGateway final : public Gateway {
  public:
-  explicit NatPmpGateway(std::uint16_t port) : port_(port), external_port_(port) {}
+  NatPmpGateway(std::uint16_t port, bool udp) : port_(port), udp_(udp), external_port_(port) {}
 
   std::string_view protocol() const override { return "NAT-PMP"; }
 
@@ -31,12 +31,13 @@ class NatPmpGateway final : public Gateway {
     KADENZA_TRY(const natpmpresp_t tcp, set_mapping(NATPMP_PROTOCOL_TCP, external_port_, lease));
     external_port_ = tcp.pnu.newportmapping.mappedpublicport;
     mapped_ = true;
-    (void)set_mapping(NATPMP_PROTOCOL_UDP, external_port_, lease);  // Kademlia can do without
+    if (udp_) (void)set_mapping(NATPMP_PROTOCOL_UDP, external_port_, lease);  // Kademlia can do without
     return kademlia::Endpoint::v4(ntohl(address.pnu.publicaddress.addr.s_addr), external_port_);
   }
 
   void unmap() override {
-    if (mapped_ && set_mapping(NATPMP_PROTOCOL_TCP, 0, {})) (void)set_mapping(NATPMP_PROTOCOL_UDP, 0, {});
+    if (mapped_ && set_mapping(NATPMP_PROTOCOL_TCP, 0, {}) && udp_)
+      (void)set_mapping(NATPMP_PROTOCOL_UDP, 0, {});
     mapped_ = false;
   }
 
@@ -71,13 +72,14 @@ class NatPmpGateway final : public Gateway {
   }
 
   const std::uint16_t port_;
+  const bool udp_;
   std::uint16_t external_port_;
   bool mapped_ = false;
 };
 
 class UpnpGateway final : public Gateway {
  public:
-  explicit UpnpGateway(std::uint16_t port) : port_(port) {}
+  UpnpGateway(std::uint16_t port, bool udp) : port_(port), udp_(udp) {}
   UpnpGateway(const UpnpGateway&) = delete;
   UpnpGateway& operator=(const UpnpGateway&) = delete;
   ~UpnpGateway() override { FreeUPNPUrls(&urls_); }
@@ -97,7 +99,7 @@ class UpnpGateway final : public Gateway {
     if (result != UPNPCOMMAND_SUCCESS)
       return gateway_error(fmt::format("the router refused (error {})", result));
     external_port_ = external;
-    has_udp_ = add("UDP", external, lease) == UPNPCOMMAND_SUCCESS;  // Kademlia can do without
+    has_udp_ = udp_ && add("UDP", external, lease) == UPNPCOMMAND_SUCCESS;  // Kademlia can do without
     return kademlia::Endpoint::parse(fmt::format("{}:{}", host.data(), external))
         .value_or(kademlia::Endpoint{});
   }
@@ -158,6 +160,7 @@ class UpnpGateway final : public Gateway {
   }
 
   const std::uint16_t port_;
+  const bool udp_;
   UPNPUrls urls_{};
   IGDdatas device_{};
   std::array<char, 64> lan_address_{};
@@ -167,12 +170,12 @@ class UpnpGateway final : public Gateway {
 
 }  // namespace
 
-std::unique_ptr<Gateway> nat_pmp_gateway(std::uint16_t port) {
-  return std::make_unique<NatPmpGateway>(port);
-}
-
-std::unique_ptr<Gateway> upnp_gateway(std::uint16_t port) {
-  return std::make_unique<UpnpGateway>(port);
+std::vector<std::unique_ptr<Gateway>> home_gateways(std::uint16_t port, Protocols protocols) {
+  const bool udp = protocols == Protocols::kTcpAndUdp;
+  std::vector<std::unique_ptr<Gateway>> gateways;
+  gateways.push_back(std::make_unique<NatPmpGateway>(port, udp));
+  gateways.push_back(std::make_unique<UpnpGateway>(port, udp));
+  return gateways;
 }
 
 }  // namespace kadenza::distributed::connectivity

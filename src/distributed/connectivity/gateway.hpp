@@ -5,13 +5,14 @@
 #include <cstdint>
 #include <memory>
 #include <string_view>
+#include <vector>
 
 #include "core/error.hpp"
 #include "distributed/kademlia/endpoint.hpp"
 
 namespace kadenza::distributed::connectivity {
 
-/// A home router that forwards one local port, for TCP and UDP. Every function blocks for a few seconds at
+/// A home router that forwards one local port. Every function blocks for a few seconds at
 /// most. One thread at a time.
 class Gateway {
  public:
@@ -24,9 +25,10 @@ class Gateway {
   virtual void unmap() = 0;
 };
 
-/// The default gateway, by NAT-PMP (RFC 6886). Sends nothing until map().
-std::unique_ptr<Gateway> nat_pmp_gateway(std::uint16_t port);
-/// A UPnP Internet Gateway Device, which the first map() searches the LAN for.
-std::unique_ptr<Gateway> upnp_gateway(std::uint16_t port);
+enum class Protocols : std::uint8_t { kTcp, kTcpAndUdp };
+
+/// The default gateway by NAT-PMP (RFC 6886), then a UPnP Internet Gateway Device, which its first map()
+/// searches the LAN for. Nothing is sent until map().
+std::vector<std::unique_ptr<Gateway>> home_gateways(std::uint16_t port, Protocols protocols);
 
 }  // namespace kadenza::distributed::connectivity

@@ -21,7 +21,8 @@ constexpr std::chrono::minutes kMappingRetryMax{10};
 
 }  // namespace
 
-PortMapper::PortMapper(Gateways gateways) : gateways_(std::move(gateways)) {
+PortMapper::PortMapper(Gateways gateways, std::string fallback)
+    : gateways_(std::move(gateways)), fallback_(std::move(fallback)) {
   if (gateways_) state_.state = core::PortMapping::State::kSearching;
 }
 
@@ -69,7 +70,7 @@ void PortMapper::show(core::PortMapping state) {
   if (state_.error.empty()) {
     core::log::info("the router forwards {} to this node ({})", state_.address, state_.protocol);
   } else {
-    core::log::info("no port mapping ({}); relays are used if this node is not reachable", state_.error);
+    core::log::info("no port mapping ({}); {}", state_.error, fallback_);
   }
 }
 

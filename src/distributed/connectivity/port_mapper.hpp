@@ -13,14 +13,15 @@
 
 namespace kadenza::distributed::connectivity {
 
-/// Keeps the RPC port mapped at the router. One thread at a time, except for state().
+/// Keeps a port mapped at the router. One thread at a time, except for state().
 class PortMapper {
  public:
   /// Makes the gateways to try, in order.
   using Gateways = std::function<std::vector<std::unique_ptr<Gateway>>()>;
 
-  /// Null `gateways`: port mapping is off.
-  explicit PortMapper(Gateways gateways);
+  /// Null `gateways`: port mapping is off. `fallback` is logged when no router maps the port.
+  explicit PortMapper(Gateways gateways,
+                      std::string fallback = "relays are used if this node is not reachable");
 
   /// Renews the mapping, or looks for a router that makes one; returns when to call again. Blocking.
   core::Duration renew();
@@ -34,6 +35,7 @@ class PortMapper {
   void show(core::PortMapping state);
 
   const Gateways gateways_;
+  const std::string fallback_;
   std::unique_ptr<Gateway> gateway_;  ///< that holds the mapping
   core::Duration back_off_{};
   mutable std::mutex mutex_;  ///< guards state_

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "app/domain/diagnosis.hpp"
+
+#include <string>
+#include <utility>
+
+#include "app/domain/lego.hpp"
+#include "distributed/domain/config.hpp"
+#include "distributed/domain/renewal.hpp"
+
+namespace kadenza::app {
+namespace {
+
+Finding domain_finding(Finding::Severity severity, core::Message detail) {
+  return {"domain", severity, std::move(detail)};
+}
+
+Finding domain_warning(core::Message detail) {
+  return domain_finding(Finding::Severity::kWarning, std::move(detail));
+}
+
+void check_domain_certificate(const DomainFacts& facts, std::vector<Finding>& all) {
+  const domain::State& state = facts.state;
+  const std::string& name = state.config->name();
+  const domain::Certificate* certificate = state.certificate();
+  const core::WallTime end = domain::from_ms(certificate != nullptr ? certificate->not_after_ms() : 0);
+  if (end <= facts.now) {
+    all.push_back(
+        domain_finding(Finding::Severity::kError,
+                       core::message("domain_certificate_expired",
+                                     "There is no valid certificate for {}. A node orders one as soon "
+                                     "as the rate limits allow. To try now, set the domain again.",
+                                     name)));
+  } else {
+    all.push_back(
+        domain_finding(Finding::Severity::kOk,
+                       core::message("domain_certificate_valid", "The certificate for {} is valid until {}.",
+                                     name, domain::time_text(end))));
+  }
+  const domain::Order* failure = domain::last_failure(state);
+  if (failure != nullptr && facts.now >= domain::renewal_turn(state, 0)) {
+    all.push_back(domain_warning(
+        core::message("domain_renewal_failed",
+                      "The renewal at {} failed and will be retried; the old certificate stays in use. {}",
+                      domain::time_text(domain::from_ms(failure->at_ms())),
+                      core::unpack_message(failure->error()).value_or(core::Message()))));
+  }
+  if (const auto program = Lego::find(); !program) all.push_back(domain_warning(program.error().detail));
+}
+
+void check_domain_access(const DomainFacts& facts, std::vector<Finding>& all) {
+  const domain::Config& config = *facts.state.config;
+  const std::string url = domain::https_url(config.name(), config.port());
+  if (facts.dns.outside) {
+    all.push_back(domain_finding(Finding::Severity::kOk,
+                                 core::message("domain_reachable", "{} works from outside.", url)));
+  } else if (facts.dns.complete) {
+    all.push_back(domain_warning(core::message(
+        "domain_unreachable",
+        "No node is known to be reachable at {}, so there is no access from outside. On one member's router, "
+        "enable UPnP or NAT-PMP (with --port-mapping), or forward TCP port {}.",
+        url, config.port())));
+  }
+  if (facts.dns.error) {
+    all.push_back(domain_warning(core::message(
+        "domain_update_failed", "This node cannot update the DNS records. {}", *facts.dns.error)));
+  }
+}
+
+}  // namespace
+
+std::vector<Finding> diagnose_domain(const DomainFacts& facts) {
+  std::vector<Finding> all;
+  if (facts.state.locked) {
+    all.push_back(domain_warning(core::message("domain_locked",
+                                               "This node lacks the key of the domain's secrets. It gets it "
+                                               "from another node; if this warning stays, "
+                                               "set the domain again.")));
+  }
+  if (!facts.state.config) return all;
+  check_domain_certificate(facts, all);
+  check_domain_access(facts, all);
+  if (facts.state.config->removals() < facts.state.removals) {
+    all.push_back(domain_warning(core::message("domain_token_exposed",
+                                               "A removed node still knows the DNS token. Replace the token "
+                                               "at the provider, then give the new one to "
+                                               "“kadenza cluster domain set”.")));
+  }
+  if (!domain::certificates_to_revoke(facts.state, facts.now).empty()) {
+    all.push_back(domain_warning(core::message(
+        "domain_revocation_pending",
+        "A certificate that a removed node holds is not revoked yet. This is retried every hour.")));
+  }
+  return all;
+}
+
+}  // namespace kadenza::app

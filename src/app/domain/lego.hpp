@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "app/domain/store.hpp"
+#include "distributed/domain/replies.hpp"
+
+namespace kadenza::app {
+
+/// One run of the ACME client lego, in a folder that is deleted afterwards (docs/decisions/acme-client.md).
+/// lego never gets the DNS token: it prints each challenge, and polls DNS until the node has published it.
+/// The process ends with its coroutine or with the node. One at a time, on the domain's strand.
+class Lego {
+ public:
+  using OnChallenge = std::function<core::Task<domain::Outcome<>>(std::string value)>;
+
+  /// The program in PATH. kUnavailable says how to install it.
+  static core::Result<std::filesystem::path> find();
+
+  Lego(const DomainStore& store, std::optional<std::filesystem::path> roots);
+  Lego(const Lego&) = delete;
+  Lego& operator=(const Lego&) = delete;
+  ~Lego();
+
+  /// Registers a new account and orders a certificate with it. Gives up after 18 minutes.
+  core::Task<domain::Outcome<domain::Certificate>> order(domain::Config config, OnChallenge on_challenge);
+  /// Also succeeds for a certificate that is revoked already.
+  core::Task<domain::Outcome<>> revoke(domain::Certificate certificate);
+
+ private:
+  struct Run;
+  core::Task<domain::Outcome<>> run(Run command, OnChallenge on_challenge);
+  core::Result<domain::Certificate> read_certificate(const domain::Config& config) const;
+  core::Result<void> write_certificate(const domain::Certificate& certificate) const;
+
+  const DomainStore& store_;
+  const std::filesystem::path folder_;
+  const std::optional<std::filesystem::path> roots_;
+};
+
+}  // namespace kadenza::app

@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "distributed/domain/config.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/json/value.hpp>
+#include <fmt/format.h>
+
+#include "distributed/identity/certificate.hpp"
+#include "distributed/identity/web_names.hpp"
+
+namespace kadenza::distributed::domain {
+namespace {
+
+/// Leaves room for the label of a node's name.
+constexpr std::size_t kDomainBytesMax = 200;
+constexpr std::size_t kTokenBytesMax = 256;
+constexpr std::size_t kServiceUrlBytesMax = 512;
+constexpr std::size_t kRootsBytesMax = 32 * 1024;
+constexpr std::int64_t kPropagationSecondsMax = 240;
+constexpr std::string_view kDuckSuffix = ".duckdns.org";
+
+std::unexpected<core::Error> invalid(core::Message detail) {
+  return core::fail(core::Errc::kInvalidArgument, std::move(detail));
+}
+
+std::string text_in(const boost::json::object& params, std::string_view key) {
+  const auto* value = params.if_contains(key);
+  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
+}
+
+/// Letters, digits and `others`: nothing that could end a URL's parameter or a header.
+bool consists_of(std::string_view text, std::string_view others) {
+  return std::ranges::all_of(text, [others](char c) {
+    return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || others.contains(c);
+  });
+}
+
+core::Result<std::string> domain_name(std::string text, bool duck) {
+  if (text.ends_with('.')) text.pop_back();
+  const auto name = identity::web_name(text);
+  if (!name || identity::is_address(*name) || !name->contains('.') || name->size() > kDomainBytesMax) {
+    return invalid(core::message("domain_name_invalid",
+                                 "That is not a domain name. Give it without https:// and port, such as "
+                                 "attic.dedyn.io, in at most {} characters.",
+                                 kDomainBytesMax));
+  }
+  if (duck && std::string_view(*name).substr(name->find('.')) != kDuckSuffix) {
+    return invalid(core::message("domain_name_not_duckdns",
+                                 "{} is not a DuckDNS name. It must have the form NAME.duckdns.org.", *name));
+  }
+  return *name;
+}
+
+core::Result<void> take_url(const boost::json::object& params, std::string_view key, std::string& url) {
+  if (!params.contains(key)) return {};
+  url = text_in(params, key);
+  if (!url.starts_with("https://") || url.size() > kServiceUrlBytesMax || !consists_of(url, ":/.-_~[]")) {
+    return invalid(core::message(
+        "domain_url_invalid", "The setting {} must be an https:// URL without a query, of at most {} bytes.",
+        key, kServiceUrlBytesMax));
+  }
+  return {};
+}
+
+core::Result<void> take_roots(const boost::json::object& params, Config& config) {
+  if (!params.contains("trusted_roots")) return {};
+  const std::string pem = text_in(params, "trusted_roots");
+  if (pem.size() > kRootsBytesMax || (!pem.empty() && !identity::certificates_from_pem(pem))) {
+    return invalid(core::message("domain_roots_invalid",
+                                 "The trusted roots must be PEM certificates, {} bytes at most.",
+                                 kRootsBytesMax));
+  }
+  config.set_trusted_roots(pem);
+  return {};
+}
+
+core::Result<void> take_propagation(const boost::json::object& params, Config& config) {
+  const auto* value = params.if_contains("propagation_seconds");
+  if (value == nullptr) return {};
+  const auto* seconds = value->if_int64();
+  if (seconds == nullptr || *seconds < 1 || *seconds > kPropagationSecondsMax) {
+    return invalid(core::message("domain_propagation_invalid",
+                                 "The propagation time must be 1 to {} seconds.", kPropagationSecondsMax));
+  }
+  config.set_propagation_seconds(static_cast<std::uint32_t>(*seconds));
+  return {};
+}
+
+}  // namespace
+
+core::Result<Config> parse_config(const boost::json::object& params, const std::optional<Config>& previous) {
+  Config config = previous.value_or(Config());
+  const std::string provider = text_in(params, "provider");
+  const bool duck = provider == "duckdns";
+  if (!duck && provider != "desec")
+    return invalid(core::message("domain_provider_invalid", "The DNS provider must be desec or duckdns."));
+  if (!previous) config.set_acme_directory("https://acme-v02.api.letsencrypt.org/directory");
+  if (provider != config.provider()) {
+    config.set_provider(provider);
+    config.set_provider_url(duck ? "https://www.duckdns.org" : "https://desec.io");
+    config.set_update_url(duck ? "" : "https://update.dedyn.io");
+    config.set_propagation_seconds(duck ? 60 : 120);
+  }
+  KADENZA_TRY(*config.mutable_name(), domain_name(text_in(params, "name"), duck));
+  config.set_token(text_in(params, "token"));
+  if (config.token().empty() || config.token().size() > kTokenBytesMax ||
+      !consists_of(config.token(), "-_")) {
+    return invalid(
+        core::message("domain_token_invalid",
+                      "That is not a token. Copy it from the provider's site: it has only letters, "
+                      "digits, “-” and “_”, {} at most.",
+                      kTokenBytesMax));
+  }
+  KADENZA_TRY_VOID(take_url(params, "provider_url", *config.mutable_provider_url()));
+  KADENZA_TRY_VOID(take_url(params, "update_url", *config.mutable_update_url()));
+  KADENZA_TRY_VOID(take_url(params, "acme_directory", *config.mutable_acme_directory()));
+  KADENZA_TRY_VOID(take_roots(params, config));
+  KADENZA_TRY_VOID(take_propagation(params, config));
+  return config;
+}
+
+std::string https_url(std::string_view host, std::uint32_t port) {
+  return port == 443 ? fmt::format("https://{}", host) : fmt::format("https://{}:{}", host, port);
+}
+
+}  // namespace kadenza::distributed::domain

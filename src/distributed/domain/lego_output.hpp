@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "core/clock.hpp"
+#include "distributed/domain/replies.hpp"
+
+namespace kadenza::distributed::domain {
+
+/// The TXT value in a line "… present _acme-challenge.NAME. VALUE", which lego's hook prints.
+std::optional<std::string> parse_challenge(std::string_view line, std::string_view name);
+
+/// Why lego failed, from the end of its output. lego drops the Retry-After header, so the time of a rate
+/// limit comes from the error's text, where Let's Encrypt repeats it. Without one it is a day.
+Failure parse_lego_failure(std::string_view output, core::WallTime now);
+
+}  // namespace kadenza::distributed::domain

@@ -1,0 +1,7 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include "distributed/peers/peers.hpp"
+#include "domain.pb.h"
+
+KADENZA_METHOD(kadenza::v1::DomainProbeRequest, kadenza::v1::DomainProbeReply, "/kadenza.v1.Domain/Probe");

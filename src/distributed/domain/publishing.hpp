@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/clock.hpp"
+#include "core/ids.hpp"
+#include "distributed/domain/provider.hpp"
+#include "distributed/domain/records.hpp"
+
+/// Which addresses the domain's names have. DNS itself is the shared state, so nodes that cannot reach each
+/// other still act on the same facts.
+namespace kadenza::distributed::domain {
+
+inline constexpr std::size_t kPublishedMax = 8;
+
+struct AddressFacts {
+  std::vector<std::string> published = {};
+  std::set<std::string> dead = {};  ///< those that failed their HTTPS probes
+  std::string own = {};             ///< this node's address, if it is reachable at the domain's port
+  std::string former = {};          ///< the address that this node published before its address changed
+  bool single = false;              ///< the provider has one address for a name
+  bool may_evict = false;
+  bool may_detect = false;  ///< this node may be reachable, but nobody can tell it its address
+};
+
+struct AddressPlan {
+  std::vector<std::string> addresses = {};  ///< sorted; empty: the provider detects this node's address
+  bool evicts = false;                      ///< it removes another node's address
+
+  friend bool operator==(const AddressPlan&, const AddressPlan&) = default;
+};
+
+/// None: leave the name as it is. The last address is only ever replaced, never removed.
+std::optional<AddressPlan> plan_addresses(const AddressFacts& facts);
+
+/// A name below the domain that spells its address, "k0a1b2c3d-192-168-1-5". Its record never changes, so no
+/// cache can be stale.
+std::string node_label(const core::NodeId& node, std::string address);
+/// Creates the labels of `self` for `addresses`, and deletes its other ones and those of `removed` members.
+AddressRecords plan_node_names(const AddressRecords& existing, const core::NodeId& self,
+                               const std::vector<std::string>& addresses,
+                               const std::vector<core::NodeId>& removed);
+
+/// deSEC allows 300 changes a day. Each member has a fixed share of them, so the sum holds in a partition.
+/// A node that has used its share of updates may still make one an hour.
+bool may_update(const State& state, const core::NodeId& self, core::WallTime now);
+bool may_evict(const State& state, const core::NodeId& self, core::WallTime now);
+void record_change(Ledger& ledger, bool eviction, core::WallTime now);
+/// The end of a Retry-After that the provider gave any member; none if it has passed.
+std::optional<core::WallTime> provider_hold(const State& state, core::WallTime now);
+
+}  // namespace kadenza::distributed::domain

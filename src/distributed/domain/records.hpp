@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "core/clock.hpp"
+#include "core/ids.hpp"
+#include "distributed/cluster/document.hpp"
+#include "domain.pb.h"
+#include "services/accounts/account_keys.hpp"
+
+/// The cluster's domain (docs/https.md). Nothing in this namespace does I/O or reads a clock.
+namespace kadenza::distributed::domain {
+
+using Config = v1::DomainConfig;
+using Certificate = v1::DomainCertificate;
+using Order = v1::DomainOrder;
+using Ledger = v1::DomainLedger;
+using Keys = std::shared_ptr<const services::accounts::AccountKeys>;
+
+inline core::WallTime from_ms(std::int64_t milliseconds) {
+  return core::WallTime(std::chrono::milliseconds(milliseconds));
+}
+inline std::int64_t to_ms(core::WallTime time) {
+  return time.time_since_epoch().count();
+}
+/// "2027-01-31 09:30 UTC".
+std::string time_text(core::WallTime time);
+
+/// Whether a certificate or an order is for this name at this authority.
+template <class Record>
+bool belongs_to(const Record& record, const Config& config) {
+  return record.name() == config.name() && record.acme_directory() == config.acme_directory();
+}
+
+/// The domain's entries in the cluster document, unsealed.
+struct State {
+  std::optional<Config> config;
+  /// Each has its own key, so that two nodes that renew at once overwrite nothing.
+  std::map<std::string, Certificate> certificates;
+  std::map<core::NodeId, Ledger> ledgers;  ///< of removed members too
+  std::map<core::NodeId, v1::DomainNode> nodes;
+  std::size_t members = 0;
+  std::uint64_t removals = 0;  ///< members that were ever removed
+  bool locked = false;         ///< an entry is sealed with a key that this node lacks
+
+  /// The newest certificate for `wanted`, valid or not; null if there is none.
+  const Certificate* certificate_for(const Config& wanted) const;
+  const Certificate* certificate() const { return config ? certificate_for(*config) : nullptr; }
+  const Ledger& ledger_of(const core::NodeId& node) const;
+};
+
+State read_state(const cluster::View& view, const services::accounts::AccountKeys& keys);
+
+using Write = cluster::ClusterDocument::Write;
+
+/// Also stores `certificate`, if any, in the same write.
+Write put_config(Keys keys, const Config& config, const std::optional<Certificate>& certificate);
+/// Writes nothing if the domain was removed meanwhile.
+Write put_certificate(Keys keys, const Certificate& certificate);
+Write remove_certificate(std::string key);
+/// Keeps the ledgers: the rate limits outlast the domain.
+Write remove_domain();
+Write put_node(core::NodeId node, const v1::DomainNode& record);
+Write change_ledger(core::NodeId node, std::function<void(Ledger&)> change);
+/// Seals again what has a key older than the previous one. Never wins against a concurrent change.
+Write reseal(Keys keys);
+
+}  // namespace kadenza::distributed::domain

@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+namespace kadenza::interface {
+
+class CommandLine;
+
+/// `kadenza cluster domain set|show|remove`.
+void add_domain_command(CommandLine& line);
+
+}  // namespace kadenza::interface
