@@ -13,6 +13,7 @@ function(kadenza_fuzzer name)
 endfunction()
 
 add_subdirectory(documents)
+add_subdirectory(domain)
 add_subdirectory(kademlia)
 add_subdirectory(media)
 add_subdirectory(rpc)

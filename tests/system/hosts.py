@@ -120,6 +120,12 @@ class Host(Namespace):
         (self.home / "nsswitch").write_text("passwd: files\nhosts: files\n")
         self.names_file.write_text("".join(f"{address} {name}\n" for name, address in addresses.items()))
 
+    def set_name_server(self, address):
+        """Programs started from now on send their DNS queries there."""
+        self.set_names({"localhost": "127.0.0.1"})
+        (self.home / "nsswitch").write_text("passwd: files\nhosts: files dns\n")
+        (self.home / "resolv.conf").write_text(f"nameserver {address}\n")
+
     def change_address(self, address, interface=0):
         """Replaces the address of an interface on a LAN with IPv4 only, and keeps the default route."""
         default = self.run("ip route show default").strip()
@@ -134,6 +140,8 @@ class Host(Namespace):
         enter = self.enter
         if self.names_file.exists():
             script = 'mount --bind "$0/hosts" /etc/hosts && mount --bind "$0/nsswitch" /etc/nsswitch.conf && exec "$@"'
+            if (self.home / "resolv.conf").exists():
+                script = 'mount --bind "$0/resolv.conf" /etc/resolv.conf && ' + script
             enter = [*enter, "unshare", "--mount", "sh", "-c", script, str(self.home)]
         if not self.clock_file.exists():
             return enter

@@ -165,6 +165,9 @@ ROUTES = {
     "GET /ca.pem": (anyone(404), plain),  # this node serves no HTTPS
     "GET /metrics": (users(200), lambda w, u: call(headers={"X-Forwarded-For": "192.0.2.1"})),
     "GET /doctor": (admins(200), plain),
+    "GET /domain": (admins(200), plain),
+    "PUT /domain": (admins(400), lambda w, u: call(json={})),
+    "DELETE /domain": (admins(200), plain),
     "GET /health": (admins(200), plain),
 
     "POST /session": (anyone(201), lambda w, u: call(json={"user": w.callers["other"].name, "password": PASSWORD})),

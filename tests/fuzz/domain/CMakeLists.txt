@@ -1,0 +1,1 @@
+kadenza_fuzzer(domain_parsers_fuzz LINK kadenza_distributed_domain)

@@ -1,0 +1,200 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""`kadenza cluster domain` across home routers, against local stand-ins for every outside service."""
+import json
+import time
+from urllib.parse import urlsplit
+
+import pytest
+from disks import problems
+from domains import DESEC_NAME, DUCKDNS_NAME, TOKEN, Phone, Services
+from fixtures import mp3
+from hosts import HTTP_PORT, RPC_PORT
+from kadenza import wait_until
+from machines import PASSWORD, operate, root_of, trusts, wait_connected, wait_problem
+from routers import found, join, wait_reachability
+
+SERVE = ("--http", f"0.0.0.0:{HTTP_PORT}", "--https", "--port-mapping")
+
+
+@pytest.fixture
+def new_services(internet):
+    made = []
+    yield lambda **options: made.append(Services(internet, **options)) or made[-1]
+    for services in made:
+        services.close()
+
+
+def home(internet, mapping=True):
+    router = internet.router()
+    if mapping:
+        router.offer_port_mapping(upnp=True, nat_pmp=True)
+    return router
+
+
+def set_domain(node, services, name, *options, token=TOKEN):
+    file = node.home / "token"
+    file.write_text(token + "\n")
+    provider = "duckdns" if name.endswith("duckdns.org") else "desec"
+    return node.cli("cluster", "domain", "set", name, "--provider", provider, "--token-file", file, "--data", node.data,
+                    *(options or [*services.options(), "--yes"]), timeout=300)
+
+
+def succeeded(result):
+    assert result.returncode == 0, result.stdout + result.stderr
+    return result
+
+
+def status(node):
+    return json.loads(operate(node, "cluster", "domain", "show", "--json").stdout)
+
+
+def test_bad_input_changes_nothing(internet, new_services):
+    services = new_services()
+    node = found(services.client(internet.host()), *SERVE)
+    settings = services.options()
+    closed = f"https://{services.address}:9"
+    for name, token, options, remedy in [
+        (DESEC_NAME, TOKEN, settings, "add --yes"),
+        (DESEC_NAME, "wrong-" + TOKEN, [], "deSEC refused the token"),
+        ("other.dedyn.io", TOKEN, [], "not a domain of this deSEC account"),
+        ("other.duckdns.org", TOKEN, [], "is not in its account"),
+        ("https://" + DESEC_NAME, TOKEN, [], "not a domain name"),
+        (DESEC_NAME, TOKEN + "&clear=true", [], "not a token"),
+        (DUCKDNS_NAME, TOKEN, ["--provider-url", closed, "--yes"], "internet connection"),
+        (DUCKDNS_NAME, TOKEN, [*settings[2:], "--acme-directory", closed, "--yes"], "internet connection"),
+    ]:
+        result = set_domain(node, services, name, *options, token=token)
+        assert result.returncode != 0 and remedy in result.stderr, result.stderr
+        assert TOKEN not in result.stdout + result.stderr + node.get("/domain").text
+        assert status(node)["domain"] is None
+    assert list(services.records) == [("ns.example", "A")] and services.issued() == 0
+    assert TOKEN not in node.log()
+
+
+@pytest.mark.full
+@pytest.mark.timeout(900)
+def test_three_homes_have_one_address_that_outlives_a_node(internet, new_services):
+    services = new_services()
+    routers = [home(internet), home(internet), home(internet, mapping=False)]
+    first = found(services.client(routers[0].host()), *SERVE)
+    wait_until(routers[0].mappings, "the RPC port is mapped")
+    nodes = [first, *join(first, *(services.client(router.host()) for router in routers[1:]))]
+    wait_connected(nodes)
+    wait_reachability(nodes[1], "reachable")
+    tunes = [mp3.tune(number, 2, 128, title=f"Track {number}", artist="Band", album="Album") for number in (1, 2)]
+    songs = [first.stored(tune) for tune in tunes]
+    assert "does not work outside" in operate(first, "account", "invite").stderr
+    assert routers[0].mappings() == [RPC_PORT] * 2
+
+    # On the node that is not reachable itself.
+    result = succeeded(set_domain(nodes[2], services, DESEC_NAME))
+    assert "Checking the token" in result.stderr and "DNS challenge 2" in result.stderr
+    public = {router.address for router in routers[:2]}
+    wait_until(lambda: services.addresses(DESEC_NAME) == public, "both reachable nodes are published", 120)
+    assert routers[0].mappings() == [HTTP_PORT, RPC_PORT, RPC_PORT]
+    assert trusts(first.host, root_of(first), first.host.addresses[0]), "other names keep the private certificate"
+
+    base, phone = f"https://{DESEC_NAME}:{HTTP_PORT}", Phone(internet, services)
+    wait_until(lambda: nodes[2].request("POST", "/invitations", json={}).json()["url"].startswith(base), "links use the name")
+    invitation = operate(nodes[2], "account", "invite")
+    assert invitation.stdout.startswith(base + "/#invite=") and "does not work outside" not in invitation.stderr
+    assert b"<html" in phone.curl(invitation.stdout.strip())
+    form = {"code": invitation.stdout.strip().partition("=")[2], "user": "ana", "password": PASSWORD}
+    session = wait_until(lambda: phone.curl(f"{base}/api/v1/signup", "--json", json.dumps(form)), "the friend signs up")
+    login = ("--oauth2-bearer", json.loads(session)["token"])
+    for song, tune in zip(songs, tunes):
+        wait_until(lambda: phone.curl(f"{base}/api/v1/songs/{song['id']}/audio?download=1", *login) == tune, "a download")
+    password = phone.json(f"{base}/api/v1/app-passwords", *login, "--json", '{"label":"app"}')
+    assert password["server"] == base
+    stream = f"{base}/rest/stream?u=ana&p={password['password']}&v=1.16.1&c=test&format=raw&id={songs[0]['id']}"
+    wait_until(lambda: phone.curl(stream) == tunes[0], "the app plays")
+
+    def failover_names():
+        listed = phone.json(f"{base}/api/v1/network", *login)["nodes"]
+        names = {node["name"]: [url for url in node["http"] if DESEC_NAME in url] for node in listed}
+        return [len(names[node.name]) for node in nodes] == [2, 2, 1] and names
+
+    outside, at_home = wait_until(failover_names, "every node has its names", 120)[nodes[1].name]
+    assert services.addresses(urlsplit(at_home).hostname) == {nodes[1].host.addresses[0]}
+    first.kill()
+    assert phone.curl(f"{outside}/api/v1/songs/{songs[0]['id']}/audio", *login, "--range", "1000-") == tunes[0][1000:]
+    wait_until(lambda: services.addresses(DESEC_NAME) == {routers[1].address}, "the dead node is unpublished", 240)
+    assert phone.curl(stream) == tunes[0]
+    assert services.issued() == 1
+
+    old = phone.serial(DESEC_NAME, routers[1].address)
+    operate(nodes[1], "cluster", "remove", first.name, "--yes")
+    wait_problem(nodes[1], "domain_token_exposed")
+    wait_until(lambda: services.is_revoked(old), "the removed node's certificate is revoked", 240)
+    wait_until(lambda: phone.serial(DESEC_NAME, routers[1].address) not in (old, None), "the new one is served")
+    wait_until(lambda: [routers[0].address] not in services.records.values(), "the removed node's names are deleted")
+    services.token = "another-token"
+    form = {"name": DESEC_NAME, "provider": "desec", "token": services.token, "accept_terms": True,
+            "provider_url": "https://ignored.example"}
+    assert nodes[1].request("PUT", "/domain", json=form).status_code == 202
+    wait_until(lambda: not nodes[1].json("/domain")["setup"]["running"], "the token is replaced", 90)
+    assert nodes[1].json("/domain")["setup"]["error"] is None
+    assert "domain_token_exposed" not in problems(nodes[1])
+    assert services.issued() == 2
+
+    operate(nodes[1], "cluster", "domain", "remove")
+    assert list(services.records) == [("ns.example", "A")]
+    wait_until(lambda: routers[1].mappings() == [RPC_PORT] * 2, "the HTTPS port is closed")
+    for node in nodes:
+        assert TOKEN not in node.log() and TOKEN.encode() not in (node.data / "cluster-document").read_bytes()
+    assert nodes[1].stop() == 0
+
+
+@pytest.mark.full
+@pytest.mark.timeout(900)
+def test_the_cluster_heals_through_the_name_and_a_single_address_fails_over(internet, new_services):
+    services = new_services()
+    routers = [home(internet), home(internet, mapping=False)]
+    first = found(services.client(routers[0].host()), *SERVE)
+    wait_until(routers[0].mappings, "the RPC port is mapped")
+    [second] = join(first, services.client(routers[1].host()))
+    wait_connected([first, second])
+    succeeded(set_domain(first, services, DUCKDNS_NAME))
+    wait_until(lambda: services.addresses(DUCKDNS_NAME) == {routers[0].address}, "the reachable node is published")
+    wait_until(lambda: status(second)["domain"], "the other node has the domain")
+
+    assert second.stop() == 0
+    routers[0].change_address()
+    routers[0].reboot()
+    wait_until(lambda: services.addresses(DUCKDNS_NAME) == {routers[0].address}, "the name follows", 240)
+    second.start()
+    wait_until(lambda: second.cli("rpc", first.name, "Node.Describe", "--data", second.data).returncode == 0,
+               "the other node finds it", 120)
+
+    assert second.stop() == 0
+    routers[1].offer_port_mapping(upnp=True)
+    second.start()
+    wait_until(lambda: all(node["reachable"] for node in status(second)["domain"]["nodes"]), "both are reachable", 120)
+    assert services.addresses(DUCKDNS_NAME) == {routers[0].address}
+    first.kill()
+    wait_until(lambda: services.addresses(DUCKDNS_NAME) == {routers[1].address}, "the other node takes the name", 240)
+    assert Phone(internet, services).curl(f"https://{DUCKDNS_NAME}:{HTTP_PORT}/healthz") == b"ok\n"
+
+
+@pytest.mark.full
+@pytest.mark.timeout(600)
+def test_renewal_after_expiry_without_the_founder_and_a_failed_renewal(internet, new_services):
+    services = new_services(certificate_seconds=90)
+    first = found(services.client(internet.host()), *SERVE)
+    [second] = join(first, services.client(internet.host()))
+    wait_connected([first, second])
+    succeeded(set_domain(first, services, DUCKDNS_NAME))
+    phone, address = Phone(internet, services), second.host.addresses[0]
+    old = wait_until(lambda: phone.serial(DUCKDNS_NAME, address), "the other node has the certificate")
+    expires = status(second)["domain"]["certificate"]["expires_ms"] / 1000
+    first.kill()
+    assert second.stop() == 0
+    wait_until(lambda: time.time() > expires + 1, "the certificate has expired", 120)
+
+    second.start()
+    wait_until(lambda: phone.serial(DUCKDNS_NAME, address) not in (old, None), "it is renewed", 180)
+    renewed = status(second)["domain"]["certificate"]
+    services.stop_authority()
+    wait_until(lambda: "cannot renew the certificate" in second.log(), "the next renewal fails", 180)
+    assert "domain_renewal_failed" in problems(second)
+    assert status(second)["domain"]["certificate"] == renewed

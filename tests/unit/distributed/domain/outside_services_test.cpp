@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include <chrono>
+#include <string>
+
+#include <boost/json/serialize.hpp>
+#include <boost/json/value.hpp>
+#include <gtest/gtest.h>
+
+#include "distributed/domain/config.hpp"
+#include "distributed/domain/lego_output.hpp"
+#include "distributed/domain/provider.hpp"
+#include "fixture.hpp"
+
+namespace kadenza::distributed::domain {
+namespace {
+
+using namespace std::chrono_literals;
+
+TEST(DomainConfig, KeepsEarlierSettingsAndRefusesWhatCouldChangeARequest) {
+  const boost::json::object good{{"name", "Attic.DuckDNS.org."}, {"provider", "duckdns"}, {"token", "a-1"}};
+  Config first = parse_config(good, std::nullopt).value();
+  EXPECT_EQ(first.name(), "attic.duckdns.org");
+  first.set_acme_directory("https://ca.example/dir");
+  EXPECT_EQ(parse_config(good, first)->acme_directory(), "https://ca.example/dir");
+  const boost::json::array bad{{{"name", "a.b.duckdns.org"}},   {{"name", "11.0.0.1"}}, {{"name", "../x.duckdns.org"}},
+                               {{"token", "a\r\nHost: b"}},     {{"token", 5}},         {{"provider", "other"}},
+                               {{"provider_url", "http://a.b"}}, {{"trusted_roots", "x"}}, {{"propagation_seconds", 0}}};
+  for (const auto& change : bad) {
+    boost::json::object params = good;
+    for (const auto& [key, value] : change.as_object()) params[key] = value;
+    EXPECT_FALSE(parse_config(params, std::nullopt)) << change;
+  }
+}
+
+TEST(DomainReplies, RetryAfterIsSecondsOrADateWithinALimit) {
+  EXPECT_EQ(parse_retry_after("120", kStart), kStart + 2min);
+  EXPECT_EQ(parse_retry_after("Fri, 01 Jan 2027 03:00:00 GMT", kStart), kStart + 3h);
+  EXPECT_EQ(parse_retry_after("18446744073709551615", kStart), kStart + 192h);
+  EXPECT_EQ(parse_retry_after("-1", kStart), std::nullopt);
+  EXPECT_EQ(check_reply(attic(), {.status = 429, .retry_after = "60"}, kStart).error().retry_at, kStart + 1min);
+  EXPECT_EQ(parse_directory({.status = 503, .retry_after = "60"}, "u", kStart).error().retry_at, kStart + 1min);
+}
+
+TEST(DomainReplies, TheDirectoryGivesTheTermsAndExposesAWrongClock) {
+  const HttpReply reply{.status = 200,
+                        .body = R"({"newOrder":"o","meta":{"termsOfService":"https://terms"}})",
+                        .date = "Fri, 01 Jan 2027 00:00:00 GMT"};
+  EXPECT_EQ(parse_directory(reply, "u", kStart).value(), "https://terms");
+  EXPECT_EQ(parse_directory(reply, "u", kStart + 500h).error().detail.id(), "domain_clock_wrong");
+}
+
+TEST(DomainReplies, RecordsHoldOnlyAddresses) {
+  EXPECT_EQ(parse_records(R"([{"subname":"","records":["11.0.0.2","11.0.0.1"]}])").value(),
+            (AddressRecords{{"", {"11.0.0.1", "11.0.0.2"}}}));
+  for (const char* body : {"", "{}", "[1]", R"([{"subname":"","records":["1.1.1.1&x=y"]}])"})
+    EXPECT_FALSE(parse_records(body)) << body;
+}
+
+TEST(LegoOutput, AChallengeIsForTheDomainOnly) {
+  const std::string value(43, 'x');
+  const std::string line = "2027/01/01 00:00:00 present _acme-challenge.a.example. " + value + "\n";
+  EXPECT_EQ(parse_challenge(line, "a.example"), value);
+  EXPECT_EQ(parse_challenge(line, "b.example"), std::nullopt);
+  EXPECT_EQ(parse_challenge("cleanup _acme-challenge.a.example. " + value, "a.example"), std::nullopt);
+}
+
+TEST(LegoOutput, ARateLimitLastsUntilItsStatedTimeOrADay) {
+  const std::string refusal = "acme: error: 429 :: POST :: urn:ietf:params:acme:error:rateLimited :: too many";
+  EXPECT_EQ(parse_lego_failure(refusal + ", retry after 2027-01-02 10:00:00 UTC: see", kStart).retry_at, kStart + 34h);
+  EXPECT_EQ(parse_lego_failure(refusal + ", retry after 2027-01-01T05:00:00Z", kStart).retry_at, kStart + 5h);
+  EXPECT_EQ(parse_lego_failure(refusal, kStart).retry_at, kStart + 24h);
+  const Failure other = parse_lego_failure("[INFO] start\nno TXT \x1b record\n", kStart);
+  EXPECT_EQ(other.retry_at, core::WallTime());
+  EXPECT_TRUE(other.detail.contains("(no TXT   record)"));
+}
+
+}  // namespace
+}  // namespace kadenza::distributed::domain
