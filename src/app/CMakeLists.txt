@@ -11,7 +11,7 @@ target_link_libraries(kadenza PRIVATE kadenza_services_listeners kadenza_service
 target_link_libraries(kadenza PRIVATE kadenza_distributed_connectivity)
 target_sources(kadenza PRIVATE member_probe.cpp)
 target_sources(kadenza PRIVATE domain/certifier.cpp domain/diagnosis.cpp domain/domain.cpp domain/exposure.cpp domain/lego.cpp
-  domain/publisher.cpp domain/store.cpp domain/web_client.cpp)
+  domain/code_relay.cpp domain/publisher.cpp domain/store.cpp domain/web_client.cpp)
 target_link_libraries(kadenza PRIVATE kadenza_distributed_domain)
 kadenza_precompile_asio(kadenza)
 target_compile_definitions(kadenza PRIVATE KADENZA_VERSION="${PROJECT_VERSION}")

@@ -250,7 +250,7 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
     const auto announce = [this, options] { announce_urls(options); };
     announce();
     cluster->watch_addresses(announce);
-    cluster_domain->start(http->addresses(), announce);
+    cluster_domain->start(http->addresses(), *users, announce);
   }
   return {};
 }
@@ -316,8 +316,8 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
                                   .blocking = blocking.get_executor(),
                                   .clock = &clock,
                                   .on_drained = on_drained}));
-  cluster_domain = std::make_unique<Domain>(
-      Domain::Parts{*cluster, music->network(), options, io.get_executor(), blocking.get_executor(), clock});
+  cluster_domain = std::make_unique<Domain>(Domain::Parts{*cluster, music->network(), accounts(), options,
+                                                          io.get_executor(), blocking.get_executor(), clock});
   start_eraser();
   KADENZA_TRY_VOID(cluster->start());
   music->start();

@@ -2,12 +2,14 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 
 #include "core/error.hpp"
 #include "core/task.hpp"
+#include "views/code_relay.hpp"
 #include "views/tls_context.hpp"
 
 namespace kadenza::views {
@@ -20,6 +22,7 @@ class DomainSource {
   /// The domain's URL while it works from outside; otherwise empty. Never blocks.
   virtual std::string link_url() const = 0;
   virtual NamedCertificate& certificate() = 0;
+  virtual CodeRelay& codes() = 0;
 
   /// These return the JSON of /api/v1/domain.
   virtual core::Task<core::Result<boost::json::value>> show() = 0;
@@ -27,5 +30,10 @@ class DomainSource {
   virtual core::Task<core::Result<boost::json::value>> set(boost::json::object params) = 0;
   virtual core::Task<core::Result<boost::json::value>> remove() = 0;
 };
+
+/// Null unless another member issued the code. `domain` may be null.
+inline CodeRelay* relay_for(DomainSource* domain, std::string_view code) {
+  return domain != nullptr && domain->codes().is_foreign(code) ? &domain->codes() : nullptr;
+}
 
 }  // namespace kadenza::views

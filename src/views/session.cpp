@@ -5,6 +5,7 @@
 #include "core/links.hpp"
 #include "views/accounts/common.hpp"
 #include "views/answer.hpp"
+#include "views/domain_source.hpp"
 #include "views/handlers.hpp"
 #include "views/link_base.hpp"
 
@@ -45,6 +46,8 @@ core::Task<core::Result<core::Session>> log_in(Environment& environment, Request
   if (!credentials) co_return std::unexpected(std::move(credentials).error());
   auto client = accounts::user_agent(request);
   if (credentials->code) {
+    if (CodeRelay* relay = relay_for(environment.domain, *credentials->code))
+      co_return co_await relay->redeem(std::move(*credentials->code), std::move(client));
     co_return co_await environment.accounts.redeem(std::move(*credentials->code), request.deadline,
                                                    std::move(client));
   }

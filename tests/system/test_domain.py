@@ -100,8 +100,11 @@ def test_three_homes_have_one_address_that_outlives_a_node(internet, new_service
     assert invitation.stdout.startswith(base + "/#invite=") and "does not work outside" not in invitation.stderr
     assert b"<html" in phone.curl(invitation.stdout.strip())
     form = {"code": invitation.stdout.strip().partition("=")[2], "user": "ana", "password": PASSWORD}
-    session = wait_until(lambda: phone.curl(f"{base}/api/v1/signup", "--json", json.dumps(form)), "the friend signs up")
-    login = ("--oauth2-bearer", json.loads(session)["token"])
+    assert phone.json(f"{base}/api/v1/signup/check", "--json", json.dumps(form))["role"] == "listener"
+    login = ("--oauth2-bearer", phone.json(f"{base}/api/v1/signup", "--json", json.dumps(form))["token"])
+    assert [node.request("POST", "/signup", json=form | {"user": "bea"}).status_code for node in nodes] == [404] * 3
+    code = json.loads(operate(nodes[2], "account", "link", "ana", "--json").stdout)["code"]
+    assert [node.request("POST", "/session", json={"code": code}).status_code for node in nodes] == [201, 401, 401]
     for song, tune in zip(songs, tunes):
         wait_until(lambda: phone.curl(f"{base}/api/v1/songs/{song['id']}/audio?download=1", *login) == tune, "a download")
     password = phone.json(f"{base}/api/v1/app-passwords", *login, "--json", '{"label":"app"}')

@@ -13,6 +13,7 @@
 #include <boost/asio/strand.hpp>
 
 #include "app/domain/certifier.hpp"
+#include "app/domain/code_relay.hpp"
 #include "app/domain/diagnosis.hpp"
 #include "app/domain/publisher.hpp"
 #include "core/await_on.hpp"
@@ -61,6 +62,8 @@ bool serves_domain(const views::BoundAddress& address) {
 struct Domain::State {
   explicit State(const Parts& parts)
       : tasks(boost::asio::make_strand(parts.io)),
+        accounts(parts.accounts),
+        codes(parts.cluster, parts.clock),
         store(parts.cluster, parts.options.data / "domain", parts.blocking, parts.clock),
         web(store),
         certifier(store, web, parts.network),
@@ -82,6 +85,8 @@ struct Domain::State {
 
   core::Background tasks;
   views::NamedCertificate served;
+  services::accounts::PasswordAccounts& accounts;
+  MemberCodeRelay codes;
 
   // On the strand:
   DomainStore store;
@@ -114,6 +119,7 @@ void Domain::State::show_urls() {
   const auto state = store.state();
   const Publisher::Status& status = publisher.status();
   const auto urls = state->config ? status.urls : std::vector<std::string>();
+  accounts.set_code_prefix(state->config ? MemberCodeRelay::prefix_of(store.self()) : "");
   std::unique_lock lock(mutex);
   link_url =
       state->config && status.outside ? domain::https_url(state->config->name(), state->config->port()) : "";
@@ -313,8 +319,10 @@ Domain::Domain(const Parts& parts) : state_(std::make_unique<State>(parts)) {
 
 Domain::~Domain() = default;
 
-void Domain::start(const std::vector<views::BoundAddress>& bound, std::function<void()> urls_changed) {
+void Domain::start(const std::vector<views::BoundAddress>& bound, core::Users& users,
+                   std::function<void()> urls_changed) {
   State* state = state_.get();
+  state->codes.serve(state->accounts, users);
   std::optional<HttpsListener> listener;
   if (const auto found = std::ranges::find_if(bound, serves_domain); found != bound.end())
     listener = HttpsListener{found->host, found->port, state->port_mapping};
@@ -348,6 +356,10 @@ std::string Domain::link_url() const {
 
 views::NamedCertificate& Domain::certificate() {
   return state_->served;
+}
+
+views::CodeRelay& Domain::codes() {
+  return state_->codes;
 }
 
 core::Task<std::vector<Finding>> Domain::findings() {

@@ -14,6 +14,7 @@
 #include "core/network.hpp"
 #include "core/task.hpp"
 #include "interface/serve_options.hpp"
+#include "services/accounts/password_accounts.hpp"
 #include "views/domain_source.hpp"
 #include "views/http_server.hpp"
 
@@ -27,6 +28,7 @@ class Domain final : public views::DomainSource {
   struct Parts {
     Cluster& cluster;
     core::Network& network;
+    services::accounts::PasswordAccounts& accounts;
     const interface::ServeOptions& options;  ///< read by the constructor only
     boost::asio::any_io_executor io;
     boost::asio::any_io_executor blocking;
@@ -40,7 +42,8 @@ class Domain final : public views::DomainSource {
   ~Domain() override;
 
   /// `urls_changed` is called when node_urls() has changed.
-  void start(const std::vector<views::BoundAddress>& bound, std::function<void()> urls_changed);
+  void start(const std::vector<views::BoundAddress>& bound, core::Users& users,
+             std::function<void()> urls_changed);
   /// Ends a running order and removes the port mapping.
   core::Task<void> stop();
 
@@ -50,6 +53,7 @@ class Domain final : public views::DomainSource {
 
   std::string link_url() const override;
   views::NamedCertificate& certificate() override;
+  views::CodeRelay& codes() override;
   core::Task<core::Result<boost::json::value>> show() override;
   core::Task<core::Result<boost::json::value>> set(boost::json::object params) override;
   core::Task<core::Result<boost::json::value>> remove() override;

@@ -5,3 +5,4 @@
 #include "domain.pb.h"
 
 KADENZA_METHOD(kadenza::v1::DomainProbeRequest, kadenza::v1::DomainProbeReply, "/kadenza.v1.Domain/Probe");
+KADENZA_METHOD(kadenza::v1::DomainRedeemRequest, kadenza::v1::DomainRedeemReply, "/kadenza.v1.Domain/Redeem");

@@ -84,6 +84,7 @@ struct PasswordAccounts::State : std::enable_shared_from_this<State> {
   mutable std::mutex mutex;  ///< guards backoff and codes; never held while hashing or writing
   Backoff backoff;
   std::deque<OneTimeCode> codes;  ///< oldest first
+  std::string code_prefix;
 };
 
 void PasswordAccounts::State::renew_later(const core::Digest& token) {
@@ -264,9 +265,19 @@ core::Task<core::Result<core::Session>> PasswordAccounts::redeem(std::string cod
   co_return co_await open_session(principal->key(), std::move(client));
 }
 
+void PasswordAccounts::set_code_prefix(std::string prefix) {
+  const std::lock_guard lock(state_->mutex);
+  state_->code_prefix = std::move(prefix);
+}
+
+std::string PasswordAccounts::code_prefix() const {
+  const std::lock_guard lock(state_->mutex);
+  return state_->code_prefix;
+}
+
 core::Task<core::Result<std::string>> PasswordAccounts::one_time_code(core::Principal principal,
                                                                       core::Deadline) {
-  std::string code = random_secret(kCodeBytes);
+  std::string code = code_prefix() + random_secret(kCodeBytes);
   const core::Instant now = state_->config.clock->now();
   const std::lock_guard lock(state_->mutex);
   auto& codes = state_->codes;

@@ -56,6 +56,10 @@ class PasswordAccounts : public core::Accounts {
   /// Waits until the nodes that can be reached know what the calls above have written; not for long.
   core::Task<void> spread();
 
+  /// What new invitation and sign-in codes begin with, so that other nodes can tell who issued them.
+  void set_code_prefix(std::string prefix);
+  std::string code_prefix() const;
+
   AccountBook& book() const;
   const Config& config() const;
   /// Checks a password under the rate limits, with the errors of log_in(). Without one, it counts a failure.

@@ -262,7 +262,7 @@ Task<Result<core::Invitation>> UserManager::invite(core::Role role, std::string 
   if (urls.empty())
     co_return fail(Errc::kUnavailable,
                    core::message("node_starting", "The node is still starting; try again in a moment."));
-  const std::string code = random_secret(kInvitationCodeBytes);
+  const std::string code = accounts_.code_prefix() + random_secret(kInvitationCodeBytes);
   const core::Digest hash = core::sha256(code);
   core::Invitation invitation{short_id(hash), role, std::move(label), std::move(created_by),
                               now() + lifetime};

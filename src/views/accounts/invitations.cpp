@@ -8,6 +8,7 @@
 #include "core/links.hpp"
 #include "views/accounts/account_routes.hpp"
 #include "views/accounts/common.hpp"
+#include "views/domain_source.hpp"
 #include "views/http_date.hpp"
 #include "views/link_base.hpp"
 
@@ -51,7 +52,9 @@ Outcome delete_invitation(Environment& environment, Request& request) {
 Outcome post_signup_check(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto object, co_await read_object(request));
   KADENZA_CO_TRY(const auto code, required_text(object, "code"));
-  KADENZA_CO_TRY(const auto invitation, environment.users->find_invitation(code));
+  auto found = environment.users->find_invitation(code);
+  if (CodeRelay* relay = relay_for(environment.domain, code)) found = co_await relay->find_invitation(code);
+  KADENZA_CO_TRY(const auto invitation, std::move(found));
   JsonWriter json;
   json.begin_object().member("role", core::to_string(invitation.role));
   co_return json_response(json.member("expires", rfc3339(invitation.expires)).end_object().take());
@@ -62,8 +65,11 @@ Outcome post_signup(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto code, required_text(object, "code"));
   KADENZA_CO_TRY(const auto name, required_text(object, "user"));
   KADENZA_CO_TRY(const auto password, required_text(object, "password"));
+  CodeRelay* const relay = relay_for(environment.domain, code);
   auto accept =
-      environment.users->accept_invitation(code, name, password, user_agent(request), request.receipt);
+      relay != nullptr
+          ? relay->accept_invitation(code, name, password, user_agent(request), request.receipt)
+          : environment.users->accept_invitation(code, name, password, user_agent(request), request.receipt);
   KADENZA_CO_TRY(const auto session, co_await std::move(accept));
   co_return session_response(session, http::status::created);
 }
