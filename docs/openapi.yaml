@@ -358,6 +358,24 @@ paths:
       responses:
         "200": { description: The findings., content: { application/json: { schema: { $ref: "#/components/schemas/Findings" } } } }
         default: { $ref: "#/components/responses/Problem" }
+  /api/v1/domain:
+    get:
+      summary: The cluster's domain (administrators)
+      responses:
+        "200": { description: The status., content: { application/json: { schema: { $ref: "#/components/schemas/DomainStatus" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    put:
+      summary: Set the domain or replace its token (administrators)
+      description: Starts the setup, which takes minutes; GET on the same node reports its progress. Without `accept_terms` it answers 400 with the URL of the terms.
+      requestBody: { required: true, content: { application/json: { schema: { type: object, required: [name, provider, token], properties: { name: { type: string, maxLength: 200 }, provider: { type: string, enum: [desec, duckdns] }, token: { type: string, maxLength: 256 }, accept_terms: { type: boolean } } } } } }
+      responses:
+        "202": { description: The setup has started., content: { application/json: { schema: { $ref: "#/components/schemas/DomainStatus" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    delete:
+      summary: Remove the domain and its DNS records (administrators)
+      responses:
+        "200": { description: The status., content: { application/json: { schema: { $ref: "#/components/schemas/DomainStatus" } } } }
+        default: { $ref: "#/components/responses/Problem" }
   /api/v1/health:
     get:
       summary: Count the copies of every song
@@ -1169,6 +1187,31 @@ components:
           type: array
           description: At most 10,000; in `only_here`, 100.
           items: { type: object, required: [id, title, artist, album], properties: { id: { $ref: "#/components/schemas/Id" }, title: { type: string }, artist: { type: string }, album: { type: string } } }
+    DomainStatus:
+      type: object
+      required: [domain, setup, warnings]
+      properties:
+        domain:
+          type: [object, "null"]
+          required: [name, provider, url, reachable, addresses, certificate, nodes]
+          properties:
+            name: { type: string }
+            provider: { type: string, enum: [desec, duckdns] }
+            url: { type: string }
+            reachable: { type: boolean, description: The name leads to a node that answers. }
+            addresses: { type: array, items: { type: string }, description: What the name points to. }
+            certificate: { type: [object, "null"], required: [expires, expires_ms], properties: { expires: { type: string }, expires_ms: { type: integer } } }
+            nodes: { type: array, items: { type: object, required: [name, reachable, urls], properties: { name: { type: string }, reachable: { type: boolean, description: As the node last reported. }, urls: { type: array, items: { type: string } } } } }
+        setup:
+          type: [object, "null"]
+          description: The last setup on this node since its start.
+          required: [name, running, steps, error]
+          properties:
+            name: { type: string }
+            running: { type: boolean }
+            steps: { type: array, items: { $ref: "#/components/schemas/Message" } }
+            error: { oneOf: [{ type: "null" }, { $ref: "#/components/schemas/Message" }] }
+        warnings: { type: array, items: { $ref: "#/components/schemas/Message" } }
     Findings:
       type: object
       required: [findings]
@@ -1179,7 +1222,7 @@ components:
             type: object
             required: [check, severity, detail]
             properties:
-              check: { enum: [reachability, path, membership, version, issuer, replication, certificate, clock, disk, file_system, sandbox] }
+              check: { enum: [reachability, path, membership, version, issuer, replication, certificate, domain, clock, disk, file_system, sandbox] }
               severity: { enum: [error, warning, ok] }
               detail: { type: string, description: What was found and what to do. }
               message_id: { $ref: "#/components/schemas/MessageId" }

@@ -20,8 +20,8 @@ core::Result<DomainSource*> domain_of(const Environment& environment) {
 }
 
 accounts::Outcome get_domain(Environment& environment, Request&) {
-  KADENZA_CO_TRY(DomainSource* const domain, domain_of(environment));
-  KADENZA_CO_TRY(const auto status, co_await domain->show());
+  if (environment.domain == nullptr) co_return json_response(R"({"domain":null,"setup":null,"warnings":[]})");
+  KADENZA_CO_TRY(const auto status, co_await environment.domain->show());
   co_return accounts::secret_response(boost::json::serialize(status), http::status::ok);
 }
 

@@ -96,7 +96,17 @@ def http2():
     yield bytes([7]) + settings + headers(1, refusal, end=True)
 
 
+def domain_texts():
+    yield b'{"name":"a.duckdns.org","provider":"duckdns","token":"t","provider_url":"https://a","propagation_seconds":1}'
+    yield b'[{"subname":"","records":["11.0.0.1"]}]'
+    yield b'{"newOrder":"o","meta":{"termsOfService":"https://terms"}}'
+    yield b"Fri, 01 Jan 2027 03:00:00 GMT"
+    yield b"present _acme-challenge.a.example. " + b"x" * 43
+    yield b"acme: error: 429 :: urn:ietf:params:acme:error:rateLimited :: retry after 2027-01-02 10:00:00 UTC"
+
+
 SEEDS = {"documents_fuzz": documents, "kademlia_datagram_fuzz": datagrams, "rpc_http2_fuzz": http2, "views_multipart_fuzz": forms,
+         "domain_parsers_fuzz": domain_texts,
          "views_range_fuzz": ranges, "views_request_fuzz": requests}
 
 

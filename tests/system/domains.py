@@ -69,11 +69,16 @@ class Providers(BaseHTTPRequestHandler):
         query = {key: values[0] for key, values in parse_qs(url.query, keep_blank_values=True).items()}
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         with services.lock:
-            if url.path == "/update":
+            services.requests += 1
+            if services.retry_after:
+                status, text = 429, ""
+            elif url.path == "/update":
                 status, text = 200, self.duckdns(services, query)
             else:
                 status, text = self.desec(services, url.path, query, body)
         self.send_response(status)
+        if status == 429:
+            self.send_header("Retry-After", services.retry_after)
         self.send_header("Content-Length", len(text))
         self.end_headers()
         self.wfile.write(text.encode())
@@ -111,6 +116,7 @@ class Services:
         self.host = internet.host()
         self.address, home = self.host.addresses[0], self.host.home
         self.token, self.lock = TOKEN, threading.Lock()
+        self.requests, self.retry_after = 0, None
         self.records = {("ns.example", "A"): [self.address]}
         self.own_root, self.issuing_root, key = home / "services.pem", home / "issuing.pem", home / "services.key"
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
@@ -146,8 +152,9 @@ class Services:
         return set(self.records.get((name, "A"), []))
 
     def manage(self, path):
-        return subprocess.run([*self.host.enter, "curl", "--silent", "--fail", "--noproxy", "*", "--cacert", self.own_root,
-                               f"https://{self.address}:15000/{path}"], capture_output=True, text=True).stdout
+        return subprocess.run([*self.host.enter, "curl", "--silent", "--fail", "--noproxy", "*",
+                               "--cacert", self.own_root, f"https://{self.address}:15000/{path}"],
+                              capture_output=True, text=True).stdout
 
     def issued(self):
         return (self.host.home / "pebble.log").read_text().count("Issued certificate serial")
@@ -183,9 +190,9 @@ class Phone:
 
     def curl(self, url, *options):
         """The body, or None if the request failed."""
-        result = subprocess.run([*self.host.prefix(), "curl", "--silent", "--fail", "--noproxy", "*", "--connect-timeout", "6",
-                                 "--cacert", self.services.issuing_root, "--capath", self.host.home, *options, url],
-                                capture_output=True, timeout=120)
+        result = subprocess.run([*self.host.prefix(), "curl", "--silent", "--fail", "--noproxy", "*",
+                                 "--connect-timeout", "6", "--cacert", self.services.issuing_root,
+                                 "--capath", self.host.home, *options, url], capture_output=True, timeout=120)
         return result.stdout if result.returncode == 0 else None
 
     def json(self, url, *options):

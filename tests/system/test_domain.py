@@ -72,6 +72,22 @@ def test_bad_input_changes_nothing(internet, new_services):
 
 
 @pytest.mark.full
+def test_the_providers_retry_after_outlasts_a_restart(internet, new_services):
+    services = new_services()
+    node = found(services.client(internet.host()), *SERVE)
+    succeeded(set_domain(node, services, DUCKDNS_NAME))
+    assert services.addresses(DUCKDNS_NAME) == {node.host.addresses[0]}
+    services.retry_after = 3600
+    assert "accepts no requests until" in set_domain(node, services, DUCKDNS_NAME).stderr
+    requests = services.requests
+    node.kill()
+    node.start()
+    assert "accepts no requests until" in set_domain(node, services, DUCKDNS_NAME).stderr
+    assert (services.requests, services.issued()) == (requests, 1)
+    assert Phone(internet, services).serial(DUCKDNS_NAME, node.host.addresses[0])
+
+
+@pytest.mark.full
 @pytest.mark.timeout(900)
 def test_three_homes_have_one_address_that_outlives_a_node(internet, new_services):
     services = new_services()
@@ -95,7 +111,8 @@ def test_three_homes_have_one_address_that_outlives_a_node(internet, new_service
     assert trusts(first.host, root_of(first), first.host.addresses[0]), "other names keep the private certificate"
 
     base, phone = f"https://{DESEC_NAME}:{HTTP_PORT}", Phone(internet, services)
-    wait_until(lambda: nodes[2].request("POST", "/invitations", json={}).json()["url"].startswith(base), "links use the name")
+    wait_until(lambda: nodes[2].request("POST", "/invitations", json={}).json()["url"].startswith(base),
+               "links use the name")
     invitation = operate(nodes[2], "account", "invite")
     assert invitation.stdout.startswith(base + "/#invite=") and "does not work outside" not in invitation.stderr
     assert b"<html" in phone.curl(invitation.stdout.strip())
@@ -106,7 +123,8 @@ def test_three_homes_have_one_address_that_outlives_a_node(internet, new_service
     code = json.loads(operate(nodes[2], "account", "link", "ana", "--json").stdout)["code"]
     assert [node.request("POST", "/session", json={"code": code}).status_code for node in nodes] == [201, 401, 401]
     for song, tune in zip(songs, tunes):
-        wait_until(lambda: phone.curl(f"{base}/api/v1/songs/{song['id']}/audio?download=1", *login) == tune, "a download")
+        wait_until(lambda: phone.curl(f"{base}/api/v1/songs/{song['id']}/audio?download=1", *login) == tune,
+                   "a download")
     password = phone.json(f"{base}/api/v1/app-passwords", *login, "--json", '{"label":"app"}')
     assert password["server"] == base
     stream = f"{base}/rest/stream?u=ana&p={password['password']}&v=1.16.1&c=test&format=raw&id={songs[0]['id']}"

@@ -31,6 +31,7 @@ using JsonTask = core::Task<core::Result<boost::json::value>>;
 
 constexpr std::chrono::seconds kDomainTick{1};
 constexpr std::chrono::seconds kMaintenanceTick{5};
+constexpr int kStartTicks = 30;
 constexpr int kPublishingChecks = 12;
 constexpr std::chrono::seconds kPublishingCheckInterval{3};
 
@@ -205,6 +206,8 @@ core::Result<void> Domain::State::check_can_change() {
 }
 
 JsonTask Domain::State::begin_setup(boost::json::object params) {
+  // The control socket answers before the HTTP server listens.
+  for (int i = 0; i < kStartTicks && !urls_changed; ++i) co_await store.sleep_for(kDomainTick);
   KADENZA_CO_TRY_VOID(check_can_change());
   const auto state = store.state();
   KADENZA_CO_TRY(domain::Config config, domain::parse_config(params, state->config));

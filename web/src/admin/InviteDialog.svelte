@@ -13,8 +13,6 @@
   let role = $state<Role>('listener');
   let made = $state.raw<{ url: string; expires: string } | null>(null);
 
-  const isLoopback = (url: string) => /^(localhost|127\.|\[::1\])/.test(new URL(url).hostname);
-
   async function run() {
     if (made) return 'open';
     made = await invite(role, label.trim());
@@ -27,7 +25,6 @@
   {#if made}
     <p>{t('invite.send', { date: date(made.expires) })}</p>
     <CopyField label={t('invite.link')} value={made.url} qr />
-    {#if isLoopback(made.url)}<p class="muted">{t('invite.loopback')}</p>{/if}
   {:else}
     <label class="field">{t('invite.label')}<input class="input" maxlength="64" bind:value={label} /></label>
     <label class="field"

@@ -1,6 +1,7 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later
   A link, password or command to copy, optionally with its QR code. -->
 <script lang="ts">
+  import { isLocalLink } from '../api/link_scope';
   import { t } from '../i18n/index.svelte';
   import QrCode from './QrCode.svelte';
   import { toast } from './toasts.svelte';
@@ -34,6 +35,7 @@
   >
   <button type="button" class="button" onclick={copy}>{t('action.copy')}</button>
 </div>
+{#if isLocalLink(value)}<p class="muted">{t('link.local')}</p>{/if}
 
 <style>
   textarea {

@@ -79,6 +79,13 @@ it('shows the nodes, where the song is stored, and who dies and who joins', asyn
   await cluster.add();
   await row('node4').getByText('Online').waitFor();
   expect(complaints()).toEqual([]);
+  await page.getByRole('link', { name: 'Admin' }).click();
+  await page.getByRole('button', { name: 'Set up a domain' }).click();
+  await page.getByLabel('Domain name').fill('not a name'); // refused before any outside service is asked
+  await page.getByLabel('Token').fill('token');
+  await page.getByRole('checkbox').check();
+  await page.getByRole('button', { name: 'Set up', exact: true }).click();
+  await page.getByRole('alert').getByText('That is not a domain name').waitFor();
   await context.close();
 });
 

@@ -1,0 +1,51 @@
+<!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
+<script lang="ts">
+  import { untrack } from 'svelte';
+  import { setDomain, type DomainStatus, type Provider } from '../api/domain';
+  import { t } from '../i18n/index.svelte';
+  import Dialog from '../ui/Dialog.svelte';
+
+  let { domain, onstarted }: { domain?: DomainStatus['domain']; onstarted: (status: DomainStatus) => void } = $props();
+
+  let name = $state(untrack(() => domain?.name ?? ''));
+  let provider = $state<Provider>(untrack(() => domain?.provider ?? 'desec'));
+  let token = $state('');
+  let agreed = $state(false);
+
+  async function run(): Promise<void> {
+    onstarted(await setDomain(name.trim(), provider, token.trim(), agreed));
+  }
+</script>
+
+<Dialog title={t('domain.set')} action={t('domain.start')} {run}>
+  <p>{t('domain.opens')}</p>
+  <label class="field"
+    >{t('domain.provider')}
+    <select class="input" bind:value={provider}>
+      <option value="desec">deSEC</option>
+      <option value="duckdns">DuckDNS</option>
+    </select></label
+  >
+  <label class="field"
+    >{t('domain.name')}<input
+      class="input"
+      required
+      maxlength="200"
+      autocapitalize="off"
+      placeholder={provider === 'desec' ? 'attic.dedyn.io' : 'attic.duckdns.org'}
+      bind:value={name}
+    /></label
+  >
+  <label class="field"
+    >{t('domain.token')}<input
+      class="input"
+      type="password"
+      required
+      maxlength="256"
+      autocomplete="off"
+      bind:value={token}
+    /></label
+  >
+  <label><input type="checkbox" required bind:checked={agreed} /> {t('domain.agree')}</label>
+  <a href="https://letsencrypt.org/repository/" target="_blank" rel="noreferrer">{t('domain.terms')}</a>
+</Dialog>
