@@ -80,6 +80,7 @@ struct Domain::State {
   std::vector<Finding> diagnose();
   boost::json::value describe();
   core::Result<void> check_can_change();
+  core::Result<void> check_no_setup() const;
   JsonTask begin_setup(boost::json::object params);
   core::Task<core::Result<void>> set_up(domain::Config config);
   JsonTask remove_domain();
@@ -205,6 +206,13 @@ core::Result<void> Domain::State::check_can_change() {
   return view->require_level(core::kClusterDomain);
 }
 
+core::Result<void> Domain::State::check_no_setup() const {
+  if (!setup || !setup->running) return {};
+  return core::fail(core::Errc::kConflict,
+                    core::message("domain_setup_running", "{} is being set up. Wait until that has finished.",
+                                  setup->name));
+}
+
 JsonTask Domain::State::begin_setup(boost::json::object params) {
   // The control socket answers before the HTTP server listens.
   for (int i = 0; i < kStartTicks && !urls_changed; ++i) co_await store.sleep_for(kDomainTick);
@@ -230,11 +238,7 @@ JsonTask Domain::State::begin_setup(boost::json::object params) {
         core::message("domain_terms_required",
                       "This needs your agreement to the certificate authority's terms: {}", *terms));
   }
-  if (setup && setup->running) {
-    co_return core::fail(core::Errc::kConflict,
-                         core::message("domain_setup_running",
-                                       "{} is being set up. Wait until that has finished.", setup->name));
-  }
+  KADENZA_CO_TRY_VOID(check_no_setup());
   setup = DomainSetup{.name = config.name()};
   tasks.spawn([this, config]() -> core::Task<void> {
     while (busy) co_await store.sleep_for(kDomainTick);
@@ -282,11 +286,7 @@ core::Task<core::Result<void>> Domain::State::set_up(domain::Config config) {
 
 JsonTask Domain::State::remove_domain() {
   KADENZA_CO_TRY_VOID(check_can_change());
-  if (setup && setup->running) {
-    co_return core::fail(core::Errc::kConflict,
-                         core::message("domain_setup_running",
-                                       "{} is being set up. Wait until that has finished.", setup->name));
-  }
+  KADENZA_CO_TRY_VOID(check_no_setup());
   const auto before = store.state();
   const auto removal = domain::remove_domain();
   KADENZA_CO_TRY_VOID(co_await store.write(removal));

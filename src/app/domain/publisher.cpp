@@ -221,7 +221,8 @@ std::vector<std::string> Publisher::urls_of(const domain::Config& config, const 
   std::vector<std::string> urls;
   for (const std::string& address : *memory_.named) {
     const std::uint32_t port = address == node.address() ? node.port() : exposer_.listener()->port;
-    urls.push_back(domain::https_url(domain::node_label(store_.self(), address) + "." + config.name(), port));
+    urls.push_back(domain::https_url(
+        fmt::format("{}.{}", domain::node_label(store_.self(), address), config.name()), port));
   }
   return urls;
 }
