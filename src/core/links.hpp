@@ -9,7 +9,7 @@
 namespace kadenza::core {
 
 inline std::string share_link(std::string base, std::string_view token) {
-  return base.append("/share?token=").append(token);
+  return base.append("/share/").append(token);
 }
 
 /// Codes are in the fragment, which browsers keep out of requests and so out of logs.

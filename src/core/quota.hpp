@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <string>
 
@@ -15,7 +16,8 @@ class Quota {
   /// Given back when its last copy goes; may outlive the quota.
   using Place = std::shared_ptr<const void>;
 
-  explicit Quota(std::size_t places);
+  /// No owner gets more than `per_owner_max`, however many are free.
+  explicit Quota(std::size_t places, std::size_t per_owner_max = SIZE_MAX);
 
   /// Null when there is none for this owner.
   Place take(const std::string& owner);

@@ -47,10 +47,20 @@ constexpr const Encoding* find_encoding(std::string_view name) {
   return nullptr;
 }
 
+/// The standard rate at or below `kbit`. LAME would round to the nearest, which may be above the listener's
+/// limit.
+constexpr std::uint32_t mp3_bit_rate(std::uint32_t kbit) {
+  for (const std::uint32_t rate : {320U, 256U, 224U, 192U, 160U, 128U, 112U, 96U, 80U, 64U, 56U, 48U, 40U}) {
+    if (rate <= kbit) return rate;
+  }
+  return 32;
+}
+
 struct TranscodeRequest {
   const Encoding* encoding = kEncodings.data();  ///< an element of kEncodings
   std::uint32_t kbit = 0;                        ///< as Encoding::bit_rate() takes it
   std::chrono::milliseconds offset{0};           ///< where in the song the output starts
+  bool anonymous = false;                        ///< through a share link; such requests get fewer slots
 };
 
 /// A complete transcode in the cache. It stays readable if it is evicted meanwhile.

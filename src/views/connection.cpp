@@ -15,6 +15,7 @@
 #include <openssl/rand.h>
 #include <spdlog/logger.h>
 
+#include "core/source.hpp"
 #include "views/dispatch.hpp"
 #include "views/http_date.hpp"
 #include "views/problem.hpp"
@@ -50,6 +51,17 @@ void write_request_id(const http::fields& fields, std::string& id) {
   auto number = next.fetch_add(1);
   id.resize(16);
   for (char& digit : id) digit = "0123456789abcdef"[std::exchange(number, number << 4) >> 60];
+}
+
+bool is_subsonic_head(std::string_view start) {
+  return start.starts_with("GET /rest/") || start.starts_with("POST /rest/");
+}
+
+Response subsonic_too_long(const Environment& environment, std::string_view start) {
+  auto response = refuse_subsonic(environment, start,
+                                  {Errc::kTooLarge, "The request is too long; split it into several."});
+  response.status = http::status::uri_too_long;
+  return response;
 }
 
 /// Browsers are led there, programs are told.
@@ -153,6 +165,8 @@ core::Task<bool> Connection::answer_one() {
   } else if (target) {
     request.target = std::move(*target);
     done = co_await dispatch(environment_, request);
+  } else if (message.target().starts_with("/rest/")) {
+    done.response = refuse_subsonic(environment_, message.target(), target.error());
   } else {
     done.response = problem(target.error());
   }
@@ -161,7 +175,8 @@ core::Task<bool> Connection::answer_one() {
     done.response = problem(http::status::request_timeout, "request_timeout", std::string(kBodyTooSlow));
 
   const bool ends_by_closing = message.version() == 10 && done.response.length() == kUnknownLength;
-  const bool keep_alive = parser_->keep_alive() && !environment_.stopping && !unencrypted_ &&
+  const bool within_rate = request.principal || environment_.gate.allow_anonymous(request.peer, began);
+  const bool keep_alive = parser_->keep_alive() && !environment_.stopping && !unencrypted_ && within_rate &&
                           !ends_by_closing && body_can_be_skipped();
   const auto status = static_cast<unsigned>(done.response.status);
   const auto failed = co_await send(done.response, keep_alive);
@@ -219,7 +234,12 @@ core::Task<Connection::Head> Connection::read_head(Response& refusal) {
     // Beast limits only what one call sees, and allocates for each field however short it is.
     head_bytes += used;
     auto& fields = parser_->get().base();
-    if (head_bytes > (long_head_ ? kSubsonicRequestBytesMax : limits.header_bytes) ||
+    if (long_head_ && head_bytes > kSubsonicRequestBytesMax) {
+      fields.clear();
+      refusal = subsonic_too_long(environment_, parser_->get().target());
+      co_return Head::kRefused;
+    }
+    if ((!long_head_ && head_bytes > limits.header_bytes) ||
         static_cast<std::size_t>(std::distance(fields.begin(), fields.end())) > limits.header_fields) {
       fields.clear();
       refusal = problem(http::status::request_header_fields_too_large, "header_too_large",
@@ -255,8 +275,8 @@ core::Task<Connection::Head> Connection::read_head(Response& refusal) {
 void Connection::admit_long_head() {
   if (long_head_ || buffer_.size() <= kUnbudgetedBytes) return;
   const std::string_view start(static_cast<const char*>(buffer_.data().data()), buffer_.size());
-  if (!start.starts_with("GET /rest/") && !start.starts_with("POST /rest/")) return;
-  long_head_ = environment_.budgets.large_json_bodies.try_acquire();
+  if (!is_subsonic_head(start)) return;
+  long_head_ = environment_.visitors.try_large_body(core::source_of(peer_.address()).to_string());
   if (long_head_) parser_->header_limit(kSubsonicRequestBytesMax);
 }
 
@@ -269,6 +289,9 @@ std::optional<Response> Connection::refusal_of(Transport::ErrorCode parse_error)
                    "The request line or headers are malformed: " + parse_error.message() + ".");
   const auto* text = static_cast<const char*>(buffer_.data().data());
   const bool in_first_line = std::find(text, text + buffer_.size(), '\n') == text + buffer_.size();
+  const std::string_view start(text, buffer_.size());
+  if (long_head_) return subsonic_too_long(environment_, start);
+  if (in_first_line && is_subsonic_head(start)) return refuse_subsonic(environment_, start, overloaded());
   if (in_first_line)
     return problem(http::status::uri_too_long, "uri_too_long", "The request URL is too long.");
   return problem(

@@ -74,8 +74,8 @@ class Connection final : public std::enable_shared_from_this<Connection>, privat
   boost::asio::cancellation_signal cancel_;
   boost::beast::flat_buffer buffer_;
   std::optional<Parser> parser_;
-  std::optional<core::Semaphore::Permit> long_head_;  ///< lets the request under way exceed header_bytes
-  Transport::ErrorCode read_error_;                   ///< of the last receive()
+  std::optional<Visitors::LargeBody> long_head_;  ///< lets the request under way exceed header_bytes
+  Transport::ErrorCode read_error_;               ///< of the last receive()
   std::uint64_t body_bytes_ = 0, body_limit_ = 0;
   std::chrono::steady_clock::duration body_awaited_{};  ///< how long this node waited for the peer
   bool continue_pending_ = false;  ///< the peer waits for "100 Continue" before it sends the body

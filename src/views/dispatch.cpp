@@ -10,6 +10,8 @@
 
 #include "core/log.hpp"
 #include "core/loopback.hpp"
+#include "views/absence_proof.hpp"
+#include "views/listening/share_page.hpp"
 #include "views/problem.hpp"
 #include "views/router.hpp"
 #include "views/subsonic/serve.hpp"
@@ -145,7 +147,7 @@ void reserve_memory(Environment& environment, const Request& request, Response& 
   auto& budget = environment.budgets.for_response(body->size());
   auto permit = budget.try_acquire(std::min(body->size(), budget.capacity()));
   if (permit) {
-    response.held = std::make_shared<core::Semaphore::Permit>(std::move(*permit));
+    response.hold(std::make_shared<core::Semaphore::Permit>(std::move(*permit)));
   } else {
     response = problem({Errc::kUnavailable,
                         core::message("too_many_pending_responses",
@@ -202,13 +204,15 @@ core::Task<Dispatched> dispatch_route(Environment& environment, Request& request
     if (admitted && writes && !done.route.starts_with("/api/v1/session"))
       admitted = environment.check_writable();
     if (admitted) {
+      const AbsenceProof absence(environment, writes);
       try {
         done.response = co_await found.route->handler(environment, request);
       } catch (const std::exception& error) {
         done.response = failure(request, done.route, error);
       }
-      if (writes && done.response.status == http::status::not_found && environment.is_cut_off())
-        done.response = problem(unproven_absence());
+      if (done.response.status == http::status::not_found) {
+        if (const auto proven = absence.check(); !proven) done.response = problem(proven.error());
+      }
       add_replication(request, done.response);
       reserve_memory(environment, request, done.response);
     } else {
@@ -219,9 +223,27 @@ core::Task<Dispatched> dispatch_route(Environment& environment, Request& request
   co_return done;
 }
 
+core::Task<Dispatched> dispatch_share_page(Environment& environment, Request& request) {
+  Dispatched done{{}, "player"};
+  try {
+    done.response = co_await listening::share_page(environment, request);
+  } catch (const std::exception& error) {
+    done.response = failure(request, "/share", error);
+  }
+  co_return done;
+}
+
 }  // namespace
 
+Response refuse_subsonic(const Environment& environment, std::string_view raw_target, core::Error error) {
+  auto response = subsonic::refusal(environment, raw_target, std::move(error));
+  if (is_allowed_origin(environment.options, "*")) response.add("Access-Control-Allow-Origin", "*");
+  return response;
+}
+
 core::Task<Dispatched> dispatch(Environment& environment, Request& request) {
+  if (!environment.site.empty() && listening::is_share_page(request))
+    return dispatch_share_page(environment, request);
   return is_subsonic(request) ? dispatch_subsonic(environment, request)
                               : dispatch_route(environment, request);
 }

@@ -18,4 +18,7 @@ struct Dispatched {
 /// From a request to its answer: route, log-in, CORS, handler. Never throws.
 core::Task<Dispatched> dispatch(Environment& environment, Request& request);
 
+/// The response to a request under /rest that cannot be parsed. `raw_target` may be incomplete.
+Response refuse_subsonic(const Environment& environment, std::string_view raw_target, core::Error error);
+
 }  // namespace kadenza::views

@@ -14,7 +14,9 @@
 #include "core/network.hpp"
 #include "core/quota.hpp"
 #include "views/admission/budgets.hpp"
+#include "views/admission/connection_gate.hpp"
 #include "views/admission/cover_loader.hpp"
+#include "views/admission/visitors.hpp"
 #include "views/http_options.hpp"
 #include "views/metrics.hpp"
 #include "views/site.hpp"
@@ -64,6 +66,8 @@ struct Environment {
   core::Quota uploads{options.limits.uploads};  ///< under way, by user
   Budgets budgets{options.limits};
   CoverLoader covers{library, clock, budgets};
+  ConnectionGate gate{options.limits};
+  Visitors visitors{options.limits, budgets};
 
   core::Result<void> check_writable() const { return write_check ? write_check() : core::Result<void>(); }
   bool is_cut_off() const { return network != nullptr && !network->has_quorum(); }

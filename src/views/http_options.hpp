@@ -36,6 +36,13 @@ struct HttpLimits {
   std::uint64_t body_rate = 1024;
   std::size_t connections = 8192;              ///< lowered to fit the descriptor limit
   std::size_t connections_per_address = 4096;  ///< an IPv6 network counts as one: core::source_of()
+  std::size_t connections_per_public_address = 256;
+  /// New connections and requests without a login from one public address: so many at once, then one in each
+  /// interval.
+  std::uint32_t anonymous_burst = 1000;
+  std::chrono::milliseconds anonymous_interval{20};
+  std::size_t anonymous_large_bodies = 8;       ///< of `large_json_bodies`, read before the login is known
+  std::size_t share_requests_per_address = 32;  ///< under way through share links
   /// Under way at once, of one user at most four fifths (core::Quota).
   std::size_t uploads = 80;
   std::size_t unread_bytes = 72u << 20;  ///< of answers in memory (lists, covers) that nobody has read yet

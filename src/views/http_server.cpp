@@ -3,7 +3,6 @@
 
 #include <cerrno>
 #include <csignal>
-#include <map>
 #include <mutex>
 #include <unordered_map>
 
@@ -14,7 +13,6 @@
 
 #include "core/await_tuple.hpp"
 #include "core/log.hpp"
-#include "core/source.hpp"
 #include "core/spawn.hpp"
 #include "views/admission/descriptors.hpp"
 #include "views/connection.hpp"
@@ -109,7 +107,6 @@ struct HttpServer::State : std::enable_shared_from_this<State> {
 
   std::mutex mutex;  ///< guards what follows
   std::shared_ptr<SSL_CTX> tls;
-  std::map<asio::ip::address, std::size_t> per_address;
   std::size_t admitted = 0;
   std::size_t accepting = 0;
   std::unordered_map<const Connection*, std::weak_ptr<Connection>> connections;
@@ -177,24 +174,19 @@ core::Task<void> HttpServer::State::accept(Acceptor& acceptor) {
 }
 
 bool HttpServer::State::admit(const asio::ip::address& peer) {
-  const auto& limits = environment.options.limits;
   const std::lock_guard lock(mutex);
-  if (environment.stopping || admitted >= limits.connections) return false;
-  auto& of_peer = per_address[core::source_of(peer)];
-  if (of_peer >= limits.connections_per_address) return false;
-  ++of_peer;
+  if (environment.stopping || !environment.gate.enter(peer, environment.clock.now())) return false;
   ++admitted;
   environment.metrics.connection_opened();
   return true;
 }
 
 void HttpServer::State::leave(const Connection* connection, const asio::ip::address& peer) {
+  environment.gate.leave(peer);
   environment.metrics.connection_closed();
   const std::lock_guard lock(mutex);
   connections.erase(connection);
   --admitted;
-  const auto found = per_address.find(core::source_of(peer));
-  if (--found->second == 0) per_address.erase(found);
 }
 
 void HttpServer::State::serve(tcp::socket socket, bool over_tls) {

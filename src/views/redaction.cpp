@@ -63,6 +63,11 @@ std::string redacted(std::string_view raw_target) {
       raw_target.remove_prefix(at);
     }
   }
+  // A share link has its token in the path.
+  if (const auto path = raw_target.substr(0, raw_target.find('?')); fully_decoded(path).contains("/share/")) {
+    out.append("/share/").append(kMask);
+    raw_target.remove_prefix(path.size());
+  }
   for (char separator = '?';; separator = '&') {
     const auto end = raw_target.find(separator);
     append_redacted(out, raw_target.substr(0, end));

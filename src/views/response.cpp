@@ -2,6 +2,7 @@
 #include "views/response.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace kadenza::views {
 
@@ -25,6 +26,11 @@ Response& Response::replace(std::string_view name, std::string_view value) {
   if (start == std::string::npos) return *this;
   fields.erase(start, fields.find('\n', start) + 1 - start);
   return add(name, value);
+}
+
+void Response::hold(std::shared_ptr<const void> more) {
+  if (held) more = std::make_shared<std::pair<decltype(held), decltype(held)>>(held, std::move(more));
+  held = std::move(more);
 }
 
 std::uint64_t Response::length() const {

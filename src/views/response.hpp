@@ -43,6 +43,8 @@ struct Response {
   Response& add(std::string_view name, std::string_view value);
   /// Changes a field that was added with this spelling; does nothing if there is none.
   Response& replace(std::string_view name, std::string_view value);
+  /// Adds to what is `held`.
+  void hold(std::shared_ptr<const void> more);
   std::uint64_t length() const;
   /// The body, unless it is a stream.
   std::string_view text() const;

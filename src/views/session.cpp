@@ -33,12 +33,10 @@ core::Result<Credentials> credentials_of(const boost::json::object& object) {
 core::Task<core::Result<core::Session>> log_in(Environment& environment, Request& request) {
   const auto json_bytes = environment.options.limits.json_bytes;
   KADENZA_CO_TRY_VOID(request.body.limit(json_bytes));
-  core::Semaphore::Permit slot;
+  Visitors::LargeBody slot;
   if (request.body.length().value_or(json_bytes) > kUnbudgetedBytes) {
-    auto granted =
-        co_await environment.budgets.large_json_bodies.acquire(request.deadline - environment.clock.now());
-    if (!granted) co_return std::unexpected(overloaded());
-    slot = std::move(*granted);
+    KADENZA_CO_TRY(slot, co_await environment.visitors.large_body(
+                             request.source(), request.deadline - environment.clock.now()));
   }
   auto object = co_await read_json(request.body, json_bytes);
   if (!object) co_return std::unexpected(std::move(object).error());

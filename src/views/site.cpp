@@ -67,10 +67,13 @@ const SiteFile* file_for(Site site, const Request& request) {
 }
 
 /// The player resolves every URL against the page's base.
-Response page_under(std::string_view prefix, const SiteFile& page) {
+Response page_under(std::string_view prefix, const SiteFile& page, std::string_view head = {}) {
   constexpr std::string_view kBase = "<base href=\"";
   std::string html(page.plain);
   if (const auto at = html.find(kBase); at != std::string::npos) html.insert(at + kBase.size(), prefix);
+  constexpr std::string_view kTitle = "<title>Kadenza</title>";
+  if (const auto at = html.find(kTitle); at != std::string::npos && !head.empty())
+    html.replace(at, kTitle.size(), head);
   auto response = text_response(http::status::ok, page.content_type, std::move(html));
   response.policy = kPagePolicy;
   response.add("Cache-Control", "no-cache");
@@ -78,6 +81,10 @@ Response page_under(std::string_view prefix, const SiteFile& page) {
 }
 
 }  // namespace
+
+Response page_with_head(Site site, const Request& request, std::string_view head) {
+  return page_under(request.forwarded_prefix(), *file_at(site, "/index.html"), head);
+}
 
 std::optional<Response> site_answer(Site site, const Request& request) {
   if (request.method != http::verb::get && request.method != http::verb::head) return std::nullopt;

@@ -29,4 +29,7 @@ using Site = std::span<const SiteFile>;
 /// Nullopt: the player has nothing to do with the address. Pure.
 std::optional<Response> site_answer(Site site, const Request& request);
 
+/// "/index.html" with `head`, which is HTML, in place of its title element. The site must not be empty. Pure.
+Response page_with_head(Site site, const Request& request, std::string_view head);
+
 }  // namespace kadenza::views

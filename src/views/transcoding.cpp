@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "views/transcoding.hpp"
 
+#include <algorithm>
 #include <limits>
 #include <memory>
+#include <span>
 #include <utility>
 
 #include <fmt/format.h>
@@ -58,6 +60,35 @@ Response cached_response(const Request& request, const core::Encoding& encoding,
   return response;
 }
 
+/// Not less than the real size, since a client stops reading there. Only MP3 has a constant bit rate.
+std::uint64_t estimated_size(const core::Song& song, const core::TranscodeRequest& wanted) {
+  const std::uint32_t nominal = wanted.encoding->bit_rate(wanted.kbit);
+  const std::uint64_t kbit =
+      wanted.encoding->name == "mp3" ? core::mp3_bit_rate(nominal) : nominal + nominal / 10 + 6;
+  const auto length = std::max(song.properties.duration - wanted.offset, std::chrono::milliseconds(0));
+  constexpr std::uint64_t kMarginMs = 500;
+  return (static_cast<std::uint64_t>(length.count()) + kMarginMs) * kbit / 8;
+}
+
+/// Continues with zeros after the end, which decoders of MP3, ADTS and Ogg skip.
+class PaddedStream final : public core::AudioStream {
+ public:
+  explicit PaddedStream(std::unique_ptr<core::AudioStream> audio) : audio_(std::move(audio)) {}
+
+  core::Task<core::Result<std::size_t>> read(std::span<std::uint8_t> out, core::Deadline deadline) override {
+    if (audio_) {
+      KADENZA_CO_TRY(const auto count, co_await audio_->read(out, deadline));
+      if (count > 0) co_return count;
+      audio_.reset();
+    }
+    std::ranges::fill(out, 0);
+    co_return out.size();
+  }
+
+ private:
+  std::unique_ptr<core::AudioStream> audio_;
+};
+
 core::Result<core::TranscodeRequest> transcode_request_of(const Request& request) {
   constexpr std::uint64_t kKbitMax = 100'000;
   core::TranscodeRequest wanted;
@@ -90,8 +121,8 @@ core::Task<Response> get_transcode(Environment& environment, Request& request) {
 }
 
 core::Task<core::Result<Response>> transcoded_response(Environment& environment, Request& request,
-                                                       const core::Song& song,
-                                                       core::TranscodeRequest wanted) {
+                                                       const core::Song& song, core::TranscodeRequest wanted,
+                                                       bool estimate_length) {
   if (environment.transcoder == nullptr)
     co_return core::fail(core::Errc::kUnavailable,
                          core::message("transcoding_not_available", "This node cannot transcode."));
@@ -101,10 +132,13 @@ core::Task<core::Result<Response>> transcoded_response(Environment& environment,
   StreamBody body{nullptr, kUnknownLength};
   if (request.method != http::verb::head) {
     std::string user = request.principal ? request.principal->key() : request.source();
-    auto stream = co_await environment.transcoder->start(song, wanted, std::move(user), request.deadline);
-    if (!stream && stream.error().code == core::Errc::kTooManyRequests) co_return problem(stream.error());
-    if (!stream) co_return std::unexpected(std::move(stream).error());
-    body.stream = std::move(*stream);
+    wanted.anonymous = !request.principal;
+    KADENZA_CO_TRY(body.stream,
+                   co_await environment.transcoder->start(song, wanted, std::move(user), request.deadline));
+  }
+  if (estimate_length && wanted.encoding->kbit_max > 0) {
+    body.length = estimated_size(song, wanted);
+    if (body.stream) body.stream = std::make_unique<PaddedStream>(std::move(body.stream));
   }
   Response response;
   response.add("Content-Type", wanted.encoding->content_type).add("Accept-Ranges", "none");

@@ -10,10 +10,12 @@
 namespace kadenza::views {
 
 /// The song in another format. A cached transcode has a length, an ETag and byte ranges; any other is
-/// streamed while it is encoded, and Range is ignored. A full transcoder gives a 429 response with
-/// Retry-After, not an error. Slots are shared out by `request.principal`, or by source without one.
+/// streamed while it is encoded, and Range is ignored. With `estimate_length` a lossy one gets a length too,
+/// and is padded with zeros to reach it. Slots are shared out by `request.principal`, or by source without
+/// one.
 core::Task<core::Result<Response>> transcoded_response(Environment& environment, Request& request,
-                                                       const core::Song& song, core::TranscodeRequest wanted);
+                                                       const core::Song& song, core::TranscodeRequest wanted,
+                                                       bool estimate_length = false);
 
 /// For the song whose id is `request.argument`, with the parameters format, bitrate and offset_ms.
 core::Task<Response> get_transcode(Environment& environment, Request& request);

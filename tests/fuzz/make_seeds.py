@@ -66,6 +66,14 @@ def requests():
         yield text.encode()
 
 
+def subsonic_requests():
+    song = "a" * 51 + "q"
+    for text in (f"/rest/stream.view?u=ana&t=26719a&s=c19b2d&v=1.16.1&c=DSub&id={song}&timeOffset=12.5&maxBitRate=96",
+                 f"/rest/star?u=ana&p=enc:736573616d65&v=1.8&c=App&f=jsonp&callback=f\nid=al-{song}&public=true",
+                 "/rest/search3?apiKey=key&v=1.13.0&c=App&f=json&query=artist:%22Ana%22+AND+title:%22Ma%C3%B1ana%22*"):
+        yield text.encode()
+
+
 def frame(kind, flags, stream, body):
     """A frame of HTTP/2 (RFC 9113, section 4.1)."""
     return struct.pack(">I", len(body))[1:] + bytes([kind, flags]) + struct.pack(">I", stream) + body
@@ -107,7 +115,7 @@ def domain_texts():
 
 SEEDS = {"documents_fuzz": documents, "kademlia_datagram_fuzz": datagrams, "rpc_http2_fuzz": http2, "views_multipart_fuzz": forms,
          "domain_parsers_fuzz": domain_texts,
-         "views_range_fuzz": ranges, "views_request_fuzz": requests}
+         "views_range_fuzz": ranges, "views_request_fuzz": requests, "views_subsonic_fuzz": subsonic_requests}
 
 
 def main():

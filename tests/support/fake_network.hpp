@@ -31,6 +31,8 @@ class FakeNetwork final : public core::Network {
     co_return std::vector<core::SongHolder>{{node_id("live"), false}, {node_id("self"), true}};
   }
 
+  bool has_quorum() const override { return quorum; }
+
   static core::NetworkSnapshot made_snapshot() {
     using State = core::NetworkContact::State;
     using namespace std::chrono_literals;
@@ -95,6 +97,7 @@ class FakeNetwork final : public core::Network {
   }
 
   std::optional<core::Error> error;
+  std::atomic<bool> quorum{true};
 };
 
 }  // namespace kadenza::testing

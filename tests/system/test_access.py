@@ -283,6 +283,7 @@ ROUTES = {
     "GET /shared": (anyone(200), lambda w, u: call(params={"token": w.listener.share("album", w.album)["token"]})),
     "GET /shared/songs/{id}/audio": (anyone(200), shared_song),
     "GET /shared/songs/{id}/cover": (anyone(200), shared_song),
+    "GET /shared/songs/{id}/waveform": (anyone(200), lambda w, u: w.analysed and shared_song(w, u)),
     "GET /shared/songs/{id}/transcode": (anyone(200), shared_song),
 
     "GET /radio-stations": (users(200), plain),

@@ -101,6 +101,13 @@ def test_other_files_are_refused(user, content, status):
     assert user.items("/playlists") == before
 
 
+def test_an_export_sends_no_control_characters_to_the_terminal(user):
+    playlist = user.new_playlist("Red \x9b31m alert")
+    assert "Red \ufffd31m alert" in user.cli("playlist", "export", playlist["id"]).stdout
+    as_json = user.cli("playlist", "export", playlist["id"], "--json").stdout
+    assert "\x9b" not in as_json and "Red \\u009b31m alert" in as_json
+
+
 def test_the_commands_export_and_import(user, tmp_path):
     everything = list(user.songs.values())
     user.new_playlist("All\r\nof it", everything)

@@ -105,7 +105,7 @@ def test_bad_input_is_refused_and_changes_nothing(ana, songs):
         ("PATCH", path, {"nmae": "x"}, 400, "nmae"),
         ("PATCH", path, {"visibility": "public"}, 400, "collaborative"),
         ("PATCH", path, {"add": song}, 400, "array"),
-        ("PATCH", path, {"name": "Lost", "add": [song, UNKNOWN]}, 404, UNKNOWN),
+        ("PATCH", path, {"name": "Lost", "add": [UNKNOWN]}, 404, UNKNOWN),
         ("PATCH", path, {"add": [song] * 10_000}, 413, "10000"),
         ("PUT", f"/songs/{song}/rating", {"rating": 6}, 400, "5"),
         ("PUT", f"/albums/{song}/star", None, 404, song),

@@ -40,6 +40,11 @@ def test_the_player_and_the_api_work_behind_the_example(new_node, next_tune, tmp
             assert audio.content == tune and audio.headers["Content-Disposition"].endswith(".mp3")
             for created in (added, node.http.post(f"{url}/api/v1/playlists", json={"name": "Mix"})):
                 assert urljoin(url, created.headers["Location"]).startswith(f"{url}/api/v1/")
+            shared = {"items": [{"type": "song", "id": added.json()["song"]["id"]}]}
+            link = node.http.post(f"{url}/api/v1/shares", json=shared).json()["url"]
+            page = requests.get(link, timeout=60).text
+            assert link.startswith(f"{url}/share/") and f'"og:url" content="{link}"' in page
+            assert urljoin(link, re.search(r'<base href="([^"]*)"', page)[1]) == f"{url}/"
             assert node.http.post(f"{url}/api/v1/session/code").json()["url"].startswith(f"{url}/#code=")
         finally:
             proxy.terminate()
@@ -65,9 +70,9 @@ def test_every_link_begins_with_the_outward_address(new_node, next_tune, options
     app.http.headers.update(PROXIED)
     admin.http.headers.update(PROXIED)
     share = admin.share("song", song["id"])
-    assert share["url"] == f"{base}/share?token={share['token']}"
+    assert share["url"] == f"{base}/share/{share['token']}"
     assert [listed["url"] for listed in admin.items("/shares")] == [share["url"]]
-    assert app.createShare(id=song["id"])["shares"]["share"][0]["url"].startswith(f"{base}/share?token=")
+    assert app.createShare(id=song["id"])["shares"]["share"][0]["url"].startswith(f"{base}/share/")
     assert admin.do("POST", "/invitations", {})["url"].startswith(f"{base}/#invite=")
     assert admin.do("POST", "/session/code")["url"].startswith(f"{base}/#code=")
     assert admin.do("POST", "/app-passwords", {"label": "phone"})["server"] == base

@@ -496,7 +496,7 @@ def test_a_share_opens_only_what_was_shared(server, app):
         "share"
     ]
     assert ids(share["entry"]) == server.ids[:3]
-    token = share["url"].removeprefix(f"{server.url}/share?token=")
+    token = share["url"].removeprefix(f"{server.url}/share/")
 
     def status(song):
         return app.http.get(f"{server.url}/api/v1/shared/songs/{song}/audio", params={"token": token}).status_code

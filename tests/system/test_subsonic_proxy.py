@@ -160,8 +160,8 @@ def test_a_transcode_continues_only_with_the_same_bytes(behind_proxy, cached, sa
 
 
 @pytest.mark.parametrize("container", ["mp3", "adts"])
-@pytest.mark.parametrize("rate", [44100, 22050])
-def test_a_transcode_of_another_encoder_continues_at_a_time_offset(behind_proxy, container, rate):
+@pytest.mark.parametrize("rate, estimated", [(44100, False), (22050, False), (44100, True)])
+def test_a_transcode_of_another_encoder_continues_at_a_time_offset(behind_proxy, container, rate, estimated):
     playing = threading.Event()
 
     def ffmpeg(*arguments, **options):
@@ -170,9 +170,15 @@ def test_a_transcode_of_another_encoder_continues_at_a_time_offset(behind_proxy,
     def transcode(request):
         dies, offset = not playing.is_set(), float(urllib.parse.parse_qs(request.path)["timeOffset"][0])
         body = ffmpeg("-f", "lavfi", "-i", f"sine={200 if dies else 300}:r={rate}:d={12 - offset}", "-f", container)
+        length = 2_000_000 if dies else len(body) + 100  # the proxy would buffer a small response
         body, end = (body[: len(body) // 2], b"") if dies else (body, b"0\r\n\r\n")
         request.send_response(200)
         request.send_header("Content-Type", "audio/mpeg" if container == "mp3" else "audio/aac")
+        if estimated:
+            request.send_header("Content-Length", length)
+            request.end_headers()
+            request.wfile.write(body if dies else body.ljust(length, b"\0"))
+            return playing.wait(60)
         request.send_header("Transfer-Encoding", "chunked")
         request.end_headers()
         request.wfile.write(b"%x\r\n%s\r\n%s" % (len(body), body, end))
@@ -180,5 +186,5 @@ def test_a_transcode_of_another_encoder_continues_at_a_time_offset(behind_proxy,
 
     answer = behind_proxy(transcode).raw("stream", id="song", timeOffset=2, streamed=True)
     playing.set()
-    samples = len(ffmpeg("-i", "-", "-f", "s16le", input=answer.content)) / 2
+    samples = len(ffmpeg("-i", "-", "-f", "s16le", input=answer.content.rstrip(b"\0"))) / 2
     assert samples / rate == pytest.approx(10, abs=0.3)

@@ -14,6 +14,8 @@ import test_music_files
 from cluster import Cluster
 from fixtures import formats
 from kadenza import assert_problem, wait_until
+from listening import User
+from subsonic import new_app
 
 # format: (content type, codec)
 OUTPUTS = {
@@ -142,6 +144,28 @@ def test_flac_is_exact_to_the_sample_and_lossy_formats_adapt(server, tmp_path, n
         assert len(mono(transcoded(server, song, format=output, offset_ms=7000))) == pytest.approx(8000, abs=500)
 
 
+@pytest.mark.parametrize("layout", ["3.0", "2.1", "quad", "4.0"])
+def test_flac_keeps_the_speakers(server, tmp_path, layout):
+    audio = noise(tmp_path / "a.flac", 1, "-ac", "3" if layout in ("3.0", "2.1") else "4", "-channel_layout", layout)
+    assert stream_of(audio)["channel_layout"] == layout
+    output = transcoded(server, server.stored(audio), format="flac")
+    assert stream_of(output)["channel_layout"] == layout
+    assert decoded(output) == decoded(audio)
+
+
+@pytest.mark.parametrize("name", ["a.mp3", "a.ogg", "a.aac", "a.wma", "a.mka", "a.wv", "fast.flac"])
+def test_flac_states_no_wrong_length(server, tmp_path, name):
+    codec = ("-c:a", "flac") if name == "a.mka" else ()
+    source = f"sine=d=3.0107:r={384_000 if name == 'fast.flac' else 44_100}"
+    formats.ffmpeg("-f", "lavfi", "-i", source, "-ac", "2", *codec, tmp_path / name)
+    song = server.stored((tmp_path / name).read_bytes(), title=name, artist="Lengths")
+    for offset_ms in (0, 1001):
+        output = transcoded(server, song, format="flac", offset_ms=offset_ms)
+        stated = int.from_bytes(output[21:26], "big") % 2**36
+        assert stated in (0, len(decoded(output)) // 8)
+        assert stated or name not in ("a.wv", "fast.flac")
+
+
 @pytest.mark.parametrize(
     "name,asked,kbit", [("mp3", 64, 64), ("mp3", 150, 128), ("mp3", 9999, 320), ("opus", 48, 48), ("aac", 96, 96)]
 )
@@ -203,6 +227,25 @@ def test_a_full_node_says_when_to_retry_and_a_leaving_listener_frees_the_slot(ne
         assert int(refused.headers["Retry-After"]) > 0
     wait_until(lambda: transcode(node, short).status_code == 200, "the slot is free")
     assert len(list(node.data.glob("transcodes/*"))) == 1
+
+
+def test_visitors_leave_transcoders_to_users_and_a_busy_node_answers_apps_in_their_format(new_node, long_audio):
+    node = new_node("--transcodes", "2")
+    song, app = node.stored(long_audio), new_app(node, "ana")
+    token = User(node, node.token).share("song", song["id"])["token"]
+
+    def visit(address):
+        return User(node).request("GET", f"/shared/songs/{song['id']}/transcode", stream=True,
+                                  params={"token": token, "format": "flac"}, headers={"X-Forwarded-For": address})
+
+    with visit("203.0.113.1") as visitor:
+        assert visitor.status_code == 200
+        assert [visit(address).status_code for address in ("203.0.113.1", "203.0.113.2")] == [429, 429]
+        with transcode(node, song, format="flac", stream=True) as playing:
+            assert playing.status_code == 200
+            busy = app.raw("stream", id=song["id"], format="opus", f="json")
+            assert (busy.status_code, "Retry-After" in busy.headers) == (429, True)
+            assert "transcoded" in busy.json()["subsonic-response"]["error"]["message"]
 
 
 def test_a_worker_that_dies_breaks_the_connection(new_node, long_audio):

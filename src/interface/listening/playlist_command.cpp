@@ -25,6 +25,31 @@ struct PlaylistOptions {
 };
 
 /// One run of a playlist command.
+std::string printable_lines(std::string_view text) {
+  std::string lines;
+  while (!text.empty()) {
+    const auto line = text.substr(0, text.find('\n'));
+    lines.append(printable(line)).append("\n");
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+  }
+  return lines;
+}
+
+/// JSON allows U+0080 to U+009F unescaped, but they command a terminal.
+std::string with_escaped_controls(std::string_view json) {
+  std::string escaped;
+  for (const char c : json) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (byte >= 0x80 && byte < 0xA0 && escaped.ends_with('\xC2')) {
+      escaped.pop_back();
+      escaped += fmt::format("\\u{:04x}", byte);
+    } else {
+      escaped += c;
+    }
+  }
+  return escaped;
+}
+
 class PlaylistCommand {
  public:
   using Step = core::Task<core::Result<void>> (PlaylistCommand::*)(middleware::Client&);
@@ -52,7 +77,7 @@ class PlaylistCommand {
     auto target = fmt::format("/api/v1/playlists/{}{}", middleware::percent_encoded(id),
                               line_.client.json ? "" : "/m3u");
     KADENZA_CO_TRY(const auto playlist, co_await fetch_text(client, std::move(target)));
-    console_.out << playlist << (line_.client.json ? "\n" : "");
+    console_.out << (line_.client.json ? with_escaped_controls(playlist) + '\n' : printable_lines(playlist));
     co_return core::Result<void>();
   }
 

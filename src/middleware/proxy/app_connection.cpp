@@ -114,7 +114,9 @@ void AppConnection::stop_soon() {
 
 std::string AppConnection::what() const {
   const auto& head = app_.parser->get();
-  return fmt::format("{} {}", std::string_view(head.method_string()), path_of(head.target()));
+  const auto path = path_of(head.target());
+  return fmt::format("{} {}", std::string_view(head.method_string()),
+                     path.starts_with("/share/") ? "/share/***" : path);
 }
 
 core::Task<bool> AppConnection::read_head(std::optional<Refusal>& refusal) {

@@ -52,7 +52,11 @@ ResumableBody::ResumableBody(Failover& nodes, Request request, Response first)
   if (extent) {
     position_ = first_ = extent->first;
     end_ = extent->end;
-  } else if (can_replay_ && !offset_parameter(request_.head.target()).empty()) {
+  }
+  const bool is_live = can_replay_ && !offset_parameter(request_.head.target()).empty() &&
+                       (!extent || (etag_.empty() && first.status() == 200));
+  estimated_ = is_live && extent;
+  if (is_live) {
     const std::string_view type = first.header(http::field::content_type);
     if (type == "audio/mpeg" || type == "audio/aac") clock_.emplace();
   }
@@ -73,7 +77,10 @@ core::Task<core::Result<std::size_t>> ResumableBody::read_current(std::span<std:
   if (into.empty()) co_return std::size_t{0};
   if (can_replay_ && nodes_.has_another(source_)) response_->set_patience(kReplayAfterSilence);
   auto count = co_await response_->read_some(into);
-  if (count && *count == 0 && end_) {
+  if (count && *count == 0 && estimated_ && replays_ > 0) {
+    std::ranges::fill(into, 0);
+    count = into.size();
+  } else if (count && *count == 0 && end_) {
     count =
         core::fail(core::Errc::kUnavailable, fmt::format("{} ended its response too early.", source_.url()));
   }
@@ -128,7 +135,12 @@ std::size_t ResumableBody::pad(std::span<std::uint8_t> into) {
 /// Makes the request one for the rest of the song, of which nothing has been read.
 void ResumableBody::move_start_to_position() {
   request_.head.target(with_later_start(std::string(request_.head.target()), clock_->seconds()));
-  padding_ += clock_->missing();
+  std::uint64_t missing = clock_->missing();
+  if (end_) {
+    missing = std::min(missing, *end_ - position_);
+    *end_ -= position_ + missing;
+  }
+  padding_ += missing;
   clock_.emplace();
   sent_ = core::Sha256();
   first_ = position_ = 0;

@@ -39,6 +39,7 @@ class ResumableBody {
   Endpoint source_;
   std::string etag_;
   bool can_replay_ = false;
+  bool estimated_ = false;  ///< the length is a node's estimate, which another node's audio may not fill
   std::uint64_t first_ = 0;
   std::optional<std::uint64_t> end_;  ///< none: the length is unknown
   std::uint64_t position_ = 0;

@@ -13,6 +13,7 @@
 
 #include "core/blocking.hpp"
 #include "core/quota.hpp"
+#include "core/rate_limiter.hpp"
 #include "core/sha256.hpp"
 #include "services/accounts/backoff.hpp"
 #include "services/accounts/names.hpp"
@@ -27,6 +28,11 @@ constexpr std::size_t kGeneratedPasswordBytes = 10;
 constexpr std::size_t kTokenTextMax = 128;
 constexpr std::size_t kCodesPerUserMax = 8;
 constexpr std::size_t kWaitingLogInsMax = 20;
+constexpr std::size_t kWaitingLogInsPerSourceMax = 16;
+/// Failed logins of one source, whatever the names. This bounds the hashing that it can cause, and keeps it
+/// from flushing a name out of the Backoff with made-up ones.
+constexpr std::uint32_t kFailureBurst = 30;
+constexpr std::chrono::seconds kFailureInterval{5};
 constexpr std::chrono::minutes kCodeLifetime = core::kOneTimeCodeLifetime;
 
 core::Error wrong_credentials() {
@@ -79,7 +85,8 @@ struct PasswordAccounts::State : std::enable_shared_from_this<State> {
   const boost::asio::any_io_executor hashing;  ///< a strand: one password at a time
   const std::string local_token;
   const core::Digest local_token_hash;
-  core::Quota waiting_log_ins{kWaitingLogInsMax};  ///< by source
+  core::Quota waiting_log_ins{kWaitingLogInsMax, kWaitingLogInsPerSourceMax};  ///< by source
+  core::RateLimiter failures{kFailureBurst, kFailureInterval};                 ///< likewise
 
   mutable std::mutex mutex;  ///< guards backoff and codes; never held while hashing or writing
   Backoff backoff;
@@ -112,6 +119,12 @@ core::Result<StoredUser> PasswordAccounts::State::verify(const std::string& name
                         std::chrono::ceil<std::chrono::seconds>(wait).count()));
     }
   }
+  if (const auto wait = failures.wait(source, config.clock->now()); wait > core::Duration::zero()) {
+    return core::fail(core::Errc::kTooManyRequests,
+                      core::message("login_source_rate_limited",
+                                    "Too many failed logins from your address. Try again in {} s.",
+                                    std::chrono::ceil<std::chrono::seconds>(wait).count()));
+  }
   const std::vector<StoredUser> candidates = book->users_called(name);
   // An unknown name takes as long as a known one: its password is compared with somebody's all the same.
   if (password && candidates.empty()) (void)password_matches(*password, any_hash());
@@ -122,6 +135,7 @@ core::Result<StoredUser> PasswordAccounts::State::verify(const std::string& name
     const std::lock_guard lock(mutex);
     if (user == candidates.end()) {
       backoff.failed(name, source, config.clock->now());
+      failures.take(source, config.clock->now());
       return std::unexpected(wrong_credentials());
     }
     backoff.succeeded(name, source);
@@ -198,20 +212,21 @@ core::Task<void> PasswordAccounts::spread() {
 
 core::Task<core::Result<StoredUser>> PasswordAccounts::verify(std::string name,
                                                               std::optional<std::string> password,
-                                                              std::string source) {
+                                                              std::string source, bool from_app) {
   std::shared_ptr<State> state = state_;
   if (name.size() > kNameBytesMax || (password && password->size() > kPasswordBytesMax)) {
     co_return core::fail(core::Errc::kInvalidArgument,
                          core::message("credentials_too_long", "The user name or password is too long."));
   }
-  if (!password) co_return state->verify(name, password, source);
+  const std::string counted = from_app ? "app " + source : source;
+  if (!password) co_return state->verify(name, password, counted);
   const auto place = state->waiting_log_ins.take(source);
   if (!place) {
     co_return core::fail(
         core::Errc::kTooManyRequests,
         core::message("too_many_logins", "Too many logins are in progress. Try again in a few seconds."));
   }
-  auto work = [state, place, name, password, source] { return state->verify(name, password, source); };
+  auto work = [state, place, name, password, counted] { return state->verify(name, password, counted); };
   co_return co_await core::run_on(state->hashing, std::move(work));
 }
 

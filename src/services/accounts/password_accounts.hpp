@@ -63,8 +63,10 @@ class PasswordAccounts : public core::Accounts {
   AccountBook& book() const;
   const Config& config() const;
   /// Checks a password under the rate limits, with the errors of log_in(). Without one, it counts a failure.
+  /// Failures of apps are counted apart, so that an app that retries a revoked password cannot lock its owner
+  /// out of the player.
   core::Task<core::Result<StoredUser>> verify(std::string name, std::optional<std::string> password,
-                                              std::string source);
+                                              std::string source, bool from_app = false);
   /// For a user whom the caller has authenticated.
   core::Task<core::Result<core::Session>> open_session(std::string name, std::string client);
 

@@ -196,9 +196,7 @@ Task<Result<core::Principal>> UserManager::authenticate_app(core::AppCredentials
   }
   std::optional<std::string> password;
   if (credentials.api_key.empty() && credentials.token.empty()) password = std::move(credentials.password);
-  // Counted apart, so that an app that retries a revoked password cannot lock its owner out of the player.
-  source = "app " + source;
-  const auto user = co_await accounts_.verify(credentials.user, std::move(password), std::move(source));
+  const auto user = co_await accounts_.verify(credentials.user, std::move(password), std::move(source), true);
   if (user) {
     co_return fail(
         Errc::kForbidden,

@@ -135,6 +135,18 @@ Result<void> edit_entries(const PlaylistEdit& edit, const SongTable& songs,
   return {};
 }
 
+/// Some apps reorder by removing every index and adding every song. Their copy may still count hidden
+/// entries.
+bool rewrites_whole_list(const PlaylistEdit& edit, const EditContext& context, const Document& document) {
+  if (edit.replace || edit.add.empty() || edit.remove_indexes.empty()) return false;
+  const std::set<std::size_t> indexes(edit.remove_indexes.begin(), edit.remove_indexes.end());
+  const auto visible = std::ranges::count_if(playlist_songs(document), [&](const core::SongId& song) {
+    return !std::ranges::binary_search(context.hidden, song);
+  });
+  return *indexes.rbegin() == indexes.size() - 1 && std::ssize(indexes) >= visible &&
+         indexes.size() <= document.items.size();
+}
+
 }  // namespace
 
 std::string playlist_document(const core::PlaylistId& id) {
@@ -230,6 +242,12 @@ bool knows_entries(const Document& document, const PlaylistEdit& edit) {
 
 Result<void> apply_playlist_edit(const PlaylistEdit& edit, const EditContext& context, Document& document,
                                  const NextStamp& next) {
+  if (rewrites_whole_list(edit, context, document)) {
+    PlaylistEdit whole = edit;
+    whole.remove_indexes.clear();
+    whole.replace = std::exchange(whole.add, {});
+    return apply_playlist_edit(whole, context, document, next);
+  }
   if (edit.name) document.fields.put("name", *edit.name, next());
   if (edit.comment) document.fields.put("comment", *edit.comment, next());
   if (edit.visibility) document.fields.put("visibility", {static_cast<char>(*edit.visibility)}, next());

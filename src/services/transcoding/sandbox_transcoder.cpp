@@ -18,6 +18,9 @@
 namespace kadenza::services::transcoding {
 namespace {
 
+/// The song that plays, the next one, and a seek.
+constexpr std::size_t kSlotsPerVisitorMax = 3;
+
 class CachedFile final : public core::CachedTranscode {
  public:
   CachedFile(TranscodeCache::File file, boost::asio::any_io_executor blocking)
@@ -60,7 +63,8 @@ std::optional<core::Digest> cache_key(const core::Song& song, const core::Transc
 SandboxTranscoder::SandboxTranscoder(Options options)
     : options_(std::move(options)),
       cache_(std::make_shared<TranscodeCache>(options_.cache_folder, options_.cache_bytes)),
-      slots_(options_.slots) {}
+      slots_(options_.slots),
+      anonymous_slots_(std::max<std::size_t>(options_.slots / 2, 1), kSlotsPerVisitorMax) {}
 
 std::unique_ptr<core::CachedTranscode> SandboxTranscoder::cached(const core::Song& song,
                                                                  const core::TranscodeRequest& request) {
@@ -79,6 +83,10 @@ core::Task<core::Result<std::unique_ptr<core::AudioStream>>> SandboxTranscoder::
                                      song.properties.duration.count()));
   }
   auto slot = slots_.take(user);
+  if (slot && request.anonymous) {
+    const auto part = anonymous_slots_.take(user);
+    slot = part ? std::make_shared<std::pair<core::Quota::Place, core::Quota::Place>>(slot, part) : nullptr;
+  }
   if (!slot) {
     co_return core::fail(
         core::Errc::kTooManyRequests,

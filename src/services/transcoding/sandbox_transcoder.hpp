@@ -49,6 +49,7 @@ class SandboxTranscoder final : public core::Transcoder {
   const Options options_;
   const std::shared_ptr<TranscodeCache> cache_;
   core::Quota slots_;
+  core::Quota anonymous_slots_;  ///< the part of `slots_` that visitors may take
 };
 
 }  // namespace kadenza::services::transcoding

@@ -2,6 +2,6 @@
 kadenza_library(kadenza_views_listening PRECOMPILED_ASIO
   SOURCES
     annotations.cpp backup_export.cpp backup_import.cpp handler.cpp json_input.cpp m3u_import.cpp
-    playback.cpp playlists.cpp radio.cpp shares.cpp song_clues.cpp
+    playback.cpp playlists.cpp radio.cpp share_page.cpp shares.cpp song_clues.cpp
   LINK kadenza_views kadenza_core_ingest)
 target_link_libraries(kadenza_views PUBLIC kadenza_views_listening)

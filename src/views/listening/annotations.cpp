@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "views/batches.hpp"
 #include "views/handlers.hpp"
 #include "views/http_date.hpp"
 #include "views/json.hpp"
@@ -136,6 +137,7 @@ Reply post_plays(Environment& environment, Request& request) {
   }
   if (plays.empty()) input.reject("plays", "an array of at least one play");
   KADENZA_CO_TRY_VOID(input.result());
+  KADENZA_CO_TRY_VOID(co_await drop_missing(environment, plays, request.deadline));
   KADENZA_CO_TRY_VOID(
       co_await environment.listeners->add_plays(caller(request), std::move(plays), request.deadline));
   co_return no_content();

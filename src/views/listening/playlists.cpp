@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/ingest/m3u.hpp"
+#include "views/batches.hpp"
 #include "views/handlers.hpp"
 #include "views/json.hpp"
 #include "views/listening/handler.hpp"
@@ -90,6 +91,7 @@ Reply post_playlist(Environment& environment, Request& request) {
   static constexpr std::array<std::string_view, 4> kMembers{"name", "comment", "visibility", "songs"};
   KADENZA_CO_TRY(const auto body, co_await read_members(environment, request, kMembers));
   KADENZA_CO_TRY(auto content, playlist_edit(body.object));
+  KADENZA_CO_TRY_VOID(co_await drop_missing(environment, content, request.deadline));
   KADENZA_CO_TRY(const auto playlist, co_await environment.listeners->create_playlist(
                                           caller(request), std::move(content), request.deadline));
   co_return with_location(request, playlist_response(request, playlist, http::status::created),
@@ -110,6 +112,7 @@ Reply patch_playlist(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto body, co_await read_members(environment, request, kMembers));
   KADENZA_CO_TRY(auto edit, playlist_edit(body.object));
   KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
+  KADENZA_CO_TRY_VOID(co_await drop_missing(environment, edit, request.deadline));
   KADENZA_CO_TRY(const auto playlist, co_await environment.listeners->edit_playlist(
                                           caller(request), id, std::move(edit), request.deadline));
   co_return playlist_response(request, playlist, http::status::ok);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/links.hpp"
+#include "views/batches.hpp"
 #include "views/handlers.hpp"
 #include "views/json.hpp"
 #include "views/link_base.hpp"
@@ -81,6 +82,7 @@ Reply post_share(Environment& environment, Request& request) {
   auto items = share_items(input, body.object);
   auto settings = share_edit(input, body.object);
   KADENZA_CO_TRY_VOID(input.result());
+  KADENZA_CO_TRY_VOID(co_await drop_missing(environment, items, request.deadline));
   KADENZA_CO_TRY(const auto share,
                  co_await environment.listeners->create_share(caller(request), std::move(items),
                                                               std::move(settings), request.deadline));
@@ -116,6 +118,8 @@ core::Task<core::Result<std::shared_ptr<const core::OpenedShare>>> open_link(Env
 Reply get_shared(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto opened,
                  co_await open_link(environment, request, request.method == http::verb::get));
+  KADENZA_CO_TRY(const auto slot,
+                 co_await environment.visitors.work_slot(request.deadline - environment.clock.now()));
   JsonWriter json;
   json.begin_object().member("title", opened->title).member("description", opened->share.description);
   write_time(json.member("owner", opened->share.owner), "expires", opened->share.expires);
@@ -128,7 +132,7 @@ Reply get_shared(Environment& environment, Request& request) {
 }
 
 /// Answers as `handler` does for a user, if the link's share has the song.
-template <Handler handler>
+template <Handler handler, bool needs_work_slot = false>
 Reply if_shared(Environment& environment, Request& request) {
   {
     KADENZA_CO_TRY(const auto opened, co_await open_link(environment, request, false));
@@ -137,7 +141,20 @@ Reply if_shared(Environment& environment, Request& request) {
       co_return core::fail(core::Errc::kNotFound,
                            core::message("song_not_in_share", "This link does not include that song."));
   }
+  core::Semaphore::Permit slot;
+  if (needs_work_slot) {
+    KADENZA_CO_TRY(slot, co_await environment.visitors.work_slot(request.deadline - environment.clock.now()));
+  }
   co_return co_await handler(environment, request);
+}
+
+template <Operation operation>
+Reply as_visitor(Environment& environment, Request& request) {
+  const auto source = request.source();
+  KADENZA_CO_TRY(auto place, environment.visitors.begin_request(source));
+  KADENZA_CO_TRY(auto response, co_await operation(environment, request));
+  KADENZA_CO_TRY_VOID(environment.visitors.hold(source, std::move(place), response));
+  co_return response;
 }
 
 }  // namespace
@@ -150,21 +167,26 @@ std::vector<Route> share_routes() {
       {verb::post, "/api/v1/shares", kLogIn, handle<post_share>, {}},
       {verb::patch, "/api/v1/shares/{id}", kLogIn, handle<patch_share>, {}},
       {verb::delete_, "/api/v1/shares/{id}", kLogIn, handle<delete_share>, {}},
-      {verb::get, "/api/v1/shared", kOpen, handle<get_shared>, {"token"}},
+      {verb::get, "/api/v1/shared", kOpen, handle<as_visitor<get_shared>>, {"token"}},
       {verb::get,
        "/api/v1/shared/songs/{id}/audio",
        kOpen,
-       handle<if_shared<get_audio>>,
+       handle<as_visitor<if_shared<get_audio>>>,
        {"token", "download", "v"}},
       {verb::get,
        "/api/v1/shared/songs/{id}/cover",
        kOpen,
-       handle<if_shared<get_cover>>,
+       handle<as_visitor<if_shared<get_cover, true>>>,
        {"token", "size", "v"}},
+      {verb::get,
+       "/api/v1/shared/songs/{id}/waveform",
+       kOpen,
+       handle<as_visitor<if_shared<get_waveform>>>,
+       {"token"}},
       {verb::get,
        "/api/v1/shared/songs/{id}/transcode",
        kOpen,
-       handle<if_shared<get_transcode>>,
+       handle<as_visitor<if_shared<get_transcode>>>,
        {"token", "format", "bitrate", "offset_ms"}},
   };
 }

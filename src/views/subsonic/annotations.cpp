@@ -5,6 +5,7 @@
 #include <functional>
 #include <utility>
 
+#include "views/batches.hpp"
 #include "views/subsonic/catalogue.hpp"
 #include "views/subsonic/endpoints.hpp"
 #include "views/subsonic/entities.hpp"
@@ -31,6 +32,7 @@ core::Result<std::vector<core::Mark>> star_marks(const Call& call, bool starred)
 template <bool starred>
 Outcome set_stars(Call& call) {
   KADENZA_CO_TRY(auto marks, star_marks(call, starred));
+  if (starred) KADENZA_CO_TRY_VOID(co_await drop_missing(call.environment, marks, call.deadline()));
   co_return co_await call.listeners().mark(call.who(), std::move(marks), call.deadline());
 }
 
@@ -39,6 +41,16 @@ Outcome set_rating(Call& call) {
   KADENZA_CO_TRY(const auto rating, call.integer("rating", std::nullopt, 5));
   std::vector<core::Mark> marks{{item, {}, static_cast<std::uint8_t>(rating), {}}};
   co_return co_await call.listeners().mark(call.who(), std::move(marks), call.deadline());
+}
+
+/// The protocol asks for milliseconds, but some apps send seconds. None for an unset clock.
+core::Result<std::optional<core::WallTime>> play_time(std::string_view text) {
+  constexpr std::int64_t kYear1990 = 631'152'000;       // in seconds
+  constexpr std::int64_t kSecondsMax = 10'000'000'000;  // the year 2286
+  KADENZA_TRY(auto given, parse_integer("time", text, kMillisecondsMax));
+  if (given < kSecondsMax) given *= 1000;
+  if (given < kYear1990 * 1000) return std::nullopt;
+  return core::WallTime(std::chrono::milliseconds(given));
 }
 
 Outcome scrobble(Call& call) {
@@ -58,11 +70,12 @@ Outcome scrobble(Call& call) {
     // Plays of one song need different times to count separately.
     auto time = now - std::chrono::milliseconds(static_cast<std::int64_t>(songs.size() - 1 - i));
     if (i < times.size() && !times[i].empty()) {
-      KADENZA_CO_TRY(const auto given, parse_integer("time", times[i], kMillisecondsMax));
-      time = core::WallTime(std::chrono::milliseconds(given));
+      KADENZA_CO_TRY(const auto given, play_time(times[i]));
+      time = given.value_or(time);
     }
     plays.push_back({songs[i], time});
   }
+  KADENZA_CO_TRY_VOID(co_await drop_missing(call.environment, plays, call.deadline()));
   co_return co_await call.listeners().add_plays(call.who(), std::move(plays), call.deadline());
 }
 

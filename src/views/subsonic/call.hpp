@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
-#include <chrono>
-#include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <limits>
 #include <memory>
 #include <optional>
 #include <string>
@@ -18,16 +15,12 @@
 #include "views/request.hpp"
 #include "views/response.hpp"
 #include "views/subsonic/document.hpp"
+#include "views/subsonic/parameters.hpp"
 
 namespace kadenza::views::subsonic {
 
-inline constexpr std::uint32_t kListSizeMax = 500;
-/// The year 9999 in milliseconds: the limit of times and positions.
-inline constexpr std::int64_t kMillisecondsMax = 253'402'300'799'999;
-
 /// One authenticated request and its response. Lives on the connection's loop while the handler runs.
-/// A parameter with an empty value counts as absent. The accessors fail with kInvalidArgument.
-struct Call {
+struct Call : Parameters {
   Environment& environment;
   Request& request;
   Document out;                    ///< open inside the success envelope
@@ -46,23 +39,7 @@ struct Call {
 
   /// Whether the parameter `username` is given and is not the caller.
   bool names_another_user() const;
-
-  std::optional<std::string_view> text(std::string_view name) const;
-  core::Result<std::string_view> required(std::string_view name) const;
-  /// Required if there is no `otherwise`.
-  core::Result<std::int64_t> integer(std::string_view name, std::optional<std::int64_t> otherwise,
-                                     std::int64_t largest = std::numeric_limits<std::int32_t>::max()) const;
-  /// A list size; one over `largest` is lowered to it.
-  core::Result<std::uint32_t> count(std::string_view name, std::uint32_t otherwise,
-                                    std::uint32_t largest = kListSizeMax) const;
-  /// Given in seconds, which may have a fraction; 0 if absent.
-  core::Result<std::chrono::milliseconds> time_offset(std::string_view name) const;
-  core::Result<bool> flag(std::string_view name, bool otherwise) const;
 };
-
-core::Error missing_parameter(std::string_view name);
-/// From 0 to `largest`. A fraction is dropped: JavaScript clients send positions with one.
-core::Result<std::int64_t> parse_integer(std::string_view name, std::string_view text, std::int64_t largest);
 
 /// What handlers return. The error's code selects the Subsonic error code.
 using Outcome = core::Task<core::Result<void>>;

@@ -2,6 +2,7 @@
 #include "views/subsonic/catalogue.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <iterator>
 #include <map>
 #include <string>
@@ -128,8 +129,20 @@ core::Task<core::Result<std::vector<core::Album>>> list_albums(const Call& call,
     request.page = page;
     return call.library().albums(request, call.deadline());
   };
-  KADENZA_CO_TRY(auto albums, co_await read_window<core::Album>(window, fetch));
   const bool lists_all = !request.genre && request.order != kYear && request.order != kRandom;
+  if (lists_all && request.order == kNewest) {
+    KADENZA_CO_TRY(auto unknown, co_await unknown_albums(call, std::nullopt));
+    // Each unknown album may push a real one from before the window into it.
+    const auto earlier = static_cast<std::uint32_t>(std::min<std::size_t>(window.offset, unknown.size()));
+    const Window wider{window.offset - earlier, window.count + earlier};
+    KADENZA_CO_TRY(auto merged, co_await read_window<core::Album>(wider, fetch));
+    for (auto& detail : unknown) merged.push_back(std::move(detail.album));
+    std::ranges::stable_sort(merged, std::greater<>(), &core::Album::newest);
+    merged.erase(merged.begin(), merged.begin() + earlier);
+    merged.resize(std::min<std::size_t>(merged.size(), window.count));
+    co_return merged;
+  }
+  KADENZA_CO_TRY(auto albums, co_await read_window<core::Album>(window, fetch));
   if (albums.size() == window.count || !lists_all) co_return albums;
 
   std::uint64_t skipped = 0;

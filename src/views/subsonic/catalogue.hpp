@@ -39,7 +39,8 @@ core::Task<core::Result<SongsById>> find_songs(const Call& call, std::vector<cor
 // The request's `page` is ignored.
 core::Task<core::Result<std::vector<core::Song>>> list_songs(const Call& call, core::SongListRequest request,
                                                              Window window);
-/// The unknown albums follow all others, unless the list is random or filtered.
+/// The unknown albums take their places among the newest and follow all others by name. Random and filtered
+/// lists have none.
 core::Task<core::Result<std::vector<core::Album>>> list_albums(const Call& call,
                                                                core::AlbumListRequest request, Window window);
 core::Task<core::Result<std::vector<core::Artist>>> list_artists(const Call& call, Window window);

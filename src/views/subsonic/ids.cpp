@@ -30,24 +30,24 @@ core::Result<core::ItemRef> parse_item(std::string_view text, core::ItemKind oth
   return core::fail(core::Errc::kNotFound, "There is nothing with this id. Sync the app's library again.");
 }
 
-core::Result<core::ItemRef> required_item(const Call& call) {
+core::Result<core::ItemRef> required_item(const Parameters& call) {
   KADENZA_TRY(const auto text, call.required("id"));
   return parse_item(text);
 }
 
-core::Result<std::vector<core::SongId>> song_ids(const Call& call, std::string_view name) {
+core::Result<std::vector<core::SongId>> song_ids(const Parameters& call, std::string_view name) {
   std::vector<core::SongId> ids;
-  for (const auto& [key, value] : call.request.target.query) {
+  for (const auto& [key, value] : call.target.query) {
     if (key != name || value.empty()) continue;
     KADENZA_TRY(ids.emplace_back(), parse_id<core::SongId>(value));
   }
   return ids;
 }
 
-core::Result<std::vector<core::ItemRef>> item_ids(const Call& call, std::string_view name,
+core::Result<std::vector<core::ItemRef>> item_ids(const Parameters& call, std::string_view name,
                                                   core::ItemKind otherwise) {
   std::vector<core::ItemRef> items;
-  for (const auto& [key, value] : call.request.target.query) {
+  for (const auto& [key, value] : call.target.query) {
     if (key != name || value.empty()) continue;
     KADENZA_TRY(items.emplace_back(), parse_item(value, otherwise));
   }

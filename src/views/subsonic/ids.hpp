@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "core/listeners.hpp"
-#include "views/subsonic/call.hpp"
+#include "views/subsonic/parameters.hpp"
 
 namespace kadenza::views::subsonic {
 
@@ -37,16 +37,16 @@ core::Result<IdType> parse_id(std::string_view text) {
 }
 
 template <class IdType>
-core::Result<IdType> required_id(const Call& call, std::string_view name = "id") {
+core::Result<IdType> required_id(const Parameters& call, std::string_view name = "id") {
   KADENZA_TRY(const auto text, call.required(name));
   return parse_id<IdType>(text);
 }
 
-core::Result<core::ItemRef> required_item(const Call& call);
+core::Result<core::ItemRef> required_item(const Parameters& call);
 
 /// Every value of a repeatable parameter, in order.
-core::Result<std::vector<core::SongId>> song_ids(const Call& call, std::string_view name);
-core::Result<std::vector<core::ItemRef>> item_ids(const Call& call, std::string_view name,
+core::Result<std::vector<core::SongId>> song_ids(const Parameters& call, std::string_view name);
+core::Result<std::vector<core::ItemRef>> item_ids(const Parameters& call, std::string_view name,
                                                   core::ItemKind otherwise);
 
 }  // namespace kadenza::views::subsonic

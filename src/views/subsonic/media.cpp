@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "views/handlers.hpp"
+#include "views/subsonic/archive.hpp"
 #include "views/subsonic/catalogue.hpp"
 #include "views/subsonic/endpoints.hpp"
 #include "views/subsonic/ids.hpp"
@@ -45,6 +46,17 @@ const core::Encoding* named_encoding(std::string_view format) {
   return core::find_encoding(format == "m4a" ? "aac" : format);
 }
 
+/// Whether the original is what the app means by `format`, which may name a codec or a container.
+bool has_format(const core::Song& song, std::string_view format) {
+  using enum core::AudioFormat;
+  const auto own = song.properties.format;
+  format = format.substr(0, format.find('_'));
+  if (format == "ogg" || format == "oga")
+    return own == kOpus || own == kVorbis || (own == kOggFlac && format == "oga");
+  if ((format == "aac" || format == "m4a") && (own == kAac || own == kAdts)) return true;
+  return format == core::file_extension(own);
+}
+
 /// None: the original satisfies the request.
 core::Result<std::optional<core::TranscodeRequest>> requested_transcode(const Call& call,
                                                                         const core::Song& song) {
@@ -53,7 +65,7 @@ core::Result<std::optional<core::TranscodeRequest>> requested_transcode(const Ca
   KADENZA_TRY(const auto kbit_max, call.count("maxBitRate", 0, 100'000));
   KADENZA_TRY(const auto offset, call.time_offset("timeOffset"));
   const bool over_limit = kbit_max > 0 && kbit_of(song) > kbit_max;
-  const bool same_format = format == core::file_extension(song.properties.format) && format != "ogg";
+  const bool same_format = has_format(song, format);
   const core::Encoding* encoding = named_encoding(format);
   if (encoding == nullptr && !same_format) encoding = default_encoding(call, song);
   if (!over_limit && offset.count() == 0 && (same_format || encoding == nullptr)) return std::nullopt;
@@ -67,12 +79,16 @@ Outcome stream(Call& call) {
   KADENZA_CO_TRY(const auto song, co_await call.library().song(id, call.deadline()));
   KADENZA_CO_TRY(const auto transcode, requested_transcode(call, song));
   if (!transcode) co_return co_await send_original(call, song.id);
-  KADENZA_CO_TRY(call.binary, co_await transcoded_response(call.environment, call.request, song, *transcode));
+  KADENZA_CO_TRY(const bool estimate, call.flag("estimateContentLength", false));
+  KADENZA_CO_TRY(call.binary,
+                 co_await transcoded_response(call.environment, call.request, song, *transcode, estimate));
   co_return core::Result<void>();
 }
 
 Outcome download(Call& call) {
-  KADENZA_CO_TRY(const auto id, required_id<core::SongId>(call));
+  KADENZA_CO_TRY(const auto item, required_item(call));
+  if (item.kind != core::ItemKind::kSong) co_return co_await send_archive(call, item);
+  const core::SongId id{item.id.bytes};
   co_return co_await delegate(call, get_audio, id, "download", 1);
 }
 

@@ -3,6 +3,7 @@
 #include <limits>
 #include <utility>
 
+#include "views/batches.hpp"
 #include "views/subsonic/endpoints.hpp"
 #include "views/subsonic/entities.hpp"
 #include "views/subsonic/ids.hpp"
@@ -57,6 +58,7 @@ Outcome create_playlist(Call& call) {
   core::PlaylistEdit edit;
   if (const auto name = call.text("name")) edit.name = *name;
   KADENZA_CO_TRY(edit.replace, song_ids(call, "songId"));
+  KADENZA_CO_TRY_VOID(co_await drop_missing(call.environment, edit, call.deadline()));
   core::Playlist playlist;
   if (call.text("playlistId")) {
     KADENZA_CO_TRY(const auto id, required_id<core::PlaylistId>(call, "playlistId"));
@@ -92,6 +94,7 @@ core::Result<core::PlaylistEdit> requested_edit(const Call& call) {
 Outcome update_playlist(Call& call) {
   KADENZA_CO_TRY(const auto id, required_id<core::PlaylistId>(call, "playlistId"));
   KADENZA_CO_TRY(auto edit, requested_edit(call));
+  KADENZA_CO_TRY_VOID(co_await drop_missing(call.environment, edit, call.deadline()));
   if (edit.visibility == core::Visibility::kShared) {
     // Apps send "public" with every edit; a collaborative playlist stays one.
     KADENZA_CO_TRY(const auto playlist, co_await call.listeners().playlist(call.who(), id, call.deadline()));

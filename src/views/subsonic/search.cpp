@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Search. An empty query lists everything, which is how apps sync the library.
 #include <algorithm>
+#include <functional>
 #include <limits>
+#include <map>
 #include <string>
 #include <utility>
 
 #include "views/subsonic/catalogue.hpp"
 #include "views/subsonic/endpoints.hpp"
 #include "views/subsonic/entities.hpp"
+#include "views/subsonic/search_query.hpp"
 
 namespace kadenza::views::subsonic {
 namespace {
@@ -29,13 +32,6 @@ core::Result<Window> search_window(const Call& call, std::string_view count, std
   KADENZA_TRY(window.count, call.count(count, 20, kSearchResultsMax));
   KADENZA_TRY(window.offset, call.count(offset, 0, std::numeric_limits<std::int32_t>::max()));
   return window;
-}
-
-/// Symfonium quotes the query and DSub appends '*'. The last word is a prefix anyway.
-std::string bare_query(std::string_view query) {
-  constexpr std::string_view kDecoration = "\"* ";
-  query.remove_prefix(std::min(query.find_first_not_of(kDecoration), query.size()));
-  return std::string(query.substr(0, query.find_last_not_of(kDecoration) + 1));
 }
 
 core::Task<core::Result<Hits>> list_everything(const Call& call, SearchWindows windows) {
@@ -85,14 +81,33 @@ core::Task<core::Result<Hits>> find_hits(const Call& call, std::string query, Se
   }
 }
 
+/// DSub takes the first song for the one it means, so a match in another field must not come before it.
+core::Task<core::Result<Hits>> find_by_fields(const Call& call, const SearchQuery& query,
+                                              SearchWindows windows) {
+  const Window wanted = windows.songs;
+  if (wanted.count > 0) windows.songs = {0, core::kPageLimitMax};
+  KADENZA_CO_TRY(auto hits, co_await find_hits(call, query.words, windows));
+  std::multimap<int, core::Song, std::greater<>> ranked;
+  for (auto& song : std::exchange(hits.songs, {})) {
+    if (const int score = query.score(song.tags); score > 0) ranked.emplace(score, std::move(song));
+  }
+  std::size_t rank = 0;
+  for (auto& [score, song] : ranked) {
+    if (rank++ >= wanted.offset && hits.songs.size() < wanted.count) hits.songs.push_back(std::move(song));
+  }
+  co_return hits;
+}
+
 template <View view>
 Outcome search(Call& call) {
   SearchWindows windows;
   KADENZA_CO_TRY(windows.artists, search_window(call, "artistCount", "artistOffset"));
   KADENZA_CO_TRY(windows.albums, search_window(call, "albumCount", "albumOffset"));
   KADENZA_CO_TRY(windows.songs, search_window(call, "songCount", "songOffset"));
-  auto query = bare_query(call.text("query").value_or(""));
-  KADENZA_CO_TRY(const auto hits, co_await find_hits(call, std::move(query), windows));
+  const auto query = SearchQuery::parse(call.text("query").value_or(""));
+  auto finding =
+      query.has_fields() ? find_by_fields(call, query, windows) : find_hits(call, query.words, windows);
+  KADENZA_CO_TRY(const auto hits, co_await std::move(finding));
   call.out.object(view == View::kTags ? "searchResult3" : "searchResult2");
   write_artists(call, "artist", hits.artists, view);
   write_albums(call, "album", hits.albums, view);
@@ -107,7 +122,7 @@ Outcome search_songs(Call& call) {
   std::string query;
   for (const auto* name : {"any", "artist", "album", "title"})
     query.append(call.text(name).value_or("")).append(" ");
-  query = bare_query(query);
+  query = SearchQuery::parse(query).words;
   KADENZA_CO_TRY(const auto hits, co_await find_hits(call, std::move(query), windows));
   call.out.object("searchResult")
       .set("offset", windows.songs.offset)

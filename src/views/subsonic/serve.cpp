@@ -2,9 +2,9 @@
 // From a request under /rest to its endpoint, and from the result to the response envelope.
 #include "views/subsonic/serve.hpp"
 
-#include <algorithm>
-#include <cctype>
+#include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <unordered_map>
 #include <utility>
@@ -13,9 +13,9 @@
 #include <boost/beast/core/string.hpp>
 
 #include "core/links.hpp"
+#include "views/absence_proof.hpp"
 #include "views/link_base.hpp"
 #include "views/paged_body.hpp"
-#include "views/problem.hpp"
 #include "views/subsonic/authentication.hpp"
 #include "views/subsonic/endpoints.hpp"
 
@@ -23,7 +23,6 @@ namespace kadenza::views::subsonic {
 namespace {
 
 constexpr std::string_view kPathPrefix = "/rest/";
-constexpr std::size_t kCallbackBytesMax = 128;
 
 const Endpoint* find_endpoint(const Target& target) {
   static const auto by_name = [] {
@@ -45,60 +44,56 @@ const Endpoint* find_endpoint(const Target& target) {
   return found == by_name.end() ? nullptr : &found->second;
 }
 
-/// Adds a POSTed form to the parameters. The permit covers the memory of a large one.
-core::Task<core::Result<core::Semaphore::Permit>> read_form(Environment& environment, Request& request) {
+/// Reads the start of a form that is too large, for the format of the error.
+core::Task<void> peek_format(Request& request) {
+  std::vector<std::uint8_t> start(kUnbudgetedBytes);
+  (void)request.body.limit(UINT64_MAX);
+  const auto size = co_await request.body.read(start);
+  if (size) salvage_format(std::string(start.data(), start.data() + *size), request.target);
+}
+
+/// Adds a POSTed form to the parameters. The result covers the memory of a large one.
+core::Task<core::Result<Visitors::LargeBody>> read_form(Environment& environment, Request& request) {
   constexpr std::string_view kForm = "application/x-www-form-urlencoded";
   const auto type = request.field(http::field::content_type).value_or(kForm);
-  core::Semaphore::Permit permit;
+  Visitors::LargeBody permit;
   if (request.method != http::verb::post || !boost::beast::iequals(type.substr(0, kForm.size()), kForm))
     co_return permit;
-  KADENZA_CO_TRY_VOID(request.body.limit(kSubsonicRequestBytesMax));
   const auto length = request.body.length().value_or(kSubsonicRequestBytesMax);
-  if (length > kUnbudgetedBytes) {
-    auto granted =
-        co_await environment.budgets.large_json_bodies.acquire(request.deadline - environment.clock.now());
-    if (!granted) co_return std::unexpected(overloaded());
-    permit = std::move(*granted);
+  auto admitted = request.body.limit(kSubsonicRequestBytesMax);
+  if (admitted && length > kUnbudgetedBytes) {
+    const auto timeout = request.deadline - environment.clock.now();
+    auto granted = co_await environment.visitors.large_body(request.source(), timeout);
+    if (granted) {
+      permit = std::move(*granted);
+    } else {
+      admitted = std::unexpected(std::move(granted).error());
+    }
   }
-  std::vector<std::uint8_t> form(length + 1);
-  KADENZA_CO_TRY(const auto size, co_await request.body.read(form));
-  KADENZA_CO_TRY_VOID(parse_form(std::string(form.data(), form.data() + size), request.target));
-  co_return permit;
-}
-
-/// How the client wants its response.
-struct Format {
-  Document::Syntax syntax = Document::Syntax::kXml;
-  std::string callback;  ///< for JSONP
-};
-
-bool is_callback_name(std::string_view name) {
-  const auto is_allowed = [](unsigned char c) {
-    return std::isalnum(c) != 0 || c == '_' || c == '$' || c == '.';
-  };
-  return !name.empty() && name.size() <= kCallbackBytesMax && std::ranges::all_of(name, is_allowed) &&
-         !std::string_view("0123456789.").contains(name.front());
-}
-
-/// An invalid JSONP callback gives plain JSON.
-Format requested_format(const Request& request) {
-  const auto name = request.parameter("f").value_or("xml");
-  if (name != "json" && name != "jsonp") return {};
-  const auto callback = request.parameter("callback").value_or("");
-  return {Document::Syntax::kJson,
-          std::string(name == "jsonp" && is_callback_name(callback) ? callback : "")};
+  if (!admitted) {
+    co_await peek_format(request);
+    co_return std::unexpected(std::move(admitted).error());
+  }
+  std::string form(length + 1, '\0');
+  const std::span into(reinterpret_cast<std::uint8_t*>(form.data()), form.size());
+  const auto size = co_await request.body.read(into);
+  if (size) form.resize(*size);
+  auto parsed = size ? parse_form(form, request.target) : std::unexpected(size.error());
+  if (parsed) co_return permit;
+  salvage_format(form, request.target);
+  co_return std::unexpected(std::move(parsed).error());
 }
 
 Document envelope(const Environment& environment, const Format& format, std::string_view status) {
-  Document document(format.syntax, "subsonic-response", "http://subsonic.org/restapi");
+  Document document(format.json ? Document::Syntax::kJson : Document::Syntax::kXml, "subsonic-response",
+                    "http://subsonic.org/restapi");
   document.set("status", status).set("version", "1.16.1").set("type", "kadenza");
   document.set("serverVersion", environment.options.version).set("openSubsonic", true);
   return document;
 }
 
 Response response_head(const Format& format) {
-  std::string_view type =
-      format.syntax == Document::Syntax::kXml ? "text/xml; charset=utf-8" : "application/json";
+  std::string_view type = format.json ? "application/json" : "text/xml; charset=utf-8";
   if (!format.callback.empty()) type = "application/javascript; charset=utf-8";
   auto response = text_response(http::status::ok, type, {});
   response.add("Cache-Control", "no-store");
@@ -142,20 +137,22 @@ Failure to_failure(core::Error error) {
 
 /// The status is 200, as the protocol asks, unless a retry may succeed: many apps take 200 for success. A
 /// write that may have been applied gets 504.
-Response failure_response(const Call& call, const Format& format, const Failure& failure) {
+Response failure_response(const Environment& environment, const Request* request, const Format& format,
+                          const Failure& failure) {
   using enum core::Errc;
   const auto& [cause, detail] = failure.error;
-  Document document = envelope(call.environment, format, "failed");
+  Document document = envelope(environment, format, "failed");
   document.object("error").set("code", static_cast<int>(failure.code));
   document.set("message", detail.empty() ? core::to_string(cause) : std::string_view(detail));
-  if (failure.code == ErrorCode::kWrongPassword || failure.code == ErrorCode::kInvalidApiKey)
-    document.set("helpUrl", core::app_passwords_link(link_base(call.environment, call.request)));
+  if (request != nullptr &&
+      (failure.code == ErrorCode::kWrongPassword || failure.code == ErrorCode::kInvalidApiKey))
+    document.set("helpUrl", core::app_passwords_link(link_base(environment, *request)));
   auto response = to_response(document, format);
   if (cause == kTooManyRequests) {
     response.status = http::status::too_many_requests;
     response.add("Retry-After", "10");
   } else if (cause == kUnavailable || cause == kCancelled || cause == kDeadlineExceeded) {
-    const bool in_doubt = call.request.method == http::verb::post && cause != kUnavailable;
+    const bool in_doubt = request != nullptr && request->method == http::verb::post && cause != kUnavailable;
     response.status = in_doubt ? http::status::gateway_timeout : http::status::service_unavailable;
     response.add("Retry-After", "2");
   }
@@ -188,24 +185,40 @@ core::Task<std::optional<Failure>> handle(Call& call, const Endpoint* endpoint) 
     if (failure) co_return failure;
     call.request.principal->receipt = call.request.receipt;
   }
+  const AbsenceProof absence(call.environment, endpoint->kind == Endpoint::Kind::kWrite);
   auto done = co_await run_handler(call, *endpoint);
   if (done) co_return std::nullopt;
+  if (done.error().code == core::Errc::kNotFound) {
+    if (auto proven = absence.check(); !proven) done = std::move(proven);
+  }
   co_return to_failure(std::move(done).error());
 }
 
+/// These stop parsing at elements that they do not know.
+bool tolerates_extensions(std::string_view client) {
+  return client != "DSub" && client != "Clementine";
+}
+
 }  // namespace
+
+Response refusal(const Environment& environment, std::string_view raw_target, core::Error error) {
+  Target target;
+  salvage_format(raw_target, target);
+  return failure_response(environment, nullptr, requested_format({target}), to_failure(std::move(error)));
+}
 
 core::Task<Dispatched> serve(Environment& environment, Request& request) {
   const Endpoint* endpoint = find_endpoint(request.target);
   // This endpoint's body is JSON, whatever type it is sent with.
   const bool has_json_body = endpoint != nullptr && endpoint->path == "/rest/getTranscodeDecision";
-  core::Result<core::Semaphore::Permit> form = core::Semaphore::Permit();
+  core::Result<Visitors::LargeBody> form = Visitors::LargeBody();
   if (!has_json_body) form = co_await read_form(environment, request);
-  const Format format = requested_format(request);
-  // DSub cannot parse the OpenSubsonic additions.
-  const bool extended = request.parameter("c") != "DSub";
-  const auto owned = std::make_shared<Call>(
-      Call{environment, request, envelope(environment, format, "ok"), std::nullopt, extended, nullptr});
+  const Parameters parameters{request.target};
+  const Format format = requested_format(parameters);
+  const bool extended = tolerates_extensions(parameters.text("c").value_or(""));
+  const auto owned =
+      std::make_shared<Call>(Call{parameters, environment, request, envelope(environment, format, "ok"),
+                                  std::nullopt, extended, nullptr});
   Call& call = *owned;
   std::optional<Failure> failure;
   if (form) {
@@ -222,12 +235,8 @@ core::Task<Dispatched> serve(Environment& environment, Request& request) {
     }
   }
   Dispatched done{{}, endpoint != nullptr ? endpoint->path : "none"};
-  if (failure && failure->error.code == core::Errc::kNotFound && endpoint != nullptr &&
-      endpoint->kind == Endpoint::Kind::kWrite && environment.is_cut_off()) {
-    failure = to_failure(unproven_absence());
-  }
   if (failure) {
-    done.response = failure_response(call, format, *failure);
+    done.response = failure_response(environment, &request, format, *failure);
   } else {
     done.response = call.binary ? std::move(*call.binary) : to_response(call.out, format);
   }

@@ -6,6 +6,7 @@
 
 #include "core/links.hpp"
 #include "core/users.hpp"
+#include "views/batches.hpp"
 #include "views/link_base.hpp"
 #include "views/subsonic/endpoints.hpp"
 #include "views/subsonic/entities.hpp"
@@ -54,6 +55,8 @@ core::Result<core::ShareEdit> share_settings(const Call& call) {
   if (call.text("expires")) {
     KADENZA_TRY(const auto time, call.integer("expires", std::nullopt, kMillisecondsMax));
     settings.expires = time == 0 ? core::WallTime::max() : core::WallTime(std::chrono::milliseconds(time));
+  } else if (call.client() == "DSub") {
+    settings.expires = core::WallTime::max();  // it omits the parameter for "never"
   }
   return settings;
 }
@@ -67,6 +70,7 @@ Outcome create_share(Call& call) {
   KADENZA_CO_TRY(auto items, item_ids(call, "id", core::ItemKind::kSong));
   if (items.empty()) co_return std::unexpected(missing_parameter("id"));
   KADENZA_CO_TRY(auto settings, share_settings(call));
+  KADENZA_CO_TRY_VOID(co_await drop_missing(call.environment, items, call.deadline()));
   std::vector<core::Share> created(1);
   KADENZA_CO_TRY(created[0], co_await call.listeners().create_share(call.who(), std::move(items),
                                                                     std::move(settings), call.deadline()));

@@ -1,3 +1,4 @@
 kadenza_fuzzer(views_multipart_fuzz LINK kadenza_views_requests)
 kadenza_fuzzer(views_range_fuzz LINK kadenza_views_requests)
 kadenza_fuzzer(views_request_fuzz LINK kadenza_views_requests)
+kadenza_fuzzer(views_subsonic_fuzz LINK kadenza_views_subsonic_requests)

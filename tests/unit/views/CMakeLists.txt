@@ -3,7 +3,7 @@ kadenza_test(views_pure_test
   LINK kadenza_views
   PRECOMPILED_ASIO)
 kadenza_test(views_test
-  THREADED admission_test.cpp audio_test.cpp network_test.cpp protocol_test.cpp rest_test.cpp site_test.cpp upload_test.cpp
+  THREADED admission_test.cpp audio_test.cpp network_test.cpp protocol_test.cpp rest_test.cpp site_test.cpp upload_test.cpp visitors_test.cpp
   LINK kadenza_views
   PRECOMPILED_ASIO)
 kadenza_test(large_lists_test

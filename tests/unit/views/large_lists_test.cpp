@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Responses with personal data that would not fit in memory at the limits.
+#include <list>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -14,6 +16,7 @@
 #include "services/listeners/local_store.hpp"
 #include "services/listeners/stored_listeners.hpp"
 #include "sim/memory_document_store.hpp"
+#include "support/fake_network.hpp"
 #include "support/temporary_folder.hpp"
 
 namespace kadenza::views {
@@ -65,7 +68,8 @@ class LargeLists : public ServerFixture {
   sim::MemoryDocumentStore disk;
   services::listeners::LocalStore store{disk, clock, 1};
   core::SeededRandom random{1};
-  services::listeners::StoredListeners stored{{store, *library, clock, random, {}}};
+  services::listeners::StoredListeners stored{
+      {store, *library, clock, random, [this](std::string_view name) { return book->principal_of(name); }}};
 };
 
 TEST_F(LargeLists, StarredSongsAndTheExportAreStreamedWhole) {
@@ -109,6 +113,53 @@ TEST_F(LargeLists, LinksToALongPlaylistAreAllListedWithALimitedNumberOfSongs) {
   for (const auto& share : answer.at_pointer("/subsonic-response/shares/share").as_array())
     sizes.push_back(share.at("entry").as_array().size());
   EXPECT_EQ(sizes, (std::vector<std::size_t>{2'500, 2'500, 2'500, 2'500, 2'500, 2'500, 2'500, 2'490, 10}));
+}
+
+class CutOffWrites : public LargeLists {
+ protected:
+  CutOffWrites() { network = &cluster; }
+
+  testing::FakeNetwork cluster;
+  const std::string known = library->add("Known", {}).text();
+  const std::string unknown = core::sha256("unknown").text();
+};
+
+TEST_F(CutOffWrites, AQuorumThatReturnsDuringTheRequestProvesNoAbsence) {
+  library->refuse = [this](std::string_view) {
+    cluster.quorum = true;
+    return std::optional<core::Error>();
+  };
+  start();
+  const auto plays = R"({"plays":[{"song":")" + known + R"("},{"song":")" + unknown + R"("}]})";
+  cluster.quorum = false;
+  EXPECT_EQ(post("/api/v1/me/plays", plays).result_int(), 503U);
+  ASSERT_TRUE(cluster.quorum);
+  EXPECT_EQ(post("/api/v1/me/plays", plays).result_int(), 204U);
+  cluster.quorum = false;
+  EXPECT_EQ(subsonic("star?id=" + known + "&id=" + unknown).result_int(), 503U);
+  EXPECT_TRUE(subsonic("star?id=" + unknown).body().contains(R"(code="70")"));
+}
+
+using ShareFlood = LargeLists;
+
+TEST_F(ShareFlood, OfOneAddressLeavesRoomForOtherVisitorsAndUsers) {
+  options.limits.share_requests_per_address = 2;
+  const auto song = library->add("Long", std::string(8'000'000, 'a'));
+  const auto share = run(stored.create_share(ana, {core::ItemRef::of(song)}, {}, kNever)).value();
+  start();
+  std::list<testing::HttpClient> stalled;
+  for (int i = 0; i < 2; ++i) {
+    auto& client = stalled.emplace_back(port(), testing::HttpClient::Options{.receive_buffer = 8192});
+    client.send(
+        request("GET", "/api/v1/shared/songs/" + song.text() + "/audio?token=" + share.token, "", ""));
+    client.receive();
+  }
+  const auto list = "/api/v1/shared?token=" + share.token;
+  EXPECT_EQ(get(list, "", "").result_int(), 429U);
+  EXPECT_EQ(get(list, "X-Forwarded-For: 203.0.113.1\r\n", "").result_int(), 200U);
+  EXPECT_EQ(get("/api/v1/songs/" + song.text()).result_int(), 200U);
+  stalled.back().reset();
+  EXPECT_TRUE(eventually([&] { return get(list, "", "").result_int() == 200; }));
 }
 
 }  // namespace

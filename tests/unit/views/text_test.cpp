@@ -74,7 +74,8 @@ TEST(Redacted, HidesTokens) {
        {"/a?%61ccess_t%6fken=XYZ", "/a?ACCESS_TOKEN=XYZ", "/a?access_toke%256E=XYZ", "/a?access_token%3DXYZ",
         "/a?access_token%3DXYZ=", "/a?b=1;access_token=XYZ", "/a?b=%zz?access_token=XYZ",
         "/a&access_token=XYZ", "/#code=XYZ", "/a?next=%2F%23code%3DXYZ", "/a?password=XYZ",
-        "/rest/ping?u=a&p=XYZ&t=XYZ&apiKey=XYZ", "http://a:XYZ@localhost/"})
+        "/rest/ping?u=a&p=XYZ&t=XYZ&apiKey=XYZ", "http://a:XYZ@localhost/", "/share/XYZ",
+        "/sh%61re/XYZ?token=XYZ"})
     EXPECT_EQ(redacted(target).find("XYZ"), std::string::npos) << target;
 }
 

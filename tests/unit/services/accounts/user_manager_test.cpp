@@ -2,11 +2,14 @@
 #include "services/accounts/user_manager.hpp"
 
 #include <atomic>
+#include <latch>
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <gtest/gtest.h>
 
@@ -49,6 +52,41 @@ class UserManagerTest : public ::testing::Test {
   std::unique_ptr<LocalAccounts> accounts;
   std::unique_ptr<UserManager> users;
 };
+
+TEST_F(UserManagerTest, FailedLoginsOfOneSourceAreLimitedWhateverTheNames) {
+  const auto log_in = [&](const std::string& name, const char* source) {
+    return run(accounts->log_in(name, "account password", source, core::Deadline::max()));
+  };
+  for (int i = 0; i < 30; ++i)
+    ASSERT_EQ(log_in(std::to_string(i), "stranger").error().code, core::Errc::kUnauthenticated);
+  EXPECT_EQ(log_in("another", "stranger").error().code, core::Errc::kTooManyRequests);
+  EXPECT_TRUE(log_in("ana", "home"));
+  clock.days = std::chrono::days(20001);
+  EXPECT_TRUE(log_in("ana", "stranger"));
+}
+
+TEST_F(UserManagerTest, AFloodThroughThePlayerAndAppsLeavesAPlaceForAnotherSource) {
+  boost::asio::io_context loop;  // of one thread: all ask before the first is answered
+  const auto log_in = [&](const std::string& name, const char* source) {
+    return core::spawn_future(loop.get_executor(),
+                              accounts->log_in(name, "account password", source, core::Deadline::max()));
+  };
+  std::latch asked(1);
+  for (int thread = 0; thread < 2; ++thread) boost::asio::post(pool, [&asked] { asked.wait(); });
+  for (int i = 0; i < 20; ++i) (void)log_in(std::to_string(i), "stranger");
+  for (int i = 0; i < 20; ++i) {
+    (void)core::spawn_future(
+        loop.get_executor(),
+        users->authenticate_app({.user = std::to_string(i), .password = "guess"}, "stranger"));
+  }
+  loop.poll();
+  auto owner = log_in("ana", "home");
+  loop.poll();
+  asked.count_down();
+  loop.run();
+  EXPECT_TRUE(owner.get());
+  pool.join();  // before the loop goes, to which it has answered
+}
 
 TEST_F(UserManagerTest, AnAppPasswordIsItsOwnersAndNeverGrantsAdministration) {
   const std::string secret = run(users->add_app_password("ana", "phone"))->password;

@@ -125,6 +125,21 @@ class StaleNode : public ::testing::Test {
 
 using Edit = core::PlaylistEdit;
 
+TEST_F(StaleNode, TwoReordersByRemovingEveryIndexDoNotDoubleThePlaylist) {
+  const auto id = create(ana, Visibility::kPrivate).value().info.id;
+  heal();
+  Edit reorder;
+  reorder.remove_indexes = {1, 0};
+  reorder.add = {second, song};
+  for (Node* node : {&one, &other})
+    ASSERT_TRUE(call(node->listeners.edit_playlist(ana, id, reorder, kForever)));
+  heal();
+  const auto entries = call(one.listeners.playlist(ana, id, kForever)).value().entries;
+  ASSERT_EQ(entries.size(), 2U);
+  EXPECT_EQ(entries[0].song.id, second);
+  EXPECT_EQ(entries[1].song.id, song);
+}
+
 TEST_F(StaleNode, RemovesMarksAndBookmarksThatItNeverSaw) {
   mark(one, song, true, 5);
   ASSERT_TRUE(call(one.listeners.save_bookmarks(ana, {{song, 1s, "", {}, {}}}, kForever)));

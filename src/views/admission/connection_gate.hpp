@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <mutex>
+
+#include <boost/asio/ip/address.hpp>
+
+#include "core/clock.hpp"
+#include "core/rate_limiter.hpp"
+#include "views/http_options.hpp"
+
+namespace kadenza::views {
+
+/// Decides which peers may connect. Public addresses have lower limits than private ones, which may stand for
+/// a reverse proxy, and together they leave a quarter of the connections to those. Thread-safe.
+class ConnectionGate {
+ public:
+  using Address = boost::asio::ip::address;
+
+  /// `limits` must outlive it.
+  explicit ConnectionGate(const HttpLimits& limits);
+
+  /// False over a limit. After true, call leave() when the connection has ended.
+  bool enter(const Address& peer, core::Instant now);
+  void leave(const Address& peer);
+  /// Counts a request without a login. False if the peer is over its rate, and its connection should close.
+  bool allow_anonymous(const Address& peer, core::Instant now);
+
+ private:
+  const HttpLimits& limits_;
+  core::RateLimiter anonymous_;
+  std::mutex mutex_;  // guards all below
+  std::map<Address, std::size_t> by_source_;
+  std::size_t open_ = 0;
+  std::size_t open_public_ = 0;
+};
+
+}  // namespace kadenza::views
