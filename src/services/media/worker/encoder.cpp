@@ -63,12 +63,19 @@ int output_rate(AVCodecID codec, int input) {
   return codec != AV_CODEC_ID_OPUS && input % 11'025 == 0 ? 44'100 : 48'000;
 }
 
-/// LAME would round to the nearest, which may be above the listener's limit.
-std::uint32_t mp3_bit_rate(std::uint32_t kbit) {
-  for (const std::uint32_t rate : {320U, 256U, 224U, 192U, 160U, 128U, 112U, 96U, 80U, 64U, 56U, 48U, 40U}) {
-    if (rate <= kbit) return rate;
-  }
-  return 32;
+/// The source's speakers if it names them, else those that the format assumes. FFmpeg's default is no guide
+/// for FLAC: for three channels it is 2.1, and for four 4.0.
+AVChannelLayout output_layout(const AVChannelLayout& source, bool lossless) {
+  constexpr std::array<std::uint64_t, 8> kFlacLayouts{
+      AV_CH_LAYOUT_MONO,    AV_CH_LAYOUT_STEREO,  AV_CH_LAYOUT_SURROUND, AV_CH_LAYOUT_QUAD,
+      AV_CH_LAYOUT_5POINT0, AV_CH_LAYOUT_5POINT1, AV_CH_LAYOUT_6POINT1,  AV_CH_LAYOUT_7POINT1};
+  const int channels = std::clamp(source.nb_channels, 1, lossless ? 8 : 2);
+  const bool named =
+      source.order == AV_CHANNEL_ORDER_NATIVE && channels == source.nb_channels && channels > 2;
+  AVChannelLayout layout{};
+  av_channel_layout_from_mask(
+      &layout, named ? source.u.mask : kFlacLayouts.at(static_cast<std::size_t>(channels) - 1));
+  return layout;
 }
 
 /// Players need the length in STREAMINFO to seek, and the muxer cannot go back to write it.
@@ -98,8 +105,9 @@ core::Result<std::unique_ptr<Encoder>> Encoder::open(const AVFrame& first, const
                                                      Output output) {
   std::unique_ptr<Encoder> encoder(new Encoder(std::move(output)));
   KADENZA_TRY_VOID(encoder->open_codec(first, options));
-  const auto samples = av_rescale(options.samples, encoder->codec_->sample_rate, first.sample_rate);
-  KADENZA_TRY_VOID(encoder->open_muxer(*options.encoding, samples));
+  if (encoder->codec_->codec_id == AV_CODEC_ID_FLAC && options.samples > 0)
+    encoder->stated_ = av_rescale(options.samples, encoder->codec_->sample_rate, first.sample_rate);
+  KADENZA_TRY_VOID(encoder->open_muxer(*options.encoding));
   return encoder;
 }
 
@@ -114,7 +122,7 @@ core::Result<void> Encoder::open_codec(const AVFrame& first, const Options& opti
   codec_.reset(avcodec_alloc_context3(codec));
   if (!codec_) throw std::bad_alloc();
   const bool lossless = codec->id == AV_CODEC_ID_FLAC;
-  av_channel_layout_default(&codec_->ch_layout, std::min(first.ch_layout.nb_channels, lossless ? 8 : 2));
+  codec_->ch_layout = output_layout(first.ch_layout, lossless);
   codec_->sample_rate = output_rate(codec->id, first.sample_rate);
   codec_->time_base = {1, codec_->sample_rate};
   codec_->thread_count = 1;
@@ -125,7 +133,7 @@ core::Result<void> Encoder::open_codec(const AVFrame& first, const Options& opti
   } else {
     codec_->sample_fmt = codec->id == AV_CODEC_ID_OPUS ? AV_SAMPLE_FMT_FLT : AV_SAMPLE_FMT_FLTP;
     codec_->bit_rate =
-        std::int64_t{1000} * (codec->id == AV_CODEC_ID_MP3 ? mp3_bit_rate(options.kbit) : options.kbit);
+        std::int64_t{1000} * (codec->id == AV_CODEC_ID_MP3 ? core::mp3_bit_rate(options.kbit) : options.kbit);
   }
   if (codec->id == AV_CODEC_ID_OPUS) av_opt_set(codec_->priv_data, "vbr", "constrained", 0);
   if (codec->id == AV_CODEC_ID_AAC) av_opt_set(codec_->priv_data, "aac_coder", "fast", 0);
@@ -135,7 +143,7 @@ core::Result<void> Encoder::open_codec(const AVFrame& first, const Options& opti
   return {};
 }
 
-core::Result<void> Encoder::open_muxer(const core::Encoding& encoding, std::int64_t samples) {
+core::Result<void> Encoder::open_muxer(const core::Encoding& encoding) {
   constexpr int kMuxerBufferBytes = 16 << 10;
   const Recipe& recipe = recipe_of(encoding);
   AVFormatContext* muxer = nullptr;
@@ -147,7 +155,7 @@ core::Result<void> Encoder::open_muxer(const core::Encoding& encoding, std::int6
   AVStream* const stream = avformat_new_stream(muxer, nullptr);
   if (!io_ || stream == nullptr || avcodec_parameters_from_context(stream->codecpar, codec_.get()) < 0)
     throw std::bad_alloc();
-  if (codec_->codec_id == AV_CODEC_ID_FLAC) state_flac_length(*stream->codecpar, samples);
+  state_flac_length(*stream->codecpar, stated_);
   stream->time_base = codec_->time_base;
   muxer->pb = io_.get();
   // Without BITEXACT, Ogg would also open /dev/urandom, which the sandbox forbids.
@@ -164,8 +172,11 @@ core::Result<void> Encoder::open_resampler(const AVFrame& frame) {
   if (resampler_) KADENZA_TRY_VOID(resample(nullptr, 0));
   AVChannelLayout layout = frame.ch_layout;
   // With as many channels as before, a remix between similar layouts would only lose bits.
-  if (layout.order != AV_CHANNEL_ORDER_NATIVE || layout.nb_channels == codec_->ch_layout.nb_channels)
+  if (layout.nb_channels == codec_->ch_layout.nb_channels) {
+    layout = codec_->ch_layout;
+  } else if (layout.order != AV_CHANNEL_ORDER_NATIVE) {
     av_channel_layout_default(&layout, frame.ch_layout.nb_channels);
+  }
   SwrContext* resampler = nullptr;
   int status =
       swr_alloc_set_opts2(&resampler, &codec_->ch_layout, codec_->sample_fmt, codec_->sample_rate, &layout,
@@ -209,9 +220,18 @@ core::Result<void> Encoder::resample(const std::uint8_t** planes, int count) {
   const int got =
       swr_convert(resampler_.get(), converted->extended_data, converted->nb_samples, planes, count);
   KADENZA_TRY_VOID(encoder_status(got, "resampling"));
-  if (av_audio_fifo_write(queue_.get(), reinterpret_cast<void**>(converted->extended_data), got) < got)
-    throw std::bad_alloc();
+  enqueue(*converted, got);
   return {};
+}
+
+std::int64_t Encoder::samples_owed() const {
+  return stated_ - encoded_ - av_audio_fifo_size(queue_.get());
+}
+
+void Encoder::enqueue(const AVFrame& frame, int count) {
+  if (stated_ > 0) count = static_cast<int>(std::min<std::int64_t>(count, samples_owed()));
+  if (av_audio_fifo_write(queue_.get(), reinterpret_cast<void**>(frame.extended_data), count) < count)
+    throw std::bad_alloc();
 }
 
 core::Result<void> Encoder::encode_queued(int at_least) {
@@ -239,6 +259,13 @@ core::Result<void> Encoder::send(const AVFrame* frame) {
 
 core::Result<void> Encoder::finish() {
   if (resampler_) KADENZA_TRY_VOID(resample(nullptr, 0));
+  // Decoders reject a stream that is shorter than it states. A gap of more than a second is not concealed.
+  if (const auto owed = samples_owed(); owed > 0 && owed <= codec_->sample_rate) {
+    const Frame silence = new_frame(static_cast<int>(owed));
+    av_samples_set_silence(silence->extended_data, 0, silence->nb_samples, codec_->ch_layout.nb_channels,
+                           codec_->sample_fmt);
+    enqueue(*silence, silence->nb_samples);
+  }
   KADENZA_TRY_VOID(encode_queued(1));
   KADENZA_TRY_VOID(send(nullptr));
   return encoder_status(av_write_trailer(muxer_.get()), "writing the trailer");

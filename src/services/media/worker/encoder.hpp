@@ -23,7 +23,8 @@ class Encoder {
     const core::Encoding* encoding = nullptr;
     std::uint32_t kbit = 0;
     bool high_resolution = false;  ///< a lossless encoding keeps 24 bits
-    std::int64_t samples = 0;      ///< how many are expected, at the input's rate
+    /// The exact length at the input's rate; 0 if unknown. FLAC states it, and is cut or padded to match.
+    std::int64_t samples = 0;
   };
 
   /// `first` gives the sample rate and the channels; it is not encoded.
@@ -43,10 +44,12 @@ class Encoder {
   explicit Encoder(Output output);
 
   core::Result<void> open_codec(const AVFrame& first, const Options& options);
-  core::Result<void> open_muxer(const core::Encoding& encoding, std::int64_t samples);
+  core::Result<void> open_muxer(const core::Encoding& encoding);
   core::Result<void> open_resampler(const AVFrame& frame);
   /// Null `planes` drain the resampler.
   core::Result<void> resample(const std::uint8_t** planes, int count);
+  std::int64_t samples_owed() const;
+  void enqueue(const AVFrame& frame, int count);
   core::Result<void> encode_queued(int at_least);
   core::Result<void> send(const AVFrame* frame);
   Frame new_frame(int samples) const;
@@ -60,6 +63,7 @@ class Encoder {
   Packet packet_;
   int input_format_ = -1, input_rate_ = 0, input_channels_ = 0;
   std::int64_t encoded_ = 0;  ///< samples
+  std::int64_t stated_ = 0;   ///< samples that the header announces; 0 = none
 };
 
 }  // namespace kadenza::services::media

@@ -116,13 +116,13 @@ class Transcoding {
     return av_rescale(static_cast<std::int64_t>(milliseconds), rate_, 1000);
   }
 
-  /// The container's length is exact if it agrees with the measured one, which has whole milliseconds.
-  std::int64_t length() const {
-    const std::int64_t measured = samples_of(job_.duration_ms);
+  /// The container's length if it counts samples and agrees with the measured one, which has whole
+  /// milliseconds; else 0.
+  std::int64_t exact_length() const {
     const AVStream& stream = file_.stream();
-    const std::int64_t stated =
-        stream.duration > 0 ? av_rescale_q(stream.duration, stream.time_base, sample_time()) : 0;
-    return stated > 0 && std::abs(stated - measured) <= samples_of(1) ? stated : measured;
+    if (stream.duration <= 0 || av_cmp_q(stream.time_base, sample_time()) > 0) return 0;
+    const std::int64_t stated = av_rescale_q(stream.duration, stream.time_base, sample_time());
+    return std::abs(stated - samples_of(job_.duration_ms)) <= samples_of(1) ? stated : 0;
   }
 
   core::Result<void> begin(const AVFrame& first) {
@@ -131,8 +131,9 @@ class Transcoding {
     origin_ = first.best_effort_timestamp;
     const bool deep = av_get_bytes_per_sample(static_cast<AVSampleFormat>(first.format)) > 2;
     const bool lossless = file_.is_lossless() || file_.format() == core::AudioFormat::kDsf;
-    const Encoder::Options options{&core::kEncodings.at(job_.encoding), job_.kbit, deep && lossless,
-                                   length() - start_};
+    // Lossy decoders add and drop samples at both ends.
+    const std::int64_t samples = lossless ? std::max<std::int64_t>(exact_length() - start_, 0) : 0;
+    const Encoder::Options options{&core::kEncodings.at(job_.encoding), job_.kbit, deep && lossless, samples};
     KADENZA_TRY(encoder_, Encoder::open(first, options, [this](auto bytes) { channel_.write(bytes); }));
     return {};
   }
