@@ -1090,6 +1090,16 @@ paths:
       responses:
         "200": { description: "As /api/v1/songs/{id}/waveform.", content: { application/json: { schema: { $ref: "#/components/schemas/Waveform" } } } }
         default: { $ref: "#/components/responses/Problem" }
+  /api/v1/shared/songs/{id}/lyrics:
+    get:
+      summary: The lyrics of a shared song
+      security: []
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { $ref: "#/components/parameters/token" }
+      responses:
+        "200": { description: "As /api/v1/songs/{id}/lyrics.", content: { application/json: { schema: { $ref: "#/components/schemas/Lyrics" } } } }
+        default: { $ref: "#/components/responses/Problem" }
   /api/v1/shared/songs/{id}/transcode:
     get:
       summary: A shared song in another format

@@ -204,22 +204,6 @@ core::Task<Response> get_removed_songs(Environment& environment, Request& reques
   co_return answer(songs);
 }
 
-core::Task<Response> get_song_lyrics(Environment& environment, Request& request) {
-  const auto id = id_argument<core::SongId>(request, "song");
-  if (!id) co_return problem(id.error());
-  const auto text = co_await environment.library.lyrics(*id, request.deadline);
-  if (!text) co_return problem(text.error());
-  const auto lyrics = core::parse_lyrics(*text);
-  JsonWriter json;
-  json.begin_object().member("synced", lyrics.synced).key("lines").begin_array();
-  for (const auto& line : lyrics.lines) {
-    json.begin_object().key("start_ms");
-    line.start ? json.value(line.start->count()) : json.null();
-    json.member("text", line.text).end_object();
-  }
-  co_return json_response(json.end_array().member("text", *text).end_object().take());
-}
-
 core::Task<Response> get_album_loudness(Environment& environment, Request& request) {
   const auto id = id_argument<core::AlbumId>(request, "album");
   if (!id) co_return problem(id.error());
@@ -242,6 +226,22 @@ core::Task<Response> get_album_loudness(Environment& environment, Request& reque
 }
 
 }  // namespace
+
+core::Task<Response> get_song_lyrics(Environment& environment, Request& request) {
+  const auto id = id_argument<core::SongId>(request, "song");
+  if (!id) co_return problem(id.error());
+  const auto text = co_await environment.library.lyrics(*id, request.deadline);
+  if (!text) co_return problem(text.error());
+  const auto lyrics = core::parse_lyrics(*text);
+  JsonWriter json;
+  json.begin_object().member("synced", lyrics.synced).key("lines").begin_array();
+  for (const auto& line : lyrics.lines) {
+    json.begin_object().key("start_ms");
+    line.start ? json.value(line.start->count()) : json.null();
+    json.member("text", line.text).end_object();
+  }
+  co_return json_response(json.end_array().member("text", *text).end_object().take());
+}
 
 std::vector<Route> correction_routes() {
   using enum Access;

@@ -31,6 +31,7 @@ core::Task<Response> get_songs(Environment& environment, Request& request);
 core::Task<Response> get_audio(Environment& environment, Request& request);
 core::Task<Response> get_cover(Environment& environment, Request& request);
 core::Task<Response> get_waveform(Environment& environment, Request& request);
+core::Task<Response> get_song_lyrics(Environment& environment, Request& request);
 
 core::Task<Response> get_search(Environment& environment, Request& request);
 core::Task<Response> get_albums(Environment& environment, Request& request);

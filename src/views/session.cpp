@@ -35,8 +35,9 @@ core::Task<core::Result<core::Session>> log_in(Environment& environment, Request
   KADENZA_CO_TRY_VOID(request.body.limit(json_bytes));
   Visitors::LargeBody slot;
   if (request.body.length().value_or(json_bytes) > kUnbudgetedBytes) {
-    KADENZA_CO_TRY(slot, co_await environment.visitors.large_body(
-                             request.source(), request.deadline - environment.clock.now()));
+    auto granted =
+        environment.visitors.large_body(request.source(), request.deadline - environment.clock.now());
+    KADENZA_CO_TRY(slot, co_await std::move(granted));
   }
   auto object = co_await read_json(request.body, json_bytes);
   if (!object) co_return std::unexpected(std::move(object).error());

@@ -153,6 +153,11 @@ def shared_song(world, _user):
     return call(world.song["id"], params={"token": world.share["token"], "format": "mp3"})
 
 
+def shared_lyrics(world, _user):
+    song_id = world.new_song_with_lyrics()
+    return call(song_id, params={"token": world.listener.share("song", song_id)["token"]})
+
+
 def inspection(_world, _user):
     head = json.dumps({"files": [{"path": "a.lrc", "size": 2, "ranges": [[0, 2]]}]}).encode()
     return call(data=len(head).to_bytes(4, "big") + head + b"la")
@@ -284,6 +289,7 @@ ROUTES = {
     "GET /shared/songs/{id}/audio": (anyone(200), shared_song),
     "GET /shared/songs/{id}/cover": (anyone(200), shared_song),
     "GET /shared/songs/{id}/waveform": (anyone(200), lambda w, u: w.analysed and shared_song(w, u)),
+    "GET /shared/songs/{id}/lyrics": (anyone(200), shared_lyrics),
     "GET /shared/songs/{id}/transcode": (anyone(200), shared_song),
 
     "GET /radio-stations": (users(200), plain),

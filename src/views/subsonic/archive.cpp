@@ -98,7 +98,8 @@ Outcome send_archive(Call& call, core::ItemRef item) {
   KADENZA_CO_TRY(auto folder, co_await list_folder(call, item));
   StreamBody body{nullptr, kUnknownLength};
   if (call.request.method != http::verb::head) {
-    KADENZA_CO_TRY(body.stream, co_await open_zip(call.library(), folder.take_files(), call.deadline()));
+    auto files = folder.take_files();
+    KADENZA_CO_TRY(body.stream, co_await open_zip(call.library(), std::move(files), call.deadline()));
   }
   Response response;
   response.add("Content-Type", "application/zip")

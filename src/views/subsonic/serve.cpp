@@ -63,7 +63,8 @@ core::Task<core::Result<Visitors::LargeBody>> read_form(Environment& environment
   auto admitted = request.body.limit(kSubsonicRequestBytesMax);
   if (admitted && length > kUnbudgetedBytes) {
     const auto timeout = request.deadline - environment.clock.now();
-    auto granted = co_await environment.visitors.large_body(request.source(), timeout);
+    auto source = request.source();
+    auto granted = co_await environment.visitors.large_body(std::move(source), timeout);
     if (granted) {
       permit = std::move(*granted);
     } else {

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
+// libarchive writes front to back; libzip and minizip need an output that can seek.
 #include "views/subsonic/zip_stream.hpp"
 
 #include <algorithm>
