@@ -180,7 +180,7 @@ def test_an_estimated_length_is_kept_and_holds_the_whole_song(encoded, name, kbi
     whole = app.raw("stream", **wanted).content
     answer = app.raw("stream", estimateContentLength="true", **wanted)
     assert answer.content == whole.ljust(int(answer.headers["Content-Length"]), b"\0")
-    assert len(answer.content) < 1.3 * len(whole) + 10_000
+    assert len(answer.content) < (1.1 * len(whole) if name == "mp3" else 1.6 * kbit * 125 * 7)
     samples = subprocess.run(["ffmpeg", "-i", "-", "-f", "u8", "-ac", "1", "-ar", "8000", "-"], input=answer.content,
                              capture_output=True, check=True).stdout
     assert len(samples) == pytest.approx(7 * 8000, abs=800)
