@@ -45,8 +45,10 @@ core::Task<core::Result<core::Session>> log_in(Environment& environment, Request
   if (!credentials) co_return std::unexpected(std::move(credentials).error());
   auto client = accounts::user_agent(request);
   if (credentials->code) {
-    if (CodeRelay* relay = relay_for(environment.domain, *credentials->code))
+    if (CodeRelay* relay = relay_for(environment.domain, *credentials->code)) {
+      KADENZA_CO_TRY(const auto place, environment.visitors.begin_relay(request.source()));
       co_return co_await relay->redeem(std::move(*credentials->code), std::move(client));
+    }
     co_return co_await environment.accounts.redeem(std::move(*credentials->code), request.deadline,
                                                    std::move(client));
   }

@@ -53,7 +53,10 @@ Outcome post_signup_check(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto object, co_await read_object(request));
   KADENZA_CO_TRY(const auto code, required_text(object, "code"));
   auto found = environment.users->find_invitation(code);
-  if (CodeRelay* relay = relay_for(environment.domain, code)) found = co_await relay->find_invitation(code);
+  if (CodeRelay* relay = relay_for(environment.domain, code)) {
+    KADENZA_CO_TRY(const auto place, environment.visitors.begin_relay(request.source()));
+    found = co_await relay->find_invitation(code);
+  }
   KADENZA_CO_TRY(const auto invitation, std::move(found));
   JsonWriter json;
   json.begin_object().member("role", core::to_string(invitation.role));
@@ -66,6 +69,10 @@ Outcome post_signup(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto name, required_text(object, "user"));
   KADENZA_CO_TRY(const auto password, required_text(object, "password"));
   CodeRelay* const relay = relay_for(environment.domain, code);
+  core::Quota::Place place;
+  if (relay != nullptr) {
+    KADENZA_CO_TRY(place, environment.visitors.begin_relay(request.source()));
+  }
   auto accept =
       relay != nullptr
           ? relay->accept_invitation(code, name, password, user_agent(request), request.receipt)

@@ -10,6 +10,8 @@
 namespace kadenza::views {
 namespace {
 
+constexpr std::size_t kRelaysMax = 16;
+constexpr std::size_t kRelaysPerSourceMax = 8;
 constexpr std::size_t kShareRequestsMax = 512;
 /// Unread responses are counted in units. The largest count as fewer than one source may hold, so that they
 /// can be served at all.
@@ -29,6 +31,7 @@ std::unexpected<core::Error> over_visitor_quota() {
 Visitors::Visitors(const HttpLimits& limits, Budgets& budgets)
     : budgets_(budgets),
       large_bodies_(limits.anonymous_large_bodies),
+      relays_(kRelaysMax, kRelaysPerSourceMax),
       requests_(kShareRequestsMax, limits.share_requests_per_address),
       memory_(kMemoryUnits) {}
 
@@ -49,6 +52,11 @@ std::optional<Visitors::LargeBody> Visitors::try_large_body(const std::string& s
   auto permit = budgets_.large_json_bodies.try_acquire();
   if (!permit) return std::nullopt;
   return LargeBody{std::move(place), std::move(*permit)};
+}
+
+core::Result<core::Quota::Place> Visitors::begin_relay(const std::string& source) {
+  if (auto place = relays_.take(source)) return place;
+  return over_visitor_quota();
 }
 
 core::Result<core::Quota::Place> Visitors::begin_request(const std::string& source) {

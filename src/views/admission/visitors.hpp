@@ -33,6 +33,9 @@ class Visitors {
   /// The same without waiting.
   std::optional<LargeBody> try_large_body(const std::string& source);
 
+  /// To be held while another member checks an invitation or sign-in code.
+  core::Result<core::Quota::Place> begin_relay(const std::string& source);
+
   /// To be taken before a share link is opened, and passed to hold().
   core::Result<core::Quota::Place> begin_request(const std::string& source);
   /// To be held while a list is built or a cover is loaded.
@@ -43,6 +46,7 @@ class Visitors {
  private:
   Budgets& budgets_;
   core::Quota large_bodies_;
+  core::Quota relays_;
   core::Quota requests_;
   core::Quota memory_;
   core::Semaphore work_{1};

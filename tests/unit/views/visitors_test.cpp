@@ -86,6 +86,16 @@ TEST(VisitorMemory, UnreadResponsesOfOneSourceLeaveRoomForAnother) {
   EXPECT_TRUE(respond("flooder"));
 }
 
+TEST(VisitorCodes, OfOneSourceLeaveRelaysToAnother) {
+  const HttpLimits limits;
+  Budgets budgets(limits);
+  Visitors visitors(limits, budgets);
+  std::list<core::Quota::Place> waiting;
+  while (const auto place = visitors.begin_relay("flooder")) waiting.push_back(*place);
+  EXPECT_EQ(waiting.size(), 8U);
+  EXPECT_TRUE(visitors.begin_relay("other"));
+}
+
 using LargeAnonymousBodies = ServerFixture;
 
 TEST_F(LargeAnonymousBodies, ThatStallLeaveRoomForAnotherAddress) {
