@@ -647,6 +647,42 @@ paths:
         - { name: image, in: query, description: "The audio is a part of this image, not of the body.", schema: { type: string } }
         - { name: start, in: query, description: In CUE frames of 1/75 s., schema: { type: integer, minimum: 0 } }
         - { name: end, in: query, description: In CUE frames; 0 = the end of the image., schema: { type: integer, minimum: 0 } }
+        - { name: match, in: query, description: "From the plan. Default: equal names are one song, whatever their lengths.", schema: { type: string, enum: [recording, exact] } }
+        - { name: previous, in: query, description: "The `source` of an earlier upload; see folder-uploads.md.", schema: { type: array, maxItems: 64, items: { type: string } } }
+        - { name: upgrade, in: query, description: A lossless file replaces its lossy song if the caller may edit it., schema: { type: string, enum: ["0", "1"] } }
+      requestBody:
+        content: { application/octet-stream: { schema: { type: string, contentEncoding: binary } } }
+      responses:
+        "200": { description: The song existed., content: { application/json: { schema: { $ref: "#/components/schemas/Uploaded" } } } }
+        "201": { description: Stored., content: { application/json: { schema: { $ref: "#/components/schemas/Uploaded" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    put:
+      summary: As POST, with a picture of the album artist
+      parameters:
+        - { name: title, in: query, schema: { type: string } }
+        - { name: artist, in: query, schema: { type: string } }
+        - { name: album, in: query, schema: { type: string } }
+        - { name: album_artist, in: query, schema: { type: string } }
+        - { name: track, in: query, schema: { type: integer, minimum: 0, maximum: 65535 } }
+        - { name: disc, in: query, schema: { type: integer, minimum: 0, maximum: 65535 } }
+        - { name: year, in: query, schema: { type: integer, minimum: 0, maximum: 65535 } }
+        - { name: genre, in: query, schema: { type: array, items: { type: string } } }
+        - { name: path, in: query, schema: { type: string } }
+        - { name: guess, in: query, schema: { type: string, enum: ["0", "1"] } }
+        - { name: tag, in: query, schema: { type: array, items: { type: string } } }
+        - { name: encoding, in: query, schema: { type: string } }
+        - { name: update, in: query, schema: { type: string, enum: ["0", "1"] } }
+        - { name: restore, in: query, schema: { type: string, enum: ["0", "1"] } }
+        - { name: cover_bytes, in: query, schema: { type: integer, minimum: 0, maximum: 67108864 } }
+        - { name: lyrics_bytes, in: query, schema: { type: integer, minimum: 0, maximum: 262144 } }
+        - { name: clear, in: query, schema: { type: array, items: { type: string, enum: [cover, lyrics] } } }
+        - { name: image, in: query, schema: { type: string } }
+        - { name: start, in: query, schema: { type: integer, minimum: 0 } }
+        - { name: end, in: query, schema: { type: integer, minimum: 0 } }
+        - { name: match, in: query, schema: { type: string, enum: [recording, exact] } }
+        - { name: previous, in: query, schema: { type: array, maxItems: 64, items: { type: string } } }
+        - { name: upgrade, in: query, schema: { type: string, enum: ["0", "1"] } }
+        - { name: artist_picture_bytes, in: query, description: A picture of this length lies between the cover and the lyrics., schema: { type: integer, minimum: 0, maximum: 67108864 } }
       requestBody:
         content: { application/octet-stream: { schema: { type: string, contentEncoding: binary } } }
       responses:
@@ -704,6 +740,7 @@ paths:
         - { name: name, in: query, description: "Default: the #PLAYLIST line of the file.", schema: { type: string } }
         - { name: visibility, in: query, description: "Default: private.", schema: { $ref: "#/components/schemas/Visibility" } }
         - { name: encoding, in: query, description: "Of a file that is not Unicode. Default: detect.", schema: { type: string } }
+        - { name: source, in: query, description: "The path of the file. If PUT has imported it under this name, that playlist is refilled.", schema: { type: string } }
       requestBody:
         required: true
         content:
@@ -711,6 +748,19 @@ paths:
             schema: { type: string, contentEncoding: binary }
       responses:
         "201": { description: "The playlist, and the lines that match no song.", content: { "application/json": { schema: { type: object, required: [playlist, matched, encoding, unmatched], properties: { playlist: { $ref: "#/components/schemas/PlaylistInfo" }, matched: { type: integer, minimum: 0 }, encoding: { type: string }, unmatched: { type: array, items: { type: object, required: [line, text], properties: { line: { type: integer, minimum: 0 }, text: { type: string } } } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    put:
+      summary: Import an M3U file as a private playlist, or update the one imported from it
+      parameters:
+        - { name: encoding, in: query, description: "Of a file that is not Unicode. Default: detect.", schema: { type: string } }
+        - { name: source, in: query, required: true, description: "The path of the file, which also names the playlist.", schema: { type: string } }
+      requestBody:
+        required: true
+        content:
+          audio/x-mpegurl:
+            schema: { type: string, contentEncoding: binary }
+      responses:
+        "200": { description: "The playlist, and the lines that match no song.", content: { "application/json": { schema: { type: object, required: [playlist, matched, encoding, unmatched], properties: { playlist: { $ref: "#/components/schemas/PlaylistInfo" }, matched: { type: integer, minimum: 0 }, change: { type: string, enum: [created, updated, unchanged] }, encoding: { type: string }, unmatched: { type: array, items: { type: object, required: [line, text], properties: { line: { type: integer, minimum: 0 }, text: { type: string } } } } } } } } }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/playlists/{id}:
     get:
@@ -1511,11 +1561,12 @@ components:
         added: { type: boolean, description: "false: it was there already." }
         same_audio: { type: boolean, description: "false: it was there with other audio, which stays." }
         searchable: { type: boolean, description: "false: search will find it only later." }
-        differences: { type: array, items: { type: string }, description: "The fields in which a file with the same audio differs from the song." }
+        differences: { type: array, items: { type: string }, description: "The fields in which a file with the same audio has changed; `audio` if an update would replace lossy audio." }
         updated: { type: boolean, description: "true: the song was updated, restored or replaced." }
         removed: { type: boolean, description: "true: the song was removed and stays so." }
         warnings: { type: array, items: { type: string }, description: "About the file, such as a cover that was left out." }
         warning_messages: { type: array, items: { $ref: "#/components/schemas/Message" }, description: The same with message ids. }
+        source: { type: string, description: "What the node read of the file, for the parameter `previous` of a later upload." }
         guessed: { type: boolean, description: "true: its title or artist was taken from `path`." }
     Found:
       type: object
@@ -1721,7 +1772,7 @@ components:
       type: object
       required: [files]
       properties:
-        files: { type: array, maxItems: 8000, items: { type: object, required: [path, size], properties: { path: { type: string }, size: { type: integer }, facts: { type: object } } } }
+        files: { type: array, maxItems: 8000, items: { type: object, required: [path, size], properties: { path: { type: string }, size: { type: integer }, facts: { type: object }, song: { $ref: "#/components/schemas/Id", description: The song that this path became earlier. } } } }
         title: { type: string }
         artist: { type: string }
         album: { type: string }
@@ -1730,6 +1781,7 @@ components:
         skip: { type: integer, description: Leading path components that guessing ignores. }
         partial: { type: boolean, description: Only some audio files of the folder are listed. }
         full: { type: boolean, description: Answer with all tags of each song. }
+        predict: { type: boolean, description: Answer with the stored song that each one probably is. }
         earlier_albums: { type: array, items: { type: object }, description: "`albums` of earlier plans." }
     PlanError:
       type: object
@@ -1753,6 +1805,12 @@ components:
         guessed: { type: boolean }
         cut: { type: boolean, description: A track of a CUE image. }
         cover: { type: integer, description: Index of a picture. }
+        artist_picture: { type: integer, description: Index of a picture of the album artist. }
+        match: { type: string, enum: [recording, exact], description: For the parameter of that name. }
+        duration_ms: { type: integer, description: "As its header states; 0 = unknown." }
+        lossless: { type: boolean }
+        source: { type: string, description: "The id of its names and its tags, encoded like the `source` of an upload." }
+        stored: { type: object, required: [id, lossless], properties: { id: { $ref: "#/components/schemas/Id" }, lossless: { type: boolean } } }
         lyrics: { type: string }
         after: { type: integer, description: Index of the song that must be stored first. }
         warnings: { type: array, items: { type: string } }

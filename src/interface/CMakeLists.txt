@@ -13,7 +13,7 @@ kadenza_library(kadenza_interface
           upload/batch.cpp upload/change_tracker.cpp upload/folder_scan.cpp upload/report.cpp
           health_command.cpp stopped_node.cpp
           domain_command.cpp link_scope.cpp
-          upload/dry_run.cpp upload/folder_groups.cpp upload/planner.cpp upload/retry.cpp upload/sender.cpp upload/upload_cache.cpp
+          upload/dry_run.cpp upload/file_memory.cpp upload/playlists.cpp upload/folder_groups.cpp upload/planner.cpp upload/retry.cpp upload/sender.cpp upload/upload_cache.cpp
           upload/upload_command.cpp upload/upload_options.cpp upload/watch.cpp
           edit/edit_commands.cpp edit/tag_options.cpp export/sidecars.cpp
   LINK kadenza_middleware kadenza_core_ingest_library kadenza_core Boost::json CLI11::CLI11 fmt::fmt tomlplusplus::tomlplusplus

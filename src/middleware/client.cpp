@@ -80,7 +80,7 @@ bool adds_to(const UploadDetails& details, const std::string& cover_hash, const 
     const bool kept = !details.update && std::ranges::find(corrected, field) != corrected.end();
     return !hash.empty() && !kept && hash != text(song.json, field + "_hash");
   };
-  return (details.update && !details.query.empty()) || differs("cover", cover_hash) ||
+  return (details.update && (!details.query.empty() || !corrected.empty())) || differs("cover", cover_hash) ||
          differs("lyrics", details.lyrics.empty() ? "" : core::sha256(details.lyrics).text());
 }
 
@@ -159,7 +159,7 @@ core::Task<core::Result<std::optional<SongInfo>>> Client::find_uploaded(FileBody
 }
 
 core::Task<core::Result<UploadAnswer>> Client::upload(FileBody& file, UploadDetails details) {
-  if (file.size() >= kAskedBytesMin && details.replace.empty()) {
+  if (file.size() >= kAskedBytesMin && details.replace.empty() && !details.always_send) {
     // What goes wrong here goes wrong with the upload, too.
     auto found = co_await find_uploaded(file, names_query(details));
     std::string cover_hash;
@@ -184,10 +184,13 @@ core::Task<core::Result<UploadAnswer>> Client::send_song(RequestBody* audio, con
   const auto count = [](std::uint64_t bytes) { return bytes > 0 ? std::to_string(bytes) : std::string(); };
   const std::string planned =
       query_of({{"cover_bytes", count(details.cover != nullptr ? details.cover->size() : 0)},
+                {"artist_picture_bytes",
+                 count(details.artist_picture != nullptr ? details.artist_picture->size() : 0)},
                 {"lyrics_bytes", count(details.lyrics.size())},
                 {"image", image}},
                '&') +
-      (details.query.empty() ? "" : "&" + details.query);
+      (details.query.empty() ? "" : "&" + details.query) +
+      (details.identity.empty() ? "" : "&" + details.identity);
   std::string query = names_query(details) + planned +
                       query_of({{"path", details.path},
                                 {"guess", details.guess ? "1" : ""},
@@ -198,9 +201,9 @@ core::Task<core::Result<UploadAnswer>> Client::send_song(RequestBody* audio, con
   if (!query.empty()) query.front() = '?';
   const std::string target = (planned.empty() ? "/api/v1/songs" : "/api/v1/uploads/songs") + query;
   TextBody lyrics(details.lyrics);
-  JoinedBody body({details.cover, &lyrics, audio});
+  JoinedBody body({details.cover, details.artist_picture, &lyrics, audio});
   KADENZA_CO_TRY_VOID(body.rewind());
-  Request request(http::verb::post, target);
+  Request request(details.artist_picture != nullptr ? http::verb::put : http::verb::post, target);
   request.head.set(http::field::content_type, "application/octet-stream");
   request.body = &body;
   if (audio == nullptr) request.timeouts = Timeouts{.answer = kCutTimeout};

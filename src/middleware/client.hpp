@@ -140,6 +140,9 @@ struct UploadDetails {
   std::string query{};
   FileBody* cover = nullptr;  ///< must outlive the call
   std::string lyrics{};
+  FileBody* artist_picture = nullptr;  ///< likewise
+  std::string identity{};              ///< parameters that tell the node which song the file is
+  bool always_send = false;            ///< even if the node has this very file
 };
 
 struct UploadAnswer {
@@ -153,6 +156,7 @@ struct UploadAnswer {
   bool removed = false;                    ///< the song exists, but was removed
   std::vector<std::string> differences{};  ///< fields in which the file differs from the stored song
   std::vector<core::Message> warnings{};
+  std::string source{};  ///< what the node read of the file; empty if it was not sent
 };
 
 /// A body that is in memory.

@@ -233,6 +233,7 @@ core::Result<UploadAnswer> read_upload(const json::object& object) {
   answer.guessed = flag(object, "guessed", false);
   answer.updated = flag(object, "updated", false);
   answer.removed = is_removed(answer.song);
+  answer.source = text(object, "source");
   answer.differences = texts(object, "differences");
   answer.warnings = messages(object, "warning_messages");
   return answer;

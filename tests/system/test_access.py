@@ -225,6 +225,7 @@ ROUTES = {
     "POST /uploads/plan": (uploaders(200), lambda w, u: call(json={"files": [{"path": "cover.jpg", "size": 9}]})),
     "POST /uploads/check": (uploaders(200), lambda w, u: call(json={"songs": [w.song["id"]]})),
     "POST /uploads/songs": (uploaders(201), lambda w, u: call(data=w.new_tune())),
+    "PUT /uploads/songs": (uploaders(201), lambda w, u: call(data=w.new_tune())),
     "POST /uploads/images": (uploaders(201), lambda w, u: call(data=w.new_tune())),
     "DELETE /uploads/images/{id}": (uploaders(204), lambda w, u: call(w.new_image())),
     "PATCH /songs/{id}": (uploaders(200), lambda w, u: call(w.song["id"], json={"year": 1999})),
@@ -245,6 +246,8 @@ ROUTES = {
     "GET /playlists": (users(200), plain),
     "POST /playlists": (users(201), lambda w, u: call(json={"name": "New"})),
     "POST /playlists/import": (users(201), lambda w, u: call(data=b"a.mp3", params={"name": "Imported"})),
+    "PUT /playlists/import": (
+        users(200), lambda w, u: call(data=f"/songs/{w.song['id']}".encode(), params={"source": "/Road.m3u"})),
     "GET /playlists/{id}": (listener_only(200), lambda w, u: call(w.playlist)),
     "GET /playlists/{id}/m3u": (listener_only(200), lambda w, u: call(w.playlist)),
     "PATCH /playlists/{id}": (listener_only(200), lambda w, u: call(w.playlist, json={"add": [w.song["id"]]})),

@@ -7,12 +7,14 @@
 #include <fmt/format.h>
 
 #include "core/identity.hpp"
+#include "core/ingest/encoding.hpp"
 #include "interface/client_command.hpp"
 #include "interface/command_line.hpp"
 #include "interface/i18n.hpp"
 #include "interface/listening/commands.hpp"
 #include "interface/listening/requests.hpp"
 #include "interface/table.hpp"
+#include "interface/upload/playlists.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -83,8 +85,9 @@ class PlaylistCommand {
 
   core::Task<core::Result<void>> import_files(middleware::Client& client) {
     boost::json::array reports;
+    FileMemory memory;
     for (const auto& file : options_.files) {
-      auto answer = co_await post_file(client, import_target(file), file);
+      auto answer = co_await import_file(client, memory, file);
       if (!answer && exit_code(answer.error().code) != ExitCode::kFailed && reports.empty())
         co_return std::unexpected(std::move(answer).error());
       reports.push_back(report(file, answer));
@@ -131,6 +134,14 @@ class PlaylistCommand {
                         tr("No playlist has this name or id. See: kadenza playlist list"));
     return core::fail(core::Errc::kConflict,
                       tr("Several playlists have this name. Use an id from: kadenza playlist list"));
+  }
+
+  core::Task<core::Result<boost::json::value>> import_file(middleware::Client& client, FileMemory& memory,
+                                                           std::string file) const {
+    KADENZA_CO_TRY(auto text, co_await resolved_playlist(client, memory, file));
+    middleware::TextBody body(std::move(text));
+    const auto source = middleware::percent_encoded(core::ingest::utf8_name(memory.key(file), ""));
+    co_return co_await post_body(client, import_target(file) + "&source=" + source, body);
   }
 
   std::string import_target(const std::filesystem::path& file) const {
@@ -193,7 +204,8 @@ void add_playlist_command(CommandLine& line) {
 
   auto* read = add("import", tr("Create playlists from M3U or M3U8 files"), &PlaylistCommand::import_files);
   read->footer(
-      tr("Songs are found by their names, so upload them first. Lines that match no song are listed."));
+      tr("Songs are found by their paths, or else by their names, so upload them first. Lines that match no "
+         "song are listed."));
   read->add_option("FILE", options->files, tr("M3U or M3U8 files"))->required();
   read->add_option("--name", options->name, tr("Name of the playlist, instead of the file's"))
       ->type_name(tr("TEXT"));

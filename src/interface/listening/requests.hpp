@@ -20,6 +20,8 @@ namespace kadenza::interface {
 core::Task<core::Result<std::string>> fetch_text(middleware::Client& client, std::string target);
 core::Task<core::Result<boost::json::value>> post_file(middleware::Client& client, std::string target,
                                                        std::filesystem::path file);
+core::Task<core::Result<boost::json::value>> post_body(middleware::Client& client, std::string target,
+                                                       middleware::RequestBody& body);
 core::Result<boost::json::value> parse_response_json(std::string_view text);
 
 /// Empty or 0 if the member is missing or has another type.

@@ -3,7 +3,9 @@
 
 #include <algorithm>
 #include <deque>
+#include <functional>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -19,6 +21,7 @@
 #include "core/ingest/name_rules.hpp"
 #include "core/ingest/text.hpp"
 #include "interface/i18n.hpp"
+#include "interface/upload/file_memory.hpp"
 #include "interface/upload/sender.hpp"
 #include "interface/upload/upload_cache.hpp"
 #include "middleware/json_answers.hpp"
@@ -64,6 +67,7 @@ class UploadRun {
   UploadRun& operator=(const UploadRun&) = delete;
   /// Also after Ctrl-C.
   ~UploadRun() {
+    memory_.save();
     if (cache_) cache_->save(!complete_ || batch_.options.watch || batch_.options.update);
   }
 
@@ -75,6 +79,8 @@ class UploadRun {
       co_await run_all(std::move(tasks));
       tasks = std::vector<core::Task<void>>();
     }
+    if (std::ranges::any_of(pending_, std::identity())) memory_.find_vanished(batch_.options.paths);
+    if (batch_.options.update && !batch_.options.dry_run) co_await claim_songs();
     tasks.push_back(plan_groups());
     for (unsigned i = 0; i < batch_.options.jobs; ++i) tasks.push_back(send_jobs());
     co_await run_all(std::move(tasks));
@@ -91,6 +97,9 @@ class UploadRun {
   std::size_t index_of(const UploadFile* file) const {
     return static_cast<std::size_t>(file - batch_.files.data());
   }
+
+  /// An older node plans a text file as a song.
+  bool is_audio(const UploadFile* file) const { return index_of(file) < batch_.files.size(); }
 
   void read_cache() {
     cache_.emplace(batch_.options);
@@ -152,13 +161,41 @@ class UploadRun {
         batch_.report.add(file.path, answer);
       }
       for (const auto& entry : known) cache_->add(entry.key, entry.song);
+      if (memory_.find(file.path) == nullptr) {
+        core::ingest::KnownFile cached;
+        cached.stamp = file.stamp;
+        for (const auto& entry : known) cached.songs.emplace_back().song = entry.song;
+        memory_.remember(file.path, std::move(cached));
+      }
       progress_.skipped(file.stamp.size);
       finish(file, nullptr);
     }
   }
 
-  core::Task<void> plan_groups() {
+  /// An update must not give a best-of the song of an album whose folder comes later and is not remembered.
+  core::Task<void> claim_songs() {
     UploadPlanner planner(batch_.client, batch_.options);
+    const auto is_new = [this](const UploadFile* file) {
+      return pending_[index_of(file)] && memory_.find(file->path) == nullptr;
+    };
+    for (const FolderGroup& group : groups_) {
+      if (&group == groups_.data() || std::ranges::none_of(group.audio, is_new)) continue;
+      const auto attempt = [&] { return planner.plan(group); };
+      const auto plan = co_await retry_.run(attempt);
+      if (plan) claim(*plan);
+      if (!plan && stops_batch(plan.error().code)) co_return stop(plan.error());
+    }
+  }
+
+  void claim(const GroupPlan& plan) {
+    for (const PlannedUpload& song : plan.songs) {
+      if (song.source && !song.cut && memory_.find(song.file->path) == nullptr)
+        memory_.claim(song.file->path, *song.source, song.duration);
+    }
+  }
+
+  core::Task<void> plan_groups() {
+    UploadPlanner planner(batch_.client, batch_.options, batch_.options.dry_run, &memory_);
     const auto is_pending = [this](const UploadFile* file) { return pending_[index_of(file)]; };
     for (const FolderGroup& group : groups_) {
       if (std::ranges::none_of(group.audio, is_pending)) continue;
@@ -191,6 +228,7 @@ class UploadRun {
     for (const UploadFile* sidecar : plan.used_sidecars) mark_used(sidecar);
     for (const auto& [file, warning] : plan.warnings) batch_.report.warn(file->path, warning);
     if (batch_.report.dry_run) return preview(plan);
+    if (batch_.options.update) claim(plan);
     std::vector<Job> jobs;
     std::vector<std::size_t> job_of_song;
     std::optional<std::size_t> job_of_images;
@@ -199,7 +237,7 @@ class UploadRun {
       const std::size_t job = song.cut ? *job_of_images : song.after ? job_of_song[*song.after] : jobs.size();
       if (job == jobs.size()) jobs.emplace_back();
       job_of_song.push_back(job);
-      if (pending_[index_of(song.file)]) jobs[job].push_back(std::move(song));
+      if (is_audio(song.file) && pending_[index_of(song.file)]) jobs[job].push_back(std::move(song));
     }
     for (Job& job : jobs) {
       if (!job.empty()) jobs_.push_back(std::move(job));
@@ -212,17 +250,78 @@ class UploadRun {
       return stop({core::Errc::kInvalidArgument, tr("The node is too old for --dry-run. Upgrade it first.")});
     for (const PlannedUpload& song : plan.songs) {
       const std::string& path = song.file->path;
-      const PlannedUpload* const twin = song.after ? &plan.songs[*song.after] : nullptr;
+      if (!is_audio(song.file)) continue;
       for (const core::Message& warning : song.warnings) report.warn(path, warning);
       if (const auto& error = song.error ? song.error : song.expected_error) {
         report.add(path, std::unexpected(*error));
-      } else if (twin != nullptr && twin->disc == song.disc && twin->track == song.track) {
-        report.warn(path, trf("it has the names and number of {}, so it will be skipped", twin->file->path));
-      } else {
-        report.dry_run->add(song);
+      } else if (song.stored_lossless || seems_moved(song)) {
+        report.dry_run->add_stored(song, batch_.options.update);
+      } else if (const std::string* twin = report.dry_run->add(song)) {
+        report.warn(path, trf("it has the names and number of {}, so it will be skipped", *twin));
       }
       if (pending_[index_of(song.file)]) finish(*song.file, nullptr);
     }
+  }
+
+  /// Only the audio can prove it, which a dry run does not read.
+  bool seems_moved(const PlannedUpload& song) {
+    if (!song.source || song.duration.count() == 0 || memory_.find(song.file->path) != nullptr) return false;
+    const auto previous = memory_.previous(song.file->path, 0, song.source->tags, song.duration, false);
+    return std::ranges::any_of(previous, [&](const core::PreviousFile& file) {
+      const core::TagPrint& tags = file.identity.tags;
+      return tags.has("track", song.track > 0 ? std::to_string(song.track) : "") &&
+             (tags.has("title", song.title) || tags.has("artist", song.artist));
+    });
+  }
+
+  /// The parameters that tell the node which song the file is.
+  std::string identity_of(const PlannedUpload& song, std::size_t index) {
+    constexpr std::size_t kIdentityBytesMax = 4096;
+    if (!song.source) return {};
+    std::string query = "match=" + middleware::percent_encoded(song.match);
+    if (song.lossless && added_lossy_.contains(song.source->song)) query += "&upgrade=1";
+    for (const auto& file :
+         memory_.previous(song.file->path, index, song.source->tags, song.duration, batch_.options.update)) {
+      const auto parameter = "&previous=" + core::ingest::encode_previous_file(file);
+      if (query.size() + parameter.size() <= kIdentityBytesMax) query += parameter;
+    }
+    return query;
+  }
+
+  /// Whether the node may make more of the file than of the same file before.
+  bool must_send(const PlannedUpload& song) {
+    if (memory_.find(song.file->path) == nullptr)
+      return song.match == "exact" || song.artist_picture != nullptr;
+    if (song.artist_picture == nullptr) return false;
+    const auto* picture = memory_.find(song.artist_picture->path);
+    return picture == nullptr || picture->stamp != song.artist_picture->stamp || batch_.options.update;
+  }
+
+  /// Songs with equal names are sent in the order of their plans, also from different folders.
+  core::Task<core::Result<middleware::UploadAnswer>> send_song(FileSender& sender, const PlannedUpload& song,
+                                                               std::size_t index) {
+    const auto names = song.source ? std::optional(song.source->song) : std::nullopt;
+    while (names && !sending_.insert(*names).second) co_await wait_for_change();
+    auto answer = co_await sender.send(song, identity_of(song, index), must_send(song));
+    if (!names) co_return answer;
+    if (answer && answer->added && !song.lossless) added_lossy_.insert(*names);
+    sending_.erase(*names);
+    changed_.cancel();
+    co_return answer;
+  }
+
+  /// A file that was not sent is the song's own.
+  core::FileIdentity identity_from(const middleware::UploadAnswer& answer, const PlannedUpload& song) {
+    if (auto source = core::ingest::decode_previous_file(answer.source)) return std::move(source->identity);
+    core::FileIdentity identity;
+    identity.song = core::SongId::parse(answer.song.id).value_or(core::SongId{});
+    if (!answer.sent) identity.file = core::Digest::parse(answer.song.audio_hash).value_or(core::Digest{});
+    const auto* known = memory_.find(song.file->path);
+    if (known != nullptr && known->songs.size() == 1 && known->songs[0].song == identity.song &&
+        known->songs[0].file == identity.file)
+      return known->songs[0];
+    if (song.source) identity.tags = song.source->tags;
+    return identity;
   }
 
   core::Task<void> send_jobs() {
@@ -253,8 +352,9 @@ class UploadRun {
     FileSender sender(batch_, progress_, retry_);
     std::optional<core::Error> refusal;
     std::vector<core::SongId> stored;
+    core::ingest::KnownFile known{.stamp = file.stamp, .songs = {}, .duration = songs.front().duration};
     for (const PlannedUpload& song : songs) {
-      const auto answer = co_await sender.send(song);
+      const auto answer = co_await send_song(sender, song, static_cast<std::size_t>(&song - songs.data()));
       // Planning has shown that this user may upload, so kForbidden is about another user's song.
       const bool is_foreign = !answer && answer.error().code == core::Errc::kForbidden &&
                               (batch_.options.update || batch_.options.restore);
@@ -265,9 +365,13 @@ class UploadRun {
       }
       batch_.report.add(file.path, answer);
       if (!answer) refusal = answer.error();
+      if (answer) known.songs.push_back(identity_from(*answer, song));
+      if (answer && song.artist_picture != nullptr)
+        memory_.remember(song.artist_picture->path, {.stamp = song.artist_picture->stamp, .songs = {}});
       if (answer && is_settled(*answer))
         stored.push_back(core::SongId::parse(answer->song.id).value_or(core::SongId{}));
     }
+    if (known.songs.size() == songs.size()) memory_.remember(file.path, std::move(known));
     if (cache_ && stored.size() == songs.size()) {
       for (const core::SongId& id : stored) cache_->add(keys_[index_of(&file)], id);
     }
@@ -312,10 +416,12 @@ class UploadRun {
   std::vector<bool> pending_, used_;  ///< by file; by sidecar
   const std::vector<FolderGroup> groups_;
   std::optional<UploadCache> cache_;
+  FileMemory memory_;
+  std::set<core::SongId> sending_, added_lossy_;  ///< by the ids of their names
   std::vector<UploadCache::Key> keys_, sidecar_keys_;
   std::size_t next_checked_ = 0;
   std::deque<Job> jobs_;
-  asio::steady_timer changed_;  ///< never expires; cancelled to wake whoever waits for `jobs_`
+  asio::steady_timer changed_;  ///< never expires; cancelled to wake whoever waits for `jobs_` or `sending_`
   bool planned_ = false, complete_ = false;
 };
 

@@ -57,6 +57,7 @@ Exclusions ChangeTracker::unreported(Exclusions excluded) {
   std::erase_if(excluded.refused, [&](const auto& item) { return known(item.first); });
   std::erase_if(excluded.hidden_folders, known);
   std::erase_if(excluded.hidden_files, known);
+  std::erase_if(excluded.ignored, known);
   if (!std::exchange(first_scan_, false)) excluded.other_files.clear();
   return excluded;
 }

@@ -7,13 +7,45 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "core/amendments.hpp"
+#include "core/file_identity.hpp"
 #include "core/identity.hpp"
 #include "interface/i18n.hpp"
 #include "interface/upload/planner.hpp"
 
 namespace kadenza::interface {
 
-void DryRun::add(const PlannedUpload& song) {
+void DryRun::count_bytes(const UploadFile* file) {
+  if (file != nullptr && counted_.insert(file).second) bytes_ += file->stamp.size;
+}
+
+void DryRun::add_stored(const PlannedUpload& song, bool update) {
+  ++stored_;
+  if (update && song.lossless && song.stored_lossless == false) count_bytes(song.file);
+}
+
+const std::string* DryRun::add(const PlannedUpload& song) {
+  const core::Tags tags = core::with_values({}, song.tags);
+  for (auto [at, end] = recordings_.equal_range(tags.song_id()); at != end; ++at) {
+    Recording& earlier = at->second;
+    const core::Tags theirs = core::with_values({}, earlier.tags);
+    if (core::TrackPosition::of(tags).differs_from(core::TrackPosition::of(theirs)) ||
+        core::is_other_recording(tags, song.duration, theirs, earlier.duration))
+      continue;
+    if (!song.lossless || std::exchange(earlier.lossless, true)) return earlier.path;
+    count_bytes(song.file);  // it will replace the lossy one
+    return nullptr;
+  }
+  Recording recording{song.tags, song.duration, song.lossless, &song.file->path};
+  std::erase_if(recording.tags, [](const auto& tag) {
+    const auto& name = tag.first;
+    return name != "disc" && name != "track" && name != "year" && name != "album" &&
+           name != "album_version" && !name.starts_with("musicbrainz_re");
+  });
+  recordings_.emplace(tags.song_id(), std::move(recording));
+  for (const UploadFile* file : {song.file, song.cover, song.artist_picture}) count_bytes(file);
+  bytes_ += song.lyrics.size();
+
   const auto key = fmt::format("{}\n{}\n{}", core::normalise(song.album_artist), core::normalise(song.album),
                                song.album_qualifier);
   Album& album = albums_.try_emplace(key, Album{song.album_artist, song.album, 0, {}}).first->second;
@@ -25,6 +57,7 @@ void DryRun::add(const PlannedUpload& song) {
   const auto place = std::ranges::upper_bound(album.tracks, position(track), {}, position);
   album.tracks.insert(place, std::move(track));
   ++songs_;
+  return nullptr;
 }
 
 std::size_t DryRun::albums() const {
@@ -70,7 +103,8 @@ void DryRun::print_json_member(Console& console) const {
         {"artist", album.artist}, {"title", album.title}, {"year", album.year}, {"songs", std::move(songs)}};
     console.out << std::exchange(separator, ",") << boost::json::serialize(object);
   }
-  console.out << "],";
+  console.out << fmt::format(R"(],"songs_to_add":{},"songs_stored":{},"bytes_needed":{},)", songs_, stored_,
+                             bytes_);
 }
 
 }  // namespace kadenza::interface

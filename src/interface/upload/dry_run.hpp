@@ -1,27 +1,39 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
+#include "core/tag_fields.hpp"
 #include "interface/console.hpp"
 
 namespace kadenza::interface {
 
 struct PlannedUpload;
+struct UploadFile;
 
 /// The albums that an upload would give. Refers to the scan's files. One thread.
 class DryRun {
  public:
-  void add(const PlannedUpload& song);
+  /// Returns the path of an earlier file of this upload that is the same song; then this one adds nothing.
+  const std::string* add(const PlannedUpload& song);
+  /// A song that the library has.
+  void add_stored(const PlannedUpload& song, bool update);
 
+  std::size_t stored() const { return stored_; }
+  /// Of the audio and pictures that one replica would store.
+  std::uint64_t bytes() const { return bytes_; }
   std::size_t songs() const { return songs_; }
   std::size_t albums() const;
   void print_albums(Console& console) const;
-  /// `"albums":[...],`
+  /// `"albums":[...],` and the totals.
   void print_json_member(Console& console) const;
+
+  std::size_t playlists = 0;
 
  private:
   struct Track {
@@ -37,8 +49,20 @@ class DryRun {
     std::vector<Track> tracks;  ///< by disc and number
   };
 
+  struct Recording {
+    core::TagValues tags;  ///< those that tell recordings apart
+    std::chrono::milliseconds duration{0};
+    bool lossless = false;
+    const std::string* path = nullptr;
+  };
+
+  void count_bytes(const UploadFile* file);
+
   std::map<std::string, Album> albums_;
-  std::size_t songs_ = 0;
+  std::multimap<core::SongId, Recording> recordings_;  ///< by the id of their names
+  std::set<const UploadFile*> counted_;
+  std::size_t songs_ = 0, stored_ = 0;
+  std::uint64_t bytes_ = 0;
 };
 
 }  // namespace kadenza::interface

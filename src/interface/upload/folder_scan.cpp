@@ -3,11 +3,14 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <fstream>
+#include <iterator>
 
 #include <sys/stat.h>
 
 #include "core/ingest/file_roles.hpp"
 #include "core/ingest/name_rules.hpp"
+#include "core/ingest/playlist_files.hpp"
 #include "interface/i18n.hpp"
 
 namespace kadenza::interface {
@@ -16,6 +19,7 @@ namespace {
 namespace fs = std::filesystem;
 using core::ingest::file_kind;
 using core::ingest::FileKind;
+using core::ingest::IgnoreRules;
 using core::ingest::is_hidden_folder;
 using core::ingest::lower_extension;
 
@@ -28,6 +32,14 @@ FileStamp to_stamp(const struct stat& status) {
           nanoseconds(status.st_ctim)};
 }
 
+/// Without a slash at its end, so the root of the file system is empty.
+std::string absolute_path(const fs::path& path) {
+  std::error_code ignored;
+  std::string absolute = fs::absolute(path, ignored).lexically_normal();
+  if (absolute.ends_with('/')) absolute.pop_back();
+  return absolute;
+}
+
 }  // namespace
 
 std::optional<FileStamp> file_stamp(const std::string& path) {
@@ -36,7 +48,8 @@ std::optional<FileStamp> file_stamp(const std::string& path) {
   return to_stamp(status);
 }
 
-FolderScan::FolderScan(const std::vector<std::string>& paths) : roots_(paths.rbegin(), paths.rend()) {}
+FolderScan::FolderScan(const std::vector<std::string>& paths, std::vector<std::string> exclude)
+    : roots_(paths.rbegin(), paths.rend()), exclude_(std::move(exclude)) {}
 
 void FolderScan::step() {
   if (folders_.empty()) {
@@ -44,40 +57,105 @@ void FolderScan::step() {
     roots_.pop_back();
     return;
   }
-  const std::string folder = std::move(folders_.back());
+  auto [folder, rules] = std::move(folders_.back());
   folders_.pop_back();
   std::error_code error;
-  for (fs::directory_iterator entry(folder, error); !error && entry != fs::directory_iterator();
-       entry.increment(error)) {
-    visit(*entry);
+  if (read_ignore_files(folder, absolute_root_ + folder.substr(std::min(root_length_, folder.size())),
+                        rules)) {
+    for (fs::directory_iterator entry(folder, error); !error && entry != fs::directory_iterator();
+         entry.increment(error)) {
+      visit(*entry, rules);
+    }
   }
   if (error) unreadable(folder, error);
   if (folders_.empty())
     std::ranges::sort(files.begin() + root_first_file_, files.end(), {}, &UploadFile::path);
 }
 
-void FolderScan::start_root(const fs::path& root) {
-  std::error_code ignored;
-  if (!fs::is_directory(root, ignored)) {
-    root_length_ = root.native().size() - root.filename().native().size();
-    add_loose_file(root);
-    return;
+/// An ignore file that cannot be read may exclude anything.
+bool FolderScan::read_ignore_files(const std::string& folder, const std::string& absolute,
+                                   IgnoreRules& rules) {
+  for (const std::string_view name : core::ingest::kIgnoreFileNames) {
+    const std::string path = fs::path(folder) / name;
+    std::error_code error;
+    const auto type = fs::symlink_status(path, error).type();
+    if (error) continue;
+    // A folder of that name, as Windows users make, is an empty marker.
+    const auto size = type == fs::file_type::directory ? 0 : fs::file_size(path, error);
+    if (!error && size > core::ingest::kIgnoreFileBytesMax)
+      error = std::make_error_code(std::errc::file_too_large);
+    std::string text(error ? 0 : size, '\0');
+    if (!text.empty() && !std::ifstream(path, std::ios::binary).read(text.data(), std::ssize(text)))
+      error = std::make_error_code(std::errc::permission_denied);
+    if (error) {
+      unreadable(path, error);
+      return false;
+    }
+    rules = rules.with_file(absolute, text);
   }
-  root_length_ = (root / "").native().size();
-  root_first_file_ = std::ssize(files);
-  link_targets_.insert(fs::canonical(root, ignored).native());
-  folders_.push_back(root.native());
+  if (rules.ignores_everything()) excluded.ignored.insert(folder);
+  return !rules.ignores_everything();
 }
 
-void FolderScan::visit(const fs::directory_entry& entry) {
+std::optional<IgnoreRules> FolderScan::rules_above(const std::string& root) {
+  IgnoreRules rules;
+  for (std::size_t slash = 0; slash + 1 < absolute_root_.size();) {
+    const std::string folder = absolute_root_.substr(0, slash + 1);
+    slash = absolute_root_.find('/', slash + 1);
+    if (!read_ignore_files(folder, folder, rules)) return std::nullopt;
+    if (!rules.ignores(std::string_view(absolute_root_).substr(0, slash), true)) continue;
+    excluded.ignored.insert(root);
+    return std::nullopt;
+  }
+  return rules;
+}
+
+void FolderScan::start_root(const fs::path& root) {
+  std::error_code ignored;
+  const bool is_folder = fs::is_directory(root, ignored);
+  absolute_root_ = absolute_path(root) + "/";
+  root_exclusions_ = {};
+  bool is_excluded = false;
+  for (const std::string& pattern : exclude_) {
+    root_exclusions_ = root_exclusions_.with_exclusion(pattern);
+    // The shell completes a pattern to a path from the working directory.
+    const std::string path = absolute_path(pattern) + "/";
+    is_excluded = is_excluded || (pattern.contains('/') && path == absolute_root_);
+    if (pattern.contains('/') && path.size() > absolute_root_.size() && path.starts_with(absolute_root_)) {
+      root_exclusions_ = root_exclusions_.with_exclusion(
+          path.substr(absolute_root_.size() - 1, path.size() - absolute_root_.size()));
+    }
+  }
+  const auto name = (root.has_filename() ? root : root.parent_path()).filename();
+  if (is_excluded || root_exclusions_.ignores(name.native(), is_folder)) {
+    excluded.ignored.insert(root.native());
+  } else if (!is_folder) {
+    root_length_ = root.native().size() - root.filename().native().size();
+    add_loose_file(root);
+  } else if (auto rules = rules_above(root.native())) {
+    root_length_ = (root / "").native().size();
+    root_first_file_ = std::ssize(files);
+    link_targets_.insert(fs::canonical(root, ignored).native());
+    folders_.emplace_back(root.native(), std::move(*rules));
+  }
+}
+
+void FolderScan::visit(const fs::directory_entry& entry, const IgnoreRules& rules) {
   const std::string& path = entry.path().native();
   const std::string_view name = std::string_view(path).substr(path.rfind('/') + 1);
   std::error_code error;
-  if (entry.is_directory(error)) {
+  const bool is_folder = entry.is_directory(error);
+  const std::string below = path.substr(root_length_);
+  if (root_exclusions_.ignores(below, is_folder) || rules.ignores(absolute_root_ + below, is_folder)) {
+    if (is_folder || file_kind(name) == FileKind::kAudio || core::ingest::is_playlist_name(name))
+      excluded.ignored.insert(path);
+    return;
+  }
+  if (is_folder) {
     if (is_hidden_folder(name)) {
       excluded.hidden_folders.insert(path);
     } else if (!entry.is_symlink(error) || link_targets_.insert(fs::canonical(path, error).native()).second) {
-      folders_.push_back(path);
+      folders_.emplace_back(path, rules);
     }
     return;
   }
@@ -126,6 +204,9 @@ void FolderScan::add_sidecar(const std::string& path, bool loose) {
   struct stat status {};
   if (is_sidecar && ::stat(path.c_str(), &status) == 0 && S_ISREG(status.st_mode)) {
     sidecars.push_back({path, root_length_, to_stamp(status), loose});
+  } else if (!loose && core::ingest::is_playlist_name(path) && ::stat(path.c_str(), &status) == 0 &&
+             S_ISREG(status.st_mode)) {
+    playlists.push_back({path, root_length_, to_stamp(status), false});
   } else if (!loose) {
     ++excluded.other_files[lower_extension(fs::path(path).filename().native())];
   }

@@ -7,9 +7,11 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "core/error.hpp"
+#include "core/ingest/ignore_rules.hpp"
 #include "core/ingest/known_files.hpp"
 
 namespace kadenza::interface {
@@ -30,14 +32,16 @@ struct UploadFile {
 struct Exclusions {
   std::map<std::string, core::Error> refused;  ///< by path: unreadable, or in an unsupported format
   std::set<std::string> hidden_folders, hidden_files;
+  std::set<std::string> ignored;  ///< folders, audio files and playlists, by an ignore file or --exclude
   std::map<std::string, std::size_t> other_files;  ///< by extension
 };
 
 /// Finds the audio files below `paths`, following links. The name rules do not apply to `paths` themselves.
+/// Ignore files apply to folders, also those in the folders above.
 /// Blocking; one thread. Errors become exclusions.
 class FolderScan {
  public:
-  explicit FolderScan(const std::vector<std::string>& paths);
+  explicit FolderScan(const std::vector<std::string>& paths, std::vector<std::string> exclude = {});
 
   bool done() const { return roots_.empty() && folders_.empty(); }
   /// Reads at most one folder, so that the caller can be interrupted. Only until done().
@@ -45,17 +49,28 @@ class FolderScan {
 
   std::vector<UploadFile> files;     ///< in the order of `paths`, and sorted below each
   std::vector<UploadFile> sidecars;  ///< pictures, CUE sheets, lyrics and manifests
+  std::vector<UploadFile> playlists;
   Exclusions excluded;
 
  private:
   void start_root(const std::filesystem::path& root);
-  void visit(const std::filesystem::directory_entry& entry);
+  /// False if the folder is to be skipped.
+  bool read_ignore_files(const std::string& folder, const std::string& absolute,
+                         core::ingest::IgnoreRules& rules);
+  /// The rules of the folders above the root; none if they exclude it.
+  std::optional<core::ingest::IgnoreRules> rules_above(const std::string& root);
+  void visit(const std::filesystem::directory_entry& entry, const core::ingest::IgnoreRules& rules);
   void add_loose_file(const std::filesystem::path& file);
   void add_file(const std::string& path, bool loose = false);
   void add_sidecar(const std::string& path, bool loose);
   void unreadable(const std::string& path, const std::error_code& error);
 
-  std::vector<std::string> roots_, folders_;  ///< stacks
+  std::vector<std::string> roots_;  ///< a stack
+  std::vector<std::pair<std::string, core::ingest::IgnoreRules>>
+      folders_;  ///< likewise; rules by absolute path
+  const std::vector<std::string> exclude_;
+  core::ingest::IgnoreRules root_exclusions_;  ///< by path below the root
+  std::string absolute_root_;                  ///< ends with a slash
   std::set<std::string> link_targets_, loose_folders_;
   std::size_t root_length_ = 0;
   std::ptrdiff_t root_first_file_ = 0;

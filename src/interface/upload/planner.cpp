@@ -193,7 +193,15 @@ PlannedUpload read_planned_song(const boost::json::object& object, std::span<con
   PlannedUpload song;
   song.file = file_at(files, object.if_contains("file"));
   song.cover = file_at(files, object.if_contains("cover"));
+  song.artist_picture = file_at(files, object.if_contains("artist_picture"));
   song.query = text(object, "query");
+  song.match = text(object, "match");
+  if (auto source = core::ingest::decode_previous_file(text(object, "source")))
+    song.source = std::move(source->identity);
+  song.duration = std::chrono::milliseconds(whole_number(object, "duration_ms"));
+  song.lossless = middleware::flag(object, "lossless");
+  if (const auto* stored = object.if_contains("stored"); stored != nullptr && stored->is_object())
+    song.stored_lossless = middleware::flag(stored->get_object(), "lossless");
   song.lyrics = text(object, "lyrics");
   song.title = text(object, "title");
   song.artist = text(object, "artist");
@@ -263,12 +271,18 @@ core::Task<core::Result<boost::json::object>> UploadPlanner::request_plan(boost:
     KADENZA_CO_TRY(answer,
                    co_await client_.call_json(boost::beast::http::verb::post, target, std::move(request)));
   }
-  constexpr std::size_t kRememberedPerNameMax = 32;
+  constexpr std::size_t kRememberedPerNameMax = 1000;
   for (const auto& album : middleware::items(answer, "albums")) {
     if (albums_.count(name_of(album)) < kRememberedPerNameMax)
       albums_.emplace(name_of(album), boost::json::serialize(album));
   }
   co_return answer;
+}
+
+std::optional<core::SongId> UploadPlanner::known_song(const UploadFile& file) const {
+  const auto* known = memory_ != nullptr ? memory_->find(file.path) : nullptr;
+  if (known == nullptr || known->songs.empty()) return std::nullopt;
+  return known->songs.front().song;
 }
 
 core::Task<core::Result<GroupPlan>> UploadPlanner::plan(const FolderGroup& group) {
@@ -304,6 +318,7 @@ core::Task<core::Result<GroupPlan>> UploadPlanner::plan(const FolderGroup& group
     planned.push_back(file.file);
     listing.push_back(boost::json::object{
         {"path", file.path}, {"size", file.file->stamp.size}, {"facts", std::move(file.facts)}});
+    if (const auto song = known_song(*file.file)) listing.back().get_object()["song"] = song->text();
   }
   boost::json::object request{{"title", options_.title},
                               {"artist", options_.artist},
@@ -312,6 +327,7 @@ core::Task<core::Result<GroupPlan>> UploadPlanner::plan(const FolderGroup& group
                               {"guess", options_.guess},
                               {"skip", paths.skip()},
                               {"partial", group.audio.front()->loose},
+                              {"predict", options_.dry_run},
                               {"full", with_tags_}};
   request["files"] = std::move(listing);
   KADENZA_CO_TRY(const auto answer, co_await request_plan(std::move(request)));

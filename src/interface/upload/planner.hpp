@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -8,7 +9,9 @@
 #include <utility>
 #include <vector>
 
+#include "core/file_identity.hpp"
 #include "core/tag_fields.hpp"
+#include "interface/upload/file_memory.hpp"
 #include "interface/upload/folder_groups.hpp"
 #include "interface/upload/upload_options.hpp"
 #include "middleware/client.hpp"
@@ -19,7 +22,14 @@ namespace kadenza::interface {
 struct PlannedUpload {
   const UploadFile* file = nullptr;
   const UploadFile* cover = nullptr;
+  const UploadFile* artist_picture = nullptr;
   std::string query, lyrics;
+  std::string match;                         ///< empty from an older node, as are the next three
+  std::optional<core::FileIdentity> source;  ///< the id of its names, and its tags
+  std::chrono::milliseconds duration{0};
+  bool lossless = false;
+  /// For --dry-run: set if the library seems to have the song, to whether it has it in a lossless format.
+  std::optional<bool> stored_lossless;
   std::string title, artist, album, album_artist, album_qualifier;
   std::uint64_t disc = 0, track = 0, year = 0;
   core::TagValues tags;  ///< only if asked for
@@ -40,17 +50,20 @@ struct GroupPlan {
 /// names stay apart before either is stored. One thread, one call at a time; errors are the client's.
 class UploadPlanner {
  public:
-  UploadPlanner(middleware::Client& client, const UploadOptions& options, bool with_tags = false)
-      : client_(client), options_(options), with_tags_(with_tags) {}
+  UploadPlanner(middleware::Client& client, const UploadOptions& options, bool with_tags = false,
+                FileMemory* memory = nullptr)
+      : client_(client), options_(options), with_tags_(with_tags), memory_(memory) {}
 
   core::Task<core::Result<GroupPlan>> plan(const FolderGroup& group);
 
  private:
+  std::optional<core::SongId> known_song(const UploadFile& file) const;
   core::Task<core::Result<boost::json::object>> request_plan(boost::json::object request);
 
   middleware::Client& client_;
   const UploadOptions& options_;
   const bool with_tags_;
+  FileMemory* const memory_;
   bool node_plans_ = true;
   std::multimap<std::string, std::string> albums_;  ///< JSON by name
 };

@@ -2,11 +2,13 @@
 #include "interface/upload/report.hpp"
 
 #include <algorithm>
+#include <filesystem>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
 #include "interface/i18n.hpp"
+#include "middleware/json_answers.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -60,7 +62,10 @@ void UploadReport::add(const std::string& path, const core::Result<middleware::U
 void UploadReport::add_text(const std::string& path, Outcome outcome,
                             const middleware::UploadAnswer& answer) {
   if (!answer.searchable) ++unsearchable_;
-  if (outcome == kOtherAudio) {
+  if (outcome == kOtherAudio && std::ranges::count(answer.differences, "audio") > 0) {
+    ++upgradable_;
+    messages_.push_back(trf("skipped: {}: the song is stored in a lossy format", printable(path)));
+  } else if (outcome == kOtherAudio) {
     messages_.push_back(trf("skipped: {}: a different recording has this title", printable(path)));
   }
   if (outcome == kRemoved) messages_.push_back(trf("skipped: {}: the song was removed", printable(path)));
@@ -71,6 +76,19 @@ void UploadReport::add_text(const std::string& path, Outcome outcome,
   if (answer.guessed && outcome != kAlreadyThere) {
     messages_.push_back(trf("guessed: {}: “{}” by {}", printable(path), printable(answer.song.title),
                             printable(answer.song.artist)));
+  }
+}
+
+void UploadReport::add_playlist(const std::string& path, const json::object& answer) {
+  const auto* playlist = answer.if_contains("playlist");
+  if (json_) {
+    playlists_.emplace_back(answer).get_object()["path"] = valid_utf8(path);
+  } else if (middleware::text(answer, "change") != "unchanged" && playlist != nullptr &&
+             playlist->is_object()) {
+    messages_.push_back(trf("playlist: {}: imported as “{}”. Songs found: {}. Not found: {}.",
+                            printable(path), printable(middleware::text(playlist->get_object(), "name")),
+                            middleware::whole_number(answer, "matched"),
+                            middleware::items(answer, "unmatched").size()));
   }
 }
 
@@ -108,11 +126,13 @@ void UploadReport::exclude(Exclusions excluded) {
   for (const auto& [extension, count] : excluded.other_files) excluded_.other_files[extension] += count;
   excluded_.hidden_folders.merge(excluded.hidden_folders);
   excluded_.hidden_files.merge(excluded.hidden_files);
+  excluded_.ignored.merge(excluded.ignored);
 }
 
 bool UploadReport::empty() const {
-  return total_ == 0 && messages_.empty() && warnings_.empty() && excluded_.hidden_folders.empty() &&
-         excluded_.hidden_files.empty() && excluded_.other_files.empty();
+  return total_ == 0 && messages_.empty() && warnings_.empty() && playlists_.empty() &&
+         excluded_.ignored.empty() && excluded_.hidden_folders.empty() && excluded_.hidden_files.empty() &&
+         excluded_.other_files.empty();
 }
 
 ExitCode UploadReport::exit_code() const {
@@ -133,6 +153,8 @@ void UploadReport::print_advice() const {
   }
   if (differing_ > 0)
     console_.err << tr("To apply the changed tags, run the command again with --update.") << '\n';
+  if (upgradable_ > 0)
+    console_.err << tr("To replace the lossy audio, run the command again with --update.") << '\n';
   if (counts_[kRemoved] > 0)
     console_.err << tr("To bring removed songs back, run the command again with --restore.") << '\n';
 }
@@ -161,6 +183,11 @@ void UploadReport::print_text() const {
   if (dry_run) {
     console_.out << trf("Dry run, nothing was stored. Songs: {}. Albums: {}. Refused: {}.", dry_run->songs(),
                         dry_run->albums(), counts_[kRefused])
+                 << '\n';
+    console_.out.flush();
+    console_.err << trf("Disk space needed: {} for each replica. Songs already there: {}. Playlists: {}.",
+                        format_bytes(static_cast<double>(dry_run->bytes())), dry_run->stored(),
+                        dry_run->playlists)
                  << '\n';
   } else {
     print_counts();
@@ -200,6 +227,19 @@ void UploadReport::print_exclusions() const {
   if (folders > 0 || !excluded_.hidden_files.empty()) {
     console_.err << tr("To upload a hidden file or folder, pass its path as an argument.") << '\n';
   }
+  if (const std::size_t ignored = excluded_.ignored.size(); ignored > 0) {
+    std::map<std::string, std::size_t> names;
+    for (const std::string& path : excluded_.ignored) {
+      const std::filesystem::path whole(path);
+      ++names[(whole.has_filename() ? whole : whole.parent_path()).filename()];
+    }
+    console_.err << fmt::format(
+                        fmt::runtime(trn(
+                            "{} folder or file was skipped by an ignore file or --exclude: {}",
+                            "{} folders or files were skipped by an ignore file or --exclude: {}", ignored)),
+                        ignored, most_frequent(names, kFoldersShown))
+                 << '\n';
+  }
   std::size_t others = 0;
   for (const auto& [extension, count] : excluded_.other_files) others += count;
   if (others > 0) {
@@ -221,6 +261,8 @@ void UploadReport::print_json() const {
   totals["left_out"] = std::move(others);
   totals["hidden_folders"] = path_array(excluded_.hidden_folders);
   totals["hidden_files"] = path_array(excluded_.hidden_files);
+  totals["excluded"] = path_array(excluded_.ignored);
+  totals["playlists"] = playlists_;
   totals["bytes"] = bytes;
   totals["seconds"] = time.count();
   if (stopped) totals["stopped"] = error_json(*stopped);

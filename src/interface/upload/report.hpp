@@ -9,6 +9,7 @@
 #include <vector>
 
 #include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
 
 #include "core/error.hpp"
 #include "interface/console.hpp"
@@ -26,6 +27,8 @@ class UploadReport {
   UploadReport(Console& console, bool json) : console_(console), json_(json) {}
 
   void add(const std::string& path, const core::Result<middleware::UploadAnswer>& answer);
+  /// `answer`: the node's, to an import.
+  void add_playlist(const std::string& path, const boost::json::object& answer);
   void warn(const std::string& path, const core::Message& warning);
   void exclude(Exclusions excluded);
 
@@ -57,11 +60,11 @@ class UploadReport {
   Console& console_;
   bool json_;
   std::array<std::size_t, 6> counts_{};  ///< by Outcome
-  std::size_t total_ = 0, unsearchable_ = 0, differing_ = 0;
+  std::size_t total_ = 0, unsearchable_ = 0, differing_ = 0, upgradable_ = 0;
   bool tags_missing_ = false;
   Exclusions excluded_;
   std::vector<std::string> messages_;
-  boost::json::array warnings_;
+  boost::json::array warnings_, playlists_;
   std::string json_buffer_ = R"({"files":[)";
 };
 

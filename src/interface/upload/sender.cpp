@@ -18,18 +18,21 @@ std::string path_for_guessing(const UploadFile& file) {
 
 }  // namespace
 
-core::Task<core::Result<middleware::UploadAnswer>> FileSender::send(const PlannedUpload& song) {
+core::Task<core::Result<middleware::UploadAnswer>> FileSender::send(const PlannedUpload& song,
+                                                                    std::string identity, bool always_send) {
   if (song.error) co_return std::unexpected(*song.error);
   if (!body_) {
     auto moved = [this](std::int64_t bytes) { progress_.moved(bytes); };
     KADENZA_CO_TRY(body_, middleware::FileBody::open(song.file->path, moved));
   }
-  std::unique_ptr<middleware::FileBody> cover;
-  if (song.cover != nullptr) {
-    auto opened = middleware::FileBody::open(song.cover->path, {});
-    if (opened) cover = std::move(*opened);
-    if (!opened) batch_.report.warn(song.file->path, opened.error().detail);
-  }
+  const auto open_picture = [&](const UploadFile* picture) -> std::unique_ptr<middleware::FileBody> {
+    if (picture == nullptr) return nullptr;
+    auto opened = middleware::FileBody::open(picture->path, {});
+    if (opened) return std::move(*opened);
+    batch_.report.warn(song.file->path, opened.error().detail);
+    return nullptr;
+  };
+  const auto cover = open_picture(song.cover), artist_picture = open_picture(song.artist_picture);
   const UploadOptions& options = batch_.options;
   const middleware::UploadDetails details{.title = options.title,
                                           .artist = options.artist,
@@ -40,11 +43,17 @@ core::Task<core::Result<middleware::UploadAnswer>> FileSender::send(const Planne
                                           .restore = options.restore,
                                           .query = song.query,
                                           .cover = cover.get(),
-                                          .lyrics = song.lyrics};
+                                          .lyrics = song.lyrics,
+                                          .artist_picture = artist_picture.get(),
+                                          .identity = std::move(identity),
+                                          .always_send = always_send};
   const auto attempt = [&] { return song.cut ? send_track(details) : batch_.client.upload(*body_, details); };
   KADENZA_CO_TRY(auto answer, co_await retry_.run(attempt));
   sent_ = sent_ || answer.sent;
   answer.guessed = answer.guessed || song.guessed;
+  // It advises --guess.
+  if (options.guess)
+    std::erase_if(answer.warnings, [](const auto& warning) { return warning.id() == "tag_is_placeholder"; });
   co_return answer;
 }
 

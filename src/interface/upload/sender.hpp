@@ -16,7 +16,9 @@ class FileSender {
   FileSender(const UploadBatch& batch, Progress& progress, UploadRetry& retry)
       : batch_(batch), progress_(progress), retry_(retry) {}
 
-  core::Task<core::Result<middleware::UploadAnswer>> send(const PlannedUpload& song);
+  /// `identity` and `always_send` are as in middleware::UploadDetails.
+  core::Task<core::Result<middleware::UploadAnswer>> send(const PlannedUpload& song, std::string identity,
+                                                          bool always_send);
   /// After the last song.
   core::Task<void> finish(const UploadFile& file);
 

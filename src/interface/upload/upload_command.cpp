@@ -6,6 +6,7 @@
 #include "interface/command_line.hpp"
 #include "interface/i18n.hpp"
 #include "interface/upload/batch.hpp"
+#include "interface/upload/playlists.hpp"
 #include "interface/upload/watch.hpp"
 
 namespace kadenza::interface {
@@ -26,17 +27,19 @@ ExitCode run_upload(const CommandLine& line, Console& console, const middleware:
   }
   if (options.watch) return run_upload_watch(line, console, tokens);
 
-  FolderScan scan(options.paths);
+  FolderScan scan(options.paths, options.exclude);
   while (!scan.done()) scan.step();
   if (!options.title.empty() && scan.files.size() > 1) return title_misused();
   UploadReport report(console, line.client.json);
   report.exclude(std::move(scan.excluded));
-  if (options.dry_run) report.dry_run.emplace();
+  if (options.dry_run) report.dry_run.emplace().playlists = scan.playlists.size();
   report.left = scan.files.size();
   const auto ended =
       run_client(line.client, tokens, [&](middleware::Client& client) -> core::Task<core::Result<void>> {
         const UploadBatch batch{client, tokens, options, console, report, scan.files, scan.sidecars};
-        co_return co_await send_batch(batch);
+        KADENZA_CO_TRY_VOID(co_await send_batch(batch));
+        if (!options.dry_run) co_await sync_playlists(client, scan.playlists, report);
+        co_return core::Result<void>();
       });
   if (!ended) report.stopped = ended.error();
   report.print();

@@ -21,6 +21,11 @@ void CommandLine::add_upload() {
                    tr("Take a missing title or artist from file and folder names"));
   tag("--encoding", upload_options.encoding,
       tr("Encoding of tags that are not Unicode, such as windows-1251"));
+  upload
+      ->add_option("--exclude", upload_options.exclude,
+                   tr("Skip the files and folders that match, such as Demos or '*.wav'; repeatable"))
+      ->type_name("GLOB")
+      ->allow_extra_args(false);
   upload->add_flag("--dry-run", upload_options.dry_run,
                    tr("Show the albums and warnings, but store nothing"));
   upload->add_flag("--update", upload_options.update,

@@ -8,6 +8,7 @@ namespace kadenza::interface {
 
 struct UploadOptions {
   std::vector<std::string> paths;
+  std::vector<std::string> exclude;  ///< patterns as in an ignore file
   std::string title, artist, album;  ///< instead of the tags; empty: as they say
   std::string encoding;              ///< of legacy tags; empty: detect
   bool guess = false;

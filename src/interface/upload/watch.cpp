@@ -23,6 +23,7 @@
 #include "interface/i18n.hpp"
 #include "interface/upload/batch.hpp"
 #include "interface/upload/change_tracker.hpp"
+#include "interface/upload/playlists.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -53,6 +54,7 @@ class FolderWatch {
         tokens_(tokens),
         tracker_(std::chrono::seconds(options_.settle_seconds)),
         sidecar_tracker_(std::chrono::seconds(options_.settle_seconds)),
+        playlist_tracker_(std::chrono::seconds(options_.settle_seconds)),
         report_(std::in_place, console, json_) {}
 
   /// Ends only with an error, or by cancellation.
@@ -61,7 +63,7 @@ class FolderWatch {
     const auto executor = co_await asio::this_coro::executor;
     for (;;) {
       const auto start = Steady::now();
-      FolderScan scan(options_.paths);
+      FolderScan scan(options_.paths, options_.exclude);
       while (!scan.done()) {
         scan.step();
         co_await asio::post(executor, asio::use_awaitable);
@@ -73,6 +75,7 @@ class FolderWatch {
         if (!sent && is_fatal(sent.error())) co_return sent;
         update_backoff(sent);
       }
+      co_await import_playlists(client, scan, !files.empty());
       if (!report_->empty() && (!files.empty() || report_->left == 0)) flush_report();
 
       const Steady::duration interval = std::chrono::milliseconds(500) * options_.settle_seconds;
@@ -148,6 +151,18 @@ class FolderWatch {
     co_return sent;
   }
 
+  /// Playlists wait for the songs, and are imported again when songs have arrived that they may name.
+  core::Task<void> import_playlists(middleware::Client& client, const FolderScan& scan, bool songs_sent) {
+    const auto now = Steady::now();
+    for (const UploadFile& playlist : scan.playlists) {
+      if (songs_sent) playlist_tracker_.reopen(playlist.path);
+    }
+    const auto due = playlist_tracker_.due(scan.playlists, now);
+    if (report_->left > 0) co_return;
+    co_await sync_playlists(client, due, *report_);
+    for (const UploadFile& playlist : due) playlist_tracker_.finish(playlist.path, nullptr, now);
+  }
+
   /// A login that fails later can be renewed while the command keeps running.
   bool is_fatal(const core::Error& error) const {
     return error.code == core::Errc::kCancelled ||
@@ -178,7 +193,7 @@ class FolderWatch {
   bool json_;
   Console& console_;
   const middleware::TokenStore& tokens_;
-  ChangeTracker tracker_, sidecar_tracker_;
+  ChangeTracker tracker_, sidecar_tracker_, playlist_tracker_;
   std::optional<UploadReport> report_;  ///< always set; replaced after printing
   std::set<std::string> open_files_;
   std::optional<core::Errc> failure_;

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/ingest/m3u.hpp"
+#include "core/ingest/playlist_files.hpp"
 #include "views/batches.hpp"
 #include "views/handlers.hpp"
 #include "views/json.hpp"
@@ -130,25 +131,73 @@ Reply get_m3u(Environment& environment, Request& request) {
                      core::ingest::write_m3u(playlist));
 }
 
-Reply import_m3u(Environment& environment, Request& request) {
-  PlaylistEdit content;
-  KADENZA_CO_TRY(content.visibility, parse_visibility(request.parameter("visibility").value_or("private")));
-  KADENZA_CO_TRY(const auto body, co_await read_body(environment, request, kM3uBytesMax));
-  std::string encoding(request.parameter("encoding").value_or(""));
-  KADENZA_CO_TRY(auto read, co_await match_m3u(environment, body.bytes, std::move(encoding)));
-  content.name = request.parameter("name").value_or(read.name);
-  content.add = read.songs;
-  KADENZA_CO_TRY(const auto playlist, co_await environment.listeners->create_playlist(
-                                          caller(request), std::move(content), step_deadline(environment)));
+/// The object stays open.
+JsonWriter import_report(const core::PlaylistInfo& playlist, const MatchedM3u& read) {
   JsonWriter json;
-  write_info_members(json.begin_object().key("playlist").begin_object(), playlist.info);
+  write_info_members(json.begin_object().key("playlist").begin_object(), playlist);
   json.end_object().member("matched", read.songs.size()).member("encoding", read.encoding);
   json.key("unmatched").begin_array();
   for (const auto& entry : read.unmatched) {
     json.begin_object().member("line", entry.line).member("text", entry.location).end_object();
   }
-  co_return with_location(request, json_response(json.end_array().end_object().take(), http::status::created),
+  json.end_array();
+  return json;
+}
+
+core::Task<core::Result<MatchedM3u>> read_m3u(Environment& environment, Request& request) {
+  KADENZA_CO_TRY(const auto body, co_await read_body(environment, request, kM3uBytesMax));
+  std::string encoding(request.parameter("encoding").value_or(""));
+  co_return co_await match_m3u(environment, body.bytes, std::move(encoding));
+}
+
+Reply import_m3u(Environment& environment, Request& request) {
+  PlaylistEdit content;
+  KADENZA_CO_TRY(content.visibility, parse_visibility(request.parameter("visibility").value_or("private")));
+  KADENZA_CO_TRY(const auto read, co_await read_m3u(environment, request));
+  content.name = request.parameter("name").value_or(read.name);
+  auto& listeners = *environment.listeners;
+  const auto deadline = step_deadline(environment);
+  // An upload may have imported this file already.
+  std::optional<core::PlaylistInfo> synced;
+  if (const std::string source(request.parameter("source").value_or("")); !source.empty()) {
+    KADENZA_CO_TRY(synced,
+                   co_await core::ingest::find_synced_playlist(listeners, caller(request), source, deadline));
+  }
+  core::Playlist playlist;
+  if (synced && synced->name == content.name) {
+    content.replace = read.songs;
+    if (content.visibility == core::Visibility::kPrivate) content.visibility.reset();
+    KADENZA_CO_TRY(playlist, co_await listeners.edit_playlist(caller(request), synced->id, std::move(content),
+                                                              deadline));
+  } else {
+    content.add = read.songs;
+    KADENZA_CO_TRY(playlist,
+                   co_await listeners.create_playlist(caller(request), std::move(content), deadline));
+  }
+  auto json = import_report(playlist.info, read);
+  co_return with_location(request, json_response(json.end_object().take(), http::status::created),
                           playlist.info.id);
+}
+
+Reply sync_m3u(Environment& environment, Request& request) {
+  static constexpr std::array<std::string_view, 3> kChanges{"created", "updated", "unchanged"};
+  core::ingest::PlaylistFile file;
+  file.source = request.parameter("source").value_or("");
+  if (file.source.empty())
+    co_return core::fail(core::Errc::kInvalidArgument,
+                         "The parameter source is missing: give the file's path.");
+  KADENZA_CO_TRY(const auto read, co_await read_m3u(environment, request));
+  if (read.songs.empty()) {
+    co_return core::fail(core::Errc::kInvalidArgument,
+                         core::message("playlist_without_songs", "The library has none of its songs."));
+  }
+  file.songs = read.songs;
+  KADENZA_CO_TRY(const auto synced,
+                 co_await core::ingest::sync_playlist(*environment.listeners, caller(request),
+                                                      std::move(file), step_deadline(environment)));
+  auto json = import_report(synced.info, read);
+  json.member("change", kChanges[static_cast<std::size_t>(synced.change)]);
+  co_return json_response(json.end_object().take());
 }
 
 }  // namespace
@@ -163,7 +212,8 @@ std::vector<Route> playlist_routes() {
        "/api/v1/playlists/import",
        kLogIn,
        handle<import_m3u>,
-       {"name", "visibility", "encoding"}},
+       {"name", "visibility", "encoding", "source"}},
+      {verb::put, "/api/v1/playlists/import", kLogIn, handle<sync_m3u>, {"source", "encoding"}},
       {verb::get, "/api/v1/playlists/{id}", kLogIn, handle<get_playlist>, {"entries", "limit"}},
       {verb::patch, "/api/v1/playlists/{id}", kLogIn, handle<patch_playlist>, {"entries"}},
       {verb::delete_, "/api/v1/playlists/{id}", kLogIn, handle<delete_playlist>, {}},

@@ -170,6 +170,15 @@ std::vector<core::SongId> SongClues::exact_ids() const {
   return ids;
 }
 
+bool SongClues::agrees_with_track(const core::Song& song) const {
+  const auto agrees = [](std::uint16_t guessed, std::uint16_t tagged) {
+    return guessed == 0 || guessed == tagged;
+  };
+  return agrees(guess_.track, song.tags.track) && agrees(guess_.disc, song.tags.disc) &&
+         agrees(guess_.year, song.tags.year) &&
+         (!duration_ || std::chrono::abs(song.properties.duration - *duration_) <= kSameDuration);
+}
+
 std::vector<std::string> SongClues::queries() const {
   std::vector<std::string> texts;
   if (untitled_) texts = {guess_.artist + " " + guess_.album, guess_.album};
@@ -209,7 +218,11 @@ int SongClues::evidence(const core::Song& song, bool only_with_title) const {
   const bool unnamed = !artist_given_ && only_with_title && (duration_ ? duration : bare_ || album);
   const bool placed = album && (artist_given_ || untitled_ ? track && duration : track || duration);
   if (!artist && !placed && !unnamed) return 0;
-  return 1 + (artist ? 8 : 0) + (album ? 4 : 0) + (track ? 2 : 0) + (disc ? 1 : 0) + (duration ? 1 : 0);
+  // The rest being equal, these tell editions apart.
+  const bool edition = (guess_.year != 0 && guess_.year == song.tags.year) ||
+                       spells(folder_words_, key_of(song.tags.album_version));
+  return 1 + (artist ? 16 : 0) + (album ? 8 : 0) + (track ? 4 : 0) + (disc ? 2 : 0) + (duration ? 2 : 0) +
+         (edition ? 1 : 0);
 }
 
 const core::Song* SongClues::choose(std::span<const core::Song> candidates) const {

@@ -25,10 +25,8 @@ class SongClues {
 
   /// Ids that the song has if its tags are exactly what the entry says.
   std::vector<core::SongId> exact_ids() const;
-  bool agrees_with_track(const core::Song& song) const {
-    return (guess_.track == 0 || guess_.track == song.tags.track) &&
-           (guess_.disc == 0 || guess_.disc == song.tags.disc);
-  }
+  /// Whether its position, year and length are the entry's, as far as that gives them.
+  bool agrees_with_track(const core::Song& song) const;
   /// Searches that may find it, the most specific first.
   std::vector<std::string> queries() const;
   /// The candidate that fits best; null if none fits well enough.
