@@ -283,6 +283,7 @@ export const messages = {
   'upload.sum.cancelled': { one: '{n} cancelled', other: '{n} cancelled' },
   'upload.skipped': 'Other skipped files and folders',
   'upload.hidden_folder': 'Hidden or system folder',
+  'upload.excluded': 'Excluded by an ignore file',
   'upload.not_audio': 'Not an audio file',
   'upload.unused_picture': 'Not used as a cover',
   'upload.unused_text': 'Matches no audio file',

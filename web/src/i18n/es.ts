@@ -280,6 +280,7 @@ export const messages: Messages = {
   'upload.sum.cancelled': { one: '{n} cancelada', other: '{n} canceladas' },
   'upload.skipped': 'Otros archivos y carpetas omitidos',
   'upload.hidden_folder': 'Carpeta oculta o del sistema',
+  'upload.excluded': 'Omitido por un archivo de exclusión',
   'upload.not_audio': 'No es un archivo de audio',
   'upload.unused_picture': 'No se usa como portada',
   'upload.unused_text': 'No corresponde a ningún archivo de audio',

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Files out of what was dropped or chosen.
+import { decodeText, IgnoreRules, isIgnoreFile } from './ignore';
 import { fileKind, isHiddenFolder } from './names';
 
 export interface Located {
@@ -18,22 +19,44 @@ export interface Found extends Located {
 
 /** Artist, album, disc and file. */
 const guessedParts = 4;
+const ignoreFileBytesMax = 256 << 10;
 
 /** The contents of a drop or a choice. What was given directly is never hidden. */
 export class Scan {
-  readonly found: Found[] = [];
+  found: Found[] = [];
   readonly hiddenFolders = new Set<string>();
   /** Files that are not audio. Some are covers, lyrics or CUE sheets. */
-  readonly others: Located[] = [];
+  others: Located[] = [];
+  readonly #ignoreFiles: Located[] = [];
 
   /** `folders` lead to the file, starting with the one that was given. */
   add(file: File, folders: string[]): void {
     if (this.skips(folders)) return;
+    if (isIgnoreFile(file.name)) this.#ignoreFiles.push({ file, folders });
     const kind = fileKind(file.name);
     if (kind === 'other') this.others.push({ file, folders });
     if (kind === 'other' || kind === 'metadata') return;
     const path = [...folders.slice(1), file.name].slice(-guessedParts).join('/');
     this.found.push({ file, folders, path, kind: kind === 'hidden' && folders.length === 0 ? 'audio' : kind });
+  }
+
+  /** Drops what the ignore files exclude, and returns its paths. One that cannot be read excludes its folder. */
+  async applyIgnoreFiles(): Promise<string[]> {
+    if (this.#ignoreFiles.length === 0) return [];
+    const rules = new IgnoreRules();
+    for (const { file, folders } of this.#ignoreFiles) {
+      const bytes = file.size > ignoreFileBytesMax ? null : await file.arrayBuffer().catch(() => null);
+      rules.add(folders, bytes ? decodeText(new Uint8Array(bytes)) : '');
+    }
+    const excluded = new Set<string>();
+    const stays = ({ file, folders }: Located) => {
+      const path = rules.excluding([...folders, file.name]);
+      if (path !== null) excluded.add(path);
+      return path === null;
+    };
+    this.found = this.found.filter(stays);
+    this.others = this.others.filter(stays);
+    return [...excluded];
   }
 
   /** Whether one of the folders is hidden; records the outermost. */
@@ -59,11 +82,15 @@ async function visit(entry: FileSystemEntry, folders: string[], scan: Scan): Pro
   const path = [...folders, entry.name];
   try {
     if (entry.isFile) {
-      scan.add(await new Promise<File>((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject)), folders);
+      scan.add(
+        await new Promise<File>((resolve, reject) => (entry as FileSystemFileEntry).file(resolve, reject)),
+        folders,
+      );
     } else if (!scan.skips(path)) {
       await Promise.all((await entriesOf(entry as FileSystemDirectoryEntry)).map((child) => visit(child, path, scan)));
     }
   } catch {
+    if (isIgnoreFile(entry.name)) return scan.add(new File([], entry.name), folders);
     scan.found.push({ file: new File([], entry.name), folders, path: entry.name, kind: 'unreadable' });
   }
 }

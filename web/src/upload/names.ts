@@ -117,3 +117,13 @@ export const isAlbumSubfolder = (name: string): boolean =>
   /(^|[^a-z])(cd|dis[ck]o?|disque|lp|side|cara|lado)[ ._-]*([0-9]+|[a-h])([^a-z0-9]|$)|^(art|artwork|covers?|scans?)$/i.test(
     name,
   );
+
+/** "Vol. 2", "Disc Two", "02 - Live": planned with its siblings, since they may be the discs of one album. */
+export const isNumberedFolder = (name: string): boolean =>
+  /(^|[^a-z])(vol(umen?)?|parte?|pt|teil|cd|dis[ck]o?|disque|media|medium|tape|cassette|vinyl|record|dvd|sacd|set|act)([ ._#-]*\d{1,2}|[ ._-]+(one|two|three|four|five|six|seven|eight|nine|ten|[ivx]{1,4}|uno|dos|tres|cuatro|cinco|seis|siete|ocho|nueve|diez))([^a-z0-9]|$)|^\d{1,2}([ ._)-]+[^0-9 ._)-]|$)/i.test(
+    name,
+  );
+
+/** 0: lossless; 1: it may be; 2: lossy. */
+export const lossOf = (name: string): number =>
+  /\.(flac|wave?|aif[fc]?|alac|ape|wv|dsf)$/i.test(name) ? 0 : /\.(m4a|mka|oga)$/i.test(name) ? 1 : 2;

@@ -3,10 +3,11 @@
 import { ApiError, request } from '../api/client';
 import type { ServerMessage } from '../api/types';
 import { fullPath, type Located } from './files';
-import { isAlbumSubfolder, isPicture, isSidecarText } from './names';
+import { isAlbumSubfolder, isNumberedFolder, isPicture, isSidecarText, lossOf } from './names';
 
 const audioFilesMax = 2_000;
 const filesMax = 8_000;
+const picturesAboveMax = 32;
 const [headBytes, tailBytes] = [32 << 10, 4 << 10];
 const [batchFilesMax, batchBytesMax] = [256, 2 << 20];
 
@@ -29,6 +30,8 @@ export interface PlannedSong {
   /** A track of a CUE sheet. */
   cut?: boolean;
   cover?: number;
+  artist_picture?: number;
+  match?: string;
   lyrics?: string;
   /** Index of the song that has to be uploaded first. */
   after?: number;
@@ -43,19 +46,44 @@ export interface Plan {
   warnings: (ServerMessage & { file: number })[];
 }
 
-/** Pure. Sidecars without any audio beside them are in no folder. */
+const withoutLast = (names: string[], when: (name: string) => boolean): string[] =>
+  names.length > 1 && when(names.at(-1)!) ? names.slice(0, -1) : names;
+const albumFolderOf = ({ folders }: Located): string[] => withoutLast(folders, isAlbumSubfolder);
+const stemOf = (one: Located): string =>
+  fullPath(one)
+    .replace(/\.[^.]*$/, '')
+    .normalize('NFKC')
+    .toLowerCase();
+
+/**
+ * Pure. Sidecars without any audio beside them are in no folder, except that pictures also belong to the folders up to
+ * two below theirs. Lossless folders come first, so that they are stored before their lossy copies.
+ */
 export function groupByFolder(audio: Located[], others: Located[]): Folder[] {
   const folders = new Map<string, Folder>();
-  const keyOf = ({ folders: names }: Located) =>
-    (names.length > 1 && isAlbumSubfolder(names.at(-1)!) ? names.slice(0, -1) : names).join('/');
+  const keyOf = (one: Located) => withoutLast(albumFolderOf(one), isNumberedFolder).join('/');
   for (const one of audio) {
     if (!folders.has(keyOf(one))) folders.set(keyOf(one), { audio: [], sidecars: [] });
     folders.get(keyOf(one))!.audio.push(one);
   }
-  for (const one of others)
-    if (isPicture(one.file.name) || isSidecarText(one.file.name)) folders.get(keyOf(one))?.sidecars.push(one);
+  const stems = new Set(audio.map(stemOf));
+  const pictures = new Map<string, Located[]>();
+  for (const one of others) {
+    const { name } = one.file;
+    const isLyrics = /\.txt$/i.test(name) && stems.has(stemOf(one));
+    if (isPicture(name) || isSidecarText(name) || isLyrics) folders.get(keyOf(one))?.sidecars.push(one);
+    const folder = albumFolderOf(one).join('/');
+    const known = pictures.get(folder) ?? [];
+    if (isPicture(name) && known.length < picturesAboveMax) pictures.set(folder, [...known, one]);
+  }
+  for (const [key, folder] of folders) {
+    const names = key.split('/');
+    const above = [0, 1, 2].filter((up) => up < names.length).map((up) => names.slice(0, names.length - up).join('/'));
+    folder.sidecars = [...new Set([...folder.sidecars, ...above.flatMap((path) => pictures.get(path) ?? [])])];
+  }
+  const loss = (folder: Folder) => lossOf(folder.audio[0].file.name);
   return [...folders]
-    .sort(([a], [b]) => a.localeCompare(b))
+    .sort(([a, one], [b, other]) => loss(one) - loss(other) || a.localeCompare(b))
     .flatMap(([, { audio: all, sidecars }]) =>
       Array.from({ length: Math.ceil(all.length / audioFilesMax) }, (_, part) => ({
         audio: all.slice(part * audioFilesMax, (part + 1) * audioFilesMax),

@@ -41,16 +41,16 @@ export async function sentBefore(file: File, query: URLSearchParams, signal: Abo
  * song that is there already stays what it is.
  */
 export const send = (node: string, body: Blob, query: URLSearchParams, signal: AbortSignal, onprogress: (bytes: number) => void) =>
-  post<Uploaded>(`${node}/api/v1/${isPlanned(query) ? 'uploads/songs' : 'songs'}?${query}`, body, signal, onprogress);
+  post<Uploaded>(`${node}/api/v1/${isPlanned(query) ? 'uploads/songs' : 'songs'}?${query}`, body, signal, onprogress, query.has('artist_picture_bytes') ? 'PUT' : 'POST');
 
 /** A node of the previous release would take a cover in front of the audio for part of it; it lacks the other route. */
-const isPlanned = (query: URLSearchParams) => ['cover_bytes', 'lyrics_bytes', 'image'].some((name) => query.has(name));
+const isPlanned = (query: URLSearchParams) => ['cover_bytes', 'lyrics_bytes', 'image', 'match'].some((name) => query.has(name));
 
-export function post<T>(url: string, body: Blob, signal: AbortSignal, onprogress: (bytes: number) => void): Promise<T> {
+export function post<T>(url: string, body: Blob, signal: AbortSignal, onprogress: (bytes: number) => void, method = 'POST'): Promise<T> {
   return new Promise((resolve, reject) => {
     signal.throwIfAborted();
     const request = new XMLHttpRequest();
-    request.open('POST', url);
+    request.open(method, url);
     request.setRequestHeader('Authorization', `Bearer ${access.token}`);
     request.setRequestHeader('Content-Type', 'application/octet-stream');
     request.responseType = 'json';

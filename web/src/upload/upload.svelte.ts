@@ -5,6 +5,7 @@ import type { Found } from './files';
 import { lowerExtension } from './names';
 import type { Folder, PlannedSong, PlanOptions } from './plan';
 import type { Tags } from './send';
+import { sourceOf } from './sources';
 
 export const finalOutcomes = [
   'added',
@@ -71,12 +72,14 @@ export class Upload {
     return this.warnings.length > 0 || (this.over && !['added', 'updated', 'there'].includes(this.outcome));
   }
 
-  /** The cover and lyrics, which precede the audio in the request, and the query that describes them. */
+  /** The pictures and lyrics, which precede the audio in the request, and the query that describes them. */
   request(): { sidecars: Blob; query: URLSearchParams } {
-    const { query: planned, cover, lyrics = '' } = this.planned!;
+    const { query: planned, cover, artist_picture, match, cut, lyrics = '' } = this.planned!;
     const { audio, sidecars } = this.batch!;
+    const picture = (index?: number) => (index === undefined ? new Blob() : sidecars[index - audio.length].file);
     const parts = {
-      cover_bytes: cover === undefined ? new Blob() : sidecars[cover - audio.length].file,
+      cover_bytes: picture(cover),
+      artist_picture_bytes: picture(artist_picture),
       lyrics_bytes: new Blob([lyrics]),
     };
     // eslint-disable-next-line svelte/prefer-svelte-reactivity -- used once
@@ -84,6 +87,9 @@ export class Upload {
     if (!query.has('path')) query.set('path', this.found.path);
     for (const [name, value] of Object.entries(this.tags)) if (value) query.set(name, value);
     for (const [name, { size }] of Object.entries(parts)) if (size > 0) query.set(name, String(size));
+    if (match) query.set('match', match);
+    const previous = match && !cut && sourceOf(this.found);
+    if (previous) query.set('previous', previous);
     if (this.consent) query.set(this.consent, '1');
     return { sidecars: new Blob(Object.values(parts)), query };
   }

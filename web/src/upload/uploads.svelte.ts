@@ -7,11 +7,14 @@ import { t } from '../i18n/index.svelte';
 import { serverText } from '../i18n/server';
 import { middleware } from '../middleware.svelte';
 import { errorText } from '../ui/attempt';
-import { fullPath, type Scan } from './files';
+import { fullPath, type Located, type Scan } from './files';
+import { comparable } from './ignore';
 import { Images } from './images';
 import { isPicture, isSidecarText } from './names';
 import { groupByFolder, planFolder, type Plan, type PlanOptions } from './plan';
+import { isPlaylist, syncPlaylist } from './playlists';
 import { Refused, send, sentBefore, worthRetry } from './send';
+import { rememberSource, saveSources } from './sources';
 import { Speed } from './speed';
 import { Upload, type Batch, type Outcome } from './upload.svelte';
 
@@ -24,7 +27,7 @@ const pause = (attempt: number) => new Promise((done) => setTimeout(done, pauseM
 function outcomeOf({ song, added, updated, same_audio, differences = [] }: Uploaded): Outcome {
   if (song.removed) return 'removed';
   if (added || updated) return added ? 'added' : 'updated';
-  if (!same_audio) return 'other_audio';
+  if (!same_audio && !differences.includes('audio')) return 'other_audio';
   return differences.length > 0 ? 'differs' : 'there';
 }
 
@@ -38,6 +41,7 @@ class Uploads {
   #speed = new Speed();
   #images = new Images();
   #waiting: Batch[] = [];
+  #playlists: Located[] = [];
   #working = false;
 
   get bytes(): number {
@@ -54,6 +58,14 @@ class Uploads {
   }
 
   add(scan: Scan): void {
+    void scan.applyIgnoreFiles().then((excluded) => {
+      for (const path of excluded) this.ignored.set(path, t('upload.excluded'));
+      this.#add(scan);
+    });
+  }
+
+  #add(scan: Scan): void {
+    this.#playlists.push(...scan.others.filter(isPlaylist));
     for (const other of scan.others) {
       const { name } = other.file;
       this.ignored.set(fullPath(other), t(isPicture(name) ? 'upload.unused_picture' : isSidecarText(name) ? 'upload.unused_text' : 'upload.not_audio'));
@@ -75,6 +87,7 @@ class Uploads {
     if (upload.outcome === 'waiting') upload.outcome = 'cancelled';
   }
   cancelAll(): void {
+    this.#playlists = [];
     for (const upload of this.all) if (!upload.over) this.cancel(upload);
   }
 
@@ -111,9 +124,21 @@ class Uploads {
       if (batch.uploads.some((one) => !one.over && !one.planned)) await this.#plan(batch);
       await Promise.all(Array.from({ length: atOnce }, () => this.#sendFrom(batch)));
       for (const { file } of batch.audio) this.#images.release(file);
+      saveSources();
     }
     this.#working = false;
     this.bytesPerSecond = 0;
+    await this.#importPlaylists(this.#playlists.splice(0));
+  }
+
+  async #importPlaylists(playlists: Located[]): Promise<void> {
+    const songs = new SvelteMap<string, string>();
+    for (const { found, song, planned } of this.all) if (song && !planned?.cut) songs.set(comparable(fullPath(found)), song.id);
+    for (const playlist of playlists) {
+      const failure = await syncPlaylist(playlist, songs).then(() => null, errorText);
+      if (failure === null) this.ignored.delete(fullPath(playlist));
+      else this.ignored.set(fullPath(playlist), failure);
+    }
   }
 
   async #plan(batch: Batch): Promise<void> {
@@ -170,6 +195,7 @@ class Uploads {
       upload.outcome = 'sending';
       try {
         const answer = (await this.#known(upload)) ?? (await this.#sendSomewhere(upload));
+        if (answer.source && !upload.planned!.cut) rememberSource(upload.found, answer.source);
         const warnings = [...upload.warnings, ...(answer.warning_messages ?? []).map(serverText).filter((text) => !upload.warnings.includes(text))];
         Object.assign(upload, { song: answer.song, searchable: answer.searchable, differences: answer.differences ?? [], warnings, outcome: outcomeOf(answer) });
       } catch (error) {
@@ -180,8 +206,8 @@ class Uploads {
 
   /** The answer without an upload, if the library has this very file and lacks nothing that its folder adds. */
   async #known(upload: Upload): Promise<Uploaded | null> {
-    const { cut, cover, lyrics } = upload.planned!;
-    if (cut || upload.consent) return null;
+    const { cut, cover, lyrics, artist_picture, match } = upload.planned!;
+    if (cut || upload.consent || match === 'exact' || artist_picture !== undefined) return null;
     const known = await sentBefore(upload.file, upload.request().query, upload.controller.signal);
     const adds = known && ((cover !== undefined && !known.song.cover_hash) || (lyrics && !known.song.lyrics_hash));
     return adds && !known.song.removed ? null : known;

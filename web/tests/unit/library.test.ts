@@ -166,8 +166,8 @@ it('plans disc and artwork folders together with their album', () => {
     ['M/A/Scans/front.jpg', 'M/A/rip.log', 'M/B/1.lrc', 'M/x.jpg'].map(at),
   );
   expect(folders.map(({ audio, sidecars }) => [audio.length, sidecars.map(({ file }) => file.name)])).toEqual([
-    [2, ['front.jpg']],
-    [1, ['1.lrc']],
+    [2, ['front.jpg', 'x.jpg']],
+    [1, ['1.lrc', 'x.jpg']],
   ]);
 });
 
