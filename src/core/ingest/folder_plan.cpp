@@ -140,9 +140,14 @@ class Planner {
   }
 
   /// A sheet often outlives the image that was split by it, and then seems to name one of the tracks.
-  bool is_image(std::size_t file, const std::vector<CueTrack>& tracks) const {
+  bool is_image(std::size_t file, const CueFile& listed) const {
     const FileFacts& facts = files_[file].facts;
-    if (tracks.size() < 2) return true;
+    const auto& tracks = listed.tracks;
+    const std::string& path = files_[file].path;
+    // An image that was cut short still gives its first tracks, and errors for the others.
+    const bool only_named = facts.tags.title.empty() && normalise(name_of(path)) == normalise(listed.name) &&
+                            audio_by_folder_.count(folder_of(path)) == 1;
+    if (tracks.size() < 2 || only_named) return true;
     if (facts.duration.count() > 0 && facts.duration <= time_of(tracks.back().range.start)) return false;
     const auto is_track = [&](std::size_t other) {
       const Tags& tags = files_[other].facts.tags;
@@ -152,7 +157,7 @@ class Planner {
     };
     // Some taggers give an image the title and number of its first track.
     if (!is_track(file)) return true;
-    const auto [first, last] = audio_by_folder_.equal_range(folder_of(files_[file].path));
+    const auto [first, last] = audio_by_folder_.equal_range(folder_of(path));
     return facts.tags.track == 1 && std::none_of(first, last, [&](const auto& other) {
              return files_[other.second].facts.tags.track > 1 && is_track(other.second);
            });
@@ -175,7 +180,7 @@ class Planner {
     }
     for (CueFile& listed : *parsed) {
       const auto image = embedded ? file : image_of(file, listed.name, parsed->size() == 1);
-      if (image && !is_image(*image, listed.tracks)) {
+      if (image && !is_image(*image, listed)) {
         if (!embedded) {
           plan_.warnings.emplace_back(
               file, core::message("cue_sheet_left_over", "the CUE sheet is not used: “{}” is not its image",

@@ -123,6 +123,12 @@ Task<Result<std::vector<Release>>> stored_releases(MusicLibrary& library, const 
   co_return releases;
 }
 
+/// A path may have been given to another song since.
+bool shares_a_name(const Tags& a, const Tags& b) {
+  return a.title == b.title || (a.artist == b.artist && a.track == b.track) ||
+         (!a.album.empty() && a.album == b.album);
+}
+
 }  // namespace
 
 std::uint64_t text_bytes_max(FileRole role) {
@@ -199,7 +205,7 @@ Task<Result<std::vector<std::optional<Song>>>> predict_stored(MusicLibrary& libr
       const PlannedSong& song = plan.songs[entry->first];
       Tags& tags = entry->second;
       const auto &named = next[0], &known = next[1];
-      if (song.known_song && known &&
+      if (song.known_song && known && shares_a_name(tags, known->tags) &&
           !is_other_recording(tags, song.duration, tags, known->properties.duration)) {
         stored[entry->first] = known;
       } else if (named && !is_other_recording(tags, song.duration, named->tags, named->properties.duration) &&

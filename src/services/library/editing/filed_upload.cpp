@@ -216,9 +216,11 @@ bool FiledUpload::upgrades(const Song& existing) const {
 
 FiledUpload::Outcome FiledUpload::compare(Song existing, bool updated) {
   const auto& song = examined_.record.song;
+  if (upgrades(existing)) {
+    KADENZA_CO_TRY(existing, co_await refreshed_row(*editing_, existing, deadline_));
+  }
   const bool upgraded = upgrades(existing);
   if (upgraded) {
-    KADENZA_CO_TRY(existing, co_await refreshed_row(*editing_, existing, deadline_));
     KADENZA_CO_TRY(auto replaced, co_await replace(std::move(existing)));
     existing = std::move(replaced.song);
   }

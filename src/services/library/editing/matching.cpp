@@ -238,6 +238,8 @@ bool is_own_file(const Song& existing, const Song& upload, const core::TagOverri
 }
 
 bool is_better_audio(const Song& existing, const Song& upload) {
+  const auto theirs = existing.properties.channels, ours = upload.properties.channels;
+  if (theirs != ours && (theirs != 1 || ours != 2)) return false;
   return core::is_lossless(upload.properties) && !core::is_lossless(existing.properties) &&
          !core::have_same_audio(existing, upload) && similar_duration(existing, upload) &&
          !was_replaced(existing, upload);

@@ -1,0 +1,168 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""A folder upload keeps every recording once, and a dry run says so beforehand."""
+import itertools
+import shutil
+import subprocess
+
+import pytest
+from fixtures import collection, mp3
+from fixtures.collection import albums, cover, picture, retag, songs, track
+from test_cue import sheet
+
+PITCHES = itertools.count(310, 13)
+TIDES = ["Ebb", "Flood", "Slack"]
+
+
+@pytest.fixture
+def empty(new_node):
+    return new_node()
+
+
+def recording(path, title, seconds=1, channels=1, **more):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    if path.suffix == ".mp3":
+        path.write_bytes(mp3.melody(next(PITCHES), seconds))
+    else:
+        source = ["-f", "lavfi", "-i", f"sine={next(PITCHES)}:d={seconds}:r=8000", "-ac", str(channels)]
+        subprocess.run(["ffmpeg", "-nostdin", "-v", "error", *source, path], check=True)
+    return retag(path, **{"title": title, "artist": "Marea", "album": "Tides"} | more)
+
+
+def release(folder, titles=TIDES, kind="mp3", **more):
+    return [recording(folder / f"{number}.{kind}", title, tracknumber=number, **more)
+            for number, title in enumerate(titles, 1)]
+
+
+def upload_as_predicted(node, folder, *options):
+    predicted = node.cli_json("upload", folder, "--dry-run", *options)
+    report = node.cli_json("upload", folder, *options)
+    added = [file for file in report["files"] if file["outcome"] == "added"]
+    assert sorted(song["path"] for album in predicted["albums"] for song in album["songs"]) == sorted(
+        file["path"] for file in added)
+    assert len(predicted["albums"]) == len({file["song"]["album_id"] for file in added})
+    assert predicted["bytes_needed"] >= sum(file["song"]["size"] for file in added)
+    return report
+
+
+def track_lists(node):
+    return sorted(titles for *_, titles in albums(node))
+
+
+EDITIONS = {
+    "concerts": [{"date": 1990}, {"date": 1990, "seconds": 6}, {"date": 1990, "titles": ["Ebb", "Neap", "Spring"]}],
+    "versions": [{"kind": "ogg", "albumversion": name} for name in ("Mono", "Stereo")],
+    "channels": [{"kind": "flac", "titles": ["Ebb"], "channels": count} for count in (2, 6)],
+    "remaster": [{"date": 1990}, {"date": 2015, "titles": [*TIDES, "Demo"]}],
+}
+
+
+@pytest.mark.parametrize("together", [True, pytest.param(False, marks=pytest.mark.full)])
+@pytest.mark.parametrize("kind", EDITIONS)
+def test_editions_stay_apart(empty, tmp_path, kind, together):
+    for number, edition in enumerate(EDITIONS[kind]):
+        release(tmp_path / f"take{number}", **edition)
+    for folder in [tmp_path] if together else sorted(tmp_path.glob("take*")):
+        upload_as_predicted(empty, folder)
+    assert track_lists(empty) == sorted(edition.get("titles", TIDES) for edition in EDITIONS[kind])
+    assert upload_as_predicted(empty, tmp_path)["added"] == 0
+
+
+def test_a_copy_adds_nothing_but_a_longer_edition_has_all_its_tracks(empty, tmp_path):
+    release(tmp_path / "first", date=1990)
+    upload_as_predicted(empty, tmp_path / "first")
+    for name in ("copy", "deluxe"):
+        for path in shutil.copytree(tmp_path / "first", tmp_path / name).iterdir():
+            retag(path, date=2015)
+    assert empty.cli_json("upload", tmp_path / "copy")["added"] == 0
+    recording(tmp_path / "deluxe/4.mp3", "Demo", tracknumber=4, date=2015)
+    upload_as_predicted(empty, tmp_path / "deluxe")
+    assert track_lists(empty) == [TIDES, [*TIDES, "Demo"]]
+
+
+def test_the_lossless_file_wins(empty, new_node, tmp_path):
+    release(tmp_path / "a", TIDES[:2])
+    release(tmp_path / "b", TIDES[:2], "flac")
+    assert upload_as_predicted(empty, tmp_path)["other_audio"] == 2
+    assert {song["format"] for song in songs(empty).values()} == {"flac"}
+
+    later = new_node()
+    later.cli_json("upload", tmp_path / "a")
+    ids = {song["id"] for song in songs(later).values()}
+    assert "--update" in later.cli("upload", tmp_path / "b").stderr
+    assert later.cli_json("upload", tmp_path, "--update")["updated"] == 2
+    assert {(song["id"], song["format"]) for song in songs(later).values()} == {(one, "flac") for one in ids}
+    assert later.cli_json("upload", tmp_path, "--update")["updated"] == 0
+
+
+def test_singles_of_one_title_and_a_recording_that_a_box_has_twice(empty, tmp_path):
+    recording(tmp_path / "studio/x.mp3", "Buoy", 1, album=None)
+    recording(tmp_path / "stage/x.mp3", "Buoy", 8, album=None)
+    first = release(tmp_path / "box/CD1", TIDES[:2])[0]
+    release(tmp_path / "box/CD2", ["Neap"])
+    retag(shutil.copy(first, tmp_path / "box/CD2/2.mp3"), tracknumber=2)
+    assert upload_as_predicted(empty, tmp_path)["added"] == 6
+    assert empty.cli_json("upload", tmp_path, "--update")["already_there"] == 6
+    assert track_lists(empty) == [["Ebb", "Flood", "Neap", "Ebb"]]
+
+
+def test_disc_folders_of_any_name_share_the_cover_above_them(empty, tmp_path):
+    layouts = {"North": ["Volume I", "Volume II"], "South": ["Disc One", "Disc Two"], "East": ["1 - Home", "2 - Away"],
+               "West": ["Morning", "Night"]}
+    covers = {}
+    for name, folders in layouts.items():
+        for disc, folder in enumerate(folders, 1):
+            release(tmp_path / name / folder, ["Ebb"], album=name, discnumber=name == "West" and disc)
+        covers[name] = picture(tmp_path / name / "folder.png", (len(covers) * 50, 0, 0))
+    for number, name in enumerate(["Early", "Late"], 1):
+        release(tmp_path / f"Marea/0{number} - {name}", ["Ebb"], album=name)
+        covers[name] = None
+    picture(tmp_path / "Marea/folder.png", "white")
+    upload_as_predicted(empty, tmp_path)
+    found = sorted((song["album"], song["disc"] or 0, cover(empty, song)) for song in empty.json("/songs")["items"])
+    assert found == sorted((name, disc, covers[name]) for name in covers for disc in ((1, 2) if name in layouts else (0,)))
+
+
+def test_sheets_that_split_nothing_keep_no_song_out(empty, tmp_path):
+    names = {"artist": "The Ferrymen", "album": "Passage"}
+    for number, title in enumerate(["Dock", "Strait"], 1):
+        recording(tmp_path / f"split/{title}.flac", title, 2, tracknumber=number, **names)
+    (tmp_path / "split/old.cue").write_text(sheet("Dock.ape"))
+    recording(tmp_path / "short/left.flac", "Left", 1)
+    (tmp_path / "short/old.cue").write_text(sheet("gone.wav"))
+    recording(tmp_path / "mix/set.mp3", "Set", 2)
+    (tmp_path / "mix/set.cue").write_text(sheet("set.mp3").replace("00:01:32", "00:01:92"))
+    report = upload_as_predicted(empty, tmp_path)
+    assert sorted(warning["path"][-7:] for warning in report["warnings"]) == ["old.cue", "old.cue", "set.cue"]
+    assert {title: round(song["duration_ms"] / 1000) for title, song in songs(empty).items()} == {
+        "Dock": 2, "Strait": 2, "Left": 1, "Set": 2}
+
+
+def test_guessing_takes_every_untagged_file(empty, tmp_path):
+    for name in ("hum.mp3", "Tapes/01.mp3", "Sketches/01.mp3"):
+        track(tmp_path / name)
+    assert upload_as_predicted(empty, tmp_path, "--guess")["warnings"] == []
+    assert [song["artist"] for song in empty.json("/songs")["items"]] == ["Unknown Artist"] * 3
+
+
+def test_lyrics_in_a_text_file_and_the_picture_of_the_artist(empty, tmp_path):
+    release(tmp_path / "Marea/Tides", ["Ebb"])[0].with_suffix(".txt").write_text("Out it goes\n")
+    release(tmp_path / "Marea/Guest", ["Visit"], artist="Another", album="Guest")
+    (tmp_path / "Marea/Tides/rip notes.txt").write_text("No errors\n")
+    portrait = picture(tmp_path / "Marea/Artist.png", "teal")
+    assert empty.cli_json("upload", tmp_path)["left_out"] == {".txt": 1}
+    own, guest = songs(empty)["Ebb"], songs(empty)["Visit"]
+    assert (collection.lyrics(empty, own), cover(empty, own)) == (["Out it goes"], None)
+    assert empty.get(f"/artists/{own['artist_id']}/picture").content == portrait
+    assert empty.get(f"/artists/{guest['artist_id']}/picture").status_code == 404
+
+
+def test_excluded_files_stay_private(empty, tmp_path):
+    for name in ("kept", "diary/monday", "rough/take", "rough/final", "live [bootleg]/gig", "deep/er/memo", "old/tape"):
+        recording(tmp_path / f"music/{name}.mp3", name)
+    (tmp_path / "music/diary/.ndignore").write_text("\n")
+    (tmp_path / "music/.kadenzaignore").write_bytes("rough/*\r\n!final.mp3\r\nLive [Bootleg]/\r\n".encode("utf-16"))
+    report = upload_as_predicted(empty, tmp_path / "music", "--exclude", "memo.*", "--exclude", tmp_path / "music/old")
+    assert len(report["excluded"]) == 5
+    again = empty.cli("upload", tmp_path / "music/diary", tmp_path / "music/live [bootleg]")
+    assert "2 folders or files were skipped" in again.stderr
+    assert set(songs(empty)) == {"kept", "rough/final"}
