@@ -15,6 +15,10 @@ function ffmpeg(args: string[], extension: string, input?: Buffer): Buffer {
   }
 }
 
+/** A WAV file with one of FFmpeg's codecs, in the container of `extension`. */
+export const encodeAs = (wav: Buffer, codec: string, extension: string): Buffer =>
+  ffmpeg(['-f', 'wav', '-i', '-', '-c:a', codec], extension, wav);
+
 /** A WAV file in the format of `extension`; "alac" is ALAC in MP4. */
 export function encode(wav: Buffer, extension: string, tags: Record<string, string> = {}): Buffer {
   const metadata = Object.entries(tags).flatMap(([name, value]) => ['-metadata', `${name}=${value}`]);

@@ -2,8 +2,14 @@
 // The two audio elements that take turns, in a browser that only pretends to play.
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 
+import { connection } from '../../src/library/connection.svelte';
+import { kept } from '../../src/library/kept.svelte';
 import type { Player } from '../../src/player/player.svelte';
+import { toasts } from '../../src/ui/toasts.svelte';
 import { song } from './fixtures';
+import { FakeChannel, fakeLocalStorage, settings } from './storage';
+
+vi.mock('../../src/storage/database', () => import('./storage'));
 
 const lengthS = 60;
 const lookMs = 200;
@@ -13,6 +19,8 @@ let asked: string[];
 /** What iPhones knew of the page's sound when it began. */
 let announced: string;
 let player: Player;
+let contexts: { state: string; onstatechange?: () => void }[];
+const newPlayer = async () => new (await import('../../src/player/player.svelte')).Player();
 /** The output's gain node, then each deck's. */
 let gains: { gain: { value: number } }[];
 
@@ -22,6 +30,7 @@ class Element extends EventTarget {
   duration = lengthS;
   currentTime = 0;
   paused = true;
+  ended = false;
   error: object | null = null;
   buffered = { length: 0 };
   song = '';
@@ -35,7 +44,7 @@ class Element extends EventTarget {
     this.url = url;
     this.song = url.split('/').at(-2)!;
     this.currentTime = 0;
-    this.paused = true;
+    [this.paused, this.ended] = [true, false];
     this.error = null;
     asked.push(this.song);
   }
@@ -44,17 +53,20 @@ class Element extends EventTarget {
     this.song = '';
   }
   pause() {
+    if (!this.paused) setTimeout(() => this.dispatchEvent(new Event('pause')));
     this.paused = true;
   }
   async play() {
     if (this.error) throw new DOMException('', 'NotSupportedError');
+    if (this.paused) setTimeout(() => this.dispatchEvent(new Event('play')));
     this.paused = false;
   }
   canPlayType(type: string) {
     return type.includes('alac') ? '' : 'maybe';
   }
   end(atS = lengthS) {
-    [this.currentTime, this.paused] = [atS, true];
+    [this.currentTime, this.paused, this.ended] = [atS, true, true];
+    this.dispatchEvent(new Event('pause'));
     this.dispatchEvent(new Event('ended'));
   }
   fail(code = 2) {
@@ -72,7 +84,10 @@ async function comeTo(seconds: number): Promise<void> {
 }
 
 beforeEach(async () => {
-  [elements, asked] = [[], []];
+  [elements, asked, contexts] = [[], [], []];
+  [connection.reachable, kept.songs, FakeChannel.open] = [true, [], []];
+  settings.clear();
+  vi.stubGlobal('BroadcastChannel', FakeChannel);
   const audioSession = { type: 'auto' };
   vi.useFakeTimers();
   gains = [];
@@ -81,8 +96,10 @@ beforeEach(async () => {
     return { connect: (to: unknown) => to, gain };
   };
   vi.stubGlobal('AudioContext', class {
+    state = 'running';
     constructor() {
       announced = audioSession.type;
+      contexts.push(this);
     }
     resume = async () => {};
     createGain = () => gains[gains.push(makeNode()) - 1];
@@ -91,16 +108,17 @@ beforeEach(async () => {
   vi.stubGlobal('Audio', Element);
   vi.stubGlobal('HTMLMediaElement', { HAVE_FUTURE_DATA: 3 });
   vi.stubGlobal('MediaError', { MEDIA_ERR_DECODE: 3, MEDIA_ERR_SRC_NOT_SUPPORTED: 4 });
-  vi.stubGlobal('localStorage', { getItem: () => null, setItem: () => {} });
+  vi.stubGlobal('localStorage', fakeLocalStorage());
   vi.stubGlobal('navigator', { audioSession });
   vi.stubGlobal('addEventListener', () => {});
   vi.stubGlobal('requestAnimationFrame', () => {});
   vi.stubGlobal('fetch', async () => new Response('{}', { status: 404 }));
-  player = new (await import('../../src/player/player.svelte')).Player();
+  player = await newPlayer();
   player.playSongs([song('a'), song('b'), song('c')]);
 });
 afterEach(() => {
   vi.useRealTimers();
+  vi.restoreAllMocks();
   vi.unstubAllGlobals();
 });
 
@@ -218,4 +236,130 @@ it.each([200, 503])('keeps one gain through a long album when its loudness is an
 
 it('announces music, which iPhones let sound while their screen is locked', () => {
   expect(announced).toBe('playback');
+});
+
+it('stays paused after a pause from outside, and follows a resume from outside', async () => {
+  await comeTo(10);
+  const element = active();
+  element.pause();
+  await vi.advanceTimersByTimeAsync(lookMs);
+  expect(player.playing).toBe(false);
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect([heard(), asked]).toEqual([[], ['a']]);
+  await element.play();
+  await vi.advanceTimersByTimeAsync(lookMs);
+  expect([player.playing, player.timeS]).toEqual([true, 10]);
+});
+
+it('pauses when iOS interrupts the audio graph', () => {
+  contexts[0].state = 'interrupted';
+  contexts[0].onstatechange!();
+  expect([player.playing, heard()]).toEqual([false, []]);
+});
+
+it('transcodes to MP3 in Safari, whatever it claims to play', () => {
+  vi.stubGlobal('navigator', { vendor: 'Apple Computer, Inc.' });
+  player.playSongs([song('a', { format: 'alac', content_type: 'audio/mp4' })]);
+  expect(active().url).toContain('/a/transcode?format=mp3');
+});
+
+it.each([3, 4])('falls back to MP3 after error %i in another transcode, and then gives up', async (code) => {
+  vi.stubGlobal('fetch', async () => new Response(''));
+  async function refuse(format: string) {
+    for (let tries = 0; tries < 2 && active()?.url.includes(`format=${format}`); tries += 1) {
+      active().fail(code);
+      await vi.advanceTimersByTimeAsync(1_000);
+    }
+  }
+  player.playSongs([song('a', { format: 'alac', content_type: 'audio/mp4' })]);
+  await refuse('flac');
+  player.seek(20);
+  expect(active().url).toContain('format=mp3&bitrate=256&offset_ms=20000');
+  await refuse('mp3');
+  expect([heard(), player.trouble]).toEqual([[], 'unplayable']);
+});
+
+const download = (...ids: string[]) => (kept.songs = ids.map((id) => ({ id, song: song(id), keptAt: 0 })));
+
+it('streams a download that the browser cannot decode, and has it replaced', async () => {
+  const convert = vi.spyOn(kept, 'convert').mockResolvedValue();
+  vi.stubGlobal('fetch', async () => new Response('', { status: 206 }));
+  download('a');
+  active().fail(3);
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(active().url).toContain('/a/transcode');
+  active().dispatchEvent(new Event('playing'));
+  expect(convert).toHaveBeenCalledWith(player.song);
+});
+
+it('passes over songs that are not downloaded while offline', async () => {
+  player.playSongs([...'abcdef'].map((id) => song(id)));
+  download('a', 'c', 'e');
+  connection.reachable = false;
+  player.next();
+  expect(heard()).toEqual(['c']);
+  active().end();
+  expect(heard()).toEqual(['e']);
+  player.next();
+  expect([heard(), toasts().at(-1)?.text]).toEqual([['e'], 'queue.no_downloads']);
+  player.previous();
+  expect(heard()).toEqual(['c']);
+});
+
+it('goes on to a download when the next song shows that no node is reachable', async () => {
+  download('a', 'c');
+  player.next();
+  vi.stubGlobal('fetch', () => Promise.reject(new TypeError('offline')));
+  connection.reachable = false;
+  active().fail(4);
+  await vi.advanceTimersByTimeAsync(1_000);
+  expect(heard()).toEqual(['c']);
+});
+
+it('loads a long list as it plays, and plays each song once', async () => {
+  const all = Array.from({ length: 650 }, (_, index) => song(`s${index}`));
+  vi.stubGlobal('fetch', async (url: string) => {
+    const from = Number(/cursor=(\d+)/.exec(url)?.[1]);
+    if (!from) return new Response('{}', { status: 404 });
+    return Response.json({ items: all.slice(from, from + 200), next: from + 200 < all.length ? String(from + 200) : null });
+  });
+  player.playShuffled(all.slice(0, 200), { query: { order: 'random', seed: 1 }, cursor: '200' });
+  const played: string[] = [];
+  for (; player.playing; player.next()) {
+    played.push(player.song!.id);
+    await vi.advanceTimersByTimeAsync(1);
+  }
+  expect(played.sort()).toEqual(all.map(({ id }) => id).sort());
+});
+
+it('does not let a list that loads slowly replace a later choice', async () => {
+  const slow = player.playWhenLoaded(Promise.resolve({ songs: [song('slow')] }), false);
+  player.playSongs([song('later')]);
+  await slow;
+  expect(heard()).toEqual(['later']);
+});
+
+it('pauses when another tab plays, and leaves that tab its saved queue', async () => {
+  await player.open('ana');
+  const other = await newPlayer();
+  await other.open('ana');
+  await comeTo(10);
+  other.playSongs([song('x')]);
+  await vi.advanceTimersByTimeAsync(lookMs);
+  expect([heard(), player.playing]).toEqual([['x'], false]);
+  player.close();
+  await player.open('ana');
+  expect(player.song?.id).toBe('x');
+});
+
+it('keeps a queue for each user', async () => {
+  await player.open('ana');
+  player.next();
+  await comeTo(10);
+  player.close();
+  await player.open('ben');
+  expect([heard(), player.queue.entries]).toEqual([[], []]);
+  player.close();
+  await player.open('ana');
+  expect([player.queue.entries.length, player.song?.id, player.timeS]).toEqual([3, 'b', 10]);
 });

@@ -30,6 +30,22 @@ describe('the queue', () => {
     expect(playing(queue)).toBe('24000');
   });
 
+  it('holds the longest playlist, and drops played songs to make room for more', () => {
+    const many = Array.from({ length: 10_000 }, (_, index) => song(String(index)));
+    const queue = queues.playAll(queues.emptyQueue, many, 9_000, never);
+    expect(queue.entries[0].song.id).toBe('0');
+    const longer = queues.add(queue, [song('new')], 'last');
+    expect([longer.entries.length, playing(longer), longer.entries.at(-1)!.song.id]).toEqual([10_000, '9000', 'new']);
+  });
+
+  it('draws the unloaded part of a list at random once it is shuffled, without repeating a song', () => {
+    const rest = { query: { order: 'title', genre: 'Jazz' }, cursor: '2' };
+    const queue = queues.shuffle(queues.playAll(queues.emptyQueue, [song('a'), song('b')], 0, never, rest), () => 0);
+    expect(queue.rest).toMatchObject({ query: { order: 'random', genre: 'Jazz' }, cursor: null });
+    const whole = queues.extend(queue, [song('c'), song('a')], null);
+    expect([whole.entries.map((entry) => entry.song.id), whole.rest]).toEqual([['a', 'b', 'c'], null]);
+  });
+
   it('stops at its end, or begins again, or stays', () => {
     const last = { ...started, index: 4 };
     expect(queues.following(last)).toBeNull();

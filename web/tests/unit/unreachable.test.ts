@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+import { expect, it } from 'vitest';
+
+import { offlineRanking } from '../../src/library/offline';
+import { otherNodes } from '../../src/library/other_nodes';
+import { withFlacLength } from '../../src/library/playable';
+import { song } from './fixtures';
+
+it('links to each other node before any second address, and to web addresses only', () => {
+  const known = [
+    ['http://attic:4747', 'attic'],
+    ['http://10.0.0.1:4747', 'attic'],
+    ['http://127.0.0.1:4747', 'cellar'],
+    ['http://cellar:4747', 'cellar'],
+    ['http://10.0.0.2:4747', 'cellar'],
+    ['javascript:alert(1)', 'shed'],
+    ['https://shed', 'shed'],
+  ].map(([url, name]) => ({ url, name }));
+  expect(otherNodes(known, 'http://attic:4747').map(({ url }) => url)).toEqual([
+    'http://cellar:4747',
+    'https://shed',
+    'http://10.0.0.2:4747',
+  ]);
+});
+
+it('ranks the downloads by the annotations', () => {
+  const of = (id: string) => ({
+    starred: { a: '2026-01-01T00:00:00Z', c: '2026-02-01T00:00:00Z' }[id] ?? null,
+    rating: id === 'album' ? 3 : 0,
+    plays: 0,
+    last_played: null,
+  });
+  const downloads = [song('a'), song('b'), song('c')];
+  expect(offlineRanking(downloads, 'songs', 'starred', of).items).toMatchObject([{ id: 'c' }, { id: 'a' }]);
+  expect(offlineRanking(downloads, 'albums', 'rated', of).items).toMatchObject([{ id: 'album' }]);
+  expect(offlineRanking(downloads, 'songs', 'recent', of).items).toEqual([]);
+});
+
+it('fills in the length of a FLAC download only where it is unknown', async () => {
+  // 44.1 kHz, two channels, 16 bits, and the sample count.
+  const flac = (samples: string) => `664c614300000022${'00'.repeat(10)}0ac442f0${samples}abcd`;
+  const patched = async (hex: string) =>
+    Buffer.from(await (await withFlacLength(new Blob([Buffer.from(hex, 'hex')]), 2_000)).arrayBuffer()).toString('hex');
+  expect(await patched(flac('00000000'))).toBe(flac('00015888'));
+  expect(await patched(flac('00000007'))).toBe(flac('00000007'));
+});
