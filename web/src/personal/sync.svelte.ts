@@ -8,6 +8,7 @@ import { connection } from '../library/connection.svelte';
 import { learnNodes } from '../library/other_nodes';
 import { player } from '../player/player.svelte';
 import { session } from '../session.svelte';
+import { closeDialog } from '../ui/dialogs.svelte';
 import { annotations } from './annotations.svelte';
 import { PlayCounter, recordPlay, sendPlays } from './plays';
 
@@ -69,6 +70,7 @@ export function startSync(user: string): void {
     return () => {
       annotations.close();
       player.close();
+      closeDialog();
       elsewhere = null;
     };
   });

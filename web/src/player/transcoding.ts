@@ -9,7 +9,19 @@ const kbps: Record<Quality, number | null> = { original: null, high: 192, normal
 const fallbackKbps = 256;
 const losslessFormats = ['flac', 'alac', 'wav', 'aiff', 'wavpack', 'ape', 'dsf', 'oggflac'];
 
-export const isLossless = (song: Song): boolean => losslessFormats.includes(song.format);
+/** The codec that decides, for formats whose content type names only the container. */
+const codecs: Partial<Record<Song['format'], string>> = {
+  alac: 'alac',
+  vorbis: 'vorbis',
+  opus: 'opus',
+  mp4flac: 'flac',
+  mp4opus: 'opus',
+  mp4: 'ec-3',
+};
+
+/** Nodes state the sample size only of lossless audio, which tells what a Matroska or MP4 file holds. */
+export const isLossless = (song: Song): boolean =>
+  losslessFormats.includes(song.format) || Boolean(song.bits_per_sample);
 
 /** Safari, and every browser on iOS. */
 export const isWebKit = (): boolean => globalThis.navigator?.vendor?.startsWith('Apple') ?? false;
@@ -19,9 +31,8 @@ export const mp3 = (limit: number | null): Transcoding => ({ format: 'mp3', bitr
 
 /** The type to pass to canPlayType(): for a bare container, browsers say "maybe" without having the codec. */
 export function mediaType({ format, content_type }: Song): string {
-  return ['alac', 'vorbis', 'opus'].includes(format) && !content_type.includes('codecs')
-    ? `${content_type}; codecs="${format}"`
-    : content_type;
+  const codec = codecs[format];
+  return codec && !content_type.includes('codecs') ? `${content_type}; codecs="${codec}"` : content_type;
 }
 
 /** "cellular", "wifi" and so on; undefined in browsers that do not tell. */

@@ -24,12 +24,14 @@
   let list: HTMLElement;
   let top = $state(0);
   let viewHeight = $state(0);
+  /** The list starts just before this song. */
+  let anchor = $state(player.queue.index);
   let showsPlayed = $state(false);
   let drag = $state.raw<{ key: number; y: number; to: number | null } | null>(null);
   let announcement = $state('');
 
   const entries = $derived(player.queue.entries);
-  const from = $derived(showsPlayed ? 0 : Math.max(0, player.queue.index - playedShown));
+  const from = $derived(showsPlayed ? 0 : Math.max(0, Math.min(anchor, player.queue.index) - playedShown));
   const shown = $derived(windowOf(top, viewHeight, rowHeight, entries.length - from, spare));
   const left = $derived(entries.slice(player.queue.index + 1));
   const leftMs = $derived(left.reduce((sum, entry) => sum + entry.song.duration_ms, 0));
@@ -44,6 +46,11 @@
     const observer = new ResizeObserver(look);
     observer.observe(list);
     return () => observer.disconnect();
+  });
+  // The rows must not shift under a listener who has scrolled down or is dragging.
+  $effect(() => {
+    const { index } = player.queue;
+    if (untrack(() => !drag && top <= 0)) anchor = index;
   });
   $effect(() => {
     if (from + shown.last >= entries.length) untrack(() => void player.loadMore());

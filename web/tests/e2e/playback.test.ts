@@ -24,19 +24,29 @@ let band: Song;
 const upload = async (audio: Buffer, tags: Record<string, string>) => (await node.upload(audio, tags)) as Song;
 
 beforeAll(async () => {
-  [browser, node] = await Promise.all([launch('--host-resolver-rules=MAP *.kadenza.test 127.0.0.1'), KadenzaNode.start()]);
+  [browser, node] = await Promise.all([
+    launch('--host-resolver-rules=MAP *.kadenza.test 127.0.0.1'),
+    KadenzaNode.start(),
+  ]);
   for (const [index, title] of ['B2', 'A1', 'B1', 'A2'].entries()) {
     const tags = { title, artist: 'Band', album: title[0], track: title[1], year: title[0] === 'A' ? '2001' : '1999' };
     band = await upload(tone(300 + index, 120, { rate: 8_000 }), tags);
   }
   rare = await Promise.all(
     Object.entries(rareFormats).map(([codec, extension], index) =>
-      upload(encodeAs(tone(400, 40), codec, extension), { title: codec, artist: 'Rare', album: 'Rare', track: `${index + 1}` }),
+      upload(encodeAs(tone(400, 40), codec, extension), {
+        title: codec,
+        artist: 'Rare',
+        album: 'Rare',
+        track: `${index + 1}`,
+      }),
     ),
   );
   const short = tone(500, 0.1, { rate: 8_000 });
   for (let from = 0; from < manyCount; from += 2)
-    await Promise.all([from, from + 1].map((n) => upload(short, { title: `Song ${n}`, artist: 'Many', album: `Album ${n}` })));
+    await Promise.all(
+      [from, from + 1].map((n) => upload(short, { title: `Song ${n}`, artist: 'Many', album: `Album ${n}` })),
+    );
   ({ page, complaints } = await visitor(browser, phone));
   await listen(page);
   await signIn(page, node);
@@ -69,7 +79,11 @@ it('plays an artist album by album, and reorders the queue by touch and by key',
   await button(`Move ${d}`).hover();
   const { x, y } = (await button(`Move ${d}`).boundingBox())!;
   const devtools = await page.context().newCDPSession(page);
-  for (const [type, up] of [['touchStart', 0], ['touchMove', 40], ['touchMove', 112]] as const)
+  for (const [type, up] of [
+    ['touchStart', 0],
+    ['touchMove', 40],
+    ['touchMove', 112],
+  ] as const)
     await devtools.send('Input.dispatchTouchEvent', { type, touchPoints: [{ x: x + 18, y: y + 22 - up }] });
   await devtools.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
   await expect.poll(queued).toEqual([a, d, b, c]);
@@ -149,7 +163,11 @@ it('plays downloads of formats that the browser only claims to play, and sends o
   }
   await page.locator('body').press('ArrowRight');
   await page.locator('body').press('Space');
-  await until('a seek', async () => page.evaluate(() => (window as unknown as { decks: HTMLAudioElement[] }).decks.some((deck) => deck.currentTime > 5)));
+  await until('a seek', async () =>
+    page.evaluate(() =>
+      (window as unknown as { decks: HTMLAudioElement[] }).decks.some((deck) => deck.currentTime > 5),
+    ),
+  );
 
   await button('More options for mp2').click();
   await page.getByRole('menuitem', { name: 'Add to favorites' }).click();

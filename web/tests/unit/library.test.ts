@@ -73,6 +73,17 @@ it('transcodes down to the quality setting, but never up', () => {
   expect(transcodingFor(song('a', { format: 'wma' }), null, () => false)).toEqual({ format: 'mp3', bitrate: 256 });
 });
 
+it('keeps lossless audio lossless in any container', () => {
+  const canPlay = (type: string) => ['audio/mp4', 'audio/flac'].includes(type);
+  for (const [format, content_type] of [
+    ['matroska', 'audio/x-matroska'],
+    ['mp4flac', 'audio/mp4'],
+  ] as const)
+    expect(transcodingFor(song('a', { format, content_type, bits_per_sample: 16 }), null, canPlay)).toEqual({
+      format: 'flac',
+    });
+});
+
 it('names a work once and its movements apart', () => {
   const work = 'Symphony No. 9 in D minor, Op. 125';
   expect(movements([`${work}: I. Allegro`, `${work}: II. Molto vivace`, 'Overture: Egmont', 'Encore'])).toEqual([
