@@ -179,6 +179,15 @@ it('plays downloads of formats that the browser only claims to play, and sends o
     .toEqual(['mp2']);
 });
 
+const hasStoredNodes = () =>
+  new Promise<boolean>((resolve) => {
+    const opening = indexedDB.open('kadenza');
+    opening.onsuccess = () => {
+      const counting = opening.result.transaction('settings').objectStore('settings').count('nodes');
+      counting.onsuccess = () => resolve(counting.result > 0);
+    };
+  });
+
 it('without a secure context, says why it cannot download, and links to another node when its own dies', async () => {
   const cluster = new Cluster((name) => ({ host: `${name}.kadenza.test` }));
   try {
@@ -187,11 +196,10 @@ it('without a secure context, says why it cannot download, and links to another 
     await until('the album is listed', () => first.api(`/albums/${album_id}`).catch(() => null));
     const { page: insecure } = await visitor(browser, phone);
     await signIn(insecure, first, '/', false);
-    const learnt = insecure.waitForResponse('**/api/v1/network');
     await insecure.goto(`${first.url}/album/${album_id}`);
     await button('Download', insecure).click();
     await insecure.getByText('need a trusted HTTPS connection').waitFor();
-    await (await learnt).finished();
+    await until('the page knows the nodes', () => insecure.evaluate(hasStoredNodes));
 
     await first.kill();
     await insecure.fill('#search', 'one');
