@@ -250,6 +250,7 @@ paths:
         - { name: order, in: query, schema: { type: string, enum: [newest, random, title, artist, year], default: newest } }
         - { $ref: "#/components/parameters/seed" }
         - { $ref: "#/components/parameters/genre" }
+        - { name: added_by, in: query, description: Only the albums that this user added., schema: { type: string } }
         - { $ref: "#/components/parameters/from" }
         - { $ref: "#/components/parameters/to" }
         - { $ref: "#/components/parameters/limit" }
@@ -298,6 +299,18 @@ paths:
         - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
       responses:
         "200": { description: The artist., content: { application/json: { schema: { $ref: "#/components/schemas/ArtistDetail" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/artists/{id}/picture:
+    get:
+      summary: The picture of an artist
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { $ref: "#/components/parameters/access_token" }
+        - { name: size, in: query, description: Pixels at most in width and height; 0 = as stored., schema: { type: integer, minimum: 0, maximum: 4096, default: 0 } }
+        - { name: v, in: query, description: The artist's picture_hash. With it the response may be cached for a year., schema: { type: string } }
+      responses:
+        "200": { description: A picture., content: { "image/*": { schema: { type: string, contentEncoding: binary } } } }
+        "304": { description: Unchanged. }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/genres:
     get:
@@ -1739,6 +1752,7 @@ components:
         albums: { type: integer }
         artists: { type: integer }
         genres: { type: integer }
+        contributors: { type: array, description: The users who have added albums., items: { type: string } }
         bytes: { type: integer }
         duration_ms: { type: integer }
     User: { type: object, required: [user, role, disabled], properties: { user: { type: string }, role: { type: string, enum: [listener, uploader, admin] }, disabled: { type: boolean }, renamed_from: { type: string, description: "The name that the account was created with, if another account keeps it." } } }

@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <chrono>
 
+#include "core/artist_picture.hpp"
 #include "core/attachments.hpp"
 #include "distributed/replication/replicated_upload.hpp"
 #include "distributed/replication/replicator.hpp"
 #include "distributed/streaming/failover_stream.hpp"
 #include "distributed/streaming/remote_songs.hpp"
-#include "services/library/editing/artist_picture.hpp"
 #include "services/library/image_type.hpp"
 #include "services/library/local_library.hpp"
 #include "services/library/song_store.hpp"
@@ -129,7 +129,7 @@ Task<Result<core::Image>> DistributedLibrary::artist_picture(core::ArtistId id, 
                                                              core::Deadline deadline) {
   auto local = co_await local_.artist_picture(id, pixels, deadline);
   if (local) co_return local;
-  KADENZA_CO_TRY(const auto picture, co_await services::library::find_artist_picture(local_, id, deadline));
+  KADENZA_CO_TRY(const auto picture, co_await core::find_artist_picture(local_, id, deadline));
   auto original = [this, picture, deadline] { return read_cover(core::Song(), picture, deadline); };
   co_return co_await local_.scaled_cover(picture, pixels, deadline, std::move(original));
 }

@@ -86,6 +86,7 @@ core::Result<core::AlbumListRequest> album_list(const Request& request) {
                                                                        {"artist", Order::kArtist},
                                                                        {"year", Order::kYear}}};
   core::AlbumListRequest list;
+  list.added_by = request.parameter("added_by").value_or("");
   KADENZA_TRY(list.order, order_of(request, kOrders));
   KADENZA_TRY_VOID(read_filters(request, list, list.order == Order::kTitle || list.order == Order::kArtist));
   return list;

@@ -235,6 +235,7 @@ std::string to_json(const core::LibraryTotals& totals) {
   JsonWriter json;
   json.begin_object().member("songs", totals.songs).member("albums", totals.albums);
   json.member("artists", totals.artists).member("genres", totals.genres).member("bytes", totals.bytes);
+  texts(json, "contributors", totals.contributors);
   json.member("duration_ms", totals.duration.count()).end_object();
   return json.take();
 }

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "core/amendments.hpp"
+#include "core/artist_picture.hpp"
 #include "views/answer.hpp"
 #include "views/attachment.hpp"
 #include "views/handlers.hpp"
@@ -107,6 +108,24 @@ AudioAnswer without_audio(const Request& request, const core::Song& song) {
   return answer;
 }
 
+template <class Tag>
+core::Task<Response> picture_response(Environment& environment, Request& request, core::Id<Tag> id,
+                                      core::Digest picture, std::uint64_t pixels, core::WallTime modified) {
+  const Validators validators{fmt::format("\"{}-{}\"", picture.text(), pixels), modified};
+  if (auto response = settled(request, validators)) co_return std::move(*response);
+  const CoverLoader::Subject subject = id;
+  const auto loaded = co_await environment.covers.load(subject, picture, static_cast<std::uint32_t>(pixels),
+                                                       request.deadline);
+  if (!loaded) co_return problem(loaded.error());
+  const core::Image& image = **loaded;
+  Response response;
+  response.add("Content-Type", image.content_type);
+  response.body = std::string_view(reinterpret_cast<const char*>(image.bytes.data()), image.bytes.size());
+  response.held = *loaded;
+  add_validators(response, request, validators);
+  co_return response;
+}
+
 }  // namespace
 
 core::Task<Response> get_song(Environment& environment, Request& request) {
@@ -138,18 +157,19 @@ core::Task<Response> get_cover(Environment& environment, Request& request) {
   if (!song) co_return problem(song.error());
   if (!song->cover) co_return problem({core::Errc::kNotFound, "The song has no cover."});
 
-  const Validators validators{fmt::format("\"{}-{}\"", song->cover->text(), *pixels), last_modified(*song)};
-  if (auto response = settled(request, validators)) co_return std::move(*response);
-  const auto loaded = co_await environment.covers.load(*id, *song->cover, static_cast<std::uint32_t>(*pixels),
-                                                       request.deadline);
-  if (!loaded) co_return problem(loaded.error());
-  const core::Image& image = **loaded;
-  Response response;
-  response.add("Content-Type", image.content_type);
-  response.body = std::string_view(reinterpret_cast<const char*>(image.bytes.data()), image.bytes.size());
-  response.held = *loaded;
-  add_validators(response, request, validators);
-  co_return response;
+  co_return co_await picture_response(environment, request, *id, *song->cover, *pixels, last_modified(*song));
+}
+
+core::Task<Response> get_artist_picture(Environment& environment, Request& request) {
+  const auto id = id_argument<core::ArtistId>(request, "artist");
+  if (!id) co_return problem(id.error());
+  const auto pixels = request.number("size", 0, kCoverPixelsMax, 0);
+  if (!pixels) co_return problem(pixels.error());
+  const auto picture = co_await core::find_artist_picture(environment.library, *id, request.deadline);
+  if (!picture) co_return problem(picture.error());
+  // An older picture may return when a song is removed, so only the ETag can validate a copy.
+  co_return co_await picture_response(environment, request, *id, *picture, *pixels,
+                                      environment.clock.wall_now());
 }
 
 core::Task<Response> get_waveform(Environment& environment, Request& request) {

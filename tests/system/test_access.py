@@ -215,6 +215,7 @@ ROUTES = {
     "GET /albums/{id}/loudness": (users(200), lambda w, u: call(w.analysed["album_id"])),
     "GET /artists": (users(200), plain),
     "GET /artists/{id}": (users(200), artist),
+    "GET /artists/{id}/picture": (users(404), artist),
     "GET /genres": (users(200), plain),
     "GET /genres/{name}": (users(200), lambda w, u: call("Jazz")),
     "GET /totals": (users(200), plain),

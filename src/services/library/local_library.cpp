@@ -8,10 +8,10 @@
 #include <boost/asio/strand.hpp>
 #include <fmt/format.h>
 
+#include "core/artist_picture.hpp"
 #include "core/attachments.hpp"
 #include "core/blocking.hpp"
 #include "core/log.hpp"
-#include "services/library/editing/artist_picture.hpp"
 #include "services/library/editing/filed_upload.hpp"
 #include "services/library/editing/in_place_songs.hpp"
 #include "services/library/editing/maintenance.hpp"
@@ -348,7 +348,7 @@ core::Task<Result<core::Image>> LocalLibrary::cover(core::SongId id, std::uint32
 
 core::Task<Result<core::Image>> LocalLibrary::artist_picture(core::ArtistId id, std::uint32_t pixels,
                                                              core::Deadline deadline) {
-  KADENZA_CO_TRY(const auto picture, co_await find_artist_picture(*this, id, deadline));
+  KADENZA_CO_TRY(const auto picture, co_await core::find_artist_picture(*this, id, deadline));
   auto original = [this, picture] { return read_cover(parts_->song_store, core::Song(), picture); };
   co_return co_await scaled_cover(picture, pixels, deadline, std::move(original));
 }

@@ -41,16 +41,18 @@ std::shared_ptr<CoverLoader::Entry> CoverLoader::entry_for(const std::string& ke
   return entry;
 }
 
-core::Task<core::Result<core::Image>> CoverLoader::fetch(core::SongId song, std::uint32_t pixels,
+core::Task<core::Result<core::Image>> CoverLoader::fetch(Subject subject, std::uint32_t pixels,
                                                          core::Deadline deadline) {
   const auto slot = co_await budgets_.cover_loads.acquire(deadline - clock_.now());
   if (!slot) co_return std::unexpected(overloaded());
-  co_return co_await library_.cover(song, pixels, deadline);
+  if (const auto* artist = std::get_if<core::ArtistId>(&subject))
+    co_return co_await library_.artist_picture(*artist, pixels, deadline);
+  co_return co_await library_.cover(std::get<core::SongId>(subject), pixels, deadline);
 }
 
-core::Task<core::Result<void>> CoverLoader::fill(Entry& entry, core::SongId song, std::uint32_t pixels,
+core::Task<core::Result<void>> CoverLoader::fill(Entry& entry, Subject subject, std::uint32_t pixels,
                                                  core::Deadline deadline) {
-  KADENZA_CO_TRY(auto image, co_await fetch(song, pixels, deadline));
+  KADENZA_CO_TRY(auto image, co_await fetch(subject, pixels, deadline));
   const auto bytes = image.bytes.size();
   auto& budget = budgets_.for_response(bytes);
   auto memory = budget.try_acquire(bytes);
@@ -60,14 +62,14 @@ core::Task<core::Result<void>> CoverLoader::fill(Entry& entry, core::SongId song
     auto granted = co_await budget.acquire(deadline - clock_.now(), bytes);
     if (!granted) co_return std::unexpected(overloaded());
     memory = std::move(*granted);
-    KADENZA_CO_TRY(image, co_await fetch(song, pixels, deadline));
+    KADENZA_CO_TRY(image, co_await fetch(subject, pixels, deadline));
   }
   entry.memory = std::move(*memory);
   entry.image = std::move(image);
   co_return core::Result<void>();
 }
 
-core::Task<core::Result<std::shared_ptr<const core::Image>>> CoverLoader::load(core::SongId song,
+core::Task<core::Result<std::shared_ptr<const core::Image>>> CoverLoader::load(Subject subject,
                                                                                core::Digest cover,
                                                                                std::uint32_t pixels,
                                                                                core::Deadline deadline) {
@@ -77,7 +79,7 @@ core::Task<core::Result<std::shared_ptr<const core::Image>>> CoverLoader::load(c
   const auto turn = co_await entry->loading.acquire(deadline - clock_.now());
   if (!turn) co_return std::unexpected(overloaded());
   if (!entry->image) {
-    auto filled = co_await fill(*entry, song, pixels, deadline);
+    auto filled = co_await fill(*entry, subject, pixels, deadline);
     if (!filled) co_return std::unexpected(std::move(filled).error());
   }
   std::shared_ptr<const core::Image> image(entry, &*entry->image);

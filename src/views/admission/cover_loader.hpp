@@ -6,6 +6,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <variant>
 
 #include "core/lru_cache.hpp"
 #include "core/music_library.hpp"
@@ -17,11 +18,14 @@ namespace kadenza::views {
 /// Thread-safe. Its constructor arguments must outlive it, and it must outlive the images it returns.
 class CoverLoader {
  public:
+  /// A song for its cover, or an artist for their picture.
+  using Subject = std::variant<core::SongId, core::ArtistId>;
+
   CoverLoader(core::MusicLibrary& library, const core::Clock& clock, Budgets& budgets);
 
   /// The image counts against the response budget while it is held. Returns the library's errors, or
   /// overloaded() if no memory was free by the deadline.
-  core::Task<core::Result<std::shared_ptr<const core::Image>>> load(core::SongId song, core::Digest cover,
+  core::Task<core::Result<std::shared_ptr<const core::Image>>> load(Subject subject, core::Digest cover,
                                                                     std::uint32_t pixels,
                                                                     core::Deadline deadline);
 
@@ -29,10 +33,9 @@ class CoverLoader {
   struct Entry;
 
   std::shared_ptr<Entry> entry_for(const std::string& key);
-  core::Task<core::Result<void>> fill(Entry& entry, core::SongId song, std::uint32_t pixels,
+  core::Task<core::Result<void>> fill(Entry& entry, Subject subject, std::uint32_t pixels,
                                       core::Deadline deadline);
-  core::Task<core::Result<core::Image>> fetch(core::SongId song, std::uint32_t pixels,
-                                              core::Deadline deadline);
+  core::Task<core::Result<core::Image>> fetch(Subject subject, std::uint32_t pixels, core::Deadline deadline);
 
   core::MusicLibrary& library_;
   const core::Clock& clock_;

@@ -8,6 +8,7 @@
 #include <fmt/ranges.h>
 
 #include "core/identity.hpp"
+#include "core/tag_fields.hpp"
 #include "views/subsonic/catalogue.hpp"
 #include "views/subsonic/ids.hpp"
 #include "views/subsonic/media.hpp"
@@ -16,8 +17,8 @@ namespace kadenza::views::subsonic {
 namespace {
 
 /// Changes with the picture, so that apps do not keep an old one.
-std::string cover_art_id(const core::SongId& song, const core::Digest& cover) {
-  return song.text() + '_' + cover.text().substr(0, 8);
+std::string cover_art_id(const std::string& item, const core::Digest& cover) {
+  return item + '_' + cover.text().substr(0, 8);
 }
 
 /// Apps store downloads under the path, so tags must not add or leave folders.
@@ -53,6 +54,40 @@ void write_replay_gain(Document& out, const core::ReplayGain& gain) {
   out.end();
 }
 
+void write_artist_link(Document& out, std::string_view name) {
+  out.set("id", to_text(core::artist_id(name))).set("name", name).end();
+}
+
+void write_contributors(Document& out, const core::Tags& tags) {
+  const auto write_one = [&out](std::string_view role, std::string_view name, std::string_view instrument) {
+    out.item().set("role", role);
+    if (!instrument.empty()) out.set("subRole", instrument);
+    write_artist_link(out.object("artist"), name);
+    out.end();
+  };
+  out.list("contributors");
+  for (const auto& name : tags.composers) write_one("composer", name, {});
+  for (const auto& name : tags.conductors) write_one("conductor", name, {});
+  for (const std::string_view credit : tags.performers) {  // "Teo Lind (violin)"
+    const auto open = credit.ends_with(')') ? credit.rfind(" (") : std::string_view::npos;
+    const auto instrument = open == std::string_view::npos
+                                ? std::string_view()
+                                : credit.substr(open + 2, credit.size() - open - 3);
+    write_one("performer", credit.substr(0, open), instrument);
+  }
+  out.end();
+}
+
+/// `date`: as core::is_tag_date() has it.
+void write_original_date(Document& out, const std::string& date) {
+  if (date.empty()) return;
+  const auto part = [&date](std::size_t at) {
+    return at < date.size() ? 10 * (date[at] - '0') + (date[at + 1] - '0') : 0;
+  };
+  out.object("originalReleaseDate").set("year", core::year_of_tag_date(date));
+  out.set_if_known("month", part(5)).set_if_known("day", part(8)).end();
+}
+
 void write_song_extensions(Document& out, const core::Song& song, std::string_view artist_id) {
   const core::Tags& tags = song.tags;
   const core::AudioProperties& audio = song.properties;
@@ -62,7 +97,7 @@ void write_song_extensions(Document& out, const core::Song& song, std::string_vi
   out.set("musicBrainzId", tags.musicbrainz_recording).set("displayArtist", tags.artist);
   out.set("displayAlbumArtist", listed)
       .set("displayComposer", fmt::to_string(fmt::join(tags.composers, ", ")));
-  out.list("isrc");
+  out.set("comment", tags.comment).list("isrc");
   if (!tags.isrc.empty()) out.value(tags.isrc);
   out.end();
   write_genres(out, tags.genres);
@@ -75,8 +110,11 @@ void write_song_extensions(Document& out, const core::Song& song, std::string_vi
   out.list("artists");
   for (const auto& name : tags.credited_artists()) write_credit(name);
   out.end().list("albumArtists");
-  write_credit(listed);
+  for (const auto& name : tags.listed_artists()) write_credit(name);
+  out.end().list("works");
+  if (!tags.work.empty()) out.item().set("name", tags.work).end();
   out.end();
+  write_contributors(out, tags);
   write_replay_gain(out, tags.replay_gain);
 }
 
@@ -102,7 +140,7 @@ void write_song(Call& call, const core::Song& song) {
   out.set("albumId", album_id).set("artistId", artist_id).set_if_known("track", tags.track);
   out.set_if_known("discNumber", tags.disc).set_if_known("year", tags.year);
   if (!tags.genres.empty()) out.set("genre", tags.genres.front());
-  if (song.cover) out.set("coverArt", cover_art_id(song.id, *song.cover));
+  if (song.cover) out.set("coverArt", cover_art_id(song.id.text(), *song.cover));
   out.set("size", song.size).set("contentType", core::content_type(song.properties.format));
   out.set("suffix", core::file_extension(song.properties.format));
   if (const core::Encoding* encoding = default_encoding(call, song))
@@ -130,20 +168,29 @@ void write_album(Call& call, const core::Album& album, View view) {
       .set("created", album.newest)
       .set_if_known("year", album.year);
   if (!album.genres.empty()) out.set("genre", album.genres.front());
-  if (album.cover_song && album.cover) out.set("coverArt", cover_art_id(*album.cover_song, *album.cover));
+  if (album.cover_song && album.cover)
+    out.set("coverArt", cover_art_id(album.cover_song->text(), *album.cover));
   write_annotation(call, core::ItemRef::of(album.id));
   if (!call.extended) return;
   view == View::kTags ? out.set("isCompilation", album.compilation) : out.set("mediaType", "album");
   out.set("sortName", album.sort_title)
       .set("musicBrainzId", album.musicbrainz_release)
       .set("displayArtist", album.artist);
+  if (view == View::kTags) write_original_date(out.set("version", album.version), album.original_date);
   write_genres(out, album.genres);
-  out.list("artists").item().set("id", artist_id).set("name", album.artist).end().end();
+  out.list("artists");
+  if (album.artists.empty()) out.item().set("id", artist_id).set("name", album.artist).end();
+  for (const auto& name : album.artists) write_artist_link(out.item(), name);
+  out.end();
 }
 
 void write_artist(Call& call, const core::Artist& artist, View view) {
   call.out.set("id", to_text(artist.id)).set("name", artist.name);
-  if (artist.cover_song) call.out.set("coverArt", artist.cover_song->text());
+  if (artist.picture) {
+    call.out.set("coverArt", cover_art_id(to_text(artist.id), *artist.picture));
+  } else if (artist.cover_song) {
+    call.out.set("coverArt", artist.cover_song->text());
+  }
   write_annotation(call, core::ItemRef::of(artist.id));
   if (view == View::kFolders) return;
   call.out.set("albumCount", artist.album_count);

@@ -18,10 +18,12 @@ namespace {
 
 constexpr std::uint32_t kCoverSizeMax = 4096;
 
-/// Runs a REST handler for the song. Its problem documents become errors, except those about the Range and
+/// Runs a REST handler for the item. Its problem documents become errors, except those about the Range and
 /// conditional headers.
-Outcome delegate(Call& call, Handler handler, core::SongId song, std::string_view name, std::uint32_t value) {
-  const std::string id = song.text();
+template <class Tag>
+Outcome delegate(Call& call, Handler handler, core::Id<Tag> item, std::string_view name,
+                 std::uint32_t value) {
+  const std::string id = item.text();
   call.request.argument = id;
   call.request.target.query.assign(1, {std::string(name), std::to_string(value)});
   Response response = co_await handler(call.environment, call.request);
@@ -119,6 +121,11 @@ Outcome get_cover_art(Call& call) {
   KADENZA_CO_TRY(const auto id, call.required("id"));
   KADENZA_CO_TRY(const auto item, parse_item(id.substr(0, id.find('_'))));  // a version may follow
   KADENZA_CO_TRY(const auto size, call.count("size", 0, kCoverSizeMax));
+  if (item.kind == core::ItemKind::kArtist) {
+    const core::ArtistId artist{item.id.bytes};
+    const auto sent = co_await delegate(call, get_artist_picture, artist, "size", size);
+    if (sent) co_return sent;
+  }
   KADENZA_CO_TRY(const auto song, co_await cover_song(call, item));
   if (!song) co_return core::fail(core::Errc::kNotFound, "There is no cover art for this id.");
   co_return co_await delegate(call, get_cover, *song, "size", size);
@@ -131,7 +138,7 @@ const core::Encoding* default_encoding(const Call& call, const core::Song& song)
   if (call.environment.transcoder == nullptr) return nullptr;
   const auto format = song.properties.format;
   if (format == kWavPack || format == kApe || format == kDsf) return core::find_encoding("flac");
-  return format == kWma || format == kMusepack ? core::find_encoding("mp3") : nullptr;
+  return format == kWma || format == kMusepack || format == kMp4 ? core::find_encoding("mp3") : nullptr;
 }
 
 Outcome send_original(Call& call, core::SongId song) {

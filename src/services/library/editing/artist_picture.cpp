@@ -29,15 +29,4 @@ core::Task<core::Result<core::Song>> attach_artist_picture(const Editing& editin
   co_return song;
 }
 
-core::Task<core::Result<core::Digest>> find_artist_picture(core::MusicLibrary& library, core::ArtistId id,
-                                                           core::Deadline deadline) {
-  core::LookupRequest request;
-  request.artists.push_back(id);
-  KADENZA_CO_TRY(const auto found, co_await library.lookup(std::move(request), deadline));
-  const auto& artist = found.artists.front();
-  if (artist && artist->picture) co_return *artist->picture;
-  co_return core::fail(core::Errc::kNotFound,
-                       core::message("artist_picture_missing", "this artist has no picture"));
-}
-
 }  // namespace kadenza::services::library

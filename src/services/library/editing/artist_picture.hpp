@@ -16,8 +16,4 @@ core::Task<core::Result<core::Song>> attach_artist_picture(const Editing& editin
                                                            core::Image picture, core::Principal by,
                                                            bool replace, core::Deadline deadline);
 
-/// The hash of the artist's picture; kNotFound if there is none. `library` must outlive the call.
-core::Task<core::Result<core::Digest>> find_artist_picture(core::MusicLibrary& library, core::ArtistId id,
-                                                           core::Deadline deadline);
-
 }  // namespace kadenza::services::library

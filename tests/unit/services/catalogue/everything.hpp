@@ -18,6 +18,13 @@
 
 namespace kadenza::services {
 
+/// Turns the current library.db into one of schema version 8.
+inline constexpr const char* kUndoCredits = R"sql(
+  DROP TABLE album_artists; DROP INDEX albums_by_contributor; ALTER TABLE albums DROP COLUMN added_by;
+  ALTER TABLE albums DROP COLUMN artist_names; ALTER TABLE albums DROP COLUMN original_date;
+  ALTER TABLE albums DROP COLUMN album_version; ALTER TABLE artists DROP COLUMN picture;
+  ALTER TABLE artists DROP COLUMN picture_stamp; PRAGMA user_version = 8;)sql";
+
 /// All items of a list, page after page.
 template <class Ask>
 auto all_pages(const Ask& ask) {
@@ -36,16 +43,18 @@ auto all_pages(const Ask& ask) {
 }
 
 inline std::string text_of(const core::Album& album) {
-  return fmt::format("{} '{}' by '{}' {} {} [{}] {} songs {} ms, cover {}, newest {}", album.id.text(),
-                     album.title, album.artist, album.artist_id.text(), album.year,
+  return fmt::format("{} '{}' by '{}' {} {} [{}] {} songs {} ms, cover {}, newest {}, [{}] {} {} {}",
+                     album.id.text(), album.title, album.artist, album.artist_id.text(), album.year,
                      fmt::join(album.genres, ","), album.song_count, album.duration.count(),
                      album.cover_song ? album.cover_song->text() : "-",
-                     album.newest.time_since_epoch().count());
+                     album.newest.time_since_epoch().count(), fmt::join(album.artists, ","),
+                     album.original_date, album.version, album.added_by);
 }
 inline std::string text_of(const core::Artist& artist) {
-  return fmt::format("{} '{}' {} albums {} songs, cover {}", artist.id.text(), artist.name,
+  return fmt::format("{} '{}' {} albums {} songs, cover {}, picture {}", artist.id.text(), artist.name,
                      artist.album_count, artist.song_count,
-                     artist.cover_song ? artist.cover_song->text() : "-");
+                     artist.cover_song ? artist.cover_song->text() : "-",
+                     artist.picture ? artist.picture->text() : "-");
 }
 inline std::string text_of(const core::Song& song) {
   return fmt::format("{} '{}' {} {}", song.id.text(), song.tags.title, song.audio.text(),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include <gtest/gtest.h>
 
+#include "core/tag_fields.hpp"
 #include "distributed/messages/song_message.hpp"
 #include "services/catalogue/record_store.hpp"
 #include "services/catalogue/row_version.hpp"
@@ -35,6 +36,32 @@ TEST_F(SongFormat, ARowOfANewerNodeIsForwardedByteForByte) {
   const auto stored = rows.song(plain.id).value();
   EXPECT_EQ(formats::serialize(stored), sent);
   EXPECT_EQ(core::to_string(stored.properties.format), "unknown");
+}
+
+TEST_F(SongFormat, EveryTagIsSentInItsOwnField) {
+  using Type = core::TagField::Type;
+  for (const auto& field : core::tag_fields()) {
+    auto song = plain;
+    song.parser_version = core::kParserVersion;
+    ASSERT_TRUE(field.set(song.tags, field.type == Type::kFlag ? "1" : "1987")) << field.name;
+    EXPECT_EQ(receive(formats::serialize(song)), song) << field.name;
+    EXPECT_TRUE(field.name.starts_with(v1::Song::descriptor()->FindFieldByNumber(field.number)->name()))
+        << field.name;
+  }
+}
+
+TEST_F(SongFormat, TheLongestCreditsFitInWhatOlderNodesAccept) {
+  auto full = plain;
+  for (const auto& field : core::tag_fields()) {
+    if (field.level == core::kLibraryFolders)
+      field.set(full.tags, std::string(400, 'a') + "\n" + std::string(300, 'b'));
+  }
+  full.tags.album_artist = plain.tags.album_artist = "Both";
+  full.tags = core::checked_tags(full.tags).value();
+  full.source = core::NodeId();
+  full.stamp = UINT64_MAX;
+  EXPECT_EQ(full.tags.album_artists.size(), 2);
+  EXPECT_LE(formats::serialize(full).size() - formats::serialize(plain).size(), 2048);
 }
 
 TEST_F(SongFormat, ARecordOfANewerNodeIsForwardedByteForByte) {
