@@ -2,7 +2,7 @@
 // The form for tags, and the changes that it makes. Pure.
 import type { TagChanges } from '../api/corrections';
 
-const lists = ['genres', 'composers', 'artists'];
+const lists = ['genres', 'composers', 'artists', 'album_artists', 'conductors', 'performers'];
 export const numbers = ['track', 'disc', 'year'];
 export const songFields = [
   'title',
@@ -10,13 +10,19 @@ export const songFields = [
   'artists',
   'album',
   'album_artist',
+  'album_artists',
   'track',
   'disc',
   'year',
   'genres',
   'composers',
+  'conductors',
+  'performers',
+  'work',
+  'original_date',
+  'comment',
 ] as const;
-export const albumFields = ['title', 'artist', 'year', 'genres'] as const;
+export const albumFields = ['title', 'artist', 'year', 'original_date', 'genres'] as const;
 
 export type Form = Record<string, string>;
 

@@ -9,9 +9,9 @@ export interface Movement {
 
 const workOf = (title: string) => /^(.{8,}?)(?::\s+|\s+[-–—]\s+|[,.]?\s+(?=[IVX]+\.\s))(\S.*)$/.exec(title);
 
-/** For each title, how to show it. Titles that share no work with a neighbour get an empty result. */
-export function movements(titles: string[]): Movement[] {
-  const parts = titles.map(workOf);
+/** For each title, how to show it. Titles that share no work with a neighbour get an empty result. `works`: as tagged. */
+export function movements(titles: string[], works: (string | undefined)[] = []): Movement[] {
+  const parts = titles.map((title, index) => workOf(title) ?? (works[index] ? [title, works[index], title] : null));
   return parts.map((found, index) => {
     const same = (other: number) => found !== null && parts[other]?.[1] === found[1];
     if (!found || !(same(index - 1) || same(index + 1))) return {};

@@ -2,6 +2,8 @@
 <script lang="ts">
   import * as api from '../api/client';
   import { Answer } from '../api/pager.svelte';
+  import AlbumArtists from '../credits/AlbumArtists.svelte';
+  import AlbumCredits from '../credits/AlbumCredits.svelte';
   import EditItems from '../edit/EditItems.svelte';
   import { joined, songCount, span } from '../format';
   import { t } from '../i18n/index.svelte';
@@ -22,14 +24,14 @@
   const album = $derived(answer.value);
   const songs = $derived(album?.songs ?? []);
   const discs = $derived([...new Set(songs.map((song) => song.disc ?? 1))]);
-  const parts = $derived(movements(songs.map(({ title }) => title)));
+  const parts = $derived(movements(songs.map(({ title }) => title), songs.map(({ work }) => work)));
 </script>
 
 {#snippet skeleton()}<div class="hero"></div><SkeletonRows />{/snippet}
 {#if album}
   <Hero song={album.cover_song} version={songs.find((song) => song.id === album.cover_song)?.cover_hash} seed={album.id}>
     <PageTitle title={album.title || t('album.none')} inline />
-    <p class="by"><a href="artist/{album.artist_id}">{album.artist}</a></p>
+    <p class="by"><AlbumArtists {album} /></p>
     <p class="muted">{joined(album.year, songCount(album.song_count), span(album.duration_ms))}
       {#each album.genres as genre (genre)}{' · '}<a href="genre/{encodeURIComponent(genre)}">{genre}</a>{/each}</p>
     <SongsActions {songs} name={album.title} item={{ type: 'album', id: album.id }}>
@@ -53,6 +55,7 @@
       {/each}
     </ol>
   {/each}
+  <AlbumCredits {album} />
 {:else}
   <States loading error={answer.error} retry={answer.load} {skeleton} />
 {/if}

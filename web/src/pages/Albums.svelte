@@ -3,6 +3,7 @@
   import * as api from '../api/client';
   import { Pager } from '../api/pager.svelte';
   import type { Album } from '../api/types';
+  import AddedByFilter from '../credits/AddedByFilter.svelte';
   import { t } from '../i18n/index.svelte';
   import { current, go, remember } from '../router.svelte';
   import AlbumCard from '../ui/AlbumCard.svelte';
@@ -19,17 +20,19 @@
   const order = $derived(orders.find((one) => one === current().query.get('order')) ?? 'newest');
   const alphabetical = $derived(order === 'title' || order === 'artist');
   const start = $derived(alphabetical ? current().query.get('start') : null);
+  const addedBy = $derived(current().query.get('added_by'));
   const pager = $derived.by(() => {
-    const query = { order, start, seed: order === 'random' ? Math.floor(Math.random() * 1e6) : null, limit: 60 };
-    return remember(`albums ${order} ${start}`, () => new Pager<Album>((cursor) => api.albums({ ...query, cursor })));
+    const query = { order, start, added_by: addedBy, seed: order === 'random' ? Math.floor(Math.random() * 1e6) : null, limit: 60 };
+    return remember(`albums ${order} ${start} ${addedBy}`, () => new Pager<Album>((cursor) => api.albums({ ...query, cursor })));
   });
 </script>
 
 <Shelf />
 <PageTitle title={t('nav.albums')}>
   <Choice label={t('order.label')} value={order} options={orders.map((value) => ({ value, text: t(`order.${value}`) }))}
-    onchoose={(value) => go(`/albums?order=${value}`, { replace: true })} />
+    onchoose={(value) => go(`/albums?order=${value}${addedBy ? `&added_by=${encodeURIComponent(addedBy)}` : ''}`, { replace: true })} />
 </PageTitle>
+<AddedByFilter />
 {#if alphabetical}<Letters />{/if}
 {#snippet skeleton()}<SkeletonGrid />{/snippet}
 <States partial={pager.partial} />

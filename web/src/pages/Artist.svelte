@@ -4,6 +4,7 @@
   import * as api from '../api/client';
   import { Answer } from '../api/pager.svelte';
   import type { Album } from '../api/types';
+  import { firstYear } from '../credits/credits';
   import { albumCount, joined, songCount } from '../format';
   import { t } from '../i18n/index.svelte';
   import Favorite from '../personal/Favorite.svelte';
@@ -35,13 +36,13 @@
   {#if albums.length > 0}
     <section>
       <h2>{title}</h2>
-      <Grid>{#each albums as album (album.id)}<AlbumCard {album} detail={joined(album.year, songCount(album.song_count))} />{/each}</Grid>
+      <Grid>{#each albums as album (album.id)}<AlbumCard {album} detail={joined(firstYear(album), album.version, songCount(album.song_count))} />{/each}</Grid>
     </section>
   {/if}
 {/snippet}
 
 {#if artist}
-  <Hero song={artist.cover_song} seed={artist.id} round>
+  <Hero {artist} song={artist.cover_song} seed={artist.id} round>
     <span class="muted">{t('artist.label')}</span>
     <PageTitle title={artist.name} inline />
     <p class="muted">{joined(artist.album_count > 0 && albumCount(artist.album_count), songCount(artist.song_count))}</p>

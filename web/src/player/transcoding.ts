@@ -7,7 +7,17 @@ export type Transcoding = { format: 'flac' | 'opus' | 'mp3'; bitrate?: number };
 
 const kbps: Record<Quality, number | null> = { original: null, high: 192, normal: 128, low: 64 };
 const fallbackKbps = 256;
-const losslessFormats = ['flac', 'alac', 'wav', 'aiff', 'wavpack', 'ape', 'dsf', 'oggflac'];
+const losslessFormats = ['flac', 'alac', 'wav', 'aiff', 'wavpack', 'ape', 'dsf', 'oggflac', 'mp4flac'];
+
+/** `mp4` is nearly always AC-3 or E-AC-3. */
+const codecs: Partial<Record<Song['format'], string>> = {
+  alac: 'alac',
+  vorbis: 'vorbis',
+  opus: 'opus',
+  mp4flac: 'flac',
+  mp4opus: 'opus',
+  mp4: 'ec-3',
+};
 
 /** The codec that decides, for formats whose content type names only the container. */
 const codecs: Partial<Record<Song['format'], string>> = {

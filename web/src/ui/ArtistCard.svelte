@@ -11,7 +11,7 @@
 </script>
 
 <a href="artist/{artist.id}">
-  <Cover song={artist.cover_song} seed={artist.id} size={200} round />
+  <Cover {artist} song={artist.cover_song} seed={artist.id} size={200} round />
   <span class="name cut"><Highlighted text={artist.name} field="artist" {highlights} /></span>
   <span class="muted">{artist.album_count > 0 ? albumCount(artist.album_count) : songCount(artist.song_count)}</span>
 </a>

@@ -1,7 +1,8 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later
   A cover; where there is none, a pattern that follows from the seed: rings on water. -->
 <script lang="ts">
-  import { coverUrl } from '../api/client';
+  import { artistPictureUrl, coverUrl } from '../api/client';
+  import type { Artist } from '../api/types';
   import { fraction, hueOf, hueOfImage } from './tint';
 
   interface Props {
@@ -9,6 +10,8 @@
     song: string | null;
     /** The cover's hash, if known. */
     version?: string | null;
+    /** Their picture, if they have one, is shown instead. */
+    artist?: Artist;
     /** What the pattern follows from: the id of the album or artist. */
     seed: string;
     /** CSS pixels at most. */
@@ -18,7 +21,7 @@
     /** Told the hue of the cover or the pattern. */
     onhue?: (hue: number | null) => void;
   }
-  let { song, version, seed, size, round = false, eager = false, onhue }: Props = $props();
+  let { song, version, artist, seed, size, round = false, eager = false, onhue }: Props = $props();
 
   const steps = [96, 192, 384, 768, 1280];
   const pixels = $derived.by(() => {
@@ -27,7 +30,7 @@
   });
   let loaded = $state(false);
   let failed = $state(false);
-  const source = $derived(song && coverUrl(song, pixels, version));
+  const source = $derived(artist?.picture_hash ? artistPictureUrl(artist.id, pixels, artist.picture_hash) : song && coverUrl(song, pixels, version));
   const hue = $derived(hueOf(seed));
   const center = $derived({ x: 12 + 76 * fraction(seed, 1), y: 12 + 76 * fraction(seed, 2) });
   const gap = $derived(7 + 6 * fraction(seed, 3));

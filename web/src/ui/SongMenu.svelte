@@ -11,6 +11,7 @@
   import Radio from '@lucide/svelte/icons/radio';
   import Share from '@lucide/svelte/icons/share-2';
   import type { Song } from '../api/types';
+  import CreditsItem from '../credits/CreditsItem.svelte';
   import EditItems from '../edit/EditItems.svelte';
   import { bytes } from '../format';
   import { t } from '../i18n/index.svelte';
@@ -52,6 +53,7 @@
   {#each creditsOf(song) as { id, name } (id)}
     <a role="menuitem" href="artist/{id}"><Mic size={18} /> {creditsOf(song).length > 1 ? name : t('song.to_artist')}</a>
   {/each}
+  <CreditsItem {song} />
   <hr />
   <button role="menuitem" onclick={() => openDialog(import('../personal/ShareDialog.svelte'), { item: { type: 'song', id: song.id }, name: song.title })}>
     <Share size={18} /> {t('share.action')}</button>
