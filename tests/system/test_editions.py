@@ -67,6 +67,13 @@ def test_editions_stay_apart(empty, tmp_path, kind, together):
     assert upload_as_predicted(empty, tmp_path)["added"] == 0
 
 
+def test_folder_names_tell_editions_with_equal_tags(empty, tmp_path):
+    for name in ("Tides (Mono) [320]", "Tides/Stereo", "Marea - Tides [2011 Remaster]"):
+        release(tmp_path / name, ["Ebb"])
+    assert upload_as_predicted(empty, tmp_path)["added"] == 3
+    assert {song["album_version"] for song in empty.json("/songs")["items"]} == {"Mono", "Stereo", "2011 Remaster"}
+
+
 def test_a_copy_adds_nothing_but_a_longer_edition_has_all_its_tracks(empty, tmp_path):
     release(tmp_path / "first", date=1990)
     upload_as_predicted(empty, tmp_path / "first")
@@ -119,7 +126,8 @@ def test_disc_folders_of_any_name_share_the_cover_above_them(empty, tmp_path):
     picture(tmp_path / "Marea/folder.png", "white")
     upload_as_predicted(empty, tmp_path)
     found = sorted((song["album"], song["disc"] or 0, cover(empty, song)) for song in empty.json("/songs")["items"])
-    assert found == sorted((name, disc, covers[name]) for name in covers for disc in ((1, 2) if name in layouts else (0,)))
+    discs = {name: (1, 2) if name in layouts else (0,) for name in covers}
+    assert found == sorted((name, disc, covers[name]) for name in covers for disc in discs[name])
 
 
 def test_sheets_that_split_nothing_keep_no_song_out(empty, tmp_path):

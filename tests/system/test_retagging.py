@@ -95,8 +95,8 @@ def test_a_second_library_gets_the_retag_too(empty, new_node, tmp_path):
 
 
 def entries(node):
-    return {playlist["name"] + str(index or ""): [entry["song"]["id"] for entry in node.json(f"/playlists/{playlist['id']}")["entries"]]
-            for index, playlist in enumerate(node.json("/playlists")["items"])}
+    playlists = [node.json(f"/playlists/{playlist['id']}") for playlist in node.json("/playlists")["items"]]
+    return [(playlist["name"], [entry["song"]["id"] for entry in playlist["entries"]]) for playlist in playlists]
 
 
 def test_playlists_of_a_folder_are_imported_by_path_and_once(empty, tmp_path):
@@ -106,23 +106,25 @@ def test_playlists_of_a_folder_are_imported_by_path_and_once(empty, tmp_path):
         recording(music / name, "Ebb", seconds)
     playlist = music / "Lists/Drive.m3u8"
     playlist.parent.mkdir()
-    playlist.write_text(f"..\\inbox\\XX-01.mp3\r\n{(music / names[0]).as_uri()}\r\nD:\\Music\\{names[1]}\r\ngone.mp3\r\n")
+    lines = ["..\\inbox\\XX-01.mp3", (music / names[0]).as_uri(), f"D:\\Music\\{names[1]}", "gone.mp3"]
+    playlist.write_text("\r\n".join(lines))
     report = empty.cli_json("upload", music)
-    first, second, third = ({file["path"]: file["song"]["id"] for file in report["files"]}[str(music / name)] for name in names)
+    by_path = {file["path"]: file["song"]["id"] for file in report["files"]}
+    first, second, third = (by_path[str(music / name)] for name in names)
     assert (entries(empty), report["playlists"][0]["unmatched"]) == (
-        {"Drive": [third, first, second]}, [{"line": 4, "text": "gone.mp3"}])
+        [("Drive", [third, first, second])], [{"line": 4, "text": "gone.mp3"}])
 
     next(empty.home.rglob("known-files")).unlink()
     imported = empty.cli_json("playlist", "import", playlist)["files"][0]
-    assert (entries(empty), imported["matched"]) == ({"Drive": [third, first, second]}, 3)
+    assert (entries(empty), imported["matched"]) == ([("Drive", [third, first, second])], 3)
     assert empty.request("PATCH", f"/playlists/{imported['playlist']['id']}", json={"songs": [first]}).ok
     music = music.rename(tmp_path / "moved")
     (music / "Lists/Drive.m3u8").write_text("".join(f"../{names[index]}\n" for index in (2, 0, 1)))
     empty.cli_json("upload", music)
-    assert entries(empty) == {"Drive": [first]}
+    assert entries(empty) == [("Drive", [first])]
     (music / "Lists/Drive.m3u8").write_text(f"../{names[1]}\n")
     empty.cli_json("upload", music)
-    assert entries(empty) == {"Drive": [second]}
+    assert entries(empty) == [("Drive", [second])]
 
 
 def test_without_its_files_a_playlist_tells_editions_by_length(empty, tmp_path):

@@ -86,6 +86,18 @@ void take_track_from_name(std::string_view path, Tags& tags) {
   }
 }
 
+/// "Mono" for "Album (Mono)". Such editions often have equal tags, lengths and channels.
+std::string version_in_name(std::string_view folder, const Tags& tags) {
+  static const NamePattern version_pattern(
+      u"(?:.*?[(\\[{] ?|.* - )?((?:\\d{4} )?(mono|stereo|5\\.1|surround|instrumental|remaster(?:ed)?)"
+      u"(?: (?:mix|version|edition|\\d{4}))?)(?: ?[)\\]}].*)?");
+  const auto parts = version_pattern.match(name_of(folder));
+  if (!parts || loose_name(tags.album + " " + tags.artist).contains(loose_name(parts->back()))) return {};
+  const std::string& album = tags.album;
+  const bool is_album = is_named_after(folder, album) || is_named_after(folder_of(folder), album);
+  return is_album ? parts->front() : std::string();
+}
+
 /// Discs that were ripped one by one are often all tagged as disc 1.
 void renumber_equal_discs(const Folder& folder, const AlbumSongs& album) {
   std::set<std::uint16_t> tagged, named;
@@ -267,6 +279,10 @@ void number_songs(const Folder& folder, std::span<PlannedSong> songs) {
     if (tags.track == 0) take_track_from_name(path, tags);
   }
   number_disc_folders(folder, songs);
+  for (PlannedSong& song : songs) {
+    if (!song.from_manifest && !song.tags.album.empty() && song.tags.album_version.empty())
+      song.tags.album_version = version_in_name(song.album_folder, song.tags);
+  }
   for (const AlbumSongs& album : by_album_title(songs)) renumber_equal_discs(folder, album);
 }
 

@@ -15,7 +15,8 @@
 // Rules that look at all songs of an album. Pure.
 namespace kadenza::core::ingest {
 
-/// Takes missing disc and track numbers from the paths, and "(Disc 2)" out of album titles.
+/// Takes missing disc and track numbers and album versions from the paths, and "(Disc 2)" out of album
+/// titles.
 void number_songs(const Folder& folder, std::span<PlannedSong> songs);
 
 /// Gives songs that share a folder and an album title one album artist, or marks them as a compilation.
