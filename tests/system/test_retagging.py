@@ -108,6 +108,9 @@ def test_playlists_of_a_folder_are_imported_by_path_and_once(empty, tmp_path):
     playlist.parent.mkdir()
     lines = ["..\\inbox\\XX-01.mp3", (music / names[0]).as_uri(), f"D:\\Music\\{names[1]}", "gone.mp3"]
     playlist.write_text("\r\n".join(lines))
+    (music / "kadenza-ana").mkdir()
+    (music / "kadenza-ana/personal-data.json").write_text("{}")
+    (music / "kadenza-ana/Exported.m3u8").write_text(f"../{names[0]}")
     report = empty.cli_json("upload", music)
     by_path = {file["path"]: file["song"]["id"] for file in report["files"]}
     first, second, third = (by_path[str(music / name)] for name in names)

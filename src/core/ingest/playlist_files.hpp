@@ -13,7 +13,7 @@
 /// The M3U files that lie among the music.
 namespace kadenza::core::ingest {
 
-inline constexpr std::size_t kPlaylistFileBytesMax = 8U << 20U;
+inline constexpr std::size_t kPlaylistFileBytesMax = 16U << 20U;
 
 bool is_playlist_name(std::string_view name);
 

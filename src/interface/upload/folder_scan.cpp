@@ -12,6 +12,7 @@
 #include "core/ingest/name_rules.hpp"
 #include "core/ingest/playlist_files.hpp"
 #include "interface/i18n.hpp"
+#include "interface/listening/personal_export.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -30,6 +31,13 @@ FileStamp to_stamp(const struct stat& status) {
   };
   return {static_cast<std::uint64_t>(status.st_size), nanoseconds(status.st_mtim),
           nanoseconds(status.st_ctim)};
+}
+
+/// The playlists of an export are left to `kadenza import`, which also knows their comments and visibility.
+bool is_own_playlist(const fs::path& path) {
+  std::error_code ignored;
+  return core::ingest::is_playlist_name(path.native()) &&
+         !fs::exists(path.parent_path() / kPersonalDataFile, ignored);
 }
 
 /// Without a slash at its end, so the root of the file system is empty.
@@ -204,7 +212,7 @@ void FolderScan::add_sidecar(const std::string& path, bool loose) {
   struct stat status {};
   if (is_sidecar && ::stat(path.c_str(), &status) == 0 && S_ISREG(status.st_mode)) {
     sidecars.push_back({path, root_length_, to_stamp(status), loose});
-  } else if (!loose && core::ingest::is_playlist_name(path) && ::stat(path.c_str(), &status) == 0 &&
+  } else if (!loose && is_own_playlist(path) && ::stat(path.c_str(), &status) == 0 &&
              S_ISREG(status.st_mode)) {
     playlists.push_back({path, root_length_, to_stamp(status), false});
   } else if (!loose) {

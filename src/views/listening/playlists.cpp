@@ -156,12 +156,15 @@ Reply import_m3u(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto read, co_await read_m3u(environment, request));
   content.name = request.parameter("name").value_or(read.name);
   auto& listeners = *environment.listeners;
-  const auto deadline = step_deadline(environment);
+  auto deadline = step_deadline(environment);
   // An upload may have imported this file already.
   std::optional<core::PlaylistInfo> synced;
   if (const std::string source(request.parameter("source").value_or("")); !source.empty()) {
-    KADENZA_CO_TRY(synced,
-                   co_await core::ingest::find_synced_playlist(listeners, caller(request), source, deadline));
+    auto reader = caller(request);
+    reader.receipt = core::Receipt(true);  // a node that is cut off imports all the same
+    auto found = co_await core::ingest::find_synced_playlist(listeners, std::move(reader), source, deadline);
+    if (found) synced = std::move(*found);
+    deadline = step_deadline(environment);
   }
   core::Playlist playlist;
   if (synced && synced->name == content.name) {

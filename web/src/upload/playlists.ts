@@ -4,9 +4,18 @@ import { request } from '../api/client';
 import { fullPath, type Located } from './files';
 import { comparable, decodeText } from './ignore';
 
-const playlistBytesMax = 8 << 20;
+const playlistBytesMax = 16 << 20;
 
-export const isPlaylist = ({ file }: Located): boolean => /\.m3u8?$/i.test(file.name) && file.size <= playlistBytesMax;
+/** Not those of an export, which come back with its personal data. */
+export function playlistsAmong(files: Located[]): Located[] {
+  const exports = new Set(
+    files.filter(({ file }) => file.name === 'personal-data.json').map(({ folders }) => folders.join('/')),
+  );
+  return files.filter(
+    ({ file, folders }) =>
+      /\.m3u8?$/i.test(file.name) && file.size <= playlistBytesMax && !exports.has(folders.join('/')),
+  );
+}
 
 function percentDecoded(text: string): string {
   try {

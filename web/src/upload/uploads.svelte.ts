@@ -12,7 +12,7 @@ import { comparable } from './ignore';
 import { Images } from './images';
 import { isPicture, isSidecarText } from './names';
 import { groupByFolder, planFolder, type Plan, type PlanOptions } from './plan';
-import { isPlaylist, syncPlaylist } from './playlists';
+import { playlistsAmong, syncPlaylist } from './playlists';
 import { Refused, send, sentBefore, worthRetry } from './send';
 import { rememberSource, saveSources } from './sources';
 import { Speed } from './speed';
@@ -65,7 +65,7 @@ class Uploads {
   }
 
   #add(scan: Scan): void {
-    this.#playlists.push(...scan.others.filter(isPlaylist));
+    this.#playlists.push(...playlistsAmong(scan.others));
     for (const other of scan.others) {
       const { name } = other.file;
       this.ignored.set(fullPath(other), t(isPicture(name) ? 'upload.unused_picture' : isSidecarText(name) ? 'upload.unused_text' : 'upload.not_audio'));
