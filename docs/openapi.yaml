@@ -396,6 +396,20 @@ paths:
       responses:
         "200": { description: The report., content: { application/json: { schema: { $ref: "#/components/schemas/Health" } } } }
         default: { $ref: "#/components/responses/Problem" }
+  /api/v1/folders:
+    get:
+      summary: This node's library folders, their scans and their backup
+      description: Admins only. Folders are added on the node's host, never over HTTP. At most 64.
+      responses:
+        "200": { description: The folders., content: { application/json: { schema: { type: object, required: [folders], properties: { folders: { type: array, items: { $ref: "#/components/schemas/Folder" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/folders/scan:
+    post:
+      summary: Scan this node's library folders
+      description: Admins only. Requests that arrive during a scan share the next one.
+      responses:
+        "202": { description: The scan has been requested., content: { application/json: { schema: { type: object } } } }
+        default: { $ref: "#/components/responses/Problem" }
   /api/v1/users:
     get:
       summary: All users (administrators)
@@ -1295,6 +1309,51 @@ components:
             steps: { type: array, items: { $ref: "#/components/schemas/Message" } }
             error: { oneOf: [{ type: "null" }, { $ref: "#/components/schemas/Message" }] }
         warnings: { type: array, items: { $ref: "#/components/schemas/Message" } }
+    FileCount:
+      type: object
+      required: [files, bytes]
+      properties: { files: { type: integer }, bytes: { type: integer } }
+    Folder:
+      type: object
+      required: [id, path, owner, source, state, watching, warnings, requested, completed, scan, coverage, backup, duplicate_bytes]
+      properties:
+        id: { type: string }
+        path: { type: string }
+        owner: { type: string }
+        source: { enum: [command, config] }
+        state: { enum: [idle, scanning, offline, waiting] }
+        problem: { $ref: "#/components/schemas/Message", description: Why it is offline or waiting. }
+        warnings: { type: array, maxItems: 20, items: { $ref: "#/components/schemas/Message" } }
+        watching: { type: boolean, description: False if only periodic scans find changes. }
+        requested: { type: integer, description: Scans requested since the node started. }
+        completed: { type: integer, description: How many of those have ended. }
+        last_scan_ms: { type: integer, description: "When the last scan ended, since 1970." }
+        scan:
+          type: object
+          description: The running or last scan. `files` counts those that had to be read.
+          required: [files, files_done, bytes, bytes_done, added, existing, updated, moved, deleted, refused, unsettled, released_bytes]
+          additionalProperties: { type: integer }
+          properties: { files: { type: integer }, files_done: { type: integer } }
+        coverage:
+          type: object
+          required: [exact, pending, other_rip, not_covered, unknown, deleted, missing]
+          properties:
+            exact: { $ref: "#/components/schemas/FileCount", description: "Another node stores these very bytes." }
+            pending: { $ref: "#/components/schemas/FileCount", description: "No other node stores the file yet." }
+            other_rip: { $ref: "#/components/schemas/FileCount", description: "Only another file of the same song is stored." }
+            not_covered: { $ref: "#/components/schemas/FileCount", description: "Not audio, refused, or the song was removed." }
+            unknown: { $ref: "#/components/schemas/FileCount", description: "A node that may store the file is offline." }
+            deleted: { $ref: "#/components/schemas/FileCount", description: "Gone from the folder, and restorable." }
+            missing: { $ref: "#/components/schemas/FileCount", description: "Gone from the folder, without a copy." }
+        backup:
+          type: object
+          required: [possible, bytes_left, bytes_per_second, seconds_left]
+          properties:
+            possible: { type: boolean, description: False if no other node stores songs. }
+            bytes_left: { type: integer, description: Until every file has a copy on another node. }
+            bytes_per_second: { type: integer }
+            seconds_left: { type: [integer, "null"] }
+        duplicate_bytes: { type: integer, description: Of files that this node also has in its own store. }
     Findings:
       type: object
       required: [findings]

@@ -16,15 +16,15 @@ sys.path[:0] = [str(REPOSITORY / "benchmarks"), str(REPOSITORY / "tests"), str(R
 import urllib3  # noqa: E402
 from fixtures import library  # noqa: E402
 from kadenza import Node, wait_until  # noqa: E402
-from measure import (audio, cluster, documents, failover, idle, machine, manual, memory, million, nginx, overload, relay,  # noqa: E402
-                     repair, reupload, search, slow_links, subsonic_api, table, transcode, upload, web)
+from measure import (audio, cluster, documents, failover, folders, idle, machine, manual, memory, million, nginx,  # noqa: E402
+                     overload, relay, repair, reupload, search, slow_links, subsonic_api, table, transcode, upload, web)
 
 GROUPS = {"import": None, "audio": audio.rows, "login": audio.login_rows, "search": search.rows, "lists": search.list_rows,
           "million": million.rows, "upload": upload.small_rows, "large": upload.large_rows, "idle": memory.idle_rows,
           "listeners": memory.listener_rows, "web": web.rows, "cluster": cluster.rows, "documents": documents.rows,
           "repair": repair.rows, "failover": failover.rows, "overload": overload.rows, "slow-links": slow_links.rows,
           "relay": relay.rows, "idle-cluster": idle.rows, "reupload": reupload.rows, "subsonic": subsonic_api.rows,
-          "transcode": transcode.rows}
+          "transcode": transcode.rows, "folders": folders.rows, "folders-200k": folders.many_files_rows}
 OF_A_CLUSTER = {"cluster", "documents", "repair", "failover", "slow-links", "relay", "idle-cluster", "subsonic"}
 DOCUMENTS = {"docs/benchmarks.md": set(GROUPS) - OF_A_CLUSTER, "docs/benchmarks-cluster.md": OF_A_CLUSTER}
 NEEDS_LIBRARY = {"import", "search", "lists", "idle", "listeners", "web"}

@@ -7,7 +7,8 @@ target_link_libraries(kadenza PRIVATE
   kadenza_distributed kadenza_distributed_catalogue kadenza_distributed_cluster kadenza_distributed_control kadenza_distributed_enrolment
   kadenza_interface kadenza_middleware kadenza_services_accounts kadenza_services_library kadenza_views kadenza_web
   Boost::json fmt::fmt spdlog::spdlog)
-target_link_libraries(kadenza PRIVATE kadenza_services_listeners kadenza_services_transcoding)
+target_sources(kadenza PRIVATE library_folders.cpp)
+target_link_libraries(kadenza PRIVATE kadenza_services_folders kadenza_services_listeners kadenza_services_transcoding)
 target_link_libraries(kadenza PRIVATE kadenza_distributed_connectivity)
 target_sources(kadenza PRIVATE member_probe.cpp)
 target_sources(kadenza PRIVATE domain/certifier.cpp domain/diagnosis.cpp domain/domain.cpp domain/exposure.cpp domain/lego.cpp

@@ -14,6 +14,7 @@
 
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/host_name.hpp>
 #include <boost/asio/strand.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <boost/asio/use_future.hpp>
@@ -30,6 +31,7 @@
 #include "app/health_monitor.hpp"
 #include "app/https.hpp"
 #include "app/joining.hpp"
+#include "app/library_folders.hpp"
 #include "app/music.hpp"
 #include "app/network.hpp"
 #include "app/personal_data.hpp"
@@ -62,6 +64,7 @@ namespace {
 
 /// Uploads wait on their thread for the disk's fsync; there are enough for searches to pass them.
 constexpr std::size_t kBlockingThreads = 16;
+constexpr std::size_t kFolderThreads = 4;
 
 /// How long a node that joins others waits for them before it says that it is ready to serve what it has.
 constexpr auto kJoinPatience = std::chrono::seconds(5);
@@ -151,6 +154,7 @@ struct Node::Parts {
   Result<void> start_network(const interface::ServeOptions& options);
   Result<void> check_writable();
   void start_eraser();
+  Result<void> open_folders(const interface::ServeOptions& options);
   Result<void> open_https(const interface::ServeOptions& options);
   Result<void> start_control(const interface::ServeOptions& options);
   Result<void> start_http(const interface::ServeOptions& options);
@@ -173,6 +177,7 @@ struct Node::Parts {
   asio::executor_work_guard<asio::io_context::executor_type> work;
   asio::thread_pool blocking;
   std::optional<asio::thread_pool> audio_waiters;  ///< only for audio on a separate disk
+  asio::thread_pool folder_readers{kFolderThreads};
   std::vector<std::jthread> threads;
   std::vector<Loop> http_loops;
   distributed::control::ControlServer control;
@@ -189,6 +194,8 @@ struct Node::Parts {
   std::unique_ptr<core::Background> erasing;
   bool began_cluster = false;
   std::unique_ptr<PersonalData> personal_data;
+  core::SystemTimers folder_timers;
+  std::unique_ptr<LibraryFolders> folders;
   std::unique_ptr<services::transcoding::SandboxTranscoder> transcoder;
   std::unique_ptr<Https> https;
   std::optional<Ballast> ballast;
@@ -242,6 +249,7 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
                     {.directory = options.data, .blocking = blocking.get_executor(), .clock = &clock}));
     start_eraser();
   }
+  KADENZA_TRY_VOID(open_folders(options));
   KADENZA_TRY_VOID(start_control(options));
   ballast.emplace(options.data);
   KADENZA_TRY_VOID(wait_for(https->prepare()));
@@ -353,6 +361,50 @@ void Node::Parts::start_eraser() {
   erasing->spawn_restarting([this] { return eraser->run(); }, clock, eraser_timers);
 }
 
+/// Also opens the personal data, whose documents hold the folders' file lists.
+Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
+  core::MusicLibrary& everything = music ? music->library() : *library;
+  const auto feature_level = [this] {
+    return cluster ? cluster->document().view()->feature_level : core::kFeatureLevel;
+  };
+  personal_data = std::make_unique<PersonalData>(music ? &music->documents() : nullptr, library->documents(),
+                                                 everything, accounts(), clock, feature_level);
+  const auto first_admin = [this] {
+    std::string key;
+    for (const auto& user : accounts().book().users()) {
+      const bool is_first = key.empty() || user.name == services::accounts::kFirstUser;
+      if (user.role == core::Role::kAdmin && !user.disabled && is_first) key = user.key();
+    }
+    return key;
+  };
+  std::vector<std::string> own;
+  for (const auto& path : {options.data, options.data / "blobs"}) {
+    std::error_code missing;
+    if (const auto real = std::filesystem::canonical(path, missing); !missing) own.push_back(real.string());
+  }
+  services::folders::Context context{.library = everything,
+                                     .in_place = music ? music->in_place() : library->in_place(),
+                                     .media = library->ingest(),
+                                     .documents = personal_data->store(),
+                                     .listeners = personal_data->listeners(),
+                                     .accounts = accounts(),
+                                     .clock = clock,
+                                     .timers = folder_timers,
+                                     .strand = asio::make_strand(io),
+                                     .blocking = blocking.get_executor(),
+                                     .disk = folder_readers.get_executor(),
+                                     .directory = options.data / "folders",
+                                     .private_directories = std::move(own),
+                                     .node = cluster ? cluster->name() : asio::ip::host_name(),
+                                     .scan_every = options.scan_every,
+                                     .first_admin = first_admin};
+  KADENZA_TRY(auto service, services::folders::FolderService::open(std::move(context), options.folders));
+  folders = std::make_unique<LibraryFolders>(std::move(service));
+  folders->add_commands(control);
+  wait_for(folders->start());
+  return {};
+}
+
 /// What the person who runs this node may ask of it, also while it waits for its certificate.
 Result<void> Node::Parts::start_control(const interface::ServeOptions& options) {
   control.add("ca", [this](boost::json::object) -> core::Task<Result<boost::json::value>> {
@@ -434,11 +486,7 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
     const auto findings = co_await doctor->examine();
     co_return boost::json::serialize(findings);
   };
-  const auto feature_level = [this] {
-    return cluster ? cluster->document().view()->feature_level : core::kFeatureLevel;
-  };
-  personal_data = std::make_unique<PersonalData>(music ? &music->documents() : nullptr, library->documents(),
-                                                 everything, accounts(), clock, feature_level);
+  dependencies.folders = folders.get();
   dependencies.listeners = &personal_data->listeners();
   transcoder = std::make_unique<services::transcoding::SandboxTranscoder>(
       services::transcoding::SandboxTranscoder::Options{.library = everything,
@@ -552,6 +600,7 @@ void Node::stop() {
   if (parts.https) parts.wait_for(parts.https->stop());
   if (parts.http) parts.wait_for(parts.http->stop());
   if (parts.cluster_domain) parts.wait_for(parts.cluster_domain->stop());
+  if (parts.folders) parts.wait_for(parts.folders->stop());
   if (parts.erasing) parts.wait_for(parts.erasing->stop());
   if (parts.health) parts.wait_for(parts.health->stop());
   if (parts.music) parts.wait_for(parts.music->stop());
@@ -564,6 +613,7 @@ void Node::stop() {
   parts.io.stop();
   parts.threads.clear();
   parts.blocking.join();
+  parts.folder_readers.join();
   if (parts.audio_waiters) parts.audio_waiters->join();
 }
 

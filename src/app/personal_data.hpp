@@ -27,6 +27,7 @@ class PersonalData {
                     std::move(feature_level)}) {}
 
   core::Listeners& listeners() { return listeners_; }
+  services::listeners::Store& store() { return *store_; }
 
  private:
   std::unique_ptr<services::listeners::Store> open_store(distributed::documents::Documents* replicated,

@@ -9,6 +9,7 @@ kadenza_library(kadenza_interface
           login_command.cpp network_command.cpp network_view.cpp node_command.cpp node_socket.cpp progress.cpp run.cpp search_command.cpp search_view.cpp secret_input.cpp  serve_options.cpp
           replication_command.cpp settings.cpp song_file.cpp suggestion.cpp table.cpp usage_error.cpp
           export/destination.cpp export/export_command.cpp export/file_names.cpp export/selection.cpp
+          folder/folder_command.cpp folder/folder_view.cpp folder/restore_command.cpp folder/restore_target.cpp
           listening/import_command.cpp listening/personal_export.cpp listening/playlist_command.cpp listening/requests.cpp
           upload/batch.cpp upload/change_tracker.cpp upload/folder_scan.cpp upload/report.cpp
           health_command.cpp stopped_node.cpp

@@ -7,6 +7,7 @@
 #include "interface/doctor_command.hpp"
 #include "interface/domain_command.hpp"
 #include "interface/edit/edit_commands.hpp"
+#include "interface/folder/folder_command.hpp"
 #include "interface/health_command.hpp"
 #include "interface/i18n.hpp"
 #include "interface/listening/commands.hpp"
@@ -83,6 +84,7 @@ CommandLine::CommandLine(const std::string& version)
          "Settings: flags, then KADENZA_* variables, then ~/.config/kadenza/config.toml."));
   add_serve();
   add_upload();
+  add_folder_command(*this);
   add_search();
   add_get();
   add_library_export();
@@ -190,6 +192,15 @@ void CommandLine::add_serve() {
   setting(serve->add_option("--audio", serve_.audio,
                             tr("Keep the audio in this folder, such as on a NAS or USB disk")),
           tr("FOLDER"));
+  setting(
+      serve->add_option("--folder", serve_.folders, tr("Library folder to read in place; may be repeated")),
+      tr("FOLDER"))
+      ->take_all()
+      ->expected(1)
+      ->allow_extra_args(false);
+  setting(serve->add_option("--scan-every", serve_.scan_every,
+                            tr("Time between scans of library folders (default: 1h, or 5m without inotify)")),
+          tr("TIME"));
   setting(serve->add_option("--http", serve_.http, tr("Address to listen on; may be repeated")),
           tr("HOST:PORT"))
       ->take_all()
@@ -648,6 +659,12 @@ core::Result<ServeOptions> CommandLine::serve_options() const {
   ServeOptions options;
   options.data = data_folder();
   options.audio = path(serve_.audio);
+  for (const std::string& text : serve_.folders) {
+    if (const auto folder = path(text)) options.folders.push_back(*folder);
+  }
+  if (!serve_.scan_every.empty()) {
+    KADENZA_TRY(options.scan_every, parse_duration(serve_.scan_every));
+  }
   for (const std::string& text : serve_.http) {
     KADENZA_TRY(ListenAddress address, parse_listen_address(text));
     options.http.push_back(std::move(address));

@@ -201,6 +201,8 @@ class CommandLine {
   struct {
     std::string data;
     std::string audio;
+    std::vector<std::string> folders;
+    std::string scan_every;
     std::vector<std::string> http{"127.0.0.1:4747"};
     bool standalone = false;
     bool no_replicas = false;

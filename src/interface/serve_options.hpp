@@ -68,6 +68,8 @@ struct ServeOptions {
   std::filesystem::path data;
   std::optional<std::filesystem::path> audio;  ///< none: in `data`
   bool require_data = false;                   ///< refuse a folder in which no node has run
+  std::vector<std::filesystem::path> folders;  ///< library folders
+  std::optional<std::chrono::seconds> scan_every;
   std::vector<ListenAddress> http;
   std::optional<PublicUrl> public_url;
   std::optional<NetworkOptions> network;  ///< none: --standalone

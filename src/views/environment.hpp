@@ -37,6 +37,7 @@ class MediaReader;
 namespace kadenza::views {
 
 class DomainSource;
+class FolderSource;
 class HealthSource;
 
 /// What every handler may use; owned by the server, lives as long as its connections. Thread-safe.
@@ -48,6 +49,7 @@ struct Environment {
   std::function<std::string()> web_authority;       ///< may be null
   std::function<core::Task<std::string>()> doctor;  ///< likewise
   HealthSource* health;                             ///< likewise
+  FolderSource* folders = nullptr;                  ///< likewise
   core::Users* users;                               ///< likewise
   core::Listeners* listeners;                       ///< likewise
   core::Transcoder* transcoder;                     ///< likewise

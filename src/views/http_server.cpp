@@ -72,6 +72,7 @@ struct HttpServer::State : std::enable_shared_from_this<State> {
                     .web_authority = std::move(dependencies.web_authority),
                     .doctor = std::move(dependencies.doctor),
                     .health = dependencies.health,
+                    .folders = dependencies.folders,
                     .users = dependencies.users,
                     .listeners = dependencies.listeners,
                     .transcoder = dependencies.transcoder,

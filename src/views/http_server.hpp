@@ -39,6 +39,7 @@ class MediaReader;
 namespace kadenza::views {
 
 class DomainSource;
+class FolderSource;
 class HealthSource;
 
 /// What the server speaks to. The references outlive the server and every thread of its executor.
@@ -55,6 +56,7 @@ struct HttpDependencies {
   /// Runs the node's checks and returns the JSON of GET /api/v1/doctor; null = none.
   std::function<core::Task<std::string>()> doctor;
   HealthSource* health = nullptr;          ///< null = none
+  FolderSource* folders = nullptr;         ///< null = none
   core::Users* users = nullptr;            ///< null = no user management
   core::Listeners* listeners = nullptr;    ///< null = no personal data
   core::Transcoder* transcoder = nullptr;  ///< null = no transcoding

@@ -76,6 +76,8 @@ std::vector<Route> library_routes() {
       {verb::get, "/api/v1/network/lookup/{key}", kLogIn, get_lookup, {}},
       {verb::get, "/api/v1/doctor", kAdmin, get_doctor, {}},
       {verb::get, "/api/v1/health", kAdmin, get_library_health, {}},
+      {verb::get, "/api/v1/folders", kAdmin, get_folders, {}},
+      {verb::post, "/api/v1/folders/scan", kAdmin, post_folder_scan, {}},
   };
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Health, readiness, metrics, and the authority that listeners install.
 #include "views/answer.hpp"
+#include "views/folder_source.hpp"
 #include "views/handlers.hpp"
 #include "views/health_source.hpp"
 #include "views/network_metrics.hpp"
@@ -74,6 +75,23 @@ core::Task<Response> get_library_health(Environment& environment, Request&) {
   auto response = json_response(std::move(*report));
   response.add("Cache-Control", "no-store");
   co_return response;
+}
+
+core::Task<Response> get_folders(Environment& environment, Request&) {
+  if (environment.folders == nullptr)
+    co_return problem({core::Errc::kNotFound, "There is nothing at this URL."});
+  auto report = co_await environment.folders->report();
+  if (!report) co_return problem(report.error());
+  auto response = json_response(std::move(*report));
+  response.add("Cache-Control", "no-store");
+  co_return response;
+}
+
+core::Task<Response> post_folder_scan(Environment& environment, Request&) {
+  if (environment.folders == nullptr)
+    co_return problem({core::Errc::kNotFound, "There is nothing at this URL."});
+  co_await environment.folders->start_scan();
+  co_return text_response(http::status::accepted, "application/json", "{}");
 }
 
 core::Task<Response> get_web_authority(Environment& environment, Request&) {

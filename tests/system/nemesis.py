@@ -36,7 +36,18 @@ def wrong_clock(node, seconds):
     node.host.set_clock(0)
 
 
-def schedule(random, nodes, rounds, clocks):
+@contextlib.contextmanager
+def unplugged(folder):
+    """The library folder is missing, and nobody changes it meanwhile."""
+    away = folder.root.with_name("unplugged")
+    with folder.lock:
+        folder.root.rename(away)
+    yield
+    with folder.lock:
+        away.rename(folder.root)
+
+
+def schedule(random, nodes, rounds, clocks, folder):
     """Yields (description, faults) for each round. The first rounds have every kind; later ones draw two at once."""
     kinds = ["partition", "kill", "stop", *(["clock"] if clocks else [])]
     first = random.sample(kinds, len(kinds))
@@ -55,4 +66,7 @@ def schedule(random, nodes, rounds, clocks):
             else:
                 words.append(f"{kind} {node.name}")
                 faults.append(killed(node) if kind == "kill" else Stopped(node))
+        if number % 3 == 2:
+            words.append("unplug the library folder")
+            faults.append(unplugged(folder))
         yield ", ".join(words), faults

@@ -174,6 +174,8 @@ ROUTES = {
     "PUT /domain": (admins(400), lambda w, u: call(json={})),
     "DELETE /domain": (admins(200), plain),
     "GET /health": (admins(200), plain),
+    "GET /folders": (admins(200), plain),
+    "POST /folders/scan": (admins(202), plain),
 
     "POST /session": (anyone(201), lambda w, u: call(json={"user": w.callers["other"].name, "password": PASSWORD})),
     "GET /session": (users(200), plain),

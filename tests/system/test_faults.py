@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Five hosts and concurrent clients under kill -9, SIGSTOP, partitions and clock jumps. Nothing acknowledged is lost.
+Meanwhile the files of a library folder change and vanish; their songs follow, and another node can restore them.
 
 A seed fixes the faults and each client's choices, but not their interleaving. Every third seed has wrong clocks."""
 import contextlib
@@ -12,6 +13,7 @@ import nemesis
 import pytest
 import requests
 from cluster import REPLICAS
+from folder_workload import FolderWorkload
 from history import History, Write
 from kadenza import wait_until
 from machines import PASSWORD, form_cluster, operate, wait_connected
@@ -29,10 +31,11 @@ def run_faults(workload, laptop, seed, rounds, clocks):
         while not done.wait(own.uniform(0, 0.5)):
             workload.step(own)
 
+    rounds_of_faults = nemesis.schedule(choices, workload.nodes, rounds, clocks, workload.folder)
     with ThreadPoolExecutor(CLIENTS) as pool:
         clients = [pool.submit(laptop.call, client, number) for number in range(CLIENTS)]
         try:
-            for number, (description, faults) in enumerate(nemesis.schedule(choices, workload.nodes, rounds, clocks)):
+            for number, (description, faults) in enumerate(rounds_of_faults):
                 workload.round = number
                 with contextlib.ExitStack() as stack:
                     for fault in faults:
@@ -57,6 +60,8 @@ def wait_for_agreement(workload, ordered):
             for node in [] if problems else workload.nodes[1:]:
                 if (other := workload.state(node)) != first:
                     problems.append(f"{node.name} differs: {set(other[0].items()) ^ set(first[0].items()) or other[1]}")
+            for node in [] if problems else workload.nodes:
+                problems.extend(workload.folder.violations(workload, node))
         except (Unavailable, requests.RequestException) as error:
             problems[:] = [str(error)]
         return not problems or time.sleep(2)  # reading it all again at once would slow down repair
@@ -70,14 +75,16 @@ def wait_for_agreement(workload, ordered):
 @pytest.mark.filterwarnings("ignore:Unverified HTTPS")
 @pytest.mark.parametrize("seed, rounds", [
     (1, 3), *(pytest.param(seed, 6, marks=pytest.mark.full) for seed in range(2, 21))])
-def test_nothing_acknowledged_is_lost(hosts, seed, rounds):
+def test_nothing_acknowledged_is_lost(hosts, tmp_path, seed, rounds):
     lan, clocks = hosts.lan(), seed % 3 == 0
     machines, laptop = [hosts.host(lan) for _ in range(5)], hosts.host(lan)
     for host in machines if clocks else []:
         host.set_clock(0)
     nodes = form_cluster(machines, options=["--log-level", "debug"])
     operate(nodes[0], "account", "add", "ana", "--role", "admin", "--password-stdin", input=PASSWORD)
-    workload = Workload(nodes)
+    folder = FolderWorkload(nodes[seed % len(nodes)], tmp_path / "music")
+    folder.set_up()
+    workload = Workload(nodes, folder)
     laptop.call(workload.set_up, rounds)
     laptop.call(wait_for_agreement, workload, True)
 
@@ -86,12 +93,14 @@ def test_nothing_acknowledged_is_lost(hosts, seed, rounds):
         wait_until(node.is_ready, f"{node.name} is ready")
     wait_connected(nodes)
     print(*(f"{kind}: {dict(counts)}" for kind, counts in sorted(workload.outcomes.items())), sep="\n")
+    print(f"files: {dict(folder.changes)}")
 
     laptop.call(wait_for_agreement, workload, not clocks)
     assert workload.wrong_answers == []
     assert sum(write.acknowledged for writes in workload.history.writes.values() for write in writes) > 25
     for song in laptop.call(workload.library, nodes[0]):
         wait_until(lambda: sum(node.holds(song) for node in nodes) >= REPLICAS, f"{song['title']} is replicated", 180)
+    folder.check_restore(nodes[(seed + 1) % len(nodes)], tmp_path / "restored")
 
 
 @pytest.mark.parametrize("writes, allowed", [

@@ -13,6 +13,7 @@ import time
 
 import requests
 from fixtures import mp3
+from folder_workload import ARTIST
 from history import History, Write
 from machines import PASSWORD
 from PIL import Image
@@ -43,7 +44,8 @@ class Objects:
 class Workload:
     """Its requests must be made from a thread on a host of the nodes' LAN."""
 
-    def __init__(self, nodes):
+    def __init__(self, nodes, folder):
+        self.folder = folder
         self.nodes, self.history, self.numbers = nodes, History(), itertools.count(1)
         self.began, self.token = time.monotonic(), None
         self.outcomes = collections.defaultdict(collections.Counter)  # by kind of write
@@ -192,12 +194,16 @@ class Workload:
             lambda: write(("role", user), role, "PATCH", f"/users/{user}", {"role": role}),
             lambda: write(("disabled", user), flag, "PATCH", f"/users/{user}", {"disabled": flag}),
             list_playlists,
+            lambda: self.folder.change(random),
+            lambda: self.folder.change(random),
+            lambda: self.folder.play(self, node, random),
         ])()
 
     # ---- afterwards
 
     def library(self, node):
-        return self.read(node, "/songs?limit=500").json()["items"]
+        """The uploaded songs."""
+        return [song for song in self.read(node, "/songs?limit=500").json()["items"] if song["artist"] != ARTIST]
 
     def state(self, node):
         """{key: value} as the node serves it, and the entries of each playlist."""

@@ -3,6 +3,7 @@
 #include <string>
 #include <string_view>
 
+#include "views/folder_source.hpp"
 #include "views/handlers.hpp"
 #include "views/subsonic/endpoints.hpp"
 #include "views/subsonic/ids.hpp"
@@ -67,11 +68,19 @@ Outcome get_avatar(Call& call) {
   co_return core::Result<void>();
 }
 
-/// Also answers startScan: songs are indexed when they are uploaded, so there is never anything to scan.
 Outcome get_scan_status(Call& call) {
   KADENZA_CO_TRY(const auto totals, co_await call.library().totals(call.deadline()));
-  call.out.object("scanStatus").set("scanning", false).set("count", totals.songs);
+  bool scanning = false;
+  if (call.environment.folders != nullptr) scanning = co_await call.environment.folders->is_scanning();
+  call.out.object("scanStatus").set("scanning", scanning).set("count", totals.songs);
   co_return core::Result<void>();
+}
+
+/// Apps call it on every refresh, so other users get the status and no error.
+Outcome start_scan(Call& call) {
+  if (call.environment.folders != nullptr && call.who().role == core::Role::kAdmin)
+    co_await call.environment.folders->start_scan();
+  co_return co_await get_scan_status(call);
 }
 
 /// Not part of Subsonic: GET /api/v1/network for `kadenza proxy`, which may have only an app's credentials.
@@ -92,7 +101,7 @@ std::vector<Endpoint> system_endpoints() {
           {"/rest/getAvatar", kRead, get_avatar},
           {"/rest/getKadenzaNetwork", kRead, get_kadenza_network},
           {"/rest/getScanStatus", kRead, get_scan_status},
-          {"/rest/startScan", kRead, get_scan_status}};
+          {"/rest/startScan", kRead, start_scan}};
 }
 
 }  // namespace kadenza::views::subsonic

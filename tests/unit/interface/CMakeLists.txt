@@ -1,5 +1,5 @@
 kadenza_test(interface_test
-  SOURCES cluster_test.cpp command_line_test.cpp commands_test.cpp network_test.cpp rendering_test.cpp settings_test.cpp song_file_test.cpp
+  SOURCES cluster_test.cpp command_line_test.cpp commands_test.cpp network_test.cpp rendering_test.cpp restore_target_test.cpp settings_test.cpp song_file_test.cpp
           upload_test.cpp
   LINK kadenza_interface
   PRECOMPILED_ASIO)

@@ -1,6 +1,7 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
 <script lang="ts">
   import Domain from '../admin/Domain.svelte';
+  import Folders from '../admin/Folders.svelte';
   import Health from '../admin/Health.svelte';
   import Users from '../admin/Users.svelte';
   import { t } from '../i18n/index.svelte';
@@ -12,7 +13,7 @@
   {#if session.isAdmin}<a class="button" href="removed">{t('nav.removed')}</a>{/if}
 </PageTitle>
 {#if session.isAdmin}
-  <div class="panels"><Users /><Domain /><Health /></div>
+  <div class="panels"><Users /><Folders /><Domain /><Health /></div>
 {:else}
   <p class="panel">{t('problem.forbidden')}</p>
 {/if}

@@ -34,7 +34,7 @@
 
   const current = $derived(player.song?.id === song.id);
   const starred = $derived(annotations.of('songs', song.id).starred !== null);
-  const unavailable = $derived(!connection.reachable && !kept.has(song.id));
+  const unavailable = $derived((song.missing || !connection.reachable) && !kept.has(song.id));
 </script>
 
 <div class="row" class:current class:unavailable class:numbered={lead === 'track'}>
@@ -49,7 +49,7 @@
   <span class="names">
     <button class="title" aria-label={t('song.play', { title: song.title, artist: song.artist })}
       aria-current={current || undefined} onclick={onplay}><span class="clamp"><Highlighted text={shortTitle ?? song.title} field="title" highlights={song.highlights} /></span></button>
-    <span class="artist muted cut"><ArtistLinks {song} /></span>
+    <span class="artist muted cut">{#if song.missing}<strong title={t('song.missing.why')}>{t('song.missing')}</strong>{' · '}{/if}<ArtistLinks {song} /></span>
   </span>
   {#if showAlbum}
     <span class="album muted cut">

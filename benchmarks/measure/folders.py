@@ -1,0 +1,146 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""Library folders on a lone node: first scan, rescan, a new file, and the disk space that they take."""
+import json
+import os
+import statistics
+import subprocess
+import time
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from fixtures import mp3
+from kadenza import Node, wait_until
+from measure import memory, reupload
+from measure.table import Row, number
+
+LARGE_SONGS = 100
+MANY_FILES = 200_000
+
+
+def folder_seconds(node: Node, *arguments: object) -> tuple[float, Any]:
+    started = time.perf_counter()
+    result = node.cli("folder", *arguments, "--data", node.data, "--json", timeout=3600)
+    assert result.returncode == 0, result.stdout + result.stderr
+    return time.perf_counter() - started, json.loads(result.stdout)
+
+
+def is_found(node: Node, title: str) -> bool:
+    return any(song["title"] == title for song in node.search(title)["songs"])
+
+
+def seconds_until_searchable(node: Node, folder: Path, songs: int, last_title: str) -> float:
+    started = time.perf_counter()
+    report = folder_seconds(node, "add", folder)[1]
+    assert report["scan"]["added"] == songs, report
+    wait_until(lambda: is_found(node, last_title), "the last song is searchable")
+    return time.perf_counter() - started
+
+
+def disk_bytes(folder: Path) -> int:
+    return sum(path.lstat().st_blocks * 512 for path in folder.rglob("*") if path.name != "ballast")
+
+
+def new_file_seconds(node: Node, folder: Path, index: int) -> float:
+    title = f"Newcomer {index}"
+    (folder / "Artist 0" / "Album 0" / f"new {index}.mp3").write_bytes(
+        mp3.tune(MANY_FILES + index, title=title, artist="Artist 0", album="Album 0", track=50 + index)
+    )
+    started = time.perf_counter()
+    wait_until(lambda: is_found(node, title), "the new file is searchable")
+    return time.perf_counter() - started
+
+
+def small_rows(node: Node, folder: Path) -> Iterator[Row]:
+    songs = reupload.SONGS
+    reupload.write_albums(folder)
+    audio, empty = sum(path.stat().st_size for path in folder.rglob("*.mp3")), disk_bytes(node.data)
+    os.sync()
+    rate = songs / seconds_until_searchable(node, folder, songs, f"Song {songs - 1}")
+    yield Row(
+        "folder of 20,000 small files until searchable",
+        "files/s",
+        [rate],
+        peer="LMS 957, MPD 3,490 (tags only; other machine)",
+        target="≥ 1,500",
+        reached=rate >= 1500,
+    )
+    waits = [new_file_seconds(node, folder, index) for index in range(5)]
+    yield Row("a new file until searchable", "s", waits, p99=max(waits), target="≤ 3", reached=max(waits) <= 3)
+    wait_until(lambda: memory.analysed(node), "all songs are analysed", 3600)
+    memory.settle(node)
+    again = [folder_seconds(node, "scan")[0] for _ in range(5)]
+    yield Row(
+        "scan of 20,000 unchanged files",
+        "s",
+        again,
+        p99=max(again),
+        peer="LMS 0.55 (other machine)",
+        target="≤ 0.3",
+        reached=statistics.median(again) <= 0.3,
+    )
+    node.stop()
+    extra = (disk_bytes(node.data) - empty - audio / 1000) / songs / 1000
+    yield Row("extra disk a song, beyond 0.1 % of the audio", "kB", [extra], target="≤ 10", reached=extra <= 10)
+
+
+def openssl_seconds(files: list[Path]) -> float:
+    started = time.perf_counter()
+    halves = [
+        subprocess.Popen(["openssl", "dgst", "-sha256", *files[first::2]], stdout=subprocess.DEVNULL)
+        for first in (0, 1)
+    ]
+    assert [process.wait() for process in halves] == [0, 0]
+    return time.perf_counter() - started
+
+
+def large_rows(node: Node, folder: Path) -> Iterator[Row]:
+    files = [folder / f"Album {index // 10}" / f"{index:03}.mp3" for index in range(LARGE_SONGS)]
+    for index, path in enumerate(files):
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(mp3.tune(index, 250, 320, title=f"Long {index}", artist="Large", album=path.parent.name))
+    os.sync()
+    megabytes = sum(path.stat().st_size for path in files) / 1e6
+    theirs = statistics.median(openssl_seconds(files) for _ in range(3))
+    ours = seconds_until_searchable(node, folder, LARGE_SONGS, f"Long {LARGE_SONGS - 1}")
+    yield Row(
+        "folder of 100 songs of 10 MB until searchable",
+        "MB/s",
+        [megabytes / ours],
+        peer=f"openssl on two cores {number(megabytes / theirs)}; ratio {theirs / ours:.2f}",
+        target="≥ 0.25 × openssl",
+        reached=theirs / ours >= 0.25,
+    )
+
+
+def many_rows(node: Node, folder: Path) -> Iterator[Row]:
+    for index in range(MANY_FILES):
+        album = folder / f"Artist {index // 40}" / f"Album {index // 10}"
+        album.mkdir(parents=True, exist_ok=True)
+        tune = mp3.tune(index, 0.2, title=f"Song {index}", artist=album.parent.name, album=album.name)
+        (album / f"{index % 10 + 1:02}.mp3").write_bytes(tune)
+    seconds_until_searchable(node, folder, MANY_FILES, f"Song {MANY_FILES - 1}")
+    node.stop()
+    node.start()
+    again = [folder_seconds(node, "scan")[0] for _ in range(4)][1:]
+    yield Row("scan of 200,000 unchanged files", "s", again, target="≤ 3", reached=statistics.median(again) <= 3)
+    status = Path(f"/proc/{node.process.pid}/status").read_text()
+    peak = int(status.split("VmHWM:")[1].split()[0]) / 1000
+    yield Row("peak memory of the node during those scans", "MB", [peak], target="≤ 150", reached=peak <= 150)
+
+
+def measured(bench: Any, name: str, part: Any) -> Iterator[Row]:
+    node = Node(bench.scratch / f"folders-{name}-node", "--log-level", "warning").start()
+    try:
+        yield from part(node, bench.scratch / f"folders-{name}")
+    finally:
+        node.destroy()
+
+
+def rows(bench: Any) -> Iterator[Row]:
+    yield from measured(bench, "small", small_rows)
+    yield from measured(bench, "large", large_rows)
+
+
+def many_files_rows(bench: Any) -> Iterator[Row]:
+    yield from measured(bench, "many", many_rows)

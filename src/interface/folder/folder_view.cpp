@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "interface/folder/folder_view.hpp"
+
+#include <string>
+
+#include "core/message_json.hpp"
+#include "interface/i18n.hpp"
+#include "interface/node_socket.hpp"
+#include "interface/table.hpp"
+
+namespace kadenza::interface {
+namespace {
+
+const char* folder_state_label(const boost::json::value& folder) {
+  const std::string state = text_of(folder, "state");
+  if (state == "scanning") return tr("Scanning");
+  if (state == "offline") return tr("Offline");
+  if (state == "waiting") return tr("Waiting");
+  return tr("Up to date");
+}
+
+const char* coverage_label(std::string_view coverage) {
+  if (coverage == "exact") return tr("Restorable exactly");
+  if (coverage == "pending") return tr("Not backed up yet");
+  if (coverage == "other_rip") return tr("Covered by another rip");
+  if (coverage == "deleted") return tr("Deleted, restorable");
+  if (coverage == "missing") return tr("Deleted, no copy");
+  if (coverage == "unknown") return tr("Unknown while nodes are offline");
+  return tr("Not covered");
+}
+
+std::string translated_member(const boost::json::value& answer, std::string_view name) {
+  const auto* member = answer.as_object().if_contains(name);
+  return member != nullptr ? printable(translated(core::message_in(*member))) : std::string();
+}
+
+std::string time_left(std::uint64_t seconds) {
+  const auto minutes = (seconds + 59) / 60;
+  if (minutes < 120) return trf("{} min", minutes);
+  return minutes < 48 * 60 ? trf("{} hours", (minutes + 30) / 60) : trf("{} days", (minutes + 720) / 1440);
+}
+
+std::string size_at(const boost::json::value& answer, std::string_view pointer) {
+  return format_bytes(static_cast<double>(number_at(answer, pointer)));
+}
+
+void print_backup_estimate(Console& console, const boost::json::value& folder) {
+  if (!flag_at(folder, "/backup/possible")) {
+    console.out << "  " << tr("No backup: no other node stores songs.") << '\n';
+  } else if (number_at(folder, "/backup/bytes_per_second") > 0) {
+    console.out << "  "
+                << trf("Backup: {} left at {}/s, about {}.", size_at(folder, "/backup/bytes_left"),
+                       size_at(folder, "/backup/bytes_per_second"),
+                       time_left(number_at(folder, "/backup/seconds_left")))
+                << '\n';
+  } else if (number_at(folder, "/backup/bytes_left") > 0) {
+    console.out << "  "
+                << trf("Backup: {} left. An estimate follows once files are being copied.",
+                       size_at(folder, "/backup/bytes_left"))
+                << '\n';
+  }
+}
+
+}  // namespace
+
+std::uint64_t number_at(const boost::json::value& answer, std::string_view pointer) {
+  boost::system::error_code error;
+  const auto* found = answer.find_pointer(pointer, error);
+  return found != nullptr ? found->to_number<std::uint64_t>(error) : 0;
+}
+
+bool flag_at(const boost::json::value& answer, std::string_view pointer) {
+  boost::system::error_code error;
+  const auto* found = answer.find_pointer(pointer, error);
+  return found != nullptr && found->is_bool() && found->get_bool();
+}
+
+void print_folder_list(Console& console, const boost::json::value& answer) {
+  if (const auto& folders = list_of(answer, "folders"); folders.empty()) {
+    console.out << tr("This node has no library folder. Add one with “kadenza folder add PATH”.") << '\n';
+  } else {
+    Table table({false, true, false, false});
+    table.add({{"ID"}, {tr("Folder")}, {tr("Owner")}, {tr("Status")}});
+    for (const auto& folder : folders) {
+      table.add({{text_of(folder, "id")},
+                 {text_of(folder, "path")},
+                 {text_of(folder, "owner")},
+                 {folder_state_label(folder)}});
+    }
+    table.print(console, 0);
+  }
+  const auto& others = list_of(answer, "others");
+  if (others.empty()) return;
+  console.out << '\n' << tr("Other folders that can be restored here:") << '\n';
+  Table table({false, true, false, false});
+  table.add({{"ID"}, {tr("Folder")}, {tr("Owner")}, {tr("Node")}});
+  for (const auto& folder : others) {
+    table.add({{text_of(folder, "id")},
+               {text_of(folder, "path")},
+               {text_of(folder, "owner")},
+               {text_of(folder, "node")}});
+  }
+  table.print(console, 0);
+}
+
+void print_scan_result(Console& console, const boost::json::value& folder) {
+  const auto count = [&folder](const char* name) { return number_at(folder, std::string("/scan/") + name); };
+  console.out << text_of(folder, "path") << ": ";
+  if (const auto problem = translated_member(folder, "problem"); !problem.empty()) {
+    console.out << problem << '\n';
+    return;
+  }
+  console.out << trf("{} added, {} already there, {} updated, {} moved, {} deleted, {} refused",
+                     count("added"), count("existing"), count("updated"), count("moved"), count("deleted"),
+                     count("refused"))
+              << '\n';
+  if (count("refused") > 0)
+    console.out << tr("“kadenza folder status --files” says why files were refused.") << '\n';
+  if (count("unsettled") > 0)
+    console.out << trf("Still being written, and read when finished: {}", count("unsettled")) << '\n';
+  if (count("released_bytes") > 0)
+    console.out << trf("Released {} of duplicate copies.", size_at(folder, "/scan/released_bytes")) << '\n';
+}
+
+void print_folder_status(Console& console, const boost::json::value& folder) {
+  console.out << styled(console, Style::kBold, text_of(folder, "path")) << "  " << folder_state_label(folder);
+  if (text_of(folder, "state") == "scanning")
+    console.out << ' ' << number_at(folder, "/scan/files_done") << '/' << number_at(folder, "/scan/files");
+  console.out << '\n';
+  if (const auto problem = translated_member(folder, "problem"); !problem.empty())
+    console.out << "  " << problem << '\n';
+  for (const auto& warning : list_of(folder, "warnings"))
+    console.out << "  " << printable(translated(core::message_in(warning))) << '\n';
+  Table table({false, false, false});
+  for (const std::string name :
+       {"exact", "pending", "other_rip", "not_covered", "unknown", "deleted", "missing"}) {
+    const auto files = number_at(folder, "/coverage/" + name + "/files");
+    if (files == 0 && name != "exact") continue;
+    table.add({{coverage_label(name)},
+               {fmt::format(fmt::runtime(trn("{} file", "{} files", files)), files)},
+               {size_at(folder, "/coverage/" + name + "/bytes")}});
+  }
+  table.print(console, 2);
+  print_backup_estimate(console, folder);
+  if (number_at(folder, "/duplicate_bytes") > 0) {
+    console.out << "  "
+                << trf("This node also stores {} of these files. “kadenza folder scan --release-copies” "
+                       "frees what the cluster does not need.",
+                       size_at(folder, "/duplicate_bytes"))
+                << '\n';
+  }
+}
+
+void print_folder_file(Console& console, const boost::json::value& file) {
+  console.out << "  " << coverage_label(text_of(file, "coverage")) << ": " << text_of(file, "path");
+  if (const auto reason = translated_member(file, "reason"); !reason.empty())
+    console.out << " (" << reason << ')';
+  console.out << '\n';
+}
+
+}  // namespace kadenza::interface

@@ -1,0 +1,163 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "interface/folder/restore_target.hpp"
+
+#include <array>
+#include <cerrno>
+#include <cstdio>
+#include <span>
+#include <system_error>
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "core/ingest/text.hpp"
+#include "core/sha256.hpp"
+#include "interface/i18n.hpp"
+
+namespace kadenza::interface {
+namespace {
+
+constexpr int kRestoreDirectoryFlags = O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
+
+bool stays_inside(std::string_view path) {
+  if (path.find('\0') != std::string_view::npos) return false;
+  for (;;) {
+    const auto name = path.substr(0, path.find('/'));
+    if (name.empty() || name == "." || name == "..") return false;
+    if (name.size() == path.size()) return true;
+    path.remove_prefix(name.size() + 1);
+  }
+}
+
+bool has_hash(int file, const core::Digest& expected) {
+  core::Sha256 hash;
+  std::vector<std::uint8_t> piece(256U << 10U);
+  for (;;) {
+    const auto count = ::read(file, piece.data(), piece.size());
+    if (count <= 0) return count == 0 && hash.finish() == expected;
+    hash.update(std::span(piece).first(static_cast<std::size_t>(count)));
+  }
+}
+
+/// NFS cannot rename without replacing, and FAT cannot link.
+bool rename_without_replacing(int directory, const char* from, const char* to) {
+  if (::renameat2(directory, from, directory, to, RENAME_NOREPLACE) == 0) return true;
+  if (errno != EINVAL && errno != ENOSYS) return false;
+  if (::linkat(directory, from, directory, to, 0) != 0) return false;
+  ::unlinkat(directory, from, 0);
+  return true;
+}
+
+}  // namespace
+
+core::Result<RestoreTarget> RestoreTarget::open(const std::filesystem::path& root, bool create) {
+  std::error_code error;
+  if (create) std::filesystem::create_directories(root, error);
+  RestoreTarget target(root, core::UniqueFd(::open(root.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)));
+  if (error) return target.failure({}, error.value());
+  if (!target.root_ && (create || errno != ENOENT)) return target.failure({}, errno);
+  if (!create) return target;
+  if (::flock(target.root_.get(), LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+    return core::fail(core::Errc::kConflict,
+                      trf("Another restore is writing to {}. Wait for it to finish.", root.string()));
+  }
+  return target;
+}
+
+std::unexpected<core::Error> RestoreTarget::failure(std::string_view path, int error) const {
+  const auto code = error == ENOSPC || error == EDQUOT ? core::Errc::kNoSpace
+                    : error == EEXIST                  ? core::Errc::kConflict
+                                                       : core::Errc::kInvalidArgument;
+  const auto whole = (path.empty() ? path_ : path_ / path).string();
+  if (!path.empty() && (error == ELOOP || error == ENOTDIR))
+    return core::fail(code, trf("Cannot restore {}: a link or a file is in the place of its folder.", whole));
+  return core::fail(code, trf("Cannot restore {}: {}.", whole, std::generic_category().message(error)));
+}
+
+void RestoreTarget::adopt(int file) const {
+  struct stat root {};
+  if (::geteuid() != 0 || ::fstat(root_.get(), &root) != 0) return;
+  [[maybe_unused]] const int unsupported = ::fchown(file, root.st_uid, root.st_gid);
+}
+
+core::Result<core::UniqueFd> RestoreTarget::parent_of(std::string_view path, bool create) const {
+  if (!stays_inside(path))
+    return core::fail(core::Errc::kInvalidArgument, trf("The path {} is outside the folder.", path));
+  if (!root_) return core::UniqueFd();
+  core::UniqueFd directory(::openat(root_.get(), ".", kRestoreDirectoryFlags));
+  if (!directory) return failure(path, errno);
+  for (const auto& name : std::filesystem::path(core::ingest::folder_of(path))) {
+    const bool made = create && ::mkdirat(directory.get(), name.c_str(), 0777) == 0;
+    if (create && !made && errno != EEXIST) return failure(path, errno);
+    core::UniqueFd next(::openat(directory.get(), name.c_str(), kRestoreDirectoryFlags));
+    if (!next && !create && errno == ENOENT) return core::UniqueFd();
+    if (!next) return failure(path, errno);
+    if (made) adopt(next.get());
+    directory = std::move(next);
+  }
+  return directory;
+}
+
+core::Result<RestoreTarget::State> RestoreTarget::state_of(const RestoredFile& file) const {
+  KADENZA_TRY(const auto directory, parent_of(file.path, false));
+  if (!directory) return State::kAbsent;
+  const std::string name(core::ingest::name_of(file.path));
+  struct stat status {};
+  if (::fstatat(directory.get(), name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0) {
+    if (errno == ENOENT) return State::kAbsent;
+    return failure(file.path, errno);
+  }
+  if (!S_ISREG(status.st_mode) || static_cast<std::uint64_t>(status.st_size) != file.size)
+    return State::kDifferent;
+  const core::UniqueFd existing(
+      ::openat(directory.get(), name.c_str(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC));
+  return existing && has_hash(existing.get(), file.hash) ? State::kSame : State::kDifferent;
+}
+
+core::Result<void> RestoreTarget::fill(int output, const RestoredFile& file, const Source& source) const {
+  core::Sha256 hash;
+  for (std::uint64_t offset = 0; offset < file.size;) {
+    KADENZA_TRY(const auto piece, source({offset, file.size - offset}));
+    if (piece.empty()) break;
+    hash.update(piece);
+    offset += piece.size();
+    for (std::span<const std::uint8_t> left(piece); !left.empty();) {
+      const auto written = ::write(output, left.data(), left.size());
+      if (written < 0 && errno == EINTR) continue;
+      if (written < 0) return failure(file.path, errno);
+      left = left.subspan(static_cast<std::size_t>(written));
+    }
+  }
+  if (hash.finish() != file.hash)
+    return core::fail(core::Errc::kCorrupted, trf("The copy of {} does not match its hash.", file.path));
+  if (file.modified_ns > 0) {
+    constexpr std::int64_t kSecond = 1'000'000'000;
+    const std::array<timespec, 2> times{timespec{0, UTIME_OMIT},
+                                        timespec{file.modified_ns / kSecond, file.modified_ns % kSecond}};
+    ::futimens(output, times.data());
+  }
+  adopt(output);
+  if (::fsync(output) != 0) return failure(file.path, errno);
+  return {};
+}
+
+core::Result<void> RestoreTarget::write(const RestoredFile& file, const Source& source) const {
+  KADENZA_TRY(const auto directory, parent_of(file.path, true));
+  const std::string name(core::ingest::name_of(file.path));
+  // The same name in every run, so that the next one cleans up after an interrupted one.
+  const auto partial = ".kadenza-restore-" + core::sha256(name).text().substr(0, 16);
+  ::unlinkat(directory.get(), partial.c_str(), 0);
+  const core::UniqueFd output(
+      ::openat(directory.get(), partial.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666));
+  if (!output) return failure(file.path, errno);
+  auto written = fill(output.get(), file, source);
+  if (written && !rename_without_replacing(directory.get(), partial.c_str(), name.c_str()))
+    written = failure(file.path, errno);
+  if (!written) ::unlinkat(directory.get(), partial.c_str(), 0);
+  if (written) ::fsync(directory.get());
+  return written;
+}
+
+}  // namespace kadenza::interface

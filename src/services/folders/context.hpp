@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <chrono>
+#include <filesystem>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <boost/asio/any_io_executor.hpp>
+
+#include "core/accounts.hpp"
+#include "core/clock.hpp"
+#include "core/ingest/media_reader.hpp"
+#include "core/listeners.hpp"
+#include "core/music_library.hpp"
+#include "core/timers.hpp"
+#include "services/library/in_place.hpp"
+#include "services/listeners/store.hpp"
+
+namespace kadenza::services::folders {
+
+/// What the folders of a node share. All that it refers to outlives FolderService::stop().
+struct Context {
+  core::MusicLibrary& library;
+  library::InPlaceSongs& in_place;
+  core::ingest::MediaReader& media;
+  listeners::Store& documents;
+  core::Listeners& listeners;
+  const core::Accounts& accounts;
+  const core::Clock& clock;
+  core::Timers& timers;
+  boost::asio::any_io_executor strand;    ///< owns the state of the service and of every folder
+  boost::asio::any_io_executor blocking;  ///< for the data folder
+  boost::asio::any_io_executor disk;      ///< for the library folders, so that a hung mount stalls only scans
+  std::filesystem::path directory;        ///< of the registry and the scan caches
+  std::vector<std::string> private_directories;  ///< canonical paths of the data and audio folders
+  std::string node;                              ///< this node's name
+  std::optional<std::chrono::seconds> scan_every;
+  std::function<std::string()> first_admin;  ///< a core::owner_key(); empty if the node knows none yet
+
+  core::Deadline deadline() const { return clock.now() + std::chrono::minutes(2); }
+};
+
+}  // namespace kadenza::services::folders

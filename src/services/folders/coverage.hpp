@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <span>
+#include <string_view>
+
+#include "core/clock.hpp"
+#include "core/ingest/known_files.hpp"
+#include "core/message.hpp"
+#include "services/library/in_place.hpp"
+
+/// What a restore could do for a file, and how long the backup takes. Pure.
+namespace kadenza::services::folders {
+
+enum class Coverage : std::uint8_t { kExact, kPending, kOtherRip, kNotCovered, kUnknown, kDeleted, kMissing };
+inline constexpr std::array<std::string_view, 7> kCoverageNames{
+    "exact", "pending", "other_rip", "not_covered", "unknown", "deleted", "missing"};
+
+struct FileCoverage {
+  Coverage coverage = Coverage::kNotCovered;
+  core::Message reason = {};
+};
+
+/// Scans list an image without a duration, because its songs are its tracks.
+inline bool is_cue_image(const core::ingest::KnownFile& file) {
+  return file.duration.count() == 0;
+}
+
+/// `songs` are the states of `file.songs`, and `complete` is Backup::complete. A present file counts as
+/// backed up only by copies on other nodes, because this node's store may share the folder's disk.
+FileCoverage coverage_of(const core::ingest::KnownFile& file, std::span<const library::Backup::Song> songs,
+                         bool complete);
+
+/// The speed of a backup over the last half hour.
+class BackupRate {
+ public:
+  /// `added`: all bytes that the backup has been given so far; only its growth matters.
+  void note(core::Instant now, std::uint64_t left, std::uint64_t added);
+  /// 0 if unknown or stalled.
+  std::uint64_t bytes_per_second() const;
+
+ private:
+  struct Sample {
+    core::Instant time;
+    std::int64_t copied = 0;
+  };
+  std::deque<Sample> samples_;
+};
+
+}  // namespace kadenza::services::folders

@@ -1,0 +1,270 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/folders/folder.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <span>
+#include <utility>
+
+#include <boost/asio/posix/stream_descriptor.hpp>
+#include <fcntl.h>
+
+#include "core/await_tuple.hpp"
+#include "core/blocking.hpp"
+#include "core/log.hpp"
+#include "core/song_editor.hpp"
+
+namespace kadenza::services::folders {
+namespace {
+
+using core::Result;
+using core::Task;
+using State = FolderProgress::State;
+
+constexpr core::Duration kEventDelay = std::chrono::milliseconds(300),
+                         kUnsettledDelay = std::chrono::seconds(2);
+constexpr core::Duration kOfflineDelay = std::chrono::seconds(3), kRetryDelayMax = std::chrono::minutes(5);
+constexpr core::Duration kWatchedPeriod = std::chrono::hours(1), kUnwatchedPeriod = std::chrono::minutes(5);
+constexpr core::Duration kSampleDelayMin = std::chrono::seconds(10);
+/// Sampling the backup takes at most one part in this many of the time.
+constexpr int kSampleShare = 100;
+
+}  // namespace
+
+Result<core::Principal> folder_owner(const Context& context, const std::string& owner) {
+  const auto key = owner.empty() ? context.first_admin() : owner;
+  auto principal = context.accounts.principal_of(key);
+  if (principal && principal->role >= core::Role::kUploader) return principal;
+  return core::fail(
+      core::Errc::kInvalidArgument,
+      core::message("folder_owner_invalid",
+                    "“{}” is not an enabled uploader or admin. Choose one with “kadenza folder add "
+                    "PATH --owner NAME”.",
+                    core::owner_name(key.empty() ? std::string_view("admin") : key)));
+}
+
+Folder::Folder(const Context& context, const FolderSettings& settings)
+    : context_(context),
+      state_(context, settings),
+      background_(context.strand, core::Background::OnException::kLog),
+      wake_(context.strand) {
+  progress_.settings = settings;
+}
+
+void Folder::start() {
+  background_.spawn_restarting([this] { return run(); }, context_.clock, context_.timers);
+  if (state_.watcher.descriptor() >= 0) background_.spawn([this] { return follow_events(); });
+}
+
+Task<void> Folder::stop() {
+  if (state_.stopping.exchange(true)) co_return;
+  co_await background_.stop();
+}
+
+std::uint64_t Folder::request_scan(bool full, bool release_copies) {
+  next_.scope.insert("");
+  next_.full = next_.full || full;
+  release_ = release_ || release_copies;
+  scan_by(context_.clock.now());
+  return ++progress_.requested;
+}
+
+void Folder::scan_by(core::Instant when) {
+  due_ = std::min(due_, when);
+  wake_.cancel();
+}
+
+FolderProgress Folder::progress() const {
+  FolderProgress now = progress_;
+  if (now.completed < now.requested || (scanning_ && !now.problem)) now.state = State::kScanning;
+  now.counts = state_.counts;
+  now.watching = !state_.remote && state_.watcher.is_complete();
+  if (!state_.watcher.is_complete()) {
+    now.warnings.push_back(
+        core::message("folder_not_watched",
+                      "The system refuses further inotify watches, so only periodic scans find "
+                      "changes. Raise fs.inotify.max_user_watches and restart the node."));
+  }
+  return now;
+}
+
+core::Duration Folder::scan_period() const {
+  if (context_.scan_every) return *context_.scan_every;
+  return state_.remote || !state_.watcher.is_complete() ? kUnwatchedPeriod : kWatchedPeriod;
+}
+
+void Folder::take_events() {
+  const auto changes = state_.watcher.take();
+  if (changes.everything) next_.scope.insert("");
+  next_.scope.insert(changes.directories.begin(), changes.directories.end());
+  if (changes.everything || !changes.directories.empty()) scan_by(context_.clock.now() + kEventDelay);
+}
+
+Task<void> Folder::follow_events() {
+  boost::asio::posix::stream_descriptor events(context_.strand,
+                                               ::fcntl(state_.watcher.descriptor(), F_DUPFD_CLOEXEC, 0));
+  while (!state_.stopping) {
+    take_events();
+    const auto [error] =
+        co_await events.async_wait(boost::asio::posix::descriptor_base::wait_read, core::kAwaitTuple);
+    if (error) co_return;
+  }
+}
+
+Task<void> Folder::run() {
+  while (!state_.stopping) {
+    const auto now = context_.clock.now();
+    if (now >= std::min(due_, periodic_)) {
+      co_await scan_once();
+    } else {
+      wake_.expires_after(std::min(due_, periodic_) - now);
+      co_await wake_.async_wait(core::kAwaitTuple);
+    }
+  }
+}
+
+Task<Result<ScanOutcome>> Folder::scan_as_owner(ScanRequest request) {
+  KADENZA_CO_TRY_VOID(context_.in_place.check_level());
+  KADENZA_CO_TRY(const auto owner, folder_owner(context_, state_.settings.owner));
+  if (!listed_) {
+    file_lists::ListedFolder listed{state_.settings.id, context_.node, state_.settings.path,
+                                    core::owner_key(owner)};
+    KADENZA_CO_TRY_VOID(
+        co_await file_lists::list_folder(context_.documents, std::move(listed), context_.deadline()));
+    listed_ = true;
+  }
+  const bool release = std::exchange(release_, false);
+  KADENZA_CO_TRY(auto outcome, co_await scan_folder(state_, owner, std::move(request), background_));
+  if (release && !outcome.offline) KADENZA_CO_TRY_VOID(co_await release_copies());
+  co_return outcome;
+}
+
+Task<void> Folder::scan_once() {
+  take_events();
+  const auto ticket = progress_.requested;
+  if (context_.clock.now() >= periodic_ || progress_.problem) next_.scope.insert("");
+  const auto request = std::exchange(next_, {});
+  const auto bytes_before = state_.new_bytes;
+  const bool everything = request.scope.contains("");
+  due_ = core::Instant::max();
+  if (everything) periodic_ = context_.clock.now() + kRetryDelayMax;  // if the scan throws
+  scanning_ = true;
+  state_.counts = {};
+  const auto outcome = co_await scan_as_owner(request);
+  scanning_ = false;
+  if (state_.stopping) co_return;
+
+  const auto now = context_.clock.now();
+  const auto problem = outcome ? outcome->offline : outcome.error().detail;
+  if (problem && problem != progress_.problem) core::log::warn("{}: {}", state_.settings.path, *problem);
+  progress_.problem = problem;
+  progress_.state = !outcome ? State::kWaiting : problem ? State::kOffline : State::kIdle;
+  if (std::exchange(progress_.completed, ticket) != ticket) progress_.completed_counts = state_.counts;
+  if (everything) periodic_ = now + scan_period();
+  if (!outcome || outcome->failed) {
+    backoff_ = context_.in_place.check_level() ? std::clamp(2 * backoff_, kOfflineDelay, kRetryDelayMax)
+                                               : kOfflineDelay;
+    periodic_ = std::min(periodic_, now + backoff_);
+  } else if (everything) {
+    backoff_ = {};
+  }
+  if (problem) {
+    next_.full = next_.full || request.full;
+    if (outcome) context_.in_place.set_offline(state_.settings.path, true);
+    if (outcome) periodic_ = now + kOfflineDelay;
+    co_return;
+  }
+  progress_.last_scan = context_.clock.wall_now();
+  if (everything || !outcome->warnings.empty()) progress_.warnings = outcome->warnings;
+  next_.scope.insert(outcome->unsettled.begin(), outcome->unsettled.end());
+  if (!outcome->unsettled.empty()) scan_by(now + kUnsettledDelay);
+  if (state_.new_bytes > bytes_before && !std::exchange(sampling_, true))
+    background_.spawn([this] { return sample_backup(); });
+}
+
+std::vector<library::FileSong> Folder::present_songs() {
+  std::vector<library::FileSong> songs;
+  for (const auto& [path, file] : state_.list->known().files()) {
+    if (file.deleted) continue;
+    for (const core::FileIdentity& song : file.songs) songs.push_back({song.song, song.file});
+  }
+  return songs;
+}
+
+Task<Result<void>> Folder::release_copies() {
+  KADENZA_CO_TRY_VOID(co_await state_.list.load());
+  KADENZA_CO_TRY(const auto released, co_await context_.in_place.release_duplicates(present_songs(), false));
+  state_.counts.released_bytes = released.bytes;
+  co_return Result<void>();
+}
+
+/// Runs while a backup does, so that the estimate is there when somebody asks.
+Task<void> Folder::sample_backup() {
+  for (bool running = true; running;) {
+    const auto began = context_.clock.now();
+    const auto now = co_await coverage(false);
+    running = now && now->backup_possible && now->bytes_left > 0;
+    const auto delay = std::max(kSampleDelayMin, kSampleShare * (context_.clock.now() - began));
+    if (running) co_await context_.timers.sleep_until(context_.clock.now() + delay);
+  }
+  sampling_ = false;
+}
+
+Task<Result<FolderCoverage>> Folder::coverage(bool with_files) {
+  KADENZA_CO_TRY_VOID(co_await state_.list.load());
+  auto read = [this]() -> Result<std::vector<SeenFile>> {
+    using enum SeenFile::Result;
+    std::vector<SeenFile> all;
+    for (const auto kind : {kOther, kRefused, kRetry, kOpenPlaylist}) {
+      KADENZA_TRY(const auto some, state_.cache.files_with(kind));
+      all.insert(all.end(), some.begin(), some.end());
+    }
+    std::ranges::sort(all, {}, &SeenFile::path);
+    return all;
+  };
+  KADENZA_CO_TRY(const auto others, co_await core::run_on(context_.blocking, std::move(read)));
+
+  // A scan may change the list while the nodes are asked.
+  std::vector<std::pair<std::string, core::ingest::KnownFile>> listed;
+  std::vector<library::FileSong> songs;
+  std::vector<std::size_t> ends;
+  for (const auto& [path, file] : state_.list->known().files()) {
+    if (is_displaced(path) || file.songs.empty()) continue;
+    if (!file.deleted && std::ranges::binary_search(others, path, {}, &SeenFile::path)) continue;
+    listed.emplace_back(with_files ? path : std::string(),
+                        core::ingest::KnownFile{file.stamp, {}, file.duration, file.deleted, 0});
+    for (const core::FileIdentity& song : file.songs) songs.push_back({song.song, song.file});
+    ends.push_back(songs.size());
+  }
+  const auto added = state_.new_bytes;
+  KADENZA_CO_TRY(const auto backup, co_await context_.in_place.backup(songs));
+
+  FolderCoverage result;
+  const auto count = [&](FolderCoverage::File file) {
+    auto& counted = result.counts[static_cast<std::size_t>(file.state.coverage)];
+    ++counted.files;
+    counted.bytes += file.size;
+    if (with_files) result.files.push_back(std::move(file));
+  };
+  for (std::size_t i = 0, first = 0; i < listed.size(); first = ends[i++]) {
+    const auto& file = listed[i].second;
+    const auto states = std::span(backup.songs).subspan(first, ends[i] - first);
+    const auto state = coverage_of(file, states, backup.complete);
+    const bool is_own = !file.deleted && !is_cue_image(file) && states.front().exact;
+    if (is_own && states.front().stored_here) result.duplicate_bytes += file.stamp.size;
+    if (is_own && !states.front().removed && states.front().copies == 0) result.bytes_left += file.stamp.size;
+    count({std::move(listed[i].first), file.stamp.size, state, songs[first].id});
+  }
+  for (const SeenFile& file : others) {
+    const auto reason = file.reason.empty() ? core::message("folder_not_audio", "not audio") : file.reason;
+    count({file.path, file.stamp.size, {Coverage::kNotCovered, reason}, std::nullopt});
+  }
+  std::ranges::sort(result.files, {}, &FolderCoverage::File::path);
+  result.backup_possible = backup.copies_wanted > 0;
+  rate_.note(context_.clock.now(), result.bytes_left, added);
+  result.bytes_per_second = rate_.bytes_per_second();
+  co_return result;
+}
+
+}  // namespace kadenza::services::folders

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <boost/asio/steady_timer.hpp>
+
+#include "core/background.hpp"
+#include "services/folders/coverage.hpp"
+#include "services/folders/folder_state.hpp"
+#include "services/folders/scan.hpp"
+
+namespace kadenza::services::folders {
+
+/// What a folder is doing. Cheap to get.
+struct FolderProgress {
+  enum class State : std::uint8_t { kIdle, kScanning, kOffline, kWaiting };
+
+  FolderSettings settings;
+  State state = State::kScanning;
+  std::optional<core::Message> problem;  ///< of kOffline and kWaiting
+  std::vector<core::Message> warnings;
+  bool watching = false;
+  std::uint64_t requested = 0, completed = 0;  ///< scans that somebody asked for
+  std::optional<core::WallTime> last_scan;
+  ScanCounts counts;
+  ScanCounts completed_counts;  ///< of the last scan that somebody asked for
+};
+
+/// What a restore could do now. Asks every node.
+struct FolderCoverage {
+  struct Count {
+    std::uint64_t files = 0, bytes = 0;
+  };
+  struct File {
+    std::string path;
+    std::uint64_t size = 0;
+    FileCoverage state;
+    std::optional<core::SongId> song;
+  };
+
+  std::array<Count, kCoverageNames.size()> counts{};
+  bool backup_possible = false;
+  std::uint64_t bytes_left = 0, bytes_per_second = 0, duplicate_bytes = 0;
+  std::vector<File> files;  ///< sorted by path, if asked for
+};
+
+/// One library folder that is being followed: decides when to scan. It scans at start, on request, after
+/// inotify events and periodically, and retries while the folder is offline or the library cannot take its
+/// files. On the context's strand; lives until stop() has answered.
+class Folder {
+ public:
+  Folder(const Context& context, const FolderSettings& settings);
+
+  void start();
+  core::Task<void> stop();
+
+  /// FolderProgress::completed reaches the result when a scan that began after this call has ended.
+  std::uint64_t request_scan(bool full, bool release_copies);
+  FolderProgress progress() const;
+  core::Task<core::Result<FolderCoverage>> coverage(bool with_files);
+  FolderState& state() { return state_; }
+
+ private:
+  core::Task<void> run();
+  core::Task<void> scan_once();
+  core::Task<core::Result<ScanOutcome>> scan_as_owner(ScanRequest request);
+  core::Task<core::Result<void>> release_copies();
+  core::Task<void> follow_events();
+  core::Task<void> sample_backup();
+  void take_events();
+  void scan_by(core::Instant when);
+  core::Duration scan_period() const;
+  std::vector<library::FileSong> present_songs();
+
+  const Context& context_;
+  FolderState state_;
+  core::Background background_;
+  boost::asio::steady_timer wake_;
+  FolderProgress progress_;
+  ScanRequest next_;
+  bool release_ = false, listed_ = false, scanning_ = false, sampling_ = false;
+  core::Instant due_{}, periodic_{};  ///< of `next_`, and of the next scan of everything
+  core::Duration backoff_{};
+  BackupRate rate_;
+};
+
+/// The folder's account; kInvalidArgument if it may not add songs.
+core::Result<core::Principal> folder_owner(const Context& context, const std::string& owner);
+
+}  // namespace kadenza::services::folders

@@ -1,0 +1,452 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/folders/folder_service.hpp"
+
+#include <algorithm>
+#include <cerrno>
+#include <chrono>
+#include <set>
+#include <system_error>
+#include <utility>
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include "core/blocking.hpp"
+#include "core/ingest/encoding.hpp"
+#include "core/log.hpp"
+#include "core/sha256.hpp"
+#include "core/song_editor.hpp"
+#include "services/folders/file_reader.hpp"
+#include "services/listeners/parallel.hpp"
+
+namespace kadenza::services::folders {
+namespace {
+
+using core::Errc;
+using core::Result;
+using core::Task;
+using file_lists::ListedFolder;
+
+constexpr auto kChangeTimeout = std::chrono::hours(1);
+constexpr auto kReleaseRetryDelay = std::chrono::seconds(10);
+constexpr auto kScanPollDelay = std::chrono::milliseconds(50);
+constexpr std::size_t kFolderIdLength = 10, kFolderPathBytesMax = 2048;
+
+std::string normal_path(const std::filesystem::path& path) {
+  std::error_code unknown;
+  auto text = std::filesystem::absolute(path, unknown).lexically_normal().string();
+  if (text.size() > 1 && text.ends_with('/')) text.pop_back();
+  return text;
+}
+
+std::string real_path(const std::string& path) {
+  std::error_code error;
+  const auto real = std::filesystem::weakly_canonical(path, error);
+  return error ? path : real.string();
+}
+
+std::unexpected<core::Error> unknown_folder(const std::string& selector) {
+  return core::fail(Errc::kNotFound,
+                    core::message("folder_unknown",
+                                  "There is no library folder “{}”. See “kadenza folder list”.", selector));
+}
+
+std::unexpected<core::Error> incomplete_list() {
+  return core::fail(Errc::kUnavailable,
+                    core::message("folder_list_incomplete",
+                                  "Too few nodes are online to read the whole file list. Try again later."));
+}
+
+Result<void> check_readable(const AddRequest& request) {
+  const bool readable = ::access((request.path + "/.").c_str(), R_OK | X_OK) == 0;
+  const int error = errno;
+  if (readable) return {};
+  if (error == EACCES) {
+    return core::fail(
+        Errc::kInvalidArgument,
+        core::message("folder_forbidden",
+                      "The node's user may not read {}. Give it read access, for the packaged service "
+                      "with “sudo setfacl -R -m u:kadenza:rX,d:u:kadenza:rX PATH”.",
+                      request.path));
+  }
+  if (error == ENOENT && request.visible) {
+    return core::fail(
+        Errc::kNotFound,
+        core::message("folder_invisible",
+                      "The node cannot see {}. For the packaged service, run “sudo "
+                      "kadenza-add-folder PATH”. In a container, mount the folder and give its path "
+                      "there.",
+                      request.path));
+  }
+  return core::fail(Errc::kNotFound, read_failure(request.path, error));
+}
+
+}  // namespace
+
+FolderService::FolderService(Context context)
+    : context_(std::move(context)), background_(context_.strand, core::Background::OnException::kLog) {}
+
+Result<std::unique_ptr<FolderService>> FolderService::open(
+    Context context, const std::vector<std::filesystem::path>& configured) {
+  std::unique_ptr<FolderService> service(new FolderService(std::move(context)));
+  const auto file = service->context_.directory / "folders.json";
+  KADENZA_TRY(const auto saved, load_registry(file));
+  std::set<std::string> paths;
+  for (const auto& path : configured) paths.insert(normal_path(path));
+  auto& registry = service->registry_ = saved;
+  std::vector<FolderSettings> active;
+  for (const FolderSettings& folder : registry) {
+    if (folder.removed) continue;
+    (folder.configured && !paths.contains(folder.path) ? service->unconfigured_ : active).push_back(folder);
+  }
+  for (const std::string& path : paths) {
+    auto entry = std::ranges::find(registry, path, &FolderSettings::path);
+    if (entry == registry.end() || entry->removed) KADENZA_TRY_VOID(service->check_path({path}, active));
+    if (entry == registry.end()) {
+      entry = registry.emplace(registry.end());
+      entry->id = service->new_id(path);
+      entry->path = path;
+    }
+    if (entry->owner.empty()) entry->owner = service->context_.first_admin();
+    entry->configured = true;
+    entry->removed = false;
+    active.push_back(*entry);
+  }
+  if (registry != saved) KADENZA_TRY_VOID(save_registry(file, registry));
+  return service;
+}
+
+std::string FolderService::new_id(const std::string& path) const {
+  const auto seed =
+      fmt::format("{} {} {} {}", context_.node, path, context_.clock.now().time_since_epoch().count(),
+                  context_.clock.wall_now().time_since_epoch().count());
+  return core::sha256(seed).text().substr(0, kFolderIdLength);
+}
+
+void FolderService::launch(const FolderSettings& settings) {
+  const auto& folder = folders_[settings.path] = std::make_shared<Folder>(context_, settings);
+  if (!stopped_) folder->start();
+}
+
+void FolderService::start() {
+  for (const FolderSettings& settings : registry_) {
+    if (!settings.removed && std::ranges::find(unconfigured_, settings) == unconfigured_.end())
+      launch(settings);
+  }
+  background_.spawn([this] { return release_unconfigured(); });
+}
+
+Task<void> FolderService::stop() {
+  stopped_ = true;
+  co_await background_.stop();
+  const auto running = folders_;
+  for (const auto& entry : running) co_await entry.second->stop();
+}
+
+Task<void> FolderService::release_unconfigured() {
+  while (!unconfigured_.empty()) {
+    Result<void> released;
+    {
+      const auto turn = co_await changing_.acquire(kChangeTimeout);
+      if (!turn) continue;
+      const auto settings = unconfigured_.back();
+      if (!folders_.contains(settings.path))
+        released = co_await release(std::make_shared<Folder>(context_, settings));
+    }
+    if (released) {
+      unconfigured_.pop_back();
+    } else {
+      core::log::warn("cannot remove {} yet: {}", unconfigured_.back().path, released.error().detail);
+      co_await context_.timers.sleep_until(context_.clock.now() + kReleaseRetryDelay);
+    }
+  }
+}
+
+Result<std::vector<std::shared_ptr<Folder>>> FolderService::select(const std::string& selector) const {
+  std::vector<std::shared_ptr<Folder>> found;
+  for (const auto& [path, folder] : folders_) {
+    if (selector.empty() || selector == path || selector == folder->state().settings.id)
+      found.push_back(folder);
+  }
+  if (found.empty() && !selector.empty()) return unknown_folder(selector);
+  return found;
+}
+
+Task<Result<std::vector<ListedFolder>>> FolderService::others() {
+  KADENZA_CO_TRY(auto listed, co_await file_lists::listed_folders(context_.documents, context_.deadline()));
+  std::erase_if(listed, [this](const ListedFolder& folder) { return select(folder.id).has_value(); });
+  co_return listed;
+}
+
+Task<Result<FoundFolder>> FolderService::find(std::string selector, bool reload) {
+  if (!reload && foreign_ && foreign_->listed.id == selector && !select(selector)) co_return *foreign_;
+  const auto own = select(selector).value_or(std::vector<std::shared_ptr<Folder>>());
+  std::vector<FoundFolder> found;
+  for (const auto& folder : own) {
+    const FolderSettings& settings = folder->state().settings;
+    found.push_back({{settings.id, context_.node, settings.path, settings.owner},
+                     folder,
+                     std::shared_ptr<SharedFileList>(folder, &folder->state().list)});
+  }
+  if (found.empty()) {
+    KADENZA_CO_TRY(const auto listed, co_await others());
+    for (const ListedFolder& folder : listed) {
+      if (selector.empty() || selector == folder.id || selector == folder.root)
+        found.push_back({folder, nullptr, std::make_shared<SharedFileList>(context_, folder.id)});
+    }
+  }
+  if (found.empty()) co_return unknown_folder(selector);
+  if (found.size() > 1) {
+    co_return core::fail(
+        Errc::kConflict,
+        core::message("folder_ambiguous", "Several folders match. Give an id from “kadenza folder list”."));
+  }
+  KADENZA_CO_TRY_VOID(co_await found.front().list->load());
+  if (!found.front().local) foreign_ = found.front();
+  co_return found.front();
+}
+
+/// Blocking.
+Result<void> FolderService::check_path(const AddRequest& request,
+                                       const std::vector<FolderSettings>& registry) const {
+  const std::string& path = request.path;
+  if (!path.starts_with('/') || path == "/" || path.size() > kFolderPathBytesMax ||
+      !core::ingest::is_utf8(path) || path.find('\0') != std::string::npos) {
+    return core::fail(
+        Errc::kInvalidArgument,
+        core::message("folder_path_invalid",
+                      "A library folder needs an absolute UTF-8 path of at most {} bytes, other than /.",
+                      kFolderPathBytesMax));
+  }
+  const auto real = real_path(path);
+  const auto holds_it = [&real](const std::string& directory) { return is_below(real, directory); };
+  if (std::ranges::any_of(context_.private_directories, holds_it)) {
+    return core::fail(
+        Errc::kInvalidArgument,
+        core::message("folder_in_data", "{} is in the node's data folder or audio folder. Choose another.",
+                      path));
+  }
+  std::size_t count = 0;
+  for (const FolderSettings& other : registry) {
+    if (other.removed || other.path == path) continue;
+    const auto theirs = real_path(other.path);
+    if (is_below(real, theirs) || is_below(theirs, real)) {
+      return core::fail(
+          Errc::kConflict,
+          core::message("folder_overlaps", "{} overlaps the library folder {}. Remove that one first.", path,
+                        other.path));
+    }
+    if (++count >= kFoldersMax) {
+      return core::fail(
+          Errc::kTooLarge,
+          core::message("folder_limit", "A node reads at most {} folders. Add their parent instead.",
+                        kFoldersMax));
+    }
+  }
+  return {};
+}
+
+Task<Result<FolderSettings>> FolderService::settings_for(AddRequest request) {
+  FolderSettings settings;
+  auto entry = std::ranges::find(registry_, request.id, &FolderSettings::id);
+  if (entry == registry_.end()) entry = std::ranges::find(registry_, request.path, &FolderSettings::path);
+  if (entry != registry_.end()) settings = *entry;
+  settings.configured = settings.configured && folders_.contains(request.path);
+  if (!request.id.empty()) {
+    const auto running = folders_.find(request.path);
+    const bool is_same = running != folders_.end() && running->second->state().settings.id == request.id;
+    if (!is_same && (running != folders_.end() || select(request.id))) {
+      co_return core::fail(Errc::kConflict,
+                           core::message("folder_id_in_use",
+                                         "This node already reads that folder or this path. Run "
+                                         "“kadenza folder remove” on it first."));
+    }
+    KADENZA_CO_TRY(const auto found, co_await find(request.id, true));
+    if (!found.list->is_complete()) co_return incomplete_list();
+    settings.id = found.listed.id;
+    settings.owner = found.listed.owner;
+  }
+  if (settings.id.empty()) settings.id = new_id(request.path);
+  settings.path = request.path;
+  settings.removed = false;
+  KADENZA_CO_TRY(const auto owner,
+                 folder_owner(context_, request.owner.empty() ? settings.owner : request.owner));
+  settings.owner = core::owner_key(owner);
+  settings.exclude = request.exclude.value_or(settings.exclude);
+  std::erase(settings.exclude, "");
+  if (settings.exclude.size() > kExclusionsMax) {
+    co_return core::fail(
+        Errc::kTooLarge,
+        core::message("folder_exclusion_limit", "Give at most {} exclusions, or use a .kadenzaignore file.",
+                      kExclusionsMax));
+  }
+  settings.guess = request.guess.value_or(settings.guess);
+  settings.encoding = request.encoding.value_or(settings.encoding);
+  if (!settings.encoding.empty()) KADENZA_CO_TRY_VOID(core::ingest::check_encoding(settings.encoding));
+  co_return settings;
+}
+
+Task<Result<void>> FolderService::save(std::vector<FolderSettings> registry) {
+  auto write = [&] { return save_registry(context_.directory / "folders.json", registry); };
+  KADENZA_CO_TRY_VOID(co_await core::run_on(context_.blocking, std::move(write)));
+  registry_ = std::move(registry);
+  co_return Result<void>();
+}
+
+Task<Result<void>> FolderService::store(FolderSettings settings) {
+  auto registry = registry_;
+  std::erase_if(registry, [&](const FolderSettings& old) {
+    return old.id == settings.id || old.path == settings.path;
+  });
+  registry.push_back(std::move(settings));
+  co_return co_await save(std::move(registry));
+}
+
+Task<Result<std::shared_ptr<Folder>>> FolderService::add(AddRequest request) {
+  KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
+  if (request.path.starts_with('/')) request.path = normal_path(request.path);
+  auto check = [this, &request, registry = registry_]() -> Result<void> {
+    KADENZA_TRY_VOID(check_path(request, registry));
+    return check_readable(request);
+  };
+  KADENZA_CO_TRY_VOID(co_await core::run_on(context_.disk, std::move(check)));
+  KADENZA_CO_TRY(const auto settings, co_await settings_for(request));
+  KADENZA_CO_TRY_VOID(co_await store(settings));
+
+  std::shared_ptr<Folder> folder;
+  bool full = false;
+  if (const auto running = folders_.find(settings.path); running != folders_.end()) folder = running->second;
+  if (folder && folder->state().settings != settings) {
+    const FolderSettings& old = folder->state().settings;
+    full = old.guess != settings.guess || old.encoding != settings.encoding || old.owner != settings.owner;
+    co_await folder->stop();
+    (void)co_await context_.in_place.flush();
+    (void)co_await folder->state().list.save();
+    folder.reset();
+  }
+  const bool is_new = !folder;
+  if (is_new) folder = folders_[settings.path] = std::make_shared<Folder>(context_, settings);
+  folder->request_scan(full, request.release_copies);
+  if (is_new && !stopped_) folder->start();
+  co_return folder;
+}
+
+/// The cache goes first: if this is interrupted, the next scan references the files again.
+Task<Result<void>> FolderService::release(std::shared_ptr<Folder> folder) {
+  FolderState& state = folder->state();
+  co_await folder->stop();
+  auto clear = [&state] { state.cache.clear(); };
+  co_await core::run_on(context_.blocking, std::move(clear));
+  KADENZA_CO_TRY_VOID(co_await state.list.load());
+  if (!state.list.is_complete()) co_return incomplete_list();
+  KADENZA_CO_TRY_VOID(co_await state.list.save());
+  std::vector<std::pair<std::string, core::Digest>> files;
+  for (const auto& [path, file] : state.list->known().files()) {
+    if (!file.deleted && !file.songs.empty()) files.emplace_back(path, file.songs.front().file);
+  }
+  listeners::IndexedJob forget = [&](std::size_t index) {
+    return context_.in_place.forget(state.file(files[index].first), files[index].second, context_.deadline());
+  };
+  KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(files.size(), std::move(forget)));
+  KADENZA_CO_TRY_VOID(co_await context_.in_place.flush());
+  context_.in_place.set_offline(state.settings.path, false);
+  auto settings = state.settings;
+  settings.removed = true;
+  co_return co_await store(std::move(settings));
+}
+
+Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forget) {
+  KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
+  if (selector.empty()) co_return unknown_folder(selector);
+  KADENZA_CO_TRY(const auto found, co_await find(selector, true));
+  if (!found.local && !forget) {
+    co_return core::fail(
+        Errc::kNotFound,
+        core::message("folder_not_local",
+                      "This node does not read {}. To delete its file list, add --forget.", selector));
+  }
+  if (found.local) {
+    const auto settings = found.local->state().settings;
+    if (settings.configured) {
+      co_return core::fail(
+          Errc::kConflict,
+          core::message("folder_configured",
+                        "{} comes from the setting serve.folder. Remove it there and restart the node.",
+                        settings.path));
+    }
+    const auto released = co_await release(found.local);
+    if (!released) {
+      launch(settings);
+      co_return std::unexpected(released.error());
+    }
+    folders_.erase(settings.path);
+  }
+  if (!forget) co_return found.listed;
+  KADENZA_CO_TRY_VOID(
+      co_await file_lists::unlist_folder(context_.documents, found.listed.id, context_.deadline()));
+  foreign_.reset();
+  auto registry = registry_;
+  // Another node may still read the folder. It lists it again when it starts, and needs its files then.
+  if (std::erase_if(registry, [&](const FolderSettings& old) { return old.id == found.listed.id; }) > 0) {
+    SharedFileList& list = *found.list;
+    while (!list->known().files().empty()) list->erase(std::string(list->known().files().begin()->first));
+    KADENZA_CO_TRY_VOID(co_await list.save());
+    KADENZA_CO_TRY_VOID(co_await save(std::move(registry)));
+  }
+  co_return found.listed;
+}
+
+Task<Result<std::set<core::SongId>>> FolderService::songs_of_other_folders(std::string id) {
+  KADENZA_CO_TRY(const auto listed,
+                 co_await file_lists::listed_folders(context_.documents, context_.deadline()));
+  std::set<core::SongId> songs;
+  for (const ListedFolder& folder : listed) {
+    const auto own = std::ranges::find(registry_, folder.id, &FolderSettings::id);
+    if (folder.id == id || (own != registry_.end() && own->removed)) continue;
+    SharedFileList list(context_, folder.id);
+    KADENZA_CO_TRY_VOID(co_await list.load());
+    if (!list.is_complete()) co_return incomplete_list();
+    for (const auto& [path, file] : list->known().files()) {
+      if (file.deleted) continue;
+      for (const core::FileIdentity& song : file.songs) songs.insert(song.song);
+    }
+  }
+  co_return songs;
+}
+
+Task<Result<Pruned>> FolderService::prune(std::string selector, bool with_copies, bool dry_run) {
+  KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
+  KADENZA_CO_TRY(const auto found, co_await find(selector, true));
+  const auto own = std::ranges::find(registry_, found.listed.id, &FolderSettings::id);
+  const bool moved_away = !found.local && found.listed.node != context_.node;
+  if (own == registry_.end() || moved_away || (!found.local && selector.empty())) {
+    co_return core::fail(
+        Errc::kNotFound,
+        core::message("folder_prune_elsewhere",
+                      "Name a folder that this node reads or has read. {} belongs to the node {}.",
+                      display_path(found.listed.root), found.listed.node));
+  }
+  if (found.local) {
+    const auto ticket = found.local->request_scan(false, false);
+    while (found.local->progress().completed < ticket && !stopped_)
+      co_await context_.timers.sleep_until(context_.clock.now() + kScanPollDelay);
+    if (stopped_) co_return core::fail(Errc::kCancelled);
+    if (const auto problem = found.local->progress().problem) {
+      co_return core::fail(
+          Errc::kConflict,
+          core::message("folder_prune_offline",
+                        "{} Nothing was removed. If the folder is gone for good, run “kadenza folder "
+                        "remove” first.",
+                        *problem));
+    }
+  }
+  PruneRequest request;
+  KADENZA_CO_TRY(request.owner, folder_owner(context_, found.listed.owner));
+  KADENZA_CO_TRY(request.in_other_folders, co_await songs_of_other_folders(found.listed.id));
+  request.whole_folder = !found.local;
+  request.with_copies = with_copies;
+  request.dry_run = dry_run;
+  co_return co_await prune_list(context_, *found.list, std::move(request));
+}
+
+}  // namespace kadenza::services::folders

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "core/semaphore.hpp"
+#include "services/folders/folder.hpp"
+#include "services/folders/folder_backup.hpp"
+
+namespace kadenza::services::folders {
+
+struct AddRequest {
+  std::string path;
+  std::string owner = {};  ///< a login name; empty: as before, or the first admin
+  std::string id = {};     ///< of a listed folder that this one continues
+  std::optional<std::vector<std::string>> exclude = {};  ///< none: as before
+  std::optional<std::string> encoding = {};              ///< likewise
+  std::optional<bool> guess = {};                        ///< likewise
+  bool release_copies = false;
+  bool visible = false;  ///< the caller sees the directory
+};
+
+/// A folder of any node, with its file list loaded.
+struct FoundFolder {
+  file_lists::ListedFolder listed;
+  std::shared_ptr<Folder> local;  ///< null unless this node reads it
+  std::shared_ptr<SharedFileList> list;
+};
+
+/// The library folders of this node (docs/library-folders.md). All members but open() run on the context's
+/// strand. A `selector` is a folder's id or absolute path. Lives until stop() has answered.
+class FolderService {
+ public:
+  /// Reads the registry and brings it in line with the `configured` paths. Blocking.
+  static core::Result<std::unique_ptr<FolderService>> open(
+      Context context, const std::vector<std::filesystem::path>& configured);
+
+  void start();
+  core::Task<void> stop();
+
+  const Context& context() const { return context_; }
+  /// All for an empty selector. kNotFound.
+  core::Result<std::vector<std::shared_ptr<Folder>>> select(const std::string& selector) const;
+  /// The folders of other nodes, and those that were removed here.
+  core::Task<core::Result<std::vector<file_lists::ListedFolder>>> others();
+  /// Also among others(). An empty selector means the only one, preferring this node's. kNotFound; kConflict
+  /// if several match. Without `reload`, another node's list may be the one that the last call read.
+  core::Task<core::Result<FoundFolder>> find(std::string selector, bool reload);
+
+  /// Starts to read a folder, or changes the options of one. Its scan has been requested.
+  core::Task<core::Result<std::shared_ptr<Folder>>> add(AddRequest request);
+  /// Stops reading it and forgets its references. With `forget` also its file list, even of another node.
+  core::Task<core::Result<file_lists::ListedFolder>> remove(std::string selector, bool forget);
+  /// Scans first, so that a file which has moved or returned does not count as deleted. kConflict if the
+  /// folder is offline.
+  core::Task<core::Result<Pruned>> prune(std::string selector, bool with_copies, bool dry_run);
+
+ private:
+  explicit FolderService(Context context);
+
+  core::Result<void> check_path(const AddRequest& request, const std::vector<FolderSettings>& registry) const;
+  core::Task<core::Result<FolderSettings>> settings_for(AddRequest request);
+  core::Task<core::Result<void>> save(std::vector<FolderSettings> registry);
+  core::Task<core::Result<void>> store(FolderSettings settings);
+  void launch(const FolderSettings& settings);
+  core::Task<core::Result<void>> release(std::shared_ptr<Folder> folder);
+  core::Task<void> release_unconfigured();
+  core::Task<core::Result<std::set<core::SongId>>> songs_of_other_folders(std::string id);
+  std::string new_id(const std::string& path) const;
+
+  const Context context_;
+  core::Background background_;
+  core::Semaphore changing_{1};
+  std::vector<FolderSettings> registry_;
+  std::vector<FolderSettings> unconfigured_;  ///< no longer in the configuration, and still referenced
+  std::map<std::string, std::shared_ptr<Folder>> folders_;  ///< by path
+  std::optional<FoundFolder> foreign_;  ///< of the last find(), for the pages of a restore
+  bool stopped_ = false;
+};
+
+}  // namespace kadenza::services::folders

@@ -1,0 +1,477 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/folders/group_import.hpp"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/blocking.hpp"
+#include "core/ingest/file_roles.hpp"
+#include "core/ingest/text.hpp"
+#include "core/sha256.hpp"
+#include "core/song_editor.hpp"
+#include "services/folders/file_reader.hpp"
+#include "services/listeners/parallel.hpp"
+
+namespace kadenza::services::folders {
+namespace {
+
+using core::Errc;
+using core::Result;
+using core::Task;
+using core::ingest::FileFacts;
+using core::ingest::KnownFile;
+
+constexpr std::uint64_t kHeadBytes = 32U << 10U, kTailBytes = 4U << 10U, kMoreBytes = 64U << 10U;
+constexpr std::uint64_t kImagePieceBytes = 1U << 20U;
+constexpr std::size_t kPicturesKeptMax = 4;
+constexpr std::uint64_t kReadingUnitsMax = 16;
+/// A file that is open for writing, such as a finished torrent, is read when it has been unchanged this long.
+constexpr auto kOpenFileTimeout = std::chrono::minutes(10);
+constexpr auto kFileTimeout = std::chrono::hours(6);
+
+/// Whether reading the same bytes again would fail again.
+bool is_lasting(const core::Error& error) {
+  constexpr std::array kCodes{Errc::kUnsupportedMedia, Errc::kDamagedMedia, Errc::kMissingTags,
+                              Errc::kInvalidArgument};
+  return std::ranges::find(kCodes, error.code) != kCodes.end();
+}
+
+bool is_about_the_file(const core::Error& error) {
+  return is_lasting(error) || error.code == Errc::kTooLarge || error.code == Errc::kForbidden;
+}
+
+/// The range to read next: more in each round, and backwards from the end, where parsers search that way.
+core::ByteRange widened(core::ByteRange missing, std::uint64_t size, std::size_t round) {
+  const auto more = kMoreBytes << std::min<std::size_t>(round, 6);
+  const auto end = std::min(size, missing.offset + missing.length + more);
+  const auto start = end == size ? missing.offset - std::min(missing.offset, more) : missing.offset;
+  return {start, end - start};
+}
+
+}  // namespace
+
+bool ScanProgress::is_settled(const SeenFile& file) const {
+  const auto path = folder.absolute(file.path);
+  if (stamp_of(path) != file.stamp) return false;
+  // A file server's clock may be wrong, and NFS refuses leases.
+  if (folder.remote) return true;
+  const auto age =
+      folder.context.clock.wall_now().time_since_epoch() - std::chrono::nanoseconds(file.stamp.changed_ns);
+  return std::chrono::abs(age) > kOpenFileTimeout || !(folder.watcher.is_open(file.path) || has_writer(path));
+}
+
+void ScanProgress::record(SeenFile file, const core::Error& error) {
+  // A file that is too large or unreadable may be accepted after a change of settings.
+  file.result = is_lasting(error) ? SeenFile::Result::kRefused : SeenFile::Result::kRetry;
+  file.reason = error.detail.empty() ? core::Message(std::string(core::to_string(error.code))) : error.detail;
+  if (is_about_the_file(error)) {
+    ++folder.counts.refused;
+  } else {
+    failure = {error.code, core::message("folder_file_failed", "{} will be retried: {}",
+                                         display_path(file.path), file.reason)};
+  }
+  results.files.push_back(std::move(file));
+}
+
+void ScanProgress::record_unsettled(SeenFile file) {
+  ++folder.counts.unsettled;
+  unsettled.emplace(core::ingest::folder_of(file.path));
+  file.result = SeenFile::Result::kRetry;
+  file.reason = core::message("folder_file_unsettled", "it is being written");
+  results.files.push_back(std::move(file));
+}
+
+GroupImport::GroupImport(ScanProgress& scan, std::vector<WalkedFile> files, std::size_t audio, bool partial)
+    : scan_(scan),
+      folder_(scan.folder),
+      context_(scan.folder.context),
+      files_(std::move(files)),
+      audio_(audio) {
+  input_.guess = folder_.settings.guess;
+  input_.overrides.encoding = folder_.settings.encoding;
+  input_.partial = partial;
+}
+
+Task<Result<FileFacts>> GroupImport::facts_of(const SeenFile& file, bool audio) {
+  const auto path = folder_.absolute(file.path);
+  const auto size = file.stamp.size;
+  if (!audio) {
+    const auto role = core::ingest::role_of(file.path);
+    if (role == core::ingest::FileRole::kPicture) co_return FileFacts();
+    const auto limit = core::ingest::text_bytes_max(role);
+    if (size > limit) co_return core::ingest::text_facts(role, size, {});
+    auto read_text = [&] { return read_whole_file(path, limit, context_.private_directories); };
+    KADENZA_CO_TRY(const auto text, co_await core::run_on(context_.disk, std::move(read_text)));
+    co_return core::ingest::text_facts(role, text.size(), text);
+  }
+  std::vector<core::ByteRange> ranges{{0, size}};
+  if (size > kHeadBytes + kTailBytes) ranges = {{0, kHeadBytes}, {size - kTailBytes, kTailBytes}};
+  for (std::uint64_t total = kHeadBytes + kTailBytes;;) {
+    auto read_parts = [&] { return read_ranges(path, ranges); };
+    KADENZA_CO_TRY(auto parts, co_await core::run_on(context_.disk, std::move(read_parts)));
+    core::ingest::Excerpts excerpts{size, {}};
+    for (std::size_t i = 0; i < ranges.size(); ++i)
+      excerpts.parts.push_back({ranges[i].offset, std::move(parts[i])});
+    KADENZA_CO_TRY(auto found, co_await context_.media.inspect(
+                                   std::move(excerpts), core::owner_key(scan_.owner), context_.deadline()));
+    if (found.missing && found.missing->offset < size && ranges.size() < core::ingest::kExcerptsMax) {
+      ranges.push_back(widened(*found.missing, size, ranges.size() - 1));
+      total += ranges.back().length;
+      if (total <= core::ingest::kExcerptBytesMax) continue;
+    }
+    co_return core::ingest::audio_facts(std::move(found));
+  }
+}
+
+Task<bool> GroupImport::read() {
+  auto check = [this] {
+    std::vector<bool> settled(files_.size(), true);
+    for (std::size_t i = 0; i < audio_; ++i)
+      settled[i] = !files_[i].changed || scan_.is_settled(files_[i].seen);
+    return settled;
+  };
+  const auto settled = co_await core::run_on(context_.disk, std::move(check));
+  bool only_unsettled = false;
+  for (std::size_t i = 0; i < audio_; ++i) {
+    if (settled[i]) continue;
+    scan_.record_unsettled(files_[i].seen);
+    files_[i].changed = false;
+    only_unsettled = input_.partial = true;
+  }
+  if (only_unsettled && std::ranges::none_of(files_, &WalkedFile::changed)) co_return false;
+
+  std::vector<Result<FileFacts>> facts(files_.size());
+  listeners::IndexedJob read_one = [&](std::size_t i) -> Task<Result<void>> {
+    if (folder_.stopping) co_return core::fail(Errc::kCancelled);
+    if (settled[i]) facts[i] = co_await facts_of(files_[i].seen, i < audio_);
+    co_return Result<void>();
+  };
+  const auto read_all = co_await listeners::in_parallel(files_.size(), std::move(read_one));
+  if (!read_all) co_return false;
+
+  // Without a text that could not be read for now, the plan would take lyrics or tracks away.
+  const auto is_blocker = [](const Result<FileFacts>& one) {
+    return !one && one.error().code == Errc::kUnavailable;
+  };
+  const auto blocker =
+      std::find_if(facts.begin() + static_cast<std::ptrdiff_t>(audio_), facts.end(), is_blocker);
+  for (std::size_t i = 0; i < files_.size(); ++i) {
+    if (!settled[i]) continue;
+    const SeenFile& file = files_[i].seen;
+    if (blocker != facts.end() && i < audio_) facts[i] = *blocker;
+    if (!facts[i] && !is_lasting(facts[i].error())) {
+      if (i < audio_) scan_.record(file, facts[i].error());
+      input_.partial = input_.partial || i < audio_;
+      continue;
+    }
+    auto& planned = input_.files.emplace_back();
+    planned.path = core::ingest::utf8_name(file.path, "");
+    planned.size = file.stamp.size;
+    if (facts[i]) {
+      planned.facts = std::move(*facts[i]);
+    } else {
+      planned.facts.error = facts[i].error();
+    }
+    const auto* known = folder_.list->known().find(file.path);
+    if (known != nullptr && !known->songs.empty()) planned.song = known->songs.front().song;
+    sources_.push_back(i);
+  }
+  co_return !sources_.empty() && sources_.front() < audio_;
+}
+
+Task<Result<std::vector<core::AlbumId>>> GroupImport::plan() {
+  std::vector<core::ingest::Release> none;
+  KADENZA_CO_TRY(auto planned, co_await core::ingest::plan_for_library(context_.library, input_,
+                                                                       std::move(none), context_.deadline()));
+  plan_ = std::move(planned.plan);
+  std::vector<core::AlbumId> albums;
+  albums.reserve(planned.releases.size());
+  for (const auto& release : planned.releases) albums.push_back(release.name);
+  co_return albums;
+}
+
+bool GroupImport::has_cue_image() const {
+  return std::ranges::any_of(plan_.songs, [](const Song& song) { return song.cut.has_value(); });
+}
+
+std::uint64_t GroupImport::plan_hash(const std::vector<const Song*>& songs) const {
+  std::string text;
+  for (const Song* song : songs) {
+    for (const auto& [name, value] : core::ingest::planned_values(*song)) text += name + '=' + value + '\0';
+    text += song->encoding + '\0' + song->lyrics.value_or("") + '\0';
+    if (song->cut) text += fmt::format("{}-{}", song->cut->start, song->cut->end);
+    for (const auto& image : {song->cover, song->artist_picture}) {
+      const auto stamp = image ? files_[sources_[*image]].seen.stamp : core::ingest::FileStamp();
+      text += fmt::format(" {} {} {}", stamp.size, stamp.modified_ns, stamp.changed_ns);
+    }
+  }
+  const auto digest = core::sha256(text);
+  std::uint64_t hash = 0;
+  for (std::size_t i = 0; i < sizeof hash; ++i) hash = hash << 8U | digest.bytes[i];
+  return hash;
+}
+
+Task<void> GroupImport::store() {
+  std::map<std::size_t, std::vector<const Song*>> songs;
+  std::vector<std::size_t> together, in_order;
+  for (const Song& song : plan_.songs) {
+    auto& of_file = songs[song.file];
+    if (of_file.empty()) (song.after || song.cut ? in_order : together).push_back(song.file);
+    of_file.push_back(&song);
+  }
+  listeners::IndexedJob store_one = [&](std::size_t i) -> Task<Result<void>> {
+    co_await store_file(together[i], songs[together[i]]);
+    co_return Result<void>();
+  };
+  (void)co_await listeners::in_parallel(together.size(), std::move(store_one));
+  for (const std::size_t index : in_order) co_await store_file(index, songs[index]);
+
+  for (std::size_t index = 0; index < sources_.size() && sources_[index] < audio_; ++index) {
+    const WalkedFile& file = files_[sources_[index]];
+    if (songs.contains(index) || !file.changed) continue;
+    const core::Error unused{Errc::kInvalidArgument,
+                             core::message("folder_file_unused", "other files of its folder have its songs")};
+    const auto& error = input_.files[index].facts.error;
+    Result<void> retired;
+    KnownFile nothing;
+    if (error) retired = co_await retire(file.seen.path, std::move(nothing));
+    scan_.record(file.seen, retired ? error.value_or(unused) : retired.error());
+  }
+}
+
+Task<void> GroupImport::store_file(std::size_t index, std::vector<const Song*> songs) {
+  const bool changed = files_[sources_[index]].changed;
+  SeenFile file = files_[sources_[index]].seen;
+  const auto planned = plan_hash(songs);
+  if (folder_.stopping || (!changed && planned == file.plan)) co_return;
+  file.plan = planned;
+  const auto units = std::min((file.stamp.size >> 20U) + 1, kReadingUnitsMax);
+  const auto slot = co_await scan_.reading.acquire(std::chrono::days(7), units);
+  if (!slot || folder_.stopping) co_return;
+
+  const Song& first = *songs.front();
+  Result<KnownFile> added;
+  if (first.cut) {
+    added = co_await add_image(file, std::move(songs));
+  } else if (first.error) {
+    added = std::unexpected(*first.error);
+  } else {
+    added = co_await add_in_place(file, first, false);
+  }
+  Result<void> retired;
+  if (added) {
+    retired = co_await retire(file.path, *added);
+  } else if (is_lasting(added.error())) {
+    KnownFile nothing;
+    retired = co_await retire(file.path, std::move(nothing));
+  }
+  if (!retired) added = std::unexpected(retired.error());
+  if (changed) {
+    ++folder_.counts.files_done;
+    folder_.counts.bytes_done += file.stamp.size;
+  }
+  if (added) {
+    file.result = SeenFile::Result::kSong;
+    file.reason = {};
+    scan_.results.files.push_back(std::move(file));
+    co_return;
+  }
+  auto stat_again = [&] { return stamp_of(folder_.absolute(file.path)); };
+  const auto stamp = co_await core::run_on(context_.disk, std::move(stat_again));
+  if (stamp == file.stamp) {
+    scan_.record(std::move(file), added.error());
+  } else {
+    scan_.record_unsettled(std::move(file));
+  }
+}
+
+/// Puts `successor` in the place of what the list has at `path`. Without songs it stands for a file that is
+/// no longer valid audio, whose last good version stays restorable.
+Task<Result<void>> GroupImport::retire(std::string path, KnownFile successor) {
+  std::optional<KnownFile> old;
+  if (const auto* known = folder_.list->known().find(path)) old = *known;
+  if (old) {
+    for (const core::FileIdentity& was : old->songs) {
+      const auto same_bytes = [&was](const core::FileIdentity& now) { return now.file == was.file; };
+      if (old->deleted || std::ranges::any_of(successor.songs, same_bytes)) continue;
+      KADENZA_CO_TRY_VOID(
+          co_await context_.in_place.forget(folder_.file(path), was.file, context_.deadline()));
+    }
+    old->deleted = true;
+    if (successor.songs.empty()) folder_.list->put(path, *old);
+  }
+  if (successor.songs.empty()) co_return Result<void>();
+  folder_.list->put(path, std::move(successor));
+  if (!old) co_return Result<void>();
+  std::erase_if(old->songs, [this](const core::FileIdentity& was) {
+    return !folder_.list->known().paths_of(was.song).empty();
+  });
+  if (!old->songs.empty()) folder_.list->put(displaced_key(path, old->songs.front().song), *old);
+  co_return Result<void>();
+}
+
+Task<Result<std::optional<core::Image>>> GroupImport::picture(std::size_t file) {
+  KADENZA_CO_TRY(const auto turn, co_await preparing_.acquire(kFileTimeout));
+  if (const auto kept = pictures_.find(file); kept != pictures_.end()) co_return kept->second;
+  auto read_picture = [this, path = folder_.absolute(files_[sources_[file]].seen.path)] {
+    return read_whole_file(path, core::ingest::kFolderCoverBytesMax, context_.private_directories);
+  };
+  const auto bytes = co_await core::run_on(context_.disk, std::move(read_picture));
+  Result<core::Image> image;
+  if (bytes) {
+    std::vector<std::uint8_t> original(bytes->begin(), bytes->end());
+    image = co_await context_.media.prepare_cover(std::move(original), core::owner_key(scan_.owner),
+                                                  context_.deadline());
+  } else {
+    image = std::unexpected(bytes.error());
+  }
+  // A bad picture does not keep the song out.
+  if (!image && !is_about_the_file(image.error())) co_return std::unexpected(image.error());
+  if (pictures_.size() >= kPicturesKeptMax) pictures_.clear();
+  auto& kept = pictures_[file];
+  if (image) kept = std::move(*image);
+  co_return kept;
+}
+
+Task<Result<core::TagOverrides>> GroupImport::overrides_for(const Song& song) {
+  auto overrides = core::ingest::planned_overrides(song);
+  overrides.follow = true;
+  overrides.by_admin = scan_.owner.role == core::Role::kAdmin;
+  if (song.cover) {
+    KADENZA_CO_TRY(overrides.cover, co_await picture(*song.cover));
+  }
+  if (song.artist_picture) {
+    KADENZA_CO_TRY(overrides.artist_picture, co_await picture(*song.artist_picture));
+  }
+  co_return overrides;
+}
+
+/// A file may have moved after the walk, or from outside its scope, so candidates are looked up again.
+Task<std::vector<core::PreviousFile>> GroupImport::previous_files(std::string path, core::Digest stream) {
+  PathSet candidates, gone;
+  const core::ingest::KnownFiles::IsGone is_gone = [&](const std::string& other,
+                                                       const KnownFile& known) -> std::optional<bool> {
+    if (known.deleted || scan_.walk.is_gone(other) || gone.contains(other)) return true;
+    if (is_within(other, scan_.walk.unreachable)) return std::nullopt;
+    candidates.insert(other);
+    return false;
+  };
+  auto previous = folder_.list->known().previous(path, stream, is_gone);
+  if (candidates.empty()) co_return previous;
+  auto look = [&] {
+    for (const std::string& other : candidates) {
+      if (!stamp_of(folder_.absolute(other))) gone.insert(other);
+    }
+  };
+  co_await core::run_on(context_.disk, std::move(look));
+  co_return folder_.list->known().previous(path, stream, is_gone);
+}
+
+void GroupImport::count(const core::UploadOutcome& outcome, bool moved, bool rewritten) {
+  auto& counts = folder_.counts;
+  ++(outcome.added                  ? counts.added
+     : moved                        ? counts.moved
+     : outcome.updated || rewritten ? counts.updated
+                                    : counts.existing);
+  if (outcome.added || rewritten) folder_.new_bytes += outcome.song.size;
+}
+
+Task<Result<KnownFile>> GroupImport::add_in_place(const SeenFile& file, const Song& song, bool restore) {
+  const auto deadline = context_.clock.now() + kFileTimeout;
+  KADENZA_CO_TRY(auto overrides, co_await overrides_for(song));
+  overrides.restore = restore;
+  KADENZA_CO_TRY(const auto opened, co_await context_.in_place.open(folder_.file(file.path),
+                                                                    core::owner_key(scan_.owner), deadline));
+  KADENZA_CO_TRY(const auto examined, co_await opened->examine(overrides, deadline));
+  const core::Song& found = examined.record.song;
+  if (found.size != file.stamp.size)
+    co_return core::fail(Errc::kConflict, core::message("folder_file_unsettled", "it is being written"));
+  const auto previous = co_await previous_files(file.path, found.stream.value_or(core::Digest()));
+  overrides.previous = previous;
+  KADENZA_CO_TRY(auto outcome, co_await opened->add(std::move(overrides), deadline));
+
+  // A file that returns after a prune brings its song back. A first scan leaves removed songs alone.
+  const bool has_returned = previous.empty() && !scan_.walk.is_first();
+  if (outcome.song.removed && has_returned && !restore) {
+    auto restored = co_await add_in_place(file, song, true);
+    if (restored) co_return restored;
+  }
+  bool moved = false, rewritten = false;
+  for (const core::PreviousFile& was : previous) {
+    if (was.relation == core::PreviousFile::Relation::kPresent || was.identity.song != outcome.song.id)
+      continue;
+    moved = moved || was.relation == core::PreviousFile::Relation::kVanished;
+    if (was.identity.file == opened->audio() || outcome.song.audio != was.identity.file ||
+        outcome.song.removed)
+      continue;
+    KADENZA_CO_TRY(outcome.song, co_await opened->replace(outcome.song.id, was.identity.file,
+                                                          scan_.owner.role == core::Role::kAdmin, deadline));
+    rewritten = true;
+  }
+  if (outcome.song.missing && !outcome.song.removed && outcome.song.audio != opened->audio()) {
+    KADENZA_CO_TRY(outcome.song, co_await opened->replace(outcome.song.id, outcome.song.audio,
+                                                          scan_.owner.role == core::Role::kAdmin, deadline));
+    rewritten = outcome.song.audio == opened->audio();
+  }
+  count(outcome, moved, rewritten);
+  KnownFile known;
+  known.stamp = file.stamp;
+  known.songs.push_back(std::move(outcome.source));
+  known.duration = std::max(found.properties.duration, std::chrono::milliseconds(1));
+  co_return known;
+}
+
+Task<Result<std::string>> GroupImport::receive_image(const SeenFile& file) {
+  KADENZA_CO_TRY(const auto image, co_await context_.media.receive_image(core::owner_key(scan_.owner)));
+  for (std::uint64_t offset = 0; offset < file.stamp.size; offset += kImagePieceBytes) {
+    const std::vector<core::ByteRange> range{{offset, std::min(kImagePieceBytes, file.stamp.size - offset)}};
+    auto read_piece = [&] { return read_ranges(folder_.absolute(file.path), range); };
+    KADENZA_CO_TRY(const auto piece, co_await core::run_on(context_.disk, std::move(read_piece)));
+    KADENZA_CO_TRY_VOID(co_await image->write(piece.front()));
+  }
+  co_return image->finish();
+}
+
+Task<Result<core::UploadOutcome>> GroupImport::add_track(const SeenFile& file, std::string image,
+                                                         const Song& track) {
+  const auto deadline = context_.clock.now() + kFileTimeout;
+  const auto owner = core::owner_key(scan_.owner);
+  KADENZA_CO_TRY(auto overrides, co_await overrides_for(track));
+  const core::Digest unknown_stream;
+  overrides.previous = co_await previous_files(file.path, unknown_stream);
+  KADENZA_CO_TRY(auto tags, core::checked_tags(overrides.apply_to({})));
+  const std::optional<std::uint64_t> unknown_size;
+  KADENZA_CO_TRY(const auto upload, co_await context_.library.start_upload(unknown_size, owner, deadline));
+  core::ingest::CueTrack cut{std::move(tags), *track.cut};
+  KADENZA_CO_TRY_VOID(
+      co_await context_.media.cut(std::move(image), owner, std::move(cut), *upload, deadline));
+  co_return co_await upload->finish(std::move(overrides), deadline);
+}
+
+/// Tracks have no file to refer to, so they are stored as uploads are.
+Task<Result<KnownFile>> GroupImport::add_image(const SeenFile& file, std::vector<const Song*> tracks) {
+  KADENZA_CO_TRY(const auto image, co_await receive_image(file));
+  KnownFile known;
+  known.stamp = file.stamp;
+  std::optional<core::Error> error;
+  for (const Song* track : tracks) {
+    Result<core::UploadOutcome> outcome = std::unexpected(track->error.value_or(core::Error()));
+    if (!track->error) outcome = co_await add_track(file, image, *track);
+    if (outcome) {
+      count(*outcome, false, false);
+      known.songs.push_back(std::move(outcome->source));
+      continue;
+    }
+    error = outcome.error();
+    if (!is_lasting(*error)) break;
+  }
+  context_.media.release_image(image, core::owner_key(scan_.owner));
+  if (error && (known.songs.empty() || !is_lasting(*error))) co_return std::unexpected(*error);
+  co_return known;
+}
+
+}  // namespace kadenza::services::folders

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/folders/registry.hpp"
+
+#include <exception>
+#include <fstream>
+#include <iterator>
+#include <system_error>
+#include <utility>
+
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+
+#include "core/replace_file.hpp"
+
+namespace kadenza::services::folders {
+
+core::Result<std::vector<FolderSettings>> load_registry(const std::filesystem::path& file) {
+  std::vector<FolderSettings> folders;
+  std::error_code error;
+  if (!std::filesystem::exists(file, error) && !error) return folders;
+  try {
+    std::ifstream input(file);
+    const auto registry = boost::json::parse(std::string(std::istreambuf_iterator<char>(input), {}));
+    for (const auto& entry : registry.at("folders").as_array()) {
+      FolderSettings& folder = folders.emplace_back();
+      folder.id = entry.at("id").as_string();
+      folder.path = entry.at("path").as_string();
+      folder.owner = entry.at("owner").as_string();
+      for (const auto& pattern : entry.at("exclude").as_array())
+        folder.exclude.emplace_back(pattern.as_string());
+      folder.encoding = entry.at("encoding").as_string();
+      folder.guess = entry.at("guess").as_bool();
+      folder.configured = entry.at("configured").as_bool();
+      folder.removed = entry.at("removed").as_bool();
+    }
+  } catch (const std::exception&) {
+    return core::fail(
+        core::Errc::kCorrupted,
+        core::message("folder_registry_corrupt",
+                      "{} cannot be read. Delete it, then add each folder again with its options "
+                      "and with --id from “kadenza folder list”.",
+                      file.string()));
+  }
+  return folders;
+}
+
+core::Result<void> save_registry(const std::filesystem::path& file,
+                                 const std::vector<FolderSettings>& folders) {
+  boost::json::array entries;
+  for (const FolderSettings& folder : folders) {
+    boost::json::object entry{{"id", folder.id},          {"path", folder.path},
+                              {"owner", folder.owner},    {"encoding", folder.encoding},
+                              {"guess", folder.guess},    {"configured", folder.configured},
+                              {"removed", folder.removed}};
+    entry["exclude"] = boost::json::array(folder.exclude.begin(), folder.exclude.end());
+    entries.emplace_back(std::move(entry));
+  }
+  boost::json::object registry{{"version", 1}};
+  registry["folders"] = std::move(entries);
+  std::error_code reported_below;
+  std::filesystem::create_directory(file.parent_path(), reported_below);
+  return core::replace_file(file, boost::json::serialize(registry) + '\n', 0600);
+}
+
+}  // namespace kadenza::services::folders

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstddef>
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "core/error.hpp"
+
+/// The library folders of this node, in folders/folders.json (docs/formats/folders.md). Blocking.
+namespace kadenza::services::folders {
+
+inline constexpr std::size_t kFoldersMax = 64;
+inline constexpr std::size_t kExclusionsMax = 100;
+
+struct FolderSettings {
+  std::string id;
+  std::string path;   ///< absolute and UTF-8, without a slash at the end
+  std::string owner;  ///< a core::owner_key(); empty until the node knows an admin
+  std::vector<std::string> exclude;
+  std::string encoding;
+  bool guess = true;
+  bool configured = false;  ///< it comes and goes with `serve.folder`
+  bool removed = false;     ///< remembered, so that adding the path again continues its file list
+
+  friend bool operator==(const FolderSettings&, const FolderSettings&) = default;
+};
+
+/// None if the file is missing. kCorrupted if it cannot be understood.
+core::Result<std::vector<FolderSettings>> load_registry(const std::filesystem::path& file);
+core::Result<void> save_registry(const std::filesystem::path& file,
+                                 const std::vector<FolderSettings>& folders);
+
+}  // namespace kadenza::services::folders

@@ -1,0 +1,420 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/folders/scan.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+
+#include <boost/asio/cancellation_state.hpp>
+#include <boost/asio/this_coro.hpp>
+
+#include "core/blocking.hpp"
+#include "core/file_system.hpp"
+#include "core/ingest/encoding.hpp"
+#include "core/ingest/file_roles.hpp"
+#include "core/ingest/grouping.hpp"
+#include "core/ingest/m3u.hpp"
+#include "core/ingest/name_rules.hpp"
+#include "core/ingest/playlist_files.hpp"
+#include "core/ingest/text.hpp"
+#include "services/folders/file_reader.hpp"
+#include "services/folders/group_import.hpp"
+#include "services/listeners/parallel.hpp"
+
+namespace kadenza::services::folders {
+namespace {
+
+using core::Result;
+using core::Task;
+
+constexpr core::Duration kLocalSettle = std::chrono::seconds(1), kRemoteSettle = std::chrono::seconds(5);
+constexpr auto kCheckpointEvery = std::chrono::seconds(3);
+constexpr auto kGroupsTimeout = std::chrono::days(30);
+constexpr std::size_t kGroupSlots = 40, kSlotsPerGroupMax = 8;
+/// In a larger directory, a new file is planned without its unchanged neighbours.
+constexpr std::size_t kReplannedFilesMax = 500;
+
+bool is_audio_path(std::string_view path) {
+  return core::ingest::file_kind(core::ingest::name_of(path)) == core::ingest::FileKind::kAudio;
+}
+
+bool is_sidecar_path(std::string_view path) {
+  return core::ingest::role_of(path) != core::ingest::FileRole::kAudio;
+}
+
+std::string album_directory(const std::string& directory) {
+  const std::string file = directory.empty() ? "x" : directory + "/x";
+  return std::string(core::ingest::group_folder_of(file));
+}
+
+class Scan : public std::enable_shared_from_this<Scan> {
+ public:
+  Scan(FolderState& folder, core::Principal owner, core::Background& workers)
+      : folder_(folder), context_(folder.context), workers_(workers), progress_{folder, std::move(owner)} {}
+
+  Task<Result<ScanOutcome>> run(ScanRequest request) {
+    ScanOutcome outcome;
+    auto walk = [this, &request] { return look(request); };
+    auto walked = co_await core::run_on(context_.disk, std::move(walk));
+    if (!walked && walked.error().code != core::Errc::kUnavailable) co_return std::unexpected(walked.error());
+    if (!walked) outcome.offline = walked.error().detail;
+    if (outcome.offline) co_return outcome;
+    folder_.remote = remote_;
+    progress_.walk = std::move(*walked);
+    if (!walk_.is_empty() || folder_.list->unsaved() > 0) KADENZA_CO_TRY_VOID(co_await folder_.list.load());
+    if (seems_unmounted()) {
+      outcome.offline = core::message("folder_empty", "{} has no music, so its disk seems to be offline.",
+                                      folder_.settings.path);
+      co_return outcome;
+    }
+    context_.in_place.set_offline(folder_.settings.path, false);
+    if (!walk_.is_empty()) KADENZA_CO_TRY_VOID(co_await apply());
+    if (!walk_.is_empty() || !walk_.structure.directories.empty()) KADENZA_CO_TRY_VOID(co_await finish());
+    outcome.warnings = walk_.warnings;
+    if (progress_.failure) outcome.warnings.push_back(progress_.failure->detail);
+    outcome.failed = progress_.failure.has_value();
+    outcome.unsettled = std::move(progress_.unsettled);
+    co_return outcome;
+  }
+
+ private:
+  /// Blocking. Only a walk of everything can tell an empty folder from a deleted album.
+  Result<Walk> look(const ScanRequest& request) {
+    remote_ = core::file_system_of(folder_.settings.path).is_remote();
+    WalkRequest wanted{folder_.settings.path, folder_.settings.exclude};
+    wanted.scope.clear();
+    for (const std::string& directory : request.scope) wanted.scope.insert(album_directory(directory));
+    wanted.private_directories = context_.private_directories;
+    wanted.full = request.full;
+    wanted.entering = [this](const std::string& directory) { folder_.watcher.watch(directory); };
+    wanted.stopping = &folder_.stopping;
+    auto walked = walk_folder(wanted, folder_.cache);
+    if (!walked || walked->has_audio || walked->is_empty() || wanted.scope.contains("")) return walked;
+    wanted.scope = {""};
+    return walk_folder(wanted, folder_.cache);
+  }
+
+  bool seems_unmounted() {
+    if (walk_.has_audio || walk_.is_empty()) return false;
+    return std::ranges::any_of(folder_.list->known().files(), [this](const auto& entry) {
+      return !entry.second.deleted && walk_.is_gone(entry.first);
+    });
+  }
+
+  Task<Result<void>> apply() {
+    co_await settle();
+    auto gather = [this] { return related_files(); };
+    KADENZA_CO_TRY(const auto unchanged, co_await core::run_on(context_.blocking, std::move(gather)));
+    progress_.results.directories = walk_.structure.directories;
+    progress_.results.directories.erase("");  // see Walk::is_first()
+    const auto imported = co_await import_all(unchanged);
+    KADENZA_CO_TRY(const auto all_ended, co_await slots_.acquire(kGroupsTimeout, kGroupSlots));
+    KADENZA_CO_TRY_VOID(imported);
+    if (folder_.stopping) co_return core::fail(core::Errc::kCancelled);
+    KADENZA_CO_TRY_VOID(co_await forget_vanished());
+    co_return co_await record_other_files();
+  }
+
+  Task<Result<void>> finish() {
+    progress_.results.directories = walk_.structure.directories;
+    progress_.results.gone_directories = walk_.structure.gone_directories;
+    progress_.results.gone_files = walk_.structure.gone_files;
+    co_return co_await checkpoint();
+  }
+
+  /// Waits so that a file which is being written has another stamp when it is looked at again.
+  Task<void> settle() {
+    const auto now = context_.clock.wall_now().time_since_epoch();
+    core::Duration wait{0};
+    for (const auto& [directory, files] : walk_.changed) {
+      for (const WalkedFile& file : files) {
+        if (!file.changed || !is_audio_path(file.seen.path)) continue;
+        ++folder_.counts.files;
+        folder_.counts.bytes += file.seen.stamp.size;
+        const core::Duration age = now - std::chrono::nanoseconds(file.seen.stamp.changed_ns);
+        wait = std::max(wait, remote_ ? kRemoteSettle : std::min(kLocalSettle, kLocalSettle - age));
+      }
+    }
+    if (wait > core::Duration(0)) co_await context_.timers.sleep_until(context_.clock.now() + wait);
+  }
+
+  /// Blocking. The files of unchanged directories that are planned with changed ones: other discs of an
+  /// album, pictures further up, and albums below a changed picture.
+  Result<std::vector<WalkedFile>> related_files() {
+    using core::ingest::folder_of;
+    PathSet touched, with_new_pictures, above;
+    const auto note = [&](std::string_view path) {
+      if (core::ingest::role_of(path) == core::ingest::FileRole::kPicture)
+        with_new_pictures.emplace(folder_of(path));
+      if (is_audio_path(path) || is_sidecar_path(path)) touched.emplace(folder_of(path));
+    };
+    for (const auto& [directory, files] : walk_.changed) {
+      for (const WalkedFile& file : files) {
+        if (file.changed) note(file.seen.path);
+      }
+    }
+    std::ranges::for_each(walk_.structure.gone_files, note);
+    for (const std::string& directory : touched) albums_.insert(album_directory(directory));
+    std::map<std::string, std::string> album_of;
+    for (const auto& [directory, mount] : walk_.cached_directories) {
+      const auto& album = album_of[directory] = album_directory(directory);
+      if (with_new_pictures.contains(folder_of(album)) ||
+          with_new_pictures.contains(folder_of(folder_of(album))))
+        albums_.insert(album);
+    }
+    for (const std::string& album : albums_) {
+      above.emplace(folder_of(album));
+      above.emplace(folder_of(folder_of(album)));
+    }
+    const PathSet gone(walk_.structure.gone_directories.begin(), walk_.structure.gone_directories.end());
+    std::vector<WalkedFile> files;
+    for (const auto& [directory, album] : album_of) {
+      if (walk_.changed.contains(directory) || gone.contains(directory)) continue;
+      if ((!albums_.contains(album) && !above.contains(album) && !above.contains(directory)) ||
+          is_within(directory, walk_.unreachable))
+        continue;
+      KADENZA_TRY(auto cached, folder_.cache.files_in(directory));
+      for (SeenFile& file : cached) {
+        if (file.result != SeenFile::Result::kRetry) files.push_back({std::move(file), false});
+      }
+    }
+    return files;
+  }
+
+  Task<Result<void>> import_all(const std::vector<WalkedFile>& unchanged) {
+    std::vector<const WalkedFile*> audio, sidecars;
+    const auto take = [&](const WalkedFile& file) {
+      if (is_audio_path(file.seen.path)) audio.push_back(&file);
+      if (is_sidecar_path(file.seen.path)) sidecars.push_back(&file);
+    };
+    for (const auto& [directory, files] : walk_.changed) std::ranges::for_each(files, take);
+    std::ranges::for_each(unchanged, take);
+    const auto sorted_paths = [](std::vector<const WalkedFile*>& files) {
+      const auto path_of = [](const WalkedFile* file) { return std::string_view(file->seen.path); };
+      std::ranges::sort(files, {}, path_of);
+      std::vector<std::string_view> paths(files.size());
+      std::ranges::transform(files, paths.begin(), path_of);
+      return paths;
+    };
+    const auto audio_paths = sorted_paths(audio), sidecar_paths = sorted_paths(sidecars);
+    const auto groups = core::ingest::group_files(audio_paths, sidecar_paths);
+    for (const core::ingest::FileGroup& group : groups) {
+      if (!albums_.contains(group.folder)) continue;
+      const auto is_changed = [&sidecars](std::size_t index) { return sidecars[index]->changed; };
+      const bool whole =
+          group.audio.size() <= kReplannedFilesMax || std::ranges::any_of(group.sidecars, is_changed);
+      std::vector<WalkedFile> files;
+      for (const std::size_t index : group.audio) {
+        if (whole || audio[index]->changed) files.push_back(*audio[index]);
+      }
+      const std::size_t songs = files.size();
+      if (songs == 0) continue;
+      for (const std::size_t index : group.sidecars) files.push_back(*sidecars[index]);
+      auto one =
+          std::make_shared<GroupImport>(progress_, std::move(files), songs, songs < group.audio.size());
+      KADENZA_CO_TRY_VOID(co_await import_group(std::move(one), std::min(songs, kSlotsPerGroupMax)));
+      if (context_.clock.now() >= next_checkpoint_) KADENZA_CO_TRY_VOID(co_await checkpoint());
+    }
+    co_return Result<void>();
+  }
+
+  /// Groups are planned in order and stored concurrently. One that shares an album's name with a group being
+  /// stored waits for it and is planned again, so the outcome does not depend on timing.
+  Task<Result<void>> import_group(std::shared_ptr<GroupImport> group, std::size_t slots) {
+    const bool has_work = co_await group->read();
+    if (!has_work) co_return Result<void>();
+    const auto busy = storing_;
+    KADENZA_CO_TRY(auto albums, co_await group->plan());
+    if (std::ranges::any_of(albums, [&busy](const core::AlbumId& album) { return busy.contains(album); })) {
+      KADENZA_CO_TRY(const auto all_ended, co_await slots_.acquire(kGroupsTimeout, kGroupSlots));
+      KADENZA_CO_TRY(albums, co_await group->plan());
+    }
+    // A node keeps few CUE images at a time, and their tracks fill the uplink anyway.
+    if (group->has_cue_image()) slots = kGroupSlots / 2;
+    KADENZA_CO_TRY(auto permit, co_await slots_.acquire(kGroupsTimeout, slots));
+    storing_.insert(albums.begin(), albums.end());
+    auto job = std::make_shared<StoreJob>(shared_from_this(), std::move(group), std::move(albums),
+                                          std::move(permit));
+    workers_.spawn([job] { return store(job); });
+    co_return Result<void>();
+  }
+
+  struct StoreJob {
+    StoreJob(std::shared_ptr<Scan> of, std::shared_ptr<GroupImport> files, std::vector<core::AlbumId> names,
+             core::Semaphore::Permit slots)
+        : scan(std::move(of)), group(std::move(files)), albums(std::move(names)), permit(std::move(slots)) {}
+
+    std::shared_ptr<Scan> scan;
+    std::shared_ptr<GroupImport> group;
+    std::vector<core::AlbumId> albums;
+    core::Semaphore::Permit permit;
+  };
+
+  static Task<void> store(std::shared_ptr<StoreJob> job) {
+    // A file in place ends soon, and must reach the list once it is referenced. A track may wait for a slow
+    // link.
+    if (!job->group->has_cue_image()) {
+      const boost::asio::disable_cancellation never;
+      co_await boost::asio::this_coro::reset_cancellation_state(never);
+    }
+    co_await job->group->store();
+    for (const core::AlbumId& album : job->albums) job->scan->storing_.erase(album);
+    job->permit = {};
+  }
+
+  Task<Result<void>> checkpoint() {
+    const auto results = std::exchange(progress_.results, {});
+    KADENZA_CO_TRY_VOID(co_await context_.in_place.flush());
+    KADENZA_CO_TRY_VOID(co_await folder_.list.save());
+    auto write = [this, &results] { return folder_.cache.apply(results); };
+    KADENZA_CO_TRY_VOID(co_await core::run_on(context_.blocking, std::move(write)));
+    next_checkpoint_ = context_.clock.now() + kCheckpointEvery;
+    co_return Result<void>();
+  }
+
+  bool lives_on(const core::ingest::KnownFile& file) {
+    const auto& known = folder_.list->known();
+    const auto has_other_path = [&](const core::FileIdentity& identity) {
+      return std::ranges::any_of(known.paths_of(identity.song), [&](const std::string& path) {
+        const auto* other = known.find(path);
+        const auto same_audio = [&](const core::FileIdentity& one) { return one.stream == identity.stream; };
+        return !other->deleted && std::ranges::any_of(other->songs, same_audio);
+      });
+    };
+    return std::ranges::all_of(file.songs, has_other_path);
+  }
+
+  /// Has the next scan read the other files of a song whose file is gone, so that one of them can take over.
+  void promote_other_rips(const core::ingest::KnownFile& gone) {
+    if (gone.songs.size() != 1) return;
+    const auto& known = folder_.list->known();
+    for (const std::string& path : known.paths_of(gone.songs.front().song)) {
+      const auto& other = *known.find(path);
+      if (other.deleted || context_.in_place.is_referenced(other.songs.front().file)) continue;
+      progress_.unsettled.emplace(core::ingest::folder_of(path));
+      progress_.results.files.push_back({path, other.stamp, SeenFile::Result::kRetry, 0,
+                                         core::message("folder_file_queued", "it will be read again")});
+    }
+  }
+
+  Task<Result<void>> forget_vanished() {
+    std::vector<std::pair<std::string, core::ingest::KnownFile>> vanished;
+    for (const auto& [path, file] : folder_.list->known().files()) {
+      if (!file.deleted && walk_.is_gone(path)) vanished.emplace_back(path, file);
+    }
+    listeners::IndexedJob forget = [&](std::size_t index) -> Task<Result<void>> {
+      auto& entry = vanished[index];
+      for (const core::FileIdentity& song : entry.second.songs) {
+        KADENZA_CO_TRY_VOID(
+            co_await context_.in_place.forget(folder_.file(entry.first), song.file, context_.deadline()));
+      }
+      entry.second.deleted = true;
+      folder_.list->put(entry.first, entry.second);
+      co_return Result<void>();
+    };
+    KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(vanished.size(), std::move(forget)));
+    for (const auto& entry : vanished) promote_other_rips(entry.second);
+    std::vector<std::string> moved;
+    for (const auto& [path, file] : folder_.list->known().files()) {
+      if (file.deleted && lives_on(file)) moved.push_back(path);
+    }
+    for (const std::string& path : moved) folder_.list->erase(path);
+    for (const auto& [path, file] : vanished)
+      folder_.counts.deleted += folder_.list->known().find(path) ? 1 : 0;
+    co_return Result<void>();
+  }
+
+  /// Last, so that a scan which is interrupted still finds a new cover or text changed the next time.
+  Task<Result<void>> record_other_files() {
+    std::map<std::string, SeenFile> playlists;
+    if (folder_.counts.added + folder_.counts.existing + folder_.counts.moved > 0) {
+      auto find = [this] { return folder_.cache.files_with(SeenFile::Result::kOpenPlaylist); };
+      KADENZA_CO_TRY(const auto open, co_await core::run_on(context_.blocking, std::move(find)));
+      for (const SeenFile& file : open) {
+        if (!walk_.is_gone(file.path)) playlists[file.path] = file;
+      }
+    }
+    for (const auto& [directory, files] : walk_.changed) {
+      for (const WalkedFile& file : files) {
+        const auto name = core::ingest::name_of(file.seen.path);
+        if (!file.changed || is_audio_path(name)) continue;
+        if (core::ingest::is_playlist_name(name)) {
+          playlists[file.seen.path] = file.seen;
+        } else if (core::ingest::file_kind(name) == core::ingest::FileKind::kUnsupported) {
+          const core::Error error{core::Errc::kUnsupportedMedia,
+                                  core::message("folder_format_unsupported", "the format {} is not supported",
+                                                display_path(core::ingest::lower_extension(name)))};
+          progress_.record(file.seen, error);
+        } else {
+          progress_.results.files.push_back(file.seen);
+        }
+      }
+    }
+    for (auto& entry : playlists) {
+      SeenFile& file = entry.second;
+      const auto complete = co_await import_playlist(file.path);
+      file.result = complete && !*complete ? SeenFile::Result::kOpenPlaylist : SeenFile::Result::kOther;
+      if (complete) {
+        progress_.results.files.push_back(std::move(file));
+      } else {
+        progress_.record(std::move(file), complete.error());
+      }
+    }
+    co_return Result<void>();
+  }
+
+  /// Returns whether every entry is a song.
+  Task<Result<bool>> import_playlist(std::string path) {
+    core::ingest::PlaylistFile playlist;
+    playlist.source = folder_.absolute(path);
+    auto read = [&] {
+      return read_whole_file(playlist.source, core::ingest::kPlaylistFileBytesMax,
+                             context_.private_directories);
+    };
+    KADENZA_CO_TRY(const auto bytes, co_await core::run_on(context_.disk, std::move(read)));
+    KADENZA_CO_TRY(const auto parsed, core::ingest::parse_m3u(core::ingest::unify_text_file(bytes)));
+    playlist.name = display_path(parsed.name);
+    const auto root = folder_.absolute("");
+    bool complete = true;
+    for (const auto& entry : parsed.entries) {
+      const core::ingest::KnownFile* known = nullptr;
+      for (const std::string& meant : core::ingest::entry_paths(playlist.source, entry.location)) {
+        if (known == nullptr && meant.starts_with(root))
+          known = folder_.list->known().find(meant.substr(root.size()));
+      }
+      complete = complete && known != nullptr;
+      if (known == nullptr) continue;
+      for (const core::FileIdentity& song : known->songs) playlist.songs.push_back(song.song);
+    }
+    if (playlist.songs.empty()) co_return complete;
+    KADENZA_CO_TRY_VOID(co_await core::ingest::sync_playlist(context_.listeners, progress_.owner,
+                                                             std::move(playlist), context_.deadline()));
+    co_return complete;
+  }
+
+  FolderState& folder_;
+  const Context& context_;
+  core::Background& workers_;
+  ScanProgress progress_;
+  const Walk& walk_ = progress_.walk;
+  bool remote_ = false;
+  PathSet albums_;  ///< the album directories to plan
+  core::Semaphore slots_{kGroupSlots};
+  std::set<core::AlbumId> storing_;
+  core::Instant next_checkpoint_ = context_.clock.now() + kCheckpointEvery;
+};
+
+}  // namespace
+
+Task<Result<ScanOutcome>> scan_folder(FolderState& folder, core::Principal owner, ScanRequest request,
+                                      core::Background& workers) {
+  const auto scan = std::make_shared<Scan>(folder, std::move(owner), workers);
+  co_return co_await scan->run(std::move(request));
+}
+
+}  // namespace kadenza::services::folders

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include "core/error.hpp"
+#include "core/ingest/known_files.hpp"
+
+namespace kadenza::services::catalogue {
+class Connection;
+}
+
+namespace kadenza::services::folders {
+
+/// A file as a scan left it.
+struct SeenFile {
+  /// Values are stored; never renumber.
+  enum class Result : std::uint8_t {
+    kOther = 0,         ///< not audio
+    kSong = 1,          ///< in the folder's file list
+    kRefused = 2,       ///< until it changes
+    kRetry = 3,         ///< the next scan reads it again
+    kOpenPlaylist = 4,  ///< a playlist with entries that are not songs yet
+  };
+
+  std::string path;  ///< relative to the folder; any bytes
+  core::ingest::FileStamp stamp = {};
+  Result result = Result::kOther;
+  std::uint64_t plan = 0;  ///< of a song: a hash of what its neighbours contributed, such as the cover
+  core::Message reason = {};
+};
+
+/// What the last scans of one folder saw, so that an unchanged folder costs one stat per file and no
+/// memory. Losing it loses nothing: the files are read again. Blocking; thread-safe.
+class ScanCache {
+ public:
+  struct Changes {
+    std::map<std::string, bool> directories;  ///< whether each is a mount point or a link
+    std::vector<std::string> gone_directories;
+    std::vector<SeenFile> files;
+    std::vector<std::string> gone_files;
+  };
+
+  /// The file is created on first use, and again if it is corrupt.
+  explicit ScanCache(std::filesystem::path file);
+  ~ScanCache();
+
+  /// As Changes::directories.
+  core::Result<std::map<std::string, bool>> directories();
+  /// Sorted by path.
+  core::Result<std::vector<SeenFile>> files_in(const std::string& directory);
+  core::Result<std::vector<SeenFile>> files_with(SeenFile::Result result);
+  core::Result<void> apply(const Changes& changes);
+  /// Deletes the file.
+  void clear();
+
+ private:
+  core::Result<void> with_connection(const std::function<void(catalogue::Connection&)>& work);
+  void remove_files();
+
+  const std::filesystem::path file_;
+  std::mutex mutex_;  // guards the connection
+  std::unique_ptr<catalogue::Connection> connection_;
+};
+
+}  // namespace kadenza::services::folders

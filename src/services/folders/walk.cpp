@@ -1,0 +1,276 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/folders/walk.hpp"
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdint>
+#include <filesystem>
+#include <memory>
+#include <system_error>
+#include <utility>
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <sys/stat.h>
+
+#include "core/ingest/ignore_rules.hpp"
+#include "core/ingest/name_rules.hpp"
+#include "core/ingest/text.hpp"
+#include "services/folders/file_reader.hpp"
+
+namespace kadenza::services::folders {
+namespace {
+
+using core::ingest::FileKind;
+using core::ingest::IgnoreRules;
+
+constexpr std::size_t kWalkWarningsMax = 10;
+
+core::ingest::FileStamp stamp_from(const struct stat& status) {
+  const auto nanoseconds = [](const timespec& time) {
+    return static_cast<std::uint64_t>(time.tv_sec) * 1'000'000'000U +
+           static_cast<std::uint64_t>(time.tv_nsec);
+  };
+  return {static_cast<std::uint64_t>(status.st_size), nanoseconds(status.st_mtim),
+          nanoseconds(status.st_ctim)};
+}
+
+struct CloseDirectory {
+  void operator()(DIR* directory) const { ::closedir(directory); }
+};
+
+class Walker {
+ public:
+  Walker(const WalkRequest& request, ScanCache& cache) : request_(request), cache_(cache) {}
+
+  core::Result<Walk> run() {
+    KADENZA_TRY(walk_.cached_directories, cache_.directories());
+    walk_.scope = request_.scope;
+    for (std::string_view above : request_.scope) {
+      while (!above.empty()) on_the_way_.emplace(above = core::ingest::folder_of(above));
+    }
+    std::error_code unknown;
+    real_root_ = std::filesystem::canonical(request_.root, unknown).string();
+    IgnoreRules rules;
+    for (const std::string& pattern : request_.exclude) rules = rules.with_exclusion(pattern);
+    pending_.push_back({"", rules, false, 0});
+    while (!pending_.empty()) {
+      if (request_.stopping != nullptr && *request_.stopping) return core::fail(core::Errc::kCancelled);
+      const Directory next = std::move(pending_.back());
+      pending_.pop_back();
+      KADENZA_TRY_VOID(visit(next));
+    }
+    for (const auto& [path, mount] : walk_.cached_directories) {
+      if (is_within(path, walk_.scope) && !walk_.visited.contains(path) &&
+          !is_within(path, walk_.unreachable))
+        walk_.structure.gone_directories.push_back(path);
+    }
+    return std::move(walk_);
+  }
+
+ private:
+  struct Directory {
+    std::string path;
+    IgnoreRules rules;
+    bool linked = false;
+    dev_t parent_device = 0;
+  };
+  struct Entry {
+    std::string name;
+    unsigned char type = DT_UNKNOWN;
+  };
+
+  std::string absolute(const std::string& path) const {
+    return path.empty() ? request_.root : request_.root + '/' + path;
+  }
+
+  void unreachable(const std::string& path, const core::Message& warning) {
+    walk_.unreachable.insert(path);
+    if (walk_.warnings.size() < kWalkWarningsMax) walk_.warnings.push_back(warning);
+  }
+
+  core::Result<void> skip(const std::string& path, const core::Message& why) {
+    if (path.empty()) return core::fail(core::Errc::kUnavailable, why);
+    unreachable(path, why);
+    return {};
+  }
+
+  core::Result<void> visit(const Directory& directory) {
+    const std::string whole = absolute(directory.path);
+    const std::unique_ptr<DIR, CloseDirectory> stream(::opendir(whole.c_str()));
+    if (!stream && errno == ENOENT &&
+        !directory.path.empty()) {  // it has just moved; the next scan will tell
+      walk_.unreachable.insert(directory.path);
+      return {};
+    }
+    struct stat status {};
+    if (!stream || ::fstat(::dirfd(stream.get()), &status) != 0)
+      return skip(directory.path, read_failure(whole, errno));
+    if (!entered_.emplace(status.st_dev, status.st_ino).second) return {};
+    if (request_.entering) request_.entering(directory.path);
+    std::vector<Entry> entries;
+    errno = 0;
+    while (const dirent* entry = ::readdir(stream.get())) {
+      const std::string_view name = entry->d_name;
+      if (name != "." && name != "..") entries.push_back({std::string(name), entry->d_type});
+      errno = 0;
+    }
+    if (errno != 0) return skip(directory.path, read_failure(whole, errno));
+    std::ranges::sort(entries, {}, &Entry::name);
+
+    const auto cached = walk_.cached_directories.find(directory.path);
+    const bool is_cached = cached != walk_.cached_directories.end();
+    if (entries.empty() && is_cached && cached->second) {
+      return skip(directory.path, core::message("folder_mount_empty",
+                                                "{} is empty, so its disk seems to be offline. Mount it, or "
+                                                "delete this directory if its files are gone.",
+                                                display_path(whole)));
+    }
+    const auto rules = rules_in(directory, entries);
+    if (!rules) return skip(directory.path, rules.error().detail);
+    if (rules->ignores_everything()) {
+      walk_.has_audio = true;
+      entries.clear();
+    }
+    const bool mount = !directory.path.empty() && !entries.empty() &&
+                       (directory.linked || status.st_dev != directory.parent_device);
+    if (!is_cached || cached->second != mount) walk_.structure.directories[directory.path] = mount;
+    walk_.visited.insert(directory.path);
+
+    std::vector<WalkedFile> files;
+    const auto first_child = pending_.size();
+    for (const Entry& entry : entries)
+      take(::dirfd(stream.get()), {directory.path, *rules, false, status.st_dev}, entry, files);
+    std::reverse(pending_.begin() + static_cast<std::ptrdiff_t>(first_child), pending_.end());
+    return compare(directory.path, is_cached, std::move(files));
+  }
+
+  /// An ignore file that cannot be read must not publish what it hides.
+  core::Result<IgnoreRules> rules_in(const Directory& directory, const std::vector<Entry>& entries) const {
+    IgnoreRules rules = directory.rules;
+    for (const std::string_view name : core::ingest::kIgnoreFileNames) {
+      if (!std::ranges::binary_search(entries, name, std::less<>(), &Entry::name)) continue;
+      KADENZA_TRY(const auto text, read_whole_file(absolute(directory.path) + '/' + std::string(name),
+                                                   core::ingest::kIgnoreFileBytesMax, {}));
+      rules = rules.with_file(directory.path, text);
+    }
+    return rules;
+  }
+
+  bool is_private(const std::string& real_path) const {
+    return std::ranges::any_of(request_.private_directories,
+                               [&](const std::string& directory) { return is_below(real_path, directory); });
+  }
+
+  /// `parent` holds the rules and the device that apply to its entries.
+  void take(int descriptor, const Directory& parent, const Entry& entry, std::vector<WalkedFile>& files) {
+    std::string path = parent.path.empty() ? entry.name : parent.path + '/' + entry.name;
+    struct stat status {};
+    bool readable = true;
+    if (entry.type == DT_DIR) {
+      status.st_mode = S_IFDIR;
+    } else {
+      readable = ::fstatat(descriptor, entry.name.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0;
+      if (!readable && errno == ENOENT) return;
+    }
+    const bool linked = S_ISLNK(status.st_mode);
+    if (linked) readable = ::fstatat(descriptor, entry.name.c_str(), &status, 0) == 0;
+    const int error = errno;
+    const bool is_directory = readable && S_ISDIR(status.st_mode);
+    const auto kind = core::ingest::file_kind(entry.name);
+    if (is_directory ? core::ingest::is_hidden_folder(entry.name)
+                     : kind == FileKind::kHidden || kind == FileKind::kMetadata)
+      return;
+    if (parent.rules.ignores(path, is_directory)) {
+      walk_.has_audio = walk_.has_audio || is_directory || kind == FileKind::kAudio;
+      return;
+    }
+    if (!readable) {
+      unreachable(path, read_failure(absolute(path), error));
+      return;
+    }
+    if (linked || is_directory) {
+      std::error_code unknown;
+      const auto real =
+          linked ? std::filesystem::canonical(absolute(path), unknown).string() : real_root_ + '/' + path;
+      // A link to a directory of this folder would give its files a second path.
+      const bool is_alias =
+          linked && is_directory && (is_below(real, real_root_) || is_below(real_root_, real));
+      if (is_private(real) || is_alias) return;
+    }
+    if (is_directory) {
+      if (is_within(path, walk_.scope) || on_the_way_.contains(path))
+        pending_.push_back({std::move(path), parent.rules, linked, parent.parent_device});
+    } else if (S_ISREG(status.st_mode)) {
+      walk_.has_audio = walk_.has_audio || kind == FileKind::kAudio;
+      files.push_back({{std::move(path), stamp_from(status)}, true});
+    }
+  }
+
+  core::Result<void> compare(const std::string& directory, bool is_cached, std::vector<WalkedFile> files) {
+    std::vector<SeenFile> cached;
+    if (is_cached) {
+      KADENZA_TRY(cached, cache_.files_in(directory));
+    }
+    bool differs = !is_cached;
+    for (SeenFile& old : cached) {
+      const auto file = std::ranges::lower_bound(
+          files, old.path, {}, [](const WalkedFile& one) -> const std::string& { return one.seen.path; });
+      if (file != files.end() && file->seen.path == old.path) {
+        file->changed =
+            request_.full || old.result == SeenFile::Result::kRetry || old.stamp != file->seen.stamp;
+        if (!file->changed) file->seen = std::move(old);
+      } else if (!walk_.unreachable.contains(old.path)) {
+        walk_.structure.gone_files.push_back(std::move(old.path));
+        differs = true;
+      }
+    }
+    if (differs || std::ranges::any_of(files, &WalkedFile::changed))
+      walk_.changed.emplace(directory, std::move(files));
+    return {};
+  }
+
+  const WalkRequest& request_;
+  ScanCache& cache_;
+  Walk walk_;
+  std::string real_root_;
+  PathSet on_the_way_;  ///< directories above the scope
+  std::vector<Directory> pending_;
+  std::set<std::pair<dev_t, ino_t>> entered_;
+};
+
+}  // namespace
+
+bool is_within(std::string_view path, const PathSet& directories) {
+  if (directories.empty()) return false;
+  for (; !path.empty(); path = core::ingest::folder_of(path)) {
+    if (directories.contains(path)) return true;
+  }
+  return directories.contains("");
+}
+
+bool is_below(std::string_view path, std::string_view directory) {
+  return path.starts_with(directory) &&
+         (path.size() == directory.size() || directory.ends_with('/') || path[directory.size()] == '/');
+}
+
+std::optional<core::ingest::FileStamp> stamp_of(const std::string& absolute_path) {
+  struct stat status {};
+  if (::stat(absolute_path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return std::nullopt;
+  return stamp_from(status);
+}
+
+bool Walk::is_gone(std::string_view file) const {
+  if (is_within(file, unreachable)) return false;
+  const auto directory = core::ingest::folder_of(file);
+  if (!visited.contains(directory)) return is_within(directory, scope);
+  const auto listing = changed.find(directory);
+  const auto path_of = [](const WalkedFile& one) { return std::string_view(one.seen.path); };
+  return listing != changed.end() && !std::ranges::binary_search(listing->second, file, {}, path_of);
+}
+
+core::Result<Walk> walk_folder(const WalkRequest& request, ScanCache& cache) {
+  return Walker(request, cache).run();
+}
+
+}  // namespace kadenza::services::folders

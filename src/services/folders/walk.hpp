@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/error.hpp"
+#include "services/folders/scan_cache.hpp"
+
+/// Compares a folder with its scan cache. Paths are relative to the folder, whose own path is empty.
+namespace kadenza::services::folders {
+
+using PathSet = std::set<std::string, std::less<>>;
+
+/// Whether `path` or a directory above it is among `directories`.
+bool is_within(std::string_view path, const PathSet& directories);
+
+/// None unless it is a regular file, perhaps through a link. Blocking.
+std::optional<core::ingest::FileStamp> stamp_of(const std::string& absolute_path);
+
+/// Whether `path` is `directory` or lies in it. Both are absolute.
+bool is_below(std::string_view path, std::string_view directory);
+
+struct WalkRequest {
+  std::string root;
+  std::vector<std::string> exclude = {};
+  PathSet scope = {""};                               ///< these directories and all below them
+  std::vector<std::string> private_directories = {};  ///< canonical; never entered, not even by a link
+  bool full = false;                                  ///< treat every file as changed
+  std::function<void(const std::string& directory)> entering = {};
+  const std::atomic<bool>* stopping = nullptr;
+};
+
+struct WalkedFile {
+  SeenFile seen;         ///< with the present stamp, and the rest from the cache
+  bool changed = false;  ///< new, changed, or to be retried
+};
+
+/// Absence deletes nothing: a file is gone only if the directory that would hold it, or the first missing
+/// directory above it, was missing from a listing that succeeded.
+struct Walk {
+  /// The directories that differ from the cache, with all their files, sorted by path.
+  std::map<std::string, std::vector<WalkedFile>, std::less<>> changed;
+  std::map<std::string, bool> cached_directories;  ///< as before the walk
+  ScanCache::Changes structure;                    ///< all but `files`
+  PathSet scope, visited;
+  PathSet unreachable;  ///< files and directories that cannot be read, and mount points that are empty
+  std::vector<core::Message> warnings;
+  bool has_audio = false;  ///< among the visited files, or hidden by an exclusion
+
+  bool is_gone(std::string_view file) const;
+  /// The root enters the cache only when a scan has ended.
+  bool is_first() const { return !cached_directories.contains(""); }
+  bool is_empty() const { return changed.empty() && structure.gone_directories.empty(); }
+};
+
+/// Follows links, and enters no directory twice. kUnavailable if the root cannot be listed; kCancelled; the
+/// cache's errors. Blocking.
+core::Result<Walk> walk_folder(const WalkRequest& request, ScanCache& cache);
+
+}  // namespace kadenza::services::folders

@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <string>
+
+#include "core/error.hpp"
+#include "core/task.hpp"
+
+namespace kadenza::views {
+
+/// This node's library folders. HTTP can look at them and rescan them, but never add one. Thread-safe.
+class FolderSource {
+ public:
+  virtual ~FolderSource() = default;
+
+  /// The JSON of GET /api/v1/folders.
+  virtual core::Task<core::Result<std::string>> report() = 0;
+  /// Starts a scan of every folder. Requests that arrive during a scan share the next one.
+  virtual core::Task<void> start_scan() = 0;
+  virtual core::Task<bool> is_scanning() = 0;
+};
+
+}  // namespace kadenza::views

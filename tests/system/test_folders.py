@@ -1,0 +1,340 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""Library folders: read in place, followed as they change, backed up by other nodes and restored from them."""
+import json
+import os
+import shutil
+import subprocess
+
+import pytest
+from cluster import Cluster
+from fixtures import collection, mp3
+from kadenza import BINARY, REPOSITORY, assert_problem, wait_until
+
+
+def folder(node, *arguments, expect=0):
+    result = node.cli("folder", *arguments, "--data", node.data, "--json")
+    assert result.returncode == expect, result.stdout + result.stderr
+    return json.loads(result.stdout)
+
+
+def write_album(root, album, first_seed, tracks=2, artist="Ana", seconds=1.0):
+    paths = [root / artist / album / f"{track:02}.mp3" for track in range(1, tracks + 1)]
+    paths[0].parent.mkdir(parents=True)
+    for track, path in enumerate(paths, 1):
+        tags = {"title": f"{album} {track}", "artist": artist, "album": album, "track": track}
+        path.write_bytes(mp3.tune(first_seed + track, seconds, **tags))
+    return paths
+
+
+def tree(root):
+    return {path.relative_to(root): path.read_bytes() for path in root.rglob("*") if path.is_file()}
+
+
+def coverage(node):
+    (status,) = folder(node, "status")["folders"]
+    return {kind: counts["files"] for kind, counts in status["coverage"].items() if counts["files"]}
+
+
+def files(node):
+    return {file["path"]: file for file in folder(node, "status", "--files")["folders"][0]["files"]}
+
+
+def wait_song(node, title):
+    return wait_until(lambda: collection.songs(node).get(title), f"{title} is listed")
+
+
+def missing(node):
+    return sorted(title for title, song in collection.songs(node).items() if song.get("missing"))
+
+
+def test_a_folder_is_read_in_place_and_followed(new_node, tmp_path):
+    node, music = new_node(), tmp_path / "Music"
+    retagged, moved, deleted = (write_album(music, name, 10 * n) for n, name in enumerate(("One", "Two", "Three")))
+    write_album(music / "Private", "Diary", 40)
+    (music / "Private" / ".ndignore").touch()
+    write_album(music, "Demos", 50)
+    (music / "Ana" / "One" / "rip.log").write_text("log")
+    (music / "broken.mp3").write_bytes(b"not audio")
+    cover = collection.picture(music / "Ana" / "One" / "cover.jpg", "red")
+    before = tree(music)
+
+    added = folder(node, "add", music, "--exclude", "Demos")
+    assert (added["scan"]["added"], added["scan"]["refused"], added["owner"]) == (6, 1, "admin")
+    songs = collection.songs(node)
+    assert len(songs) == 6 and tree(music) == before
+    assert not any(node.holds(song) for song in songs.values())
+    assert node.audio(songs["One 1"]["id"]).content == retagged[0].read_bytes()
+    assert collection.cover(node, songs["One 1"]) == cover
+    assert coverage(node) == {"pending": 6, "not_covered": 3}
+    assert files(node)["broken.mp3"]["reason"]["detail"]
+
+    assert node.request("PATCH", f"/songs/{songs['One 1']['id']}", json={"year": 1999}).ok
+    collection.retag(retagged[0], title="Renamed")
+    moved[0].parent.rename(music / "Elsewhere")
+    shutil.rmtree(deleted[0].parent)
+    write_album(music, "Four", 60, 1)
+    wait_song(node, "Four 1")
+    wait_until(lambda: missing(node) == ["Three 1", "Three 2"], "only the deleted album is missing")
+    renamed = wait_song(node, "Renamed")
+    assert (renamed["id"], renamed["year"]) == (songs["One 1"]["id"], 1999)
+    folder(node, "scan")
+    assert node.audio(renamed["id"]).content == retagged[0].read_bytes()
+    assert node.audio(songs["Two 1"]["id"]).content == (music / "Elsewhere" / "01.mp3").read_bytes()
+    assert coverage(node) == {"pending": 5, "not_covered": 3, "missing": 2}
+
+    node.kill()
+    node.start()
+    scan = folder(node, "scan")["folders"][0]["scan"]
+    assert scan["files"] == 0
+    assert folder(node, "prune", "--dry-run")["removed"] == 2 and len(collection.songs(node)) == 7
+    assert folder(node, "prune")["removed"] == 2
+    assert sorted(collection.songs(node)) == ["Four 1", "One 2", "Renamed", "Two 1", "Two 2"]
+    assert "missing" not in coverage(node)
+
+
+@pytest.mark.full
+def test_an_offline_folder_loses_nothing(new_node, tmp_path):
+    music = tmp_path / "Music"
+    paths = write_album(music, "One", 0)
+    node = new_node("--folder", music)
+    assert folder(node, "scan")["folders"][0]["source"] == "config"
+    song = wait_song(node, "One 1")
+    music.rename(tmp_path / "unplugged")
+    for _ in ("missing", "empty"):
+        assert folder(node, "scan", expect=1)["folders"][0]["state"] == "offline"
+        assert folder(node, "prune", "--all", expect=1)["error"]["code"] == "conflict"
+        assert len(collection.songs(node)) == 2 and coverage(node) == {"pending": 2}
+        music.mkdir(exist_ok=True)
+    (tmp_path / "unplugged").rename(music)
+    wait_until(lambda: folder(node, "list")["folders"][0]["state"] == "idle", "the folder is online")
+    assert node.audio(song["id"]).content == paths[0].read_bytes()
+    assert "serve.folder" in folder(node, "remove", music, expect=1)["error"]["detail"]
+
+
+@pytest.mark.full
+def test_a_file_is_read_when_its_writer_has_finished(new_node, tmp_path):
+    node, music = new_node(), tmp_path / "Music"
+    write_album(music, "One", 0, 1)
+    tune = mp3.tune(7, 20, title="Slow", artist="Ana")
+    with open(music / "slow.mp3", "wb", buffering=0) as writer:
+        writer.write(tune[: len(tune) // 2])
+        assert folder(node, "add", music)["scan"]["unsettled"] == 1
+        assert list(collection.songs(node)) == ["One 1"]
+        writer.write(tune[len(tune) // 2:])
+    assert node.audio(wait_song(node, "Slow")["id"]).content == tune
+
+
+@pytest.mark.full
+def test_a_folder_that_was_uploaded_keeps_its_songs_and_releases_the_copies(new_node, tmp_path):
+    node, music = new_node(), tmp_path / "Music"
+    paths = write_album(music, "One", 0)
+    node.cli_json("upload", music)
+    songs = collection.songs(node)
+    assert folder(node, "add", music)["scan"]["existing"] == 2
+    size = sum(path.stat().st_size for path in paths)
+    assert folder(node, "status")["folders"][0]["duplicate_bytes"] == size
+    assert folder(node, "scan", "--release-copies")["folders"][0]["scan"]["released_bytes"] == size
+    assert collection.songs(node) == songs and not any(node.holds(song) for song in songs.values())
+    assert node.audio(songs["One 2"]["id"]).content == paths[1].read_bytes()
+
+    folder(node, "remove", music)
+    assert missing(node) == ["One 1", "One 2"] and all(path.exists() for path in paths)
+    folder(node, "add", music)
+    assert missing(node) == [] and folder(node, "list")["others"] == []
+
+
+@pytest.mark.full
+def test_sidecars_playlists_and_odd_names(new_node, tmp_path):
+    node, music = new_node(), tmp_path / "Music"
+    paths = write_album(music, "One", 0)
+    (music / os.fsdecode(b"caf\xe9.mp3")).write_bytes(mp3.tune(9, title="Latin", artist="Ana"))
+    (music / "Mix.m3u").write_text("Ana/One/02.mp3\nAna/One/01.mp3\n")
+    (music / "loop").symlink_to(music)
+    (node.data / "secret.lrc").write_text("[00:01.00]secret")
+    paths[1].with_suffix(".lrc").symlink_to(node.data / "secret.lrc")
+    assert folder(node, "add", music)["scan"]["added"] == 3
+    songs = collection.songs(node)
+    assert collection.lyrics(node, songs["One 2"]) is None
+    assert any(path.startswith("caf") for path in files(node))
+    (playlist,) = node.json("/playlists")["items"]
+    entries = node.json(f"/playlists/{playlist['id']}")["entries"]
+    assert [entry["song"]["title"] for entry in entries] == ["One 2", "One 1"]
+
+    paths[0].with_suffix(".lrc").write_text("[00:01.00]later")
+    cover = collection.picture(paths[0].parent / "cover.jpg", "blue")
+    folder(node, "scan")
+    assert collection.lyrics(node, songs["One 1"]) == ["later"]
+    assert collection.cover(node, songs["One 2"]) == cover
+    assert len(node.json("/playlists")["items"]) == 1
+
+
+@pytest.mark.full
+def test_songs_survive_copies_swaps_damage_and_a_prune(new_node, tmp_path):
+    node, music = new_node(), tmp_path / "Music"
+    first, second, third = write_album(music, "One", 0, 3)
+    spare = music / "Spare" / "01.mp3"
+    spare.parent.mkdir()
+    spare.write_bytes(mp3.tune(1, title="One 1", artist="Ana", album="One", track=1, year=2001))
+    folder(node, "add", music)
+    ids = {title: song["id"] for title, song in collection.songs(node).items()}
+    assert sorted(ids) == ["One 1", "One 2", "One 3"]
+
+    def plays(title):
+        return node.audio(ids[title]).content
+
+    used, other = (first, spare) if plays("One 1") == first.read_bytes() else (spare, first)
+    used.unlink()
+    wait_until(lambda: plays("One 1") == other.read_bytes(), "the song's other file takes over")
+
+    two, three = second.read_bytes(), third.read_bytes()
+    second.write_bytes(three)
+    third.write_bytes(two)
+    folder(node, "scan")
+    assert (plays("One 2"), plays("One 3"), missing(node)) == (two, three, [])
+
+    third.write_bytes(b"damaged")
+    assert folder(node, "prune")["songs"][0]["title"] == "One 2"
+    third.write_bytes(two)
+    assert wait_song(node, "One 2")["id"] == ids["One 2"] and plays("One 2") == two
+
+
+@pytest.mark.full
+def test_a_cue_image_is_stored_as_tracks(new_node, tmp_path):
+    node, music = new_node(), tmp_path / "Music"
+    music.mkdir()
+    collection.wav(tmp_path / "image.wav", 4)
+    collection.convert(tmp_path / "image.wav", music / "image.flac")
+    tracks = "".join(f'TRACK 0{n} AUDIO\nTITLE "Part {n}"\nINDEX 01 00:0{2 * n - 2}:00\n' for n in (1, 2))
+    (music / "image.cue").write_text(f'PERFORMER "Ana"\nTITLE "Live"\nFILE "image.flac" WAVE\n{tracks}')
+    assert folder(node, "add", music)["scan"]["added"] == 2
+    assert collection.albums(node) == [("Ana", "Live", 0, ["Part 1", "Part 2"])]
+    report = folder(node, "restore", "--to", tmp_path / "out", expect=1)
+    assert report["restored"] == 0 and "CUE" in report["problems"][0]["detail"]
+
+
+def test_only_the_host_adds_folders_and_bad_ones_are_explained(new_node, tmp_path):
+    node, music = new_node(), tmp_path / "Music"
+    write_album(music, "One", 0, 1)
+    assert_problem(node.request("POST", "/folders", json={"path": str(music)}), 405, "method_not_allowed")
+    assert folder(node, "add", tmp_path / "none", expect=1)["error"]["code"] == "not_found"
+    assert "data folder" in folder(node, "add", node.data / "blobs", expect=1)["error"]["detail"]
+    assert "nobody" in folder(node, "add", music, "--owner", "nobody", expect=1)["error"]["detail"]
+    assert folder(node, "list")["folders"] == []
+    folder(node, "add", music)
+    for overlapping in (music / "Ana", tmp_path):
+        assert str(music) in folder(node, "add", overlapping, expect=1)["error"]["detail"]
+
+    def scans():
+        return node.json("/folders")["folders"][0]["completed"]
+
+    before = scans()
+    assert node.request("POST", "/folders/scan").status_code == 202
+    wait_until(lambda: scans() == before + 1, "the scan has ended")
+    secret = node.request("POST", "/app-passwords", json={"label": "app"}).json()["password"]
+    login = {"u": "admin", "p": secret, "v": "1.16.1", "c": "test", "f": "json"}
+    assert node.http.get(f"{node.url}/rest/startScan", params=login).json()["subsonic-response"]["status"] == "ok"
+    wait_until(lambda: scans() == before + 2, "the scan has ended")
+    spanish = node.cli("folder", "status", "--data", node.data, env={"LANGUAGE": "es"})
+    assert "Aún sin copia de seguridad" in spanish.stdout
+
+
+@pytest.mark.full
+@pytest.mark.timeout(600)
+def test_friends_back_up_a_folder_and_a_new_machine_restores_it(new_node, tmp_path):
+    cluster, anas, bens = Cluster(new_node), tmp_path / "ana", tmp_path / "ben"
+    ben, ana = cluster.add(), cluster.add(through_a_way=True)
+    cluster.wait_complete()
+    retagged, moved, deleted = (
+        write_album(anas, name, 10 * n, seconds=40) for n, name in enumerate(("One", "Two", "Three"))
+    )
+    (anas / os.fsdecode(b"caf\xe9.mp3")).write_bytes(mp3.tune(99, title="Latin", artist="Ana"))
+    (anas / "rip.log").write_text("log")
+    (bens_file,) = write_album(bens, "Other", 50, 1, artist="Ben")
+    ana.way.bytes_per_second = 250_000
+    wait_until(lambda: "problem" not in folder(ben, "add", bens), "the cluster has its feature level")
+    wait_until(lambda: "problem" not in folder(ana, "add", anas), "the cluster has its feature level")
+
+    def estimate():
+        return folder(ana, "status")["folders"][0]["backup"]["seconds_left"]
+
+    wait_until(estimate, "the backup has an estimate")
+    assert ana.audio(wait_song(ana, "Other 1")["id"]).content == bens_file.read_bytes()
+    song = wait_song(ben, "Three 2")
+    ben.finds(song, "three")
+    assert ben.audio(song["id"]).content == deleted[1].read_bytes()
+    wait_until(lambda: coverage(ana) == {"exact": 7, "not_covered": 1}, "the folder is backed up", 180)
+
+    ids = [wait_song(ben, title)["id"] for title in ("One 1", "Two 1", "Three 1")]
+    for one in ids:
+        assert ben.request("PUT", f"/songs/{one}/star").ok
+    playlist = ben.request("POST", "/playlists", json={"name": "Mix", "songs": ids}).json()["id"]
+    gone = {path.relative_to(anas): path.read_bytes() for path in deleted}
+    for path in retagged:
+        collection.retag(path, album="Uno")
+    moved[0].parent.rename(anas / "Moved")
+    shutil.rmtree(deleted[0].parent)
+    folder(ana, "scan")
+    wait_until(lambda: coverage(ana) == {"exact": 5, "not_covered": 1, "deleted": 2}, "all is backed up again", 180)
+    wait_until(lambda: collection.songs(ben)["One 1"]["album"] == "Uno", "the retag has arrived")
+    entries = ben.json(f"/playlists/{playlist}")["entries"]
+    assert [entry["song"]["id"] for entry in entries] == ids
+    assert all(ben.json("/me/annotations")["songs"][one]["starred"] for one in ids)
+    assert folder(ana, "prune")["removed"] == 0
+
+    kept = {path: content for path, content in tree(anas).items() if path.suffix == ".mp3"}
+    modified = retagged[0].stat().st_mtime_ns
+    ana.kill()
+    shutil.rmtree(anas)
+    new = cluster.add()
+    cluster.wait_complete([ben, new])
+    wait_until(lambda: len(collection.songs(new)) == 8, "the new machine has the catalogue")
+    others = wait_until(lambda: len(found := folder(new, "list")["others"]) == 2 and found, "it lists both folders")
+    (lost,) = (other for other in others if other["path"] == str(anas))
+    assert folder(new, "restore", anas, "--dry-run")["restored"] == 7 and not anas.exists()
+    assert folder(new, "restore", anas, "--skip-deleted")["restored"] == 5
+    assert tree(anas) == kept and retagged[0].stat().st_mtime_ns == modified
+
+    retagged[1].write_bytes(b"newer work")
+    report = folder(new, "restore", lost["id"], expect=1)
+    assert (report["restored"], report["present"], report["failed"]) == (2, 4, 1)
+    assert tree(anas) == kept | gone | {retagged[1].relative_to(anas): b"newer work"}
+
+    retagged[1].write_bytes(kept[retagged[1].relative_to(anas)])
+    assert folder(new, "add", anas, "--id", lost["id"])["scan"]["added"] == 0
+    assert [other["path"] for other in folder(new, "list")["others"]] == [str(bens)]
+
+
+@pytest.mark.full
+def test_a_read_only_mount_inside_a_folder_goes_offline_by_itself(new_node, new_disk, tmp_path):
+    node, disk, music = new_node(), new_disk(), tmp_path / "Music"
+    write_album(music, "One", 0, 1)
+    (path,) = write_album(disk.path, "Two", 10, 1)
+    (music / "nas").symlink_to(disk.path)
+    disk.set_read_only(True)
+    assert folder(node, "add", music)["scan"]["added"] == 2
+    disk.unplug()
+    (scanned,) = folder(node, "scan")["folders"]
+    assert scanned["scan"]["deleted"] == 0 and "nas" in scanned["warnings"][0]["detail"]
+    assert folder(node, "prune")["removed"] == 0
+    disk.plug_in()
+    assert folder(node, "scan")["folders"][0]["warnings"] == []
+    assert node.audio(collection.songs(node)["Two 1"]["id"]).content == path.read_bytes()
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="the script needs root")
+def test_the_package_shows_a_home_folder_to_the_service(new_node, tmp_path):
+    node, music, tools = new_node(), tmp_path / 'Ana\'s "100%" Music', tmp_path / "bin"
+    write_album(music, "One", 0, 1)
+    tools.mkdir()
+    (tools / "kadenza").symlink_to(BINARY)
+    (tools / "systemctl").write_text(f'#!/bin/sh\necho "$@" >>{tmp_path}/calls\n')
+    (tools / "systemctl").chmod(0o755)
+    environment = node.environment(
+        PATH=f"{tools}:{os.environ['PATH']}", KADENZA_DATA=str(node.data), KADENZA_UNIT_FOLDER=str(tmp_path)
+    )
+    for _ in range(2):
+        subprocess.run([REPOSITORY / "packaging/kadenza-add-folder", music, "--no-wait"], env=environment, check=True)
+    drop_in = (tmp_path / "kadenza.service.d" / "library-folders.conf").read_text()
+    assert drop_in == f'[Service]\nBindReadOnlyPaths=-"{tmp_path}/Ana\'s \\"100%%\\" Music"\n'
+    assert "restart kadenza" in (tmp_path / "calls").read_text()
+    wait_song(node, "One 1")
