@@ -223,7 +223,7 @@ export const messages: Messages = {
   'network.node': 'Nodo',
   'network.health': 'Estado',
   'network.round_trip': 'Latencia',
-  'network.stored': 'Almacenamiento',
+  'network.stored': 'Espacio',
   'network.this': 'este nodo',
   'network.state.live': 'En línea',
   'network.state.suspected': 'No responde',

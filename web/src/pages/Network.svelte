@@ -121,6 +121,7 @@
   .name {
     display: block;
     font-weight: 600;
+    overflow-wrap: anywhere;
   }
   .id {
     font: 12px ui-monospace, monospace;

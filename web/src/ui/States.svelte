@@ -54,7 +54,7 @@
     display: grid;
     justify-items: center;
     gap: 12px;
-    padding: 56px 16px;
+    padding: min(56px, 8vh) 16px;
     text-align: center;
     color: var(--muted);
   }

@@ -268,6 +268,21 @@ it('shows and plays the start of a long playlist before the rest has arrived', a
   await large.getByRole('dialog').getByText('299 songs').waitFor();
 });
 
+it('fits the table of nodes on a phone', async () => {
+  const nodes = ['live', 'suspected', 'dead'].map((state, n) => ({
+    id: String(n).repeat(64),
+    name: `raspberrypi_livingroom_${n}`,
+    state,
+    round_trip_ms: 23,
+    stored_bytes: 4e10,
+    capacity_bytes: 2e11,
+  }));
+  await small.route('**/api/v1/network', (route) => route.fulfill({ json: { self: nodes[0].id, buckets: [], nodes } }));
+  await small.goto(`${node.url}/network`);
+  await small.getByRole('table').waitFor();
+  await inspect(small, 'nodes');
+});
+
 it('shows the whole title of a lost song, and says what no copy means', async () => {
   const none = { count: 0, songs: [] };
   const json = {
