@@ -80,6 +80,7 @@ export function withQuery(path: string, query: Query): string {
 }
 
 export async function get<T>(path: string, query: Query = {}, signal?: AbortSignal): Promise<T> {
+  if (access.share && path.startsWith('/songs/')) return get(`/shared${path}`, { ...query, token: access.share }, signal);
   if (access.share && !path.startsWith('/shared')) throw new ApiError('forbidden', 403, 'A share link does not cover this.');
   try {
     return await request<T>('GET', withQuery(path, query), undefined, signal);

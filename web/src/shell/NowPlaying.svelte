@@ -25,11 +25,12 @@
 
   let dialog: HTMLDialogElement;
   let hue = $state<number | null>(null);
-  const tabs = ['queue', 'lyrics', 'stored'] as const;
-  let chosen = $state<(typeof tabs)[number] | null>(null);
-  const compact = $derived(phone.current || !wide.current);
-  const tab = $derived(access.share ? null : (chosen ?? (compact ? null : 'queue')));
+  type Tab = 'queue' | 'lyrics' | 'stored';
   const song = $derived(player.song!);
+  const tabs = $derived<Tab[]>(!access.share ? ['queue', 'lyrics', 'stored'] : song.lyrics_hash ? ['lyrics'] : []);
+  let chosen = $state<Tab | null>(null);
+  const compact = $derived(phone.current || !wide.current);
+  const tab = $derived(tabs.find((one) => one === chosen) ?? (compact ? undefined : tabs.at(0)));
   const opened = current();
 
   $effect(() => {
@@ -43,7 +44,7 @@
   });
 </script>
 
-<dialog bind:this={dialog} tabindex="-1" class:compact class:split={tab !== null} aria-label={t('player.now')} {onclose} style:--tint-h={hue ?? 205} style:--tint-c={hue === null ? 0.012 : undefined}>
+<dialog bind:this={dialog} tabindex="-1" class:compact class:split={tab} aria-label={t('player.now')} {onclose} style:--tint-h={hue ?? 205} style:--tint-c={hue === null ? 0.012 : undefined}>
   <header>
     <button class="icon" aria-label={t('player.close')} onclick={() => dialog.close()}><ChevronDown size={26} /></button>
     <span class="muted cut">{song.album}</span>
@@ -73,7 +74,7 @@
       <div class="controls"><Controls large /></div>
       <div class="loudness"><Volume /></div>
     </div>
-    {#if !access.share}
+    {#if tabs.length > 0}
       <div class="beside">
         <div class="tabs" role="tablist">
           {#each tabs as name (name)}

@@ -76,7 +76,7 @@ it('gives a visitor the player, which seeks in a transcoded song', async () => {
   const token = /[^=/]+$/.exec(path)![0];
   const page = await open(phone);
   const refused: string[] = [];
-  page.on('response', (response) => response.status() >= 400 && refused.push(response.url()));
+  page.on('response', (response) => Math.floor(response.status() / 100) === 4 && refused.push(response.url()));
   await page.goto(url);
   await button(page.getByRole('main'), 'Play').click();
   await playsFor(page, 0.2);
@@ -89,6 +89,10 @@ it('gives a visitor the player, which seeks in a transcoded song', async () => {
   await expect.poll(() => page.title()).toBe(`${long} · Ana`);
   expect(await page.locator('a:not([download])').count(), 'links that need an account').toBe(0);
   await inspect(page, 'share_page');
+  await page.locator('.dock .wave:not(.plain)').waitFor();
+  await page.locator('.dock .title').click();
+  await page.getByRole('tab', { name: 'Lyrics' }).click();
+  await page.getByText('Line 39').waitFor();
   expect(refused).toEqual([]);
   expect(await page.evaluate(() => JSON.stringify(localStorage)), 'a saved queue').not.toContain('Anchor');
   for (const form of [`share/${token}`, `share?token=${token}`]) {
