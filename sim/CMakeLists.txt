@@ -8,7 +8,7 @@ kadenza_library(kadenza_sim_engine
 target_include_directories(kadenza_sim_engine PUBLIC ${CMAKE_SOURCE_DIR})
 
 kadenza_library(kadenza_sim_stores
-  SOURCES memory_song_store.cpp
+  SOURCES memory_references.cpp memory_song_store.cpp
   LINK kadenza_services_catalogue kadenza_sim_engine PRECOMPILED_ASIO)
 
 kadenza_library(kadenza_sim
@@ -25,8 +25,8 @@ kadenza_library(kadenza_sim_library
        kadenza_services_listeners PRECOMPILED_ASIO)
 
 target_sources(kadenza_sim_library PRIVATE
-  library_accounts.cpp library_annotations.cpp library_clients.cpp library_corrections.cpp library_playlists.cpp
-  library_tracks.cpp seeded_sodium.cpp visit.cpp write_history.cpp)
+  library_accounts.cpp library_annotations.cpp library_clients.cpp library_corrections.cpp library_folders.cpp
+  library_playlists.cpp library_tracks.cpp seeded_sodium.cpp visit.cpp write_history.cpp)
 
 kadenza_library(kadenza_sim_listening
   SOURCES listening.cpp listening_world.cpp player.cpp streaming_process.cpp

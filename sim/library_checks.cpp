@@ -52,6 +52,7 @@ std::optional<std::string> loser_is_held(LibraryWorld& world, const Rows& rows) 
     for (const auto& id : host->disk.ids()) {
       const auto row = rows.find(id);
       if (row == rows.end()) return fmt::format("song {} is held, and in no catalogue", id.text());
+      if (is_from_folder(row->second)) continue;  // LibraryFolders checks those
       const auto& held = host->disk.record(id)->song;
       if (world.intact_copies(row->second) > 0 && held.audio != row->second.audio) {
         return fmt::format("{} holds a record of song {} that lost", host->id.text(), id.text());
@@ -73,6 +74,7 @@ std::optional<std::string> copies_are_missing(LibraryWorld& world, const Rows& r
   const auto wanted = std::min<std::size_t>(world.options().settings.replicas, running.size());
   for (const auto& [id, song] : rows) {
     if (core::is_expired(song)) continue;  // each replica frees it in its own time
+    if (is_from_folder(song)) continue;
     const auto copies = world.intact_copies(song);
     if (copies == 0) continue;  // nobody was told that it is stored, or the world would have said so
     // Two departures at once can leave fewer hosts with free space than there are replicas.

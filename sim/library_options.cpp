@@ -112,6 +112,14 @@ LibraryOptions LibraryOptions::scenario(std::string_view name, std::uint32_t hos
     options.partitions = 4;
     options.stalls = 4;
     options.crashes = 1;
+  } else if (name == "folders") {
+    options.file_changes = 30;
+    options.uploads = 3;
+    options.crashes = 2;
+    options.partitions = 0.7;
+    options.lost_disks = 0.3;
+    options.departures = 0.3;
+    options.retain_surplus = false;
   } else if (name == "absence") {
     focus_on_clients(options);
     options.absent_hosts = options.hosts / 2;
@@ -147,11 +155,11 @@ std::string LibraryOptions::text() const {
       "stalls {:.1f}, "
       "partitions {:.1f}, slow disks {:.1f}, departures {:.1f}; wrong clocks {:.0f} %; {} of class 0, "
       "{:.0f} % unreachable, {:.0f} % slow links; surplus {}; new R {}, W {}; requests {:.0f}/min, clocks "
-      "within {} s, clock jumps {:.1f}/min, {} absent",
+      "within {} s, clock jumps {:.1f}/min, {} absent, file changes {:.0f}/min",
       hosts, late_hosts, small_disks, settings.text(), uploads, conflicts * 100, plays, edits, loss, crashes,
       lost_disks, rot, stalls, partitions, slow_disks, departures, wrong_clocks * 100, laptops,
       unreachable * 100, slow_links * 100, retain_surplus ? "retained" : "dropped", new_replicas,
-      new_write_quorum, requests, in_seconds(clock_error), clock_jumps, absent_hosts);
+      new_write_quorum, requests, in_seconds(clock_error), clock_jumps, absent_hosts, file_changes);
 }
 
 }  // namespace kadenza::sim

@@ -33,6 +33,8 @@ struct LibraryOptions {
   std::uint32_t new_replicas = 0;  ///< an admin changes R and W to these during the faults; 0: nobody does
   std::uint32_t new_write_quorum = 0;
   double cancelled_drains = 0;  ///< once everything is handed over
+  /// Of files in the library folders of the first three hosts; the first two mount the same one.
+  double file_changes = 0;
   double loss = 0;
 
   double crashes = 0;
@@ -57,8 +59,9 @@ struct LibraryOptions {
   static LibraryOptions draw(std::uint64_t seed);
   /// One of kScenarios; `hosts` 0 is its own size.
   static LibraryOptions scenario(std::string_view name, std::uint32_t hosts);
-  static constexpr std::array kScenarios{"homes",         "cancelled-drain", "replication", "conflicts",
-                                         "failing-disks", "cut-off",         "absence",     "wrong-clocks"};
+  static constexpr std::array kScenarios{"homes",     "cancelled-drain", "replication",
+                                         "conflicts", "failing-disks",   "cut-off",
+                                         "absence",   "wrong-clocks",    "folders"};
   std::string text() const;
 };
 

@@ -10,6 +10,7 @@
 #include "sim/library_clients.hpp"
 #include "sim/library_documents.hpp"
 #include "sim/library_faults.hpp"
+#include "sim/library_folders.hpp"
 #include "sim/library_work.hpp"
 #include "sim/library_world.hpp"
 
@@ -36,22 +37,26 @@ std::optional<std::string> change_is_unfinished(LibraryWorld& world) {
 
 /// Everything that acts on the world. It outlives the world, whose coroutines refer to it.
 struct Actors {
-  explicit Actors(LibraryWorld& world) : faults(world), work(world), documents(world), clients(world) {}
+  explicit Actors(LibraryWorld& world)
+      : faults(world), work(world), documents(world), clients(world), folders(world) {}
 
   LibraryFaults faults;
   LibraryWork work;
   LibraryDocuments documents;
   LibraryClients clients;
+  LibraryFolders folders;
 };
 
 void serve_until(LibraryWorld& world, Actors& actors, core::Instant until) {
   actors.work.begin(until);
   actors.documents.begin(until);
   actors.clients.begin(until);
+  actors.folders.begin(until);
   while (world.now() < until) {
     world.run_for(5s);
     actors.work.check_all_end();
     actors.documents.check_nothing_lost();
+    actors.folders.check_nothing_lost();
   }
 }
 
@@ -72,6 +77,8 @@ core::Duration wait_until_whole(LibraryWorld& world, Actors& actors) {
   const auto look = [&] {
     auto missing = what_is_missing(world);
     if (!missing) missing = change_is_unfinished(world);
+    actors.folders.check_nothing_lost();
+    if (!missing) missing = actors.folders.what_is_missing();
     return missing ? missing : actors.documents.what_is_missing();
   };
   auto missing = look();
@@ -150,6 +157,7 @@ LibraryReport run_phases(LibraryWorld& world, Actors& actors) {
     }
     if (sound()) last_writes(world, actors);
     if (sound()) final_plays(world, actors.work);
+    if (sound()) actors.folders.play_everything();
   } catch (const std::exception& error) {
     world.violation("a coroutine ended by an exception: {}", error.what());
   }

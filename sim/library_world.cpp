@@ -49,6 +49,10 @@ distributed::repair::SongRepair::Options repair_of(const LibraryOptions& options
 
 }  // namespace
 
+bool is_from_folder(const core::Song& song) {
+  return song.tags.artist == kCollector;
+}
+
 LibraryWorld::LibraryWorld(std::uint64_t seed, const LibraryOptions& options)
     : options_(options),
       lowest_(options.settings),
@@ -107,7 +111,11 @@ void LibraryWorld::add_host(std::uint32_t index) {
     return lands;
   };
   host.disk.row_of = [&host](const core::SongId& id) { return host.rows.row(id); };
-  host.disk.on_stored = [&host](const core::Song& song) { host.rows.take({song}); };
+  host.disk.on_stored = [&host](const core::Song& song) {
+    const auto merged = host.rows.take({song});
+    if (!merged.stale.empty() && merged.stale.front().missing && merged.stale.front().audio == song.audio)
+      host.rows.take({core::with_missing(merged.stale.front(), false, {})});
+  };
   host.disk.on_removed = [this, &host](const core::Song& song) { check_removal(host, song); };
 }
 
@@ -447,7 +455,9 @@ void LibraryWorld::check_removal(const LibraryHost& host, const core::Song& song
   happened("copies let go");
   // LibraryTracks finds out whether it was right to expire.
   if (const auto row = host.rows.row(song.id); row && core::is_expired(*row)) return;
-  const auto others = intact_copies(song, &host) + lost_lately();
+  // One file in a folder may count, whatever has become of it since its lease, but never as the only copy.
+  const bool has_file = is_from_folder(song) && lowest_.replicas > 1;
+  const auto others = intact_copies(song, &host) + lost_lately() + (has_file ? 1 : 0);
   if (leases_.binds(host.address, song, now())) {
     violation("{} dropped song {} during its retention lease", host.id.text(), song.id.text());
   }

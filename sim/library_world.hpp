@@ -31,6 +31,10 @@
 
 namespace kadenza::sim {
 
+/// The artist of every song in a library folder.
+inline constexpr const char* kCollector = "Collector";
+bool is_from_folder(const core::Song& song);
+
 /// A machine of the cluster, with what survives its processes.
 struct LibraryHost {
   core::NodeId id;

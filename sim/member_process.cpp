@@ -177,6 +177,7 @@ MemberProcess::MemberProcess(Parts parts)
                .repair = repair_options(),
                .is_member = [this](const core::NodeId& id) { return enrolled_.is_member(id); },
                .enrolled = [this] { return enrolled_.count(); },
+               .is_removed = [this](const core::NodeId& id) { return enrolled_.document().is_removed(id); },
                .on_round = [this](unsigned) { return upkeep_.round(); }}),
       upkeep_({member_, enrolled_.document(), enrolled_.exchange(), clock_,
                parts_.coroutines.context().get_executor()}),

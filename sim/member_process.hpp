@@ -76,6 +76,8 @@ class MemberProcess {
 
   const distributed::peers::Handlers& handlers() const { return handlers_; }
   distributed::Member& member() { return member_; }
+  /// If its disk mounts a folder. Its backup() is not simulated.
+  services::library::InPlaceSongs& in_place() { return *in_place_; }
   Enrolled& enrolled() { return enrolled_; }
   services::accounts::PasswordAccounts& accounts() { return accounts_; }
   core::Users& users() { return users_; }
@@ -112,6 +114,8 @@ class MemberProcess {
   distributed::peers::Handlers handlers_;
   Enrolled enrolled_;
   distributed::Member member_;
+  const std::unique_ptr<services::library::InPlaceSongs> in_place_ =
+      services::library::make_in_place_songs(member_.replicator()->editing(), member_.replicator());
   distributed::MemberUpkeep upkeep_;
   services::accounts::PasswordAccounts accounts_;
   services::accounts::UserManager users_;

@@ -57,6 +57,11 @@ std::optional<std::array<std::string, 4>> header_of(const Bytes& audio) {
 
 }  // namespace
 
+std::span<const std::uint8_t> pretended_stream(std::span<const std::uint8_t> audio) {
+  for (int text = 0; text < 4; ++text) audio = {std::ranges::find(audio, 0) + 1, audio.end()};
+  return audio;
+}
+
 std::vector<core::Digest> chunk_hashes(std::span<const std::uint8_t> audio) {
   std::vector<core::Digest> chunks;
   for (; !audio.empty(); audio = audio.subspan(std::min<std::size_t>(core::kChunkBytes, audio.size()))) {
@@ -106,7 +111,7 @@ bool MemoryDisk::fits(std::uint64_t more) const {
 }
 
 std::uint64_t MemoryDisk::Held::bytes() const {
-  return audio->size() + (cover ? cover->bytes.size() : 0);
+  return (in_place ? 0 : audio->size()) + (cover ? cover->bytes.size() : 0);
 }
 
 void MemoryDisk::keep(Held held) {
@@ -137,7 +142,7 @@ void MemoryDisk::place(std::shared_ptr<const core::SongRecord> record, std::shar
 
 bool MemoryDisk::intact(const core::SongId& id) const {
   const auto found = held_.find(id);
-  return found != held_.end() && !found->second.rotten;
+  return found != held_.end() && !found->second.rotten && !found->second.in_place;
 }
 
 std::vector<core::SongId> MemoryDisk::ids() const {
@@ -152,6 +157,11 @@ class MemoryIncomingSong final : public IncomingSong {
   MemoryIncomingSong(MemorySongStore& store, std::uint64_t expected_size) : store_(store) {
     ++store_.receiving;
     set_aside(expected_size);
+  }
+  /// Of a file in the disk's folder.
+  MemoryIncomingSong(MemorySongStore& store, Bytes file)
+      : store_(store), in_place_(true), audio_(std::move(file)) {
+    ++store_.receiving;
   }
   ~MemoryIncomingSong() override {
     --store_.receiving;
@@ -236,8 +246,10 @@ class MemoryIncomingSong final : public IncomingSong {
     if (there != disk().held_.end()) {
       const core::Song stored = there->second.record->song;
       if (services::library::stays(stored, song, on_conflict)) {
-        if (stored.audio == song.audio) {  // heals what has rotted
+        if (stored.audio == song.audio && !in_place_) {  // heals what has rotted
+          const bool referenced = there->second.in_place;
           disk().keep({there->second.record, shared_audio(), there->second.cover, false});
+          if (referenced && store_.watcher_.referenced && store_.alive()) store_.watcher_.referenced(stored);
         }
         return HeldSong{stored, false};
       }
@@ -249,11 +261,13 @@ class MemoryIncomingSong final : public IncomingSong {
     }
     if (there != disk().held_.end() && there->second.record->song.audio != song.audio) {
       disk().gave_way_[{song.id, there->second.record->song.audio}] = there->second.audio;
-      if (core::retains_audio(there->second.record->song, record.song)) retain(there->second);
+      if (!there->second.in_place && core::retains_audio(there->second.record->song, record.song))
+        retain(there->second);
     }
     const core::Song stored = record.song;
-    disk().keep(
-        {std::make_shared<core::SongRecord>(std::move(record)), shared_audio(), std::move(cover), false});
+    const bool has_own_file = disk().intact(song.id) && disk().record(song.id)->song.audio == song.audio;
+    disk().keep({std::make_shared<core::SongRecord>(std::move(record)), shared_audio(), std::move(cover),
+                 false, in_place_ && !has_own_file});
     disk().staged_ -= std::exchange(set_aside_, 0);
     if (disk().on_stored) disk().on_stored(stored);
     if (store_.watcher_.stored && store_.alive()) store_.watcher_.stored(stored);
@@ -288,6 +302,7 @@ class MemoryIncomingSong final : public IncomingSong {
   MemorySongStore& store_;
   std::uint64_t set_aside_ = 0;
   bool preparing_ = false;
+  const bool in_place_ = false;
   Bytes audio_;
 };
 
@@ -298,6 +313,10 @@ core::Task<Result<std::unique_ptr<IncomingSong>>> MemorySongStore::receive(
   if (size > disk_.upload_limit) co_return core::fail(Errc::kTooLarge, "the file is too large");
   if (!disk_.fits(size)) co_return core::fail(Errc::kNoSpace, "the disk is full");
   co_return std::make_unique<MemoryIncomingSong>(*this, size);
+}
+
+std::unique_ptr<IncomingSong> MemorySongStore::receive_in_place(Bytes audio) {
+  return std::make_unique<MemoryIncomingSong>(*this, std::move(audio));
 }
 
 Result<void> MemorySongStore::alive() const {
@@ -325,6 +344,10 @@ core::Task<Result<Bytes>> MemorySongStore::read(core::SongId id, core::ByteRange
   if (inside(range, audio.size()) && range.length > 0) {
     const auto first = range.offset / core::kChunkBytes;
     const auto last = (range.offset + range.length - 1) / core::kChunkBytes;
+    if ((*held)->in_place) {
+      KADENZA_CO_TRY(const auto* file, references_.file_of(*(*held)->record, first, last - first + 1));
+      co_return cut(*file, range);
+    }
     const auto checked = check(id, first, last - first + 1);
     if (!checked && !core::planted(core::PlantedBug::kChunksUnchecked))
       co_return std::unexpected(checked.error());
@@ -334,6 +357,10 @@ core::Task<Result<Bytes>> MemorySongStore::read(core::SongId id, core::ByteRange
 
 Result<void> MemorySongStore::check(const core::SongId& id, std::uint64_t first, std::uint64_t count) {
   KADENZA_TRY(const auto* held, find(id));
+  if (held->in_place) {
+    KADENZA_TRY_VOID(references_.file_of(*held->record, first, count));
+    return {};
+  }
   const auto& chunks = held->record->chunks;
   for (auto chunk = first; chunk < std::min<std::uint64_t>(chunks.size(), first + count); ++chunk) {
     const auto rest = std::span(*held->audio).subspan(chunk * core::kChunkBytes);
@@ -356,8 +383,9 @@ core::Task<Result<void>> MemorySongStore::remove(core::SongId id, core::Digest a
     co_return core::fail(Errc::kNotFound, "this node does not hold the song");
   }
   const core::Song song = found->second.record->song;
+  const bool had_file = !found->second.in_place;
   disk_.drop(id);
-  if (disk_.on_removed) disk_.on_removed(song);
+  if (had_file && disk_.on_removed) disk_.on_removed(song);
   if (watcher_.removed) watcher_.removed(song);
   co_return Result<void>();
 }

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <string_view>
@@ -15,6 +16,7 @@
 #include "core/clock.hpp"
 #include "core/timers.hpp"
 #include "services/library/song_store.hpp"
+#include "sim/memory_references.hpp"
 
 namespace kadenza::sim {
 
@@ -23,6 +25,9 @@ namespace kadenza::sim {
 std::vector<std::uint8_t> pretended_audio(std::string_view title, std::string_view artist,
                                           std::string_view album, std::uint64_t version = 0,
                                           std::size_t noise_bytes = 100'000, std::string_view cover = {});
+
+/// The part of such a file after its texts.
+std::span<const std::uint8_t> pretended_stream(std::span<const std::uint8_t> audio);
 
 /// SHA-256 of each chunk, as a SongRecord has them.
 std::vector<core::Digest> chunk_hashes(std::span<const std::uint8_t> audio);
@@ -39,6 +44,9 @@ class MemoryDisk {
   std::function<void(const core::Song&)> on_stored, on_removed;
   /// The song's row in the catalogue that lies on the same disk; empty: there is no catalogue.
   std::function<std::optional<core::Song>(const core::SongId&)> row_of;
+
+  /// The library folder that it mounts, if any. Set it before a process starts.
+  std::shared_ptr<MemoryFolder> folder;
 
   /// Decides of a commit that the power cut whether it is on the disk; empty: none ever is.
   std::function<bool()> landed;
@@ -69,6 +77,7 @@ class MemoryDisk {
     held_.clear();
     used_ = 0;
     gave_way_.clear();
+    references_.clear();
   }
 
   bool holds(const core::SongId& id) const { return held_.contains(id); }
@@ -80,7 +89,9 @@ class MemoryDisk {
   bool gave_way(const core::SongId& id, const core::Digest& audio) const {
     return gave_way_.contains({id, audio});
   }
-  /// Whether it is held as it was stored.
+  /// Whether its record is here, and its audio only in the folder.
+  bool in_place(const core::SongId& id) const { return holds(id) && held_.at(id).in_place; }
+  /// Whether the disk itself has it as it was stored.
   bool intact(const core::SongId& id) const;
   std::vector<core::SongId> ids() const;
   std::uint64_t used_bytes() const { return used_; }
@@ -95,6 +106,7 @@ class MemoryDisk {
  private:
   friend class MemorySongStore;
   friend class MemoryIncomingSong;
+  friend class MemoryReferences;
 
   struct Held {
     std::uint64_t bytes() const;
@@ -103,6 +115,7 @@ class MemoryDisk {
     std::shared_ptr<const std::vector<std::uint8_t>> audio;
     std::optional<core::Image> cover;
     bool rotten = false;
+    bool in_place = false;  ///< `audio` is what the file had; it takes no space and is not read
   };
 
   void keep(Held held);
@@ -114,7 +127,8 @@ class MemoryDisk {
   std::map<std::uint64_t, std::function<void()>> syncing_;  ///< by ticket: how it lands
   std::uint64_t staged_ = 0;                                ///< set aside for what is being received
   std::map<core::SongId, Held> held_;
-  std::uint64_t used_ = 0;  ///< by what is held
+  std::uint64_t used_ = 0;                                    ///< by what is held
+  std::map<core::Digest, std::set<std::string>> references_;  ///< paths in `folder`
   /// The audio of records that were superseded.
   std::map<std::pair<core::SongId, core::Digest>, std::shared_ptr<const std::vector<std::uint8_t>>> gave_way_;
 };
@@ -137,6 +151,7 @@ class MemorySongStore final : public services::library::SongStore {
                                                          std::size_t limit) override;
   core::Task<core::Result<void>> verify(core::SongId id, std::uint64_t first, std::uint64_t count) override;
   core::Task<core::Result<void>> remove(core::SongId id, core::Digest audio) override;
+  MemoryReferences* references() override { return disk_.folder ? &references_ : nullptr; }
   void watch(Watcher watcher) override { watcher_ = std::move(watcher); }
   std::uint64_t used_bytes() const override { return disk_.used_bytes(); }
   std::uint64_t capacity_bytes() const override { return disk_.capacity; }
@@ -145,7 +160,9 @@ class MemorySongStore final : public services::library::SongStore {
 
  private:
   friend class MemoryIncomingSong;
+  friend class MemoryReferences;
 
+  std::unique_ptr<services::library::IncomingSong> receive_in_place(std::vector<std::uint8_t> audio);
   /// kUnavailable once the process that this store belongs to has crashed.
   core::Result<void> alive() const;
   core::Result<const MemoryDisk::Held*> find(const core::SongId& id) const;
@@ -157,6 +174,7 @@ class MemorySongStore final : public services::library::SongStore {
   const core::Clock& clock_;
   core::Timers& timers_;
   Watcher watcher_;
+  MemoryReferences references_{*this};
 };
 
 }  // namespace kadenza::sim

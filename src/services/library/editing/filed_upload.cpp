@@ -307,6 +307,7 @@ FiledUpload::Outcome FiledUpload::replace(Song existing) {
   song.size = file.size;
   song.stream = file.stream;
   song.properties = file.properties;
+  song.source.reset();
   ++song.generation;
   KADENZA_CO_TRY(auto outcome, co_await store_as(song));
   if (!outcome.same_audio)

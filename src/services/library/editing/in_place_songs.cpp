@@ -301,23 +301,23 @@ class FolderSongs final : public InPlaceSongs {
   Task<Result<void>> count_copies(std::span<const FileSong> songs, const std::vector<NodeInventory>& others,
                                   Backup& backup) {
     std::vector<core::SongId> ids;
+    for (const auto& song : songs) ids.push_back(song.id);
+    KADENZA_CO_TRY(const auto rows, co_await node_->editing().rows.rows(std::move(ids)));
+    std::map<core::SongId, std::size_t> by_id;
     std::vector<core::Digest> files;
-    for (const auto& song : songs) {
-      ids.push_back(song.id);
-      files.push_back(song.audio);
+    for (const auto& row : rows) {
+      by_id.emplace(row.id, files.size());
+      files.push_back(row.audio);
     }
     KADENZA_CO_TRY(const auto stored, co_await references().stored(std::move(files)));
-    KADENZA_CO_TRY(const auto rows, co_await node_->editing().rows.rows(std::move(ids)));
-    std::map<core::SongId, const Song*> by_id;
-    for (const auto& row : rows) by_id.emplace(row.id, &row);
-    for (std::size_t i = 0; i < songs.size(); ++i) {
+    for (const auto& song : songs) {
       auto& state = backup.songs.emplace_back();
-      const auto found = by_id.find(songs[i].id);
-      state.stored_here = stored[i];
-      state.removed = found == by_id.end() || found->second->hidden();
+      const auto found = by_id.find(song.id);
+      state.removed = found == by_id.end() || rows[found->second].hidden();
       if (found == by_id.end()) continue;
-      const auto& row = *found->second;
-      state.exact = row.audio == songs[i].audio;
+      const auto& row = rows[found->second];
+      state.stored_here = stored[found->second];
+      state.exact = row.audio == song.audio;
       state.bytes = row.size;
       const auto fingerprint = copy_fingerprint(row);
       for (const auto& other : others) {

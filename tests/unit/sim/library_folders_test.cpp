@@ -1,0 +1,242 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// The rules by which a file in a library folder counts as a copy, on whole members in virtual time.
+#include "sim/library_folders.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <gtest/gtest.h>
+
+namespace kadenza::sim {
+namespace {
+
+using namespace std::chrono_literals;
+
+class FolderCluster : public ::testing::Test {
+ protected:
+  static constexpr core::Duration kGrace = 5min;
+
+  /// The first `mounts` hosts share one folder.
+  void form(std::uint32_t hosts, std::uint32_t replicas, std::size_t mounts = 1, std::uint32_t laptops = 0) {
+    LibraryOptions options{
+        .hosts = hosts, .laptops = laptops, .retain_surplus = false, .grace = kGrace, .promise = 4min};
+    options.settings.replicas = replicas;
+    options.settings.write_quorum = std::min(replicas, 2U);
+    world_.emplace(1, options);
+    folders_.emplace(*world_);
+    for (std::size_t i = 0; i < mounts; ++i) host(i).disk.folder = folder_;
+    world_->form();
+  }
+  void TearDown() override { EXPECT_EQ(world_->violations(), std::vector<std::string>()); }
+
+  LibraryHost& host(std::size_t index) { return world_->hosts()[index]; }
+  void add_files(std::uint64_t count, std::size_t bytes = 2'000) {
+    for (std::uint64_t i = 0; i < count; ++i) folder_->files[std::to_string(i)] = folders_->file(i, 0, bytes);
+  }
+  bool eventually(core::Duration limit, const std::function<bool()>& condition) {
+    for (const auto end = world_->now() + limit; world_->now() < end && !condition();) world_->run_for(500ms);
+    return condition();
+  }
+  template <class T>
+  T await(core::Task<T> task) {
+    const auto shared = std::make_shared<core::Task<T>>(std::move(task));
+    const auto result = std::make_shared<std::optional<T>>();
+    world_->spawn([shared, result]() -> core::Task<void> { *result = co_await std::move(*shared); });
+    EXPECT_TRUE(eventually(10min, [&] { return result->has_value(); }));
+    return result->value();
+  }
+  void scan(std::size_t index) {
+    const auto scanned = await(folders_->scan(host(index)));
+    EXPECT_TRUE(scanned) << scanned.error().detail;
+  }
+  std::vector<core::Song> songs(std::size_t index = 0) {
+    std::vector<core::Song> rows;
+    for (const auto& [id, row] : host(index).rows.all()) rows.push_back(row);
+    return rows;
+  }
+  void expect_backup() {
+    EXPECT_TRUE(eventually(5min, [this] { return !folders_->what_is_missing(); }))
+        << *folders_->what_is_missing();
+    folders_->check_nothing_lost();
+  }
+  bool plays(std::size_t index, const core::Song& song) {
+    return await(folders_->play(*host(index).running(), song));
+  }
+  std::size_t stored_on(std::size_t index) {
+    return static_cast<std::size_t>(std::ranges::count_if(
+        host(index).disk.ids(), [&](const core::SongId& id) { return host(index).disk.intact(id); }));
+  }
+
+  const std::shared_ptr<MemoryFolder> folder_ = std::make_shared<MemoryFolder>();
+  std::optional<LibraryFolders> folders_;  // outlives the world, whose coroutines refer to it
+  std::optional<LibraryWorld> world_;
+};
+
+TEST_F(FolderCluster, AScanNeedsNoQuorumAndIsBackedUpWithoutACopyAtTheSource) {
+  form(2, 3);
+  world_->crash(host(1));
+  add_files(8);
+  scan(0);
+  ASSERT_EQ(songs().size(), 8U);
+  EXPECT_EQ(songs().front().source, host(0).id);
+  world_->start(host(1));
+  expect_backup();
+  EXPECT_EQ(stored_on(1), 8U);
+  EXPECT_EQ(host(0).disk.used_bytes(), 0U);
+}
+
+TEST_F(FolderCluster, HandoffKeepsTheReferencesOfANodeThatIsNoReplica) {
+  form(5, 2);
+  add_files(12);
+  scan(0);
+  expect_backup();
+  world_->run_for(6min);
+  EXPECT_EQ(host(0).disk.songs(), 12U);
+  EXPECT_EQ(stored_on(0), 0U);
+  EXPECT_EQ(host(0).running()->member().repair_state().surplus, 0U);
+}
+
+TEST_F(FolderCluster, AFolderOnANodeThatStoresNothingPlaysBeforeItsBackup) {
+  form(3, 3, 2, 1);
+  for (const std::size_t replica : {0, 2}) host(replica).disk.capacity = 0;
+  add_files(2);
+  scan(1);
+  ASSERT_TRUE(eventually(5s, [this] { return songs(2).size() == 2; }));
+  EXPECT_TRUE(plays(2, songs(2).front()));
+  for (const std::size_t replica : {0, 2}) host(replica).disk.capacity = UINT64_MAX;
+  EXPECT_TRUE(eventually(5min, [this] { return stored_on(0) == 2 && stored_on(2) == 2; }));
+}
+
+TEST_F(FolderCluster, TwoMountsOfOneFolderAreOneCopy) {
+  form(2, 2, 2);
+  add_files(6);
+  scan(0);
+  scan(1);
+  expect_backup();
+  EXPECT_EQ(stored_on(0) + stored_on(1), 6U);
+  folder_->files.clear();
+  scan(0);
+  scan(1);
+  expect_backup();
+  EXPECT_EQ(stored_on(0) + stored_on(1), 12U);
+}
+
+TEST_F(FolderCluster, WithOneReplicaTheFileDoesNotCountAndAnotherNodeStoresIt) {
+  form(2, 1);
+  add_files(10);
+  scan(0);
+  expect_backup();
+  world_->run_for(6min);
+  EXPECT_EQ(stored_on(1), 10U);
+  EXPECT_EQ(stored_on(0), 0U);
+}
+
+TEST_F(FolderCluster, AnOfflineFolderIsReplacedOnlyAfterTheGracePeriod) {
+  form(2, 2);
+  add_files(3);
+  scan(0);
+  expect_backup();
+  folder_->offline = true;
+  EXPECT_TRUE(plays(0, songs().front()));
+  world_->run_for(kGrace - 1min);
+  EXPECT_EQ(stored_on(0), 0U);
+  ASSERT_TRUE(eventually(5min, [this] { return stored_on(0) == 3; }));
+  EXPECT_FALSE(songs().front().missing);
+
+  std::vector<services::library::FileSong> files;
+  for (const auto& song : songs()) files.push_back({song.id, song.audio});
+  auto& in_place = host(0).running()->in_place();
+  EXPECT_EQ(await(in_place.release_duplicates(files, false))->kept, 3U);
+  folder_->offline = false;
+  EXPECT_EQ(await(in_place.release_duplicates(files, false))->songs, 3U);
+  world_->run_for(3min);
+  EXPECT_EQ(stored_on(0), 0U);
+}
+
+TEST_F(FolderCluster, ARetagReplacesTheBackupAndRetainsNoOldFile) {
+  form(3, 3);
+  add_files(1);
+  scan(0);
+  expect_backup();
+  folder_->files["0"] = folders_->file(0, 1, 2'000);
+  scan(0);
+  expect_backup();
+  ASSERT_EQ(songs().size(), 1U);
+  EXPECT_EQ(songs().front().generation, 1U);
+  EXPECT_EQ(folders_->stored_copies(songs().front()), 2U);
+  EXPECT_EQ(stored_on(0), 0U);
+}
+
+TEST_F(FolderCluster, ARetaggedFileThatIsDeletedBeforeItsBackupLeavesThePreviousOne) {
+  form(3, 3);
+  add_files(1);
+  scan(0);
+  expect_backup();
+  const auto first = songs().front();
+  folder_->files["0"] = folders_->file(0, 1, 2'000);
+  scan(0);
+  folder_->files.clear();
+  scan(0);
+  ASSERT_NE(songs().front().audio, first.audio);
+  expect_backup();
+  const auto now = host(0).rows.row(first.id);
+  EXPECT_EQ(now->audio, first.audio);
+  EXPECT_FALSE(now->missing);
+}
+
+TEST_F(FolderCluster, ASongIsMissingOnlyOnceEveryMemberHasNoCopy) {
+  form(3, 3);
+  world_->crash(host(1));
+  host(2).disk.capacity = 0;
+  add_files(1);
+  scan(0);
+  folder_->files.clear();
+  scan(0);
+  world_->run_for(2min);
+  EXPECT_FALSE(songs().front().missing) << "the member that is off may have it";
+  world_->start(host(1));
+  EXPECT_TRUE(eventually(2min, [this] { return songs(2).front().missing; }));
+  add_files(1);
+  scan(0);
+  EXPECT_TRUE(eventually(1min, [this] { return !songs(2).front().missing; }));
+}
+
+TEST_F(FolderCluster, ADrainWaitsForTheSongsOfAnOfflineFolder) {
+  form(3, 2);
+  add_files(2);
+  scan(0);
+  folder_->offline = true;
+  auto& member = host(0).running()->member();
+  member.leave();
+  world_->run_for(2 * kGrace);
+  EXPECT_FALSE(member.repair_state().departure->done);
+  folder_->offline = false;
+  EXPECT_TRUE(eventually(3min, [&] { return member.repair_state().departure->done; }));
+  EXPECT_EQ(stored_on(1) + stored_on(2), 4U);
+}
+
+TEST_F(FolderCluster, PlaybackKeepsUpWithTheBackupOverASlowUplink) {
+  form(3, 3);
+  world_->network().set_line(host(0).address, {.up = 250'000, .down = 2'500'000});
+  add_files(24, 500'000);
+  scan(0);
+  ASSERT_TRUE(eventually(1min, [this] { return stored_on(1) > 0; }));
+  const auto all = songs();
+  const auto waiting =
+      std::ranges::find_if(all, [this](const auto& song) { return folders_->stored_copies(song) == 0; });
+  ASSERT_NE(waiting, all.end());
+  // 17 reads and a second after each: the reads may take what 500 kbit/s allow.
+  const auto began = world_->now();
+  EXPECT_TRUE(plays(2, *waiting));
+  EXPECT_LT(world_->now() - began, 17s + 8s);
+  expect_backup();
+}
+
+}  // namespace
+}  // namespace kadenza::sim
