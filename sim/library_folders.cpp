@@ -54,7 +54,7 @@ Task<void> LibraryFolders::keep_scanning(LibraryHost& host) {
   while (host.member) {
     co_await world_.timers().sleep_until(world_.now() +
                                          std::chrono::milliseconds(random_.between(1'000, 15'000)));
-    if (host.running()) (void)co_await scan(host);
+    if (host.running() && !host.running()->member().directory().is_leaving()) (void)co_await scan(host);
   }
 }
 

@@ -20,6 +20,7 @@ using core::Result;
 namespace {
 
 constexpr auto kCustodyLook = std::chrono::seconds(1);
+constexpr std::uint64_t kBriefCopyBytes = 32 << 10;
 
 Result<std::vector<core::NodeId>> nodes_from(const v1::KeepRequest& request) {
   if (request.instead_of_size() > static_cast<int>(Custody::kInsteadOfMax)) {
@@ -76,7 +77,9 @@ v1::Keeping Custody::answer(const HeldCopy& song, const core::NodeId& source) {
   if (here && parts_.promises.promise(song.version))
     return kind == Kind::kStored ? v1::PROMISED : v1::PROMISED_IN_PLACE;
   const std::lock_guard lock(mutex_);
-  if (pending_.size() < kPendingMax) pending_.try_emplace(song.version.id, Errand{song, source, false});
+  const bool brief = here || song.bytes <= kBriefCopyBytes;
+  if (pending_.size() < (brief ? 2 : 1) * kPendingMax)
+    pending_.try_emplace(song.version.id, Errand{song, source, false, brief});
   return v1::COMING;
 }
 
@@ -106,10 +109,12 @@ core::Task<void> Custody::run() {
 
 std::optional<Custody::Errand> Custody::next_errand() {
   const std::lock_guard lock(mutex_);
-  // Each replica starts elsewhere, so that they can fetch most songs from each other.
   const auto waits = [](const auto& named) { return !named.second.begun; };
-  auto next = std::find_if(pending_.lower_bound(core::SongId{parts_.directory.self().id.bytes}),
-                           pending_.end(), waits);
+  auto next =
+      std::ranges::find_if(pending_, [&](const auto& named) { return waits(named) && named.second.brief; });
+  // Each replica starts elsewhere, so that they can fetch most songs from each other.
+  const core::SongId start{parts_.directory.self().id.bytes};
+  if (next == pending_.end()) next = std::find_if(pending_.lower_bound(start), pending_.end(), waits);
   if (next == pending_.end()) next = std::ranges::find_if(pending_, waits);
   if (next == pending_.end()) return std::nullopt;
   next->second.begun = true;

@@ -60,6 +60,7 @@ class Custody {
     HeldCopy song;
     core::NodeId source;
     bool begun = false;
+    bool brief = false;  ///< a verification or a small file, which must not wait for days of copying
   };
   core::Task<bool> keeps(placement::Partition partition, const std::vector<core::NodeId>& instead_of,
                          core::Deadline deadline);

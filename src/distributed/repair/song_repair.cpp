@@ -313,7 +313,6 @@ core::Task<bool> SongRepair::hand_over(const Round& round) {
   const auto unconfirmed = co_await take_retained(here_too_many);
   offers.insert(offers.end(), unconfirmed.begin(), unconfirmed.end());
   offers.insert(offers.end(), here_too_many.begin(), here_too_many.end());
-  const bool only_backups = offers.empty();
   offers.insert(offers.end(), backups.begin(), backups.end());
   std::ranges::sort(offers, {}, [](const Offer& offer) { return offer.song.version.id; });
   const bool moves = co_await hand_over_.offer(offers);
@@ -326,7 +325,7 @@ core::Task<bool> SongRepair::hand_over(const Round& round) {
   note_handed_over(here_too_many, surplus_songs - here_too_many.size());
   // A backup may take days. Rounds follow each other quickly only while it advances as quickly.
   const bool confirmed = co_await confirm_backups(backups);
-  co_return only_backups ? confirmed : moves;
+  co_return backups.empty() ? moves : confirmed;
 }
 
 core::Task<Duty> SongRepair::backup_duty(const Offer& offer) {

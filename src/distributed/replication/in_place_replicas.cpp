@@ -28,6 +28,11 @@ constexpr auto kReinstateTimeout = std::chrono::hours(6);
 Task<Result<services::library::HeldSong>> Replicator::store_here(
     std::shared_ptr<services::library::IncomingSong> bytes, services::library::ExaminedSong song,
     core::Deadline deadline) {
+  // A new version is let in, or the drain would wait for a file that has changed.
+  if (parts_.directory.is_leaving() && song.record.song.generation == 0) {
+    co_return core::fail(Errc::kUnavailable,
+                         core::message("node_draining", "this node is draining and accepts no new data"));
+  }
   const Offer offer{std::move(song.record), std::move(song.cover), std::move(bytes)};
   co_return co_await parts_.holder.store(offer, offer.record, deadline);
 }
