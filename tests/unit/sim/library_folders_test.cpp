@@ -181,9 +181,10 @@ TEST_F(FolderCluster, ARetaggedFileThatIsDeletedBeforeItsBackupLeavesThePrevious
   const auto first = songs().front();
   folder_->files["0"] = folders_->file(0, 1, 2'000);
   scan(0);
+  ASSERT_NE(songs().front().audio, first.audio);
+  ASSERT_EQ(folders_->stored_copies(songs().front()), 0U);
   folder_->files.clear();
   scan(0);
-  ASSERT_NE(songs().front().audio, first.audio);
   expect_backup();
   const auto now = host(0).rows.row(first.id);
   EXPECT_EQ(now->audio, first.audio);
