@@ -9,16 +9,6 @@ const kbps: Record<Quality, number | null> = { original: null, high: 192, normal
 const fallbackKbps = 256;
 const losslessFormats = ['flac', 'alac', 'wav', 'aiff', 'wavpack', 'ape', 'dsf', 'oggflac', 'mp4flac'];
 
-/** `mp4` is nearly always AC-3 or E-AC-3. */
-const codecs: Partial<Record<Song['format'], string>> = {
-  alac: 'alac',
-  vorbis: 'vorbis',
-  opus: 'opus',
-  mp4flac: 'flac',
-  mp4opus: 'opus',
-  mp4: 'ec-3',
-};
-
 /** The codec that decides, for formats whose content type names only the container. */
 const codecs: Partial<Record<Song['format'], string>> = {
   alac: 'alac',
