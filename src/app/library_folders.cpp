@@ -253,8 +253,9 @@ LibraryFolders::Answer LibraryFolders::status(boost::json::object params) {
   KADENZA_CO_TRY(const auto selected, service_->select(folder_param(params)));
   boost::json::array all;
   for (const auto& folder : selected) {
+    auto json =
+        folder_json(*folder);  // first, so that "idle" never comes with the counts of an unfinished scan
     const auto coverage = co_await folder->coverage(false);
-    auto json = folder_json(*folder);
     folders::FolderCoverage unknown;
     unknown.backup_possible = true;
     add_coverage(json, coverage.value_or(unknown));

@@ -149,6 +149,9 @@ def test_sidecars_playlists_and_odd_names(new_node, tmp_path):
     paths = write_album(music, "One", 0)
     (music / os.fsdecode(b"caf\xe9.mp3")).write_bytes(mp3.tune(9, title="Latin", artist="Ana"))
     (music / "Mix.m3u").write_text("Ana/One/02.mp3\nAna/One/01.mp3\n")
+    (music / "Export").mkdir()
+    (music / "Export" / "personal-data.json").write_text("{}")
+    (music / "Export" / "Exported.m3u8").write_text("../Ana/One/01.mp3\n")
     (music / "loop").symlink_to(music)
     (node.data / "secret.lrc").write_text("[00:01.00]secret")
     paths[1].with_suffix(".lrc").symlink_to(node.data / "secret.lrc")
@@ -196,6 +199,19 @@ def test_songs_survive_copies_swaps_damage_and_a_prune(new_node, tmp_path):
     assert folder(node, "prune")["songs"][0]["title"] == "One 2"
     third.write_bytes(two)
     assert wait_song(node, "One 2")["id"] == ids["One 2"] and plays("One 2") == two
+
+
+@pytest.mark.full
+def test_another_rip_is_restored_only_on_request(new_node, tmp_path):
+    node, music, target = new_node(), tmp_path / "Music", tmp_path / "out"
+    write_album(music, "One", 0, 1)
+    rip = mp3.tune(1, kbps=128, title="One 1", artist="Ana", album="One", track=1)
+    node.stored(rip)
+    folder(node, "add", music)
+    assert coverage(node) == {"other_rip": 1}
+    assert folder(node, "restore", "--to", target, expect=1)["failed"] == 1 and tree(target) == {}
+    assert folder(node, "restore", "--to", target, "--other-rips")["other_rips"] == 1
+    assert (target / "Ana" / "One" / "01.mp3").read_bytes() == rip
 
 
 @pytest.mark.full

@@ -362,7 +362,11 @@ class Scan : public std::enable_shared_from_this<Scan> {
       if (complete) {
         progress_.results.files.push_back(std::move(file));
       } else {
-        progress_.record(std::move(file), complete.error());
+        auto error = complete.error();
+        // Otherwise every scan would try again all playlists that are over the user's limit.
+        if (error.code == core::Errc::kTooLarge || error.code == core::Errc::kNoSpace)
+          error.code = core::Errc::kInvalidArgument;
+        progress_.record(std::move(file), error);
       }
     }
     co_return Result<void>();
@@ -372,11 +376,14 @@ class Scan : public std::enable_shared_from_this<Scan> {
   Task<Result<bool>> import_playlist(std::string path) {
     core::ingest::PlaylistFile playlist;
     playlist.source = folder_.absolute(path);
-    auto read = [&] {
+    auto read = [&]() -> Result<std::string> {
+      // The playlists of an export are left to `kadenza import`.
+      if (stamp_of(std::string(core::ingest::folder_of(playlist.source)) + "/personal-data.json")) return "";
       return read_whole_file(playlist.source, core::ingest::kPlaylistFileBytesMax,
                              context_.private_directories);
     };
     KADENZA_CO_TRY(const auto bytes, co_await core::run_on(context_.disk, std::move(read)));
+    if (bytes.empty()) co_return true;
     KADENZA_CO_TRY(const auto parsed, core::ingest::parse_m3u(core::ingest::unify_text_file(bytes)));
     playlist.name = display_path(parsed.name);
     const auto root = folder_.absolute("");
@@ -392,7 +399,9 @@ class Scan : public std::enable_shared_from_this<Scan> {
       for (const core::FileIdentity& song : known->songs) playlist.songs.push_back(song.song);
     }
     if (playlist.songs.empty()) co_return complete;
-    KADENZA_CO_TRY_VOID(co_await core::ingest::sync_playlist(context_.listeners, progress_.owner,
+    auto owner = progress_.owner;
+    owner.receipt = core::Receipt(true);  // a node that is cut off imports all the same
+    KADENZA_CO_TRY_VOID(co_await core::ingest::sync_playlist(context_.listeners, std::move(owner),
                                                              std::move(playlist), context_.deadline()));
     co_return complete;
   }
