@@ -1,7 +1,9 @@
 kadenza_test(views_pure_test
-  SOURCES multipart_test.cpp openapi_test.cpp range_test.cpp text_test.cpp
-  LINK kadenza_views
+  SOURCES multipart_test.cpp openapi_test.cpp range_test.cpp subsonic_parser_test.cpp text_test.cpp
+          ../../fuzz/views/views_subsonic_fuzz.cpp
+  LINK kadenza_views kadenza_views_subsonic_requests
   PRECOMPILED_ASIO)
+set_source_files_properties(../../fuzz/views/views_subsonic_fuzz.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 kadenza_test(views_test
   THREADED admission_test.cpp audio_test.cpp network_test.cpp protocol_test.cpp rest_test.cpp site_test.cpp upload_test.cpp visitors_test.cpp
   LINK kadenza_views

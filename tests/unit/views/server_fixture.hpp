@@ -46,6 +46,7 @@ class ServerFixture : public ::testing::Test {
                          web_authority,
                          {},
                          nullptr,
+                         nullptr,
                          users,
                          listeners},
         options);
