@@ -193,6 +193,27 @@ def test_thumbnails_are_upright(node, tmp_path, kind, orientation):
     assert shape(thumbnail) == shape(ImageOps.exif_transpose(Image.open(stored)))
 
 
+def test_the_picture_of_an_artist(node, tmp_path):
+    folder = tmp_path / "Portrayed"
+    track(folder / "Sitting/01.mp3", "Pose", "Portrayed", "Sitting")
+    collection.picture(folder / "Sitting/cover.png", "red")
+    picture = collection.picture(folder / "artist.png", "blue", side=200)
+    node.cli_json("upload", folder)
+    artist = node.search("portrayed")["artists"][0]
+    path = f"/artists/{artist['id']}/picture"
+    answer = node.get(path, params={"v": artist["picture_hash"]})
+    assert answer.content == picture and "immutable" in answer.headers["Cache-Control"]
+    assert node.get(path, headers={"If-None-Match": answer.headers["ETag"]}).status_code == 304
+    assert Image.open(io.BytesIO(node.get(path, params={"size": 96}).content)).width < 200
+    app = new_app(node, "picture-viewer")
+    listed = app.search3(query="portrayed")["searchResult3"]["artist"][0]
+    assert app.raw("getCoverArt", id=listed["coverArt"]).content == picture
+
+    picture = collection.picture(folder / "artist.png", "green")
+    node.cli_json("upload", "--update", folder)
+    assert node.get(path).content == picture
+
+
 def test_albums_by_who_added_them(node, tmp_path):
     user = User.create(node, "collector", "uploader")
     song = user.request("POST", "/songs", data=track(tmp_path / "a.mp3", "T", "Owned", "Mine").read_bytes()).json()
