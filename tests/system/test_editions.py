@@ -67,6 +67,7 @@ def test_editions_stay_apart(empty, tmp_path, kind, together):
     assert upload_as_predicted(empty, tmp_path)["added"] == 0
 
 
+@pytest.mark.full
 def test_folder_names_tell_editions_with_equal_tags(empty, tmp_path):
     for name in ("Tides (Mono) [320]", "Tides/Stereo", "Marea - Tides [2011 Remaster]"):
         release(tmp_path / name, ["Ebb"])
@@ -74,6 +75,7 @@ def test_folder_names_tell_editions_with_equal_tags(empty, tmp_path):
     assert {song["album_version"] for song in empty.json("/songs")["items"]} == {"Mono", "Stereo", "2011 Remaster"}
 
 
+@pytest.mark.full
 def test_a_copy_adds_nothing_but_a_longer_edition_has_all_its_tracks(empty, tmp_path):
     release(tmp_path / "first", date=1990)
     upload_as_predicted(empty, tmp_path / "first")

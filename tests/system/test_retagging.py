@@ -12,7 +12,7 @@ def empty(new_node):
     return new_node()
 
 
-@pytest.fixture(params=[True, False], ids=["remembered", "forgotten"])
+@pytest.fixture(params=[True, pytest.param(False, marks=pytest.mark.full)], ids=["remembered", "forgotten"])
 def update(request, empty):
     """Runs `upload --update`, also as on another machine."""
     def run(folder):
@@ -76,6 +76,7 @@ def test_a_retag_waits_for_update_and_follows_a_move(empty, tmp_path):
     assert (ids(empty), albums(empty)) == (before, [("La Marea", "Mareas", 1991, TIDES)])
 
 
+@pytest.mark.full
 def test_two_copies_with_other_tags_do_not_take_turns(empty, tmp_path):
     release(tmp_path / "a", ["Ebb"])
     empty.cli_json("upload", tmp_path)
@@ -84,6 +85,7 @@ def test_two_copies_with_other_tags_do_not_take_turns(empty, tmp_path):
     assert songs(empty)["Ebb"]["genres"] == ["Folk"]
 
 
+@pytest.mark.full
 def test_a_second_library_gets_the_retag_too(empty, new_node, tmp_path):
     (path,) = release(tmp_path, ["Ebb"], date=1990)
     nodes, state = [empty, new_node()], {"XDG_STATE_HOME": str(empty.home / "state")}
@@ -130,6 +132,7 @@ def test_playlists_of_a_folder_are_imported_by_path_and_once(empty, tmp_path):
     assert entries(empty) == [("Drive", [second])]
 
 
+@pytest.mark.full
 def test_without_its_files_a_playlist_tells_editions_by_length(empty, tmp_path):
     release(tmp_path / "a", TIDES[:2], date=1990)
     release(tmp_path / "b", TIDES[:2], date=2015, seconds=7)
