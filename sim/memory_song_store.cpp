@@ -390,6 +390,17 @@ core::Task<Result<void>> MemorySongStore::remove(core::SongId id, core::Digest a
   co_return Result<void>();
 }
 
+core::Task<bool> MemorySongStore::adopt(core::SongRecord record) {
+  const auto held = find(record.song.id);
+  if (!held || !(*held)->in_place) co_return false;
+  const auto& ours = (*held)->record->song;
+  if (ours.audio != record.song.audio || ours.cover != record.song.cover) co_return false;
+  const auto file = receive_in_place(*(*held)->audio);
+  const auto stored =
+      co_await file->commit(std::move(record), (*held)->cover, OnConflict::kMerge, core::Deadline::max());
+  co_return stored.has_value();
+}
+
 core::Task<Result<std::vector<core::Song>>> MemorySongStore::held(std::optional<core::SongId> after,
                                                                   std::size_t limit) {
   KADENZA_CO_TRY_VOID(alive());

@@ -151,6 +151,8 @@ class MemorySongStore final : public services::library::SongStore {
                                                          std::size_t limit) override;
   core::Task<core::Result<void>> verify(core::SongId id, std::uint64_t first, std::uint64_t count) override;
   core::Task<core::Result<void>> remove(core::SongId id, core::Digest audio) override;
+  /// Only another version of the record of a file in the folder.
+  core::Task<bool> adopt(core::SongRecord record) override;
   MemoryReferences* references() override { return disk_.folder ? &references_ : nullptr; }
   void watch(Watcher watcher) override { watcher_ = std::move(watcher); }
   std::uint64_t used_bytes() const override { return disk_.used_bytes(); }

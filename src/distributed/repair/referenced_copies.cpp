@@ -55,6 +55,16 @@ bool ReferencedCopies::note_removed(const core::Song& song) {
   return true;
 }
 
+std::vector<HeldCopy> ReferencedCopies::uncounted() const {
+  const std::lock_guard lock(mutex_);
+  std::vector<HeldCopy> found;
+  for (const auto& [id, entry] : entries_) {
+    if (entry.kind == Kind::kUncounted && !entry.unavailable_since)
+      found.push_back(held_song({.id = id, .size = entry.bytes, .audio = entry.audio}));
+  }
+  return found;
+}
+
 ReferencedCopies::Kind ReferencedCopies::kind(const core::SongId& id) const {
   const std::lock_guard lock(mutex_);
   const auto found = entries_.find(id);

@@ -54,6 +54,8 @@ class ReferencedCopies {
   /// Brings the held copies up to date. True if a copy that others may rely on has failed or gone.
   core::Task<bool> refresh();
 
+  /// The readable references that do not count. Each may be the song's last copy all the same.
+  std::vector<HeldCopy> uncounted() const;
   Kind kind(const core::SongId& id) const;
   /// Whether this node has nothing but a reference, or may have.
   bool is_in_place(const core::SongId& id) const { return kind(id) != Kind::kStored; }

@@ -330,9 +330,13 @@ core::Task<bool> SongRepair::hand_over(const Round& round) {
 
 core::Task<Duty> SongRepair::backup_duty(const Offer& offer) {
   const auto partition = placement::partition_of(offer.song.version.id, parts_.settings.partition_bits);
-  if (!offer.no_room_here) co_return duties_.current()->at(partition.key);
+  const auto duties = duties_.current();
+  if (const auto known = duties->find(partition.key); known != duties->end() && !offer.no_room_here)
+    co_return known->second;
   const auto order = co_await parts_.directory.order(partition, parts_.clock.now() + kOrderTime);
-  co_return duty_of(order, parts_.settings, {parts_.directory.self().id});
+  std::vector<core::NodeId> without;
+  if (offer.no_room_here) without.push_back(parts_.directory.self().id);
+  co_return duty_of(order, parts_.settings, without);
 }
 
 core::Task<std::vector<Offer>> SongRepair::take_in_place(std::vector<Offer>& surplus,
@@ -349,6 +353,12 @@ core::Task<std::vector<Offer>> SongRepair::take_in_place(std::vector<Offer>& sur
       if (!confirmed && !duty.keepers.empty()) due.push_back(std::move(offer));
     }
     offers->erase(in_place.begin(), in_place.end());
+  }
+  for (const auto& song : referenced_.uncounted()) {
+    Offer offer{song, {}, parts_.settings.replicas() == 1};
+    const auto duty = co_await backup_duty(offer);
+    if (!duty.keepers.empty() && !retention_.is_confirmed(song.version, duty))
+      due.push_back(std::move(offer));
   }
   if (due.size() <= kBackupWindow) co_return due;
   std::ranges::sort(due, {}, id_of);

@@ -133,6 +133,13 @@ Task<void> Replicator::take_from_folder(core::Song winner) {
     }
     if (!taken && (ours.audio == winner.audio || std::ranges::none_of(order, &placement::Candidate::self)))
       taken = co_await try_to_take(winner);
+    if (!taken && ours.audio == winner.audio && row && row->source == self()) {
+      // The winner's cover went with this node's data folder, and the file has been scanned again.
+      core::SongRecord record{winner, (*held)->chunks, {}};
+      record.song.cover = ours.cover;
+      record.song.stamp = services::library::next_record_stamp(editing_, winner.stamp);
+      taken = co_await parts_.songs.adopt(std::move(record));
+    }
     if (taken) co_return;
 
     const bool orphaned = row && (!row->source || (parts_.is_removed && parts_.is_removed(*row->source)));

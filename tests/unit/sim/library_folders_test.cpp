@@ -127,6 +127,18 @@ TEST_F(FolderCluster, TwoMountsOfOneFolderAreOneCopy) {
   EXPECT_EQ(stored_on(0) + stored_on(1), 12U);
 }
 
+TEST_F(FolderCluster, AnotherNodesFileIsBackedUpWhenTheSourcesCannotBeRead) {
+  form(3, 2, 2);
+  add_files(4);
+  host(1).disk.folder = std::make_shared<MemoryFolder>(*folder_);
+  scan(0);
+  folder_->offline = true;
+  ASSERT_TRUE(eventually(5s, [this] { return songs(1).size() == 4; }));
+  scan(1);
+  const auto is_stored = [this](const core::Song& song) { return folders_->stored_copies(song) > 0; };
+  EXPECT_TRUE(eventually(2 * kGrace, [&] { return std::ranges::all_of(songs(), is_stored); }));
+}
+
 TEST_F(FolderCluster, WithOneReplicaTheFileDoesNotCountAndAnotherNodeStoresIt) {
   form(2, 1);
   add_files(10);
