@@ -112,6 +112,7 @@ core::Task<bool> Analyser::State::analyse(core::SongId id) {
       return parts.records.put_facts(transaction, id, *facts);
     });
   });
+  if (!stored && stored.error().code == Errc::kNotFound) co_return true;  // its file was deleted meanwhile
   if (!stored) core::log::warn("cannot store the analysis of song {}: {}", name, stored.error().detail);
   if (facts->damaged) core::log::warn("song {} is damaged: {}", name, *facts->damaged);
   co_return stored.has_value();
