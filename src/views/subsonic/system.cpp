@@ -76,9 +76,9 @@ Outcome get_scan_status(Call& call) {
   co_return core::Result<void>();
 }
 
-/// Apps call it on every refresh, so other users get the status and no error.
+/// An app password has at most the uploader's role. Apps call this on refresh, so listeners get no error.
 Outcome start_scan(Call& call) {
-  if (call.environment.folders != nullptr && call.who().role == core::Role::kAdmin)
+  if (call.environment.folders != nullptr && call.who().role >= core::Role::kUploader)
     co_await call.environment.folders->start_scan();
   co_return co_await get_scan_status(call);
 }
