@@ -2,7 +2,9 @@
 #include "services/library/editing/in_place_songs.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
@@ -12,6 +14,7 @@
 #include <vector>
 
 #include "core/log.hpp"
+#include "core/semaphore.hpp"
 #include "services/library/editing/filed_upload.hpp"
 #include "services/library/file_references.hpp"
 
@@ -26,16 +29,24 @@ using core::Task;
 using core::UploadOutcome;
 
 constexpr std::size_t kBackupRowsAtOnce = 500;
+constexpr std::size_t kAudioLocks = 256;
+constexpr auto kAudioLockTimeout = std::chrono::minutes(10);
 constexpr std::uint32_t kSongsOfOneFileMax = 1000;
 
 /// Lets an upload's logic run without other nodes: it stores here alone, and waits for no quorum.
 class WithoutQuorum final : public Replication {
  public:
   WithoutQuorum(std::shared_ptr<const Editing> base, std::shared_ptr<InPlaceCluster> cluster)
-      : base_(std::move(base)), cluster_(std::move(cluster)) {}
+      : base_(std::move(base)), cluster_(std::move(cluster)) {
+    while (locks_.size() < kAudioLocks) locks_.emplace_back(1);
+  }
 
   const Editing& editing() const { return editing_; }
   InPlaceCluster* cluster() const { return cluster_.get(); }
+  /// Keeps a file that goes from taking the record along while another file with its bytes arrives.
+  Task<Result<core::Semaphore::Permit>> lock(const core::Digest& audio) const {
+    return locks_[audio.bytes[0] % kAudioLocks].acquire(kAudioLockTimeout);
+  }
 
   Task<Result<UploadOutcome>> store(std::shared_ptr<IncomingSong> bytes, ExaminedSong examined,
                                     core::Deadline deadline) override {
@@ -102,6 +113,7 @@ class WithoutQuorum final : public Replication {
  private:
   const std::shared_ptr<const Editing> base_;
   const std::shared_ptr<InPlaceCluster> cluster_;
+  mutable std::deque<core::Semaphore> locks_;
   const Editing editing_{base_->songs, base_->rows, *this, base_->clock};
 };
 
@@ -126,13 +138,12 @@ Task<Result<void>> forget_file(const WithoutQuorum& node, FolderFile file, core:
                                core::Deadline deadline) {
   const auto& editing = node.editing();
   auto& references = *editing.songs.references();
+  KADENZA_CO_TRY(const auto locked, co_await node.lock(audio));
   KADENZA_CO_TRY_VOID(co_await references.forget(std::move(file), audio));
   if (references.state(audio) != ReferenceState::kNone) co_return Result<void>();
   KADENZA_CO_TRY(const bool stored, co_await is_stored_here(editing, audio));
   KADENZA_CO_TRY(auto rows, co_await rows_with_audio(editing, audio));
   for (auto& row : rows) {
-    // A concurrent call may have added another path.
-    if (references.state(audio) != ReferenceState::kNone) break;
     // Another node that refers to the same bytes takes over.
     if (node.cluster() != nullptr && row.source == node.cluster()->self()) {
       row = core::with_source(row, std::nullopt);
@@ -201,6 +212,7 @@ class OpenedFile final : public InPlaceFile {
   /// Makes the file this node's copy of a song that has its bytes, where the upload's logic has not.
   Task<Result<Song>> hold(Song row, core::TagOverrides overrides, core::Deadline deadline) {
     const auto& editing = node_->editing();
+    KADENZA_CO_TRY(const auto locked, co_await node_->lock(row.audio));
     KADENZA_CO_TRY_VOID(co_await file_->refer());
     const auto held = co_await editing.songs.record(row.id);
     if (core::is_expired(row) || (held && (*held)->song.audio == row.audio)) co_return row;
