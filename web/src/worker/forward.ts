@@ -6,6 +6,8 @@ export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 /** How long a node may take to begin its answer while others could be asked instead; the last one gets more. */
 export const firstAnswerMs = 4_000;
 export const lastAnswerMs = 35_000;
+/** How long a node may be silent before the untried addresses are probed. */
+const scoutAfterMs = 2_000;
 
 export interface Ask {
   /** Path and query, the same on every node. */
@@ -64,6 +66,16 @@ const isReachable = (fetcher: Fetch, node: string, { headers, signal }: Ask) =>
     () => false,
   );
 
+/** Most addresses are in other people's homes and never answer, so trying them in turn would take too long. */
+function scout(book: NodeBook, fetcher: Fetch, ask: Ask, asked: ReadonlySet<string>): void {
+  const began = performance.now();
+  const { Authorization: login } = ask.headers;
+  const probe: Ask = { ...ask, headers: login ? { Authorization: login } : {} };
+  for (const node of book.takeUntried().filter((url) => !asked.has(url))) {
+    void isReachable(fetcher, node, probe).then((works) => works && book.succeeded(node, performance.now() - began));
+  }
+}
+
 /**
  * Asks one node after the other until one answers well. When none does, the answer of the last that said anything;
  * undefined when none said anything.
@@ -74,11 +86,28 @@ export async function askNodes(
   ask: Ask,
   good: (response: Response) => boolean = () => true,
 ): Promise<Answered | undefined> {
-  const nodes = book.order();
+  const tried = new Set<string>();
+  const timer = setTimeout(() => scout(book, fetcher, ask, tried), scoutAfterMs);
+  try {
+    return await askInTurn(book, fetcher, ask, good, tried);
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+async function askInTurn(
+  book: NodeBook,
+  fetcher: Fetch,
+  ask: Ask,
+  good: (response: Response) => boolean,
+  tried: Set<string>,
+): Promise<Answered | undefined> {
   let second: Answered | undefined;
-  for (const [index, node] of nodes.entries()) {
-    if (ask.signal?.aborted) break;
-    const hasNext = index < nodes.length - 1;
+  while (!ask.signal?.aborted) {
+    const [node, ...rest] = book.order().filter((url) => !tried.has(url));
+    if (!node) break;
+    tried.add(node);
+    const hasNext = rest.length > 0;
     // fetch() does not tell a refused connection from one that broke after the request, so the node is probed first.
     if (ask.once && hasNext && !(await isReachable(fetcher, node, ask))) {
       if (!ask.signal?.aborted) book.failed(node);

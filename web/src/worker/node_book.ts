@@ -44,6 +44,17 @@ export class NodeBook {
     }
   }
 
+  /** Learns a node's current list, and drops the addresses that its members no longer have. */
+  update(nodes: RememberedNode[]): void {
+    const current = new NodeBook(this.own);
+    current.learn(nodes);
+    const names = new Set(nodes.map(({ name }) => name));
+    for (const { url, name } of this.#entries.values()) {
+      if (name && names.has(name) && !current.#entries.has(url)) this.#entries.delete(url);
+    }
+    this.learn(nodes);
+  }
+
   /** Whom to ask, first to last. */
   order(): string[] {
     const rank = (entry: Entry) =>
@@ -56,6 +67,15 @@ export class NodeBook {
     const due = [...this.#entries.values()].filter((entry) => entry.failures > 0 && entry.retryAt <= this.now());
     for (const entry of due) entry.retryAt = this.now() + backOffMs;
     return due.map((entry) => entry.url);
+  }
+
+  /** Those that were never asked. Each is returned at most twice a minute. */
+  takeUntried(): string[] {
+    const untried = [...this.#entries.values()].filter(
+      (entry) => entry.latencyMs === null && entry.failures === 0 && entry.retryAt <= this.now(),
+    );
+    for (const entry of untried) entry.retryAt = this.now() + backOffMaxMs;
+    return untried.map((entry) => entry.url);
   }
 
   succeeded(url: string, tookMs: number): void {

@@ -74,7 +74,7 @@ async function learn(): Promise<void> {
 }
 
 async function take(network: Network): Promise<void> {
-  book.learn(addressesIn(network));
+  book.update(addressesIn(network));
   await setSetting('nodes', book.remembered());
 }
 

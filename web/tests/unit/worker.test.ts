@@ -134,6 +134,13 @@ describe('the book of nodes', () => {
     expect(book.order()).toEqual([own, second, third]);
     expect(book.remembered()[1]).toEqual({ url: second, name: 'attic' });
   });
+  it('drops the addresses that a member no longer has', () => {
+    const book = bookOf();
+    const moved = 'https://moved.example';
+    book.update([{ url: own, name: 'attic' }, { url: second, name: 'attic' }, { url: third, name: 'cellar' }]);
+    book.update([{ url: `${moved}/`, name: 'attic' }]);
+    expect(book.order()).toEqual([own, third, moved]);
+  });
   it('learns only addresses that a page of HTTPS may ask', () => {
     expect(bookOf('http://plain.example', 'ftp://x', 'nonsense', `${second}/`).order()).toEqual([own, second]);
   });
@@ -166,6 +173,21 @@ describe('small answers', () => {
     const answered = askNodes(bookOf(second), fetcher, ask);
     await vi.advanceTimersByTimeAsync(4_000);
     expect((await answered)?.node).toBe(second);
+  });
+  it('are not awaited from each address in another home', async () => {
+    vi.useFakeTimers();
+    const homes = [1, 2, 3, 4, 5].map((host) => `https://192.168.1.${host}`);
+    const waitedFor: string[] = [];
+    const fetcher: Fetch = (url, init) => {
+      if (url.endsWith(ask.path)) waitedFor.push(new URL(url).origin);
+      return url.startsWith(second)
+        ? Promise.resolve(node()(init))
+        : new Promise((_, reject) => init.signal!.addEventListener('abort', () => reject(new Error('aborted'))));
+    };
+    const answered = askNodes(bookOf(...homes, second), fetcher, ask);
+    await vi.runAllTimersAsync();
+    expect((await answered)?.node).toBe(second);
+    expect(waitedFor).toEqual([own, second]);
   });
 });
 
