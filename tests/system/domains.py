@@ -31,7 +31,7 @@ def dns_reply(services, query):
         at += 1 + query[at]
     name, kind = ".".join(labels), struct.unpack_from("!H", query, at + 1)[0]
     answers = []
-    if kind == A:
+    if kind == A and name not in services.unresolved:
         answers = [socket.inet_aton(one) for one in services.records.get((name, "A"), [])]
     elif kind == TXT:
         answers = [bytes([len(one)]) + one.encode() for one in services.records.get((name, "TXT"), [])]
@@ -70,7 +70,8 @@ class Providers(BaseHTTPRequestHandler):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         with services.lock:
             services.requests += 1
-            if services.retry_after:
+            pause = services.retry_after or (b"_acme-challenge" in body and services.pauses and services.pauses.pop())
+            if pause:
                 status, text = 429, ""
             elif url.path == "/update":
                 status, text = 200, self.duckdns(services, query)
@@ -78,7 +79,7 @@ class Providers(BaseHTTPRequestHandler):
                 status, text = self.desec(services, url.path, query, body)
         self.send_response(status)
         if status == 429:
-            self.send_header("Retry-After", services.retry_after)
+            self.send_header("Retry-After", pause)
         self.send_header("Content-Length", len(text))
         self.end_headers()
         self.wfile.write(text.encode())
@@ -117,6 +118,8 @@ class Services:
         self.address, home = self.host.addresses[0], self.host.home
         self.token, self.lock = TOKEN, threading.Lock()
         self.requests, self.retry_after = 0, None
+        self.pauses = []  # each is the Retry-After for one change of a challenge at deSEC
+        self.unresolved = set()  # names whose addresses DNS does not show
         self.records = {("ns.example", "A"): [self.address]}
         self.own_root, self.issuing_root, key = home / "services.pem", home / "issuing.pem", home / "services.key"
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",

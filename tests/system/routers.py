@@ -83,10 +83,10 @@ class Router:
         host.run(f"ip route add default via {self.box.addresses[1]}")
         return host
 
-    def forward(self, host):
+    def forward(self, host, port=RPC_PORT):
         """What an owner sets up by hand."""
         for protocol in ("tcp", "udp"):
-            self.box.run(f"nft add rule inet filter prerouting iifname eth0 {protocol} dport {RPC_PORT} "
+            self.box.run(f"nft add rule inet filter prerouting iifname eth0 {protocol} dport {port} "
                          f"dnat ip to {host.addresses[0]}")
 
     def forget_connections(self):

@@ -88,6 +88,30 @@ def test_the_providers_retry_after_outlasts_a_restart(internet, new_services):
 
 
 @pytest.mark.full
+def test_a_pause_of_the_provider_and_a_resolver_that_lacks_the_new_name(internet, new_services):
+    services = new_services()
+    services.pauses.append(12)
+    services.unresolved.add(DESEC_NAME)
+    first = found(services.client(internet.host()), *SERVE)
+    [second] = join(first, services.client(home(internet, mapping=False).host()))
+    wait_connected([first, second])
+    succeeded(set_domain(first, services, DESEC_NAME))
+    assert not services.pauses and services.issued() == 1
+    wait_until(lambda: operate(second, "account", "invite").stdout.startswith(f"https://{DESEC_NAME}"),
+               "links use the name", 120)
+
+
+@pytest.mark.full
+def test_a_forwarded_port_that_nobody_can_test_is_not_called_closed(internet, new_services):
+    services, router = new_services(), home(internet, mapping=False)
+    node = found(services.client(router.host()), "--http", f"0.0.0.0:{HTTP_PORT}", "--https")
+    router.forward(node.host, HTTP_PORT)
+    succeeded(set_domain(node, services, DUCKDNS_NAME))
+    wait_problem(node, "domain_untested")
+    assert Phone(internet, services).curl(f"https://{DUCKDNS_NAME}:{HTTP_PORT}/healthz") == b"ok\n"
+
+
+@pytest.mark.full
 @pytest.mark.timeout(900)
 def test_three_homes_have_one_address_that_outlives_a_node(internet, new_services):
     services = new_services()

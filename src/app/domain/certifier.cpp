@@ -13,6 +13,8 @@ namespace kadenza::app {
 namespace {
 
 constexpr std::chrono::hours kRevocationRetry{1};
+/// deSEC pauses for up to two minutes after address updates. lego waits five for a challenge.
+constexpr std::chrono::seconds kChallengeDelayMax{150};
 
 core::Message hold_message(const domain::Hold& hold) {
   if (hold.reason == domain::Hold::Reason::kOtherNode) {
@@ -53,7 +55,13 @@ core::Task<domain::Outcome<domain::Certificate>> Certifier::validate(domain::Con
   int challenges = 0;
   const Lego::OnChallenge publish = [&](std::string value) -> core::Task<domain::Outcome<>> {
     const auto call = domain::challenge_call(config, value);
-    KADENZA_CO_TRY_VOID(co_await web_.call_provider(config, call));
+    auto sent = co_await web_.call_provider(config, call);
+    const core::WallTime now = store_.clock.wall_now();
+    if (!sent && sent.error().retry_at > now && sent.error().retry_at <= now + kChallengeDelayMax) {
+      co_await store_.sleep_for(sent.error().retry_at - now + std::chrono::seconds(1));
+      sent = co_await web_.call_provider(config, call);
+    }
+    KADENZA_CO_TRY_VOID(std::move(sent));
     progress(core::message("domain_step_challenge", "Waiting {} s for DNS challenge {} to propagate.",
                            config.propagation_seconds(), ++challenges));
     co_return domain::Outcome<>();

@@ -54,6 +54,13 @@ void check_domain_access(const DomainFacts& facts, std::vector<Finding>& all) {
   if (facts.dns.outside) {
     all.push_back(domain_finding(Finding::Severity::kOk,
                                  core::message("domain_reachable", "{} works from outside.", url)));
+  } else if (facts.dns.untested) {
+    all.push_back(domain_warning(
+        core::message("domain_untested",
+                      "No member in another network can test {}, so links made at home use a local address. "
+                      "Enable UPnP or NAT-PMP on the router (with --port-mapping). Or forward TCP port {}, "
+                      "open that address on a phone with mobile data, and make links there.",
+                      url, config.port())));
   } else if (facts.dns.complete) {
     all.push_back(domain_warning(core::message(
         "domain_unreachable",

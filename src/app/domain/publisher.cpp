@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
+#include <set>
 #include <utility>
 
 #include <fmt/format.h>
@@ -31,6 +32,31 @@ bool lists(const std::vector<std::string>& addresses, const std::string& address
 
 bool serves_name(const v1::DomainNode& node, const domain::Config& config) {
   return node.reachable() && node.port() == config.port();
+}
+
+std::set<std::string> claimed_addresses(const domain::State& state, const core::NodeId& self) {
+  std::set<std::string> claimed;
+  for (const auto& [id, node] : state.nodes) {
+    if (id != self && !node.published().empty() && serves_name(node, *state.config))
+      claimed.insert(node.published());
+  }
+  return claimed;
+}
+
+/// Stands in for an empty answer of the resolver, which may be broken or remember that a new name had no
+/// address. deSEC is asked before any change. DuckDNS cannot be, so of the nodes that could serve, the first
+/// is taken to have the name.
+std::vector<std::string> assumed_addresses(const domain::State& state, const core::NodeId& self) {
+  if (domain::has_record_sets(*state.config)) {
+    const auto claimed = claimed_addresses(state, self);
+    return {claimed.begin(), claimed.end()};
+  }
+  for (const auto& [id, node] : state.nodes) {
+    if (!serves_name(node, *state.config)) continue;
+    if (id == self) break;
+    if (!node.published().empty()) return {node.published()};
+  }
+  return {};
 }
 
 }  // namespace
@@ -62,7 +88,10 @@ core::Task<void> Publisher::round(domain::Config config) {
   v1::DomainNode node =
       state->nodes.contains(store_.self()) ? state->nodes.at(store_.self()) : v1::DomainNode();
   domain::AddressFacts facts{.single = !domain::has_record_sets(config)};
+  facts.claimed = claimed_addresses(*state, store_.self());
   facts.published = co_await resolve(config);
+  const bool resolved = !facts.published.empty();
+  if (!resolved) facts.published = assumed_addresses(*state, store_.self());
   store_.cluster.connectivity().set_domain_addresses(facts.published);
 
   const Exposure exposure = co_await exposer_.test();
@@ -72,13 +101,24 @@ core::Task<void> Publisher::round(domain::Config config) {
   node.set_reachable(exposure.reachable.value_or(node.reachable()));
   if (exposure.reachable == true && exposure.port == config.port()) facts.own = exposure.address;
   if (exposure.reachable && node.published() != exposure.address) facts.former = node.published();
-  facts.may_detect = !exposure.reachable && exposure.port == config.port() &&
-                     (node.reachable() || config.set_by() == store_.self().text());
+  facts.may_detect = !exposure.reachable && exposure.port == config.port();
+  if (exposure.reachable) memory_.displaced = false;
+  facts.was_reachable = node.reachable() && !memory_.displaced;
+  facts.set_here = config.set_by() == store_.self().text();
   // Many routers do not forward connections from their own network, so a probe of this home proves nothing.
   const std::string skipped = facts.may_detect ? "" : exposure.address;
   co_await probe(facts, skipped, config.port());
-  co_await update_addresses(config, facts);
-  if (lists(facts.published, facts.own)) node.set_published(facts.own);
+  const auto done = co_await update_addresses(config, facts);
+  // One guess only: if the others were alive after all, they take the name back for good.
+  if (done && done->addresses.empty() && done->evicts) memory_.displaced = true;
+  if (lists(facts.published, facts.own)) {
+    node.set_published(facts.own);
+  } else if (!facts.former.empty() && resolved && !lists(facts.published, facts.former)) {
+    node.clear_published();  // the address may be another member's next
+  } else if (!resolved && !facts.own.empty() && node.published() == facts.own &&
+             (!facts.single || facts.published.empty())) {
+    facts.published.push_back(facts.own);
+  }
 
   std::vector<std::string> addresses;
   if (node.reachable() && !node.address().empty()) addresses.push_back(node.address());
@@ -97,6 +137,7 @@ core::Task<void> Publisher::round(domain::Config config) {
     if (address == node.address() && home_serves) return true;
     return memory_.failures.contains(address) && memory_.failures.at(address) == 0;
   });
+  status.untested = facts.may_detect && facts.claimed.empty();
   status.complete = true;
   node.mutable_urls()->Assign(status.urls.begin(), status.urls.end());
   const auto put = domain::put_node(store_.self(), node);
@@ -112,15 +153,6 @@ core::Task<std::vector<std::string>> Publisher::resolve(domain::Config config) {
   for (const auto& endpoint : endpoints) {
     std::string address = distributed::rpc::to_asio(endpoint).address().to_string();
     if (endpoint.is_v4() && !lists(addresses, address)) addresses.push_back(std::move(address));
-  }
-  // DuckDNS cannot be asked, and this node's resolver may be broken: assume that a member before it has the
-  // name.
-  if (addresses.empty() && !domain::has_record_sets(config)) {
-    const auto state = store_.state();
-    for (const auto& [id, node] : state->nodes) {
-      if (id < store_.self() && !node.published().empty() && serves_name(node, config))
-        addresses = {node.published()};
-    }
   }
   std::ranges::sort(addresses);
   addresses.resize(std::min(addresses.size(), 2 * domain::kPublishedMax));
@@ -142,7 +174,8 @@ core::Task<void> Publisher::probe(domain::AddressFacts& facts, std::string skipp
   memory_.failures = std::move(failures);
 }
 
-core::Task<void> Publisher::update_addresses(domain::Config config, domain::AddressFacts& facts) {
+core::Task<std::optional<domain::AddressPlan>> Publisher::update_addresses(domain::Config config,
+                                                                           domain::AddressFacts& facts) {
   const auto state = store_.state();
   const core::WallTime now = store_.clock.wall_now();
   facts.may_evict = domain::may_evict(*state, store_.self(), now);
@@ -150,28 +183,33 @@ core::Task<void> Publisher::update_addresses(domain::Config config, domain::Addr
   if (!plan) {
     if (memory_.named || facts.single) memory_.status.error.reset();
     memory_.addresses = Retry();
-    co_return;
+    co_return std::nullopt;
   }
   if (domain::provider_hold(*state, now) ||
       (!plan->evicts && !domain::may_update(*state, store_.self(), now)))
-    co_return;
+    co_return std::nullopt;
   const auto request = fmt::format("{} {}", fmt::join(facts.published, ","), fmt::join(plan->addresses, ","));
-  if (!memory_.addresses.allows(request, store_.clock.now())) co_return;
+  if (!memory_.addresses.allows(request, store_.clock.now())) co_return std::nullopt;
   if (!facts.single) {
     // The update replaces the whole set, and a cached answer may lack an address that another node just
     // added.
     auto records = co_await web_.list_records(config);
-    if (!records) co_return report(records.error());
+    if (!records) {
+      report(records.error());
+      co_return std::nullopt;
+    }
     facts.published = (*records)[""];
     plan = domain::plan_addresses(facts);
-    if (!plan) co_return;
+    if (!plan) co_return std::nullopt;
   }
   const auto call = domain::addresses_call(config, plan->addresses);
   const bool changed = co_await change(config, call, plan->evicts);
-  if (!changed || plan->addresses.empty()) co_return;
+  if (!changed) co_return std::nullopt;
+  if (plan->addresses.empty()) co_return plan;
   core::log::info("{} now points to {}", config.name(), fmt::join(plan->addresses, ", "));
   facts.published = memory_.written = plan->addresses;
   memory_.written_until = store_.clock.now() + kDnsCacheTime;
+  co_return plan;
 }
 
 core::Task<void> Publisher::update_names(domain::Config config, std::vector<std::string> addresses) {

@@ -25,6 +25,7 @@ class Publisher {
     bool outside = false;                     ///< the name leads to a node that answers
     std::vector<std::string> urls = {};       ///< of this node, the public one first
     std::optional<core::Message> error = {};  ///< of the last request to the provider
+    bool untested = false;                    ///< the name may lead to this node, but nobody can tell
     bool complete = false;                    ///< a round has ended
   };
 
@@ -57,13 +58,16 @@ class Publisher {
     core::Instant written_until{};
     std::optional<std::vector<std::string>> named;  ///< the addresses for which this node has names
     std::uint64_t named_removals = 0;
+    bool displaced = false;  ///< since its last test, this node has put a detected address in place of others
     Retry addresses, names;
   };
 
   core::Task<void> round(domain::Config config);
   core::Task<std::vector<std::string>> resolve(domain::Config config);
   core::Task<void> probe(domain::AddressFacts& facts, std::string skipped, std::uint32_t port);
-  core::Task<void> update_addresses(domain::Config config, domain::AddressFacts& facts);
+  /// The plan that the provider has carried out, if any.
+  core::Task<std::optional<domain::AddressPlan>> update_addresses(domain::Config config,
+                                                                  domain::AddressFacts& facts);
   core::Task<void> update_names(domain::Config config, std::vector<std::string> addresses);
   core::Task<bool> change(domain::Config config, domain::HttpCall call, bool eviction);
   std::vector<std::string> urls_of(const domain::Config& config, const v1::DomainNode& node) const;

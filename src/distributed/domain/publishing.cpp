@@ -27,6 +27,16 @@ std::size_t share_of(std::size_t budget, const State& state) {
   return std::max<std::size_t>(budget / std::max<std::size_t>(state.members, 1), 1);
 }
 
+std::optional<AddressPlan> plan_detection(const AddressFacts& facts) {
+  if (!facts.may_detect) return std::nullopt;
+  // On a new name, the others are about to be tested.
+  if (facts.published.empty() && !facts.was_reachable && !facts.set_here) return std::nullopt;
+  const bool evicts = std::ranges::any_of(
+      facts.published, [&facts](const std::string& address) { return facts.claimed.contains(address); });
+  if (evicts && !(facts.was_reachable && facts.may_evict)) return std::nullopt;
+  return AddressPlan{.evicts = evicts};
+}
+
 }  // namespace
 
 std::optional<AddressPlan> plan_addresses(const AddressFacts& facts) {
@@ -34,16 +44,16 @@ std::optional<AddressPlan> plan_addresses(const AddressFacts& facts) {
   bool any_alive = false;
   for (const std::string& address : facts.published) {
     const bool foreign = address != facts.own;
-    if (foreign && address == facts.former) continue;
+    if (foreign && address == facts.former && !facts.claimed.contains(address)) continue;
     const bool dead = foreign && facts.dead.contains(address);
     any_alive |= !dead;
-    if (dead && facts.may_evict) {
+    if (dead && facts.may_evict && (!facts.may_detect || facts.claimed.contains(address))) {
       plan.evicts = true;
     } else {
       plan.addresses.push_back(address);
     }
   }
-  if (facts.own.empty() && !any_alive) return facts.may_detect ? std::optional(AddressPlan()) : std::nullopt;
+  if (facts.own.empty() && !any_alive) return plan_detection(facts);
   const bool listed = std::ranges::find(plan.addresses, facts.own) != plan.addresses.end();
   if (!facts.own.empty() && !listed && plan.addresses.size() < (facts.single ? 1 : kPublishedMax))
     plan.addresses.push_back(facts.own);

@@ -20,12 +20,15 @@ inline constexpr std::size_t kPublishedMax = 8;
 
 struct AddressFacts {
   std::vector<std::string> published = {};
-  std::set<std::string> dead = {};  ///< those that failed their HTTPS probes
-  std::string own = {};             ///< this node's address, if it is reachable at the domain's port
-  std::string former = {};          ///< the address that this node published before its address changed
-  bool single = false;              ///< the provider has one address for a name
+  std::set<std::string> dead = {};     ///< those that failed their HTTPS probes
+  std::set<std::string> claimed = {};  ///< addresses that other members have published as theirs
+  std::string own = {};                ///< this node's address, if it is reachable at the domain's port
+  std::string former = {};             ///< the address that this node published before its address changed
+  bool single = false;                 ///< the provider has one address for a name
   bool may_evict = false;
-  bool may_detect = false;  ///< this node may be reachable, but nobody can tell it its address
+  bool may_detect = false;     ///< this node may be reachable, but nobody can tell it its address
+  bool was_reachable = false;  ///< at its last test
+  bool set_here = false;       ///< the domain was set on this node
 };
 
 struct AddressPlan {
@@ -36,6 +39,10 @@ struct AddressPlan {
 };
 
 /// None: leave the name as it is. The last address is only ever replaced, never removed.
+///
+/// A node that nobody could test may be behind a firewall, or be probing its own router. So it removes only
+/// addresses that other members claim. If all seem dead it has the provider detect its own, but in place of
+/// another member's only if it was reachable before, and as an eviction.
 std::optional<AddressPlan> plan_addresses(const AddressFacts& facts);
 
 /// A name below the domain that spells its address, "k0a1b2c3d-192-168-1-5". Its record never changes, so no

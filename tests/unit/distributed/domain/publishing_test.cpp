@@ -45,6 +45,37 @@ TEST(Publishing, TheLastAddressIsNeverRemoved) {
   EXPECT_EQ(plan_addresses(facts), AddressPlan());
 }
 
+TEST(Publishing, AFormerAddressStaysWhenAnotherMemberServesThere) {
+  AddressFacts facts{.published = {"a", "b"}, .former = "a"};
+  EXPECT_EQ(plan_addresses(facts), (AddressPlan{{"b"}}));
+  facts.claimed = {"a"};
+  EXPECT_EQ(plan_addresses(facts), std::nullopt);
+}
+
+TEST(Publishing, AnUntestedNodeKeepsItsOwnHomeAndDisplacesOthersOnlyWithReason) {
+  AddressFacts facts{.published = {"a", "b"},
+                     .dead = {"a"},
+                     .claimed = {"b"},
+                     .may_evict = true,
+                     .may_detect = true,
+                     .set_here = true};
+  EXPECT_EQ(plan_addresses(facts), std::nullopt);
+  facts.dead = {"b"};
+  EXPECT_EQ(plan_addresses(facts), (AddressPlan{{"a"}, true}));
+  facts.dead = {"a", "b"};
+  EXPECT_EQ(plan_addresses(facts), std::nullopt);
+  facts.was_reachable = true;
+  EXPECT_EQ(plan_addresses(facts), (AddressPlan{{}, true}));
+  facts.may_evict = false;
+  EXPECT_EQ(plan_addresses(facts), std::nullopt);
+}
+
+TEST(Publishing, AnyUntestedNodeReplacesADeadAddressButOnlyTheFirstFillsANewName) {
+  EXPECT_EQ(plan_addresses({.published = {"a"}, .dead = {"a"}, .may_detect = true}), AddressPlan());
+  EXPECT_EQ(plan_addresses({.may_detect = true}), std::nullopt);
+  EXPECT_EQ(plan_addresses({.may_detect = true, .set_here = true}), AddressPlan());
+}
+
 TEST(Publishing, NodeNamesLeaveOtherRecordsAlone) {
   const auto label = [](std::uint8_t of, const char* address) { return node_label(node(of), address); };
   const AddressRecords existing{{"", {"11.0.0.1"}},
@@ -53,8 +84,10 @@ TEST(Publishing, NodeNamesLeaveOtherRecordsAlone) {
                                 {label(1, "10.0.0.1"), {"10.0.0.1"}},
                                 {label(2, "11.0.0.2"), {"11.0.0.2"}},
                                 {label(3, "11.0.0.3"), {"11.0.0.3"}}};
-  EXPECT_EQ(plan_node_names(existing, node(1), {"11.0.0.7", "10.0.0.1"}, {node(3)}),
-            (AddressRecords{{label(1, "11.0.0.1"), {}}, {label(1, "11.0.0.7"), {"11.0.0.7"}}, {label(3, "11.0.0.3"), {}}}));
+  EXPECT_EQ(
+      plan_node_names(existing, node(1), {"11.0.0.7", "10.0.0.1"}, {node(3)}),
+      (AddressRecords{
+          {label(1, "11.0.0.1"), {}}, {label(1, "11.0.0.7"), {"11.0.0.7"}}, {label(3, "11.0.0.3"), {}}}));
 }
 
 TEST(Publishing, ADayOfFlappingLeavesQuotaForRenewal) {
