@@ -6,7 +6,7 @@ kadenza_library(kadenza_middleware
           hedged_ask.cpp http_client.cpp json_answers.cpp node_book.cpp node_memory.cpp retry.cpp stream.cpp token_store.cpp
           user_folders.cpp
           proxy/app_body.cpp proxy/app_connection.cpp proxy/forwarding.cpp proxy/frame_clock.cpp
-          proxy/proxy.cpp proxy/resumable_body.cpp proxy/spool.cpp
+          proxy/proxy.cpp proxy/resumable_body.cpp proxy/spool.cpp proxy/subsonic_error.cpp
   LINK kadenza_core Boost::json Boost::url fmt::fmt
   PRECOMPILED_ASIO)
 # Boost.Asio includes the C library's struct tcp_info, this file the kernel's.

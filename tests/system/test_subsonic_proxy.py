@@ -3,10 +3,13 @@
 import contextlib
 import http.client
 import http.server
+import json
 import re
+import socket
 import subprocess
 import threading
 import urllib.parse
+from xml.etree import ElementTree
 
 import pytest
 from cluster import Cluster
@@ -122,6 +125,36 @@ def test_a_write_by_get_is_never_sent_twice(behind_proxy):
     app = behind_proxy(lambda request: seen.append(request.path))  # and closes without a response
     assert app.raw("createPlaylist", name="Once").status_code == 502
     assert len(seen) == 1
+
+
+def test_the_proxys_own_errors_have_the_subsonic_envelope(new_proxy):
+    def refused(line, form=""):
+        head = f"{line} HTTP/1.1\r\nHost: x\r\nContent-Length: {len(form)}\r\n\r\n"
+        with proxy.connect((head + form).encode()) as connection:
+            answer = http.client.HTTPResponse(connection)
+            answer.begin()
+            return answer.status, answer.read().decode()
+
+    def message(text):
+        response = json.loads(text)["subsonic-response"]
+        assert (response["status"], response["error"]["code"]) == ("failed", 0)
+        return response["error"]["message"]
+
+    with socket.socket() as closed:  # bound, so that nobody else listens there
+        closed.bind(("127.0.0.1", 0))
+        proxy = new_proxy([f"http://127.0.0.1:{closed.getsockname()[1]}"])
+        status, text = refused("GET /rest/ping.view?u=a")
+        root = ElementTree.fromstring(text)
+        assert root.tag == "{http://subsonic.org/restapi}subsonic-response"
+        assert (status, root.get("status")) == (503, "failed")
+        assert "No node is responding" in root[0].get("message")
+        for request in [("GET /rest/ping?f=json",), ("POST /rest/star", "f=json"), ("POST /rest/stream", "f=json")]:
+            assert "No node is responding" in message(refused(*request)[1])
+        assert refused("GET /rest/ping?f=jsonp&callback=show")[1].startswith('show({"subsonic-response":')
+        assert message(refused("GET /rest/ping?f=jsonp&callback=a(1)")[1])
+        status, text = refused("GET /rest/star?f=json" + "&id=1" * 220_000)
+        assert (status, message(text)) == (431, "The request header must be at most 1048576 bytes.")
+        assert json.loads(refused("GET /api/v1/songs?f=json")[1])["code"] == "unavailable"
 
 
 @pytest.mark.parametrize("cached", [False, True])

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "middleware/proxy/app_connection.hpp"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 
@@ -39,10 +40,10 @@ std::optional<std::uint64_t> length_of(const Response& response) {
 }
 
 /// What an app did wrong that sent no proper head; none: it went away.
-std::optional<Refusal> refusal_of(const boost::system::error_code& error) {
+std::optional<Refusal> refusal_of(const boost::system::error_code& error, std::size_t limit) {
   if (error == http::error::header_limit) {
     return Refusal{431, "header_too_large",
-                   fmt::format("The request header must be at most {} bytes.", kAppHeadBytesMax)};
+                   fmt::format("The request header must be at most {} bytes.", limit)};
   }
   if (error == boost::beast::error::timeout) {
     return Refusal{408, "request_timeout", "Timed out waiting for the request header."};
@@ -80,6 +81,29 @@ core::Task<core::Result<void>> move_form_to_query(Request& request) {
   request.head.erase(http::field::content_type);
   request.body = nullptr;
   co_return core::Result<void>();
+}
+
+/// The request's target, from the unparsed input if the parser gave up before it.
+std::string target_of(const AppStream& app) {
+  if (const std::string_view parsed = app.parser->get().target(); !parsed.empty()) return std::string(parsed);
+  std::string_view line(static_cast<const char*>(app.buffer.data().data()), app.buffer.size());
+  line.remove_prefix(line.find(' ') + 1);  // nothing if there is no space
+  return std::string(line.substr(0, line.find(' ')));
+}
+
+/// The target, and for a Subsonic request the start of its form, which may name the format of the response.
+core::Task<std::string> target_with_form(const Request& request) {
+  std::string target(request.head.target());
+  if (!target.starts_with("/rest/") || request.body == nullptr || !request.body->rewind()) co_return target;
+  std::vector<std::uint8_t> form(std::min<std::uint64_t>(request.body->size(), kSmallMax));
+  target += '&';
+  for (std::span<std::uint8_t> rest(form); !rest.empty();) {
+    const core::Result<std::size_t> count = co_await request.body->read(rest);
+    if (!count || *count == 0) break;
+    target.append(reinterpret_cast<const char*>(rest.data()), *count);
+    rest = rest.subspan(*count);
+  }
+  co_return target;
 }
 
 bool has_body(http::verb method, unsigned status) {
@@ -121,7 +145,6 @@ std::string AppConnection::what() const {
 
 core::Task<bool> AppConnection::read_head(std::optional<Refusal>& refusal) {
   app_.parser.emplace();
-  app_.parser->header_limit(kAppHeadBytesMax);
   app_.parser->body_limit(boost::none);
   if (app_.buffer.size() == 0) {
     app_.tcp.expires_after(kIdle);
@@ -131,14 +154,16 @@ core::Task<bool> AppConnection::read_head(std::optional<Refusal>& refusal) {
     app_.buffer.commit(count);
   }
   const std::string_view start(static_cast<const char*>(app_.buffer.data().data()), app_.buffer.size());
-  if (start.starts_with("GET /rest/") || start.starts_with("POST /rest/"))
-    app_.parser->header_limit(kSubsonicHeadBytesMax);
+  const std::uint32_t limit = start.starts_with("GET /rest/") || start.starts_with("POST /rest/")
+                                  ? kSubsonicHeadBytesMax
+                                  : kAppHeadBytesMax;
+  app_.parser->header_limit(limit);
   idle_ = false;
   app_.tcp.expires_after(kHead);
   const auto [error, count] =
       co_await http::async_read_header(app_.tcp, app_.buffer, *app_.parser, core::kAwaitTuple);
   if (error) {
-    refusal = refusal_of(error);
+    refusal = refusal_of(error, limit);
   } else {
     refusal = refusal_of(app_.parser->get(), shared_.name);
   }
@@ -158,10 +183,10 @@ core::Task<void> AppConnection::linger() {
   }
 }
 
-core::Task<bool> AppConnection::refuse(Refusal refusal) {
+core::Task<bool> AppConnection::refuse(Refusal refusal, std::string target) {
   const bool head_only = app_.parser->get().method() == http::verb::head;
   core::log::warn("{}: {} {}", app_.parser->is_header_done() ? what() : "?", refusal.status, refusal.detail);
-  const std::string text = answer_text(refusal, head_only);
+  const std::string text = answer_text(refusal, head_only, target);
   const bool sent = co_await send(text, {});
   if (sent) co_await linger();
   co_return false;
@@ -215,7 +240,8 @@ core::Task<bool> AppConnection::answer_one() {
   if (shared_.stopping) co_return false;
   std::optional<Refusal> refusal;
   const bool has_head = co_await read_head(refusal);
-  if (refusal) co_return co_await refuse(std::move(*refusal));
+  std::string target = target_of(app_);
+  if (refusal) co_return co_await refuse(std::move(*refusal), std::move(target));
   if (!has_head) co_return false;
 
   Request request = forwarded();
@@ -228,7 +254,7 @@ core::Task<bool> AppConnection::answer_one() {
     if (!begun && begun.error().code == core::Errc::kCancelled) co_return false;
     if (!begun) {
       refusal = refusal_for(begun.error(), false);
-      co_return co_await refuse(std::move(*refusal));
+      co_return co_await refuse(std::move(*refusal), std::move(target));
     }
   }
   core::Result<Answer> answer = co_await ask(request);
@@ -236,7 +262,8 @@ core::Task<bool> AppConnection::answer_one() {
     if (answer.error().code == core::Errc::kCancelled) co_return false;
     const bool may_be_done = request.sent && !request.repeatable;
     refusal = refusal_for(answer.error(), may_be_done);
-    co_return co_await refuse(std::move(*refusal));
+    target = co_await target_with_form(request);
+    co_return co_await refuse(std::move(*refusal), std::move(target));
   }
   remember_log_in(request, *answer);
   co_return co_await pass_on(std::move(request), std::move(*answer));

@@ -47,7 +47,8 @@ class AppConnection {
   /// A request's head, or why there is none: `refusal`, or the app has gone.
   core::Task<bool> read_head(std::optional<Refusal>& refusal);
   core::Task<bool> answer_one();
-  core::Task<bool> refuse(Refusal refusal);
+  /// `target` selects the format of the error, as for answer_text().
+  core::Task<bool> refuse(Refusal refusal, std::string target);
   Request forwarded() const;
   core::Task<core::Result<Answer>> ask(Request& request);
   std::string head_of(const Answer& answer, bool keep_alive, bool chunked) const;

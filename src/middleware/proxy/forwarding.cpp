@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "core/message_json.hpp"
+#include "middleware/proxy/subsonic_error.hpp"
 
 namespace kadenza::middleware {
 namespace {
@@ -117,18 +118,22 @@ Refusal refusal_for(const core::Error& error, bool may_be_done) {
                         error.detail)};
 }
 
-std::string answer_text(const Refusal& refusal, bool head_only) {
+std::string answer_text(const Refusal& refusal, bool head_only, std::string_view target) {
   const std::string_view title = http::obsolete_reason(static_cast<http::status>(refusal.status));
   const boost::json::object problem{{"type", "urn:kadenza:problem:" + refusal.code},
                                     {"title", title},
                                     {"status", refusal.status},
                                     {"code", refusal.code}};
-  const std::string body = boost::json::serialize(core::with_message(problem, refusal.detail));
+  const ErrorBody body = target.starts_with("/rest/")
+                             ? subsonic_error(target, refusal.detail)
+                             : ErrorBody{"application/problem+json",
+                                         boost::json::serialize(core::with_message(problem, refusal.detail))};
   return fmt::format(
-      "HTTP/1.1 {} {}\r\nContent-Type: application/problem+json\r\nContent-Length: {}\r\nCache-Control: "
+      "HTTP/1.1 {} {}\r\nContent-Type: {}\r\nContent-Length: {}\r\nCache-Control: "
       "no-store\r\n{}Connection: close\r\n\r\n{}",
-      refusal.status, title, body.size(), refusal.status == 503 ? "Retry-After: 2\r\n" : "",
-      head_only ? std::string_view() : std::string_view(body));
+      refusal.status, title, body.content_type, body.text.size(),
+      refusal.status == 503 ? "Retry-After: 2\r\n" : "",
+      head_only ? std::string_view() : std::string_view(body.text));
 }
 
 std::string_view path_of(std::string_view target) {

@@ -36,8 +36,9 @@ std::optional<Refusal> refusal_of(const AppHead& head, std::string_view name);
 /// Why no answer came. `may_be_done`: a node may have done what was asked, and it must not be asked twice.
 Refusal refusal_for(const core::Error& error, bool may_be_done);
 
-/// As the head and body of an answer (RFC 9457), which closes the connection.
-std::string answer_text(const Refusal& refusal, bool head_only);
+/// The head and body of a response that closes the connection: a Subsonic error if `target` is under /rest,
+/// else a problem document (RFC 9457). A POSTed form follows the target after "&".
+std::string answer_text(const Refusal& refusal, bool head_only, std::string_view target = {});
 
 /// A target without what follows "?": that may hold passwords.
 std::string_view path_of(std::string_view target);
