@@ -91,12 +91,15 @@ export async function get<T>(path: string, query: Query = {}, signal?: AbortSign
   }
 }
 
-export const albums = (query: Query) => get<api.Page<api.Album>>('/albums', query);
+/** `start` matters only to the first page, and older nodes refuse it. */
+const paged = (query: Query): Query => (query.cursor ? { ...query, start: null } : query);
+
+export const albums = (query: Query) => get<api.Page<api.Album>>('/albums', paged(query));
 export const album = (id: string) => get<api.AlbumDetail>(`/albums/${id}`);
-export const artists = (query: Query) => get<api.Page<api.Artist>>('/artists', query);
+export const artists = (query: Query) => get<api.Page<api.Artist>>('/artists', paged(query));
 export const artist = (id: string) => get<api.ArtistDetail>(`/artists/${id}`);
 export const genres = (query: Query) => get<api.Page<api.Genre>>('/genres', query);
-export const songs = (query: Query) => get<api.Page<api.Song>>('/songs', query);
+export const songs = (query: Query) => get<api.Page<api.Song>>('/songs', paged(query));
 export const search = (q: string, signal: AbortSignal) =>
   get<api.SearchResults>('/search', { q, songs: 30, albums: 12, artists: 12 }, signal);
 export const searchSongs = (q: string, cursor: string) =>

@@ -126,6 +126,7 @@ export const messages = {
   'order.frequent': 'Most played',
   'letters.label': 'Jump to a letter',
   'letters.top': 'From the beginning',
+  'letters.unsupported': 'The node that answered cannot jump to a letter until it is upgraded.',
   'letters.nothing': 'Nothing from {letter} onwards.',
 
   'search.label': 'Search',

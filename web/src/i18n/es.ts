@@ -123,6 +123,7 @@ export const messages: Messages = {
   'order.frequent': 'Más escuchado',
   'letters.label': 'Ir a una letra',
   'letters.top': 'Desde el principio',
+  'letters.unsupported': 'El nodo que ha respondido no puede ir a una letra hasta que se actualice.',
   'letters.nothing': 'No hay nada a partir de la {letter}.',
 
   'search.label': 'Buscar',

@@ -33,7 +33,7 @@
     onchoose={(value) => go(`/albums?order=${value}${addedBy ? `&added_by=${encodeURIComponent(addedBy)}` : ''}`, { replace: true })} />
 </PageTitle>
 <AddedByFilter />
-{#if alphabetical}<Letters />{/if}
+{#if alphabetical}<Letters error={pager.cursor ? null : pager.error} />{/if}
 {#snippet skeleton()}<SkeletonGrid />{/snippet}
 <States partial={pager.partial} />
 <Grid>{#each pager.items as album (album.id)}<AlbumCard {album} />{/each}</Grid>

@@ -23,7 +23,7 @@
 
 <Shelf />
 <PageTitle title={t('nav.artists')} />
-<Letters />
+<Letters error={pager.cursor ? null : pager.error} />
 {#snippet skeleton()}<SkeletonGrid round />{/snippet}
 <States partial={pager.partial} />
 <Grid>{#each pager.items as artist (artist.id)}<ArtistCard {artist} />{/each}</Grid>

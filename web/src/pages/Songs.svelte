@@ -44,7 +44,7 @@
     <button class="button small" aria-label={t('songs.shuffle_all')} onclick={() => playQuery({ artist }, true)}><Shuffle size={16} /> <span>{t('songs.shuffle_all')}</span></button>
   </div>
 </PageTitle>
-{#if order === 'title'}<Letters />{/if}
+{#if order === 'title'}<Letters error={pager.cursor ? null : pager.error} />{/if}
 {#snippet skeleton()}<SkeletonRows />{/snippet}
 <States partial={pager.partial} />
 <VirtualList items={pager.items} rowHeight={60} label={title} onend={() => pager.more()}>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 
-import { access, downloadUrl, redeem, replication, request, totals } from '../../src/api/client';
+import { access, downloadUrl, redeem, replication, request, songs, totals } from '../../src/api/client';
 
 beforeEach(() => {
   access.token = 'mine';
@@ -24,6 +24,14 @@ describe('a change', () => {
     await request('DELETE', '/songs/x/star');
     expect(report).toHaveBeenLastCalledWith(true);
   });
+});
+
+it('sends the letter of a list for its first page only', async () => {
+  const fetcher = vi.fn(async (_: string) => new Response('{}'));
+  vi.stubGlobal('fetch', fetcher);
+  await songs({ start: 'M', cursor: null });
+  await songs({ start: 'M', cursor: 'x' });
+  expect(fetcher.mock.calls.map(([url]) => url)).toEqual(['api/v1/songs?start=M', 'api/v1/songs?cursor=x']);
 });
 
 describe('a log-in', () => {
