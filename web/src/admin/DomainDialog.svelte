@@ -46,6 +46,13 @@
       bind:value={token}
     /></label
   >
-  <label><input type="checkbox" required bind:checked={agreed} /> {t('domain.agree')}</label>
+  <label class="check"><input type="checkbox" required bind:checked={agreed} /> {t('domain.agree')}</label>
   <a href="https://letsencrypt.org/repository/" target="_blank" rel="noreferrer">{t('domain.terms')}</a>
 </Dialog>
+
+<style>
+  a {
+    justify-self: start;
+    text-decoration: underline;
+  }
+</style>

@@ -23,6 +23,10 @@
 
   $effect(() => dialog.showModal());
   $effect(() => closeOnBack(() => dialog.close()));
+  // On a small screen the error would appear behind the buttons.
+  $effect(() => {
+    if (problem) dialog.scrollTop = dialog.scrollHeight;
+  });
 
   async function submit(event: SubmitEvent) {
     event.preventDefault();

@@ -35,15 +35,16 @@
 <style>
   li {
     display: flex;
+    flex-wrap: wrap;
     align-items: center;
-    gap: 8px;
+    gap: 4px 8px;
     min-height: 56px;
     padding-block: 6px;
     border-top: 1px solid var(--line);
   }
   .names {
     display: grid;
-    flex: 1;
+    flex: 1 1 8em;
     min-width: 0;
   }
   strong {
