@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Layout and shortcuts of the player on a small phone, upright and sideways, and on a laptop.
-import type { Browser, Locator, Page } from 'playwright-core';
+import type { Browser, Locator, Page, Route } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 
 import type { Playlist } from '../../src/api/personal';
@@ -38,13 +38,11 @@ const entries = async (id: string) =>
   (await node.api<Playlist>(`/playlists/${id}`)).entries.map(({ song }) => song.title);
 async function expectInView(page: Page, ...parts: Locator[]): Promise<void> {
   const { width, height } = page.viewportSize()!;
-  for (const part of parts) {
+  const margin = async (part: Locator) => {
     const box = (await part.boundingBox())!;
-    expect(
-      Math.min(box.x, box.y, width - box.x - box.width, height - box.y - box.height),
-      `${part}`,
-    ).toBeGreaterThanOrEqual(0);
-  }
+    return Math.min(box.x, box.y, width - box.x - box.width, height - box.y - box.height);
+  };
+  for (const part of parts) await expect.poll(() => margin(part), { message: `${part}` }).toBeGreaterThanOrEqual(0);
 }
 
 beforeAll(async () => {
@@ -113,6 +111,7 @@ it('has Favorites in the tabs of a phone, and Network in the account menu', asyn
 it('keeps Spanish buttons in one row, and ends a long title in an ellipsis', async () => {
   await small.goto(album('Anchor'));
   await button(small, 'Reproducir').waitFor();
+  await loaded(small);
   const boxes = await small
     .locator('.actions > button')
     .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().toJSON()));
@@ -127,6 +126,7 @@ it('keeps Spanish buttons in one row, and ends a long title in an ellipsis', asy
 it('opens a menu as a bottom sheet, and a tap beside it only closes it', async () => {
   await small.goto(`${node.url}/songs`);
   await button(small, 'Más opciones de Moon').click();
+  await small.getByRole('menu').waitFor();
   await inspect(small, 'sheet');
   const { x, y, width, height } = (await small.getByRole('menu').boundingBox())!;
   expect([x, width, Math.round(y + height)]).toEqual([0, 360, 640]);
@@ -150,7 +150,7 @@ it('keeps the cover, title and controls in view with lyrics, upright and sideway
     await small.setViewportSize(viewport!);
     await loaded(small);
     await expectInView(small, ...parts, now.getByRole('slider', { name: 'Volumen' }));
-    expect((await parts[0].boundingBox())!.height).toBeGreaterThan(180);
+    await expect.poll(async () => (await parts[0].boundingBox())!.height).toBeGreaterThan(180);
     await now.getByRole('tab', { name: 'Letra' }).click();
     await now.getByText('Line 39').scrollIntoViewIfNeeded();
     await inspect(small, 'lyrics');
@@ -177,12 +177,13 @@ it('has a heart on each row, and plays or shuffles favorites and genres', async 
   for (const title of ['Moon', 'Zenith']) await button(large, `Favorite: ${title}`).click();
   await expect.poll(async () => (await node.api<{ items: Song[] }>('/me/songs?order=starred')).items.length).toBe(2);
   expect((await playing(large)).paused).toBe(true);
-  for (const [path, expected] of [
-    ['favorites', ['Moon', 'Zenith']],
-    ['genre/Folk', ['Anchor', long]],
-  ] as const)
-    for (const name of ['Play', 'Shuffle']) {
-      await (name === 'Play' ? large.goto(`${node.url}/${path}`) : large.keyboard.press('Escape'));
+  // Play keeps the saved queue's shuffle setting, so it goes first.
+  for (const name of ['Play', 'Shuffle'])
+    for (const [path, expected] of [
+      ['favorites', ['Moon', 'Zenith']],
+      ['genre/Folk', ['Anchor', long]],
+    ] as const) {
+      await large.goto(`${node.url}/${path}`);
       await button(large.getByRole('main'), name).click();
       await button(large.locator('.dock'), 'Pause').click();
       await large.locator('.dock .title').click();
@@ -190,7 +191,6 @@ it('has a heart on each row, and plays or shuffles favorites and genres', async 
       await expect.poll(async () => (await queued.allInnerTexts()).sort()).toEqual(expected);
       const shuffle = button(large.getByRole('dialog'), 'Shuffle');
       expect(await shuffle.getAttribute('aria-pressed')).toBe(String(name === 'Shuffle'));
-      if (name === 'Shuffle') await shuffle.click();
     }
 });
 
@@ -208,7 +208,8 @@ it('opens menus at the pointer on a right click, and tells Download from Save fi
   await large.goto(`${node.url}/albums`);
   await large.locator('article', { hasText: 'Sky' }).click({ button: 'right' });
   await item(large, 'Add to queue').click();
-  await large.getByText('Added to queue: Sky').waitFor();
+  await large.locator('.dock .title').click();
+  await large.getByRole('list', { name: 'Queue' }).getByRole('button', { name: 'Play Zenith' }).last().waitFor();
 });
 
 it('jumps to a letter', async () => {
@@ -224,6 +225,21 @@ it('jumps to a letter', async () => {
   }
   await button(large, 'From the beginning').click();
   await expect.poll(() => titles(large)).toHaveLength(4);
+});
+
+it('shows a list from the top when an older node refuses the letter', async () => {
+  const refuse = (route: Route) => route.fulfill({ status: 400, json: { code: 'invalid_argument' } });
+  await large.route(/api\/v1\/.*start=/, refuse);
+  for (const [path, shown, count] of [
+    ['artists?', 'main .name', 3],
+    ['albums?order=title&', 'article .title', 3],
+    ['songs?', '.row .title', 4],
+  ] as const) {
+    await large.goto(`${node.url}/${path}start=M`);
+    await expect.poll(() => large.locator(shown).count()).toBe(count);
+    expect(await button(large, 'From the beginning').getAttribute('aria-pressed')).toBe('true');
+  }
+  await large.unroute(/api\/v1\/.*start=/, refuse);
 });
 
 it('lists playlists in the sidebar, and warns before adding a duplicate', async () => {
@@ -285,6 +301,39 @@ it('fits the table of nodes on a phone', async () => {
   await small.goto(`${node.url}/network`);
   await small.getByRole('table').waitFor();
   await inspect(small, 'nodes');
+});
+
+it('fits the folder and domain panels on a phone, and scrolls to the error of a dialog', async () => {
+  const kinds = ['exact', 'pending', 'other_rip', 'not_covered', 'unknown', 'deleted', 'missing'];
+  const folder = {
+    path: '/media/usb/Music',
+    state: 'scanning',
+    scan: { files: 104_233, files_done: 52_011 },
+    coverage: Object.fromEntries(kinds.map((kind) => [kind, { files: 1 }])),
+    backup: { possible: false },
+    warnings: [],
+  };
+  const setup = { running: false, steps: [], error: { detail: 'urn:ietf:params:acme:error:'.repeat(3) } };
+  await small.route('**/api/v1/folders', (route) => route.fulfill({ json: { folders: [folder] } }));
+  await small.route('**/api/v1/domain', (route) =>
+    route.request().method() === 'GET'
+      ? route.fulfill({ json: { domain: null, setup, warnings: [] } })
+      : route.fulfill({ status: 409, json: { code: 'conflict', detail: setup.error.detail.repeat(2) } }),
+  );
+  await small.goto(`${node.url}/admin`);
+  await small.getByText(setup.error.detail).waitFor();
+  await small.getByText(folder.path).waitFor();
+  await inspect(small, 'admin_panels');
+  await expect.poll(async () => (await small.getByText(folder.path).boundingBox())?.width).toBeGreaterThan(200);
+
+  await button(small, 'Configurar un dominio').click();
+  const dialog = small.getByRole('dialog');
+  await dialog.getByLabel('Nombre de dominio').fill('attic.invalid');
+  await dialog.getByLabel('Token').fill('token');
+  await dialog.getByRole('checkbox').check();
+  await button(dialog, 'Configurar').click();
+  await expectInView(small, dialog.getByRole('alert'));
+  await small.unrouteAll();
 });
 
 it('shows the whole title of a lost song, and says what no copy means', async () => {

@@ -4,6 +4,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 
 import type { ArtistDetail, Song } from '../../src/api/types';
+import { loaded } from './axe';
 import { launch, listen, playing, playsFor, signIn, visitor } from './browser';
 import { Cluster } from './cluster';
 import { encodeAs } from './encode';
@@ -124,9 +125,14 @@ it('returns to the same place in the same random order, with one Back', async ()
     return (await cards.count()) > 100;
   });
   const link = cards.nth(90).getByRole('link').first();
-  await link.evaluate((element) => element.scrollIntoView({ block: 'center' }));
-  const [href, y] = [await link.getAttribute('href'), await page.evaluate(() => scrollY)];
-  await link.dispatchEvent('click');
+  const href = await link.getAttribute('href');
+  await loaded(page);
+  const y = await link.evaluate((element: HTMLElement) => {
+    element.scrollIntoView({ block: 'center' });
+    const left = scrollY;
+    element.click();
+    return left;
+  });
   await button('Download').waitFor();
   await page.locator('body').press('f');
   await nowPlaying().press('Escape');
@@ -153,7 +159,7 @@ it('shuffles all songs, and shows the whole queue', async () => {
 it('plays downloads of formats that the browser only claims to play, and sends offline changes later', async () => {
   await page.goto(`${node.url}/album/${rare[0].album_id}`);
   await button('Download').click();
-  await page.getByText('3 songs downloaded').waitFor();
+  await button('Remove download').waitFor();
   await node.kill();
   await page.reload();
   for (const { title } of rare) {
@@ -197,14 +203,16 @@ it('without a secure context, says why it cannot download, and links to another 
     const { page: insecure } = await visitor(browser, phone);
     await signIn(insecure, first, '/', false);
     await insecure.goto(`${first.url}/album/${album_id}`);
-    await button('Download', insecure).click();
-    await insecure.getByText('need a trusted HTTPS connection').waitFor();
+    await until('the notice, which does not last', async () => {
+      await button('Download', insecure).click();
+      return (await insecure.getByText('need a trusted HTTPS connection').count()) > 0;
+    });
     await until('the page knows the nodes', () => insecure.evaluate(hasStoredNodes));
 
     await first.kill();
     await insecure.fill('#search', 'one');
     const link = insecure.getByRole('link', { name: /^node2/ });
-    expect(await link.getAttribute('href')).toBe(`${second.url}/search?q=one`);
+    await expect.poll(() => link.getAttribute('href')).toBe(`${second.url}/search?q=one`);
     expect(await insecure.locator('body').innerText()).not.toMatch(/offline|your connection|node1/);
     await inspect(insecure, 'node_down');
   } finally {
