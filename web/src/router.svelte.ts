@@ -42,11 +42,16 @@ export const current = (): Place => place;
 let reloads = $state(0);
 export const revision = (): number => reloads;
 
-/** Has the current page read its data again, after an edit. */
-export function reloadPage(): void {
+/** Has the current page read its data again, and leaves Now Playing open. */
+export function refreshPage(): void {
   for (const visit of visits) visit?.memory.clear();
   restoreScroll(scrollY);
   reloads += 1;
+}
+
+/** The same after an edit, as a new place. */
+export function reloadPage(): void {
+  refreshPage();
   place = here();
 }
 

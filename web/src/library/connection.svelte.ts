@@ -12,8 +12,9 @@ import { offlineAnswer, offlineRanking } from './offline';
 /**
  * Whether the last request reached a node, and whether the last change reached enough of them. While no node is
  * reachable, the library is served from the downloads. `online` is whether the device has a network at all.
+ * `stale` is whether pages may still show such an answer.
  */
-export const connection = $state({ reachable: true, replicated: true, online: true });
+export const connection = $state({ reachable: true, replicated: true, online: true, stale: false });
 
 /** What to do about a request that reached no node. */
 export function unreachableAdvice(): string {
@@ -41,7 +42,11 @@ async function answer(path: string, query: Query): Promise<unknown> {
 
 export async function startOffline(): Promise<void> {
   offline.reachable = (reachable) => (connection.reachable = reachable);
-  offline.answer = answer;
+  offline.answer = async (path, query) => {
+    const local = await answer(path, query);
+    if (local !== undefined) connection.stale = true;
+    return local;
+  };
   replication.report = (replicated) => {
     // The notice at the top of the page may have scrolled out of view.
     if (connection.replicated && !replicated) toast(t('state.unreplicated'));

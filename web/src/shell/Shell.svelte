@@ -7,7 +7,7 @@
   import Unreachable from '../library/Unreachable.svelte';
   import { startSync } from '../personal/sync.svelte';
   import { player } from '../player/player.svelte';
-  import { closeOnBack } from '../router.svelte';
+  import { closeOnBack, refreshPage } from '../router.svelte';
   import { session } from '../session.svelte';
   import { currentDialog } from '../ui/dialogs.svelte';
   import Toasts from '../ui/Toasts.svelte';
@@ -26,6 +26,17 @@
   startSync(session.originalName!);
   const covered = $derived(open && player.song !== null);
   $effect(() => (covered ? closeOnBack(() => (open = false)) : undefined));
+
+  // Otherwise the page would go on listing only the downloads. The delay lets a flapping connection settle.
+  const settleMs = 1_000;
+  $effect(() => {
+    if (!connection.reachable || !connection.stale) return;
+    const timer = setTimeout(() => {
+      connection.stale = false;
+      refreshPage();
+    }, settleMs);
+    return () => clearTimeout(timer);
+  });
 </script>
 
 <svelte:window onkeydown={(event) => shortcuts(event, { nowPlaying: () => (open = !open) })} onclick={releaseClicked} />

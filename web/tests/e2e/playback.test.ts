@@ -179,7 +179,11 @@ it('plays downloads of formats that the browser only claims to play, and sends o
   await page.getByRole('menuitem', { name: 'Add to favorites' }).click();
   await page.goto(`${node.url}/favorites`);
   await expect.poll(() => page.locator('.row .title').allInnerTexts()).toEqual(['mp2']);
+  await page.goto(`${node.url}/artists`);
+  const artists = () => page.locator('main .name').allInnerTexts();
+  await expect.poll(artists).toEqual(['Rare']);
   await node.launch();
+  await expect.poll(artists).toEqual(['Band', 'Many', 'Rare']);
   await expect
     .poll(async () => (await node.api<{ items: Song[] }>('/me/songs?order=starred')).items.map(({ title }) => title))
     .toEqual(['mp2']);
