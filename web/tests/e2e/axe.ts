@@ -12,7 +12,10 @@ const axe = readFileSync(join(repository, 'web/node_modules/axe-core/axe.min.js'
 /** Waits until a page shows its content and has stopped moving. */
 export async function loaded(page: Page): Promise<void> {
   await page.locator('h1').first().waitFor({ state: 'attached' });
-  await page.getByText(/Loading…|Cargando…/).first().waitFor({ state: 'detached' });
+  await page
+    .getByText(/Loading…|Cargando…/)
+    .first()
+    .waitFor({ state: 'detached' });
   await page.waitForFunction(
     () =>
       document.fonts.status === 'loaded' &&
