@@ -76,6 +76,20 @@ def test_a_retag_waits_for_update_and_follows_a_move(empty, tmp_path):
     assert (ids(empty), albums(empty)) == (before, [("La Marea", "Mareas", 1991, TIDES)])
 
 
+@pytest.mark.parametrize("numbers", [(2, 1), (2, 3)], ids=["swapped", "shifted"])
+def test_renumbered_files_take_each_others_paths(empty, tmp_path, numbers):
+    files = release(tmp_path, TIDES[:2])
+    empty.cli_json("upload", tmp_path)
+    before = ids(empty)
+    contents = [path.read_bytes() for path in files]
+    recording(files[0], "Slack", tracknumber=1)
+    for number, content in zip(numbers, contents):
+        (tmp_path / f"{number}.mp3").write_bytes(content)
+        retag(tmp_path / f"{number}.mp3", tracknumber=number)
+    assert empty.cli_json("upload", tmp_path, "--update")["updated"] == 2
+    assert [ids(empty)[number] for number in numbers] == [before[1], before[2]]
+
+
 @pytest.mark.full
 def test_two_copies_with_other_tags_do_not_take_turns(empty, tmp_path):
     release(tmp_path / "a", ["Ebb"])

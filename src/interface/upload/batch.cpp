@@ -2,6 +2,7 @@
 #include "interface/upload/batch.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <deque>
 #include <functional>
 #include <optional>
@@ -18,6 +19,7 @@
 #include <boost/json/array.hpp>
 
 #include "core/await_tuple.hpp"
+#include "core/identity.hpp"
 #include "core/ingest/name_rules.hpp"
 #include "core/ingest/text.hpp"
 #include "interface/i18n.hpp"
@@ -194,6 +196,19 @@ class UploadRun {
     }
   }
 
+  /// Renumbering "01.flac", "02.flac" moves files to each other's paths, so that none of the paths vanishes.
+  void find_displaced(const GroupPlan& plan) {
+    for (const PlannedUpload& song : plan.songs) {
+      const auto* known = memory_.find(song.file->path);
+      if (known == nullptr || known->songs.size() != 1 || known->stamp == song.file->stamp) continue;
+      const auto is_known = [known](const PlannedUpload& other) {
+        return std::chrono::abs(other.duration - known->duration) <= core::kSameAudioTolerance &&
+               known->songs[0].tags.has("title", other.title);
+      };
+      if (!is_known(song) && std::ranges::any_of(plan.songs, is_known)) memory_.displace(song.file->path);
+    }
+  }
+
   core::Task<void> plan_groups() {
     UploadPlanner planner(batch_.client, batch_.options, batch_.options.dry_run, &memory_);
     const auto is_pending = [this](const UploadFile* file) { return pending_[index_of(file)]; };
@@ -227,6 +242,7 @@ class UploadRun {
   void take_plan(GroupPlan plan) {
     for (const UploadFile* sidecar : plan.used_sidecars) mark_used(sidecar);
     for (const auto& [file, warning] : plan.warnings) batch_.report.warn(file->path, warning);
+    find_displaced(plan);
     if (batch_.report.dry_run) return preview(plan);
     if (batch_.options.update) claim(plan);
     std::vector<Job> jobs;
@@ -300,11 +316,13 @@ class UploadRun {
   /// Songs with equal names are sent in the order of their plans, also from different folders.
   core::Task<core::Result<middleware::UploadAnswer>> send_song(FileSender& sender, const PlannedUpload& song,
                                                                std::size_t index) {
-    const auto names = song.source ? std::optional(song.source->song) : std::nullopt;
+    // Without qualifiers: only the audio shows that a folder which seems to be an edition is a copy.
+    std::optional<core::SongId> names;
+    if (song.source) names = core::song_id(song.title, song.artist, song.album);
     while (names && !sending_.insert(*names).second) co_await wait_for_change();
     auto answer = co_await sender.send(song, identity_of(song, index), must_send(song));
     if (!names) co_return answer;
-    if (answer && answer->added && !song.lossless) added_lossy_.insert(*names);
+    if (answer && answer->added && !song.lossless) added_lossy_.insert(song.source->song);
     sending_.erase(*names);
     changed_.cancel();
     co_return answer;

@@ -76,6 +76,12 @@ void FileMemory::find_vanished(std::span<const std::string> folders) {
   }
 }
 
+void FileMemory::displace(const std::string& path) {
+  const std::string own = key(path);
+  if (const KnownFile* file = known_.find(own)) vanished_.put(own, *file);
+  exists_[own] = false;
+}
+
 void FileMemory::claim(const std::string& path, core::FileIdentity planned,
                        std::chrono::milliseconds duration) {
   KnownFile file;
@@ -118,13 +124,15 @@ std::vector<PreviousFile> FileMemory::previous(const std::string& path, std::siz
 void FileMemory::remember(const std::string& path, KnownFile file) {
   for (const core::FileIdentity& identity : file.songs) {
     for (const std::string& moved : vanished_.paths_of(identity.song)) {
+      const KnownFile* current = known_.find(moved);
+      if (current != nullptr && *current == *vanished_.find(moved)) known_.erase(moved);
       vanished_.erase(moved);
-      known_.erase(moved);
       changed_.insert(moved);
     }
   }
   const std::string own = key(path);
   claims_.erase(own);
+  exists_.erase(own);
   if (const KnownFile* before = known_.find(own); before != nullptr && *before == file) return;
   known_.put(own, std::move(file));
   changed_.insert(own);

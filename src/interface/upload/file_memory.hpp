@@ -32,6 +32,8 @@ class FileMemory {
   /// Notes the known files below these folders that are gone. Only they can have moved: a file that is
   /// missing elsewhere may be on a disk that is unplugged.
   void find_vanished(std::span<const std::string> folders);
+  /// Notes that the known file has moved, although another one has taken its path.
+  void displace(const std::string& path);
   /// Notes that a file of this upload, which is not sent yet, has the names of this song.
   void claim(const std::string& path, core::FileIdentity planned, std::chrono::milliseconds duration);
 

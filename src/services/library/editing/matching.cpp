@@ -42,6 +42,19 @@ bool is_claimed(const Song& row, const core::TagOverrides& overrides) {
   });
 }
 
+/// Whether the upload is another file than the song's. A path that held other audio before shows that files
+/// were renumbered, and then the song's own path has probably been taken over too.
+bool is_second_file(const Song& row, const Song& upload, const core::TagOverrides& overrides) {
+  const auto held_other_audio = [&upload](const PreviousFile& file) {
+    return file.relation == PreviousFile::Relation::kSamePath && file.identity.stream != core::Digest{} &&
+           file.identity.stream != upload.stream;
+  };
+  const auto at_path =
+      std::ranges::count(overrides.previous, PreviousFile::Relation::kSamePath, &PreviousFile::relation);
+  return is_claimed(row, overrides) &&
+         (at_path != 1 || std::ranges::none_of(overrides.previous, held_other_audio));
+}
+
 /// For a row with the upload's audio: whether the upload is another occurrence of it, as in a box set.
 bool is_elsewhere(const Song& row, const Song& upload, const core::TagOverrides& overrides) {
   const auto ours = TrackPosition::of(upload.tags);
@@ -52,7 +65,7 @@ bool is_elsewhere(const Song& row, const Song& upload, const core::TagOverrides&
     const bool disc = ours.disc != 0 && theirs.disc != 0 && ours.disc != theirs.disc;
     const bool track = ours.track != 0 && theirs.track != 0 && ours.track != theirs.track;
     if (upload.tags.album.empty()) return false;
-    return is_claimed(row, overrides) ? disc || track : disc && !overrides.update;
+    return is_second_file(row, upload, overrides) ? disc || track : disc && !overrides.update;
   };
   return differs(row.tags) && differs(core::as_stored(row).tags);
 }
@@ -234,7 +247,7 @@ const core::FileIdentity* earlier_file(const Song& existing, const core::TagOver
 
 bool is_own_file(const Song& existing, const Song& upload, const core::TagOverrides& overrides) {
   return earlier_file(existing, overrides) != nullptr ||
-         (existing.owner == upload.owner && !is_claimed(existing, overrides));
+         (existing.owner == upload.owner && !is_second_file(existing, upload, overrides));
 }
 
 bool is_better_audio(const Song& existing, const Song& upload) {
