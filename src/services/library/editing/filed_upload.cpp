@@ -34,6 +34,24 @@ core::TagPrint last_read(const Song& song) {
   return print_of(core::as_stored(song));
 }
 
+/// Whether `value` differs from the record's only because this release reads more from the same file, while
+/// someone has corrected the field.
+bool is_reread_correction(const Song& existing, const Song& upload, const core::TagPrint& before,
+                          const std::string& field, const std::string& value) {
+  const Song& record = core::as_stored(existing);
+  const auto* correction = core::find_amendment(existing, field);
+  if (record.parser_version >= core::kParserVersion || correction == nullptr || !correction->from_user())
+    return false;
+  if (before.has(field, "")) return record.audio == upload.audio && record.generation == 0;
+  if (field != "genres") return false;
+  const auto letters = [](std::string text) {
+    std::erase_if(text, [](unsigned char c) { return c <= ' ' || c == ',' || c == '/' || c == ';'; });
+    return text;
+  };
+  const auto stored = core::find_tag_field(field)->get(record.tags);
+  return before.has(field, stored) && letters(stored) == letters(value);
+}
+
 /// What an update would change: the fields that have changed in the file since `before`. So corrections of
 /// the others stay.
 core::TagValues differences_of(const Song& existing, const Song& upload, const core::TagPrint& before) {
@@ -49,7 +67,8 @@ core::TagValues differences_of(const Song& existing, const Song& upload, const c
     // What the record has beyond its own file, the uploader gave.
     const bool given = existing.audio == upload.audio && entry.second.empty() &&
                        !core::find_tag_field(entry.first)->get(stored).empty();
-    return given || before.has(entry.first, entry.second);
+    return given || before.has(entry.first, entry.second) ||
+           is_reread_correction(existing, upload, before, entry.first, entry.second);
   });
   return differences;
 }
@@ -187,14 +206,17 @@ FiledUpload::Outcome FiledUpload::restore(Song existing) {
 }
 
 Task<Result<core::TagValues>> FiledUpload::without_freed_attachments(Song song) {
-  static constexpr std::array kFields{core::kCoverField, core::kLyricsField};
+  static constexpr std::array kFields{core::kCoverField, core::kLyricsField, core::kArtistPictureField};
   core::TagValues values;
   for (const auto field : kFields) {
-    const auto content = field == core::kCoverField ? song.cover : song.lyrics;
+    auto content = song.artist_picture;
+    if (field != core::kArtistPictureField) content = field == core::kCoverField ? song.cover : song.lyrics;
     if (!content) continue;
     KADENZA_CO_TRY(const auto attachment, co_await find_row(*editing_, core::attachment_id(*content)));
     if (!attachment || !core::is_expired(*attachment)) continue;
-    auto fallback = field == core::kCoverField ? core::as_stored(song).cover : examined_.record.song.lyrics;
+    std::optional<core::Digest> fallback;
+    if (field == core::kCoverField) fallback = core::as_stored(song).cover;
+    if (field == core::kLyricsField) fallback = examined_.record.song.lyrics;
     if (field == core::kLyricsField && fallback) KADENZA_CO_TRY_VOID(co_await store_lyrics());
     values.emplace(field, fallback ? fallback->text() : "");
   }

@@ -321,6 +321,25 @@ TEST_F(StaleCorrections, AReplicaThatMissedAnExpiryFreesItsCopySoonAfterItStarts
   EXPECT_EQ(copies(file(1)), 0);
 }
 
+TEST_F(StaleCorrections, ARestoredSongForgetsAnArtistPictureThatWasFreed) {
+  const Bytes picture{1, 2, 3};
+  core::TagOverrides with_picture, restore;
+  with_picture.artist_picture.emplace().bytes = picture;
+  restore.restore = true;
+  const auto song = upload(kLeft, 1, with_picture);
+  settle();
+  ASSERT_EQ(row(song.id).artist_picture, core::sha256(picture));
+  ASSERT_TRUE(correct(kLeft, song.id, Correction::Remove{}));
+  for (int pass = 0; pass < 2; ++pass) {  // the song, and then its picture
+    settle();
+    age(2 * core::kRetention);
+  }
+  ASSERT_EQ(copies(picture), 0);
+  const auto restored = upload(kLeft, 1, restore);
+  EXPECT_FALSE(restored.removed);
+  EXPECT_EQ(restored.artist_picture, std::nullopt);
+}
+
 TEST_F(StaleCorrections, ACoverThatIsReusedWhileItExpiresStays) {
   const auto song = stored_everywhere();
   const Bytes cover{1, 2, 3};
