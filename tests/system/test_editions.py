@@ -7,6 +7,7 @@ import subprocess
 import pytest
 from fixtures import collection, mp3
 from fixtures.collection import albums, cover, picture, retag, songs, track
+from kadenza import BINARY
 from test_cue import sheet
 
 PITCHES = itertools.count(310, 13)
@@ -75,6 +76,43 @@ def test_folder_names_tell_editions_with_equal_tags(empty, tmp_path):
     assert {song["album_version"] for song in empty.json("/songs")["items"]} == {"Mono", "Stereo", "2011 Remaster"}
 
 
+def test_editions_in_one_folder_and_one_that_has_the_original_year(empty, tmp_path):
+    for name, channels in (("a", 1), ("b", 2)):
+        recording(tmp_path / f"channels/{name}.flac", "Ebb", channels=channels, album="Rocks", tracknumber=1)
+        recording(tmp_path / f"tags/{name}.ogg", "Ebb", album="Sands", tracknumber=1, albumversion=f"Take {name}")
+    for name in ("Ebb", "Ebb (Instrumental)"):
+        recording(tmp_path / f"names/{name}.mp3", "Ebb", album="Dunes", tracknumber=1)
+    release(tmp_path / "Tides", TIDES[:2], date=1990)
+    release(tmp_path / "Tides (25th Anniversary Edition)", TIDES, date=1990)
+    upload_as_predicted(empty, tmp_path)
+    assert track_lists(empty) == [["Ebb"]] * 6 + [TIDES[:2], TIDES]
+    assert empty.cli_json("upload", tmp_path, "--update")["already_there"] == 11
+
+
+def test_a_copy_in_a_folder_that_is_named_like_an_edition_adds_nothing(empty, tmp_path):
+    release(tmp_path / "Tides", ["Ebb"])
+    shutil.copytree(tmp_path / "Tides", tmp_path / "Tides (Remastered)")
+    assert empty.cli_json("upload", tmp_path)["added"] == 1
+
+
+def test_the_folders_that_the_last_release_uploaded_keep_their_songs(new_node, released_binary, tmp_path):
+    release(tmp_path / "Tides/Vol. 1", TIDES[:2], "flac", genre="Rock, Pop")
+    release(tmp_path / "Tides/Vol. 2", ["Ebb", "Slack"], "flac", seconds=6)
+    release(tmp_path / "Sands (Remastered)", ["Dune"], album="Sands")
+    node = new_node(binary=released_binary)
+    node.cli_json("upload", tmp_path)
+    before = songs(node)
+    assert node.request("PATCH", f"/songs/{before['Flood']['id']}", json={"genres": ["Jazz"]}).ok
+    node.stop()
+    node.binary = BINARY
+    node.start()
+    recording(tmp_path / "Sands (Remastered)/2.mp3", "Drift", album="Sands", tracknumber=2)
+    assert upload_as_predicted(node, tmp_path, "--update")["added"] == 2
+    assert track_lists(node) == [["Dune", "Drift"], ["Ebb", "Flood", "Ebb", "Slack"]]
+    assert {song["id"] for song in before.values()} < {song["id"] for song in node.json("/songs")["items"]}
+    assert songs(node)["Flood"]["genres"] == ["Jazz"]
+
+
 @pytest.mark.full
 def test_a_copy_adds_nothing_but_a_longer_edition_has_all_its_tracks(empty, tmp_path):
     release(tmp_path / "first", date=1990)
@@ -116,12 +154,12 @@ def test_singles_of_one_title_and_a_recording_that_a_box_has_twice(empty, tmp_pa
 
 def test_disc_folders_of_any_name_share_the_cover_above_them(empty, tmp_path):
     layouts = {"North": ["Volume I", "Volume II"], "South": ["Disc One", "Disc Two"], "East": ["1 - Home", "2 - Away"],
-               "West": ["Morning", "Night"]}
+               "West": ["Morning", "Night"], "Up": ["First Disc", "Second Disc"], "Down": ["D1", "D2"]}
     covers = {}
     for name, folders in layouts.items():
         for disc, folder in enumerate(folders, 1):
             release(tmp_path / name / folder, ["Ebb"], album=name, discnumber=name == "West" and disc)
-        covers[name] = picture(tmp_path / name / "folder.png", (len(covers) * 50, 0, 0))
+        covers[name] = picture(tmp_path / name / "folder.png", (len(covers) * 40, 0, 0))
     for number, name in enumerate(["Early", "Late"], 1):
         release(tmp_path / f"Marea/0{number} - {name}", ["Ebb"], album=name)
         covers[name] = None

@@ -4,11 +4,13 @@
 #include <algorithm>
 #include <cctype>
 #include <set>
+#include <tuple>
 
 #include <fmt/format.h>
 
 #include "core/identity.hpp"
 #include "core/ingest/file_roles.hpp"
+#include "core/ingest/name_rules.hpp"
 #include "core/ingest/pattern.hpp"
 #include "core/ingest/text.hpp"
 #include "core/path_tags.hpp"
@@ -87,15 +89,54 @@ void take_track_from_name(std::string_view path, Tags& tags) {
 }
 
 /// "Mono" for "Album (Mono)". Such editions often have equal tags, lengths and channels.
-std::string version_in_name(std::string_view folder, const Tags& tags) {
+std::string version_in_name(std::string_view name, const Tags& tags) {
   static const NamePattern version_pattern(
-      u"(?:.*?[(\\[{] ?|.* - )?((?:\\d{4} )?(mono|stereo|5\\.1|surround|instrumental|remaster(?:ed)?)"
-      u"(?: (?:mix|version|edition|\\d{4}))?)(?: ?[)\\]}].*)?");
-  const auto parts = version_pattern.match(name_of(folder));
+      u"(?:.*?[(\\[{] ?|.* - )?((?:\\d{4} |\\d{1,2}[a-z]{2} )?(?:digital(?:ly)? |super )?"
+      u"(mono|stereo|5\\.1|surround|quadraphonic|instrumental|remaster(?:ed|izad[oa])?|remix|reissue|deluxe|"
+      u"expanded|anniversary)(?: deluxe)?(?: (?:mix|version|edition))?(?:,? \\d{4})?)(?: ?[)\\]}].*)?");
+  const auto parts = version_pattern.match(name);
   if (!parts || loose_name(tags.album + " " + tags.artist).contains(loose_name(parts->back()))) return {};
-  const std::string& album = tags.album;
-  const bool is_album = is_named_after(folder, album) || is_named_after(folder_of(folder), album);
-  return is_album ? parts->front() : std::string();
+  return parts->front();
+}
+
+std::string version_of_folder(std::string_view folder, const Tags& tags) {
+  auto version = version_in_name(name_of(folder), tags);
+  if (version.empty() || is_named_after(folder, tags.album) || is_named_after(folder_of(folder), tags.album))
+    return version;
+  return {};
+}
+
+std::string version_of_channels(unsigned channels) {
+  if (channels < 3) return channels == 1 ? "Mono" : "Stereo";
+  return channels == 6 ? "5.1" : fmt::format("{} channels", channels);
+}
+
+/// Files of one format with equal tags are editions if their names or their channels say so.
+void version_equal_files(const Folder& folder, const AlbumSongs& album) {
+  std::map<std::tuple<std::uint32_t, std::string, std::string, bool>, AlbumSongs> equal;
+  for (PlannedSong* song : album) {
+    const FolderFile& file = folder.files[song->file];
+    if (!song->tags.album_version.empty() || song->tags.track == 0 || file.facts.channels == 0) continue;
+    equal[{position_of(song->tags), song->tags.title, lower_extension(file.path), song->lossless}].push_back(
+        song);
+  }
+  const auto by_name = [&folder](const PlannedSong* song) {
+    return version_in_name(stem_of(folder.files[song->file].path), song->tags);
+  };
+  const auto by_channels = [&folder](const PlannedSong* song) {
+    return version_of_channels(folder.files[song->file].facts.channels);
+  };
+  for (const auto& entry : equal) {
+    const AlbumSongs& songs = entry.second;
+    if (songs.size() < 2) continue;
+    const auto differ = [&songs](const auto& version) {
+      return std::ranges::any_of(
+          songs, [&](const PlannedSong* one) { return version(one) != version(songs.front()); });
+    };
+    const bool named = differ(by_name);
+    if (!named && !differ(by_channels)) continue;
+    for (PlannedSong* song : songs) song->tags.album_version = named ? by_name(song) : by_channels(song);
+  }
 }
 
 /// Discs that were ripped one by one are often all tagged as disc 1.
@@ -281,9 +322,12 @@ void number_songs(const Folder& folder, std::span<PlannedSong> songs) {
   number_disc_folders(folder, songs);
   for (PlannedSong& song : songs) {
     if (!song.from_manifest && !song.tags.album.empty() && song.tags.album_version.empty())
-      song.tags.album_version = version_in_name(song.album_folder, song.tags);
+      song.tags.album_version = version_of_folder(song.album_folder, song.tags);
   }
-  for (const AlbumSongs& album : by_album_title(songs)) renumber_equal_discs(folder, album);
+  for (const AlbumSongs& album : by_album_title(songs)) {
+    renumber_equal_discs(folder, album);
+    version_equal_files(folder, album);
+  }
 }
 
 void unify_album_artists(std::span<PlannedSong> songs) {

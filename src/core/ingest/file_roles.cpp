@@ -36,8 +36,11 @@ std::string_view album_folder_of(std::string_view path) {
 std::optional<NumberedFolder> numbered_folder(std::string_view name) {
   static const NamePattern keyword_pattern(
       u"(?:|.*?[^a-z])(?:vol(?:umen?)?|parte?|pt|teil|cd|dis[ck]o?|disque|media|medium|tape|cassette|vinyl|"
-      u"record|dvd|sacd|set|act)(?:[ ._#-]*([0-9]{1,2})|[ ._-]+([a-z]{1,6}))(?:[^a-z0-9].*)?");
-  static const NamePattern leading_pattern(u"([0-9]{1,2})(?:[ ._)-]+[^0-9 ._)-].*)?");
+      u"record|dvd|sacd|set|act|book|chapter|libro|tomo|platte)(?:[ ._#-]*([0-9]{1,2})|[ "
+      u"._-]+([a-z]{1,6}))(?:[^a-z0-9].*)?");
+  static const NamePattern ordinal_pattern(u"(first|second|third|fourth|fifth) (?:dis[ck]|cd|set|part)");
+  static constexpr std::array<std::string_view, 5> kOrdinals{"first", "second", "third", "fourth", "fifth"};
+  static const NamePattern leading_pattern(u"(?:d(?=[0-9]+$))?([0-9]{1,2})(?:[ ._)-]+[^0-9 ._)-].*)?");
   static constexpr std::array<std::string_view, 30> kNumerals{
       "one", "two", "three", "four",   "five",  "six",  "seven", "eight", "nine",  "ten",
       "i",   "ii",  "iii",   "iv",     "v",     "vi",   "vii",   "viii",  "ix",    "x",
@@ -48,6 +51,10 @@ std::optional<NumberedFolder> numbered_folder(std::string_view name) {
     const auto* numeral = std::ranges::find(kNumerals, lower_ascii(parts->back()));
     if (numeral != kNumerals.end())
       return NumberedFolder{static_cast<std::uint16_t>((numeral - kNumerals.begin()) % 10 + 1), true};
+  }
+  if (const auto parts = ordinal_pattern.match(name)) {
+    const auto* ordinal = std::ranges::find(kOrdinals, lower_ascii(parts->front()));
+    return NumberedFolder{static_cast<std::uint16_t>(ordinal - kOrdinals.begin() + 1), true};
   }
   const auto parts = leading_pattern.match(name);
   if (!parts) return std::nullopt;

@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 
 #include <boost/json/parse.hpp>
@@ -63,28 +65,99 @@ struct PlannedAlbum {
   Release release;
   Tags names;
   std::vector<PlannedSong*> songs;
+  std::multimap<std::uint64_t, PlannedSong*> by_size;  ///< of their files
 };
 
+/// The album versions that compete for a track, if one folder holds several editions; otherwise one, empty.
+std::set<std::string> rival_versions(const std::vector<std::pair<PlannedSong*, Tags>>& songs) {
+  std::map<std::pair<int, int>, std::set<std::string>> by_position;
+  for (const auto& [song, tags] : songs) {
+    if (tags.track > 0)
+      by_position[{std::max<int>(tags.disc, 1), tags.track}].insert(normalise(tags.album_version));
+  }
+  std::set<std::string> rivals;
+  for (auto& [position, versions] : by_position) {
+    if (versions.size() > 1) rivals.merge(versions);
+  }
+  if (rivals.empty()) rivals.emplace();
+  return rivals;
+}
+
 /// In the order of their folders.
-std::map<std::pair<std::string, AlbumId>, PlannedAlbum> planned_albums(const Folder& folder,
-                                                                       FolderPlan& plan) {
-  std::map<std::pair<std::string, AlbumId>, PlannedAlbum> albums;
+std::vector<PlannedAlbum> planned_albums(const Folder& folder, FolderPlan& plan) {
+  std::map<std::pair<std::string, AlbumId>, std::vector<std::pair<PlannedSong*, Tags>>> by_name;
   for (PlannedSong& song : plan.songs) {
     auto tags = checked_tags(song.tags);
     if (!tags || tags->album.empty() || song.error || song.from_manifest) continue;
-    auto& album = albums[{song.album_folder, album_id(tags->listed_artist(), tags->album)}];
-    const FolderFile& file = folder.files[song.file];
-    album.release.add(*tags, {song.duration, file.facts.channels, file.facts.lossless});
-    if (file.song) album.release.songs.insert(*file.song);
-    if (album.songs.empty()) album.names = std::move(*tags);
-    album.songs.push_back(&song);
+    auto& songs = by_name[{song.album_folder, album_id(tags->listed_artist(), tags->album)}];
+    songs.emplace_back(&song, std::move(*tags));
+  }
+  std::vector<PlannedAlbum> albums;
+  for (auto& [name, songs] : by_name) {
+    const auto versions = rival_versions(songs);
+    std::map<std::string, PlannedAlbum> editions;
+    for (auto& [song, tags] : songs) {
+      const auto version = normalise(tags.album_version);
+      auto& album = editions[versions.contains(version) ? version : *versions.begin()];
+      const FolderFile& file = folder.files[song->file];
+      album.release.add(tags, {song->duration, file.facts.channels, file.facts.lossless});
+      if (file.song) album.release.songs.insert(*file.song);
+      if (album.songs.empty()) album.names = std::move(tags);
+      album.songs.push_back(song);
+      if (!song->cut) album.by_size.emplace(file.size, song);
+    }
+    for (auto& [version, album] : editions) albums.push_back(std::move(album));
   }
   return albums;
 }
 
-/// Adds the stored albums with these names and qualifiers to `releases`, and returns whether there were any.
-Task<Result<bool>> add_stored_releases(MusicLibrary& library, Tags names, std::vector<std::string> qualifiers,
-                                       std::vector<Release>& releases, Deadline deadline) {
+/// The file of `album` that an earlier release stored as `song`, or null. Those releases kept no list of
+/// files, and read no discs and editions from the names of most folders.
+PlannedSong* former_file(const PlannedAlbum& album, const Song& song) {
+  const Song& record = as_stored(song);
+  if (record.parser_version >= kParserVersion) return nullptr;
+  const auto identity = [](const Tags& tags) {
+    return std::tuple(normalise(tags.title), tags.track, tags.year, tags.musicbrainz_release);
+  };
+  for (auto [at, end] = album.by_size.equal_range(record.size); at != end; ++at) {
+    PlannedSong& file = *at->second;
+    if (identity(file.tags) == identity(record.tags) &&
+        !is_other_recording(file.tags, file.duration, song.tags, song.properties.duration))
+      return &file;
+  }
+  return nullptr;
+}
+
+/// Also tells `album` that these are its songs, if an earlier release made them of half of its files or more.
+Release stored_release(const std::vector<Song>& songs, PlannedAlbum& album) {
+  Release release;
+  const auto add = [&release](const Song& song, const Tags& tags) {
+    const AudioProperties& audio = song.properties;
+    release.add(tags, {audio.duration, audio.channels, is_lossless(audio)});
+    release.songs.insert(song.id);
+  };
+  std::vector<std::pair<const Song*, PlannedSong*>> own;
+  for (const Song& song : songs) {
+    if (auto* file = former_file(album, song)) own.emplace_back(&song, file);
+  }
+  if (own.size() * 2 < album.songs.size()) own.clear();
+  // First, because other discs or concerts may have been merged into their positions.
+  for (const auto& [song, file] : own) {
+    Tags tags = song->tags;
+    tags.disc = file->tags.disc;
+    add(*song, tags);
+    album.release.songs.insert(song->id);
+    if (!file->known_song) file->known_song = song->id;
+  }
+  for (const Song& song : songs) add(song, song.tags);
+  return release;
+}
+
+/// Adds the stored albums with its names and these qualifiers to `releases`; returns whether there were any.
+Task<Result<bool>> add_stored_releases(MusicLibrary& library, PlannedAlbum& planned,
+                                       std::vector<std::string> qualifiers, std::vector<Release>& releases,
+                                       Deadline deadline) {
+  Tags names = planned.names;
   LookupRequest lookup;
   for (auto& qualifier : qualifiers) {
     names.album_qualifier = std::move(qualifier);
@@ -96,19 +169,13 @@ Task<Result<bool>> add_stored_releases(MusicLibrary& library, Tags names, std::v
     if (!album) continue;
     any = true;
     const auto detail = co_await library.album(album->id, deadline);
-    if (!detail || detail->songs.empty()) continue;
-    Release& release = releases.emplace_back();
-    for (const Song& song : detail->songs) {
-      const AudioProperties& audio = song.properties;
-      release.add(song.tags, {audio.duration, audio.channels, is_lossless(audio)});
-      release.songs.insert(song.id);
-    }
+    if (detail && !detail->songs.empty()) releases.push_back(stored_release(detail->songs, planned));
   }
   co_return any;
 }
 
 /// The albums of the library whose ids `album` could get.
-Task<Result<std::vector<Release>>> stored_releases(MusicLibrary& library, const PlannedAlbum& album,
+Task<Result<std::vector<Release>>> stored_releases(MusicLibrary& library, PlannedAlbum& album,
                                                    Deadline deadline) {
   std::vector<Release> releases;
   auto qualifiers = possible_qualifiers(album.release);
@@ -116,7 +183,7 @@ Task<Result<std::vector<Release>>> stored_releases(MusicLibrary& library, const 
   for (std::size_t edition = 2; edition <= kEditionsMax; ++edition) {
     qualifiers.push_back(edition_qualifier(edition));
     KADENZA_CO_TRY(const bool any,
-                   co_await add_stored_releases(library, album.names, qualifiers, releases, deadline));
+                   co_await add_stored_releases(library, album, qualifiers, releases, deadline));
     if (!any) break;
     qualifiers.clear();
   }
@@ -168,8 +235,7 @@ Task<Result<LibraryPlan>> plan_for_library(MusicLibrary& library, Folder folder,
   LibraryPlan planned;
   planned.plan = plan_folder(folder);
   auto albums = planned_albums(folder, planned.plan);
-  for (auto& entry : albums) {
-    PlannedAlbum& album = entry.second;
+  for (PlannedAlbum& album : albums) {
     KADENZA_CO_TRY(auto known, co_await stored_releases(library, album, deadline));
     known.insert(known.end(), earlier.begin(), earlier.end());
     std::erase_if(known, [&album](const Release& other) { return other.name != album.release.name; });

@@ -120,7 +120,7 @@ export const isAlbumSubfolder = (name: string): boolean =>
 
 /** "Vol. 2", "Disc Two", "02 - Live": planned with its siblings, since they may be the discs of one album. */
 export const isNumberedFolder = (name: string): boolean =>
-  /(^|[^a-z])(vol(umen?)?|parte?|pt|teil|cd|dis[ck]o?|disque|media|medium|tape|cassette|vinyl|record|dvd|sacd|set|act)([ ._#-]*\d{1,2}|[ ._-]+(one|two|three|four|five|six|seven|eight|nine|ten|[ivx]{1,4}|uno|dos|tres|cuatro|cinco|seis|siete|ocho|nueve|diez))([^a-z0-9]|$)|^\d{1,2}([ ._)-]+[^0-9 ._)-]|$)/i.test(
+  /(^|[^a-z])(vol(umen?)?|parte?|pt|teil|cd|dis[ck]o?|disque|media|medium|tape|cassette|vinyl|record|dvd|sacd|set|act|book|chapter|libro|tomo|platte)([ ._#-]*\d{1,2}|[ ._-]+(one|two|three|four|five|six|seven|eight|nine|ten|[ivx]{1,4}|uno|dos|tres|cuatro|cinco|seis|siete|ocho|nueve|diez))([^a-z0-9]|$)|^\d{1,2}([ ._)-]+[^0-9 ._)-]|$)|^d\d{1,2}$|^(first|second|third|fourth|fifth) (dis[ck]|cd|set|part)$/i.test(
     name,
   );
 
