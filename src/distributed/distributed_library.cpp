@@ -10,6 +10,7 @@
 #include "distributed/replication/replicator.hpp"
 #include "distributed/streaming/failover_stream.hpp"
 #include "distributed/streaming/remote_songs.hpp"
+#include "services/library/file_references.hpp"
 #include "services/library/image_type.hpp"
 #include "services/library/local_library.hpp"
 #include "services/library/song_store.hpp"
@@ -22,6 +23,13 @@ using core::Task;
 
 constexpr std::uint64_t kAttachmentBytesMax = 32 << 20;
 constexpr auto kPreviousVersionTimeout = std::chrono::seconds(2);
+
+/// Whether the song's file is in a library folder of this node that cannot be read.
+bool is_offline_here(services::library::SongStore& songs, const core::Song& row) {
+  const auto* references = songs.references();
+  return references != nullptr &&
+         references->state(row.audio) == services::blobs::ReferenceState::kUnavailable;
+}
 
 DistributedLibrary::DistributedLibrary(services::library::LocalLibrary& local,
                                        std::shared_ptr<replication::Replicator> replicator,
@@ -54,7 +62,7 @@ Task<Result<core::Song>> DistributedLibrary::find_uploaded(core::Digest audio, c
 
 Task<core::Song> DistributedLibrary::playable_version(core::Song row, core::Deadline deadline) {
   auto record = co_await local_.songs().record(row.id);
-  if (!record) {
+  if (!record || is_offline_here(local_.songs(), row)) {
     const auto by = std::min<core::Deadline>(deadline, remote_->clock().now() + kPreviousVersionTimeout);
     record = co_await remote_->record(row.id, by);
   }
@@ -67,7 +75,8 @@ Task<core::Song> DistributedLibrary::playable_version(core::Song row, core::Dead
 
 Task<Result<core::Song>> DistributedLibrary::song(core::SongId id, core::Deadline deadline) {
   auto row = co_await local_.song(id, deadline);
-  if (row && row->generation > 0 && replicator_->is_source_away(*row))
+  if (row && row->generation > 0 &&
+      (replicator_->is_source_away(*row) || is_offline_here(local_.songs(), *row)))
     co_return co_await playable_version(std::move(*row), deadline);
   if (row || row.error().code != Errc::kNotFound) co_return row;
   const auto editing = replicator_->editing();

@@ -9,6 +9,7 @@ import pytest
 from cluster import Cluster
 from fixtures import collection, mp3
 from kadenza import BINARY, REPOSITORY, assert_problem, wait_until
+from test_account import account, as_user, log_in
 
 
 def folder(node, *arguments, expect=0):
@@ -318,6 +319,115 @@ def test_friends_back_up_a_folder_and_a_new_machine_restores_it(new_node, tmp_pa
     retagged[1].write_bytes(kept[retagged[1].relative_to(anas)])
     assert folder(new, "add", anas, "--id", lost["id"])["scan"]["added"] == 0
     assert [other["path"] for other in folder(new, "list")["others"]] == [str(bens)]
+
+
+@pytest.mark.full
+def test_a_restore_does_not_wait_for_files_that_were_never_backed_up(new_node, tmp_path):
+    cluster, music = Cluster(new_node), tmp_path / "Music"
+    ben, ana = cluster.grow(2)
+    _, retagged = write_album(music, "One", 0)
+    before = tree(music)
+    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    wait_until(lambda: coverage(ana) == {"exact": 2}, "the folder is backed up")
+    ben.stop()
+    collection.retag(retagged, title="Renamed")
+    write_album(music, "Two", 10, 1)
+    folder(ana, "scan")
+    shutil.rmtree(music)
+    folder(ana, "scan", expect=1)
+    ben.start()
+    wait_song(ben, "Renamed")
+    wait_song(ben, "Two 1")
+
+    def preview():
+        return ben.cli("folder", "restore", music, "--dry-run", "--data", ben.data).stdout
+
+    wait_until(lambda: "2 not restorable" in preview(), "the friend has the file list")
+
+    def restores_the_backup(node):
+        target = tmp_path / node.name
+        report = folder(node, "restore", music, "--to", target, "--other-rips", expect=1)
+        return tree(target) == before and [
+            (problem["path"], "No online node" in problem["detail"]) for problem in report.get("problems", [])
+        ] == [("Ana/Two/01.mp3", True)]
+
+    wait_until(lambda: restores_the_backup(ana), "the node with the dead disk restores")
+    ana.stop()
+    wait_until(lambda: restores_the_backup(ben), "the friend restores")
+
+    assert "node1" in folder(ben, "remove", music, "--forget", expect=1)["error"]["detail"]
+    music.mkdir()
+    folder(ben, "add", music)
+    assert "give its id" in folder(ben, "restore", music, expect=1)["error"]["detail"]
+
+
+@pytest.mark.full
+def test_the_old_node_cannot_forget_a_folder_that_another_has_taken_over(new_node, tmp_path):
+    cluster, music, moved = Cluster(new_node), tmp_path / "Music", tmp_path / "Moved"
+    ben, ana = cluster.grow(2)
+    write_album(music, "One", 0)
+    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    (listed,) = wait_until(lambda: folder(ben, "list")["others"], "the folder is listed")
+    wait_until(lambda: coverage(ana) == {"exact": 2}, "the folder is backed up")
+    music.rename(moved)
+    assert "problem" not in folder(ben, "add", moved, "--id", listed["id"])
+    ana.stop()
+    ana.start()
+    folder(ana, "scan", expect=1)
+
+    def refusal():
+        return folder(ana, "remove", music, "--forget", expect=1)["error"]["detail"]
+
+    wait_until(lambda: "node0 now reads" in refusal(), "the old node knows of the new one")
+    folder(ana, "remove", music)
+    assert "node0" in folder(ana, "prune", listed["id"], "--all", expect=1)["error"]["detail"]
+
+
+@pytest.mark.full
+def test_a_scan_waits_for_its_file_list(new_node, tmp_path):
+    cluster, music = Cluster(new_node), tmp_path / "Music"
+    ben, ana = cluster.add(), cluster.add("--no-replicas")
+    deleted, _ = write_album(music, "One", 0)
+    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    wait_until(lambda: coverage(ana) == {"exact": 2}, "the folder is backed up")
+    ben.stop()
+    ana.stop()
+    deleted.unlink()
+    ana.start()
+    ana.cli("folder", "scan", "--data", ana.data)
+    ben.start()
+    wait_until(lambda: ana.cli("folder", "scan", "--data", ana.data).returncode == 0, "a scan succeeds")
+    wait_until(lambda: coverage(ana) == {"exact": 1, "deleted": 1}, "the deletion is noted")
+
+
+@pytest.mark.full
+def test_a_copy_in_another_folder_is_no_retag(new_node, tmp_path):
+    node, anas, bens = new_node(), tmp_path / "ana", tmp_path / "ben"
+    write_album(anas, "One", 0, 1)
+    (copy,) = write_album(bens, "One", 0, 1)
+    collection.retag(copy, date="2005")
+    folder(node, "add", anas)
+    assert node.request("PATCH", f"/songs/{wait_song(node, 'One 1')['id']}", json={"year": 1999}).ok
+    assert folder(node, "add", bens)["scan"]["existing"] == 1
+    folder(node, "scan", "--full")
+    assert wait_song(node, "One 1")["year"] == 1999
+    folder(node, "remove", anas)
+    assert folder(node, "prune", anas, "--dry-run")["kept"] == 0
+
+
+@pytest.mark.full
+def test_prune_leaves_what_another_account_uploaded(new_node, tmp_path):
+    node, music = new_node(), tmp_path / "Music"
+    theirs, own, _ = write_album(music, "One", 0, 3)
+    account(node, "add", "ben", "--role", "uploader", password="password of ben")
+    token = log_in(node, "ben", "password of ben").json()["token"]
+    assert as_user(node, token, "POST", "/songs", data=theirs.read_bytes()).ok
+    folder(node, "add", music)
+    theirs.unlink()
+    own.unlink()
+    pruned = folder(node, "prune", "--all")
+    assert pruned["removed"] == 1 and "One 1" in pruned["warnings"][0]["detail"]
+    assert sorted(collection.songs(node)) == ["One 1", "One 3"]
 
 
 @pytest.mark.full

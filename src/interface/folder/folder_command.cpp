@@ -104,6 +104,10 @@ ExitCode run_folder_add(const CommandLine& line, const FolderOptions& options, C
   if (folder && !options.no_wait) folder = await_folder_scan(line, console, *folder);
   return show_folder_answer(line, console, folder, [&](const boost::json::value& added) {
     if (!options.no_wait) print_scan_result(console, added);
+    if (has_folder_problem(added)) {
+      console.out << tr("The folder is added, and will be scanned as soon as that is solved.") << '\n';
+      return;
+    }
     console.out << trf("The node reads {} in place. “kadenza folder status” shows its scan and backup.",
                        text_of(added, "path"))
                 << '\n';

@@ -211,6 +211,14 @@ void print_restore_report(const boost::json::value& report, bool is_read_here, C
 ExitCode run_folder_restore(const RestoreOptions& options, Console& console) {
   const auto folder = ask_node(options.data, "folder.find", {{"folder", options.folder}});
   if (!folder) return failed(console, folder.error(), options.json);
+  // A new machine may read the lost folder's path already, as a new and empty folder.
+  if (flag_at(*folder, "/local") && number_at(*folder, "/bytes") == 0) {
+    const auto advice =
+        trf("This node's folder {} has no known files. To restore a lost folder, give its id from “kadenza "
+            "folder list”.",
+            text_of(*folder, "path"));
+    return failed(console, {core::Errc::kNotFound, advice}, options.json);
+  }
   const std::filesystem::path to =
       options.to.empty() ? std::string(folder->at("path").as_string()) : options.to;
   const auto target = RestoreTarget::open(to, !options.dry_run);

@@ -127,13 +127,6 @@ Task<void> Folder::run() {
 Task<Result<ScanOutcome>> Folder::scan_as_owner(ScanRequest request) {
   KADENZA_CO_TRY_VOID(context_.in_place.check_level());
   KADENZA_CO_TRY(const auto owner, folder_owner(context_, state_.settings.owner));
-  if (!listed_) {
-    file_lists::ListedFolder listed{state_.settings.id, context_.node, state_.settings.path,
-                                    core::owner_key(owner)};
-    KADENZA_CO_TRY_VOID(
-        co_await file_lists::list_folder(context_.documents, std::move(listed), context_.deadline()));
-    listed_ = true;
-  }
   const bool release = std::exchange(release_, false);
   KADENZA_CO_TRY(auto outcome, co_await scan_folder(state_, owner, std::move(request), background_));
   if (release && !outcome.offline) KADENZA_CO_TRY_VOID(co_await release_copies());

@@ -15,11 +15,30 @@ namespace {
 
 constexpr std::size_t kPrunedSongsListedMax = 1000, kPruneWarningsMax = 10;
 constexpr auto kBackupReadTimeout = std::chrono::minutes(10);
+constexpr auto kSurveyLifetime = std::chrono::minutes(5);
+
+/// A read waits for offline nodes until its deadline, so a restore must know which songs not to ask for.
+core::Task<core::Result<void>> find_unreadable(const Context& context, SharedFileList& list) {
+  std::vector<library::FileSong> songs;
+  for (const auto& [path, file] : list->known().files()) {
+    if (!file.songs.empty()) songs.push_back({file.songs.front().song, file.songs.front().file});
+  }
+  KADENZA_CO_TRY(const auto backup, co_await context.in_place.backup(songs));
+  auto& unreadable = list.unreadable();
+  unreadable.songs.clear();
+  for (std::size_t i = 0; i < songs.size(); ++i) {
+    if (!backup.songs[i].readable) unreadable.songs.insert(songs[i].id);
+  }
+  unreadable.valid_until = context.clock.now() + kSurveyLifetime;
+  co_return core::Result<void>();
+}
 
 }  // namespace
 
 core::Task<core::Result<std::vector<BackupFile>>> backup_page(const Context& context, SharedFileList& list,
                                                               std::string after) {
+  if (after.empty() || context.clock.now() > list.unreadable().valid_until)
+    KADENZA_CO_TRY_VOID(co_await find_unreadable(context, list));
   std::vector<BackupFile> files;
   core::LookupRequest lookup;
   const auto& known = list->known().files();
@@ -30,6 +49,18 @@ core::Task<core::Result<std::vector<BackupFile>>> backup_page(const Context& con
     lookup.songs.push_back(entry->second.songs.front().song);
   }
   KADENZA_CO_TRY(auto found, co_await context.library.lookup(std::move(lookup), context.deadline()));
+  // Replicas still have the previous file of a retag that was lost before they copied it.
+  std::vector<bool> readable(files.size(), true);
+  listeners::IndexedJob find_previous = [&](std::size_t i) -> core::Task<core::Result<void>> {
+    auto& song = found.songs[i];
+    readable[i] = !song || !list.unreadable().songs.contains(song->id);
+    if (readable[i] || song->generation == 0) co_return core::Result<void>();
+    auto playable = co_await context.library.song(song->id, context.deadline());
+    readable[i] = playable && playable->audio != song->audio;
+    if (readable[i]) song = std::move(*playable);
+    co_return core::Result<void>();
+  };
+  KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(files.size(), std::move(find_previous)));
   for (std::size_t i = 0; i < files.size(); ++i) {
     auto& song = found.songs[i];
     if (is_cue_image(files[i].file)) {
@@ -40,6 +71,10 @@ core::Task<core::Result<std::vector<BackupFile>>> backup_page(const Context& con
           core::message("folder_restore_no_song",
                         "Its song was removed, or this node has not received the catalogue "
                         "yet. Restore the song, or try again later.");
+    } else if (!readable[i]) {
+      files[i].unavailable = core::message(
+          "folder_restore_no_copy",
+          "No online node has a copy. If a node or disk is offline, restore again when it is back.");
     } else if (song->audio != files[i].file.songs.front().file) {
       files[i].unavailable =
           core::message("folder_restore_other_rip", "Only another rip of this song is stored.");
@@ -53,7 +88,7 @@ core::Task<core::Result<std::vector<std::uint8_t>>> read_backup(const Context& c
                                                                 core::Digest audio, core::ByteRange range) {
   const auto deadline = context.clock.now() + kBackupReadTimeout;
   range.length = std::min(range.length, kBackupReadBytesMax);
-  KADENZA_CO_TRY(const auto stream, co_await context.library.open(song, audio, range, deadline));
+  KADENZA_CO_TRY(const auto stream, co_await context.library.open(song, audio, range, context.deadline()));
   std::vector<std::uint8_t> bytes(range.length);
   std::size_t filled = 0;
   while (filled < bytes.size()) {
@@ -84,6 +119,11 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
 
   Pruned pruned;
   std::set<core::SongId> seen, kept;
+  const auto keep = [&](const core::Song& song, const core::Message& why) {
+    kept.insert(song.id);
+    if (pruned.warnings.size() < kPruneWarningsMax)
+      pruned.warnings.push_back(core::message("folder_prune_failed", "“{}” stays: {}", song.tags.title, why));
+  };
   listeners::IndexedJob prune = [&](std::size_t index) -> core::Task<core::Result<void>> {
     const auto& state = backup.songs[index];
     const auto id = songs[index].id;
@@ -97,17 +137,20 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
     if (is_present(id) || (!is_lost && !request.with_copies)) {
       // With --all, the file is forgotten although its song stays for another folder.
       if (!request.with_copies) kept.insert(id);
+      if (!is_present(id)) ++pruned.kept;
+      co_return core::Result<void>();
+    }
+    // The folder's account may be an admin, who could remove what a friend has uploaded.
+    if (!is_lost && !song->owner.empty() && song->owner != core::owner_key(request.owner)) {
+      keep(*song,
+           core::message("folder_prune_not_owned", "another account added it. Remove it in the player."));
       co_return core::Result<void>();
     }
     if (!request.dry_run) {
       core::Correction removal{id, core::Correction::Remove(), request.owner};
       const auto removed = co_await context.library.editor()->correct(std::move(removal), context.deadline());
       if (!removed && removed.error().code != core::Errc::kNotFound) {
-        kept.insert(id);
-        if (pruned.warnings.size() < kPruneWarningsMax) {
-          pruned.warnings.push_back(core::message("folder_prune_failed", "“{}” stays: {}", song->tags.title,
-                                                  removed.error().detail));
-        }
+        keep(*song, removed.error().detail);
         co_return core::Result<void>();
       }
     }
@@ -116,7 +159,6 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
     co_return core::Result<void>();
   };
   KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(songs.size(), std::move(prune)));
-  pruned.kept = request.with_copies ? 0 : kept.size();
   if (request.dry_run) co_return pruned;
 
   for (const std::string& path : paths) {

@@ -49,7 +49,7 @@ struct Pruned {
 
 /// Removes the songs of deleted files from the library, and those files from the list. A song stays if a
 /// present file has it or it plays another file, and without `with_copies` unless every node says that it has
-/// no copy. A removal can be undone for core::kRetention.
+/// no copy. With a copy, it must be the owner's. A removal can be undone for core::kRetention.
 core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileList& list,
                                             PruneRequest request);
 

@@ -51,12 +51,6 @@ std::unexpected<core::Error> unknown_folder(const std::string& selector) {
                                   "There is no library folder “{}”. See “kadenza folder list”.", selector));
 }
 
-std::unexpected<core::Error> incomplete_list() {
-  return core::fail(Errc::kUnavailable,
-                    core::message("folder_list_incomplete",
-                                  "Too few nodes are online to read the whole file list. Try again later."));
-}
-
 Result<void> check_readable(const AddRequest& request) {
   const bool readable = ::access((request.path + "/.").c_str(), R_OK | X_OK) == 0;
   const int error = errno;
@@ -365,6 +359,27 @@ Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forg
         core::message("folder_not_local",
                       "This node does not read {}. To delete its file list, add --forget.", selector));
   }
+  // Friends often use the same path, such as /music in containers.
+  const bool is_foreign = !found.local && found.listed.node != context_.node;
+  if (is_foreign && selector != found.listed.id) {
+    co_return core::fail(
+        Errc::kConflict,
+        core::message("folder_forget_elsewhere", "{} belongs to the node {}. To forget it, give its id, {}.",
+                      selector, found.listed.node, found.listed.id));
+  }
+  if (found.local && forget) {
+    KADENZA_CO_TRY(const auto listed,
+                   co_await file_lists::listed_folders(context_.documents, context_.deadline()));
+    const auto entry = std::ranges::find(listed, found.listed.id, &ListedFolder::id);
+    if (entry != listed.end() && entry->node != context_.node) {
+      co_return core::fail(
+          Errc::kConflict,
+          core::message(
+              "folder_taken_over",
+              "The node {} now reads this folder and needs its file list. Remove it here without --forget.",
+              entry->node));
+    }
+  }
   if (found.local) {
     const auto settings = found.local->state().settings;
     if (settings.configured) {
@@ -389,7 +404,8 @@ Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forg
   // Another node may still read the folder. It lists it again when it starts, and needs its files then.
   if (std::erase_if(registry, [&](const FolderSettings& old) { return old.id == found.listed.id; }) > 0) {
     SharedFileList& list = *found.list;
-    while (!list->known().files().empty()) list->erase(std::string(list->known().files().begin()->first));
+    while (!is_foreign && !list->known().files().empty())
+      list->erase(std::string(list->known().files().begin()->first));
     KADENZA_CO_TRY_VOID(co_await list.save());
     KADENZA_CO_TRY_VOID(co_await save(std::move(registry)));
   }

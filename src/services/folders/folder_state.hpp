@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -31,6 +32,12 @@ inline bool is_displaced(std::string_view key) {
   return key.find('\0') != std::string_view::npos;
 }
 
+inline std::unexpected<core::Error> incomplete_list() {
+  return core::fail(core::Errc::kUnavailable,
+                    core::message("folder_list_incomplete",
+                                  "Too few nodes are online to read the whole file list. Try again later."));
+}
+
 /// A folder's file list, which is read when it is first needed. On the context's strand.
 class SharedFileList {
  public:
@@ -55,11 +62,19 @@ class SharedFileList {
     co_return co_await list_.save(context_.deadline());
   }
 
+  /// The songs of the list that no online node has, as a restore last found them.
+  struct Unreadable {
+    std::set<core::SongId> songs;
+    core::Instant valid_until{};
+  };
+  Unreadable& unreadable() { return unreadable_; }
+
  private:
   const Context& context_;
   file_lists::FileList list_;
   core::Semaphore busy_{1};
   bool complete_ = false;
+  Unreadable unreadable_;
 };
 
 /// What the scans of one folder work on. On the context's strand, unless a member says otherwise.
@@ -82,6 +97,7 @@ struct FolderState {
   ScanCounts counts;
   std::uint64_t new_bytes = 0;  ///< of all files that scans have given the backup to copy
   bool remote = false;          ///< on a network file system
+  bool listed = false;          ///< among the folders of the cluster, since this start
   std::atomic<bool> stopping = false;
 };
 

@@ -22,6 +22,7 @@
 #include "core/ingest/name_rules.hpp"
 #include "core/ingest/playlist_files.hpp"
 #include "core/ingest/text.hpp"
+#include "core/song_editor.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/group_import.hpp"
 #include "services/listeners/parallel.hpp"
@@ -67,12 +68,14 @@ class Scan : public std::enable_shared_from_this<Scan> {
     folder_.remote = remote_;
     progress_.walk = std::move(*walked);
     if (!walk_.is_empty() || folder_.list->unsaved() > 0) KADENZA_CO_TRY_VOID(co_await folder_.list.load());
+    if (!walk_.is_empty() && !folder_.list.is_complete()) KADENZA_CO_TRY_VOID(co_await check_partial_list());
     if (seems_unmounted()) {
       outcome.offline = core::message("folder_empty", "{} has no music, so its disk seems to be offline.",
                                       folder_.settings.path);
       co_return outcome;
     }
     context_.in_place.set_offline(folder_.settings.path, false);
+    KADENZA_CO_TRY_VOID(co_await announce());
     if (!walk_.is_empty()) KADENZA_CO_TRY_VOID(co_await apply());
     if (!walk_.is_empty() || !walk_.structure.directories.empty()) KADENZA_CO_TRY_VOID(co_await finish());
     outcome.warnings = walk_.warnings;
@@ -97,6 +100,29 @@ class Scan : public std::enable_shared_from_this<Scan> {
     if (!walked || walked->has_audio || walked->is_empty() || wanted.scope.contains("")) return walked;
     wanted.scope = {""};
     return walk_folder(wanted, folder_.cache);
+  }
+
+  /// Not while the folder is offline: it may have been restored on another node, which reads it now.
+  Task<Result<void>> announce() {
+    if (folder_.listed) co_return Result<void>();
+    file_lists::ListedFolder listed{folder_.settings.id, context_.node, folder_.settings.path,
+                                    core::owner_key(progress_.owner)};
+    KADENZA_CO_TRY_VOID(
+        co_await file_lists::list_folder(context_.documents, std::move(listed), context_.deadline()));
+    folder_.listed = true;
+    co_return Result<void>();
+  }
+
+  /// Without a file's entry its retag would become another song, and its deletion would never be noted.
+  Task<Result<void>> check_partial_list() {
+    auto read = [this] { return folder_.cache.files_with(SeenFile::Result::kSong); };
+    KADENZA_CO_TRY(const auto songs, co_await core::run_on(context_.blocking, std::move(read)));
+    const auto is_listed = [this](const SeenFile& file) {
+      return folder_.list->known().find(file.path) != nullptr;
+    };
+    if (std::ranges::all_of(songs, is_listed)) co_return Result<void>();
+    if (walk_.has_audio) context_.in_place.set_offline(folder_.settings.path, false);
+    co_return incomplete_list();
   }
 
   bool seems_unmounted() {

@@ -50,6 +50,7 @@ struct Backup {
     bool exact = false;        ///< the song's audio is this very file, not another rip or version
     bool removed = false;      ///< the song is removed, or unknown
     bool stored_here = false;  ///< this node has the song's audio in its own store
+    bool readable = false;     ///< an online node has the song's audio, in its store or in a folder
     std::uint32_t copies = 0;  ///< of the song's audio, in the stores of other nodes; references do not count
     std::uint64_t bytes = 0;   ///< of the song's audio
   };

@@ -176,6 +176,9 @@ class OpenedFile final : public InPlaceFile {
   }
 
   Task<Result<UploadOutcome>> add(core::TagOverrides overrides, core::Deadline deadline) override {
+    if (overrides.follow) {
+      KADENZA_CO_TRY(overrides.previous, co_await with_files_of_other_folders(overrides, deadline));
+    }
     FiledUpload upload({node_, &node_->editing()}, file_, owner_);
     KADENZA_CO_TRY(auto outcome, co_await upload.finish(overrides, deadline));
     if (!outcome.added && outcome.song.audio == audio()) {
@@ -209,6 +212,28 @@ class OpenedFile final : public InPlaceFile {
   }
 
  private:
+  /// A scan knows only its own folder. Without the files of the others, a friend's copy of a song would pass
+  /// for a retag of it.
+  Task<Result<std::vector<core::PreviousFile>>> with_files_of_other_folders(core::TagOverrides overrides,
+                                                                            core::Deadline deadline) {
+    auto previous = overrides.previous;
+    KADENZA_CO_TRY(const auto examined, co_await file_->examine(std::move(overrides), deadline));
+    const auto stream = examined.record.song.stream;
+    if (!stream) co_return previous;
+    const auto& editing = node_->editing();
+    const auto query = RowQuery::of(RowQuery::By::kStream, *stream);
+    KADENZA_CO_TRY(const auto rows, co_await editing.rows.find(query));
+    for (const Song& row : rows) {
+      const bool in_folder =
+          row.source || editing.songs.references()->state(row.audio) != ReferenceState::kNone;
+      const auto is_of_row = [&row](const core::PreviousFile& file) { return file.identity.song == row.id; };
+      if (!in_folder || row.missing || std::ranges::any_of(previous, is_of_row)) continue;
+      previous.push_back(
+          {core::PreviousFile::Relation::kPresent, {row.id, row.audio, *stream, {}, row.first_stored}});
+    }
+    co_return previous;
+  }
+
   /// Makes the file this node's copy of a song that has its bytes, where the upload's logic has not.
   Task<Result<Song>> hold(Song row, core::TagOverrides overrides, core::Deadline deadline) {
     const auto& editing = node_->editing();
@@ -273,12 +298,13 @@ class FolderSongs final : public InPlaceSongs {
     Backup backup;
     if (const auto* cluster = node_->cluster()) {
       others = co_await list_nodes_();
-      std::erase_if(others, [self = cluster->self()](const NodeInventory& other) {
-        return other.node.id == self || !other.node.stores;
-      });
-      backup.complete = std::ranges::all_of(others, [](const auto& other) { return other.node.counted; });
+      std::erase_if(others,
+                    [self = cluster->self()](const NodeInventory& other) { return other.node.id == self; });
+      backup.complete = std::ranges::all_of(
+          others, [](const auto& other) { return other.node.counted || !other.node.stores; });
+      const auto storing = std::ranges::count_if(others, [](const auto& other) { return other.node.stores; });
       backup.copies_wanted =
-          std::min(std::max(cluster->replicas(), 2U) - 1, static_cast<std::uint32_t>(others.size()));
+          std::min(std::max(cluster->replicas(), 2U) - 1, static_cast<std::uint32_t>(storing));
     }
     for (std::span<const FileSong> rest(songs); !rest.empty();) {
       const auto page = rest.first(std::min(rest.size(), kBackupRowsAtOnce));
@@ -332,10 +358,11 @@ class FolderSongs final : public InPlaceSongs {
       state.exact = row.audio == song.audio;
       state.bytes = row.size;
       const auto fingerprint = copy_fingerprint(row);
+      state.readable = state.stored_here || references().state(row.audio) == ReferenceState::kAvailable;
       for (const auto& other : others) {
-        if (std::ranges::binary_search(other.copies, fingerprint) &&
-            !std::ranges::binary_search(other.in_place, fingerprint))
-          ++state.copies;
+        if (!std::ranges::binary_search(other.copies, fingerprint)) continue;
+        state.readable = state.readable || !std::ranges::binary_search(other.offline, fingerprint);
+        if (other.node.stores && !std::ranges::binary_search(other.in_place, fingerprint)) ++state.copies;
       }
       if (state.exact && !state.removed && state.copies == 0) backup.bytes_left += row.size;
     }
