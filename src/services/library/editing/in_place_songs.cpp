@@ -240,7 +240,15 @@ class OpenedFile final : public InPlaceFile {
     KADENZA_CO_TRY(const auto locked, co_await node_->lock(row.audio));
     KADENZA_CO_TRY_VOID(co_await file_->refer());
     const auto held = co_await editing.songs.record(row.id);
-    if (core::is_expired(row) || (held && (*held)->song.audio == row.audio)) co_return row;
+    if (core::is_expired(row)) co_return row;
+    if (held && (*held)->song.audio == row.audio) {
+      // The upload's logic stores without the lock, so another path's loss may have been marked after that.
+      KADENZA_CO_TRY(const auto now, co_await find_row(editing, row.id));
+      if (!now || !now->missing || now->audio != row.audio) co_return row;
+      row = core::with_missing(*now, false, editing.clock.wall_now());
+      KADENZA_CO_TRY_VOID(co_await publish_one(editing, row));
+      co_return row;
+    }
     KADENZA_CO_TRY(auto examined, co_await file_->examine(std::move(overrides), deadline));
     auto song = core::as_stored(row);
     if (!song.cover) examined.cover.reset();
