@@ -149,7 +149,7 @@ def test_sidecars_playlists_and_odd_names(new_node, tmp_path):
     node, music = new_node(), tmp_path / "Music"
     paths = write_album(music, "One", 0)
     (music / os.fsdecode(b"caf\xe9.mp3")).write_bytes(mp3.tune(9, title="Latin", artist="Ana"))
-    (music / "Mix.m3u").write_text("Ana/One/02.mp3\nAna/One/01.mp3\n")
+    (music / "Mix.m3u").write_text("Ana/One/02.mp3\nANA\\one\\01.MP3\n")
     (music / "Export").mkdir()
     (music / "Export" / "personal-data.json").write_text("{}")
     (music / "Export" / "Exported.m3u8").write_text("../Ana/One/01.mp3\n")

@@ -15,6 +15,7 @@
 
 #include "core/blocking.hpp"
 #include "core/file_system.hpp"
+#include "core/identity.hpp"
 #include "core/ingest/encoding.hpp"
 #include "core/ingest/file_roles.hpp"
 #include "core/ingest/grouping.hpp"
@@ -51,6 +52,10 @@ bool is_sidecar_path(std::string_view path) {
 std::string album_directory(const std::string& directory) {
   const std::string file = directory.empty() ? "x" : directory + "/x";
   return std::string(core::ingest::group_folder_of(file));
+}
+
+std::string normal_form(std::string_view path) {
+  return core::normalise(core::ingest::utf8_name(path, ""));
 }
 
 class Scan : public std::enable_shared_from_this<Scan> {
@@ -398,6 +403,25 @@ class Scan : public std::enable_shared_from_this<Scan> {
     co_return Result<void>();
   }
 
+  /// Playlists from Windows and macOS may spell a path in another case or Unicode form.
+  const core::ingest::KnownFile* first_known(std::vector<std::string> paths) {
+    const auto& known = folder_.list->known();
+    const auto root = folder_.absolute("");
+    std::erase_if(paths, [&root](const std::string& path) { return !path.starts_with(root); });
+    for (std::string& path : paths) {
+      path.erase(0, root.size());
+      if (const auto* file = known.find(path)) return file;
+    }
+    if (!paths.empty() && path_by_normal_form_.empty()) {
+      for (const auto& [path, file] : known.files()) path_by_normal_form_.emplace(normal_form(path), path);
+    }
+    for (const std::string& path : paths) {
+      const auto found = path_by_normal_form_.find(normal_form(path));
+      if (found != path_by_normal_form_.end()) return known.find(found->second);
+    }
+    return nullptr;
+  }
+
   /// Returns whether every entry is a song.
   Task<Result<bool>> import_playlist(std::string path) {
     core::ingest::PlaylistFile playlist;
@@ -412,14 +436,9 @@ class Scan : public std::enable_shared_from_this<Scan> {
     if (bytes.empty()) co_return true;
     KADENZA_CO_TRY(const auto parsed, core::ingest::parse_m3u(core::ingest::unify_text_file(bytes)));
     playlist.name = display_path(parsed.name);
-    const auto root = folder_.absolute("");
     bool complete = true;
     for (const auto& entry : parsed.entries) {
-      const core::ingest::KnownFile* known = nullptr;
-      for (const std::string& meant : core::ingest::entry_paths(playlist.source, entry.location)) {
-        if (known == nullptr && meant.starts_with(root))
-          known = folder_.list->known().find(meant.substr(root.size()));
-      }
+      const auto* known = first_known(core::ingest::entry_paths(playlist.source, entry.location));
       complete = complete && known != nullptr;
       if (known == nullptr) continue;
       for (const core::FileIdentity& song : known->songs) playlist.songs.push_back(song.song);
@@ -438,7 +457,8 @@ class Scan : public std::enable_shared_from_this<Scan> {
   ScanProgress progress_;
   const Walk& walk_ = progress_.walk;
   bool remote_ = false;
-  PathSet albums_;  ///< the album directories to plan
+  PathSet albums_;                                          ///< the album directories to plan
+  std::map<std::string, std::string> path_by_normal_form_;  ///< filled on first use
   core::Semaphore slots_{kGroupSlots};
   std::set<core::AlbumId> storing_;
   core::Instant next_checkpoint_ = context_.clock.now() + kCheckpointEvery;
