@@ -122,7 +122,9 @@ def write_corrections(node, edited, replaced, removed):
 def personal_differences(node, served, app_password):
     """What differs from `served`, the content of write_personal_data()'s paths. Links and the app must work too."""
     user = log_in(node)
-    found = list(differences(served, {path: content(user, path) for path in served}))
+    now = {path: content(user, path) for path in served}
+    # Links are issued as /share/TOKEN now; test_share_page.py checks that the earlier form still opens.
+    found = list(differences(*json.loads(json.dumps([served, now]).replace("/share?token=", "/share/"))))
     for share in served["/shares"]["items"]:
         opened = User(node).request("HEAD", "/shared", params={"token": share["token"]})  # counts no visit
         found += [] if opened.ok else [f"the link to {share['description']}: {opened.status_code}"]
