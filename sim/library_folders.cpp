@@ -116,6 +116,7 @@ Task<Result<void>> LibraryFolders::scan(LibraryHost& host) {
   const auto& folder = *host.disk.folder;
   auto& known = scanned_[host.id];
   std::vector<std::string> paths;
+  paths.reserve(folder.files.size());
   for (const auto& [path, bytes] : folder.files) paths.push_back(path);
   for (const auto& path : paths) KADENZA_CO_TRY_VOID(co_await scan_file(process, known, path, folder));
   const Scanned earlier = known;

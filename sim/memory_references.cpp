@@ -107,6 +107,7 @@ Task<void> MemoryReferences::recheck() {
 Task<Result<std::vector<bool>>> MemoryReferences::stored(std::vector<core::Digest> audio) {
   KADENZA_CO_TRY_VOID(store_.alive());
   std::vector<bool> found;
+  found.reserve(audio.size());
   for (const auto& digest : audio) {
     found.push_back(std::ranges::any_of(store_.disk_.held_, [&digest](const auto& held) {
       return held.second.record->song.audio == digest && !held.second.in_place;

@@ -151,7 +151,7 @@ void FileMemory::save() {
   std::string content;
   for (const auto& [path, file] : known_.files()) {
     const auto value = core::ingest::encode_known_file(file);
-    content += path + '\0' + std::to_string(value.size()) + '\0' + value;
+    content.append(path).append(1, '\0').append(std::to_string(value.size())).append(1, '\0').append(value);
   }
   std::error_code ignored;
   std::filesystem::create_directories(file_.parent_path(), ignored);

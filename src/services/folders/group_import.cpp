@@ -201,7 +201,8 @@ bool GroupImport::has_cue_image() const {
 std::uint64_t GroupImport::plan_hash(const std::vector<const Song*>& songs) const {
   std::string text;
   for (const Song* song : songs) {
-    for (const auto& [name, value] : core::ingest::planned_values(*song)) text += name + '=' + value + '\0';
+    for (const auto& [name, value] : core::ingest::planned_values(*song))
+      text.append(name).append("=").append(value).append(1, '\0');
     text += song->encoding + '\0' + song->lyrics.value_or("") + '\0';
     if (song->cut) text += fmt::format("{}-{}", song->cut->start, song->cut->end);
     for (const auto& image : {song->cover, song->artist_picture}) {
