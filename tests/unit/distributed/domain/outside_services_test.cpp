@@ -22,9 +22,10 @@ TEST(DomainConfig, KeepsEarlierSettingsAndRefusesWhatCouldChangeARequest) {
   EXPECT_EQ(first.name(), "attic.duckdns.org");
   first.set_acme_directory("https://ca.example/dir");
   EXPECT_EQ(parse_config(good, first)->acme_directory(), "https://ca.example/dir");
-  const boost::json::array bad{{{"name", "a.b.duckdns.org"}},   {{"name", "11.0.0.1"}}, {{"name", "../x.duckdns.org"}},
-                               {{"token", "a\r\nHost: b"}},     {{"token", 5}},         {{"provider", "other"}},
-                               {{"provider_url", "http://a.b"}}, {{"trusted_roots", "x"}}, {{"propagation_seconds", 0}}};
+  const boost::json::array bad{
+      {{"name", "a.b.duckdns.org"}},    {{"name", "11.0.0.1"}},   {{"name", "../x.duckdns.org"}},
+      {{"token", "a\r\nHost: b"}},      {{"token", 5}},           {{"provider", "other"}},
+      {{"provider_url", "http://a.b"}}, {{"trusted_roots", "x"}}, {{"propagation_seconds", 0}}};
   for (const auto& change : bad) {
     boost::json::object params = good;
     for (const auto& [key, value] : change.as_object()) params[key] = value;
@@ -37,8 +38,10 @@ TEST(DomainReplies, RetryAfterIsSecondsOrADateWithinALimit) {
   EXPECT_EQ(parse_retry_after("Fri, 01 Jan 2027 03:00:00 GMT", kStart), kStart + 3h);
   EXPECT_EQ(parse_retry_after("18446744073709551615", kStart), kStart + 192h);
   EXPECT_EQ(parse_retry_after("-1", kStart), std::nullopt);
-  EXPECT_EQ(check_reply(attic(), {.status = 429, .retry_after = "60"}, kStart).error().retry_at, kStart + 1min);
-  EXPECT_EQ(parse_directory({.status = 503, .retry_after = "60"}, "u", kStart).error().retry_at, kStart + 1min);
+  EXPECT_EQ(check_reply(attic(), {.status = 429, .retry_after = "60"}, kStart).error().retry_at,
+            kStart + 1min);
+  EXPECT_EQ(parse_directory({.status = 503, .retry_after = "60"}, "u", kStart).error().retry_at,
+            kStart + 1min);
 }
 
 TEST(DomainReplies, TheDirectoryGivesTheTermsAndExposesAWrongClock) {
@@ -65,8 +68,10 @@ TEST(LegoOutput, AChallengeIsForTheDomainOnly) {
 }
 
 TEST(LegoOutput, ARateLimitLastsUntilItsStatedTimeOrADay) {
-  const std::string refusal = "acme: error: 429 :: POST :: urn:ietf:params:acme:error:rateLimited :: too many";
-  EXPECT_EQ(parse_lego_failure(refusal + ", retry after 2027-01-02 10:00:00 UTC: see", kStart).retry_at, kStart + 34h);
+  const std::string refusal =
+      "acme: error: 429 :: POST :: urn:ietf:params:acme:error:rateLimited :: too many";
+  EXPECT_EQ(parse_lego_failure(refusal + ", retry after 2027-01-02 10:00:00 UTC: see", kStart).retry_at,
+            kStart + 34h);
   EXPECT_EQ(parse_lego_failure(refusal + ", retry after 2027-01-01T05:00:00Z", kStart).retry_at, kStart + 5h);
   EXPECT_EQ(parse_lego_failure(refusal, kStart).retry_at, kStart + 24h);
   const Failure other = parse_lego_failure("[INFO] start\nno TXT \x1b record\n", kStart);

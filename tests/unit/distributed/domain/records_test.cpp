@@ -24,7 +24,8 @@ class DomainRecords : public testing::Test {
   }
 
   ClusterDocument::Options options(std::uint8_t self) {
-    return {.self = node(self), .clock = &clock, .save = [](std::string_view) { return core::Result<void>(); }};
+    return {
+        .self = node(self), .clock = &clock, .save = [](std::string_view) { return core::Result<void>(); }};
   }
 
   void rotate() {

@@ -32,7 +32,8 @@ class Renewal : public testing::Test {
     record_order(state.ledgers[node(by)], order);
   }
 
-  core::WallTime held_until(std::uint8_t self, core::WallTime now, Initiator initiator = Initiator::kRenewal) {
+  core::WallTime held_until(std::uint8_t self, core::WallTime now,
+                            Initiator initiator = Initiator::kRenewal) {
     return order_hold(state, attic(), node(self), initiator, now).value_or(Hold()).until;
   }
 
@@ -57,7 +58,8 @@ TEST_F(Renewal, ARemovalReplacesTheCertificateAndThenRevokesIt) {
   state.certificates["second"] = certificate_from(kStart + 1h, 1);
   state.certificates["from the other side"] = certificate_from(kStart + 2h);
   EXPECT_EQ(renewal_turn(state, 0), kStart + 1h + days(30));
-  EXPECT_EQ(certificates_to_revoke(state, kStart + 3h), (std::vector<std::string>{"first", "from the other side"}));
+  EXPECT_EQ(certificates_to_revoke(state, kStart + 3h),
+            (std::vector<std::string>{"first", "from the other side"}));
 }
 
 TEST_F(Renewal, AClockFarAheadNeverDeletesTheCertificateInUse) {
