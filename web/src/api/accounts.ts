@@ -18,7 +18,8 @@ export const passwordLengthMin = 8;
 const items = async <T>(path: string) => (await get<{ items: T[] }>(path)).items;
 const userPath = (name: string) => `/users/${encodeURIComponent(name)}`;
 
-export const checkInvitation = (code: string) => request<ResponseOf<'/api/v1/signup/check', 'post'>>('POST', '/signup/check', { code });
+export const checkInvitation = (code: string) =>
+  request<ResponseOf<'/api/v1/signup/check', 'post'>>('POST', '/signup/check', { code });
 export const signUp = (code: string, user: string, password: string) =>
   request<Session>('POST', '/signup', { code, user, password });
 export const changePassword = (current_password: string, password: string) =>
