@@ -54,7 +54,7 @@ std::string album_directory(const std::string& directory) {
   return std::string(core::ingest::group_folder_of(file));
 }
 
-std::string normal_form(std::string_view path) {
+std::string normal_form(const std::string& path) {
   return core::normalise(core::ingest::utf8_name(path, ""));
 }
 
