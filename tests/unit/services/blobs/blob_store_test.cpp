@@ -91,14 +91,19 @@ TEST_F(BlobStoreTest, TakesTheHashesOfChunksThatTheWriterKnows) {
   }
 }
 
+/// A store counts its blobs in the background after it is opened.
+void expect_used_bytes(const BlobStore& blobs, std::uint64_t bytes) {
+  const auto latest = std::chrono::steady_clock::now() + std::chrono::seconds(10);
+  while (blobs.used_bytes() != bytes && std::chrono::steady_clock::now() < latest) std::this_thread::yield();
+  EXPECT_EQ(blobs.used_bytes(), bytes);
+}
+
 TEST_F(BlobStoreTest, BlobsOutliveTheStore) {
   const auto bytes = random_bytes(300'000);
   const auto digest = open_store().put(bytes)->digest;
   const auto again = open_store();
   EXPECT_EQ(*again.read_all(digest, bytes.size()), bytes);
-  const auto latest = std::chrono::steady_clock::now() + std::chrono::seconds(10);
-  while (again.used_bytes() == 0 && std::chrono::steady_clock::now() < latest) std::this_thread::yield();
-  EXPECT_EQ(again.used_bytes(), bytes.size());
+  expect_used_bytes(again, bytes.size());
 }
 
 TEST_F(BlobStoreTest, AnUploadThatIsGivenUpLeavesNothing) {
@@ -135,7 +140,7 @@ TEST_F(BlobStoreTest, TheSameBytesAreKeptOnce) {
   EXPECT_EQ(first.chunks, second.chunks);
   EXPECT_EQ(files_in("objects"), 1u);
   EXPECT_EQ(files_in("staging"), 0u);
-  EXPECT_EQ(blobs.used_bytes(), bytes.size());
+  expect_used_bytes(blobs, bytes.size());
 }
 
 TEST_F(BlobStoreTest, ARottenBlobIsReplacedByAWholeOne) {
@@ -227,7 +232,7 @@ TEST_F(BlobStoreTest, ManyThreadsStoreTheSameAndDifferentBlobs) {
   }
   threads.clear();
   EXPECT_EQ(files_in("objects"), 20u + 8 * 20);
-  EXPECT_EQ(blobs.used_bytes(), (20u + 8 * 20) * 5'000);
+  expect_used_bytes(blobs, (20u + 8 * 20) * 5'000);
 }
 
 }  // namespace
