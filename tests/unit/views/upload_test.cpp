@@ -153,7 +153,9 @@ TEST_F(Uploads, ThePathTellsWhatTheTagsLackWhenItMay) {
   const auto tagged = object(post("/api/v1/songs?guess=1&" + path, kFile));
   EXPECT_FALSE(tagged.at("guessed").as_bool());
   EXPECT_EQ(tagged.at("song").at("title").as_string(), "Title");
-  EXPECT_EQ(post("/api/v1/songs?guess=1&path=Tren.mp3", kUntagged).result_int(), 422U) << "by whom?";
+  const auto loose = object(post("/api/v1/songs?guess=1&path=Tren.mp3", kUntagged));
+  EXPECT_EQ(loose.at("song").at("title").as_string(), "Tren");
+  EXPECT_EQ(loose.at("song").at("artist").as_string(), "Unknown Artist");
 }
 
 TEST_F(Uploads, FullDisksAnswerWhileTheNodeGoesOn) {
