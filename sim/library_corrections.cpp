@@ -158,7 +158,15 @@ class CorrectionsRun {
       if (!track.stored) continue;
       const auto name = fmt::format("track {} of {}", track.number, track.album);
       const auto rows = rows_of(*world_.running().front(), track);
-      if (rows.size() != 1) return fmt::format("{} has {} rows", name, rows.size());
+      if (rows.size() != 1) {
+        auto text = fmt::format("{} has {} rows", name, rows.size());
+        for (const auto& row : rows) {
+          text +=
+              fmt::format("; qualifier '{}', generation {}, audio {:.6}, stored {}", row.tags.title_qualifier,
+                          row.generation, row.audio.text(), row.first_stored.time_since_epoch().count());
+        }
+        return text;
+      }
       const auto& row = rows.front();
       if (track.year.second != (row.tags.year == 0 ? "" : std::to_string(row.tags.year)))
         return name + " lacks its latest edit";
