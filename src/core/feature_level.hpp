@@ -17,7 +17,11 @@ inline constexpr FeatureLevel kPartitionTolerance = 3;
 inline constexpr FeatureLevel kClusterDomain = 4;
 /// A song may have its only copy in a library folder, and carries further credits.
 inline constexpr FeatureLevel kLibraryFolders = 5;
+/// Nodes answer searches for each other, so a node may index only some songs.
+inline constexpr FeatureLevel kDistributedSearch = 6;
+/// Base play counts, dates added, smart playlists and scrobbling connections.
+inline constexpr FeatureLevel kImportedHistory = 7;
 /// The highest level that this program supports.
-inline constexpr FeatureLevel kFeatureLevel = kLibraryFolders;
+inline constexpr FeatureLevel kFeatureLevel = kImportedHistory;
 
 }  // namespace kadenza::core
