@@ -15,6 +15,7 @@
 #include "core/blocking.hpp"
 #include "core/log.hpp"
 #include "core/spawn.hpp"
+#include "distributed/cluster/account_entries.hpp"
 #include "distributed/cluster/document_book.hpp"
 #include "distributed/domain/records.hpp"
 #include "distributed/enrolment/commands.hpp"
@@ -306,6 +307,11 @@ void Cluster::use_account_keys(const identity::KeyRing& ring) {
   account_keys_->set(std::move(keys));
   if (auto resealed = document_->write(cluster::reseal_app_passwords(account_keys_)); !resealed) {
     core::log::warn("cannot encrypt the app passwords with the new key: {}", resealed.error().detail);
+  }
+  const auto secrets = cluster::reseal_settings(account_keys_, cluster::kAccountSecretPrefix);
+  if (auto resealed = document_->write(secrets); !resealed) {
+    core::log::warn("cannot encrypt the scrobbling credentials with the new key: {}",
+                    resealed.error().detail);
   }
   if (auto resealed = document_->write(distributed::domain::reseal(account_keys_)); !resealed) {
     core::log::warn("cannot encrypt the domain's secrets with the new key: {}", resealed.error().detail);

@@ -27,6 +27,7 @@ class logger;
 
 namespace kadenza::core {
 class Listeners;
+class Scrobbling;
 class Transcoder;
 class Users;
 namespace ingest {
@@ -59,6 +60,7 @@ struct Environment {
   std::function<core::Result<void>()> write_check;           ///< likewise
   std::function<std::vector<std::string>()> announced_urls;  ///< likewise
   DomainSource* domain;                                      ///< likewise
+  core::Scrobbling* scrobbling = nullptr;                    ///< likewise
   const core::Clock& clock;
   std::shared_ptr<spdlog::logger> access_log;
   HttpOptions options;

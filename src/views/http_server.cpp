@@ -81,6 +81,7 @@ struct HttpServer::State : std::enable_shared_from_this<State> {
                     .write_check = std::move(dependencies.check_writable),
                     .announced_urls = std::move(dependencies.announced_urls),
                     .domain = dependencies.domain,
+                    .scrobbling = dependencies.scrobbling,
                     .clock = dependencies.clock,
                     .access_log = std::move(dependencies.access_log),
                     .options = options,

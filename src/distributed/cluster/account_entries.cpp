@@ -91,6 +91,10 @@ std::string sessions_ended_key(std::string_view account) {
   return std::string(kSessionsEndedPrefix).append(account);
 }
 
+std::string account_secret_key(std::string_view account, std::string_view name) {
+  return std::string(kAccountSecretPrefix).append(name).append(1, '/').append(account);
+}
+
 std::string app_password_key(std::string_view account, std::string_view id) {
   return std::string(account).append(1, '\0').append(id);
 }
@@ -113,6 +117,8 @@ bool is_before_epoch(const ClusterState& state, std::string_view token, const Se
 void prune_account_entries(ClusterState& state) {
   drop_keys_if(state.roles, [&](std::string_view key) { return state.users.was_removed(key); });
   drop_keys_if(state.settings, [&](std::string_view key) {
+    if (key.starts_with(kAccountSecretPrefix))
+      return state.users.was_removed(key.substr(key.find('/', kAccountSecretPrefix.size()) + 1));
     return (key.starts_with(kDisabledPrefix) || key.starts_with(kSessionsEndedPrefix)) &&
            state.users.was_removed(key.substr(key.find('/') + 1));
   });

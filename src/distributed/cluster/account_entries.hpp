@@ -25,6 +25,9 @@ std::string disabled_key(std::string_view account);
 std::string account_id_key(std::string_view account);
 /// Ends the sessions whose login had not seen this entry, except the one whose key is its value.
 std::string sessions_ended_key(std::string_view account);
+inline constexpr std::string_view kAccountSecretPrefix = "secret/";
+/// For AccountBook::secret(). `account` may be empty.
+std::string account_secret_key(std::string_view account, std::string_view name);
 
 // Keys in `app_passwords`.
 std::string app_password_key(std::string_view account, std::string_view id);

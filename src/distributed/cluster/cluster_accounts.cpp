@@ -16,7 +16,9 @@ Result<std::unique_ptr<ClusterAccounts>> ClusterAccounts::open(Config config) {
   if (!config.created_in || !book->users().empty()) return accounts;
   KADENZA_TRY(const auto alone, services::accounts::load_accounts(*config.created_in / "accounts"));
   if (alone) {
-    KADENZA_TRY_VOID(book->take_along(*alone));
+    services::accounts::AccountKeys its_keys;
+    KADENZA_TRY_VOID(services::accounts::load_secrets_key(*config.created_in / "accounts", its_keys));
+    KADENZA_TRY_VOID(book->take_along(*alone, its_keys));
   } else {
     KADENZA_TRY(accounts->generated_password_, accounts->create_first_user());
   }

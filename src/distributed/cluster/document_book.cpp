@@ -447,6 +447,39 @@ Result<void> DocumentBook::remove_app_password(std::string_view user, std::strin
       });
 }
 
+Result<std::optional<std::string>> DocumentBook::secret(std::string_view user, std::string_view name) const {
+  const auto view = document_.view();
+  const auto account = user.empty() ? std::optional(std::string()) : find_account(*view, user);
+  if (!account || view->state.users.was_removed(user)) return std::nullopt;
+  const std::string key = account_secret_key(*account, name);
+  const std::string* sealed = view->state.settings.find(key);
+  if (sealed == nullptr) return std::nullopt;
+  auto unsealed = keys_->unseal(*sealed, key);
+  if (!unsealed) return std::unexpected(services::accounts::secret_locked());
+  return std::move(unsealed->text);
+}
+
+Result<void> DocumentBook::put_secret(std::string_view user, std::string_view name,
+                                      std::optional<std::string> text) {
+  return document_.write(
+      [&](const ClusterState& now, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
+        std::string account;
+        if (!user.empty()) {
+          KADENZA_TRY(account, known_account(*document_.view(), user));
+        }
+        const std::string key = account_secret_key(account, name);
+        // Also later than a reseal of the known entry by another node.
+        if (const auto known = now.settings.entries().find(key); known != now.settings.entries().end())
+          stamp.time = std::max(stamp.time, known->second.stamp.time + 2);
+        if (text) {
+          delta.settings.put(key, keys_->seal(*text, key), stamp);
+        } else {
+          delta.settings.remove(key, stamp);
+        }
+        return {};
+      });
+}
+
 core::Task<void> DocumentBook::spread() {
   return exchange_.spread();
 }
@@ -455,7 +488,7 @@ core::Task<bool> DocumentBook::replicate() {
   return exchange_.replicate();
 }
 
-Result<void> DocumentBook::take_along(const AccountsData& alone) {
+Result<void> DocumentBook::take_along(const AccountsData& alone, const AccountKeys& its_keys) {
   return document_.write([&](const ClusterState&, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
     for (const StoredUser& user : alone.users) {
       put_user(delta, user.name, user, stamp);
@@ -472,6 +505,12 @@ Result<void> DocumentBook::take_along(const AccountsData& alone) {
     for (const auto& [user, passwords] : alone.app_passwords) {
       for (const auto& password : passwords) put_app_password(delta, *keys_, user, password, stamp);
     }
+    for (const auto& [name, sealed] : alone.secrets) {
+      const auto unsealed =
+          its_keys.unseal(sealed, services::accounts::secret_context(name.first, name.second));
+      const std::string key = account_secret_key(name.first, name.second);
+      if (unsealed) delta.settings.put(key, keys_->seal(unsealed->text, key), stamp);
+    }
     return {};
   });
 }
@@ -486,6 +525,20 @@ ClusterDocument::Write reseal_app_passwords(std::shared_ptr<const AccountKeys> k
       if (!unsealed || unsealed->key_age < 2) continue;
       record->set_sealed(keys->seal(unsealed->text, key));
       delta.app_passwords.put(key, record->SerializeAsString(), stamp);
+    }
+    return {};
+  };
+}
+
+ClusterDocument::Write reseal_settings(std::shared_ptr<const AccountKeys> keys, std::string_view prefix) {
+  return [keys = std::move(keys), start = std::string(prefix)](const ClusterState& now, crdt::Stamp stamp,
+                                                               ClusterState& delta) -> Result<void> {
+    for (const auto& [key, entry] : now.settings.entries()) {
+      if (!entry.value || !key.starts_with(start)) continue;
+      const auto unsealed = keys->unseal(*entry.value, key);
+      // What the previous key sealed stays readable for nodes that have not got the new one yet.
+      if (!unsealed || unsealed->key_age < 2) continue;
+      delta.settings.put(key, keys->seal(unsealed->text, key), {entry.stamp.time + 1, stamp.writer});
     }
     return {};
   };

@@ -48,11 +48,17 @@ class DocumentBook final : public services::accounts::AccountBook {
   core::Result<void> add_app_password(std::string_view user, core::AppPassword password) override;
   core::Result<void> remove_app_password(std::string_view user, std::string_view id) override;
 
+  core::Result<std::optional<std::string>> secret(std::string_view user,
+                                                  std::string_view name) const override;
+  core::Result<void> put_secret(std::string_view user, std::string_view name,
+                                std::optional<std::string> text) override;
+
   core::Task<void> spread() override;
   core::Task<bool> replicate() override;
 
-  /// The accounts of a node that was alone.
-  core::Result<void> take_along(const services::accounts::AccountsData& alone);
+  /// The accounts of a node that was alone. `its_keys` unseal their secrets.
+  core::Result<void> take_along(const services::accounts::AccountsData& alone,
+                                const services::accounts::AccountKeys& its_keys);
 
  private:
   ClusterDocument& document_;
@@ -62,5 +68,8 @@ class DocumentBook final : public services::accounts::AccountBook {
 
 /// Seals app passwords again before their key is rotated out. To be written whenever the keys change.
 ClusterDocument::Write reseal_app_passwords(std::shared_ptr<const services::accounts::AccountKeys> keys);
+/// The same for the settings whose keys have this prefix. Never wins against a concurrent change.
+ClusterDocument::Write reseal_settings(std::shared_ptr<const services::accounts::AccountKeys> keys,
+                                       std::string_view prefix);
 
 }  // namespace kadenza::distributed::cluster

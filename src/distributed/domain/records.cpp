@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "core/sha256.hpp"
+#include "distributed/cluster/document_book.hpp"
 
 namespace kadenza::distributed::domain {
 namespace {
@@ -154,17 +155,7 @@ Write change_ledger(core::NodeId node, std::function<void(Ledger&)> change) {
 }
 
 Write reseal(Keys keys) {
-  return [keys = std::move(keys)](const ClusterState& now, crdt::Stamp stamp,
-                                  ClusterState& delta) -> core::Result<void> {
-    for (const auto& [key, entry] : now.settings.entries()) {
-      if (!entry.value || !key.starts_with(kSealedPrefix)) continue;
-      const auto unsealed = keys->unseal(*entry.value, key);
-      // What the previous key sealed stays readable for nodes that have not got the new one yet.
-      if (!unsealed || unsealed->key_age < 2) continue;
-      delta.settings.put(key, keys->seal(unsealed->text, key), {entry.stamp.time + 1, stamp.writer});
-    }
-    return {};
-  };
+  return cluster::reseal_settings(std::move(keys), kSealedPrefix);
 }
 
 }  // namespace kadenza::distributed::domain

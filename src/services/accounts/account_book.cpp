@@ -22,6 +22,13 @@ core::Result<void> check_name_free(std::string_view name, const std::vector<Stor
   return {};
 }
 
+core::Error secret_locked() {
+  return {
+      core::Errc::kUnavailable,
+      core::message("secret_locked",
+                    "This node lacks the key for the stored credentials. If this lasts, enter them again.")};
+}
+
 core::Error user_changed() {
   return {core::Errc::kUnauthenticated,
           core::message("account_changed", "This account was changed a moment ago. Log in again.")};

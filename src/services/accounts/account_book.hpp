@@ -41,6 +41,7 @@ core::Error unknown_user(std::string_view name);
 core::Result<void> check_name_free(std::string_view name, const std::vector<StoredUser>& users);
 /// For a login whose user was changed while the password was being checked.
 core::Error user_changed();
+core::Error secret_locked();
 
 /// Where users, log-ins and app passwords are written down: a file, or what many nodes share. Thread-safe.
 /// Questions are answered from memory; writes block, and are durable on this node when they return.
@@ -82,6 +83,14 @@ class AccountBook {
   /// kNotFound for an unknown user, kNoSpace.
   virtual core::Result<void> add_app_password(std::string_view user, core::AppPassword password) = 0;
   virtual core::Result<void> remove_app_password(std::string_view user, std::string_view id) = 0;
+
+  /// A credential for an outside service, stored sealed and erased with its account. `user` is a key, or
+  /// empty if it belongs to all. `name` has no slash. kUnavailable if this node cannot unseal it.
+  virtual core::Result<std::optional<std::string>> secret(std::string_view user,
+                                                          std::string_view name) const = 0;
+  /// None removes it. kNotFound for an unknown user, kNoSpace.
+  virtual core::Result<void> put_secret(std::string_view user, std::string_view name,
+                                        std::optional<std::string> text) = 0;
 
   /// Waits until whoever else can be reached knows what was written here; not for long.
   virtual core::Task<void> spread() = 0;

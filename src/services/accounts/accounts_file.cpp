@@ -4,10 +4,12 @@
 #include <algorithm>
 #include <fstream>
 #include <iterator>
+#include <system_error>
 #include <utility>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
+#include <sodium.h>
 
 #include "core/replace_file.hpp"
 
@@ -18,6 +20,28 @@ namespace json = boost::json;
 
 constexpr int kVersion = 1;
 constexpr std::size_t kFileBytesMax = 64u << 20;
+constexpr mode_t kOwnerOnly = 0600;
+
+std::filesystem::path secrets_key_file(std::filesystem::path accounts) {
+  return accounts += ".key";
+}
+
+std::string sealed_to_hex(std::string_view bytes) {
+  std::string hex(bytes.size() * 2 + 1, '\0');
+  sodium_bin2hex(hex.data(), hex.size(), reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size());
+  hex.pop_back();
+  return hex;
+}
+
+/// Damage shows when it is unsealed.
+std::string sealed_from_hex(std::string_view hex) {
+  std::string bytes(hex.size() / 2, '\0');
+  std::size_t length = 0;
+  (void)sodium_hex2bin(reinterpret_cast<unsigned char*>(bytes.data()), bytes.size(), hex.data(), hex.size(),
+                       nullptr, &length, nullptr);
+  bytes.resize(length);
+  return bytes;
+}
 
 core::Role role_of(const json::value& value) {
   const auto number = value.to_number<int>();
@@ -77,6 +101,10 @@ AccountsData data_of(const json::value& value) {
   for (const json::value& name : removed.as_array()) data.removed.insert(text_of(name));
   const json::value removed_keys = member_or(object, "removed_keys", json::array());
   for (const json::value& key : removed_keys.as_array()) data.removed_keys.insert(text_of(key));
+  const json::value secrets = member_or(object, "secrets", json::array());
+  for (const json::value& one : secrets.as_array())
+    data.secrets[{text_of(one.at("user")), text_of(one.at("name"))}] =
+        sealed_from_hex(text_of(one.at("sealed")));
   return data;
 }
 
@@ -121,10 +149,15 @@ std::string serialise_accounts(const AccountsData& data) {
                                            {"password", one.password}});
     }
   }
+  json::array secrets;
+  for (const auto& [key, sealed] : data.secrets)
+    secrets.push_back(
+        json::object{{"user", key.first}, {"name", key.second}, {"sealed", sealed_to_hex(sealed)}});
   return json::serialize(json::object{{"version", kVersion},
                                       {"users", std::move(users)},
                                       {"sessions", std::move(sessions)},
                                       {"app_passwords", std::move(app_passwords)},
+                                      {"secrets", std::move(secrets)},
                                       {"removed", json::value_from(data.removed)},
                                       {"removed_keys", json::value_from(data.removed_keys)}});
 }
@@ -150,8 +183,33 @@ core::Result<std::optional<AccountsData>> load_accounts(const std::filesystem::p
 }
 
 core::Result<void> save_accounts(const std::filesystem::path& file, const AccountsData& data) {
-  constexpr mode_t kOwnerOnly = 0600;
   return core::replace_file(file, serialise_accounts(data), kOwnerOnly);
+}
+
+std::string secret_context(std::string_view user, std::string_view name) {
+  return fmt::format("{}/{}", name, user);
+}
+
+core::Result<bool> load_secrets_key(const std::filesystem::path& file, AccountKeys& keys) {
+  const auto path = secrets_key_file(file);
+  AccountKeys::Key key{};
+  std::error_code error;
+  const auto size = std::filesystem::file_size(path, error);
+  if (error == std::errc::no_such_file_or_directory || (!error && size != key.size())) return false;
+  std::ifstream in(path, std::ios::binary);
+  if (!in.read(reinterpret_cast<char*>(key.data()), static_cast<std::streamsize>(key.size())))
+    return core::fail(core::Errc::kInternal, fmt::format("Cannot read {}.", path.string()));
+  keys.set({key});
+  return true;
+}
+
+core::Result<void> create_secrets_key(const std::filesystem::path& file, AccountKeys& keys) {
+  AccountKeys::Key key{};
+  crypto_kdf_keygen(key.data());
+  const std::string_view bytes(reinterpret_cast<const char*>(key.data()), key.size());
+  KADENZA_TRY_VOID(core::replace_file(secrets_key_file(file), bytes, kOwnerOnly));
+  keys.set({key});
+  return {};
 }
 
 }  // namespace kadenza::services::accounts

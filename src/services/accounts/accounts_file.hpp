@@ -8,10 +8,12 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "core/error.hpp"
 #include "services/accounts/account_book.hpp"
+#include "services/accounts/account_keys.hpp"
 #include "services/accounts/sessions.hpp"
 
 namespace kadenza::services::accounts {
@@ -23,6 +25,8 @@ struct AccountsData {
   std::map<std::string, std::vector<core::AppPassword>, std::less<>> app_passwords = {};  ///< by user
   std::set<std::string, std::less<>> removed = {};       ///< names that a removed user had
   std::set<std::string, std::less<>> removed_keys = {};  ///< of the removed accounts that had an id
+  /// Sealed, by user name (empty: of the node) and the secret's name.
+  std::map<std::pair<std::string, std::string>, std::string> secrets = {};
 };
 
 /// The file's JSON, version 1. kCorrupted says what is wrong with it.
@@ -35,5 +39,13 @@ core::Result<std::optional<AccountsData>> load_accounts(const std::filesystem::p
 /// Blocking. Replaces the file as a whole, durably and readable by its owner only: a crash leaves the old one
 /// or the new one. One caller at a time.
 core::Result<void> save_accounts(const std::filesystem::path& file, const AccountsData& data);
+
+/// What a secret in the file is bound to when it is sealed.
+std::string secret_context(std::string_view user, std::string_view name);
+/// Blocking. Gives `keys` the key that seals the secrets of the accounts file `file`, which is stored beside
+/// it. False if there is none or it is damaged.
+core::Result<bool> load_secrets_key(const std::filesystem::path& file, AccountKeys& keys);
+/// Likewise, with a new key.
+core::Result<void> create_secrets_key(const std::filesystem::path& file, AccountKeys& keys);
 
 }  // namespace kadenza::services::accounts

@@ -31,6 +31,7 @@ auto find_user(Users& users, std::string_view name_or_key) {
 core::Result<FileBook::Opened> FileBook::open(std::filesystem::path file, const core::Clock& clock) {
   KADENZA_TRY(std::optional<AccountsData> data, load_accounts(file));
   std::shared_ptr<FileBook> book(new FileBook(std::move(file), clock));
+  KADENZA_TRY(book->has_key_file_, load_secrets_key(book->file_, book->keys_));
   if (data) {
     for (StoredSession& session : std::exchange(data->sessions, {}))
       (void)book->sessions_.add(std::move(session));
@@ -121,6 +122,7 @@ core::Result<void> FileBook::remove_user(std::string_view name) {
     if (user == data.users.end()) return std::unexpected(unknown_user(name));
     std::erase_if(data.sessions, [&](const auto& session) { return session.principal.user == user->name; });
     data.app_passwords.erase(user->name);
+    std::erase_if(data.secrets, [&](const auto& entry) { return entry.first.first == user->name; });
     data.removed.insert(user->name);
     if (!user->account_id.empty()) data.removed_keys.insert(user->key());
     data.users.erase(user);
@@ -211,6 +213,38 @@ core::Result<void> FileBook::remove_app_password(std::string_view user, std::str
   return change([&](AccountsData& data) -> core::Result<void> {
     std::erase_if(data.app_passwords[std::string(core::account_name_of(user))],
                   [&](const auto& one) { return one.id == id; });
+    return {};
+  });
+}
+
+core::Result<std::optional<std::string>> FileBook::secret(std::string_view user,
+                                                          std::string_view name) const {
+  const std::string owner(core::account_name_of(user));
+  const std::shared_lock lock(mutex_);
+  const auto found = data_.secrets.find({owner, std::string(name)});
+  if (found == data_.secrets.end()) return std::nullopt;
+  // The key of a removed account does not name its successor.
+  const auto account = find_user(data_.users, user);
+  if (!user.empty() && (account == data_.users.end() || account->key() != user)) return std::nullopt;
+  auto unsealed = keys_.unseal(found->second, secret_context(owner, name));
+  if (!unsealed) return std::unexpected(secret_locked());
+  return std::move(unsealed->text);
+}
+
+core::Result<void> FileBook::put_secret(std::string_view user, std::string_view name,
+                                        std::optional<std::string> text) {
+  return change([&](AccountsData& data) -> core::Result<void> {
+    const auto account = find_user(data.users, user);
+    if (!user.empty() && (account == data.users.end() || account->key() != user))
+      return std::unexpected(unknown_user(user));
+    const std::pair<std::string, std::string> key(core::account_name_of(user), name);
+    if (!text) {
+      data.secrets.erase(key);
+      return {};
+    }
+    if (!has_key_file_) KADENZA_TRY_VOID(create_secrets_key(file_, keys_));
+    has_key_file_ = true;
+    data.secrets[key] = keys_.seal(*text, secret_context(key.first, name));
     return {};
   });
 }

@@ -13,6 +13,7 @@
 
 #include "core/clock.hpp"
 #include "services/accounts/account_book.hpp"
+#include "services/accounts/account_keys.hpp"
 #include "services/accounts/accounts_file.hpp"
 #include "services/accounts/sessions.hpp"
 
@@ -50,6 +51,11 @@ class FileBook final : public AccountBook {
   core::Result<void> add_app_password(std::string_view user, core::AppPassword password) override;
   core::Result<void> remove_app_password(std::string_view user, std::string_view id) override;
 
+  core::Result<std::optional<std::string>> secret(std::string_view user,
+                                                  std::string_view name) const override;
+  core::Result<void> put_secret(std::string_view user, std::string_view name,
+                                std::optional<std::string> text) override;
+
   core::Task<void> spread() override;
   core::Task<bool> replicate() override;
 
@@ -64,6 +70,8 @@ class FileBook final : public AccountBook {
   const std::filesystem::path file_;
   const core::Clock& clock_;
   Sessions sessions_;
+  AccountKeys keys_;
+  bool has_key_file_ = false;  ///< guarded by file_mutex_
 
   mutable std::shared_mutex mutex_;  ///< guards data_; never held while writing
   AccountsData data_;                ///< without the sessions
