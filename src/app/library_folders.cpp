@@ -150,6 +150,29 @@ core::Task<void> LibraryFolders::start_scan() {
   (void)co_await call(&LibraryFolders::scan, std::move(all));
 }
 
+core::Task<LibraryFolders::SongFiles> LibraryFolders::song_files() {
+  auto collect = [this]() -> core::Task<SongFiles> {
+    std::vector<std::shared_ptr<folders::SharedFileList>> lists;
+    const auto own = service_->select("");
+    for (const auto& folder : *own) lists.emplace_back(folder, &folder->state().list);
+    if (const auto others = co_await service_->others()) {
+      for (const auto& other : *others)
+        lists.push_back(std::make_shared<folders::SharedFileList>(service_->context(), other.id));
+    }
+    SongFiles files;
+    for (auto& list : lists) {
+      (void)co_await list->load();
+      for (const auto& [path, file] : (*list)->known().files()) {
+        if (file.songs.size() == 1 && !folders::is_displaced(path))
+          files.emplace_back(path, file.songs[0].song);
+      }
+      list.reset();
+    }
+    co_return files;
+  };
+  co_return co_await core::await_on(service_->context().strand, std::move(collect));
+}
+
 core::Task<bool> LibraryFolders::is_scanning() {
   auto ask = [this]() -> core::Task<bool> {
     const auto all = service_->select("");

@@ -31,6 +31,7 @@ class LibraryFolders final : public views::FolderSource {
   core::Task<core::Result<std::string>> report() override;
   core::Task<void> start_scan() override;
   core::Task<bool> is_scanning() override;
+  core::Task<SongFiles> song_files() override;
 
  private:
   using Answer = core::Task<core::Result<boost::json::value>>;

@@ -16,4 +16,8 @@ kadenza_library(kadenza_core
 # its libraries would have taken some templates from there.
 set_source_files_properties(background.cpp log.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
+# Apart, so that the media process links no JSON library.
+find_package(Boost 1.81 REQUIRED COMPONENTS json)
+kadenza_library(kadenza_core_json SOURCES json_input.cpp LINK kadenza_core Boost::json)
+
 add_subdirectory(ingest)

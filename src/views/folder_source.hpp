@@ -2,8 +2,11 @@
 #pragma once
 
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "core/error.hpp"
+#include "core/ids.hpp"
 #include "core/task.hpp"
 
 namespace kadenza::views {
@@ -18,6 +21,10 @@ class FolderSource {
   /// Starts a scan of every folder. Requests that arrive during a scan share the next one.
   virtual core::Task<void> start_scan() = 0;
   virtual core::Task<bool> is_scanning() = 0;
+
+  using SongFiles = std::vector<std::pair<std::string, core::SongId>>;
+  /// The relative path of each song in the folders of all nodes, as far as their lists can be read.
+  virtual core::Task<SongFiles> song_files() = 0;
 };
 
 }  // namespace kadenza::views

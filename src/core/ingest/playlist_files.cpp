@@ -8,6 +8,7 @@
 #include <unicode/normalizer2.h>
 #include <unicode/unistr.h>
 
+#include "core/identity.hpp"
 #include "core/ingest/encoding.hpp"
 #include "core/ingest/m3u.hpp"
 #include "core/ingest/name_rules.hpp"
@@ -59,6 +60,10 @@ std::vector<std::string> spellings_of(std::string_view location) {
 bool is_playlist_name(std::string_view name) {
   const auto extension = lower_extension(name);
   return extension == ".m3u" || extension == ".m3u8";
+}
+
+std::string path_key(const std::string& path) {
+  return normalise(utf8_name(path, ""));
 }
 
 std::vector<std::string> entry_paths(std::string_view playlist, std::string_view location) {

@@ -21,6 +21,9 @@ bool is_playlist_name(std::string_view name);
 /// literal first. `location` is as parse_m3u() gives it. None for a URL of another scheme than file. Pure.
 std::vector<std::string> entry_paths(std::string_view playlist, std::string_view location);
 
+/// The form in which paths are compared: Windows and macOS may spell one in another case or Unicode form.
+std::string path_key(const std::string& path);
+
 struct PlaylistFile {
   std::string source;  ///< its absolute path; any bytes
   std::string name;    ///< empty: the file's name

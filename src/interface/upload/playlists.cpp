@@ -8,7 +8,6 @@
 
 #include <fmt/format.h>
 
-#include "core/identity.hpp"
 #include "core/ingest/encoding.hpp"
 #include "core/ingest/m3u.hpp"
 #include "core/ingest/name_rules.hpp"
@@ -31,11 +30,10 @@ std::string as_spelt_on_disk(const std::filesystem::path& path) {
     auto next = found / name;
     if (!std::filesystem::exists(next, error)) {
       next.clear();
-      const auto wanted = core::normalise(name.native());
+      const auto wanted = core::ingest::path_key(name.native());
       for (std::filesystem::directory_iterator entry(found, error), end; !error && entry != end;
            entry.increment(error)) {
-        if (core::normalise(core::ingest::utf8_name(entry->path().filename().native(), "")) == wanted)
-          next = entry->path();
+        if (core::ingest::path_key(entry->path().filename().native()) == wanted) next = entry->path();
       }
       if (next.empty()) return path.native();
     }

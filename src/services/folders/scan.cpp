@@ -54,10 +54,6 @@ std::string album_directory(const std::string& directory) {
   return std::string(core::ingest::group_folder_of(file));
 }
 
-std::string normal_form(const std::string& path) {
-  return core::normalise(core::ingest::utf8_name(path, ""));
-}
-
 class Scan : public std::enable_shared_from_this<Scan> {
  public:
   Scan(FolderState& folder, core::Principal owner, core::Background& workers)
@@ -413,10 +409,11 @@ class Scan : public std::enable_shared_from_this<Scan> {
       if (const auto* file = known.find(path)) return file;
     }
     if (!paths.empty() && path_by_normal_form_.empty()) {
-      for (const auto& [path, file] : known.files()) path_by_normal_form_.emplace(normal_form(path), path);
+      for (const auto& [path, file] : known.files())
+        path_by_normal_form_.emplace(core::ingest::path_key(path), path);
     }
     for (const std::string& path : paths) {
-      const auto found = path_by_normal_form_.find(normal_form(path));
+      const auto found = path_by_normal_form_.find(core::ingest::path_key(path));
       if (found != path_by_normal_form_.end()) return known.find(found->second);
     }
     return nullptr;

@@ -37,6 +37,7 @@ struct Budgets {
   core::Semaphore upload_cover_bytes;
   core::Semaphore small_response_bytes;
   core::Semaphore large_response_bytes;
+  core::Semaphore imports{2};  ///< of personal data; each holds its file's tracks in memory
 };
 
 /// The error for a request that got no permit in time.

@@ -8,15 +8,16 @@
 #include <string_view>
 #include <vector>
 
+#include "core/json_input.hpp"
 #include "core/listeners.hpp"
 #include "core/semaphore.hpp"
 #include "views/json_writer.hpp"
-#include "views/listening/json_input.hpp"
 #include "views/router.hpp"
 
 /// What the handlers of this folder have in common.
 namespace kadenza::views::listening {
 
+using core::JsonInput;
 using Reply = core::Task<core::Result<Response>>;
 using Operation = Reply (*)(Environment& environment, Request& request);
 

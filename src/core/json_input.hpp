@@ -16,10 +16,10 @@
 #include "core/error.hpp"
 #include "core/ids.hpp"
 
-namespace kadenza::views::listening {
+namespace kadenza::core {
 
 /// RFC 3339, between 1970 and 9999.
-std::optional<core::WallTime> parse_rfc3339(std::string_view text);
+std::optional<WallTime> parse_rfc3339(std::string_view text);
 
 /// Reads typed values out of JSON and remembers the first that is wrong, so that a handler checks once. A
 /// wrong, missing or null value reads as none or empty. `name` is for the error message. One owner.
@@ -36,7 +36,7 @@ class JsonInput {
                                       std::uint64_t largest);
   std::chrono::milliseconds duration(const boost::json::object& object, std::string_view name);
   /// RFC 3339, or milliseconds since 1970.
-  std::optional<core::WallTime> time(Value value, std::string_view name);
+  std::optional<WallTime> time(Value value, std::string_view name);
   std::span<const boost::json::value> list(const boost::json::object& object, std::string_view name);
   std::vector<const boost::json::object*> objects(const boost::json::object& object, std::string_view name);
   std::vector<std::string> texts(const boost::json::object& object, std::string_view name);
@@ -46,16 +46,16 @@ class JsonInput {
   IdType id(const boost::json::object& object, std::string_view name) {
     return {digest(member(object, name), name).bytes};
   }
-  std::vector<core::SongId> song_ids(const boost::json::object& object, std::string_view name);
+  std::vector<SongId> song_ids(const boost::json::object& object, std::string_view name);
 
   /// "`name` must be `expected`."
   void reject(std::string_view name, std::string_view expected);
-  const core::Result<void>& result() const { return result_; }
+  const Result<void>& result() const { return result_; }
 
  private:
-  core::Digest digest(Value value, std::string_view name);
+  Digest digest(Value value, std::string_view name);
 
-  core::Result<void> result_;
+  Result<void> result_;
 };
 
-}  // namespace kadenza::views::listening
+}  // namespace kadenza::core

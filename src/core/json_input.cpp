@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-#include "views/listening/json_input.hpp"
+#include "core/json_input.hpp"
 
 #include <algorithm>
 #include <cmath>
@@ -7,7 +7,7 @@
 #include <boost/json/array.hpp>
 #include <fmt/format.h>
 
-namespace kadenza::views::listening {
+namespace kadenza::core {
 namespace {
 
 namespace json = boost::json;
@@ -36,7 +36,7 @@ std::optional<std::uint64_t> whole_number(const json::value& value, std::uint64_
 
 }  // namespace
 
-std::optional<core::WallTime> parse_rfc3339(std::string_view text) {
+std::optional<WallTime> parse_rfc3339(std::string_view text) {
   namespace chrono = std::chrono;
   constexpr std::string_view kForm = "0000-00-00T00:00:00";
   if (!begins_like(text, kForm)) return std::nullopt;
@@ -45,7 +45,7 @@ std::optional<core::WallTime> parse_rfc3339(std::string_view text) {
   const int minute = digits_at(text, 14, 2);
   const int second = digits_at(text, 17, 2);
   if (!date.ok() || hour > 23 || minute > 59 || second > 60) return std::nullopt;
-  core::WallTime time = chrono::sys_days(date) + chrono::seconds((hour * 60 + minute) * 60 + second);
+  WallTime time = chrono::sys_days(date) + chrono::seconds((hour * 60 + minute) * 60 + second);
   text.remove_prefix(kForm.size());
   if (begins_like(text, ".0")) {
     text.remove_prefix(1);
@@ -68,8 +68,7 @@ JsonInput::Value JsonInput::member(const json::object& object, std::string_view 
 }
 
 void JsonInput::reject(std::string_view name, std::string_view expected) {
-  if (result_)
-    result_ = core::fail(core::Errc::kInvalidArgument, fmt::format("\"{}\" must be {}.", name, expected));
+  if (result_) result_ = fail(Errc::kInvalidArgument, fmt::format("\"{}\" must be {}.", name, expected));
 }
 
 std::optional<std::string> JsonInput::text(const json::object& object, std::string_view name) {
@@ -99,10 +98,10 @@ std::chrono::milliseconds JsonInput::duration(const json::object& object, std::s
   return std::chrono::milliseconds(number(object, name, UINT32_MAX).value_or(0));
 }
 
-std::optional<core::WallTime> JsonInput::time(Value value, std::string_view name) {
+std::optional<WallTime> JsonInput::time(Value value, std::string_view name) {
   if (value == nullptr) return std::nullopt;
   if (const auto number = whole_number(*value, kLatestMilliseconds))
-    return core::WallTime(std::chrono::milliseconds(*number));
+    return WallTime(std::chrono::milliseconds(*number));
   const auto time = value->is_string() ? parse_rfc3339(value->get_string()) : std::nullopt;
   if (!time) reject(name, "a time such as 2030-12-31T18:00:00Z, or milliseconds since 1970");
   return time;
@@ -132,17 +131,16 @@ std::vector<std::string> JsonInput::texts(const json::object& object, std::strin
   return found;
 }
 
-core::Digest JsonInput::digest(Value value, std::string_view name) {
-  const auto id =
-      value != nullptr && value->is_string() ? core::Digest::parse(value->get_string()) : std::nullopt;
+Digest JsonInput::digest(Value value, std::string_view name) {
+  const auto id = value != nullptr && value->is_string() ? Digest::parse(value->get_string()) : std::nullopt;
   if (!id) reject(name, "given as ids of 52 characters");
-  return id.value_or(core::Digest());
+  return id.value_or(Digest());
 }
 
-std::vector<core::SongId> JsonInput::song_ids(const json::object& object, std::string_view name) {
-  std::vector<core::SongId> ids;
+std::vector<SongId> JsonInput::song_ids(const json::object& object, std::string_view name) {
+  std::vector<SongId> ids;
   for (const auto& value : list(object, name)) ids.push_back({digest(&value, name).bytes});
   return ids;
 }
 
-}  // namespace kadenza::views::listening
+}  // namespace kadenza::core
