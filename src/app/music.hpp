@@ -54,6 +54,7 @@ class Music {
     std::chrono::seconds grace{};   ///< until a silent node's copies are made again
     std::uint64_t repair_rate = 0;  ///< bytes per second
     std::chrono::seconds scrub_every{};
+    std::uint64_t search_budget = 0;  ///< bytes
     std::string version;
     boost::asio::any_io_executor io;
     boost::asio::any_io_executor blocking;

@@ -132,12 +132,27 @@ struct Match {
   std::vector<Highlight> highlights;  ///< for an album or artist, kTitle is its own name
 };
 
+/// Why results may be missing.
+enum class PartialReason : std::uint8_t {
+  kIndexing,          ///< an index or the catalogue is still catching up
+  kNodesUnavailable,  ///< no node that indexes some of the songs answered in time
+};
+
+/// A node that answered for a part of the library.
+struct SearchedNode {
+  NodeId id;
+  std::string name = {};
+  std::uint32_t shards = 0;
+};
+
 struct SearchResults {
   std::vector<Match<Song>> songs;
   std::vector<Match<Album>> albums;
   std::vector<Match<Artist>> artists;
   std::string next;  ///< cursor of the next songs
   bool partial = false;
+  PartialReason reason = PartialReason::kIndexing;  ///< if `partial`
+  std::vector<SearchedNode> nodes = {};             ///< empty if only this node's index was searched
 };
 
 // ---- browse

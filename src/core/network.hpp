@@ -101,6 +101,7 @@ struct NetworkMember {
   std::uint64_t capacity_bytes = 0;           ///< configured
   NetworkPath path = {};
   Reachability reachability = Reachability::kUnknown;  ///< as it publishes
+  std::optional<std::uint32_t> search_shards = {};     ///< that it has indexed; none: not heard yet
 };
 
 /// A node that holds a song.
@@ -162,6 +163,23 @@ struct RepairState {
   std::optional<Departure> departure;  ///< none: it stays
 };
 
+/// This node's part of the search index, and its searches since the start.
+struct SearchState {
+  std::uint32_t shards = 0;    ///< of the whole library
+  std::uint32_t indexed = 0;   ///< shards that this node can search
+  std::uint32_t assigned = 0;  ///< shards that it should index
+  bool building = false;       ///< its index is catching up, or gaining or dropping shards
+  std::uint64_t songs = 0;     ///< in the indexed shards
+  std::uint64_t bytes = 0;     ///< of the index on disk
+  std::uint64_t budget = 0;
+  std::uint64_t local = 0;        ///< searches answered from its own index
+  std::uint64_t distributed = 0;  ///< searches that needed other nodes
+  std::uint64_t partial = 0;      ///< of both kinds
+  std::uint64_t requests = 0;     ///< sent to other nodes for those searches
+  std::uint64_t hedged = 0;       ///< those of them that were sent because another was slow
+  std::uint64_t served = 0;       ///< requests of other nodes
+};
+
 /// One node's view of the network, at one moment.
 struct NetworkSnapshot {
   NodeId self;
@@ -178,6 +196,7 @@ struct NetworkSnapshot {
   std::vector<std::pair<std::string, std::uint64_t>> refused;
   NetworkSettings settings;
   RepairState repair;
+  SearchState search = {};
   Connectivity connectivity;
 };
 

@@ -45,7 +45,9 @@ enum class PlantedBug : std::uint8_t {
   kTombstonesExpire,     ///< a removed document is forgotten after 90 days
   kAccountIsItsName,     ///< accounts that are created with one name share a key
   kReleasesConfused,     ///< equal tracks of two releases count as one song
-  kHeadNotStamped        ///< a change of stars does not invalidate other nodes' caches
+  kHeadNotStamped,       ///< a change of stars does not invalidate other nodes' caches
+  // Search
+  kCursorSkipsHits  ///< the next page begins after the last hit received, not the last one shown
 };
 
 #ifdef KADENZA_PLANTED_BUGS

@@ -71,6 +71,8 @@ class Member {
     std::function<core::Message(core::Message refusal)> quorum_advice = {};
     /// Whether a node has been removed from the cluster. May be empty.
     std::function<bool(const core::NodeId&)> is_removed = {};
+    /// Whether this node's own search index covers a song. Empty: it covers all.
+    std::function<bool(const core::SongId&)> is_indexed = {};
     /// Runs after each look at the members, about once a second, counted from 0; none: nothing more is done.
     std::function<core::Task<void>(unsigned round)> on_round;
   };
@@ -89,6 +91,7 @@ class Member {
   /// Calls whose outcomes the directory learns from.
   peers::Peers& peers() noexcept { return peers_; }
   streaming::Replicas& replicas() noexcept { return replicas_; }
+  catalogue::SharedCatalogue& shared_catalogue() const noexcept { return *catalogue_; }
   const std::shared_ptr<replication::Replicator>& replicator() const noexcept { return replicator_; }
   const std::shared_ptr<streaming::RemoteSongs>& remote_songs() const noexcept { return remote_songs_; }
   cluster::Settings settings() const noexcept { return settings_.get(); }

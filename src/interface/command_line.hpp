@@ -36,6 +36,7 @@ struct ClientOptions {
 struct SearchOptions {
   std::vector<std::string> words;
   unsigned limit = 20;
+  bool nodes = false;
 };
 
 struct GetOptions {
@@ -220,6 +221,7 @@ class CommandLine {
     std::string upload_limit = "2GB";
     std::string grace = "15m";
     std::string repair_rate = "20MB";
+    std::string search_index = "1GB";
     std::string scrub_every = "7d";
     std::string public_url;
     bool https = false;

@@ -77,6 +77,7 @@ struct ServeOptions {
   std::uint64_t upload_limit = 0;
   unsigned transcodes = 0;            ///< at once
   std::uint64_t transcode_cache = 0;  ///< bytes
+  std::uint64_t search_index = 0;     ///< bytes
   std::chrono::seconds grace{};       ///< until a silent node's copies are made again
   std::uint64_t repair_rate = 0;      ///< bytes per second
   std::chrono::seconds scrub_every{};

@@ -59,7 +59,8 @@ struct SearchAnswer {
   std::vector<AlbumHit> albums;
   std::vector<ArtistHit> artists;
   bool partial = false;
-  boost::json::object json;  ///< the whole answer as it came
+  std::string partial_reason = {};  ///< empty from an older node
+  boost::json::object json;         ///< the whole answer as it came
 };
 
 /// Another node, as the node asked sees it. Times are absent when nothing was measured.

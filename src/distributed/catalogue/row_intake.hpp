@@ -48,7 +48,12 @@ class RowIntake {
   /// Returns the rows of this node that win over given ones.
   core::Task<core::Result<std::vector<core::Song>>> merge(std::vector<core::Song> rows);
 
-  void note_synchronized() { rows_.note_synchronized(); }
+  void note_synchronized() {
+    synchronized_ = true;
+    rows_.note_synchronized();
+  }
+  /// On any thread.
+  bool is_synchronized() const noexcept { return synchronized_; }
 
   CatalogueCounters& counters() noexcept { return counters_; }
 
@@ -57,6 +62,7 @@ class RowIntake {
   const core::Clock& clock_;
   const OnSuperseded on_superseded_;
   CatalogueCounters counters_;
+  std::atomic<bool> synchronized_{false};
 };
 
 /// Rows as messages.

@@ -2,6 +2,7 @@
 #include "distributed/catalogue/shared_catalogue.hpp"
 
 #include <algorithm>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -15,6 +16,8 @@
 #include "core/log.hpp"
 #include "core/spawn.hpp"
 #include "distributed/catalogue/catalogue_methods.hpp"
+#include "distributed/catalogue/limits.hpp"
+#include "distributed/catalogue/row_messages.hpp"
 #include "services/catalogue/row_version.hpp"
 
 namespace kadenza::distributed::catalogue {
@@ -98,6 +101,20 @@ core::Task<bool> SharedCatalogue::announce(core::Song song, core::Deadline deadl
     return self->announce_here(song, deadline);
   };
   co_return co_await core::await_on(strand_, std::move(work));
+}
+
+core::Task<Result<void>> SharedCatalogue::fetch(kademlia::Contact from, std::vector<core::SongId> ids,
+                                                core::Deadline deadline) {
+  for (std::span rest(ids); !rest.empty();) {
+    const auto batch = rest.first(std::min(rest.size(), kRowsPerMessage));
+    rest = rest.subspan(batch.size());
+    v1::RowsRequest request;
+    request.set_ids(pack(std::vector<core::SongId>(batch.begin(), batch.end())));
+    KADENZA_CO_TRY(const auto reply, co_await peers::call(parts_.peers, from, std::move(request), deadline));
+    auto take = [this, &reply] { return intake_.take(reply.rows()); };
+    KADENZA_CO_TRY_VOID(co_await core::await_on(strand_, std::move(take)));
+  }
+  co_return Result<void>();
 }
 
 core::Task<bool> SharedCatalogue::announce_here(core::Song song, core::Deadline deadline) {

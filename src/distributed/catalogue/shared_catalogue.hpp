@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <memory>
+#include <vector>
 
 #include <boost/asio/any_io_executor.hpp>
 
@@ -62,6 +63,12 @@ class SharedCatalogue : public std::enable_shared_from_this<SharedCatalogue> {
   /// min(W, how many there are) of them have it durably; false when they do not say so by the deadline: the
   /// row gets there later all the same.
   core::Task<bool> announce(core::Song song, core::Deadline deadline);
+
+  /// Merges another node's rows of these songs into this node's, ahead of gossip.
+  core::Task<core::Result<void>> fetch(kademlia::Contact from, std::vector<core::SongId> ids,
+                                       core::Deadline deadline);
+  /// Whether this node has had all rows of its neighbours at some time since it started.
+  bool is_synchronized() const noexcept { return intake_.is_synchronized(); }
 
   const CatalogueCounters& counters() noexcept { return intake_.counters(); }
   /// How many nodes this node follows. On the strand.

@@ -20,6 +20,10 @@ namespace kadenza::services::media {
 class MediaService;
 }
 
+namespace kadenza::services::search {
+class ShardIndex;
+}
+
 namespace kadenza::services::library {
 
 class InPlaceSongs;
@@ -51,6 +55,8 @@ class LocalLibrary final : public core::MusicLibrary {
     std::function<bool()> is_partition_tolerant;
     /// Fails while the cluster lacks feature level 5. Null: it never does.
     std::function<core::Result<void>()> check_in_place = {};
+    /// Bytes for the search index. If the library needs more, ShardIndex::assign() says what to index.
+    std::uint64_t search_budget = UINT64_MAX;
   };
 
   /// Opens the library, rebuilding library.db if necessary (docs/recovery.md), and starts indexing, analysis
@@ -78,6 +84,9 @@ class LocalLibrary final : public core::MusicLibrary {
   /// The catalogue as other nodes exchange it with this one. It may have rows of songs that are held
   /// elsewhere: open(), cover() and derived_facts() answer kNotFound for those.
   RowStore& rows();
+
+  /// The search index as the distributed layer uses it. Lives as long as the library.
+  search::ShardIndex& search_shards();
 
   /// Listeners' documents that this node keeps. Lives as long as the library.
   documents::DocumentStore& documents();
