@@ -59,7 +59,8 @@ struct PreviousFile {
 /// When an upload with the names of a stored song is that song.
 enum class Matching : std::uint8_t {
   kNames,      ///< unless it has other audio and another track number or MusicBrainz release
-  kRecording,  ///< unless is_other_recording()
+  kCopy,       ///< unless is_other_recording(); for a file beside its namesake in another format
+  kRecording,  ///< and other audio only with evidence that it is another encoding of the song
   kExact,      ///< and even the same audio only at the same place of the same edition
 };
 
