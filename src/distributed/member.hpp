@@ -71,8 +71,6 @@ class Member {
     std::function<core::Message(core::Message refusal)> quorum_advice = {};
     /// Whether a node has been removed from the cluster. May be empty.
     std::function<bool(const core::NodeId&)> is_removed = {};
-    /// Whether this node's own search index covers a song. Empty: it covers all.
-    std::function<bool(const core::SongId&)> is_indexed = {};
     /// Runs after each look at the members, about once a second, counted from 0; none: nothing more is done.
     std::function<core::Task<void>(unsigned round)> on_round;
   };
