@@ -56,6 +56,9 @@ class RowLibrary final : public core::MusicLibrary {
   Async<core::ArtistDetail> artist(core::ArtistId, Deadline) override { co_return missing(); }
   Async<core::Page<core::Genre>> genres(core::PageRequest, Deadline) override { co_return missing(); }
   Async<core::LibraryTotals> totals(Deadline) override { co_return missing(); }
+  Async<core::SongChanges> song_changes(std::uint64_t, std::size_t, Deadline) override {
+    co_return missing();
+  }
 
  private:
   static std::unexpected<core::Error> missing() { return core::fail(core::Errc::kInternal, "not simulated"); }

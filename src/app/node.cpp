@@ -367,8 +367,9 @@ Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
   const auto feature_level = [this] {
     return cluster ? cluster->document().view()->feature_level : core::kFeatureLevel;
   };
-  personal_data = std::make_unique<PersonalData>(music ? &music->documents() : nullptr, library->documents(),
-                                                 everything, accounts(), clock, feature_level);
+  personal_data =
+      std::make_unique<PersonalData>(music ? &music->documents() : nullptr, library->documents(), everything,
+                                     accounts(), clock, feature_level, blocking.get_executor());
   const auto first_admin = [this] {
     std::string key;
     for (const auto& user : accounts().book().users()) {

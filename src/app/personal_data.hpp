@@ -20,11 +20,11 @@ class PersonalData {
  public:
   PersonalData(distributed::documents::Documents* replicated, services::documents::DocumentStore& local,
                core::MusicLibrary& library, const core::Accounts& accounts, const core::Clock& clock,
-               std::function<core::FeatureLevel()> feature_level)
+               std::function<core::FeatureLevel()> feature_level, boost::asio::any_io_executor blocking)
       : store_(open_store(replicated, local, clock)),
         listeners_({*store_, library, clock, random_,
                     [&accounts](std::string_view user) { return accounts.principal_of(user); },
-                    std::move(feature_level)}) {}
+                    std::move(feature_level), std::move(blocking)}) {}
 
   core::Listeners& listeners() { return listeners_; }
   services::listeners::Store& store() { return *store_; }

@@ -21,3 +21,4 @@ find_package(Boost 1.81 REQUIRED COMPONENTS json)
 kadenza_library(kadenza_core_json SOURCES json_input.cpp LINK kadenza_core Boost::json)
 
 add_subdirectory(ingest)
+add_subdirectory(smart)

@@ -131,6 +131,7 @@ struct PlaylistInfo {
   Visibility visibility = Visibility::kPrivate;
   bool owned = false;     ///< by the caller
   bool editable = false;  ///< the caller may change its songs
+  bool smart = false;     ///< rules choose its songs, so it is never editable
   std::uint32_t song_count = 0;
   std::chrono::milliseconds duration{0};
   std::optional<SongId> cover_song;
@@ -147,6 +148,8 @@ struct PlaylistEntry {
 struct Playlist {
   PlaylistInfo info;
   std::vector<PlaylistEntry> entries;
+  std::string rules = {};   ///< of a smart playlist, as canonical JSON (core/smart/nsp.hpp)
+  std::size_t matched = 0;  ///< songs that meet the rules, before their limit and offset
 };
 
 /// Applied atomically, in the order of the members.
@@ -164,6 +167,9 @@ struct PlaylistEdit {
   std::vector<Move> moves;
   std::vector<SongId> add;
   std::optional<std::size_t> add_at;  ///< default: at the end
+  /// JSON (core/smart/nsp.hpp); owner only. Given at creation, it makes the playlist smart for life, which
+  /// needs feature level 7 (kUnavailable). The songs of a smart playlist cannot be edited (kForbidden).
+  std::optional<std::string> rules = {};
 };
 
 // ---- queue, bookmarks, shares, radio
@@ -253,6 +259,9 @@ class Listeners {
                                                Deadline deadline) = 0;
   /// For the owner; an administrator may also remove playlists that are not private.
   virtual Task<Result<void>> remove_playlist(Principal who, PlaylistId id, Deadline deadline) = 0;
+  /// What a smart playlist of the caller with these rules would hold, with its first `limit` entries.
+  virtual Task<Result<Playlist>> preview_playlist(Principal who, std::string rules, std::size_t limit,
+                                                  Deadline deadline) = 0;
 
   /// Without songs that the library lacks; `current` is adjusted.
   virtual Task<Result<PlayQueue>> queue(Principal who, Deadline deadline) = 0;

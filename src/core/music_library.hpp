@@ -215,6 +215,17 @@ struct LookupResult {
   std::vector<std::optional<Artist>> artists;
 };
 
+/// A piece of the change feed of this node's catalogue. A slot holds one song at a time.
+struct SongChanges {
+  struct Written {
+    std::uint32_t slot = 0;
+    Song song;
+  };
+  std::vector<std::uint32_t> emptied;  ///< apply these first
+  std::vector<Written> written;
+  std::uint64_t last = 0;  ///< where the next piece starts; unchanged if nothing is new
+};
+
 class SongEditor;  // core/song_editor.hpp
 
 /// What the Views call, and all that they know: the whole network's music, or one node's when the
@@ -259,6 +270,9 @@ class MusicLibrary {
   virtual Task<Result<LibraryTotals>> totals(Deadline deadline) = 0;
   /// Any number of ids, from this node's catalogue alone.
   virtual Task<Result<LookupResult>> lookup(LookupRequest request, Deadline deadline) = 0;
+  /// Up to `limit` songs that changed after `after`; from 0, all songs. Valid until the process ends.
+  virtual Task<Result<SongChanges>> song_changes(std::uint64_t after, std::size_t limit,
+                                                 Deadline deadline) = 0;
 
   /// Null if the library is read-only. Lives as long as the library.
   virtual SongEditor* editor() { return nullptr; }

@@ -181,6 +181,11 @@ Task<Result<core::LookupResult>> DistributedLibrary::lookup(core::LookupRequest 
   return local_.lookup(std::move(request), deadline);
 }
 
+Task<Result<core::SongChanges>> DistributedLibrary::song_changes(std::uint64_t after, std::size_t limit,
+                                                                 core::Deadline deadline) {
+  return local_.song_changes(after, limit, deadline);
+}
+
 Task<Result<std::string>> DistributedLibrary::lyrics(core::SongId id, core::Deadline deadline) {
   auto local = co_await local_.lyrics(id, deadline);
   if (local) co_return local;

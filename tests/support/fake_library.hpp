@@ -47,6 +47,7 @@ class FakeLibrary final : public core::MusicLibrary {
     const std::lock_guard lock(mutex_);
     std::ofstream(path_of(song.id), std::ios::binary) << bytes;
     songs_[song.id] = {song, std::move(bytes)};
+    changed_.push_back(song.id);
     return song.id;
   }
   core::SongId add(std::string title, std::string bytes) {
@@ -168,6 +169,17 @@ class FakeLibrary final : public core::MusicLibrary {
     found.artists.resize(request.artists.size());
     return say("lookup", found);
   }
+  /// A song's slot is the number of its first change.
+  Answer<core::SongChanges> song_changes(std::uint64_t after, std::size_t limit, core::Deadline) override {
+    core::SongChanges changes;
+    const std::lock_guard lock(mutex_);
+    for (changes.last = after; changes.last < changed_.size() && changes.written.size() < limit;) {
+      const auto& id = changed_[changes.last++];
+      const auto slot = static_cast<std::uint32_t>(std::ranges::find(changed_, id) - changed_.begin());
+      changes.written.push_back({slot, songs_.at(id).song});
+    }
+    return say("song_changes", changes);
+  }
   Answer<std::string> lyrics(core::SongId, core::Deadline) override { return say("lyrics", lyrics_text); }
 
  private:
@@ -281,6 +293,7 @@ class FakeLibrary final : public core::MusicLibrary {
   TemporaryFolder folder_;
   std::mutex mutex_;  ///< guards songs_ and what was asked last
   std::map<core::SongId, Stored> songs_;
+  std::vector<core::SongId> changed_;
 };
 
 /// Tokens "listener", "uploader", "admin" are valid and name their role; the password of each is "secret".

@@ -9,4 +9,4 @@ kadenza_library(kadenza_core_ingest
 # The parts that ask a library.
 kadenza_library(kadenza_core_ingest_library
   SOURCES library_plan.cpp playlist_files.cpp
-  LINK kadenza_core_ingest Boost::json)
+  LINK kadenza_core_ingest kadenza_core_smart Boost::json)

@@ -437,6 +437,19 @@ core::Task<Result<core::LookupResult>> LocalLibrary::lookup(core::LookupRequest 
   co_return co_await core::run_on(parts_->options.blocking, std::move(work));
 }
 
+core::Task<Result<core::SongChanges>> LocalLibrary::song_changes(std::uint64_t after, std::size_t limit,
+                                                                 core::Deadline deadline) {
+  auto work = [this, after, limit, deadline]() -> Result<core::SongChanges> {
+    KADENZA_TRY_VOID(parts_->in_time(deadline));
+    KADENZA_TRY(auto rows, parts_->catalogue.changes(after, limit));
+    core::SongChanges changes{std::move(rows.removed.songs), {}, rows.last};
+    changes.written.reserve(rows.songs.size());
+    for (auto& row : rows.songs) changes.written.push_back({row.position, std::move(row.item)});
+    return changes;
+  };
+  co_return co_await core::run_on(parts_->options.blocking, std::move(work));
+}
+
 core::Task<Result<std::string>> LocalLibrary::lyrics(core::SongId id, core::Deadline deadline) {
   KADENZA_CO_TRY(const auto found, co_await song(id, deadline));
   if (!found.lyrics)

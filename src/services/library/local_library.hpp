@@ -126,6 +126,8 @@ class LocalLibrary final : public core::MusicLibrary {
   core::Task<core::Result<core::LibraryTotals>> totals(core::Deadline deadline) override;
   core::Task<core::Result<core::LookupResult>> lookup(core::LookupRequest request,
                                                       core::Deadline deadline) override;
+  core::Task<core::Result<core::SongChanges>> song_changes(std::uint64_t after, std::size_t limit,
+                                                           core::Deadline deadline) override;
   core::Task<core::Result<std::string>> lyrics(core::SongId id, core::Deadline deadline) override;
 
   core::SongEditor* editor() override;

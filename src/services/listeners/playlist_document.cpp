@@ -26,6 +26,14 @@ std::string field_or_empty(const Document& document, std::string_view name) {
   return value != nullptr ? *value : std::string();
 }
 
+void add_totals(const std::vector<core::PlaylistEntry>& entries, v1::PlaylistSummary& summary) {
+  for (const auto& entry : entries) {
+    summary.set_duration_ms(summary.duration_ms() + entry.song.properties.duration.count());
+    if (entry.song.cover && summary.cover_song().empty()) summary.set_cover_song(raw(entry.song.id));
+  }
+  summary.set_song_count(static_cast<std::uint32_t>(entries.size()));
+}
+
 /// Keeps the entries of songs that stay, so that a client that reorders by sending the whole list does not
 /// duplicate them against a concurrent edit.
 std::vector<Wanted> replaced(const std::vector<Wanted>& old, const std::vector<core::SongId>& ids,
@@ -169,6 +177,7 @@ std::optional<v1::PlaylistSummary> playlist_header(const Document& document) {
   *summary.mutable_owner() = std::move(*owner);
   summary.set_name(field_or_empty(document, "name"));
   summary.set_comment(field_or_empty(document, "comment"));
+  summary.set_smart(playlist_rules(document) != nullptr);
   const auto visibility = field_or_empty(document, "visibility");
   summary.set_visibility(visibility.empty() ? std::to_underlying(core::Visibility::kPrivate)
                                             : static_cast<std::uint8_t>(visibility[0]));
@@ -179,6 +188,10 @@ std::optional<v1::PlaylistSummary> playlist_header(const Document& document) {
       changed != nullptr && document.fields.entries().at("changed").stamp.writer == newest.writer;
   summary.set_changed(milliseconds_of(date_of(dated ? milliseconds_of(time_from(*changed)) : 0, newest)));
   return summary;
+}
+
+const std::string* playlist_rules(const Document& document) {
+  return document.fields.find("rules");
 }
 
 std::vector<core::SongId> playlist_songs(const Document& document) {
@@ -198,10 +211,19 @@ std::vector<core::PlaylistEntry> playlist_entries(const Document& document, cons
     const auto* song = id ? songs.find(*id) : nullptr;
     if (song == nullptr) continue;
     entries.push_back({entry_id(place.id), *song});
-    summary.set_duration_ms(summary.duration_ms() + song->properties.duration.count());
-    if (song->cover && summary.cover_song().empty()) summary.set_cover_song(raw(song->id));
   }
-  summary.set_song_count(static_cast<std::uint32_t>(entries.size()));
+  add_totals(entries, summary);
+  return entries;
+}
+
+std::vector<core::PlaylistEntry> playlist_entries(const std::vector<core::SongId>& chosen,
+                                                  const SongTable& songs, v1::PlaylistSummary& summary) {
+  std::vector<core::PlaylistEntry> entries;
+  entries.reserve(chosen.size());
+  for (const auto& id : chosen) {
+    if (const auto* song = songs.find(id)) entries.push_back({id.text(), *song});
+  }
+  add_totals(entries, summary);
   return entries;
 }
 
@@ -218,13 +240,27 @@ core::PlaylistInfo playlist_info(const core::PlaylistId& id, const v1::PlaylistS
   }
   info.owned = info.owner == who.user && summary.owner().account_id() == who.account_id;
   if (info.owned) info.owner = who.login();
-  info.editable = info.owned || info.visibility == kCollaborative;
+  info.smart = summary.smart();
+  info.editable = !info.smart && (info.owned || info.visibility == kCollaborative);
   info.song_count = summary.song_count();
   info.duration = std::chrono::milliseconds(summary.duration_ms());
   info.cover_song = id_from<core::SongId>(summary.cover_song());
   info.created = time_of(summary.owner().created());
   info.changed = time_of(summary.changed());
   return info;
+}
+
+bool may_read(const v1::PlaylistSummary& summary, const core::Principal& who) {
+  const auto info = playlist_info({}, summary, who);
+  return info.owned || info.visibility != core::Visibility::kPrivate;
+}
+
+core::Principal playlist_owner(const v1::PlaylistSummary& summary, core::Receipt receipt) {
+  core::Principal owner;
+  owner.user = summary.owner().user();
+  owner.account_id = summary.owner().account_id();
+  owner.receipt = std::move(receipt);
+  return owner;
 }
 
 bool edits_songs(const PlaylistEdit& edit) {
@@ -251,6 +287,7 @@ Result<void> apply_playlist_edit(const PlaylistEdit& edit, const EditContext& co
   if (edit.name) document.fields.put("name", *edit.name, next());
   if (edit.comment) document.fields.put("comment", *edit.comment, next());
   if (edit.visibility) document.fields.put("visibility", {static_cast<char>(*edit.visibility)}, next());
+  if (edit.rules) document.fields.put("rules", *edit.rules, next());
   document.fields.put("changed", raw(context.now), next());
   if (!edits_songs(edit)) return {};
   KADENZA_TRY_VOID(edit_entries(edit, context.songs, context.hidden, document, next));

@@ -21,12 +21,20 @@ void set_playlist_owner(Document& document, const core::Principal& who, core::Wa
 
 /// Without what depends on the songs. None if the playlist does not exist.
 std::optional<v1::PlaylistSummary> playlist_header(const Document& document);
+/// Null unless it is a smart playlist, which has rules instead of songs.
+const std::string* playlist_rules(const Document& document);
 std::vector<core::SongId> playlist_songs(const Document& document);
 /// The entries whose songs are in `songs`; adds their totals to `summary`.
 std::vector<core::PlaylistEntry> playlist_entries(const Document& document, const SongTable& songs,
                                                   v1::PlaylistSummary& summary);
+/// The same for the songs that the rules of a smart playlist chose.
+std::vector<core::PlaylistEntry> playlist_entries(const std::vector<core::SongId>& chosen,
+                                                  const SongTable& songs, v1::PlaylistSummary& summary);
 core::PlaylistInfo playlist_info(const core::PlaylistId& id, const v1::PlaylistSummary& summary,
                                  const core::Principal& who);
+bool may_read(const v1::PlaylistSummary& summary, const core::Principal& who);
+/// For reading the owner's data on behalf of the request that has `receipt`.
+core::Principal playlist_owner(const v1::PlaylistSummary& summary, core::Receipt receipt);
 
 bool edits_songs(const core::PlaylistEdit& edit);
 /// Whether the playlist has every entry that the edit removes or moves.

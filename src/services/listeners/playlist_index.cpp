@@ -266,11 +266,16 @@ Task<Result<void>> PlaylistIndex::update_common_list(PlaylistId id, const v1::Pl
   co_return !written && written.error().code != core::Errc::kTooLarge ? written : Result<void>();
 }
 
-Task<Result<void>> PlaylistIndex::repair(PlaylistId id, const Document& playlist,
-                                         v1::PlaylistSummary summary) {
+Task<Result<void>> PlaylistIndex::repair(PlaylistId id, const Document& playlist, v1::PlaylistSummary summary,
+                                         bool counted) {
   KADENZA_CO_TRY(const auto index, co_await documents_.read(index_of(summary.owner()), deadline_));
   const auto listed = listed_summary(*index, id);
   if (!listed) co_return Result<void>();
+  if (!counted) {
+    summary.set_song_count(listed->song_count());
+    summary.set_duration_ms(listed->duration_ms());
+    summary.set_cover_song(listed->cover_song());
+  }
   if (listed->SerializeAsString() != summary.SerializeAsString()) {
     if (!is_private(summary)) KADENZA_CO_TRY_VOID(co_await add_owner(summary.owner()));
     co_return co_await update(id, playlist, std::move(summary));

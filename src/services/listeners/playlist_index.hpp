@@ -45,8 +45,8 @@ class PlaylistIndex {
   Async<> add(core::PlaylistId id, const Document& playlist, v1::PlaylistSummary summary);
   /// Does nothing for a playlist that is not listed. A full index takes only the visibility.
   Async<> update(core::PlaylistId id, const Document& playlist, v1::PlaylistSummary summary);
-  /// The same, but it writes only if the entry differs.
-  Async<> repair(core::PlaylistId id, const Document& playlist, v1::PlaylistSummary summary);
+  /// The same, but it writes only if the entry differs. Without `counted`, the listed totals stay.
+  Async<> repair(core::PlaylistId id, const Document& playlist, v1::PlaylistSummary summary, bool counted);
   Async<> remove(core::PlaylistId id, v1::Owner owner);
   /// For a removed playlist, whose document no longer names its owner.
   Async<> remove_wherever_listed(core::PlaylistId id, core::Principal who);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/identity.hpp"
+#include "core/smart/nsp.hpp"
 #include "services/listeners/fields.hpp"
 #include "services/listeners/playlist_document.hpp"
 #include "services/listeners/playlist_index.hpp"
@@ -29,15 +30,30 @@ std::unexpected<core::Error> no_such_playlist() {
 
 Result<v1::PlaylistSummary> readable_header(const Document& document, const core::Principal& who) {
   auto header = playlist_header(document);
-  if (!header) return no_such_playlist();
-  const auto info = playlist_info({}, *header, who);
-  if (!info.owned && info.visibility == Visibility::kPrivate) return no_such_playlist();
+  if (!header || !may_read(*header, who)) return no_such_playlist();
   return std::move(*header);
+}
+
+std::unexpected<core::Error> smart_playlist_read_only() {
+  return core::fail(
+      core::Errc::kForbidden,
+      core::message("smart_playlist_read_only",
+                    "Rules choose the songs of a smart playlist. Its owner can edit the rules."));
 }
 
 Result<void> check_may_edit(const Document& document, const core::Principal& who, const PlaylistEdit& edit) {
   KADENZA_TRY(const auto header, readable_header(document, who));
   const auto info = playlist_info({}, header, who);
+  if (info.smart) {
+    if (!info.owned || edits_songs(edit)) return smart_playlist_read_only();
+    return {};
+  }
+  if (edit.rules) {
+    return core::fail(
+        core::Errc::kInvalidArgument,
+        core::message("playlist_not_smart",
+                      "An ordinary playlist cannot get rules. Create a smart playlist instead."));
+  }
   if (!info.editable) {
     return core::fail(
         core::Errc::kForbidden,
@@ -65,6 +81,23 @@ bool publishes(const PlaylistEdit& edit) {
   return edit.visibility && edit.visibility != Visibility::kPrivate;
 }
 
+/// Nobody edits the songs of a smart playlist, so a collaborative one is just shared.
+Result<void> prepare_smart_edit(PlaylistEdit& edit) {
+  if (edit.visibility == Visibility::kCollaborative) edit.visibility = Visibility::kShared;
+  if (!edit.rules) return {};
+  KADENZA_TRY(edit.rules, core::smart::canonical_rules(*edit.rules));
+  return {};
+}
+
+/// Older nodes would show it as an empty playlist and add songs to it.
+Result<void> check_smart_level(core::FeatureLevel level) {
+  if (level >= core::kImportedHistory) return {};
+  return core::fail(
+      core::Errc::kUnavailable,
+      core::message("smart_playlists_need_upgrade",
+                    "Smart playlists need Kadenza 0.5 or later on every node. Upgrade the others."));
+}
+
 Result<void> remove_document(Document& document, const NextStamp& next) {
   document.remove(next());
   return {};
@@ -81,14 +114,22 @@ Task<Result<void>> prepare_edit(const PlaylistEdit& edit, SongTable& songs, core
   co_return co_await songs.require(std::move(ids), deadline);
 }
 
-/// Completes `summary` too.
+/// Completes `summary` too. `chosen` counts for a smart playlist.
 Task<Result<core::Playlist>> load_playlist(PlaylistId id, const Document& document,
-                                           const core::Principal& who, SongTable& songs,
-                                           v1::PlaylistSummary& summary, core::Deadline deadline) {
+                                           const SmartSelection& chosen, const core::Principal& who,
+                                           SongTable& songs, v1::PlaylistSummary& summary,
+                                           core::Deadline deadline) {
   KADENZA_CO_TRY(summary, readable_header(document, who));
-  KADENZA_CO_TRY_VOID(co_await songs.load(playlist_songs(document), deadline));
   core::Playlist playlist;
-  playlist.entries = playlist_entries(document, songs, summary);
+  if (const auto* rules = playlist_rules(document)) {
+    KADENZA_CO_TRY_VOID(co_await songs.load(chosen.songs, deadline));
+    playlist.entries = playlist_entries(chosen.songs, songs, summary);
+    playlist.rules = *rules;
+    playlist.matched = chosen.matched;
+  } else {
+    KADENZA_CO_TRY_VOID(co_await songs.load(playlist_songs(document), deadline));
+    playlist.entries = playlist_entries(document, songs, summary);
+  }
   playlist.info = playlist_info(id, summary, who);
   co_return playlist;
 }
@@ -121,20 +162,46 @@ Task<Result<LastKnownStore::Known>> StoredListeners::readable_playlist(Principal
     SongTable songs(library_);
     KADENZA_CO_TRY_VOID(co_await songs.load(playlist_songs(*known), deadline));
     playlist_entries(*known, songs, *summary);
-    (void)co_await index.repair(id, *known, std::move(*summary));
+    const bool counted = !summary->smart();
+    (void)co_await index.repair(id, *known, std::move(*summary), counted);
   }
   co_return no_such_playlist();
 }
 
 Task<Result<core::Playlist>> StoredListeners::playlist(Principal who, PlaylistId id, Deadline deadline) {
   KADENZA_CO_TRY(const auto document, co_await readable_playlist(who, id, deadline));
+  KADENZA_CO_TRY(auto summary, readable_header(*document, who));
+  SmartPlaylists::Evaluation chosen;
+  if (const auto* rules = playlist_rules(*document)) {
+    SmartPlaylists::Request request{playlist_owner(summary, who.receipt), id, *rules};
+    KADENZA_CO_TRY(chosen, co_await smart_.evaluate(std::move(request), deadline));
+  }
   SongTable songs(library_);
-  v1::PlaylistSummary summary;
-  KADENZA_CO_TRY(auto playlist, co_await load_playlist(id, *document, who, songs, summary, deadline));
+  KADENZA_CO_TRY(auto playlist,
+                 co_await load_playlist(id, *document, chosen.selection, who, songs, summary, deadline));
   // Concurrent edits and changes to the library outdate a summary.
   PlaylistIndex index(documents_, feature_level(), {},
                       std::min<Deadline>(deadline, clock_.now() + kIndexRepairTimeout));
-  if (document.complete) (void)co_await index.repair(id, *document, std::move(summary));
+  if (document.complete) (void)co_await index.repair(id, *document, std::move(summary), chosen.complete);
+  co_return playlist;
+}
+
+Task<Result<core::Playlist>> StoredListeners::preview_playlist(Principal who, std::string rules,
+                                                               std::size_t limit, Deadline deadline) {
+  core::Playlist playlist;
+  KADENZA_CO_TRY(playlist.rules, core::smart::canonical_rules(rules));
+  SmartPlaylists::Request request{std::move(who), std::nullopt, playlist.rules, true};
+  KADENZA_CO_TRY(auto chosen, co_await smart_.evaluate(std::move(request), deadline));
+  auto& selection = chosen.selection;
+  playlist.matched = selection.matched;
+  playlist.info.smart = true;
+  playlist.info.song_count = static_cast<std::uint32_t>(selection.songs.size());
+  playlist.info.duration = selection.duration;
+  selection.songs.resize(std::min(limit, selection.songs.size()));
+  SongTable songs(library_);
+  KADENZA_CO_TRY_VOID(co_await songs.load(selection.songs, deadline));
+  v1::PlaylistSummary shown;
+  playlist.entries = playlist_entries(selection.songs, songs, shown);
   co_return playlist;
 }
 
@@ -146,6 +213,15 @@ Task<Result<core::Playlist>> StoredListeners::create_playlist(Principal who, Pla
   const auto listed = co_await documents_.read(user_document("playlists", who), deadline);
   if (listed && listed_playlists(**listed).size() >= core::kPlaylistsMax)
     co_return over_limit(core::kPlaylistsMax, "playlists per user");
+  SmartPlaylists::Evaluation chosen;
+  if (content.rules) {
+    if (content.replace && content.replace->empty()) content.replace.reset();
+    if (edits_songs(content)) co_return smart_playlist_read_only();
+    KADENZA_CO_TRY_VOID(prepare_smart_edit(content));
+    KADENZA_CO_TRY_VOID(check_smart_level(feature_level()));
+    SmartPlaylists::Request request{who, std::nullopt, *content.rules, true};
+    KADENZA_CO_TRY(chosen, co_await smart_.evaluate(std::move(request), deadline));
+  }
 
   const PlaylistId id{random_id().bytes};
   const EditContext context{songs, {}, clock_.wall_now()};
@@ -156,7 +232,8 @@ Task<Result<core::Playlist>> StoredListeners::create_playlist(Principal who, Pla
   KADENZA_CO_TRY(const auto document,
                  co_await documents_.create(playlist_document(id), std::move(change), deadline, who.receipt));
   v1::PlaylistSummary summary;
-  KADENZA_CO_TRY(auto playlist, co_await load_playlist(id, *document, who, songs, summary, deadline));
+  KADENZA_CO_TRY(auto playlist,
+                 co_await load_playlist(id, *document, chosen.selection, who, songs, summary, deadline));
   PlaylistIndex index(documents_, feature_level(), who.receipt, deadline);
   Result<void> added;
   if (publishes(content)) added = co_await index.add_owner(summary.owner());
@@ -183,6 +260,15 @@ Task<Result<core::Playlist>> StoredListeners::edit_playlist(Principal who, Playl
   KADENZA_CO_TRY_VOID(co_await songs.load(context.hidden, deadline));
   std::erase_if(context.hidden, [&](const auto& song) { return songs.find(song) != nullptr; });
   std::ranges::sort(context.hidden);
+  SmartSelection chosen;
+  if (const auto* stored = playlist_rules(*before)) {
+    KADENZA_CO_TRY_VOID(prepare_smart_edit(edit));
+    SmartPlaylists::Request request{who, id, edit.rules.value_or(*stored), edit.rules.has_value()};
+    auto evaluated = co_await smart_.evaluate(std::move(request), deadline);
+    if (evaluated) chosen = std::move(evaluated->selection);
+    // Making it private must work even while its songs are unknown.
+    if (!evaluated && edit.rules) co_return std::unexpected(std::move(evaluated).error());
+  }
 
   PlaylistIndex index(documents_, feature_level(), who.receipt, deadline);
   if (publishes(edit)) KADENZA_CO_TRY_VOID(co_await index.add_owner(summary.owner()));
@@ -192,7 +278,7 @@ Task<Result<core::Playlist>> StoredListeners::edit_playlist(Principal who, Playl
   };
   KADENZA_CO_TRY(const auto after,
                  co_await documents_.edit(playlist_document(id), std::move(change), deadline, who.receipt));
-  KADENZA_CO_TRY(auto playlist, co_await load_playlist(id, *after, who, songs, summary, deadline));
+  KADENZA_CO_TRY(auto playlist, co_await load_playlist(id, *after, chosen, who, songs, summary, deadline));
   const auto updated = co_await index.update(id, *after, std::move(summary));
   // The edit is stored, and a retry would add its songs twice. The next read repairs a summary.
   if (!updated && !edits_songs(edit)) co_return std::unexpected(updated.error());

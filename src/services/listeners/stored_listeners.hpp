@@ -8,6 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include <boost/asio/any_io_executor.hpp>
+
 #include "core/feature_level.hpp"
 #include "core/listeners.hpp"
 #include "core/lru_cache.hpp"
@@ -16,6 +18,7 @@
 #include "core/semaphore.hpp"
 #include "services/listeners/annotation_cache.hpp"
 #include "services/listeners/last_known_store.hpp"
+#include "services/listeners/smart_playlists.hpp"
 #include "services/listeners/store.hpp"
 
 namespace kadenza::services::listeners {
@@ -37,6 +40,7 @@ class StoredListeners final : public core::Listeners {
     core::Random& random;  ///< used by nobody else; unpredictable in production, since it makes share links
     std::function<core::Result<Principal>(std::string_view user)> principal_of;  ///< of an enabled account
     std::function<core::FeatureLevel()> feature_level = {};  ///< of the cluster; empty: the highest
+    boost::asio::any_io_executor blocking = {};  ///< for evaluating smart playlists; null: the caller's
   };
   explicit StoredListeners(Dependencies dependencies)
       : library_(dependencies.library),
@@ -45,6 +49,7 @@ class StoredListeners final : public core::Listeners {
         feature_level_(std::move(dependencies.feature_level)),
         documents_(dependencies.store),
         annotations_(dependencies.store, library_, clock_),
+        smart_(documents_, annotations_, library_, clock_, std::move(dependencies.blocking)),
         random_(dependencies.random) {}
 
   // annotations.cpp
@@ -68,6 +73,8 @@ class StoredListeners final : public core::Listeners {
   Async<core::Playlist> edit_playlist(Principal who, core::PlaylistId id, core::PlaylistEdit edit,
                                       Deadline deadline) override;
   Async<> remove_playlist(Principal who, core::PlaylistId id, Deadline deadline) override;
+  Async<core::Playlist> preview_playlist(Principal who, std::string rules, std::size_t limit,
+                                         Deadline deadline) override;
 
   // resume.cpp
   Async<core::PlayQueue> queue(Principal who, Deadline deadline) override;
@@ -129,6 +136,7 @@ class StoredListeners final : public core::Listeners {
   const std::function<core::FeatureLevel()> feature_level_;
   LastKnownStore documents_;
   AnnotationCache annotations_;
+  SmartPlaylists smart_;
   core::LruCache<std::string, CachedShare> opened_shares_{kCachedSharedSongs};
   core::Semaphore share_lookups_{4};  ///< bounds what anonymous visitors can make the node read at once
   std::mutex random_mutex_;

@@ -1,0 +1,325 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/listeners/smart_selection.hpp"
+
+#include <algorithm>
+#include <cmath>
+#include <cstdint>
+#include <iterator>
+#include <limits>
+#include <numeric>
+#include <optional>
+#include <string_view>
+#include <tuple>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "core/sha256.hpp"
+#include "core/smart/nsp.hpp"
+
+namespace kadenza::services::listeners {
+namespace {
+
+namespace smart = core::smart;
+using SmartField = smart::Field;
+/// Ascending.
+using Rows = std::vector<SongColumns::Row>;
+
+constexpr double kNever = std::numeric_limits<double>::quiet_NaN();
+constexpr double kInfinity = std::numeric_limits<double>::infinity();
+constexpr double kDayMs = 86'400'000;
+
+double date_number(const std::optional<core::WallTime>& time) {
+  return time ? static_cast<double>(time->time_since_epoch().count()) : kNever;
+}
+
+double annotation_value(const core::Annotation& annotation, SmartField::Part part) {
+  switch (part) {
+    case SmartField::Part::kLoved:
+      return annotation.starred ? 1 : 0;
+    case SmartField::Part::kDateLoved:
+      return date_number(annotation.starred);
+    case SmartField::Part::kRating:
+      return annotation.rating;
+    case SmartField::Part::kPlayCount:
+      return annotation.plays;
+    case SmartField::Part::kLastPlayed:
+      break;
+  }
+  return date_number(annotation.last_played);
+}
+
+/// Such a rule matches the songs that its counterpart does not, so "not in the last" includes "never".
+bool is_negation(smart::Operator op) {
+  using enum smart::Operator;
+  return op == kIsNot || op == kNotContains || op == kNotInTheLast || op == kNotInPlaylist ||
+         op == kIsMissing;
+}
+
+/// What to find in SongColumns::texts(). Spaces at the ends count: "The " does not start "Them".
+std::string text_pattern(const smart::Rule& rule) {
+  using enum smart::Operator;
+  const bool whole = rule.op == kIs || rule.op == kIsNot;
+  const auto text = SongColumns::comparable(rule.text);
+  const auto edge = [](bool anchored, bool space) { return anchored ? "\n" : space ? " " : ""; };
+  return edge(whole || rule.op == kStartsWith, rule.text.starts_with(' ')) + text +
+         edge(whole || rule.op == kEndsWith, rule.text.ends_with(' ') && !text.empty());
+}
+
+/// The closed interval of the values that match. A date stands for its whole day.
+std::pair<double, double> interval_of(const smart::Rule& rule, core::WallTime now) {
+  using enum smart::Operator;
+  const double rest_of_day = rule.field->type == SmartField::Type::kDate ? kDayMs - 1 : 0;
+  switch (rule.op) {
+    case kGreater:
+    case kAfter:
+      return {std::nextafter(rule.number, kInfinity), kInfinity};
+    case kLess:
+    case kBefore:
+      return {-kInfinity, std::nextafter(rule.number, -kInfinity)};
+    case kInTheRange:
+      return {rule.number, rule.upper + rest_of_day};
+    case kInTheLast:
+    case kNotInTheLast:
+      return {(std::floor(date_number(now) / kDayMs) - rule.number) * kDayMs, kInfinity};
+    default:
+      return {rule.number, rule.number + rest_of_day};
+  }
+}
+
+template <class Tag>
+std::uint64_t last_word(const core::Id<Tag>& id) {
+  std::uint64_t word = 0;
+  for (std::size_t i = id.bytes.size() - sizeof word; i < id.bytes.size(); ++i)
+    word = word << 8U | id.bytes[i];
+  return word;
+}
+
+/// The finaliser of SplitMix64. Changing it makes nodes of two releases disagree.
+double random_rank(std::uint64_t word) {
+  word = (word ^ (word >> 30U)) * 0xbf58476d1ce4e5b9U;
+  word = (word ^ (word >> 27U)) * 0x94d049bb133111ebU;
+  return static_cast<double>((word ^ (word >> 31U)) >> 11U);
+}
+
+class SongSelector {
+ public:
+  SongSelector(const SongColumns& columns, const smart::Rules& rules, const SmartInput& input)
+      : columns_(columns), songs_(columns.rows()), rules_(rules), input_(input) {}
+
+  SmartSelection select() {
+    auto rows = matching(rules_.root, candidates());
+    SmartSelection selection;
+    selection.matched = rows.size();
+    std::size_t limit = rules_.limit != 0 ? rules_.limit : rows.size();
+    if (rules_.limit_percent != 0) limit = std::max<std::size_t>(rows.size() * rules_.limit_percent / 100, 1);
+    if (!input_.as_set) limit = std::min(limit, core::kPlaylistSongsMax);
+    const auto begin = std::min<std::size_t>(rules_.offset, rows.size());
+    const auto end = std::min(begin + limit, rows.size());
+    if (!input_.as_set || end - begin < rows.size()) rows = sorted_slice(rows, begin, end);
+    selection.songs.reserve(rows.size());
+    for (const auto row : rows) {
+      selection.songs.push_back(songs_[row].id);
+      selection.duration += std::chrono::milliseconds(songs_[row].duration_ms);
+    }
+    return selection;
+  }
+
+ private:
+  /// Of the matching rows, by their index. One of the vectors is filled.
+  struct SortColumn {
+    std::vector<double> numbers;
+    std::vector<std::string_view> texts;
+    bool descending = false;
+  };
+
+  /// Songs without a file cannot play, so they take part only if a rule asks about that.
+  Rows candidates() const {
+    auto worst = SongColumns::State::kPlayable;
+    rules_.root.visit([&worst](const smart::Rule& rule) {
+      if (rule.field != nullptr && rule.field->name == "missing") worst = SongColumns::State::kMissing;
+    });
+    Rows rows;
+    rows.reserve(songs_.size());
+    for (SongColumns::Row row = 0; row < songs_.size(); ++row) {
+      if (songs_[row].state <= worst) rows.push_back(row);
+    }
+    return rows;
+  }
+
+  /// `test` takes an index of `rows`.
+  template <class Test>
+  static Rows kept(const Rows& rows, const smart::Rule& rule, const Test& test) {
+    const bool negated = is_negation(rule.op);
+    Rows result;
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+      if (test(i) != negated) result.push_back(rows[i]);
+    }
+    return result;
+  }
+
+  static Rows without(const Rows& rows, const Rows& unwanted) {
+    Rows rest;
+    std::ranges::set_difference(rows, unwanted, std::back_inserter(rest));
+    return rest;
+  }
+
+  Rows matching(const smart::Rule& rule, const Rows& rows) {
+    using enum smart::Operator;
+    if (rule.op == kAll || rule.op == kAny) {
+      // Each rule sees only the songs that are still undecided.
+      Rows open = rows;
+      for (const auto& part : rule.rules) {
+        auto found = matching(part, open);
+        open = rule.op == kAll ? std::move(found) : without(open, found);
+      }
+      if (rule.op == kAll) return open;
+      return without(rows, open);
+    }
+    if (rule.field == nullptr) {
+      const auto& members = input_.playlists.at(rule.playlist);
+      return kept(rows, rule, [&](std::size_t i) { return members.contains(songs_[rows[i]].id); });
+    }
+    const bool presence = rule.op == kIsPresent || rule.op == kIsMissing;
+    if (rule.field->type == SmartField::Type::kText) {
+      const auto& texts = columns_.texts(*rule.field);
+      if (presence) return kept(rows, rule, [&](std::size_t i) { return texts[rows[i]] != "\n\n"; });
+      const auto pattern = text_pattern(rule);
+      return kept(rows, rule, [&](std::size_t i) { return texts[rows[i]].contains(pattern); });
+    }
+    const auto values = numbers(*rule.field, rows);
+    if (presence) {
+      const bool zero_counts = rule.field->name.starts_with("rg");
+      return kept(rows, rule,
+                  [&](std::size_t i) { return !std::isnan(values[i]) && (zero_counts || values[i] != 0); });
+    }
+    const auto interval = interval_of(rule, input_.now);
+    return kept(rows, rule,
+                [&](std::size_t i) { return interval.first <= values[i] && values[i] <= interval.second; });
+  }
+
+  template <class Value>
+  static std::vector<double> each(const Rows& rows, const Value& value) {
+    std::vector<double> values(rows.size());
+    std::ranges::transform(rows, values.begin(), value);
+    return values;
+  }
+
+  std::vector<double> numbers(const SmartField& field, const Rows& rows) {
+    using enum SmartField::Source;
+    if (field.is_annotation())
+      return each(rows,
+                  [&](auto row) { return annotation_value(annotation(field.source, row), field.part); });
+    if (field.source == kAddedByOwner) {
+      const auto& owners = columns_.texts(field);
+      const auto owner = "\n" + SongColumns::comparable(input_.owner) + "\n";
+      return each(rows, [&](auto row) { return owners[row] == owner ? 1.0 : 0.0; });
+    }
+    const auto& column = columns_.numbers(field);
+    if (field.source == kSong) return each(rows, [&](auto row) { return column[row]; });
+    std::vector<double> totals(columns_.albums().size(), field.source == kAlbumSum ? 0 : kInfinity);
+    for (std::size_t row = 0; row < songs_.size(); ++row) {
+      if (songs_[row].state == SongColumns::State::kDead || songs_[row].album == SongColumns::kNoAlbum)
+        continue;
+      double& total = totals[songs_[row].album];
+      total = field.source == kAlbumSum ? total + column[row] : std::min(total, column[row]);
+    }
+    return each(rows, [&](auto row) {
+      return songs_[row].album != SongColumns::kNoAlbum ? totals[songs_[row].album] : column[row];
+    });
+  }
+
+  /// Looks up each song, album and artist at most once.
+  template <class Id>
+  core::Annotation remembered(std::vector<std::optional<core::Annotation>>& known, std::size_t count,
+                              std::size_t index, const Id& id) const {
+    known.resize(count);
+    if (!known[index]) known[index] = input_.annotations->of(core::ItemRef::of(id));
+    return *known[index];
+  }
+
+  core::Annotation annotation(SmartField::Source source, SongColumns::Row row) {
+    const auto& song = songs_[row];
+    if (source == SmartField::Source::kSongAnnotation)
+      return remembered(of_songs_, songs_.size(), row, song.id);
+    if (source == SmartField::Source::kArtistAnnotation)
+      return remembered(of_artists_, columns_.artists().size(), song.artist, columns_.artists()[song.artist]);
+    if (song.album == SongColumns::kNoAlbum) return {};
+    return remembered(of_albums_, columns_.albums().size(), song.album, columns_.albums()[song.album]);
+  }
+
+  /// The same for a preview and the saved playlist, on every node.
+  std::uint64_t seed() const {
+    const std::chrono::seconds period = rules_.refresh_delay.count() == 0
+                                            ? std::chrono::days(1)
+                                            : std::max(rules_.refresh_delay, std::chrono::seconds(60));
+    return last_word(core::sha256(
+        fmt::format("{}\n{}\n{}", input_.owner, input_.now.time_since_epoch() / period, to_json(rules_))));
+  }
+
+  SortColumn sort_column(const smart::SortKey& key, const Rows& rows) {
+    SortColumn column;
+    column.descending = key.descending;
+    if (key.field == nullptr) {
+      column.numbers = each(
+          rows, [this, salt = seed()](auto row) { return random_rank(last_word(songs_[row].id) ^ salt); });
+    } else if (key.field->type == SmartField::Type::kText) {
+      const auto& keys = columns_.sort_keys(*key.field);
+      column.texts.reserve(rows.size());
+      for (const auto row : rows) column.texts.push_back(keys[row]);
+    } else {
+      column.numbers = numbers(*key.field, rows);
+      std::ranges::replace_if(
+          column.numbers, [](double value) { return std::isnan(value); }, -kInfinity);
+    }
+    return column;
+  }
+
+  /// Keeps the songs of an album together and in order.
+  bool wins_tie(const SongColumns::Basics& a, const SongColumns::Basics& b) const {
+    if (a.album == b.album) return std::tie(a.disc_and_track, a.id) < std::tie(b.disc_and_track, b.id);
+    if (a.album == SongColumns::kNoAlbum || b.album == SongColumns::kNoAlbum) return a.album < b.album;
+    return columns_.albums()[a.album] < columns_.albums()[b.album];
+  }
+
+  Rows sorted_slice(const Rows& rows, std::size_t begin, std::size_t end) {
+    std::vector<SortColumn> keys;
+    keys.reserve(rules_.sort.size());
+    for (const auto& key : rules_.sort) keys.push_back(sort_column(key, rows));
+    const auto precedes = [&](std::uint32_t a, std::uint32_t b) {
+      for (const auto& key : keys) {
+        if (key.texts.empty()) {
+          if (key.numbers[a] != key.numbers[b]) return (key.numbers[a] < key.numbers[b]) != key.descending;
+        } else if (const int difference = key.texts[a].compare(key.texts[b]); difference != 0) {
+          return (difference < 0) != key.descending;
+        }
+      }
+      return wins_tie(songs_[rows[a]], songs_[rows[b]]);
+    };
+    std::vector<std::uint32_t> order(rows.size());
+    std::iota(order.begin(), order.end(), 0U);
+    const auto first = order.begin() + static_cast<std::ptrdiff_t>(begin);
+    const auto last = order.begin() + static_cast<std::ptrdiff_t>(end);
+    std::nth_element(order.begin(), last, order.end(), precedes);
+    if (begin > 0) std::nth_element(order.begin(), first, last, precedes);
+    std::sort(first, last, precedes);
+    Rows slice(end - begin);
+    std::transform(first, last, slice.begin(), [&rows](std::uint32_t index) { return rows[index]; });
+    return slice;
+  }
+
+  const SongColumns& columns_;
+  const std::vector<SongColumns::Basics>& songs_;
+  const smart::Rules& rules_;
+  const SmartInput& input_;
+  std::vector<std::optional<core::Annotation>> of_songs_, of_albums_, of_artists_;
+};
+
+}  // namespace
+
+SmartSelection select_songs(const SongColumns& columns, const core::smart::Rules& rules,
+                            const SmartInput& input) {
+  return SongSelector(columns, rules, input).select();
+}
+
+}  // namespace kadenza::services::listeners
