@@ -41,6 +41,8 @@ class JsonWriter {
   }
   JsonWriter& value(double number);  ///< null when it is not finite
   JsonWriter& null() { return raw("null"); }
+  /// A value that is JSON already.
+  JsonWriter& raw(std::string_view token);
 
   template <class T>
   JsonWriter& member(std::string_view name, const T& content) {
@@ -55,7 +57,6 @@ class JsonWriter {
  private:
   JsonWriter& open(char bracket);
   JsonWriter& close(char bracket);
-  JsonWriter& raw(std::string_view token);
   void separate() {
     if (after_value_) out_ += ',';
     after_value_ = true;

@@ -14,6 +14,7 @@
 #include "core/ingest/name_rules.hpp"
 #include "core/ingest/text.hpp"
 #include "core/sha256.hpp"
+#include "core/smart/nsp.hpp"
 
 namespace kadenza::core::ingest {
 namespace {
@@ -21,7 +22,7 @@ namespace {
 /// Rippers leave a playlist in every album. They must not take the last places from the user's own.
 constexpr std::size_t kSyncedPlaylistsMax = kPlaylistsMax - 100;
 
-/// The comment of a synced playlist is its source, and then a hash of the songs that the file had.
+/// The comment of a synced playlist is its source, and then a hash of the file's songs or rules.
 std::string source_mark(const std::string& source) {
   auto text = utf8_name(source, "");
   std::ranges::replace_if(
@@ -30,8 +31,9 @@ std::string source_mark(const std::string& source) {
   return text + " #";
 }
 
-std::string songs_mark(const std::vector<SongId>& songs) {
+std::string songs_mark(const std::vector<SongId>& songs, const std::optional<std::string>& rules) {
   Sha256 hash;
+  if (rules) hash.update(*rules);
   for (const SongId& song : songs) hash.update(song.bytes);
   return fmt::format(" #{:.8}", hash.finish().text());
 }
@@ -59,7 +61,11 @@ std::vector<std::string> spellings_of(std::string_view location) {
 
 bool is_playlist_name(std::string_view name) {
   const auto extension = lower_extension(name);
-  return extension == ".m3u" || extension == ".m3u8";
+  return extension == ".m3u" || extension == ".m3u8" || is_nsp_name(name);
+}
+
+bool is_nsp_name(std::string_view name) {
+  return lower_extension(name) == ".nsp";
 }
 
 std::string path_key(const std::string& path) {
@@ -114,8 +120,17 @@ Task<Result<SyncedPlaylist>> sync_playlist(Listeners& listeners, Principal who, 
                    core::message("personal_data_unavailable",
                                  "Too few nodes are online to read all of your data. Try again later."));
   }
+  std::optional<std::string> rules;
+  bool is_public = false;
+  if (file.nsp) {
+    KADENZA_CO_TRY(const auto parsed, smart::parse_nsp(*file.nsp, playlists));
+    rules = smart::to_json(parsed.rules);
+    is_public = parsed.is_public;
+    file.name = parsed.name;
+  }
   std::erase_if(playlists, [](const PlaylistInfo& info) { return !info.owned; });
-  const auto source = source_mark(file.source), songs = songs_mark(file.songs), name = playlist_name(file);
+  const auto source = source_mark(file.source), songs = songs_mark(file.songs, rules),
+             name = playlist_name(file);
   auto same = std::ranges::find_if(
       playlists, [&](const PlaylistInfo& info) { return info.comment.starts_with(source); });
   if (same == playlists.end()) {
@@ -136,6 +151,8 @@ Task<Result<SyncedPlaylist>> sync_playlist(Listeners& listeners, Principal who, 
     }
     edit.name = name;
     edit.add = std::move(file.songs);
+    edit.rules = rules;
+    if (is_public) edit.visibility = Visibility::kShared;
     KADENZA_CO_TRY(auto created, co_await listeners.create_playlist(who, std::move(edit), deadline));
     synced.info = std::move(created.info);
     synced.change = SyncedPlaylist::Change::kCreated;
@@ -144,11 +161,47 @@ Task<Result<SyncedPlaylist>> sync_playlist(Listeners& listeners, Principal who, 
   synced.info = *same;
   if (same->comment == edit.comment) co_return synced;
   if (!same->comment.ends_with(songs)) {
-    edit.replace = std::move(file.songs);
+    if (!rules) edit.replace = std::move(file.songs);
+    edit.rules = rules;
     synced.change = SyncedPlaylist::Change::kUpdated;
   }
   KADENZA_CO_TRY(auto edited, co_await listeners.edit_playlist(who, same->id, std::move(edit), deadline));
   synced.info = std::move(edited.info);
+  co_return synced;
+}
+
+Task<Result<SyncedPlaylist>> import_nsp(Listeners& listeners, Principal who, NspImport file,
+                                        Deadline deadline) {
+  KADENZA_CO_TRY(const auto playlists, co_await listeners.playlists(who, deadline));
+  KADENZA_CO_TRY(const auto parsed, smart::parse_nsp(file.text, playlists));
+  PlaylistEdit edit;
+  edit.name = file.name.value_or(parsed.name.empty() ? std::string(stem_of(file.source)) : parsed.name);
+  if (!parsed.comment.empty()) edit.comment = parsed.comment;
+  edit.visibility = file.visibility;
+  if (!edit.visibility && parsed.is_public) edit.visibility = Visibility::kShared;
+  edit.rules = smart::to_json(parsed.rules);
+  const auto same = std::ranges::find_if(playlists, [name = normalise(*edit.name)](const PlaylistInfo& info) {
+    return info.owned && info.smart && normalise(info.name) == name;
+  });
+  Playlist playlist;
+  SyncedPlaylist synced;
+  if (same == playlists.end()) {
+    KADENZA_CO_TRY(playlist, co_await listeners.create_playlist(who, std::move(edit), deadline));
+    synced.change = SyncedPlaylist::Change::kCreated;
+  } else if (file.replace) {
+    KADENZA_CO_TRY(playlist, co_await listeners.edit_playlist(who, same->id, std::move(edit), deadline));
+    synced.change = SyncedPlaylist::Change::kUpdated;
+  } else {
+    KADENZA_CO_TRY(playlist, co_await listeners.playlist(who, same->id, deadline));
+    if (playlist.rules != edit.rules) {
+      co_return fail(Errc::kConflict,
+                     core::message("smart_playlist_exists",
+                                   "Your smart playlist “{}” has other rules. Rename it, or replace it with: "
+                                   "kadenza playlist import --replace FILE",
+                                   same->name));
+    }
+  }
+  synced.info = std::move(playlist.info);
   co_return synced;
 }
 

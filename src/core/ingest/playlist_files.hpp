@@ -10,12 +10,14 @@
 
 #include "core/listeners.hpp"
 
-/// The M3U files that lie among the music.
+/// The M3U and .nsp files that lie among the music.
 namespace kadenza::core::ingest {
 
 inline constexpr std::size_t kPlaylistFileBytesMax = 16U << 20U;
 
 bool is_playlist_name(std::string_view name);
+/// Also one for which is_playlist_name() holds.
+bool is_nsp_name(std::string_view name);
 
 /// The absolute paths that an entry of the playlist at the absolute path `playlist` may mean, the most
 /// literal first. `location` is as parse_m3u() gives it. None for a URL of another scheme than file. Pure.
@@ -28,6 +30,7 @@ struct PlaylistFile {
   std::string source;  ///< its absolute path; any bytes
   std::string name;    ///< empty: the file's name
   std::vector<SongId> songs;
+  std::optional<std::string> nsp;  ///< the content of an .nsp file, which stands for name and songs
 };
 
 struct SyncedPlaylist {
@@ -42,8 +45,22 @@ Task<Result<std::optional<PlaylistInfo>>> find_synced_playlist(Listeners& listen
                                                                std::string source, Deadline deadline);
 
 /// Makes a private playlist of the file, or updates the one made earlier, also if the file has moved. Edits
-/// that were made in Kadenza stay until the file's songs change. Errors are those of Listeners.
+/// that were made in Kadenza stay until the file's songs or rules change. An .nsp file may make it shared.
+/// Errors are those of Listeners and of parse_nsp().
 Task<Result<SyncedPlaylist>> sync_playlist(Listeners& listeners, Principal who, PlaylistFile file,
                                            Deadline deadline);
+
+struct NspImport {
+  std::string text;
+  std::string source;                    ///< its path, which names a playlist that has no other name
+  std::optional<std::string> name;       ///< instead of the file's
+  std::optional<Visibility> visibility;  ///< likewise
+  bool replace = false;
+};
+
+/// Makes a smart playlist of an .nsp file, unless the caller has one of that name. If that one has other
+/// rules, it needs `replace` (kConflict). Other errors are those of Listeners and of parse_nsp().
+Task<Result<SyncedPlaylist>> import_nsp(Listeners& listeners, Principal who, NspImport file,
+                                        Deadline deadline);
 
 }  // namespace kadenza::core::ingest
