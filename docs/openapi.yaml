@@ -1705,6 +1705,7 @@ components:
         missing: { type: boolean, description: "Only sent when true: the song's file was deleted from its library folder, and no node has a copy." }
         corrected: { type: array, items: { type: string }, description: "The fields that users have changed." }
         first_stored: { type: string, format: date-time }
+        date_added: { type: string, format: date-time, description: "Only sent when an import has dated the song before `first_stored`. It gives the order `newest`." }
     ArtistLink: { type: object, required: [id, name], properties: { id: { $ref: "#/components/schemas/Id" }, name: { type: string } } }
     Album:
       type: object
@@ -1719,7 +1720,7 @@ components:
         song_count: { type: integer }
         duration_ms: { type: integer }
         cover_song: { anyOf: [{ $ref: "#/components/schemas/Id" }, { type: "null" }] }
-        newest: { type: string, format: date-time }
+        newest: { type: string, format: date-time, description: The latest date added of its songs. }
         compilation: { type: boolean }
         sort_title: { type: string }
         artists: { type: array, description: The artists whose pages list it., items: { $ref: "#/components/schemas/ArtistLink" } }

@@ -235,6 +235,9 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
   library_options.is_partition_tolerant = [this] {
     return !cluster || cluster->document().view()->require_level(core::kPartitionTolerance).has_value();
   };
+  library_options.check_imported_history = [this] {
+    return cluster ? cluster->document().view()->require_level(core::kImportedHistory) : Result<void>();
+  };
   library_options.check_in_place = [this] {
     return cluster ? cluster->document().view()->require_level(core::kLibraryFolders) : Result<void>();
   };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -24,6 +25,8 @@ inline constexpr std::size_t kPlaylistsMax = 1'000;               ///< per user
 inline constexpr std::size_t kStarsMax = 100'000;                 ///< per user; as many ratings
 inline constexpr std::size_t kSharedPlaylistsListedMax = 10'000;  ///< of other users; the rest is left out
 inline constexpr std::size_t kPlaysPerMonthMax = 16'000;
+inline constexpr std::size_t kBaseCountsMax = 250'000;     ///< per user
+inline constexpr std::uint32_t kBasePlaysMax = 1'000'000;  ///< of one song
 inline constexpr std::size_t kBookmarksMax = 2'000;
 inline constexpr std::size_t kSharesMax = 1'000;
 inline constexpr std::size_t kShareItemsMax = 400;
@@ -53,7 +56,7 @@ struct ItemRef {
 struct Annotation {
   std::optional<WallTime> starred;
   std::uint8_t rating = 0;  ///< 1 to 5; 0 = none
-  std::uint32_t plays = 0;  ///< of an album or artist: the sum over its songs
+  std::uint32_t plays = 0;  ///< base count included; of an album or artist: the sum over its songs
   std::optional<WallTime> last_played;
 
   friend bool operator==(const Annotation&, const Annotation&) = default;
@@ -71,6 +74,21 @@ struct Play {
   friend auto operator<=>(const Play&, const Play&) = default;
 };
 
+/// How often a user played a song in another program. It adds `plays - included` to the song's single plays.
+struct BaseCount {
+  SongId song;
+  std::uint32_t plays = 0;     ///< the other program's total
+  std::uint32_t included = 0;  ///< how many of them are stored as single plays too; at most `plays`
+  std::optional<WallTime> last_played = {};
+
+  /// Each member keeps its maximum, so the order and number of imports do not matter.
+  BaseCount merged(const BaseCount& other) const {
+    return {song, std::max(plays, other.plays), std::max(included, other.included),
+            std::max(last_played, other.last_played)};
+  }
+  friend bool operator==(const BaseCount&, const BaseCount&) = default;
+};
+
 /// An immutable in-memory snapshot of one user's annotations. Thread-safe.
 class Annotations {
  public:
@@ -80,7 +98,10 @@ class Annotations {
   virtual std::vector<AnnotatedItem> all() const = 0;
   /// Newest first.
   virtual std::vector<Play> history(std::size_t offset, std::size_t limit) const = 0;
+  /// The length of the history: base counts are not in it.
   virtual std::size_t play_count() const = 0;
+  /// All zero if the song has none.
+  virtual BaseCount base_count(const SongId& song) const = 0;
 };
 
 /// Sets the parts that are given.
@@ -243,6 +264,10 @@ class Listeners {
   virtual Task<Result<void>> mark(Principal who, std::vector<Mark> marks, Deadline deadline) = 0;
   /// A play with the same song and time counts once. Times in the future become now.
   virtual Task<Result<void>> add_plays(Principal who, std::vector<Play> plays, Deadline deadline) = 0;
+  /// Merges each into the song's base count. Unknown songs are accepted, implausible values are clamped or
+  /// left out. kConflict below feature level 7, also for an empty list.
+  virtual Task<Result<void>> add_base_counts(Principal who, std::vector<BaseCount> counts,
+                                             Deadline deadline) = 0;
   virtual Task<Result<Selection>> select(Principal who, SelectionRequest request, Deadline deadline) = 0;
 
   virtual Task<Result<void>> report_playing(Principal who, NowPlaying playing, Deadline deadline) = 0;

@@ -209,7 +209,7 @@ struct Album {
   std::uint32_t song_count = 0;
   std::chrono::milliseconds duration{0};
   std::optional<SongId> cover_song;  ///< a song of the album that carries a cover
-  WallTime newest{};                 ///< when its newest song was first stored
+  WallTime newest{};                 ///< the latest date_added() of its songs
   std::string sort_title;            ///< from the tags; may be empty
   std::string musicbrainz_release;
   bool compilation = false;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -47,6 +48,11 @@ struct Correction {
   Principal by;
 };
 
+struct DateAdded {
+  SongId song;
+  WallTime date{};
+};
+
 /// Corrects, removes and restores songs (docs/corrections.md). Threading as for MusicLibrary.
 class SongEditor {
  public:
@@ -58,6 +64,13 @@ class SongEditor {
   /// of another song, or for audio that is no longer stored; kUnavailable if a restore or revert lacks the
   /// write quorum; kNotFound; kInvalidArgument; and the error of a feature level that is too low.
   virtual Task<Result<std::vector<Song>>> correct(Correction correction, Deadline deadline) = 0;
+
+  /// Gives songs an earlier date added (core/date_added.hpp), and returns how many it changed or, in a
+  /// `dry_run`, would change. Skips dates that are not earlier, unknown songs, and those that `by` may not
+  /// correct. The changes are durable on this node, and the others fetch them. Takes any number of dates;
+  /// after an error some may be set. kConflict below feature level 7.
+  virtual Task<Result<std::size_t>> set_dates_added(std::vector<DateAdded> dates, Principal by, bool dry_run,
+                                                    Deadline deadline) = 0;
 
   /// The removed songs that `by` may restore, the latest removal first.
   virtual Task<Result<Page<Song>>> removed(Principal by, PageRequest page, Deadline deadline) = 0;

@@ -2,6 +2,7 @@
 #include "views/json.hpp"
 
 #include "core/amendments.hpp"
+#include "core/date_added.hpp"
 #include "core/identity.hpp"
 #include "core/ingest/known_files.hpp"
 #include "core/song_editor.hpp"
@@ -96,6 +97,8 @@ void write_members(JsonWriter& json, const core::Song& song) {
   json.member("size", song.size).member("audio_hash", song.audio.text());
   id_or_null(json, "cover_hash", song.cover);
   json.member("first_stored", rfc3339(song.first_stored));
+  if (const auto added = core::date_added(song); added != song.first_stored)
+    json.member("date_added", rfc3339(added));
   id_or_null(json, "lyrics_hash", song.lyrics);
   write_corrections(json, song);
 }

@@ -5,6 +5,7 @@
 
 #include "core/amendments.hpp"
 #include "core/artist_picture.hpp"
+#include "core/date_added.hpp"
 #include "views/answer.hpp"
 #include "views/attachment.hpp"
 #include "views/handlers.hpp"
@@ -37,6 +38,7 @@ void add_validators(Response& response, const Request& request, const Validators
 core::WallTime last_modified(const core::Song& song) {
   auto time = song.first_stored;
   for (const auto& amendment : core::amendments_of(song)) {
+    if (amendment.field == core::kAddedField) continue;
     time =
         std::max(time, core::WallTime(std::chrono::milliseconds(static_cast<std::int64_t>(amendment.stamp))));
   }

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "core/date_added.hpp"
 #include "core/identity.hpp"
 #include "core/song_editor.hpp"
 #include "services/catalogue/lists.hpp"
@@ -53,6 +54,7 @@ struct AlbumRows::Facts {
     newest = songs.back().first_stored.time_since_epoch().count();
     for (const auto& song : songs) {
       duration_ms += song.properties.duration.count();
+      added = std::max<std::int64_t>(added, core::date_added(song).time_since_epoch().count());
       year = std::max(year, std::int32_t{song.tags.year});
       if (song.cover && !cover_song) cover_song = song.id;
       if (!cover) cover = song.cover;
@@ -79,7 +81,7 @@ struct AlbumRows::Facts {
   std::vector<core::ArtistId> artists;
   std::vector<std::string> artist_names;
   bool compilation = false;
-  std::int64_t newest = 0, duration_ms = 0;
+  std::int64_t newest = 0, added = 0, duration_ms = 0;
   std::int32_t year = 0;
   std::optional<core::SongId> cover_song;
   std::optional<core::Digest> cover;
@@ -136,7 +138,7 @@ std::int64_t AlbumRows::create(const StoredSong& song, const core::AlbumId& id, 
   const auto no_texts = encode_texts({});
   Query(writing_.connection,
         "INSERT INTO albums VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, 0, ?10, 0, 0, NULL, 0, ?11, ?12, "
-        "?13, NULL, ?10, ?14, ?15, ?16)",
+        "?13, NULL, ?10, ?14, ?15, ?16, 0)",
         position, writing_.change, id, std::int32_t{core::shard_of(id)}, tags.album, artist, listed,
         core::artist_id(artist), std::span(key), std::span(no_texts), tags.album_sort,
         tags.musicbrainz_release, std::int32_t{tags.compilation}, tags.original_date, tags.album_version,
@@ -156,12 +158,13 @@ Result<void> AlbumRows::append(const StoredSong& song, std::int64_t album,
   Query(writing_.connection,
         "UPDATE albums SET song_count = song_count + 1, duration_ms = duration_ms + ?2, "
         "year = max(year, ?3), newest = ?4, cover_song = coalesce(cover_song, ?5), cover = coalesce(cover, "
-        "?6) WHERE position = ?1",
+        "?6), added = max(added, ?7) WHERE position = ?1",
         album, std::int64_t{song.song.properties.duration.count()}, year, song.stored_ms(), song.cover_song(),
-        song.song.cover)
+        song.song.cover, song.added_ms())
       .run();
-  Query(writing_.connection, "UPDATE album_lists SET newest = ?2, year = max(year, ?3) WHERE album = ?1",
-        album, song.stored_ms(), year)
+  Query(writing_.connection,
+        "UPDATE album_lists SET newest = max(newest, ?2), year = max(year, ?3) WHERE album = ?1", album,
+        song.added_ms(), year)
       .run();
   auto genres = known_genres;
   unite(genres, song.song.tags.genres);
@@ -174,6 +177,13 @@ Result<void> AlbumRows::append(const StoredSong& song, std::int64_t album,
 }
 
 Result<void> AlbumRows::settle() {
+  for (const auto album : std::exchange(redated_, {})) {
+    const auto added = find_integer(
+        writing_.connection, "SELECT max(recency) >> ?2 FROM songs WHERE album = ?1", album, kRecencyIdBits);
+    if (!added) continue;
+    Query(writing_.connection, "UPDATE albums SET added = ?2 WHERE position = ?1", album, *added).run();
+    Query(writing_.connection, "UPDATE album_lists SET newest = ?2 WHERE album = ?1", album, *added).run();
+  }
   for (const auto& [album, what] : unsettled_) KADENZA_TRY_VOID(make_anew(album, what));
   unsettled_.clear();
   return {};
@@ -224,10 +234,10 @@ void AlbumRows::save(std::int64_t album, const Facts& facts) {
   Query(writing_.connection,
         "UPDATE albums SET title = ?2, artist_name = ?3, title_key = ?4, year = ?5, genres = ?6, "
         "song_count = ?7, duration_ms = ?8, cover_song = ?9, newest = ?10, sort_title = ?11, release_id = "
-        "?12, compilation = ?13, cover = ?14 WHERE position = ?1",
+        "?12, compilation = ?13, cover = ?14, added = ?15 WHERE position = ?1",
         album, facts.title, facts.artist_name, std::span(key), facts.year, std::span(genres), facts.count,
         facts.duration_ms, facts.cover_song, facts.newest, facts.sort_title, facts.release,
-        std::int32_t{facts.compilation}, facts.cover)
+        std::int32_t{facts.compilation}, facts.cover, facts.added)
       .run();
   const auto artist_names = encode_texts(facts.artist_names);
   Query(writing_.connection,
@@ -239,7 +249,7 @@ void AlbumRows::save(std::int64_t album, const Facts& facts) {
   Query(writing_.connection,
         "UPDATE album_lists SET newest = ?2, year = ?3, title_key = ?4, "
         "artist_key = (SELECT name_key FROM artists WHERE id = ?5) WHERE album = ?1",
-        album, facts.newest, facts.year, std::span(key), facts.artists.front())
+        album, facts.added, facts.year, std::span(key), facts.artists.front())
       .run();
 }
 

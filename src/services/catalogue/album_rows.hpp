@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -25,6 +26,8 @@ class AlbumRows {
   core::Result<std::int64_t> add_song(const StoredSong& song, std::int64_t listed,
                                       const std::vector<std::int64_t>& guests);
   void remove_song(std::int64_t album);
+  /// One of its songs has another date added.
+  void redate(std::int64_t album) { redated_.insert(album); }
 
   core::Result<void> settle();
 
@@ -47,6 +50,7 @@ class AlbumRows {
   ArtistRows& artists_;
   GenreRows& genres_;
   std::map<std::int64_t, Unsettled> unsettled_;
+  std::set<std::int64_t> redated_;
 };
 
 }  // namespace kadenza::services::catalogue

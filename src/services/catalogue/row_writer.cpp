@@ -3,8 +3,10 @@
 
 #include <algorithm>
 #include <optional>
+#include <vector>
 
 #include "core/amendments.hpp"
+#include "core/date_added.hpp"
 #include "services/catalogue/lists.hpp"
 #include "services/catalogue/song_codec.hpp"
 #include "services/catalogue/song_keys.hpp"
@@ -53,6 +55,7 @@ Result<void> RowWriter::add(const core::Song& song) {
 
 Result<void> RowWriter::replace(const core::Song& before, const core::Song& after) {
   const auto position = find_integer(connection_, "SELECT position FROM songs WHERE id = ?1", before.id);
+  if (position && core::differ_only_in_date_added(before, after)) return redate(before, after, *position);
   const auto ordinal = find_integer(
       connection_, "SELECT ordinal FROM song_lists WHERE list = ?1 AND position = ?2", kAllSongs, position);
   const auto since = find_integer(connection_, "SELECT since FROM hidden_songs WHERE id = ?1", before.id);
@@ -66,6 +69,38 @@ Result<void> RowWriter::replace(const core::Song& before, const core::Song& afte
         "UPDATE song_lists SET ordinal = ?2 + ?3 - ordinal WHERE list = ?1 AND ordinal IN (?2, ?3)",
         kAllSongs, ordinal, writing_.songs - 1)
       .run();
+  return {};
+}
+
+/// What replace() would do, without recounting the song's album, artists and genres: an import dates a whole
+/// library.
+Result<void> RowWriter::redate(const core::Song& before, const core::Song& after, std::int64_t position) {
+  const auto version = version_of(after);
+  KADENZA_TRY(auto* const digest, digest_of(shard_of(after)));
+  digest->remove(version_of(before));
+  digest->add(version);
+  const auto encoded = encode_song(after);
+  const auto recency = recency_of(after);
+  Query(connection_,
+        "UPDATE songs SET seq = ?2, song = ?3, version = ?4, amended = ?4, recency = ?5 WHERE position = ?1",
+        position, ++writing_.change, std::span(encoded), version.version, recency)
+      .run();
+  std::vector lists{kAllSongs};
+  for (const auto& credit : credits_of(after)) {
+    const auto artist = find_integer(connection_, "SELECT position FROM artists WHERE id = ?1", credit.id);
+    if (artist) lists.push_back(songs_of_artist(*artist));
+  }
+  for (const auto& [key, name] : keyed(after.tags.genres)) {
+    const auto genre = find_integer(connection_, "SELECT genre FROM genres WHERE key = ?1", key);
+    if (genre) lists.push_back(songs_of_genre(*genre));
+  }
+  for (const auto list : lists) {
+    Query(connection_, "UPDATE song_lists SET recency = ?3 WHERE list = ?1 AND position = ?2", list, position,
+          recency)
+        .run();
+  }
+  if (const auto album = find_integer(connection_, "SELECT album FROM songs WHERE position = ?1", position))
+    albums_.redate(*album);
   return {};
 }
 
@@ -113,10 +148,10 @@ Result<void> RowWriter::add_at(const core::Song& song, std::int64_t position) {
   }
 
   const auto encoded = encode_song(song);
-  Query(connection_, "INSERT INTO songs VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13)",
+  Query(connection_, "INSERT INTO songs VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14)",
         position, writing_.change, song.id, std::int32_t{shard}, milliseconds(song.first_stored), album,
         std::int32_t{song.tags.disc}, std::int32_t{song.tags.track}, std::span(row.title_key),
-        std::span(encoded), version.version, short_hash(song.audio), amended_version(song))
+        std::span(encoded), version.version, short_hash(song.audio), amended_version(song), recency_of(song))
       .run();
   writing_.note_written(RowKind::kSong, position);
   add_to_song_list(connection_, kAllSongs, row, writing_.songs);

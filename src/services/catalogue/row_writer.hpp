@@ -42,6 +42,7 @@ class RowWriter {
   };
 
   core::Result<void> add_at(const core::Song& song, std::int64_t position);
+  core::Result<void> redate(const core::Song& before, const core::Song& after, std::int64_t position);
   core::Result<void> add_hidden(const core::Song& song, std::optional<std::int64_t> since = std::nullopt);
   core::Result<void> set_version(const RowVersion& row);
   core::Result<Position> free_position(const core::Song& song);

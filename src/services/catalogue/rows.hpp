@@ -15,7 +15,7 @@ namespace kadenza::services::catalogue {
 #define KADENZA_SONG_COLUMNS "songs.position, songs.song"
 #define KADENZA_ALBUM_COLUMNS                                                                     \
   "albums.position, albums.id, albums.title, albums.artist_name, albums.artist_id, albums.year, " \
-  "albums.genres, albums.song_count, albums.duration_ms, albums.cover_song, albums.newest, "      \
+  "albums.genres, albums.song_count, albums.duration_ms, albums.cover_song, albums.added, "       \
   "albums.sort_title, albums.release_id, albums.compilation, albums.cover, albums.artist_names, " \
   "albums.original_date, albums.album_version, albums.added_by"
 #define KADENZA_ARTIST_COLUMNS                                                            \

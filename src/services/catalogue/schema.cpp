@@ -2,6 +2,7 @@
 #include "services/catalogue/schema.hpp"
 
 #include <array>
+#include <chrono>
 
 #include <SQLiteCpp/Column.h>
 #include <SQLiteCpp/Transaction.h>
@@ -13,6 +14,7 @@
 #include "services/catalogue/row_version.hpp"
 #include "services/catalogue/song_codec.hpp"
 #include "services/catalogue/song_keys.hpp"
+#include "services/catalogue/writing.hpp"
 
 namespace kadenza::services::catalogue {
 namespace {
@@ -230,20 +232,68 @@ ALTER TABLE artists ADD COLUMN picture BLOB;
 ALTER TABLE artists ADD COLUMN picture_stamp INTEGER NOT NULL DEFAULT 0;
 )sql";
 
+/// regroup() needs the current schema, so it waits for the last step that changes the tables it writes.
+core::Result<void> request_regroup(Connection& connection) {
+  connection.raw().exec("INSERT OR REPLACE INTO meta VALUES ('regroup', 1)");
+  return {};
+}
+
+constexpr const char* kDatesAdded = R"sql(
+ALTER TABLE songs ADD COLUMN recency INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE song_lists ADD COLUMN recency INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE albums ADD COLUMN added INTEGER NOT NULL DEFAULT 0;
+DROP INDEX songs_without_album;
+)sql";
+
+/// Rows may have dates added already: older versions keep amendments that they do not know.
+void fill_dates_added(Connection& connection) {
+  for (Query rows(connection, "SELECT position, id, first_stored, iif(amended, song, x'') FROM songs");
+       rows.step();) {
+    const auto amended = decode_song(rows.blob(3));
+    const core::WallTime stored{std::chrono::milliseconds(rows.integer(2))};
+    Query(connection, "UPDATE songs SET recency = ?2 WHERE position = ?1", rows.integer(0),
+          amended ? recency_of(*amended) : recency_of(stored, rows.id<core::SongId>(1)))
+        .run();
+  }
+  Query(connection,
+        "UPDATE albums SET added = coalesce((SELECT max(recency) >> ?1 FROM songs WHERE album = "
+        "albums.position), newest)",
+        kRecencyIdBits)
+      .run();
+  connection.raw().exec(R"sql(
+UPDATE song_lists SET recency = songs.recency FROM songs WHERE songs.position = song_lists.position;
+UPDATE album_lists SET newest = albums.added FROM albums
+  WHERE albums.position = album_lists.album AND albums.added <> album_lists.newest;
+)sql");
+}
+
+core::Result<void> index_dates_added(Connection& connection) {
+  if (connection.raw().exec("DELETE FROM meta WHERE key = 'regroup'") > 0) {
+    KADENZA_TRY_VOID(regroup(connection));
+  } else {
+    fill_dates_added(connection);
+  }
+  connection.raw().exec(R"sql(
+CREATE INDEX song_lists_recent ON song_lists(list, recency);
+CREATE INDEX songs_without_album ON songs(recency) WHERE album IS NULL;
+)sql");
+  return {};
+}
+
 struct Step {
   const char* sql;
   core::Result<void> (*then)(Connection&) = nullptr;
 };
-// regroup() needs the current schema: move it to a later step that changes the tables it writes.
-constexpr std::array<Step, 9> kSteps{{{kTables},
-                                      {kSuperseded},
-                                      {kShardsAndReplacement, fill_shards},
-                                      {kDocuments},
-                                      {kAudioHashes, fill_audio_hashes},
-                                      {kProtobufRows, convert_to_protobuf},
-                                      {kAmendments},
-                                      {kRetainedAttachments, index_attachments},
-                                      {kCredits, regroup}}};
+constexpr std::array<Step, 10> kSteps{{{kTables},
+                                       {kSuperseded},
+                                       {kShardsAndReplacement, fill_shards},
+                                       {kDocuments},
+                                       {kAudioHashes, fill_audio_hashes},
+                                       {kProtobufRows, convert_to_protobuf},
+                                       {kAmendments},
+                                       {kRetainedAttachments, index_attachments},
+                                       {kCredits, request_regroup},
+                                       {kDatesAdded, index_dates_added}}};
 
 int version_of(Connection& connection) {
   return connection.raw().execAndGet("PRAGMA user_version").getInt();

@@ -27,10 +27,12 @@ using core::SongListRequest;
 constexpr std::string_view kNewestSongsSql =
     "SELECT " KADENZA_SONG_COLUMNS
     " FROM song_lists CROSS JOIN songs ON songs.position = song_lists.position "
-    "WHERE song_lists.list = ?1 AND song_lists.position < ?2 ORDER BY song_lists.position DESC";
+    "WHERE song_lists.list = ?1 AND (song_lists.recency, song_lists.position) < (?2, ?3) "
+    "ORDER BY song_lists.recency DESC, song_lists.position DESC";
 constexpr std::string_view kSongsWithoutAlbumSql =
     "SELECT " KADENZA_SONG_COLUMNS
-    " FROM songs INDEXED BY songs_without_album WHERE album IS NULL AND position < ?1 ORDER BY position DESC";
+    " FROM songs INDEXED BY songs_without_album WHERE album IS NULL AND (recency, position) < (?1, ?2) "
+    "ORDER BY recency DESC, position DESC";
 constexpr std::string_view kSongsByTitleSql =
     "SELECT " KADENZA_SONG_COLUMNS
     " FROM song_lists CROSS JOIN songs ON songs.position = song_lists.position "
@@ -123,16 +125,18 @@ Result<Page<Song>> ordered(Connection& connection, const SongList& list, const S
                            const std::string& name) {
   const bool newest = request.order == SongListRequest::Order::kNewest;
   auto position = newest ? std::int64_t{INT64_MAX} : std::int64_t{0};
+  std::int64_t recency = INT64_MAX;
   std::vector<std::uint8_t> title_key;
   if (const auto start = core::name_in_cursor(request.page.cursor); start && !newest) {
     title_key = start_key(*start);
   } else if (!request.page.cursor.empty()) {
     KADENZA_TRY(const auto cursor, Cursor::parse(request.page.cursor, name));
     const core::SongId id{cursor.id};
-    Query last(connection, "SELECT position, title_key FROM songs WHERE id = ?1", id);
+    Query last(connection, "SELECT position, title_key, recency FROM songs WHERE id = ?1", id);
     if (last.step()) {
       position = last.integer(0);
       title_key.assign(last.blob(1).begin(), last.blob(1).end());
+      recency = last.integer(2);
     } else {
       // It may have been removed since: go on where it was.
       KADENZA_TRY(const auto removed, find_row(connection, id));
@@ -143,16 +147,17 @@ Result<Page<Song>> ordered(Connection& connection, const SongList& list, const S
           milliseconds(removed->first_stored));
       position = older.value_or(0) + (newest ? 1 : 0);
       title_key = StoredSong(*removed, position).title_key;
+      recency = recency_of(*removed);
     }
   }
   PageFiller<Song> filler(name, request.page.limit);
   const Filter filter(request);
   if (newest && request.without_album && list.number == kAllSongs) {
-    Query query(connection, kSongsWithoutAlbumSql, position);
+    Query query(connection, kSongsWithoutAlbumSql, recency, position);
     return fill(query, std::move(filler), filter);
   }
   if (newest) {
-    Query query(connection, kNewestSongsSql, list.number, position);
+    Query query(connection, kNewestSongsSql, list.number, recency, position);
     return fill(query, std::move(filler), filter);
   }
   Query query(connection, kSongsByTitleSql, list.number, std::span(title_key), position);

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/catalogue/writing.hpp"
 
+#include <algorithm>
 #include <array>
 #include <string>
 #include <tuple>
 #include <utility>
 
+#include "core/date_added.hpp"
+#include "services/catalogue/row_version.hpp"
 #include "services/catalogue/sort_key.hpp"
 
 namespace kadenza::services::catalogue {
@@ -53,8 +56,22 @@ StoredSong::StoredSong(const core::Song& given, std::int64_t at)
       position(at),
       title_key(sort_key(given.tags.title_sort.empty() ? given.tags.title : given.tags.title_sort)) {}
 
+std::int64_t StoredSong::added_ms() const {
+  return core::date_added(song).time_since_epoch().count();
+}
+
 std::optional<core::SongId> StoredSong::cover_song() const {
   return song.cover ? std::optional(song.id) : std::nullopt;
+}
+
+std::int64_t recency_of(core::WallTime added, const core::SongId& id) {
+  const auto time =
+      std::clamp<std::int64_t>(added.time_since_epoch().count(), 0, (INT64_MAX >> kRecencyIdBits) - 1);
+  return time << kRecencyIdBits | static_cast<std::int64_t>(~short_hash({id.bytes}) >> (64 - kRecencyIdBits));
+}
+
+std::int64_t recency_of(const core::Song& song) {
+  return recency_of(core::date_added(song), song.id);
 }
 
 bool is_older(const core::Song& a, const core::Song& b) {
@@ -63,8 +80,8 @@ bool is_older(const core::Song& a, const core::Song& b) {
 
 void add_to_song_list(Connection& connection, std::int64_t list, const StoredSong& song,
                       std::int64_t ordinal) {
-  Query(connection, "INSERT INTO song_lists VALUES (?1, ?2, ?3, ?4)", list, song.position, ordinal,
-        std::span(song.title_key))
+  Query(connection, "INSERT INTO song_lists VALUES (?1, ?2, ?3, ?4, ?5)", list, song.position, ordinal,
+        std::span(song.title_key), recency_of(song.song))
       .run();
 }
 
@@ -81,7 +98,7 @@ void remove_from_song_list(Connection& connection, std::int64_t list, std::int64
 void add_to_album_list(Connection& connection, std::int64_t genre, std::int64_t album, std::int64_t ordinal) {
   Query(
       connection,
-      "INSERT INTO album_lists SELECT ?1, albums.position, ?3, albums.newest, albums.year, albums.title_key, "
+      "INSERT INTO album_lists SELECT ?1, albums.position, ?3, albums.added, albums.year, albums.title_key, "
       "artists.name_key FROM albums JOIN artists ON artists.position = albums.artist WHERE albums.position = "
       "?2",
       genre, album, ordinal)

@@ -32,12 +32,19 @@ struct Writing {
 struct StoredSong {
   StoredSong(const core::Song& given, std::int64_t at);
   std::int64_t stored_ms() const { return song.first_stored.time_since_epoch().count(); }
+  std::int64_t added_ms() const;
   std::optional<core::SongId> cover_song() const;
 
   const core::Song& song;
   std::int64_t position;
   std::vector<std::uint8_t> title_key;
 };
+
+/// The sort key of "recently added": the date added above kRecencyIdBits of the inverted id, so that songs
+/// with one date have the same order on every node.
+std::int64_t recency_of(core::WallTime added, const core::SongId& id);
+std::int64_t recency_of(const core::Song& song);
+inline constexpr std::int32_t kRecencyIdBits = 20;
 
 /// Whether a was stored before b: the oldest song says how an artist, an album and a genre are written, so
 /// that all nodes write them in the same way, whatever the order in which the rows came.

@@ -55,6 +55,8 @@ class LocalLibrary final : public core::MusicLibrary {
     std::function<bool()> is_partition_tolerant;
     /// Fails while the cluster lacks feature level 5. Null: it never does.
     std::function<core::Result<void>()> check_in_place = {};
+    /// Likewise for feature level 7.
+    std::function<core::Result<void>()> check_imported_history = {};
     /// Bytes for the search index. If the library needs more, ShardIndex::assign() says what to index.
     std::uint64_t search_budget = UINT64_MAX;
   };

@@ -331,6 +331,11 @@ bool LocalSongStore::is_partition_tolerant() const {
   return !library_.options.is_partition_tolerant || library_.options.is_partition_tolerant();
 }
 
+Result<void> LocalSongStore::check_imported_history() const {
+  const auto& check = library_.options.check_imported_history;
+  return check ? check() : Result<void>();
+}
+
 void LocalSongStore::note_alone() {
   library_.recovery.note_catalogue_complete();
 }

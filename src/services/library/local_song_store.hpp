@@ -39,6 +39,7 @@ class LocalSongStore final : public SongStore {
                                              core::Deadline deadline) override;
   core::Result<void> check_extended() const override;
   bool is_partition_tolerant() const override;
+  core::Result<void> check_imported_history() const override;
   void note_alone() override;
   FileReferences* references() override;
   core::Task<core::Result<Inventory>> inventory() override;

@@ -179,6 +179,8 @@ class SongStore {
   virtual core::Result<void> check_extended() const { return {}; }
   /// Whether the cluster has feature level 3. Never blocks.
   virtual bool is_partition_tolerant() const { return true; }
+  /// Fails while the cluster lacks feature level 7. Never blocks.
+  virtual core::Result<void> check_imported_history() const { return {}; }
   /// The cluster has no other member, so recovery need not wait for its rows. Never blocks.
   virtual void note_alone() {}
 

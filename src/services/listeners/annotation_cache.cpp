@@ -79,7 +79,7 @@ Task<Result<AnnotationCache::Current>> AnnotationCache::current(core::Principal 
   Current found{snapshot_of(*user), refreshed.value_or(false)};
   if (found.complete) co_return found;
   const auto marks = found.snapshot->mark_count();
-  const bool empty = marks.stars + marks.ratings + found.snapshot->play_count() == 0;
+  const bool empty = marks.stars + marks.ratings + marks.base_counts + found.snapshot->play_count() == 0;
   const std::lock_guard lock(user->mutex);
   if (complete || empty || !user->known)
     co_return refreshed ? unproven() : std::unexpected(refreshed.error());
@@ -149,6 +149,24 @@ Task<Result<bool>> AnnotationCache::refresh(core::Principal who, User& user, cor
   co_return complete;
 }
 
+Task<Result<void>> AnnotationCache::decode(Loaded& loaded, std::string name, const Document& document,
+                                           core::Deadline deadline) {
+  auto earlier = loaded.part;
+  if (is_tally_part(name) && (!earlier || clock_.now() - loaded.credited >= kReloadAfter)) {
+    const auto totals = co_await library_.totals(deadline);
+    const std::uint64_t version = totals ? totals->version : 0;
+    if (version == 0 || version != loaded.library_version) earlier = nullptr;
+    loaded.library_version = version;
+    loaded.credited = clock_.now();
+  }
+  auto state = documents::encode(document);
+  if (earlier && *loaded.state == state) co_return Result<void>();
+  KADENZA_CO_TRY(auto part, co_await decode_part(name, document, earlier, library_, deadline));
+  loaded.part = std::make_shared<const Part>(std::move(part));
+  loaded.state = std::make_shared<const std::string>(std::move(state));
+  co_return Result<void>();
+}
+
 Task<Result<void>> AnnotationCache::install(User& user, std::string name, Store::Read read,
                                             std::optional<crdt::Stamp> version, core::Instant began,
                                             core::Deadline deadline) {
@@ -167,14 +185,8 @@ Task<Result<void>> AnnotationCache::install(User& user, std::string name, Store:
       KADENZA_CO_TRY(const auto earlier, documents::decode(*before));
       read.document.merge(earlier);
     }
-    auto state = documents::encode(read.document);
-    const bool changed = !before || *before != state || clock_.now() - loaded.decoded >= kReloadAfter;
-    if (changed) {
-      KADENZA_CO_TRY(auto part, co_await decode_part(name, read.document, library_, deadline));
-      loaded.part = std::make_shared<const Part>(std::move(part));
-      loaded.state = std::make_shared<const std::string>(std::move(state));
-      loaded.decoded = clock_.now();
-    }
+    KADENZA_CO_TRY_VOID(co_await decode(loaded, name, read.document, deadline));
+    const bool changed = loaded.state != before;
     const std::lock_guard lock(user.mutex);
     const auto meanwhile = installed();
     if (meanwhile.state != before) continue;
@@ -185,7 +197,10 @@ Task<Result<void>> AnnotationCache::install(User& user, std::string name, Store:
     loaded.partial &= read.partial;
     user.parts[name] = std::move(loaded);
     if (changed) user.snapshot = nullptr;
-    if (changed && is_play_part(name)) user.play_totals = nullptr;
+    if (changed && is_tally_part(name) && name != user.active) {
+      user.active = name;
+      user.play_totals = nullptr;
+    }
     co_return Result<void>();
   }
 }
@@ -207,8 +222,8 @@ AnnotationCache::Snapshot AnnotationCache::snapshot_of(User& user) {
   if (user.snapshot) return user.snapshot;
   Parts parts;
   for (const auto& [name, loaded] : user.parts) parts.emplace(name, loaded.part);
-  if (!user.play_totals) user.play_totals = play_totals(parts);
-  user.snapshot = make_snapshot(parts, user.play_totals);
+  if (!user.play_totals) user.play_totals = play_totals(parts, user.active);
+  user.snapshot = make_snapshot(parts, user.play_totals, user.active);
   return user.snapshot;
 }
 
@@ -220,10 +235,18 @@ Task<Result<void>> AnnotationCache::edit(core::Principal who, Changes changes, c
     const auto& part = edits[index];
     const auto began = clock_.now();
     Store::Fallback fallback{who.receipt, [&] { return remembered_part(*user, part.first); }};
-    KADENZA_CO_TRY(auto result, co_await store_.edit_available(user_document(part.first, who), part.second,
-                                                               std::move(fallback), deadline));
+    bool declined = false;
+    Store::Change change = [&](Document& document, const NextStamp& next) {
+      auto done = part.second(document, next);
+      declined = !done && done.error().code == core::Errc::kConflict;
+      return done;
+    };
+    auto result = co_await store_.edit_available(user_document(part.first, who), std::move(change),
+                                                 std::move(fallback), deadline);
+    if (declined) co_return Result<void>();
+    if (!result) co_return std::unexpected(std::move(result).error());
     changed.push_back(part.first);
-    co_return co_await install(*user, part.first, std::move(result), std::nullopt, began, deadline);
+    co_return co_await install(*user, part.first, std::move(*result), std::nullopt, began, deadline);
   };
   const auto written = co_await in_parallel(edits.size(), std::move(write));
   if (changed.empty()) co_return written;

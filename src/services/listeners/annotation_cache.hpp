@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -41,7 +42,8 @@ class AnnotationCache {
   /// Checks for changes at most once a second, and less often while that fails.
   core::Task<Snapshot> recent(core::Principal who, core::Deadline deadline);
   core::Task<core::Result<Current>> current(core::Principal who, bool complete, core::Deadline deadline);
-  /// Each part changes atomically; after a failure some may have changed.
+  /// Each part changes atomically; after a failure some may have changed. A change that returns kConflict
+  /// declines: its part is not written, and that is no failure.
   core::Task<core::Result<void>> edit(core::Principal who, Changes changes, core::Deadline deadline);
 
  private:
@@ -50,7 +52,9 @@ class AnnotationCache {
     std::shared_ptr<const std::string> state;  ///< its encoded document
     bool complete = false, partial = true;     ///< as in Store::Read
     std::optional<crdt::Stamp> version;        ///< its stamp in the head before it was read
-    core::Instant at, decoded;
+    core::Instant at;
+    core::Instant credited;             ///< when its songs' albums and artists were last known to be current
+    std::uint64_t library_version = 0;  ///< at that time; 0: unknown
     core::Instant unsettled_until = core::Instant::min();
   };
   struct Stale {
@@ -61,7 +65,8 @@ class AnnotationCache {
     std::mutex mutex;              // guards all below
     std::optional<Document> head;  ///< as last read, unless that was partial
     std::map<std::string, Loaded> parts;
-    std::shared_ptr<const Part> play_totals;  ///< null: to be computed
+    std::string active;                       ///< the tally part that changed last
+    std::shared_ptr<const Part> play_totals;  ///< of the others; null: to be computed
     Snapshot snapshot;                        ///< likewise
     bool known = false;                       ///< all parts were read at some time
     core::Instant fresh_until = core::Instant::min();
@@ -79,6 +84,9 @@ class AnnotationCache {
   core::Task<core::Result<void>> install(User& user, std::string name, Store::Read read,
                                          std::optional<crdt::Stamp> version, core::Instant began,
                                          core::Deadline deadline);
+  /// Brings `loaded.part` up to date with the document and, every few minutes, with the library.
+  core::Task<core::Result<void>> decode(Loaded& loaded, std::string name, const Document& document,
+                                        core::Deadline deadline);
   static std::optional<Document> remembered_part(User& user, const std::string& name);
   static Snapshot snapshot_of(User& user);
 

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <map>
 #include <set>
+#include <span>
 #include <tuple>
 #include <utility>
 
@@ -23,9 +24,10 @@ using core::Task;
 using Order = core::SelectionRequest::Order;
 
 constexpr std::uint8_t kRatingMax = 5;
-constexpr std::size_t kLookupBatch = 1'000;
 /// Earlier times come from unset clocks, or are seconds mistaken for milliseconds.
 constexpr core::WallTime kEarliestPlay{std::chrono::sys_days(std::chrono::year(1990) / 1 / 1)};
+/// A client's clock may be a little ahead; changing its time would make a retry count twice.
+constexpr auto kClientClockAheadMax = std::chrono::minutes(5);
 
 void add_to_lookup(core::LookupRequest& request, const ItemRef& item) {
   if (item.kind == ItemKind::kSong) request.songs.push_back({item.id.bytes});
@@ -57,7 +59,7 @@ bool sets_something(const core::Mark& mark) {
 }
 
 /// Gives the marks that set something the ids that the library uses now.
-Task<Result<void>> resolve_marks(std::vector<core::Mark>& marks, core::MusicLibrary& library,
+Task<Result<void>> resolve_marks(std::span<core::Mark> marks, core::MusicLibrary& library,
                                  core::Deadline deadline) {
   core::LookupRequest request;
   for (const auto& mark : marks) {
@@ -116,6 +118,38 @@ void apply_mark(const core::Mark& mark, core::WallTime now, Document& document, 
   }
 }
 
+Task<Result<void>> require_songs(std::vector<core::SongId> ids, core::MusicLibrary& library,
+                                 core::Deadline deadline) {
+  std::ranges::sort(ids);
+  ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
+  for (std::span rest(ids); !rest.empty();) {
+    const auto some = rest.first(std::min(rest.size(), kLookupBatch));
+    std::vector<core::SongId> batch(some.begin(), some.end());
+    SongTable songs(library);
+    KADENZA_CO_TRY_VOID(co_await songs.require(std::move(batch), deadline));
+    rest = rest.subspan(some.size());
+  }
+  co_return Result<void>();
+}
+
+/// Leaves one field for the song. Only fields that it covers are removed, so no merge lowers a count.
+void merge_base_count(core::BaseCount count, Document& document, const NextStamp& next) {
+  const auto prefix = raw(count.song);
+  const auto& fields = document.fields.entries();
+  std::vector<std::string> covered;
+  for (auto at = fields.lower_bound(prefix); at != fields.end() && at->first.starts_with(prefix); ++at) {
+    const auto stored = at->second.value ? count_from(at->first) : std::nullopt;
+    if (!stored) continue;
+    count = count.merged(*stored);
+    covered.push_back(at->first);
+  }
+  const auto field = count_field(count);
+  for (const auto& old : covered) {
+    if (old != field) remove_field(document, old, next);
+  }
+  if (document.fields.find(field) == nullptr) document.fields.put(field, {}, next());
+}
+
 /// Greater comes first; a first member of 0 excludes the item.
 std::pair<std::int64_t, std::int64_t> rank_of(const core::Annotation& annotation, Order order) {
   const auto played = annotation.last_played ? milliseconds_of(*annotation.last_played) : 0;
@@ -156,7 +190,11 @@ Task<Result<std::shared_ptr<const core::Annotations>>> StoredListeners::current_
 }
 
 Task<Result<void>> StoredListeners::mark(Principal who, std::vector<core::Mark> marks, Deadline deadline) {
-  KADENZA_CO_TRY_VOID(co_await resolve_marks(marks, library_, deadline));
+  for (std::span rest(marks); !rest.empty();) {
+    const auto some = rest.first(std::min(rest.size(), kLookupBatch));
+    KADENZA_CO_TRY_VOID(co_await resolve_marks(some, library_, deadline));
+    rest = rest.subspan(some.size());
+  }
   const auto before = co_await annotations_.recent(who, deadline);
   KADENZA_CO_TRY_VOID(check_mark_limits(before, marks));
   std::map<std::string, std::vector<core::Mark>> by_part;
@@ -182,23 +220,45 @@ Task<Result<void>> StoredListeners::add_plays(Principal who, std::vector<core::P
     }
     ids.push_back(play.song);
   }
-  SongTable songs(library_);
-  KADENZA_CO_TRY_VOID(co_await songs.require(std::move(ids), deadline));
-  // A client's clock may be a little ahead; changing its time would make a retry count twice.
+  KADENZA_CO_TRY_VOID(co_await require_songs(std::move(ids), library_, deadline));
   const auto now = clock_.wall_now();
-  const auto latest = now + std::chrono::minutes(5);
-  std::map<std::string, std::vector<core::Play>> by_part;
-  for (const auto& play : plays) {
-    const auto time = play.time > latest ? now : play.time;
-    by_part[play_part(time)].push_back({songs.find(play.song)->id, time});
+  for (auto& play : plays) {
+    if (play.time > now + kClientClockAheadMax) play.time = now;
   }
+  const bool segmented = feature_level() >= core::kImportedHistory;
+  co_return co_await plays_.write(std::move(who), std::move(plays), segmented, deadline);
+}
+
+Task<Result<void>> StoredListeners::add_base_counts(Principal who, std::vector<core::BaseCount> counts,
+                                                    Deadline deadline) {
+  if (feature_level() < core::kImportedHistory) {
+    co_return core::fail(
+        core::Errc::kConflict,
+        core::message("base_counts_need_upgrade",
+                      "Imported play counts need feature level {} on every node. Upgrade all nodes first.",
+                      core::kImportedHistory));
+  }
+  if (counts.empty()) co_return Result<void>();
+  const auto before = co_await annotations_.recent(who, deadline);
+  const auto latest = clock_.wall_now() + kClientClockAheadMax;
+  std::set<core::SongId> new_songs;
+  std::map<std::string, std::vector<core::BaseCount>> by_part;
+  for (auto count : counts) {
+    count.plays = std::min(count.plays, core::kBasePlaysMax);
+    count.included = std::min(count.included, count.plays);
+    if (count.last_played < kEarliestPlay || count.last_played > latest) count.last_played.reset();
+    const core::BaseCount none{count.song};
+    if (count == none) continue;
+    if (before->base_count(count.song) == none) new_songs.insert(count.song);
+    by_part[count_part(count.song)].push_back(count);
+  }
+  if (!new_songs.empty() && before->mark_count().base_counts + new_songs.size() > core::kBaseCountsMax)
+    co_return over_limit(core::kBaseCountsMax, "songs with imported play counts per user");
   AnnotationCache::Changes changes;
   for (const auto& part : by_part) {
-    changes[part.first] = [&part](Document& document, const NextStamp& next) -> Result<void> {
-      const auto before = document.fields.entries().size();
-      for (const auto& play : part.second) document.fields.put(play_field(play), {}, next());
-      if (document.fields.entries().size() <= std::max(before, core::kPlaysPerMonthMax)) return {};
-      return over_limit(core::kPlaysPerMonthMax, "plays per user and month");
+    changes[part.first] = [&part](Document& document, const NextStamp& next) {
+      for (const auto& count : part.second) merge_base_count(count, document, next);
+      return Result<void>();
     };
   }
   co_return co_await annotations_.edit(std::move(who), std::move(changes), deadline);

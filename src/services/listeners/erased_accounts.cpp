@@ -34,6 +34,7 @@ std::set<std::string> fixed_subjects() {
   for (unsigned last = 0; last <= UINT8_MAX; ++last) {
     item.id.bytes.back() = static_cast<std::uint8_t>(last);
     subjects.insert(mark_part(item));
+    subjects.insert(count_part({item.id.bytes}));
   }
   return subjects;
 }
@@ -61,9 +62,14 @@ bool ErasedAccounts::owns(const core::DocumentId& id, const Document& document) 
   // A month of plays: its first play tells the month, and so the document's name.
   const auto& fields = document.fields.entries();
   if (fields.empty() || fields.begin()->first.size() != play_field({}).size()) return false;
-  const std::string subject = play_part(time_from(fields.begin()->first));
-  return std::ranges::any_of(
-      suffixes_, [&](const std::string& suffix) { return documents::document_id(subject + suffix) == id; });
+  for (std::size_t segment = 0; segment < kSegmentsMax; ++segment) {
+    const std::string subject = play_part(time_from(fields.begin()->first), segment);
+    const auto names_it = [&](const std::string& suffix) {
+      return documents::document_id(subject + suffix) == id;
+    };
+    if (std::ranges::any_of(suffixes_, names_it)) return true;
+  }
+  return false;
 }
 
 std::vector<std::string> ErasedAccounts::fields_in(const core::DocumentId& id,

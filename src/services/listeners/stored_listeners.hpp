@@ -18,6 +18,7 @@
 #include "core/semaphore.hpp"
 #include "services/listeners/annotation_cache.hpp"
 #include "services/listeners/last_known_store.hpp"
+#include "services/listeners/play_writer.hpp"
 #include "services/listeners/smart_playlists.hpp"
 #include "services/listeners/store.hpp"
 
@@ -49,6 +50,7 @@ class StoredListeners final : public core::Listeners {
         feature_level_(std::move(dependencies.feature_level)),
         documents_(dependencies.store),
         annotations_(dependencies.store, library_, clock_),
+        plays_(annotations_),
         smart_(documents_, annotations_, library_, clock_, std::move(dependencies.blocking)),
         random_(dependencies.random) {}
 
@@ -58,6 +60,7 @@ class StoredListeners final : public core::Listeners {
                                                                       Deadline deadline) override;
   Async<> mark(Principal who, std::vector<core::Mark> marks, Deadline deadline) override;
   Async<> add_plays(Principal who, std::vector<core::Play> plays, Deadline deadline) override;
+  Async<> add_base_counts(Principal who, std::vector<core::BaseCount> counts, Deadline deadline) override;
   Async<core::Selection> select(Principal who, core::SelectionRequest request, Deadline deadline) override;
 
   // now_playing.cpp
@@ -136,6 +139,7 @@ class StoredListeners final : public core::Listeners {
   const std::function<core::FeatureLevel()> feature_level_;
   LastKnownStore documents_;
   AnnotationCache annotations_;
+  PlayWriter plays_;
   SmartPlaylists smart_;
   core::LruCache<std::string, CachedShare> opened_shares_{kCachedSharedSongs};
   core::Semaphore share_lookups_{4};  ///< bounds what anonymous visitors can make the node read at once

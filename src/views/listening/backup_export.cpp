@@ -5,6 +5,8 @@
 #include <optional>
 #include <utility>
 
+#include "core/date_added.hpp"
+#include "core/song_editor.hpp"
 #include "views/listening/backup.hpp"
 #include "views/listening/routes.hpp"
 #include "views/paged_body.hpp"
@@ -21,6 +23,7 @@ using core::Task;
 struct Mentioned {
   core::Annotation annotation;
   std::vector<core::WallTime> plays;
+  core::BaseCount base;
 };
 using Mentions = std::map<ItemRef, Mentioned>;
 
@@ -88,6 +91,7 @@ Task<Result<void>> export_links(Environment& environment, const core::Principal&
 void write_names(JsonWriter& json, const core::Song& song) {
   json.member("title", song.tags.title).member("artist", song.tags.artist).member("album", song.tags.album);
   json.member("duration_ms", song.properties.duration.count());
+  write_time(json, "added", core::date_added(song));
 }
 
 void write_names(JsonWriter& json, const core::Album& album) {
@@ -105,6 +109,22 @@ void write_first_names(JsonWriter& json, const std::vector<std::optional<T>>& fo
   }
 }
 
+void write_mentioned(JsonWriter& json, const Mentioned& mentioned) {
+  const auto& annotation = mentioned.annotation;
+  if (annotation.starred) write_time(json, "starred", annotation.starred);
+  if (annotation.rating > 0) json.member("rating", static_cast<unsigned>(annotation.rating));
+  if (!mentioned.plays.empty()) {
+    json.key("plays").begin_array();
+    for (const auto time : mentioned.plays) json.value(time.time_since_epoch().count());
+    json.end_array();
+  }
+  const auto& base = mentioned.base;
+  if (base.plays == 0 && !base.last_played) return;
+  json.key("base_count").begin_object().member("plays", base.plays).member("included", base.included);
+  write_time(json, "last_played", base.last_played);
+  json.end_object();
+}
+
 Task<Result<void>> export_item(Environment& environment, ItemRef item, const Mentioned& mentioned,
                                JsonWriter& json) {
   const auto& annotation = mentioned.annotation;
@@ -119,13 +139,7 @@ Task<Result<void>> export_item(Environment& environment, ItemRef item, const Men
   write_first_names(json, found.songs);
   write_first_names(json, found.albums);
   write_first_names(json, found.artists);
-  if (annotation.starred) write_time(json, "starred", annotation.starred);
-  if (annotation.rating > 0) json.member("rating", static_cast<unsigned>(annotation.rating));
-  if (!mentioned.plays.empty()) {
-    json.key("plays").begin_array();
-    for (const auto time : mentioned.plays) json.value(time.time_since_epoch().count());
-    json.end_array();
-  }
+  write_mentioned(json, mentioned);
   json.end_object();
   co_return Result<void>();
 }
@@ -135,9 +149,10 @@ Task<Result<void>> export_item(Environment& environment, ItemRef item, const Men
 struct Export {
   Environment& environment;
   core::Principal who;
-  std::vector<core::PlaylistInfo> playlists;  ///< still to be written, the next one last
-  Mentions mentions = {};                     ///< likewise, by kind
-  std::optional<ItemKind> kind = {};          ///< of the list that is open; none: playlists
+  std::vector<core::PlaylistInfo> playlists;    ///< still to be written, the next one last
+  Mentions mentions = {};                       ///< likewise, by kind
+  std::optional<ItemKind> kind = {};            ///< of the list that is open; none: playlists
+  std::optional<core::PageRequest> songs = {};  ///< the next page of the library, while there is one
   JsonWriter json = {};
 
   /// False when the file is complete.
@@ -150,6 +165,9 @@ struct Export {
       KADENZA_CO_TRY_VOID(co_await export_positions(environment, who, json, mentions));
       KADENZA_CO_TRY_VOID(co_await export_links(environment, who, json));
       begin_list(ItemKind::kSong);
+      if (who.role != core::Role::kListener) songs = core::PageRequest{core::kPageLimitMax, {}, 0};
+    } else if (songs) {
+      KADENZA_CO_TRY_VOID(co_await export_own_songs());
     } else if (const auto first = mentions.begin(); first != mentions.end() && first->first.kind == kind) {
       KADENZA_CO_TRY_VOID(co_await export_item(environment, first->first, first->second, json));
       mentions.erase(first);
@@ -162,6 +180,25 @@ struct Export {
     }
     KADENZA_CO_TRY_VOID(require_complete(who));
     co_return true;
+  }
+
+  /// The songs whose dates added the user may set are listed even if nothing else refers to them.
+  Task<Result<void>> export_own_songs() {
+    core::SongListRequest request;
+    request.order = core::SongListRequest::Order::kStable;
+    request.page = *songs;
+    KADENZA_CO_TRY(auto page,
+                   co_await environment.library.songs(std::move(request), step_deadline(environment)));
+    for (const auto& song : page.items) {
+      const auto mentioned = mentions.extract(ItemRef::of(song.id));
+      if (!mentioned && who.role != core::Role::kAdmin && song.owner != core::owner_key(who)) continue;
+      write_names(json.begin_object().member("id", song.id.text()), song);
+      if (mentioned) write_mentioned(json, mentioned.mapped());
+      json.end_object();
+    }
+    songs->cursor = std::move(page.next);
+    if (songs->cursor.empty()) songs.reset();
+    co_return Result<void>();
   }
 
   void begin_list(ItemKind next) {
@@ -182,7 +219,11 @@ Reply export_backup(Environment& environment, Request& request) {
   std::ranges::stable_sort(playlists, {}, &core::PlaylistInfo::created);
   std::ranges::reverse(playlists);
   const auto file = std::make_shared<Export>(Export{environment, who, std::move(playlists)});
-  for (const auto& one : mine->all()) file->mentions[one.item].annotation = one.annotation;
+  for (const auto& one : mine->all()) {
+    auto& mentioned = file->mentions[one.item];
+    mentioned.annotation = one.annotation;
+    if (one.item.kind == ItemKind::kSong) mentioned.base = mine->base_count({one.item.id.bytes});
+  }
   for (const auto& play : mine->history(0, SIZE_MAX))
     file->mentions[ItemRef::of(play.song)].plays.push_back(play.time);
 

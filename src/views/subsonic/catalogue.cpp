@@ -9,6 +9,8 @@
 #include <tuple>
 #include <utility>
 
+#include "core/date_added.hpp"
+
 namespace kadenza::views::subsonic {
 namespace {
 
@@ -41,7 +43,7 @@ void add_to_unknown_album(core::AlbumDetail& detail, core::Song song) {
   album.artist = song.tags.listed_artist();
   album.song_count += 1;
   album.duration += song.properties.duration;
-  album.newest = std::max(album.newest, song.first_stored);
+  album.newest = std::max(album.newest, core::date_added(song));
   if (song.cover && !album.cover) {
     album.cover_song = song.id;
     album.cover = song.cover;

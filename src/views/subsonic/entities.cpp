@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "core/date_added.hpp"
 #include "core/identity.hpp"
 #include "core/tag_fields.hpp"
 #include "views/subsonic/catalogue.hpp"
@@ -149,7 +150,7 @@ void write_song(Call& call, const core::Song& song) {
   out.set("path", display_path(song))
       .set("isVideo", false)
       .set("type", "music")
-      .set("created", song.first_stored);
+      .set("created", core::date_added(song));
   write_annotation(call, core::ItemRef::of(song.id));
   if (call.extended) write_song_extensions(out, song, artist_id);
 }

@@ -3,12 +3,15 @@
 
 #include <algorithm>
 #include <charconv>
+#include <map>
 #include <set>
+#include <span>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "core/attachments.hpp"
+#include "core/date_added.hpp"
 #include "core/identity.hpp"
 #include "services/library/editing/filed_upload.hpp"
 
@@ -230,6 +233,50 @@ Editor::Songs Editor::revert_audio(std::vector<Song> songs, core::Principal by, 
     song = std::move(outcome.song);
   }
   co_return songs;
+}
+
+core::Task<Result<std::size_t>> Editor::set_dates_added(std::vector<core::DateAdded> dates,
+                                                        core::Principal by, bool dry_run,
+                                                        core::Deadline deadline) {
+  KADENZA_CO_TRY_VOID(editing_->songs.check_imported_history());
+  std::map<core::SongId, std::vector<core::WallTime>> dates_of;
+  std::vector<core::SongId> ids;  // in the caller's order, which tends to keep an album in one transaction
+  for (const auto& one : dates) {
+    auto& given = dates_of[one.song];
+    if (given.empty()) ids.push_back(one.song);
+    given.push_back(one.date);
+  }
+  std::size_t changed = 0;
+  std::vector<Song> last;
+  for (std::span rest(ids); !rest.empty();) {
+    if (editing_->clock.now() >= deadline) {
+      co_return core::fail(
+          Errc::kDeadlineExceeded,
+          core::message("dates_added_timeout",
+                        "Not all dates added were set in time. Repeat the import to continue."));
+    }
+    const auto some = rest.first(std::min(rest.size(), kMergedMax));
+    rest = rest.subspan(some.size());
+    std::vector<core::SongId> batch(some.begin(), some.end());
+    KADENZA_CO_TRY(auto rows, co_await editing_->rows.rows(std::move(batch)));
+    std::vector<Song> dated;
+    for (auto& row : rows) {
+      if (row.hidden() || !check_permission(row, by)) continue;
+      const auto before = core::date_added(row);
+      for (const auto date : dates_of.at(row.id)) row = core::with_date_added(row, date);
+      if (core::date_added(row) != before) dated.push_back(std::move(row));
+    }
+    changed += dated.size();
+    if (dry_run || dated.empty()) continue;
+    last.assign(1, dated.back());
+    KADENZA_CO_TRY_VOID(co_await editing_->rows.merge(std::move(dated)));
+  }
+  if (last.empty()) co_return changed;
+  // Other nodes follow this one's changes a page at a time; announcing each row would take minutes. One
+  // announcement tells whether they can be reached.
+  const bool replicated = co_await editing_->replication.spread(std::move(last));
+  if (!replicated) by.receipt.note_unreplicated();
+  co_return changed;
 }
 
 core::Task<Result<core::Page<Song>>> Editor::removed(core::Principal by, core::PageRequest page,

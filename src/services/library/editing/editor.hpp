@@ -14,6 +14,9 @@ class Editor final : public core::SongEditor {
 
   core::Task<core::Result<std::vector<core::Song>>> correct(core::Correction correction,
                                                             core::Deadline deadline) override;
+  core::Task<core::Result<std::size_t>> set_dates_added(std::vector<core::DateAdded> dates,
+                                                        core::Principal by, bool dry_run,
+                                                        core::Deadline deadline) override;
   core::Task<core::Result<core::Page<core::Song>>> removed(core::Principal by, core::PageRequest page,
                                                            core::Deadline deadline) override;
 

@@ -4,6 +4,7 @@
 
 #include "core/amendments.hpp"
 #include "core/attachments.hpp"
+#include "core/date_added.hpp"
 #include "core/identity.hpp"
 #include "core/sha256.hpp"
 #include "services/catalogue/former_ids.hpp"
@@ -38,6 +39,10 @@ TEST_F(Amendments, GiveTheSameCatalogueInAnyOrder) {
   for (int i = 0; i < 200; ++i) {
     const auto& [field, value] = edits[random() % edits.size()];
     versions.push_back(with_amendment(songs[random() % songs.size()], field, value, 100'000 + random() % 5));
+  }
+  for (int i = 0; i < 60; ++i) {
+    const auto& song = songs[random() % songs.size()];
+    versions.push_back(core::with_date_added(song, song.first_stored - std::chrono::days(1 + random() % 9)));
   }
   std::map<core::SongId, core::Song> merged;
   for (const auto& row : versions) {

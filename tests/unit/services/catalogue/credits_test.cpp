@@ -141,6 +141,7 @@ TEST_F(Credits, TheMigrationKeepsIdsDigestsAndTheAgeOfRemovals) {
   const auto file = folder.path() / "library.db";
   {
     Connection old(file, Connection::Mode::kReadWrite, 1024);
+    old.raw().exec(kUndoDatesAdded);
     old.raw().exec(kUndoCredits);
     old.raw().exec("DELETE FROM song_keys; UPDATE hidden_songs SET since = -5");
   }

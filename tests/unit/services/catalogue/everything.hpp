@@ -18,7 +18,13 @@
 
 namespace kadenza::services {
 
-/// Turns the current library.db into one of schema version 8.
+/// Turns the current library.db into one of schema version 9.
+inline constexpr const char* kUndoDatesAdded = R"sql(
+  DROP INDEX song_lists_recent; DROP INDEX songs_without_album; ALTER TABLE songs DROP COLUMN recency;
+  ALTER TABLE song_lists DROP COLUMN recency; ALTER TABLE albums DROP COLUMN added;
+  UPDATE album_lists SET newest = (SELECT newest FROM albums WHERE position = album);
+  CREATE INDEX songs_without_album ON songs(position) WHERE album IS NULL; PRAGMA user_version = 9;)sql";
+/// Turns that into one of version 8.
 inline constexpr const char* kUndoCredits = R"sql(
   DROP TABLE album_artists; DROP INDEX albums_by_contributor; ALTER TABLE albums DROP COLUMN added_by;
   ALTER TABLE albums DROP COLUMN artist_names; ALTER TABLE albums DROP COLUMN original_date;

@@ -192,6 +192,7 @@ TEST(Merge, AFileFromBeforeShardsGetsItsDigests) {
       const auto legacy = comparison_key(song);
       Query(old, "UPDATE songs SET song = ?2 WHERE id = ?1", song.id, std::span(legacy)).run();
     }
+    old.raw().exec(kUndoDatesAdded);
     old.raw().exec(kUndoCredits);
     old.raw().exec(R"sql(
       ALTER TABLE records DROP COLUMN unknown_fields; ALTER TABLE records DROP COLUMN checksum;
