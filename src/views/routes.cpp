@@ -93,6 +93,7 @@ std::span<const Route> routes() {
     add(correction_routes());
     add(listening::annotation_routes());
     add(listening::backup_routes());
+    add(listening::import_routes());
     add(listening::playback_routes());
     add(listening::playlist_routes());
     add(listening::radio_routes());

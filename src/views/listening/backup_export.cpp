@@ -6,8 +6,9 @@
 #include <utility>
 
 #include "core/date_added.hpp"
+#include "core/importing/own_formats.hpp"
 #include "core/song_editor.hpp"
-#include "views/listening/backup.hpp"
+#include "views/listening/handler.hpp"
 #include "views/listening/routes.hpp"
 #include "views/paged_body.hpp"
 
@@ -228,8 +229,8 @@ Reply export_backup(Environment& environment, Request& request) {
     file->mentions[ItemRef::of(play.song)].plays.push_back(play.time);
 
   file->json.begin_object()
-      .member("format", kBackupFormat)
-      .member("version", kBackupVersion)
+      .member("format", core::importing::kBackupFormat)
+      .member("version", core::importing::kBackupVersion)
       .member("user", who.login());
   file->json.key("playlists").begin_array();
   NextPage next = [file](std::string& body) -> Task<Result<bool>> {
@@ -244,7 +245,6 @@ Reply export_backup(Environment& environment, Request& request) {
 std::vector<Route> backup_routes() {
   return {
       {http::verb::get, "/api/v1/me/export", Access::kLogIn, handle<export_backup>, {"access_token"}},
-      {http::verb::post, "/api/v1/me/import", Access::kLogIn, handle<import_backup>, {}},
   };
 }
 

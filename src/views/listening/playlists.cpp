@@ -2,13 +2,14 @@
 #include <array>
 #include <utility>
 
+#include "core/importing/m3u_import.hpp"
 #include "core/ingest/m3u.hpp"
 #include "core/ingest/playlist_files.hpp"
 #include "views/batches.hpp"
 #include "views/handlers.hpp"
 #include "views/json.hpp"
 #include "views/listening/handler.hpp"
-#include "views/listening/m3u_import.hpp"
+#include "views/listening/import.hpp"
 #include "views/listening/routes.hpp"
 
 namespace kadenza::views::listening {
@@ -132,7 +133,7 @@ Reply get_m3u(Environment& environment, Request& request) {
 }
 
 /// The object stays open.
-JsonWriter import_report(const core::PlaylistInfo& playlist, const MatchedM3u& read) {
+JsonWriter import_report(const core::PlaylistInfo& playlist, const core::importing::MatchedM3u& read) {
   JsonWriter json;
   write_info_members(json.begin_object().key("playlist").begin_object(), playlist);
   json.end_object().member("matched", read.songs.size()).member("encoding", read.encoding);
@@ -144,10 +145,11 @@ JsonWriter import_report(const core::PlaylistInfo& playlist, const MatchedM3u& r
   return json;
 }
 
-core::Task<core::Result<MatchedM3u>> read_m3u(Environment& environment, Request& request) {
+core::Task<core::Result<core::importing::MatchedM3u>> read_m3u(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto body, co_await read_body(environment, request, kM3uBytesMax));
   std::string encoding(request.parameter("encoding").value_or(""));
-  co_return co_await match_m3u(environment, body.bytes, std::move(encoding));
+  auto matcher = song_matcher(environment);
+  co_return co_await core::importing::match_m3u(matcher, body.bytes, std::move(encoding));
 }
 
 Reply import_m3u(Environment& environment, Request& request) {

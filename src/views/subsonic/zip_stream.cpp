@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <clocale>
 #include <cstddef>
 #include <new>
 #include <span>
@@ -13,25 +12,10 @@
 #include <archive.h>
 #include <archive_entry.h>
 
+#include "core/utf8_locale.hpp"
+
 namespace kadenza::views::subsonic {
 namespace {
-
-/// libarchive marks names as UTF-8 only if that is the encoding of the thread's locale.
-class Utf8Locale {
- public:
-  Utf8Locale() : previous_(::uselocale(utf8())) {}
-  Utf8Locale(const Utf8Locale&) = delete;
-  Utf8Locale& operator=(const Utf8Locale&) = delete;
-  ~Utf8Locale() { ::uselocale(previous_); }
-
- private:
-  static locale_t utf8() {
-    static const auto locale = ::newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
-    return locale;
-  }
-
-  locale_t previous_;
-};
 
 class ZipStream final : public core::AudioStream {
  public:
@@ -91,7 +75,7 @@ class ZipStream final : public core::AudioStream {
   }
 
   core::Result<void> write_header(const ZipMember& member) {
-    const Utf8Locale locale;
+    const core::Utf8Locale locale;
     const std::unique_ptr<archive_entry, void (*)(archive_entry*)> entry(archive_entry_new(),
                                                                          archive_entry_free);
     if (!entry) throw std::bad_alloc();

@@ -8,12 +8,13 @@
 #include <string_view>
 #include <vector>
 
+#include "core/importing/names.hpp"
 #include "core/ingest/m3u.hpp"
 #include "core/song.hpp"
 
-namespace kadenza::views::listening {
+namespace kadenza::core::importing {
 
-using core::ingest::M3uEntry;
+using ingest::M3uEntry;
 
 /// What a playlist entry from another program says about its song. Names are compared without case, accents
 /// and punctuation, which file systems replace. A missing song must stay unmatched, so an equal title alone
@@ -24,16 +25,15 @@ class SongClues {
   explicit SongClues(const M3uEntry& entry);
 
   /// Ids that the song has if its tags are exactly what the entry says.
-  std::vector<core::SongId> exact_ids() const;
+  std::vector<SongId> exact_ids() const;
   /// Whether its position, year and length are the entry's, as far as that gives them.
-  bool agrees_with_track(const core::Song& song) const;
+  bool agrees_with_track(const Song& song) const;
   /// Searches that may find it, the most specific first.
   std::vector<std::string> queries() const;
   /// The candidate that fits best; null if none fits well enough.
-  const core::Song* choose(std::span<const core::Song> candidates) const;
+  const Song* choose(std::span<const Song> candidates) const;
 
  private:
-  using Words = std::vector<std::string>;
   /// One way to read a name: "Artist - Title", "Title - Artist", "Title".
   struct Reading {
     Words title;
@@ -43,11 +43,11 @@ class SongClues {
 
   void add_readings(std::string_view name);
   /// The length of the title if it fits; else 0.
-  std::size_t title_fit(const core::Song& song) const;
+  std::size_t title_fit(const Song& song) const;
   /// 0: not this song.
-  int evidence(const core::Song& song, bool only_with_title) const;
+  int evidence(const Song& song, bool only_with_title) const;
 
-  core::Tags guess_;  ///< from the path
+  Tags guess_;  ///< from the path
   std::string label_;
   std::string album_;
   std::vector<Reading> readings_;
@@ -59,4 +59,4 @@ class SongClues {
   bool untitled_ = false;      ///< "Track 03.mp3"
 };
 
-}  // namespace kadenza::views::listening
+}  // namespace kadenza::core::importing

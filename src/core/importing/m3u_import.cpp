@@ -1,27 +1,18 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-#include "views/listening/m3u_import.hpp"
+#include "core/importing/m3u_import.hpp"
 
 #include <algorithm>
 #include <array>
 #include <utility>
 
-#include <boost/asio/post.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
-
 #include "core/ingest/encoding.hpp"
-#include "views/listening/handler.hpp"
-#include "views/listening/song_clues.hpp"
 
-namespace kadenza::views::listening {
+namespace kadenza::core::importing {
 namespace {
 
-namespace ingest = core::ingest;
-using core::Result;
-using core::Task;
 using ingest::M3u;
+using ingest::M3uEntry;
 
-constexpr std::uint32_t kCandidates = 50;
 constexpr std::size_t kSampledEntries = 12;
 /// Tried after the detected ones. DOS and classic Mac OS are here because `dir /b` and iTunes write them.
 constexpr std::array<const char*, 13> kLegacyEncodings{
@@ -32,48 +23,6 @@ M3uEntry decoded(M3uEntry entry, const std::string& encoding) {
   for (auto* text : {&entry.location, &entry.label, &entry.artist, &entry.album})
     *text = ingest::decode_legacy(*text, encoding);
   return entry;
-}
-
-SongClues clues_of(M3uEntry entry) {
-  auto location = ingest::percent_decoded(entry.location);
-  if (ingest::is_utf8(location)) entry.location = std::move(location);
-  return SongClues(entry);
-}
-
-/// `entry` is in UTF-8.
-Task<Result<std::optional<core::SongId>>> find_song(Environment& environment, M3uEntry entry) {
-  // Short reads of the library do not suspend, and other connections share this thread.
-  const auto executor = co_await boost::asio::this_coro::executor;
-  co_await boost::asio::post(executor, boost::asio::use_awaitable);
-  const auto clues = clues_of(entry);
-  auto ids = clues.exact_ids();
-  if (entry.id) ids.insert(ids.begin(), *entry.id);
-  KADENZA_CO_TRY(const auto exact, co_await look_up(environment, std::move(ids)));
-  std::vector<core::Song> candidates;
-  for (const auto& song : exact) {
-    if (song && song->id == entry.id) co_return song->id;
-    if (song) candidates.push_back(*song);
-  }
-  // A repeated title has the plain id on only one of its tracks.
-  if (!candidates.empty() && clues.agrees_with_track(candidates.front())) co_return candidates.front().id;
-
-  core::SearchRequest search;
-  search.songs = kCandidates;
-  search.albums = 0;
-  search.artists = 0;
-  const auto queries = clues.queries();
-  for (const auto& query : queries) {
-    search.query = query;
-    auto found = co_await environment.library.search(search, step_deadline(environment));
-    if (!found && found.error().code == core::Errc::kInvalidArgument) continue;
-    if (!found) co_return std::unexpected(std::move(found).error());
-    for (auto& match : found->songs) {
-      if (std::ranges::find(candidates, match.item.id, &core::Song::id) == candidates.end())
-        candidates.push_back(std::move(match.item));
-    }
-    if (const auto* song = clues.choose(candidates)) co_return song->id;
-  }
-  co_return std::optional<core::SongId>();
 }
 
 std::vector<std::string> likely_encodings(const std::vector<M3uEntry>& sample) {
@@ -90,7 +39,7 @@ std::vector<std::string> likely_encodings(const std::vector<M3uEntry>& sample) {
   return names;
 }
 
-Task<Result<std::string>> choose_encoding(Environment& environment, const M3u& playlist) {
+Task<Result<std::string>> choose_encoding(Matcher& matcher, const M3u& playlist) {
   std::vector<M3uEntry> legacy;
   std::ranges::copy_if(playlist.entries, std::back_inserter(legacy), [](const M3uEntry& entry) {
     return !ingest::is_utf8(entry.location) || !ingest::is_utf8(entry.label);
@@ -107,7 +56,7 @@ Task<Result<std::string>> choose_encoding(Environment& environment, const M3u& p
   for (const auto& name : names) {
     std::size_t found = 0;
     for (const auto& entry : sample) {
-      KADENZA_CO_TRY(const auto song, co_await find_song(environment, decoded(entry, name)));
+      KADENZA_CO_TRY(const auto song, co_await matcher.find(decoded(entry, name)));
       found += song ? 1U : 0U;
     }
     if (found > most) best = name;
@@ -119,17 +68,17 @@ Task<Result<std::string>> choose_encoding(Environment& environment, const M3u& p
 
 }  // namespace
 
-Task<Result<MatchedM3u>> match_m3u(Environment& environment, std::string_view bytes, std::string encoding) {
+Task<Result<MatchedM3u>> match_m3u(Matcher& matcher, std::string_view bytes, std::string encoding) {
   KADENZA_CO_TRY(const auto playlist, ingest::parse_m3u(ingest::unify_text_file(bytes)));
   if (encoding.empty()) {
-    KADENZA_CO_TRY(encoding, co_await choose_encoding(environment, playlist));
+    KADENZA_CO_TRY(encoding, co_await choose_encoding(matcher, playlist));
   }
   KADENZA_CO_TRY_VOID(ingest::check_encoding(encoding));
   MatchedM3u matched;
   matched.name = ingest::decode_legacy(playlist.name, encoding);
   for (const auto& raw : playlist.entries) {
     auto entry = decoded(raw, encoding);
-    KADENZA_CO_TRY(const auto song, co_await find_song(environment, entry));
+    KADENZA_CO_TRY(const auto song, co_await matcher.find(entry));
     if (song) {
       matched.songs.push_back(*song);
     } else {
@@ -140,4 +89,4 @@ Task<Result<MatchedM3u>> match_m3u(Environment& environment, std::string_view by
   co_return matched;
 }
 
-}  // namespace kadenza::views::listening
+}  // namespace kadenza::core::importing

@@ -5,21 +5,20 @@
 #include <string_view>
 #include <vector>
 
+#include "core/importing/matcher.hpp"
 #include "core/ingest/m3u.hpp"
-#include "views/environment.hpp"
 
-namespace kadenza::views::listening {
+namespace kadenza::core::importing {
 
 struct MatchedM3u {
   std::string name;
   std::string encoding;
-  std::vector<core::SongId> songs;
-  std::vector<core::ingest::M3uEntry> unmatched;  ///< in UTF-8
+  std::vector<SongId> songs;
+  std::vector<ingest::M3uEntry> unmatched;  ///< in UTF-8
 };
 
 /// Finds the songs of an M3U file in the library. Without `encoding`, a legacy file is read in the one in
 /// which most of its names are found. `bytes` outlives the call.
-core::Task<core::Result<MatchedM3u>> match_m3u(Environment& environment, std::string_view bytes,
-                                               std::string encoding);
+Task<Result<MatchedM3u>> match_m3u(Matcher& matcher, std::string_view bytes, std::string encoding);
 
-}  // namespace kadenza::views::listening
+}  // namespace kadenza::core::importing

@@ -1,24 +1,19 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-#include "views/listening/song_clues.hpp"
+#include "core/importing/song_clues.hpp"
 
 #include <algorithm>
 #include <array>
-#include <numeric>
 #include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
-#include <unicode/normalizer2.h>
-#include <unicode/uchar.h>
 
 #include "core/identity.hpp"
 #include "core/music_library.hpp"
 #include "core/path_tags.hpp"
 
-namespace kadenza::views::listening {
+namespace kadenza::core::importing {
 namespace {
-
-using Words = std::vector<std::string>;
 
 constexpr std::size_t kSegmentsMax = 8;
 constexpr std::size_t kQueriesMax = 5;
@@ -29,34 +24,6 @@ constexpr std::array<std::string_view, 11> kGenericFolders{
     "", "music", "mymusic", "musica", "musik", "musique", "mp3", "songs", "audio", "downloads", "desktop"};
 constexpr std::array<std::string_view, 6> kGenericTitles{"",      "track", "audiotrack",
                                                          "pista", "piste", "titel"};
-
-/// Without case. `keep_accents` is for searching, which has its own rules for them.
-Words words_of(std::string_view text, bool keep_accents = false) {
-  UErrorCode status = U_ZERO_ERROR;
-  auto wide = icu::UnicodeString::fromUTF8(core::normalise(text));
-  if (!keep_accents) wide = icu::Normalizer2::getNFDInstance(status)->normalize(wide, status);
-  Words words(1);
-  for (std::int32_t at = 0; at < wide.length(); at = wide.moveIndex32(at, 1)) {
-    const UChar32 c = wide.char32At(at);
-    const bool accent = c >= 0x300 && c < 0x370;
-    if (accent && !keep_accents) continue;
-    if ((U_GET_GC_MASK(c) & (U_GC_L_MASK | U_GC_N_MASK | U_GC_M_MASK)) != 0) {
-      icu::UnicodeString(c).toUTF8String(words.back());
-    } else if (!words.back().empty()) {
-      words.emplace_back();
-    }
-  }
-  if (words.back().empty()) words.pop_back();
-  return words;
-}
-
-std::string joined(const Words& words) {
-  return std::accumulate(words.begin(), words.end(), std::string());
-}
-
-std::string key_of(std::string_view text) {
-  return joined(words_of(text));
-}
 
 /// Whether consecutive words spell `key`, so that "AC_DC" and "ACDC" both name AC/DC.
 bool spells(const Words& words, std::string_view key) {
@@ -70,10 +37,10 @@ bool spells(const Words& words, std::string_view key) {
   return false;
 }
 
-bool names_artist(const core::Song& song, const Words& words) {
+bool names_artist(const Song& song, const Words& words) {
   auto names = song.tags.credited_artists();
   names.push_back(song.tags.artist);
-  if (song.tags.listed_artist() != core::kVariousArtists) names.emplace_back(song.tags.listed_artist());
+  if (song.tags.listed_artist() != kVariousArtists) names.emplace_back(song.tags.listed_artist());
   return std::ranges::any_of(names, [&](const std::string& name) {
     auto parts = words_of(name);
     if (parts.size() > 1 && parts.front() == "the") parts.erase(parts.begin());
@@ -103,7 +70,7 @@ std::string query_of(std::string_view text) {
   auto words = words_of(text, true);
   words.resize(std::min(words.size(), kQueryWords));
   for (const auto& word : words) {
-    if (query.size() + word.size() < core::kQueryBytesMax) query += word + " ";
+    if (query.size() + word.size() < kQueryBytesMax) query += word + " ";
   }
   return query;
 }
@@ -115,7 +82,7 @@ SongClues::SongClues(const M3uEntry& entry)
   auto path = entry.location;
   std::ranges::replace(path, '\\', '/');
   if (path.starts_with("http")) path.erase(std::min(path.find('?'), path.size()));
-  guess_ = core::tags_from_path(path);
+  guess_ = tags_from_path(path);
   const auto slash = path.rfind('/');
   const auto folders = slash == std::string::npos ? std::string() : path.substr(0, slash);
   auto stem = path.substr(slash + 1);
@@ -161,16 +128,16 @@ void SongClues::add_readings(std::string_view name) {
   }
 }
 
-std::vector<core::SongId> SongClues::exact_ids() const {
+std::vector<SongId> SongClues::exact_ids() const {
   const auto& album = album_.empty() ? guess_.album : album_;
-  std::vector<core::SongId> ids;
+  std::vector<SongId> ids;
   if (const auto dash = label_.find(" - "); dash != std::string::npos)
-    ids.push_back(core::song_id(label_.substr(dash + 3), label_.substr(0, dash), album));
-  ids.push_back(core::song_id(guess_.title, guess_.artist, album));
+    ids.push_back(song_id(label_.substr(dash + 3), label_.substr(0, dash), album));
+  ids.push_back(song_id(guess_.title, guess_.artist, album));
   return ids;
 }
 
-bool SongClues::agrees_with_track(const core::Song& song) const {
+bool SongClues::agrees_with_track(const Song& song) const {
   const auto agrees = [](std::uint16_t guessed, std::uint16_t tagged) {
     return guessed == 0 || guessed == tagged;
   };
@@ -195,7 +162,7 @@ std::vector<std::string> SongClues::queries() const {
   return queries;
 }
 
-std::size_t SongClues::title_fit(const core::Song& song) const {
+std::size_t SongClues::title_fit(const Song& song) const {
   if (untitled_ && song.tags.track == guess_.track && spells(folder_words_, key_of(song.tags.album)))
     return 1;
   const auto key = key_of(song.tags.title);
@@ -207,7 +174,7 @@ std::size_t SongClues::title_fit(const core::Song& song) const {
   return fits ? key.size() : 0;
 }
 
-int SongClues::evidence(const core::Song& song, bool only_with_title) const {
+int SongClues::evidence(const Song& song, bool only_with_title) const {
   const bool artist = names_artist(song, all_words_);
   const auto album_key = key_of(song.tags.album);
   const bool album = spells(folder_words_, album_key) &&
@@ -225,12 +192,12 @@ int SongClues::evidence(const core::Song& song, bool only_with_title) const {
          (edition ? 1 : 0);
 }
 
-const core::Song* SongClues::choose(std::span<const core::Song> candidates) const {
-  std::vector<std::pair<const core::Song*, std::size_t>> titled;
+const Song* SongClues::choose(std::span<const Song> candidates) const {
+  std::vector<std::pair<const Song*, std::size_t>> titled;
   for (const auto& song : candidates) {
     if (const auto fit = title_fit(song); fit > 0) titled.emplace_back(&song, fit);
   }
-  const core::Song* best = nullptr;
+  const Song* best = nullptr;
   std::pair<int, std::size_t> best_score{0, SIZE_MAX};
   for (const auto& [song, fit] : titled) {
     const std::pair score(evidence(*song, titled.size() == 1), fit);
@@ -239,4 +206,4 @@ const core::Song* SongClues::choose(std::span<const core::Song> candidates) cons
   return best;
 }
 
-}  // namespace kadenza::views::listening
+}  // namespace kadenza::core::importing

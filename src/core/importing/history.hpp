@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/listeners.hpp"
+
+/// Importing personal data (docs/importing.md): readers turn each source into a History, the matcher finds
+/// its songs in the library, and merge() adds what the user lacks.
+namespace kadenza::core::importing {
+
+// Limits of one import.
+inline constexpr std::size_t kEntriesMax = 500'000;       ///< songs, albums and artists together
+inline constexpr std::size_t kReferencesMax = 5'000'000;  ///< single plays and playlist entries together
+inline constexpr std::size_t kListsMax = 20'000;          ///< playlists, bookmarks and stations together
+inline constexpr std::size_t kTextBytesMax = 128U << 20U;
+
+enum class Source : std::uint8_t { kKadenza, kNavidrome, kSubsonic, kItunes, kSpotify, kExportify };
+std::string_view to_string(Source source);
+std::optional<Source> parse_source(std::string_view name);
+
+/// What a source says to identify a song. Zero and empty mean "not given". An album has `title`, `artist` and
+/// `year`; an artist has `artist`.
+struct Track {
+  std::string title, artist, album;
+  std::string path;
+  std::string musicbrainz_recording, isrc;
+  std::optional<Digest> id;      ///< in this or another Kadenza library
+  std::optional<Digest> sha256;  ///< of the file
+  std::uint16_t track = 0, disc = 0, year = 0;
+  std::chrono::milliseconds duration{0};
+  std::uint64_t size = 0;
+
+  /// For people: "Artist - Title".
+  std::string label() const;
+};
+
+/// A song, album or artist, and what the user did with it.
+struct Entry : Track {
+  ItemKind kind = ItemKind::kSong;
+  bool starred = false;
+  std::uint8_t rating = 0;
+  std::uint32_t play_count = 0;  ///< the source's total; 0 if it has only `plays`
+  /// How many of `plays` that total includes; none: all.
+  std::optional<std::uint32_t> included_plays;
+  std::optional<WallTime> starred_at, last_played, added;
+  std::vector<WallTime> plays;
+
+  bool is_annotated() const { return starred || rating > 0 || play_count > 0 || !plays.empty(); }
+};
+
+using EntryIndex = std::uint32_t;  ///< into History::entries()
+
+struct SavedPlaylist {
+  std::string name, comment;
+  Visibility visibility = Visibility::kPrivate;
+  std::vector<EntryIndex> songs;
+  std::string rules;  ///< of a smart playlist, as in an .nsp file
+  std::string key;    ///< by which the rules of other playlists refer to it
+};
+
+struct SavedBookmark {
+  EntryIndex song = 0;
+  std::chrono::milliseconds position{0};
+  std::string comment;
+};
+
+/// One user's data from any source. What is added is cut to Kadenza's text limits and made valid UTF-8; it
+/// fails with kTooLarge over the limits above, and with kInvalidArgument for an index that is not a song's.
+/// One owner.
+class History {
+ public:
+  Source source = Source::kKadenza;
+  PlayQueue queue;  ///< only of Kadenza's export, with its ids
+
+  Result<EntryIndex> add(Entry entry);
+  Result<void> add_play(EntryIndex song, WallTime time);
+  Result<void> add(SavedPlaylist playlist);
+  Result<void> add(SavedBookmark bookmark);
+  Result<void> add(RadioStation station);
+
+  Entry& operator[](EntryIndex index) { return entries_[index]; }
+  const std::deque<Entry>& entries() const { return entries_; }
+  const std::vector<SavedPlaylist>& playlists() const { return playlists_; }
+  const std::vector<SavedBookmark>& bookmarks() const { return bookmarks_; }
+  const std::vector<RadioStation>& stations() const { return stations_; }
+
+ private:
+  void take_text(std::string& text, std::size_t bytes_max);
+  Result<void> check_song(EntryIndex index) const;
+  Result<void> check_limits() const;
+
+  std::deque<Entry> entries_;
+  std::vector<SavedPlaylist> playlists_;
+  std::vector<SavedBookmark> bookmarks_;
+  std::vector<RadioStation> stations_;
+  std::size_t references_ = 0, text_bytes_ = 0;
+};
+
+/// The error for any of the limits above.
+std::unexpected<Error> too_much_history();
+
+/// RFC 3339 and its common variants: a space for the T, no seconds, no zone (UTC), or Go's "+0100 CET".
+std::optional<WallTime> parse_time(std::string_view text);
+/// The leading digits; 0 if there are none or their value is over `largest`.
+std::uint64_t parse_count(std::string_view text, std::uint64_t largest);
+/// Cut at a character boundary.
+void shorten(std::string& utf8, std::size_t bytes_max);
+
+}  // namespace kadenza::core::importing

@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "core/importing/input.hpp"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+#include <archive.h>
+#include <archive_entry.h>
+
+#include "core/ingest/encoding.hpp"
+#include "core/ingest/text.hpp"
+#include "core/utf8_locale.hpp"
+
+namespace kadenza::core::importing {
+namespace {
+
+constexpr std::size_t kHeadBytes = 16U << 10U;
+constexpr std::size_t kBlockBytes = 128U << 10U;
+
+Message shown_name(const std::string& name) {
+  return name.empty() ? core::message("import_unnamed_file", "The file") : Message(name);
+}
+
+std::unexpected<Error> unreadable(const std::string& name, const Message& why) {
+  return fail(Errc::kInvalidArgument,
+              core::message("import_file_damaged", "{} cannot be read: {}. Export or download it again.",
+                            shown_name(name), why));
+}
+
+Message archive_problem(archive& from) {
+  const char* text = archive_error_string(&from);
+  return ingest::utf8_name(text != nullptr ? text : "?", "");
+}
+
+std::string plain_name(std::string path) {
+  path = ingest::utf8_name(path.substr(0, 4096), "");
+  std::ranges::replace(path, '\\', '/');
+  return std::string(ingest::name_of(path));
+}
+
+Result<void> visit_archive(const std::function<int(archive*)>& open, const std::string& given_name,
+                           const Visitor& visit) {
+  const Utf8Locale locale;
+  auto name = plain_name(given_name);
+  const std::unique_ptr<archive, int (*)(archive*)> reader(archive_read_new(), archive_read_free);
+  archive_read_support_filter_gzip(reader.get());
+  archive_read_support_format_zip(reader.get());
+  archive_read_support_format_tar(reader.get());
+  archive_read_support_format_raw(reader.get());
+  if (open(reader.get()) != ARCHIVE_OK) return unreadable(name, archive_problem(*reader));
+  if (name.ends_with(".gz")) name.resize(name.size() - 3);
+  std::uint64_t bytes_left = kUnpackedBytesMax;
+  for (std::size_t files = 0; files <= kArchiveFilesMax; ++files) {
+    archive_entry* entry = nullptr;
+    const int status = archive_read_next_header(reader.get(), &entry);
+    if (status == ARCHIVE_EOF) return {};
+    if (status < ARCHIVE_WARN) return unreadable(name, archive_problem(*reader));
+    if (archive_entry_filetype(entry) != AE_IFREG) continue;
+    const bool raw = archive_format(reader.get()) == ARCHIVE_FORMAT_RAW;
+    const char* path = archive_entry_pathname(entry);
+    const auto size = static_cast<std::uint64_t>(std::max<la_int64_t>(archive_entry_size(entry), 0));
+    Input file(*reader, raw || path == nullptr ? name : plain_name(path), size, bytes_left);
+    KADENZA_TRY_VOID(visit(file));
+  }
+  return fail(Errc::kTooLarge, core::message("import_too_many_files",
+                                             "The archive has more than {} files. Import only those with "
+                                             "personal data.",
+                                             kArchiveFilesMax));
+}
+
+}  // namespace
+
+Input::Input(archive& from, std::string name, std::uint64_t size, std::uint64_t& bytes_left)
+    : from_(from), name_(std::move(name)), size_(size), bytes_left_(bytes_left) {}
+
+std::unexpected<Error> Input::damaged(const Message& why) const {
+  return unreadable(name_, why);
+}
+
+std::unexpected<Error> Input::over(std::uint64_t bytes_max) const {
+  return fail(Errc::kTooLarge,
+              core::message("import_file_too_large",
+                            "{} exceeds the limit of {} MiB after unpacking. Import the data in parts.",
+                            shown_name(name_), bytes_max >> 20U));
+}
+
+Result<void> Input::fill(std::size_t bytes) {
+  buffer_.resize(bytes);
+  const auto count = archive_read_data(&from_, buffer_.data(), buffer_.size());
+  if (count < 0) return damaged(archive_problem(from_));
+  buffer_.resize(static_cast<std::size_t>(count));
+  if (buffer_.size() > bytes_left_) return over(kUnpackedBytesMax);
+  bytes_left_ -= buffer_.size();
+  return {};
+}
+
+Result<std::string_view> Input::head() {
+  if (!std::exchange(has_head_, true)) KADENZA_TRY_VOID(fill(kHeadBytes));
+  return buffer_;
+}
+
+Result<std::string_view> Input::next() {
+  if (!std::exchange(started_, true)) {
+    if (size_ > bytes_left_ + buffer_.size()) return over(kUnpackedBytesMax);
+    return head();
+  }
+  KADENZA_TRY_VOID(fill(kBlockBytes));
+  return buffer_;
+}
+
+Result<std::string> Input::all(std::size_t bytes_max) {
+  if (size_ > bytes_max) return over(bytes_max);
+  std::string bytes;
+  while (true) {
+    KADENZA_TRY(const auto block, next());
+    if (block.empty()) return bytes;
+    if (bytes.size() + block.size() > bytes_max) return over(bytes_max);
+    bytes += block;
+  }
+}
+
+Result<void> visit_files(std::string_view bytes, const std::string& name, const Visitor& visit) {
+  if (bytes.empty()) return {};
+  const auto open = [bytes](archive* to) { return archive_read_open_memory(to, bytes.data(), bytes.size()); };
+  return visit_archive(open, name, visit);
+}
+
+Result<void> visit_files(const std::filesystem::path& file, const Visitor& visit) {
+  std::error_code error;
+  if (is_regular_file(file, error) && file_size(file, error) == 0) return {};
+  const auto open = [&file](archive* to) {
+    return archive_read_open_filename(to, file.c_str(), kBlockBytes);
+  };
+  return visit_archive(open, file.native(), visit);
+}
+
+}  // namespace kadenza::core::importing

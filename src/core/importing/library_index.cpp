@@ -1,0 +1,297 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "core/importing/library_index.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstdlib>
+#include <tuple>
+
+#include "core/identity.hpp"
+#include "core/importing/names.hpp"
+#include "core/ingest/playlist_files.hpp"
+
+namespace kadenza::core::importing {
+namespace {
+
+/// Sources round durations to seconds, and encoders pad.
+constexpr std::int64_t kSameDurationMs = 2'000;
+/// Masters of one recording differ in their silence; beyond this it is another recording.
+constexpr std::int64_t kSimilarDurationMs = 10'000;
+/// A key that so many songs share, such as "Track 1" by "Unknown Artist", identifies none.
+constexpr std::ptrdiff_t kRowsPerKeyMax = 1'000;
+
+enum class KeyKind : std::uint8_t {
+  kId = 1,
+  kFile,
+  kSize,
+  kPath,
+  kRecording,
+  kIsrc,
+  kByArtist,
+  kOnAlbum,
+  kAlbum,
+  kArtist
+};
+
+std::uint64_t text_hash(std::string_view text) {
+  if (text.empty()) return 0;
+  std::uint64_t hash = 0xCBF29CE484222325U;  // FNV-1a; std::hash has only 32 bits on some machines
+  for (const unsigned char c : text) hash = (hash ^ c) * 0x100000001B3U;
+  return hash;
+}
+
+std::uint64_t name_hash(std::string_view name) {
+  const auto key = key_of(name);
+  return text_hash(key.empty() ? normalise(name) : key);
+}
+
+std::uint64_t bytes_hash(const std::array<std::uint8_t, 32>& bytes) {
+  return text_hash({reinterpret_cast<const char*>(bytes.data()), bytes.size()});
+}
+
+/// 0 if a part is not given.
+std::uint64_t index_key(KeyKind kind, std::uint64_t first, std::uint64_t second = 1) {
+  if (first == 0 || second == 0) return 0;
+  const std::array<std::uint64_t, 3> parts{static_cast<std::uint64_t>(kind), first, second};
+  return text_hash({reinterpret_cast<const char*>(parts.data()), sizeof parts});
+}
+
+std::uint64_t artist_hash(std::string_view artist) {
+  return text_hash(artist_key(artist));
+}
+
+}  // namespace
+
+/// How a song compares with the wanted one.
+struct LibraryIndex::Fit {
+  bool size = false, title = false, plain_title = false, album = false, plain_album = false;
+  bool position = false, duration = false, year = false;
+  // Both sides say, and disagree:
+  bool other_album = false, other_position = false, other_duration = false, other_recording = false;
+
+  auto rank() const {
+    return std::tuple(size, plain_title, plain_album, position, album, duration, title, year);
+  }
+};
+
+LibraryIndex::Facts LibraryIndex::facts_of(const Track& track) {
+  Facts facts;
+  facts.title = name_hash(track.title);
+  facts.album = name_hash(track.album);
+  const auto title = plain_title(track.title);
+  const auto album = plain_album(track.album);
+  facts.plain_title = title == track.title ? facts.title : name_hash(title);
+  facts.plain_album = album == track.album ? facts.album : name_hash(album);
+  facts.size = track.size;
+  facts.duration_ms = track.duration.count();
+  facts.track = track.track;
+  facts.disc = track.disc;
+  facts.year = track.year;
+  return facts;
+}
+
+void LibraryIndex::add_key(Hash key) {
+  if (key != 0) keys_.emplace_back(key, static_cast<std::uint32_t>(rows_.size() - 1));
+}
+
+void LibraryIndex::add(const Song& song) {
+  const Tags& tags = song.tags;
+  Track track;
+  track.title = tags.title;
+  track.album = tags.album;
+  track.size = song.size;
+  track.duration = song.properties.duration;
+  track.track = tags.track;
+  track.disc = tags.disc;
+  track.year = tags.year;
+  Facts& facts = rows_.emplace_back(facts_of(track));
+  facts.id = {song.id.bytes};
+  add_key(index_key(KeyKind::kId, bytes_hash(song.id.bytes)));
+  add_key(index_key(KeyKind::kFile, bytes_hash(song.audio.bytes)));
+  add_key(index_key(KeyKind::kSize, song.size));
+  add_key(index_key(KeyKind::kRecording, name_hash(tags.musicbrainz_recording)));
+  add_key(index_key(KeyKind::kIsrc, name_hash(tags.isrc)));
+  add_key(index_key(KeyKind::kOnAlbum, facts.plain_title, facts.plain_album));
+  std::vector<std::string_view> artists{tags.artist, first_artist(tags.artist)};
+  artists.insert(artists.end(), tags.artists.begin(), tags.artists.end());
+  if (tags.listed_artist() != kVariousArtists) artists.push_back(tags.listed_artist());
+  for (auto artist = artists.begin(); artist != artists.end(); ++artist) {
+    if (std::find(artists.begin(), artist, *artist) == artist)
+      add_key(index_key(KeyKind::kByArtist, facts.plain_title, artist_hash(*artist)));
+  }
+}
+
+void LibraryIndex::add(const Album& album) {
+  Track track;
+  track.album = album.title;
+  track.year = album.year;
+  Facts& facts = rows_.emplace_back(facts_of(track));
+  facts.id = {album.id.bytes};
+  add_key(index_key(KeyKind::kAlbum, facts.plain_album, artist_hash(album.artist)));
+  for (const auto& artist : album.artists)
+    add_key(index_key(KeyKind::kAlbum, facts.plain_album, artist_hash(artist)));
+}
+
+void LibraryIndex::add(const Artist& artist) {
+  Facts& facts = rows_.emplace_back();
+  facts.id = {artist.id.bytes};
+  facts.title = text_hash(normalise(artist.name));
+  add_key(index_key(KeyKind::kArtist, artist_hash(artist.name)));
+}
+
+void LibraryIndex::add_path(const std::string& path, const SongId& song) {
+  for (const auto row : rows_of(index_key(KeyKind::kId, bytes_hash(song.bytes))))
+    keys_.emplace_back(index_key(KeyKind::kPath, text_hash(ingest::path_key(path))), row);
+}
+
+void LibraryIndex::seal() {
+  const auto middle = keys_.begin() + static_cast<std::ptrdiff_t>(sealed_);
+  std::sort(middle, keys_.end());
+  std::inplace_merge(keys_.begin(), middle, keys_.end());
+  sealed_ = keys_.size();
+}
+
+LibraryIndex::Rows LibraryIndex::rows_of(Hash key) const {
+  Rows rows;
+  if (key == 0) return rows;
+  const auto* const end = keys_.data() + sealed_;
+  const auto* at = std::lower_bound(keys_.data(), end, key,
+                                    [](const auto& one, Hash wanted) { return one.first < wanted; });
+  if (end - at > kRowsPerKeyMax && at[kRowsPerKeyMax].first == key) return rows;
+  for (; at != end && at->first == key; ++at) rows.push_back(at->second);
+  return rows;
+}
+
+LibraryIndex::Fit LibraryIndex::fit(const Facts& wanted, std::uint32_t row) const {
+  const Facts& song = rows_[row];
+  const auto same = [](auto a, auto b) { return a != 0 && a == b; };
+  const auto differ = [](auto a, auto b) { return a != 0 && b != 0 && a != b; };
+  const bool timed = wanted.duration_ms > 0 && song.duration_ms > 0;
+  const auto apart = std::abs(wanted.duration_ms - song.duration_ms);
+  Fit result;
+  result.size = same(wanted.size, song.size);
+  result.title = same(wanted.title, song.title);
+  result.plain_title = same(wanted.plain_title, song.plain_title);
+  result.album = same(wanted.album, song.album);
+  result.plain_album = same(wanted.plain_album, song.plain_album);
+  result.other_album = differ(wanted.plain_album, song.plain_album);
+  result.other_position = differ(wanted.track, song.track) || differ(wanted.disc, song.disc);
+  result.position = same(wanted.track, song.track) && !result.other_position && !result.other_album;
+  result.duration = timed && apart <= kSameDurationMs;
+  result.other_duration = timed && !result.duration;
+  result.other_recording = timed && apart > kSimilarDurationMs;
+  result.year = same(wanted.year, song.year);
+  return result;
+}
+
+Found LibraryIndex::doubtful(const Rows& rows) const {
+  Found found;
+  for (const auto row : rows) {
+    const Digest& id = rows_[row].id;
+    if (found.candidates.size() < kCandidatesMax && std::ranges::count(found.candidates, id) == 0)
+      found.candidates.push_back(id);
+  }
+  return found;
+}
+
+Found LibraryIndex::best_of(const Facts& wanted, Rows rows) const {
+  if (rows.empty()) return {};
+  auto best = fit(wanted, rows.front());
+  if (rows.size() > 1) {
+    for (const auto row : rows) {
+      if (const auto other = fit(wanted, row); other.rank() > best.rank()) best = other;
+    }
+    std::erase_if(rows, [&](std::uint32_t row) { return fit(wanted, row).rank() != best.rank(); });
+    if (auto tied = doubtful(rows); tied.candidates.size() > 1) return tied;
+  }
+  return {.id = rows_[rows.front()].id,
+          .other_release = !best.size && (best.other_album || best.other_position)};
+}
+
+/// The source's path may have any prefix, as in a container. Another file may have taken the path since, and
+/// a short one such as "CD1/01.mp3" may be another album's, so the rest must agree too.
+LibraryIndex::Rows LibraryIndex::by_path(const Track& track, const Facts& wanted) const {
+  auto path = ingest::path_key(track.path);
+  std::ranges::replace(path, '\\', '/');
+  for (std::string_view rest = path; !rest.empty();) {
+    auto rows = rows_of(index_key(KeyKind::kPath, text_hash(rest)));
+    std::erase_if(rows, [&](std::uint32_t row) {
+      const auto one = fit(wanted, row);
+      const bool specific = std::ranges::count(rest, '/') > 1;
+      return !one.size && (one.other_recording || !(specific ? one.plain_title || !one.other_duration
+                                                             : one.plain_title && one.duration));
+    });
+    if (!rows.empty() || !rest.contains('/')) return rows;
+    rest.remove_prefix(rest.find('/') + 1);
+  }
+  return {};
+}
+
+Found LibraryIndex::by_names(const Track& track, const Facts& wanted) const {
+  auto by_artist = rows_of(index_key(KeyKind::kByArtist, wanted.plain_title, artist_hash(track.artist)));
+  if (const auto first = first_artist(track.artist); first != track.artist) {
+    const auto more = rows_of(index_key(KeyKind::kByArtist, wanted.plain_title, artist_hash(first)));
+    by_artist.insert(by_artist.end(), more.begin(), more.end());
+  }
+  Rows likely;
+  for (const auto row : by_artist) {
+    const auto one = fit(wanted, row);
+    // A live album repeats the titles of others, and a classical one its own.
+    const bool elsewhere = one.other_album || one.other_position || (one.other_duration && !one.plain_album);
+    if (one.size || one.duration || (!elsewhere && !one.other_recording)) likely.push_back(row);
+  }
+  // The artist may be spelt otherwise, or be the composer.
+  for (const auto row : rows_of(index_key(KeyKind::kOnAlbum, wanted.plain_title, wanted.plain_album))) {
+    if (const auto one = fit(wanted, row); one.position && one.duration) likely.push_back(row);
+  }
+  for (const auto row : rows_of(index_key(KeyKind::kSize, wanted.size))) {
+    if (const auto one = fit(wanted, row); one.plain_title && one.duration) likely.push_back(row);
+  }
+  return likely.empty() ? doubtful(by_artist) : best_of(wanted, std::move(likely));
+}
+
+Found LibraryIndex::find_song(const Track& track, const Facts& wanted) const {
+  auto same_file =
+      track.sha256 ? rows_of(index_key(KeyKind::kFile, bytes_hash(track.sha256->bytes))) : Rows();
+  if (same_file.empty()) same_file = by_path(track, wanted);
+  if (!same_file.empty()) {
+    auto found = best_of(wanted, std::move(same_file));
+    found.other_release = false;
+    return found;
+  }
+  auto recordings = rows_of(index_key(KeyKind::kRecording, name_hash(track.musicbrainz_recording)));
+  if (recordings.empty()) recordings = rows_of(index_key(KeyKind::kIsrc, name_hash(track.isrc)));
+  std::erase_if(recordings, [&](std::uint32_t row) { return fit(wanted, row).other_recording; });
+  auto recording = best_of(wanted, std::move(recordings));
+  if (recording.id && !recording.other_release) return recording;
+  // The copy on the right album may lack the id.
+  auto named = by_names(track, wanted);
+  const bool has_recording = recording.id || !recording.candidates.empty();
+  return has_recording && (!named.id || named.other_release) ? recording : named;
+}
+
+Found LibraryIndex::find(const Track& track, ItemKind kind) const {
+  if (kind == ItemKind::kArtist) {
+    Facts wanted;
+    wanted.title = text_hash(normalise(track.artist));
+    return best_of(wanted, rows_of(index_key(KeyKind::kArtist, artist_hash(track.artist))));
+  }
+  if (kind == ItemKind::kAlbum) {
+    Track album;
+    album.album = track.title;
+    album.year = track.year;
+    const auto wanted = facts_of(album);
+    auto rows = rows_of(index_key(KeyKind::kAlbum, wanted.plain_album, artist_hash(track.artist)));
+    if (rows.empty())
+      rows = rows_of(index_key(KeyKind::kAlbum, wanted.plain_album, artist_hash(first_artist(track.artist))));
+    return best_of(wanted, std::move(rows));
+  }
+  auto found = find_song(track, facts_of(track));
+  const auto same_size = track.sha256 ? Rows() : rows_of(index_key(KeyKind::kSize, track.size));
+  found.wants_hash = !same_size.empty() && std::ranges::none_of(same_size, [&](std::uint32_t row) {
+    return rows_[row].id == found.id;
+  });
+  return found;
+}
+
+}  // namespace kadenza::core::importing

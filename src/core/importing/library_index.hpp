@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/importing/history.hpp"
+
+namespace kadenza::core::importing {
+
+inline constexpr std::size_t kCandidatesMax = 3;
+
+/// The result for one entry: found, ambiguous (only `candidates`) or missing (neither).
+struct Found {
+  std::optional<Digest> id;
+  std::vector<Digest> candidates = {};
+  bool other_release = false;  ///< the same recording, as far as one can tell, but not in the same place
+  bool wants_hash = false;     ///< another song has the size of its file, so the file's hash could decide
+};
+
+/// Hashes of what identifies the songs, albums and artists of a library: about 300 bytes a song. The rules
+/// are in docs/importing.md. Add songs, seal(), add paths, albums and artists, seal() again, then find(). No
+/// I/O; one owner.
+class LibraryIndex {
+ public:
+  void add(const Song& song);
+  void add(const Album& album);
+  void add(const Artist& artist);
+  /// `path` is relative to a library folder. Ignored unless the song was added before the last seal().
+  void add_path(const std::string& path, const SongId& song);
+  void seal();
+
+  Found find(const Track& track, ItemKind kind) const;
+
+ private:
+  using Hash = std::uint64_t;  ///< 0: not given
+  using Rows = std::vector<std::uint32_t>;
+  struct Facts {
+    Digest id;
+    Hash title = 0, plain_title = 0, album = 0, plain_album = 0;
+    std::uint64_t size = 0;
+    std::int64_t duration_ms = 0;
+    std::uint16_t track = 0, disc = 0, year = 0;
+  };
+  struct Fit;
+
+  static Facts facts_of(const Track& track);
+  void add_key(Hash key);
+  Rows rows_of(Hash key) const;
+  Fit fit(const Facts& wanted, std::uint32_t row) const;
+  Found best_of(const Facts& wanted, Rows rows) const;
+  Found doubtful(const Rows& rows) const;
+  Rows by_path(const Track& track, const Facts& wanted) const;
+  Found by_names(const Track& track, const Facts& wanted) const;
+  Found find_song(const Track& track, const Facts& wanted) const;
+
+  std::vector<Facts> rows_;
+  std::vector<std::pair<Hash, std::uint32_t>> keys_;  ///< of all kinds; sorted up to `sealed_`
+  std::size_t sealed_ = 0;
+};
+
+}  // namespace kadenza::core::importing

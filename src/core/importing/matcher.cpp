@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "core/importing/matcher.hpp"
+
+#include <algorithm>
+#include <map>
+#include <unordered_set>
+
+#include <boost/asio/post.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
+
+#include "core/identity.hpp"
+#include "core/importing/song_clues.hpp"
+#include "core/ingest/encoding.hpp"
+
+namespace kadenza::core::importing {
+namespace {
+
+constexpr std::uint32_t kSearchedSongs = 50;
+constexpr std::size_t kEntriesPerStep = 500;
+constexpr std::chrono::seconds kOtherRecording{10};
+
+/// Short reads of the library do not suspend, and other connections share this thread.
+Task<void> yield() {
+  const auto executor = co_await boost::asio::this_coro::executor;
+  co_await boost::asio::post(executor, boost::asio::use_awaitable);
+}
+
+SongClues clues_of(M3uEntry entry) {
+  auto location = ingest::percent_decoded(entry.location);
+  if (ingest::is_utf8(location)) entry.location = std::move(location);
+  return SongClues(entry);
+}
+
+/// Its id in a library that got it under its corrected names.
+Digest id_by_name(const Entry& entry) {
+  if (entry.kind == ItemKind::kAlbum) return {album_id(entry.artist, entry.title).bytes};
+  if (entry.kind == ItemKind::kArtist) return {artist_id(entry.artist).bytes};
+  return {song_id(entry.title, entry.artist, entry.album).bytes};
+}
+
+/// Two files of one collection are two songs: the one that the library lacks must not take the other's place.
+void drop_taken_releases(const History& history, std::vector<Found>& found) {
+  std::unordered_set<Digest> taken;
+  for (const Found& one : found) {
+    if (one.id && !one.other_release) taken.insert(*one.id);
+  }
+  for (std::size_t i = 0; i < found.size(); ++i) {
+    const Entry& entry = history.entries()[i];
+    const bool is_file = entry.size > 0 || !entry.path.empty() || entry.id;
+    if (is_file && found[i].other_release && taken.contains(*found[i].id)) found[i].id.reset();
+  }
+}
+
+}  // namespace
+
+Task<Result<std::vector<std::optional<Matcher::Item>>>> Matcher::look_up(std::span<const ItemRef> items) {
+  co_await yield();
+  LookupRequest request;
+  for (const ItemRef& item : items) {
+    if (item.kind == ItemKind::kSong) request.songs.push_back({item.id.bytes});
+    if (item.kind == ItemKind::kAlbum) request.albums.push_back({item.id.bytes});
+    if (item.kind == ItemKind::kArtist) request.artists.push_back({item.id.bytes});
+  }
+  KADENZA_CO_TRY(const auto known, co_await library().lookup(std::move(request), deadline()));
+  std::vector<std::optional<Item>> found;
+  std::map<ItemKind, std::size_t> taken;
+  for (const ItemRef& item : items) {
+    const auto at = taken[item.kind]++;
+    auto& one = found.emplace_back();
+    if (item.kind == ItemKind::kSong && known.songs[at]) {
+      const Song& song = *known.songs[at];
+      const auto album = song.tags.album.empty() ? std::string() : " (" + song.tags.qualified_album() + ")";
+      one = Item{{song.id.bytes},
+                 song.tags.artist + " - " + song.tags.qualified_title() + album,
+                 song.properties.duration};
+    } else if (item.kind == ItemKind::kAlbum && known.albums[at]) {
+      const Album& album = *known.albums[at];
+      one = Item{{album.id.bytes}, album.artist + " - " + album.title};
+    } else if (item.kind == ItemKind::kArtist && known.artists[at]) {
+      one = Item{{known.artists[at]->id.bytes}, known.artists[at]->name};
+    }
+  }
+  co_return found;
+}
+
+Task<Result<std::vector<std::string>>> Matcher::labels(std::vector<ItemRef> items) {
+  std::vector<std::string> texts;
+  for (std::size_t first = 0; first < items.size(); first += kEntriesPerStep) {
+    const auto some = std::span(items).subspan(first, std::min(kEntriesPerStep, items.size() - first));
+    KADENZA_CO_TRY(const auto found, co_await look_up(some));
+    for (const auto& item : found) texts.push_back(item ? item->label : std::string());
+  }
+  co_return texts;
+}
+
+Task<Result<void>> Matcher::find_ids(const History& history, bool by_name, std::vector<Found>& found) {
+  for (std::size_t next = 0; next < found.size();) {
+    std::vector<std::size_t> indexes;
+    std::vector<ItemRef> items;
+    for (; next < found.size() && items.size() < kEntriesPerStep; ++next) {
+      const Entry& entry = history.entries()[next];
+      if (!entry.id || found[next].id) continue;
+      indexes.push_back(next);
+      items.push_back({entry.kind, by_name ? id_by_name(entry) : *entry.id});
+    }
+    KADENZA_CO_TRY(const auto known, co_await look_up(items));
+    for (std::size_t i = 0; i < indexes.size(); ++i) {
+      if (!known[i]) continue;
+      // An id that a client remembers for a path may be from another library.
+      const Entry& entry = history.entries()[indexes[i]];
+      if (!entry.path.empty() && entry.duration.count() > 0 &&
+          std::chrono::abs(entry.duration - known[i]->duration) > kOtherRecording)
+        continue;
+      found[indexes[i]] = {.id = known[i]->id};
+    }
+  }
+  co_return Result<void>();
+}
+
+Task<Result<void>> Matcher::index_songs(LibraryIndex& index, bool with_paths) {
+  SongListRequest request;
+  request.order = SongListRequest::Order::kStable;
+  request.page.limit = kPageLimitMax;
+  do {
+    co_await yield();
+    KADENZA_CO_TRY(auto page, co_await library().songs(request, deadline()));
+    for (const Song& song : page.items) index.add(song);
+    request.page.cursor = std::move(page.next);
+  } while (!request.page.cursor.empty());
+  index.seal();
+  if (!with_paths || !sources_.song_files) co_return Result<void>();
+  const auto files = co_await sources_.song_files();
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    if (i % kEntriesPerStep == 0) co_await yield();
+    index.add_path(files[i].first, files[i].second);
+  }
+  co_return Result<void>();
+}
+
+Task<Result<void>> Matcher::index_albums_and_artists(LibraryIndex& index) {
+  AlbumListRequest request;
+  request.order = AlbumListRequest::Order::kTitle;
+  request.page.limit = kPageLimitMax;
+  do {
+    co_await yield();
+    KADENZA_CO_TRY(auto page, co_await library().albums(request, deadline()));
+    for (const Album& album : page.items) index.add(album);
+    request.page.cursor = std::move(page.next);
+  } while (!request.page.cursor.empty());
+  do {
+    co_await yield();
+    KADENZA_CO_TRY(auto page, co_await library().artists(request.page, deadline()));
+    for (const Artist& artist : page.items) index.add(artist);
+    request.page.cursor = std::move(page.next);
+  } while (!request.page.cursor.empty());
+  co_return Result<void>();
+}
+
+Task<Result<std::vector<Found>>> Matcher::find_all(const History& history) {
+  const auto& entries = history.entries();
+  std::vector<Found> found(entries.size());
+  KADENZA_CO_TRY_VOID(co_await find_ids(history, false, found));
+  if (history.source == Source::kKadenza) KADENZA_CO_TRY_VOID(co_await find_ids(history, true, found));
+
+  bool songs = false, paths = false, others = false;
+  for (std::size_t i = 0; i < found.size(); ++i) {
+    if (found[i].id) continue;
+    (entries[i].kind == ItemKind::kSong ? songs : others) = true;
+    paths = paths || !entries[i].path.empty();
+  }
+  LibraryIndex index;
+  if (songs) KADENZA_CO_TRY_VOID(co_await index_songs(index, paths));
+  if (others) KADENZA_CO_TRY_VOID(co_await index_albums_and_artists(index));
+  index.seal();
+  for (std::size_t i = 0; i < found.size(); ++i) {
+    if (i % kEntriesPerStep == 0) co_await yield();
+    if (!found[i].id) found[i] = index.find(entries[i], entries[i].kind);
+  }
+  drop_taken_releases(history, found);
+  co_return found;
+}
+
+Task<Result<std::optional<SongId>>> Matcher::find(ingest::M3uEntry entry) {
+  co_await yield();
+  const auto clues = clues_of(entry);
+  LookupRequest lookup;
+  lookup.songs = clues.exact_ids();
+  if (entry.id) lookup.songs.insert(lookup.songs.begin(), *entry.id);
+  KADENZA_CO_TRY(const auto exact, co_await library().lookup(std::move(lookup), deadline()));
+  std::vector<Song> candidates;
+  for (const auto& song : exact.songs) {
+    if (song && song->id == entry.id) co_return song->id;
+    if (song) candidates.push_back(*song);
+  }
+  // A repeated title has the plain id on only one of its tracks.
+  if (!candidates.empty() && clues.agrees_with_track(candidates.front())) co_return candidates.front().id;
+
+  SearchRequest search;
+  search.songs = kSearchedSongs;
+  search.albums = 0;
+  search.artists = 0;
+  const auto queries = clues.queries();
+  for (const auto& query : queries) {
+    search.query = query;
+    auto found = co_await library().search(search, deadline());
+    if (!found && found.error().code == Errc::kInvalidArgument) continue;
+    if (!found) co_return std::unexpected(std::move(found).error());
+    for (auto& match : found->songs) {
+      if (std::ranges::find(candidates, match.item.id, &Song::id) == candidates.end())
+        candidates.push_back(std::move(match.item));
+    }
+    if (const auto* song = clues.choose(candidates)) co_return song->id;
+  }
+  co_return std::optional<SongId>();
+}
+
+}  // namespace kadenza::core::importing

@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "core/importing/history.hpp"
+#include "core/importing/matcher.hpp"
+#include "core/listeners.hpp"
+
+namespace kadenza::core::importing {
+
+inline constexpr std::size_t kListedMax = 50'000;  ///< items in each list of a report
+
+struct Report {
+  struct Ambiguous {
+    std::string name;
+    std::vector<std::string> candidates;
+  };
+  struct Skipped {
+    Message name, reason;
+  };
+
+  std::size_t tracks = 0, matched = 0;
+  // What was added, or would be. `play_counts` and `dates_added` count songs.
+  std::size_t playlists = 0, smart_playlists = 0, stars = 0, ratings = 0, plays = 0, play_counts = 0;
+  std::size_t dates_added = 0, bookmarks = 0, radio_stations = 0;
+  std::vector<std::string> unmatched;
+  std::vector<Ambiguous> ambiguous;
+  std::vector<Skipped> skipped;         ///< refused by a limit or a feature level; the rest was imported
+  std::vector<EntryIndex> hash_wanted;  ///< Found::wants_hash
+};
+
+struct MergeRequest {
+  Principal who;
+  WallTime now{};
+  bool dry_run = false;
+};
+
+/// Adds what the user lacks and removes nothing: their own data wins, and a second run changes nothing. So an
+/// import that failed half way can be repeated. Plays are stored, never forwarded to scrobbling services.
+/// kUnavailable unless the user's data can be read whole. The references outlive the call.
+Task<Result<Report>> merge(const History& history, Matcher& matcher, Listeners& listeners,
+                           MergeRequest request);
+
+}  // namespace kadenza::core::importing

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+/// The forms in which names from other programs are compared. Pure.
+namespace kadenza::core::importing {
+
+using Words = std::vector<std::string>;
+
+/// Without case and punctuation. `keep_accents` is for searching, which has its own rules for them.
+Words words_of(std::string_view text, bool keep_accents = false);
+std::string joined(const Words& words);
+/// Equal for "AC_DC" and "AC/DC". Empty for a name without letters and digits.
+std::string key_of(std::string_view text);
+
+/// Without additions that leave it the same recording, such as " - Remastered 2009" and " (feat. Ben)".
+/// "Live", "Remix" and "Mono" stay.
+std::string_view plain_title(std::string_view title);
+/// Also without " (Deluxe Edition)" and the like.
+std::string_view plain_album(std::string_view album);
+/// "Ana" of "Ana feat. Ben" and of "Ana; Ben".
+std::string_view first_artist(std::string_view artists);
+/// Equal for "The Gulls" and "Gulls, The", and for "Ana & Ben" and "Ana and Ben".
+std::string artist_key(std::string_view artist);
+
+}  // namespace kadenza::core::importing

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "core/importing/reader.hpp"
+
+#include <new>
+#include <utility>
+
+#include <boost/json/memory_resource.hpp>
+#include <boost/json/parser.hpp>
+
+#include "core/importing/itunes.hpp"
+#include "core/importing/own_formats.hpp"
+#include "core/ingest/encoding.hpp"
+#include "core/ingest/text.hpp"
+
+namespace kadenza::core::importing {
+namespace {
+
+constexpr std::size_t kJsonTreeBytesMax = 384U << 20U;
+constexpr std::size_t kImportJsonDepthMax = 48;
+
+/// A tree of tiny values takes 30 times the size of its text.
+class BoundedMemory final : public boost::json::memory_resource {
+  void* do_allocate(std::size_t bytes, std::size_t /*alignment*/) override {
+    if (bytes > left_) throw std::bad_alloc();
+    left_ -= bytes;
+    return ::operator new(bytes);
+  }
+  void do_deallocate(void* block, std::size_t bytes, std::size_t /*alignment*/) override {
+    left_ += bytes;
+    ::operator delete(block);
+  }
+  bool do_is_equal(const memory_resource& other) const noexcept override { return this == &other; }
+
+  std::size_t left_ = kJsonTreeBytesMax;
+};
+
+std::unexpected<Error> incomplete_backup() {
+  return fail(
+      Errc::kInvalidArgument,
+      core::message(
+          "incomplete_personal_export",
+          "This is not a complete export of personal data. Import the personal-data.json of an export."));
+}
+
+Source source_of(Format format) {
+  if (format == Format::kPlist) return Source::kItunes;
+  if (format == Format::kSpotifyJson) return Source::kSpotify;
+  return format == Format::kCsv ? Source::kExportify : Source::kKadenza;
+}
+
+}  // namespace
+
+Format recognise(std::string_view head) {
+  if (head.starts_with("SQLite format 3")) return Format::kSqlite;
+  if (head.starts_with("\x37\x7F\x06\x82") || head.starts_with("\x37\x7F\x06\x83")) return Format::kSqliteLog;
+  const auto unified = ingest::unify_text_file(head);
+  const auto text = ingest::trim(unified);
+  if (text.starts_with('<')) return text.contains("<plist") ? Format::kPlist : Format::kUnknown;
+  if (text.starts_with('{') || text.starts_with('[')) {
+    const auto names = [text](std::string_view format) {
+      return text.contains('"' + std::string(format) + '"');
+    };
+    if (names(kBackupFormat)) return Format::kBackup;
+    if (names(kLinesFormat)) return Format::kLines;
+    return SpotifyReader::is_json_head(text) ? Format::kSpotifyJson : Format::kUnknown;
+  }
+  return SpotifyReader::is_csv_head(text) && !head.starts_with("%PDF") ? Format::kCsv : Format::kUnknown;
+}
+
+Result<bool> Reader::read_json(Input& file, Format format) {
+  KADENZA_TRY(auto text, file.all(kImportBytesMax));
+  text = ingest::unify_text_file(text);
+  BoundedMemory memory;
+  boost::json::parse_options options;
+  options.max_depth = kImportJsonDepthMax;
+  boost::json::value tree(&memory);
+  try {
+    boost::json::parser parser(&memory, options);
+    parser.reset(&memory);
+    boost::system::error_code error;
+    parser.write(text, error);
+    if (error) return format == Format::kBackup ? incomplete_backup() : file.damaged(error.message());
+    tree = parser.release();
+  } catch (const std::bad_alloc&) {
+    return too_much_history();
+  }
+  std::string().swap(text);
+  const auto* declared = tree.is_object() ? tree.get_object().if_contains("format") : nullptr;
+  if (declared == nullptr || !declared->is_string() || declared->get_string() != kBackupFormat)
+    return spotify_.read_json(tree);
+  has_own_file_ = true;
+  KADENZA_TRY_VOID(read_backup(tree.get_object(), history_));
+  return true;
+}
+
+Result<bool> Reader::read_as(Input& file, Format format) {
+  if (format == Format::kPlist) return read_itunes(file, history_);
+  if (format == Format::kLines) {
+    has_own_file_ = true;
+    KADENZA_TRY_VOID(read_lines(file, history_));
+  } else if (format == Format::kCsv) {
+    KADENZA_TRY(auto text, file.all(kImportBytesMax));
+    text = ingest::unify_text_file(text);
+    KADENZA_TRY_VOID(spotify_.read_csv(text, file));
+  } else {
+    return read_json(file, format);
+  }
+  return true;
+}
+
+Result<void> Reader::read(Input& file) {
+  KADENZA_TRY(const auto head, file.head());
+  auto format = recognise(head);
+  // An export that another program has rewritten may have "format" far from its start.
+  if (format == Format::kUnknown && file.name() == "personal-data.json") format = Format::kBackup;
+  if (format == Format::kUnknown || format == Format::kSqliteLog) return {};
+  if (format == Format::kSqlite) {
+    return fail(Errc::kInvalidArgument,
+                core::message("import_database_needs_command",
+                              "A Navidrome database is imported on the command line. Run “kadenza import "
+                              "navidrome.db” where the file is."));
+  }
+  const bool had_own_file = std::exchange(has_own_file_, false);
+  KADENZA_TRY(const bool known, read_as(file, format));
+  if (known && found_ && (had_own_file || has_own_file_)) {
+    return fail(Errc::kInvalidArgument,
+                core::message("import_several_exports",
+                              "These files hold an export of Kadenza and other personal data. Import one "
+                              "user's personal-data.json by itself."));
+  }
+  if (known && !found_ && !has_own_file_) history_.source = source_of(format);
+  has_own_file_ = has_own_file_ || had_own_file;
+  found_ = found_ || known;
+  return {};
+}
+
+Result<History> Reader::finish() {
+  if (found_) return std::move(history_);
+  return fail(
+      Errc::kInvalidArgument,
+      core::message("import_unknown_format",
+                    "Found nothing to import. Kadenza reads its own personal-data.json, the Library.xml of "
+                    "iTunes or Apple Music, Spotify's data export and Exportify's CSV files, also in a ZIP "
+                    "file. Save a spreadsheet as CSV, and import M3U files as playlists."));
+}
+
+Result<History> read_history(std::string_view bytes, const std::string& name) {
+  Reader reader;
+  const Visitor visit = [&reader](Input& file) { return reader.read(file); };
+  KADENZA_TRY_VOID(visit_files(bytes, name, visit));
+  return reader.finish();
+}
+
+}  // namespace kadenza::core::importing

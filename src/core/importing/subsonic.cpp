@@ -1,0 +1,133 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "core/importing/subsonic.hpp"
+
+#include <boost/json/serialize.hpp>
+
+#include "core/identity.hpp"
+#include "core/json_input.hpp"
+
+namespace kadenza::core::importing {
+namespace {
+
+using Objects = std::vector<const boost::json::object*>;
+
+/// Older servers write a list of one as that object.
+Objects children(const boost::json::object& parent, std::string_view name) {
+  const auto* value = JsonInput::member(parent, name);
+  if (value != nullptr && value->is_object()) return {&value->get_object()};
+  return JsonInput().objects(parent, name);
+}
+
+Objects grandchildren(const boost::json::object& response, std::string_view parent, std::string_view name) {
+  const auto parents = children(response, parent);
+  return parents.empty() ? Objects() : children(*parents.front(), name);
+}
+
+/// They also write a title such as "1979", and ids, as numbers.
+std::string attribute(const boost::json::object& object, std::string_view name) {
+  const auto* value = JsonInput::member(object, name);
+  if (value == nullptr || value->is_structured()) return {};
+  return value->is_string() ? std::string(value->get_string()) : boost::json::serialize(*value);
+}
+
+Entry subsonic_entry(ItemKind kind, const boost::json::object& item) {
+  const auto number = [&item](std::string_view name, std::uint64_t largest) {
+    return parse_count(attribute(item, name), largest);
+  };
+  Entry entry;
+  entry.kind = kind;
+  entry.artist = attribute(item, kind == ItemKind::kArtist ? "name" : "artist");
+  entry.starred_at = parse_time(attribute(item, "starred"));
+  entry.starred = entry.starred_at.has_value();
+  entry.rating = static_cast<std::uint8_t>(number("userRating", 5));
+  entry.year = static_cast<std::uint16_t>(number("year", UINT16_MAX));
+  if (kind == ItemKind::kAlbum) entry.title = attribute(item, "name");
+  if (kind != ItemKind::kSong) return entry;
+  entry.title = attribute(item, "title");
+  entry.album = attribute(item, "album");
+  entry.path = attribute(item, "path");
+  entry.musicbrainz_recording = attribute(item, "musicBrainzId");
+  entry.track = static_cast<std::uint16_t>(number("track", UINT16_MAX));
+  entry.disc = static_cast<std::uint16_t>(number("discNumber", UINT16_MAX));
+  entry.duration = std::chrono::seconds(number("duration", UINT32_MAX / 1000));
+  entry.size = number("size", INT64_MAX);
+  entry.play_count = static_cast<std::uint32_t>(number("playCount", INT32_MAX));
+  entry.last_played = parse_time(attribute(item, "played"));
+  entry.added = parse_time(attribute(item, "created"));
+  return entry;
+}
+
+}  // namespace
+
+Result<EntryIndex> SubsonicReader::add(ItemKind kind, const boost::json::object& item, bool starred) {
+  auto entry = subsonic_entry(kind, item);
+  entry.starred = entry.starred || starred;
+  auto key = std::pair(kind, attribute(item, "id").substr(0, kNameBytesMax));
+  if (const auto found = known_.find(key); found != known_.end()) {
+    Entry& known = history_[found->second];
+    known.starred = known.starred || entry.starred;
+    if (!known.starred_at) known.starred_at = entry.starred_at;
+    if (known.rating == 0) known.rating = entry.rating;
+    return found->second;
+  }
+  KADENZA_TRY(const auto index, history_.add(std::move(entry)));
+  if (!key.second.empty()) known_.emplace(std::move(key), index);
+  return index;
+}
+
+Result<void> SubsonicReader::read_playlist(const boost::json::object& saved) {
+  SavedPlaylist playlist;
+  playlist.name = attribute(saved, "name");
+  playlist.comment = attribute(saved, "comment");
+  if (attribute(saved, "public") == "true") playlist.visibility = Visibility::kShared;
+  for (const auto* song : children(saved, "entry")) {
+    KADENZA_TRY(playlist.songs.emplace_back(), add(ItemKind::kSong, *song, false));
+  }
+  return history_.add(std::move(playlist));
+}
+
+Result<std::size_t> SubsonicReader::read(const boost::json::object& response) {
+  using List = std::pair<std::string_view, ItemKind>;
+  const auto before = history_.entries().size();
+  for (const std::string_view parent : {"searchResult3", "albumList2", "album", "starred2"}) {
+    for (const auto& [name, kind] : {List{"song", ItemKind::kSong}, List{"album", ItemKind::kAlbum},
+                                     List{"artist", ItemKind::kArtist}}) {
+      for (const auto* item : grandchildren(response, parent, name)) {
+        if (attribute(*item, "isVideo") != "true") KADENZA_TRY_VOID(add(kind, *item, parent == "starred2"));
+      }
+    }
+  }
+  for (const auto* playlist : children(response, "playlist")) KADENZA_TRY_VOID(read_playlist(*playlist));
+  for (const auto* saved : grandchildren(response, "bookmarks", "bookmark")) {
+    for (const auto* song : children(*saved, "entry")) {
+      KADENZA_TRY(const auto index, add(ItemKind::kSong, *song, false));
+      const std::chrono::milliseconds position(parse_count(attribute(*saved, "position"), UINT32_MAX));
+      KADENZA_TRY_VOID(history_.add(SavedBookmark{index, position, attribute(*saved, "comment")}));
+    }
+  }
+  for (const auto* saved : grandchildren(response, "internetRadioStations", "internetRadioStation")) {
+    KADENZA_TRY_VOID(history_.add(RadioStation{
+        {}, attribute(*saved, "name"), attribute(*saved, "streamUrl"), attribute(*saved, "homePageUrl")}));
+  }
+  return history_.entries().size() - before;
+}
+
+std::vector<std::string> SubsonicReader::album_ids() const {
+  std::vector<std::string> ids;
+  for (const auto& [key, index] : known_) {
+    if (key.first == ItemKind::kAlbum) ids.push_back(key.second);
+  }
+  return ids;
+}
+
+std::vector<std::string> SubsonicReader::playlist_ids(const boost::json::object& response,
+                                                      std::string_view user) {
+  std::vector<std::string> ids;
+  for (const auto* playlist : grandchildren(response, "playlists", "playlist")) {
+    const auto owner = attribute(*playlist, "owner");
+    if (owner.empty() || normalise(owner) == normalise(user)) ids.push_back(attribute(*playlist, "id"));
+  }
+  return ids;
+}
+
+}  // namespace kadenza::core::importing

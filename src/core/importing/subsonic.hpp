@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <boost/json/object.hpp>
+
+#include "core/importing/history.hpp"
+
+namespace kadenza::core::importing {
+
+/// Adds the JSON responses of a Subsonic server. It makes no requests. `history` outlives it.
+class SubsonicReader {
+ public:
+  explicit SubsonicReader(History& history) : history_(history) {}
+
+  /// `response` is the content of "subsonic-response" for search3, getAlbumList2, getAlbum, getStarred2,
+  /// getPlaylist, getBookmarks or getInternetRadioStations. Returns the number of items that were new.
+  Result<std::size_t> read(const boost::json::object& response);
+  std::vector<std::string> album_ids() const;
+  /// Of the response to getPlaylists, without those of other users.
+  static std::vector<std::string> playlist_ids(const boost::json::object& response, std::string_view user);
+
+ private:
+  Result<EntryIndex> add(ItemKind kind, const boost::json::object& item, bool starred);
+  Result<void> read_playlist(const boost::json::object& saved);
+
+  History& history_;
+  std::map<std::pair<ItemKind, std::string>, EntryIndex> known_;  ///< by the server's id
+};
+
+}  // namespace kadenza::core::importing

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "views/listening/import.hpp"
+
+#include <utility>
+
+#include <boost/asio/thread_pool.hpp>
+
+#include "core/blocking.hpp"
+#include "core/importing/merge.hpp"
+#include "core/importing/reader.hpp"
+#include "views/folder_source.hpp"
+#include "views/listening/routes.hpp"
+#include "views/message_writer.hpp"
+
+namespace kadenza::views::listening {
+namespace {
+
+namespace importing = core::importing;
+
+void write_texts(JsonWriter& json, std::string_view name, const std::vector<std::string>& texts) {
+  json.key(name).begin_array();
+  for (const auto& text : texts) json.value(text);
+  json.end_array();
+}
+
+std::string report_json(const importing::Report& report, importing::Source source, bool dry_run) {
+  JsonWriter json;
+  json.begin_object().member("source", to_string(source)).member("dry_run", dry_run);
+  json.member("tracks", report.tracks).member("matched", report.matched);
+  json.member("playlists", report.playlists).member("smart_playlists", report.smart_playlists);
+  json.member("stars", report.stars).member("ratings", report.ratings).member("plays", report.plays);
+  json.member("play_counts", report.play_counts).member("dates_added", report.dates_added);
+  json.member("bookmarks", report.bookmarks).member("radio_stations", report.radio_stations);
+  write_texts(json, "unmatched", report.unmatched);
+  json.key("ambiguous").begin_array();
+  for (const auto& one : report.ambiguous) {
+    write_texts(json.begin_object().member("name", one.name), "candidates", one.candidates);
+    json.end_object();
+  }
+  json.end_array().key("skipped").begin_array();
+  for (const auto& one : report.skipped) {
+    json.begin_object().member("name", one.name).member("reason", one.reason);
+    if (!one.name.id().empty()) json.member("name_id", one.name.id());
+    write_message(json, one.reason).end_object();
+  }
+  json.end_array();
+  if (dry_run) {
+    json.key("hash_wanted").begin_array();
+    for (const auto index : report.hash_wanted) json.value(index);
+    json.end_array();
+  }
+  return json.end_object().take();
+}
+
+/// On a thread of its own: it takes seconds, and other connections share this one.
+core::Task<core::Result<importing::History>> read_upload(Body body, std::string name) {
+  boost::asio::thread_pool thread(1);
+  const boost::asio::any_io_executor executor = thread.get_executor();
+  auto read = [&body, &name] { return importing::read_history(body.bytes, name); };
+  co_return co_await core::run_on(executor, read);
+}
+
+Reply import_for(Environment& environment, Request& request, core::Principal who) {
+  const auto dry_run = request.parameter("dry_run").value_or("false");
+  if (dry_run != "true" && dry_run != "false")
+    co_return core::fail(core::Errc::kInvalidArgument, "The parameter dry_run must be true or false.");
+  KADENZA_CO_TRY(auto body, co_await read_body(environment, request, importing::kImportBytesMax));
+  const auto turn = co_await environment.budgets.imports.acquire(environment.options.timeouts.call);
+  if (!turn) co_return std::unexpected(overloaded());
+  std::string name(request.parameter("name").value_or(""));
+  KADENZA_CO_TRY(const auto history, co_await read_upload(std::move(body), std::move(name)));
+  auto matcher = song_matcher(environment);
+  const importing::MergeRequest merging{std::move(who), environment.clock.wall_now(), dry_run == "true"};
+  KADENZA_CO_TRY(const auto report,
+                 co_await importing::merge(history, matcher, *environment.listeners, merging));
+  co_return json_response(report_json(report, history.source, merging.dry_run));
+}
+
+Reply import_own(Environment& environment, Request& request) {
+  co_return co_await import_for(environment, request, caller(request));
+}
+
+Reply import_for_user(Environment& environment, Request& request) {
+  KADENZA_CO_TRY(auto user, environment.accounts.principal_of(request.argument));
+  user.receipt = caller(request).receipt;
+  co_return co_await import_for(environment, request, std::move(user));
+}
+
+}  // namespace
+
+importing::Matcher song_matcher(Environment& environment) {
+  importing::Matcher::Sources sources{environment.library,
+                                      [&environment] { return step_deadline(environment); }};
+  if (FolderSource* folders = environment.folders)
+    sources.song_files = [folders] { return folders->song_files(); };
+  return importing::Matcher(std::move(sources));
+}
+
+std::vector<Route> import_routes() {
+  return {
+      {http::verb::post, "/api/v1/me/import", Access::kLogIn, handle<import_own>, {"dry_run", "name"}},
+      {http::verb::post,
+       "/api/v1/users/{name}/import",
+       Access::kAdmin,
+       handle<import_for_user>,
+       {"dry_run", "name"}},
+  };
+}
+
+}  // namespace kadenza::views::listening
