@@ -750,13 +750,14 @@ paths:
         default: { $ref: "#/components/responses/Problem" }
     post:
       summary: Create a playlist
+      description: With `rules` instead of `songs` it is a smart playlist, which needs feature level 7.
       parameters:
         - { $ref: "#/components/parameters/entries" }
       requestBody:
         required: true
         content:
           application/json:
-            schema: { type: object, required: [name], properties: { name: { type: string }, comment: { type: string }, visibility: { $ref: "#/components/schemas/Visibility" }, songs: { type: array, items: { $ref: "#/components/schemas/Id" } } } }
+            schema: { type: object, required: [name], properties: { name: { type: string }, comment: { type: string }, visibility: { $ref: "#/components/schemas/Visibility" }, songs: { type: array, items: { $ref: "#/components/schemas/Id" } }, rules: { $ref: "#/components/schemas/SmartRules" } } }
       responses:
         "201": { description: "The playlist.", content: { "application/json": { schema: { $ref: "#/components/schemas/Playlist" } } } }
         default: { $ref: "#/components/responses/Problem" }
@@ -777,10 +778,10 @@ paths:
         "201": { description: "The playlist, and the lines that match no song.", content: { "application/json": { schema: { type: object, required: [playlist, matched, encoding, unmatched], properties: { playlist: { $ref: "#/components/schemas/PlaylistInfo" }, matched: { type: integer, minimum: 0 }, encoding: { type: string }, unmatched: { type: array, items: { type: object, required: [line, text], properties: { line: { type: integer, minimum: 0 }, text: { type: string } } } } } } } } }
         default: { $ref: "#/components/responses/Problem" }
     put:
-      summary: Import an M3U file as a private playlist, or update the one imported from it
+      summary: Import an M3U or .nsp file as a playlist, or update the one imported from it
       parameters:
         - { name: encoding, in: query, description: "Of a file that is not Unicode. Default: detect.", schema: { type: string } }
-        - { name: source, in: query, required: true, description: "The path of the file, which also names the playlist.", schema: { type: string } }
+        - { name: source, in: query, required: true, description: "The path of the file, which also names the playlist. Its extension tells an .nsp file from M3U.", schema: { type: string } }
       requestBody:
         required: true
         content:
@@ -788,6 +789,39 @@ paths:
             schema: { type: string, contentEncoding: binary }
       responses:
         "200": { description: "The playlist, and the lines that match no song.", content: { "application/json": { schema: { type: object, required: [playlist, matched, encoding, unmatched], properties: { playlist: { $ref: "#/components/schemas/PlaylistInfo" }, matched: { type: integer, minimum: 0 }, change: { type: string, enum: [created, updated, unchanged] }, encoding: { type: string }, unmatched: { type: array, items: { type: object, required: [line, text], properties: { line: { type: integer, minimum: 0 }, text: { type: string } } } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/playlists/nsp:
+    post:
+      summary: Create a smart playlist from an .nsp file
+      description: If the caller has a smart playlist of that name with other rules, the answer is 409 unless `replace` is 1.
+      parameters:
+        - { name: name, in: query, description: "Default: the name in the file, or else that of the file.", schema: { type: string } }
+        - { name: visibility, in: query, description: "Default: shared if the file says public, else private.", schema: { $ref: "#/components/schemas/Visibility" } }
+        - { name: source, in: query, description: "The path of the file.", schema: { type: string } }
+        - { name: replace, in: query, schema: { type: integer, minimum: 0, maximum: 1 } }
+      requestBody:
+        required: true
+        description: Up to 100 KiB of JSON, which may have comments.
+        content:
+          application/octet-stream:
+            schema: { type: string, contentEncoding: binary }
+      responses:
+        "200": { description: "The playlist existed.", content: { "application/json": { schema: { $ref: "#/components/schemas/ImportedNsp" } } } }
+        "201": { description: "The new playlist.", content: { "application/json": { schema: { $ref: "#/components/schemas/ImportedNsp" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/playlists/preview:
+    post:
+      summary: The songs that a smart playlist with these rules would hold
+      description: Stores nothing.
+      parameters:
+        - { name: limit, in: query, description: "Of the entries. `song_count` and `duration_ms` cover all.", schema: { type: integer, minimum: 1, maximum: 500, default: 50 } }
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [rules], properties: { rules: { $ref: "#/components/schemas/SmartRules" } } }
+      responses:
+        "200": { description: "The first songs.", content: { "application/json": { schema: { type: object, required: [song_count, duration_ms, rules, matched, entries], properties: { song_count: { type: integer, minimum: 0 }, duration_ms: { type: integer, minimum: 0 }, rules: { $ref: "#/components/schemas/SmartRules" }, matched: { type: integer, minimum: 0, description: "Before limit and offset." }, entries: { type: array, items: { type: object, required: [id, song], properties: { id: { type: string }, song: { $ref: "#/components/schemas/Song" } } } } } } } } }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/playlists/{id}:
     get:
@@ -818,6 +852,15 @@ paths:
         - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
       responses:
         "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/playlists/{id}/nsp:
+    get:
+      summary: The rules of a smart playlist as an .nsp file
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { $ref: "#/components/parameters/access_token" }
+      responses:
+        "200": { description: "400 for an ordinary playlist.", content: { "application/json": { schema: { type: object } } } }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/playlists/{id}/m3u:
     get:
@@ -1912,19 +1955,42 @@ components:
         visibility: { $ref: "#/components/schemas/Visibility" }
         owned: { type: boolean, description: By the caller. }
         editable: { type: boolean, description: The caller may change its songs. }
+        smart: { type: boolean, description: "Rules choose its songs. In a list, its totals are those of its last reading." }
         song_count: { type: integer, minimum: 0 }
         duration_ms: { type: integer, minimum: 0 }
         cover_song: { type: [string, "null"] }
         created: { type: string, format: date-time }
         changed: { type: string, format: date-time }
-    Playlist: { allOf: [{ $ref: "#/components/schemas/PlaylistInfo" }, { type: object, properties: { entries: { type: array, items: { type: object, required: [id, song], properties: { id: { type: string }, song: { $ref: "#/components/schemas/Song" } } } } } }] }
+    Playlist: { allOf: [{ $ref: "#/components/schemas/PlaylistInfo" }, { type: object, properties: { rules: { $ref: "#/components/schemas/SmartRules" }, matched: { type: integer, minimum: 0, description: "Songs that meet the rules, before limit and offset." }, entries: { type: array, items: { type: object, required: [id, song], properties: { id: { type: string }, song: { $ref: "#/components/schemas/Song" } } } } } }] }
+    SmartRules:
+      type: object
+      description: Navidrome's .nsp format, with exactly one of `all` and `any`. See smart-playlists.md. Responses have it in canonical form.
+      properties:
+        all: { type: array, items: { type: object } }
+        any: { type: array, items: { type: object } }
+        sort: { type: string }
+        order: { enum: [asc, desc] }
+        limit: { type: integer, minimum: 0 }
+        limitPercent: { type: integer, minimum: 0, maximum: 100 }
+        offset: { type: integer, minimum: 0 }
+        refreshDelay: { type: string }
+    ImportedNsp:
+      type: object
+      required: [playlist, matched, encoding, unmatched, change]
+      properties:
+        playlist: { $ref: "#/components/schemas/PlaylistInfo" }
+        matched: { type: integer, minimum: 0 }
+        encoding: { type: string }
+        unmatched: { type: array, items: { type: object }, description: Always empty. }
+        change: { enum: [created, updated, unchanged] }
     PlaylistEdit:
       type: object
-      description: Applied atomically in this order. Only the owner sets name, comment and visibility. Unknown entry ids are ignored.
+      description: Applied atomically in this order. Only the owner sets name, comment, visibility and rules. A smart playlist takes no songs, and an ordinary one no rules. Unknown entry ids are ignored.
       properties:
         name: { type: string }
         comment: { type: string }
         visibility: { $ref: "#/components/schemas/Visibility" }
+        rules: { $ref: "#/components/schemas/SmartRules" }
         songs: { type: array, items: { $ref: "#/components/schemas/Id" }, description: Replaces all songs. }
         remove: { type: array, items: { type: string }, description: Entry ids. }
         move: { type: array, items: { type: object, required: [entry, index], properties: { entry: { type: string }, index: { type: integer, minimum: 0 } } } }

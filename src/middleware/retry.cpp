@@ -53,7 +53,8 @@ bool is_repeatable(http::verb method, std::string_view target) {
       return path == "/api/v1/session" || path.ends_with("/star") || path.ends_with("/cover") ||
              path.ends_with("/lyrics");
     case http::verb::post:
-      return is_upload(method, target) || (corrects && path.ends_with("/restore"));
+      return is_upload(method, target) || path == "/api/v1/playlists/preview" ||
+             (corrects && path.ends_with("/restore"));
     case http::verb::patch:
       return corrects;
     default:

@@ -104,6 +104,13 @@ def http2():
     yield bytes([7]) + settings + headers(1, refusal, end=True)
 
 
+def smart_playlists():
+    yield b'{"name":"80s","all":[{"any":[{"is":{"loved":true}},{"gt":{"rating":"3"}}]}],"sort":"-year,title","limit":25}'
+    yield b'// a\n{"any":[{"inTheRange":{"lastPlayed":["2020-01-01","2021"]}},{"isMissing":{"bpm":0}},],"order":"desc"}'
+    yield b'{"all":[{"contains":{"title":"\\u00e9"}},{"lt":{"rgtrackgain":-1.5}},{"notInTheLast":{"dateadded":30}}]}'
+    yield b'{"all":[{"inPlaylist":{"path":"../a.m3u"}}],"sort":"random","limitPercent":5,"offset":1,"refreshDelay":"1h30m"}'
+
+
 def domain_texts():
     yield b'{"name":"a.duckdns.org","provider":"duckdns","token":"t","provider_url":"https://a","propagation_seconds":1}'
     yield b'[{"subname":"","records":["11.0.0.1"]}]'
@@ -115,6 +122,7 @@ def domain_texts():
 
 SEEDS = {"documents_fuzz": documents, "kademlia_datagram_fuzz": datagrams, "rpc_http2_fuzz": http2, "views_multipart_fuzz": forms,
          "domain_parsers_fuzz": domain_texts,
+         "smart_nsp_fuzz": smart_playlists,
          "views_range_fuzz": ranges, "views_request_fuzz": requests, "views_subsonic_fuzz": subsonic_requests}
 
 

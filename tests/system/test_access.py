@@ -251,6 +251,10 @@ ROUTES = {
     "POST /playlists/import": (users(201), lambda w, u: call(data=b"a.mp3", params={"name": "Imported"})),
     "PUT /playlists/import": (
         users(200), lambda w, u: call(data=f"/songs/{w.song['id']}".encode(), params={"source": "/Road.m3u"})),
+    "POST /playlists/nsp": (users(201), lambda w, u: call(data=b'{"all":[]}', params={"name": w.new_name()})),
+    "POST /playlists/preview": (users(200), lambda w, u: call(json={"rules": {"all": []}})),
+    "GET /playlists/{id}/nsp": (
+        listener_only(200), lambda w, u: call(w.listener.new_playlist(PRIVATE, rules={"all": []})["id"])),
     "GET /playlists/{id}": (listener_only(200), lambda w, u: call(w.playlist)),
     "GET /playlists/{id}/m3u": (listener_only(200), lambda w, u: call(w.playlist)),
     "PATCH /playlists/{id}": (listener_only(200), lambda w, u: call(w.playlist, json={"add": [w.song["id"]]})),

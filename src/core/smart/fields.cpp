@@ -7,6 +7,7 @@
 #include <limits>
 
 #include "core/accounts.hpp"
+#include "core/date_added.hpp"
 #include "core/tag_fields.hpp"
 
 namespace kadenza::core::smart {
@@ -70,7 +71,7 @@ Texts performers_of(const Song& song) {
 }
 
 double date_added_of(const Song& song) {
-  return static_cast<double>(song.first_stored.time_since_epoch().count());
+  return static_cast<double>(date_added(song).time_since_epoch().count());
 }
 
 double seconds_of(const Song& song) {

@@ -8,6 +8,7 @@
 
 #include "core/identity.hpp"
 #include "core/ingest/encoding.hpp"
+#include "core/ingest/playlist_files.hpp"
 #include "interface/client_command.hpp"
 #include "interface/command_line.hpp"
 #include "interface/i18n.hpp"
@@ -22,8 +23,10 @@ namespace {
 struct PlaylistOptions {
   std::vector<std::string> files;
   std::string name;
-  std::string visibility = "private";
+  std::string visibility;  ///< empty: private, or what an .nsp file says
   std::string encoding;
+  bool replace = false;
+  bool nsp = false;
 };
 
 /// One run of a playlist command.
@@ -72,14 +75,18 @@ class PlaylistCommand {
     co_return core::Result<void>();
   }
 
-  core::Task<core::Result<void>> write_m3u(middleware::Client& client) {
+  core::Task<core::Result<void>> write_playlist(middleware::Client& client) {
     KADENZA_CO_TRY(const auto text, co_await fetch_text(client, "/api/v1/playlists"));
     KADENZA_CO_TRY(const auto answer, parse_response_json(text));
     KADENZA_CO_TRY(const auto id, find_playlist(answer));
+    const bool json = options_.nsp || line_.client.json;
     auto target = fmt::format("/api/v1/playlists/{}{}", middleware::percent_encoded(id),
-                              line_.client.json ? "" : "/m3u");
+                              options_.nsp ? "/nsp"
+                              : json       ? ""
+                                           : "/m3u");
     KADENZA_CO_TRY(const auto playlist, co_await fetch_text(client, std::move(target)));
-    console_.out << (line_.client.json ? with_escaped_controls(playlist) + '\n' : printable_lines(playlist));
+    console_.out << (json ? with_escaped_controls(playlist) : printable_lines(playlist));
+    if (json && !options_.nsp) console_.out << '\n';
     co_return core::Result<void>();
   }
 
@@ -107,14 +114,22 @@ class PlaylistCommand {
       console_.out << tr("No playlists yet. Import one with: kadenza playlist import FILE") << '\n';
       return;
     }
-    Table table({true, false, false, false, false, false});
-    table.add({{tr("Name")}, {tr("Songs")}, {tr("Length")}, {tr("Owner")}, {tr("Visibility")}, {tr("Id")}});
+    Table table({true, false, false, false, false, false, false});
+    table.add({{tr("Name")},
+               {tr("Songs")},
+               {tr("Length")},
+               {tr("Owner")},
+               {tr("Visibility")},
+               {tr("Smart")},
+               {tr("Id")}});
     for (const auto& item : list_in(answer, "items")) {
+      const auto* smart = item.is_object() ? item.get_object().if_contains("smart") : nullptr;
       table.add({{printable(text_in(item, "name"))},
                  {std::to_string(number_in(item, "song_count"))},
                  {format_duration(number_in(item, "duration_ms") / 1000)},
                  {printable(text_in(item, "owner"))},
                  {printable(text_in(item, "visibility"))},
+                 {smart != nullptr && *smart == true ? tr("yes") : ""},
                  {printable(text_in(item, "id").substr(0, kShortId))}});
     }
     table.print(console_, 0);
@@ -141,14 +156,23 @@ class PlaylistCommand {
     KADENZA_CO_TRY(auto text, co_await resolved_playlist(client, memory, file));
     middleware::TextBody body(std::move(text));
     const auto source = middleware::percent_encoded(core::ingest::utf8_name(memory.key(file), ""));
+    if (core::ingest::is_nsp_name(file)) co_return co_await post_body(client, nsp_target(source), body);
     co_return co_await post_body(client, import_target(file) + "&source=" + source, body);
   }
 
   std::string import_target(const std::filesystem::path& file) const {
     const auto name = options_.name.empty() ? valid_utf8(file.stem().string()) : options_.name;
     return fmt::format("/api/v1/playlists/import?name={}&visibility={}&encoding={}",
-                       middleware::percent_encoded(name), options_.visibility,
+                       middleware::percent_encoded(name),
+                       options_.visibility.empty() ? "private" : options_.visibility,
                        middleware::percent_encoded(options_.encoding));
+  }
+
+  std::string nsp_target(const std::string& source) const {
+    auto target = fmt::format("/api/v1/playlists/nsp?source={}&replace={:d}", source, options_.replace);
+    if (!options_.name.empty()) target += "&name=" + middleware::percent_encoded(options_.name);
+    if (!options_.visibility.empty()) target += "&visibility=" + options_.visibility;
+    return target;
   }
 
   /// Prints the outcome for people, and returns it for programs.
@@ -202,23 +226,26 @@ void add_playlist_command(CommandLine& line) {
   };
   add("list", tr("List your playlists and those that others share"), &PlaylistCommand::list);
 
-  auto* read = add("import", tr("Create playlists from M3U or M3U8 files"), &PlaylistCommand::import_files);
+  auto* read = add("import", tr("Create playlists from M3U files, or smart playlists from .nsp files"),
+                   &PlaylistCommand::import_files);
   read->footer(
       tr("Songs are found by their paths, or else by their names, so upload them first. Lines that match no "
          "song are listed."));
-  read->add_option("FILE", options->files, tr("M3U or M3U8 files"))->required();
+  read->add_option("FILE", options->files, tr("M3U, M3U8 or .nsp files"))->required();
   read->add_option("--name", options->name, tr("Name of the playlist, instead of the file's"))
       ->type_name(tr("TEXT"));
-  read->add_option("--visibility", options->visibility, tr("Who can see and edit it"))
-      ->check(CLI::IsMember({"private", "shared", "collaborative"}))
-      ->capture_default_str();
+  read->add_option("--visibility", options->visibility, tr("Who can see and edit it (default: private)"))
+      ->check(CLI::IsMember({"private", "shared", "collaborative"}));
   read->add_option("--encoding", options->encoding,
                    tr("Encoding of the files, such as windows-1251 (default: detect)"))
       ->type_name(tr("NAME"));
+  read->add_flag("--replace", options->replace,
+                 tr("Replace the rules of your smart playlist of the same name"));
   line.add_unreplicated_flag(*read);
 
-  auto* write = add("export", tr("Print a playlist as M3U8"), &PlaylistCommand::write_m3u);
+  auto* write = add("export", tr("Print a playlist as M3U8"), &PlaylistCommand::write_playlist);
   write->add_option("PLAYLIST", options->name, tr("Its name or id"))->required();
+  write->add_flag("--nsp", options->nsp, tr("Print the rules of a smart playlist as an .nsp file"));
 }
 
 }  // namespace kadenza::interface

@@ -99,6 +99,7 @@ core::Task<core::Result<std::string>> resolved_playlist(middleware::Client& clie
     KADENZA_CO_TRY(const std::size_t count, co_await file->read(rest));
     rest = rest.subspan(count > 0 ? count : rest.size());
   }
+  if (core::ingest::is_nsp_name(path)) co_return bytes;
   const std::string text = core::ingest::unify_text_file(bytes);
   const auto playlist = core::ingest::parse_m3u(text);
   if (!playlist) co_return bytes;  // the node says what is wrong

@@ -431,6 +431,14 @@ class Scan : public std::enable_shared_from_this<Scan> {
     };
     KADENZA_CO_TRY(const auto bytes, co_await core::run_on(context_.disk, std::move(read)));
     if (bytes.empty()) co_return true;
+    auto owner = progress_.owner;
+    owner.receipt = core::Receipt(true);  // a node that is cut off imports all the same
+    if (core::ingest::is_nsp_name(path)) {
+      playlist.nsp = bytes;
+      KADENZA_CO_TRY_VOID(co_await core::ingest::sync_playlist(context_.listeners, std::move(owner),
+                                                               std::move(playlist), context_.deadline()));
+      co_return true;
+    }
     KADENZA_CO_TRY(const auto parsed, core::ingest::parse_m3u(core::ingest::unify_text_file(bytes)));
     playlist.name = display_path(parsed.name);
     bool complete = true;
@@ -441,8 +449,6 @@ class Scan : public std::enable_shared_from_this<Scan> {
       for (const core::FileIdentity& song : known->songs) playlist.songs.push_back(song.song);
     }
     if (playlist.songs.empty()) co_return complete;
-    auto owner = progress_.owner;
-    owner.receipt = core::Receipt(true);  // a node that is cut off imports all the same
     KADENZA_CO_TRY_VOID(co_await core::ingest::sync_playlist(context_.listeners, std::move(owner),
                                                              std::move(playlist), context_.deadline()));
     co_return complete;

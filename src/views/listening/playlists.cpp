@@ -2,9 +2,12 @@
 #include <array>
 #include <utility>
 
+#include <boost/json/serialize.hpp>
+
 #include "core/importing/m3u_import.hpp"
 #include "core/ingest/m3u.hpp"
 #include "core/ingest/playlist_files.hpp"
+#include "core/smart/nsp.hpp"
 #include "views/batches.hpp"
 #include "views/handlers.hpp"
 #include "views/json.hpp"
@@ -23,16 +26,15 @@ constexpr std::size_t kM3uBytesMax = 16U << 20U;
 void write_info_members(JsonWriter& json, const core::PlaylistInfo& info) {
   json.member("id", info.id.text()).member("name", info.name).member("comment", info.comment);
   json.member("owner", info.owner).member("visibility", to_string(info.visibility));
-  json.member("owned", info.owned).member("editable", info.editable);
+  json.member("owned", info.owned).member("editable", info.editable).member("smart", info.smart);
   json.member("song_count", info.song_count).member("duration_ms", info.duration.count()).key("cover_song");
   info.cover_song ? json.value(info.cover_song->text()) : json.null();
   write_time(json, "created", info.created);
   write_time(json, "changed", info.changed);
 }
 
-Response playlist_response(const Request& request, const core::Playlist& playlist, http::status status) {
-  JsonWriter json;
-  write_info_members(json.begin_object(), playlist.info);
+void write_content_members(JsonWriter& json, const Request& request, const core::Playlist& playlist) {
+  if (playlist.info.smart) json.key("rules").raw(playlist.rules).member("matched", playlist.matched);
   if (request.parameter("entries") != "0") {
     json.key("entries").begin_array();
     for (const auto& entry : playlist.entries) {
@@ -41,6 +43,12 @@ Response playlist_response(const Request& request, const core::Playlist& playlis
     }
     json.end_array();
   }
+}
+
+Response playlist_response(const Request& request, const core::Playlist& playlist, http::status status) {
+  JsonWriter json;
+  write_info_members(json.begin_object(), playlist.info);
+  write_content_members(json, request, playlist);
   return json_response(json.end_object().take(), status);
 }
 
@@ -71,6 +79,19 @@ Result<PlaylistEdit> playlist_edit(const boost::json::object& object) {
   return edit;
 }
 
+/// The member "rules", with ids for the playlists that it names.
+core::Task<Result<std::optional<std::string>>> rules_member(Environment& environment, const Request& request,
+                                                            const boost::json::object& object) {
+  const auto* member = JsonInput::member(object, "rules");
+  if (member == nullptr) co_return std::nullopt;
+  const auto text = boost::json::serialize(*member);
+  if (auto rules = core::smart::canonical_rules(text)) co_return std::move(*rules);
+  KADENZA_CO_TRY(const auto known,
+                 co_await environment.listeners->playlists(caller(request), request.deadline));
+  KADENZA_CO_TRY(auto resolved, core::smart::canonical_rules(text, known));
+  co_return std::move(resolved);
+}
+
 core::Task<Result<core::Playlist>> playlist_argument(Environment& environment, const Request& request) {
   KADENZA_CO_TRY(const auto id, id_argument<core::PlaylistId>(request, "playlist"));
   KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
@@ -90,14 +111,31 @@ Reply get_playlists(Environment& environment, Request& request) {
 }
 
 Reply post_playlist(Environment& environment, Request& request) {
-  static constexpr std::array<std::string_view, 4> kMembers{"name", "comment", "visibility", "songs"};
+  static constexpr std::array<std::string_view, 5> kMembers{"name", "comment", "visibility", "songs",
+                                                            "rules"};
   KADENZA_CO_TRY(const auto body, co_await read_members(environment, request, kMembers));
   KADENZA_CO_TRY(auto content, playlist_edit(body.object));
+  KADENZA_CO_TRY(content.rules, co_await rules_member(environment, request, body.object));
   KADENZA_CO_TRY_VOID(co_await drop_missing(environment, content, request.deadline));
   KADENZA_CO_TRY(const auto playlist, co_await environment.listeners->create_playlist(
                                           caller(request), std::move(content), request.deadline));
   co_return with_location(request, playlist_response(request, playlist, http::status::created),
                           playlist.info.id);
+}
+
+Reply preview_playlist(Environment& environment, Request& request) {
+  static constexpr std::array<std::string_view, 1> kMembers{"rules"};
+  KADENZA_CO_TRY(const auto limit, request.number("limit", 1, core::kPageLimitMax, 50));
+  KADENZA_CO_TRY(const auto body, co_await read_members(environment, request, kMembers));
+  KADENZA_CO_TRY(const auto rules, co_await rules_member(environment, request, body.object));
+  KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
+  KADENZA_CO_TRY(const auto preview, co_await environment.listeners->preview_playlist(
+                                         caller(request), rules.value_or("{}"), limit, request.deadline));
+  JsonWriter json;
+  json.begin_object().member("song_count", preview.info.song_count);
+  json.member("duration_ms", preview.info.duration.count());
+  write_content_members(json, request, preview);
+  co_return json_response(json.end_object().take());
 }
 
 Reply get_playlist(Environment& environment, Request& request) {
@@ -108,11 +146,12 @@ Reply get_playlist(Environment& environment, Request& request) {
 }
 
 Reply patch_playlist(Environment& environment, Request& request) {
-  static constexpr std::array<std::string_view, 8> kMembers{"name",   "comment", "visibility", "songs",
-                                                            "remove", "move",    "add",        "at"};
+  static constexpr std::array<std::string_view, 9> kMembers{
+      "name", "rules", "comment", "visibility", "songs", "remove", "move", "add", "at"};
   KADENZA_CO_TRY(const auto id, id_argument<core::PlaylistId>(request, "playlist"));
   KADENZA_CO_TRY(const auto body, co_await read_members(environment, request, kMembers));
   KADENZA_CO_TRY(auto edit, playlist_edit(body.object));
+  KADENZA_CO_TRY(edit.rules, co_await rules_member(environment, request, body.object));
   KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
   KADENZA_CO_TRY_VOID(co_await drop_missing(environment, edit, request.deadline));
   KADENZA_CO_TRY(const auto playlist, co_await environment.listeners->edit_playlist(
@@ -130,6 +169,61 @@ Reply get_m3u(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto playlist, co_await playlist_argument(environment, request));
   co_return download(playlist.info.name + ".m3u8", "audio/x-mpegurl; charset=utf-8",
                      core::ingest::write_m3u(playlist));
+}
+
+Reply get_nsp(Environment& environment, Request& request) {
+  KADENZA_CO_TRY(const auto playlist, co_await playlist_argument(environment, request));
+  if (!playlist.info.smart) {
+    co_return core::fail(
+        core::Errc::kInvalidArgument,
+        core::message("playlist_without_rules", "This playlist has no rules. Export it as M3U."));
+  }
+  KADENZA_CO_TRY(auto file, core::smart::parse_nsp(playlist.rules));
+  file.name = playlist.info.name;
+  file.comment = playlist.info.comment;
+  file.is_public = playlist.info.visibility != core::Visibility::kPrivate;
+  co_return download(file.name + ".nsp", "application/json", core::smart::write_nsp(file));
+}
+
+std::string_view change_name(const core::ingest::SyncedPlaylist& synced) {
+  static constexpr std::array<std::string_view, 3> kChanges{"created", "updated", "unchanged"};
+  return kChanges[static_cast<std::size_t>(synced.change)];
+}
+
+/// In the shape of import_report().
+Response nsp_report(const core::ingest::SyncedPlaylist& synced, http::status status) {
+  JsonWriter json;
+  write_info_members(json.begin_object().key("playlist").begin_object(), synced.info);
+  json.end_object().member("matched", synced.info.song_count).member("encoding", "UTF-8");
+  json.key("unmatched").begin_array().end_array().member("change", change_name(synced));
+  return json_response(json.end_object().take(), status);
+}
+
+Reply import_nsp(Environment& environment, Request& request) {
+  core::ingest::NspImport file;
+  file.source = request.parameter("source").value_or("");
+  if (const auto name = request.parameter("name")) file.name = *name;
+  if (const auto visibility = request.parameter("visibility")) {
+    KADENZA_CO_TRY(file.visibility, parse_visibility(*visibility));
+  }
+  KADENZA_CO_TRY(const auto replace, request.number("replace", 0, 1, 0));
+  file.replace = replace != 0;
+  KADENZA_CO_TRY(auto body, co_await read_body(environment, request, core::smart::kNspBytesMax));
+  file.text = std::move(body.bytes);
+  KADENZA_CO_TRY(const auto synced, co_await core::ingest::import_nsp(*environment.listeners, caller(request),
+                                                                      std::move(file), request.deadline));
+  const bool created = synced.change == core::ingest::SyncedPlaylist::Change::kCreated;
+  co_return with_location(request, nsp_report(synced, created ? http::status::created : http::status::ok),
+                          synced.info.id);
+}
+
+Reply sync_nsp(Environment& environment, Request& request, core::ingest::PlaylistFile file) {
+  KADENZA_CO_TRY(auto body, co_await read_body(environment, request, core::smart::kNspBytesMax));
+  file.nsp = std::move(body.bytes);
+  KADENZA_CO_TRY(const auto synced,
+                 co_await core::ingest::sync_playlist(*environment.listeners, caller(request),
+                                                      std::move(file), request.deadline));
+  co_return nsp_report(synced, http::status::ok);
 }
 
 /// The object stays open.
@@ -185,12 +279,13 @@ Reply import_m3u(Environment& environment, Request& request) {
 }
 
 Reply sync_m3u(Environment& environment, Request& request) {
-  static constexpr std::array<std::string_view, 3> kChanges{"created", "updated", "unchanged"};
   core::ingest::PlaylistFile file;
   file.source = request.parameter("source").value_or("");
   if (file.source.empty())
     co_return core::fail(core::Errc::kInvalidArgument,
                          "The parameter source is missing: give the file's path.");
+  if (core::ingest::is_nsp_name(file.source))
+    co_return co_await sync_nsp(environment, request, std::move(file));
   KADENZA_CO_TRY(const auto read, co_await read_m3u(environment, request));
   if (read.songs.empty()) {
     co_return core::fail(core::Errc::kInvalidArgument,
@@ -201,7 +296,7 @@ Reply sync_m3u(Environment& environment, Request& request) {
                  co_await core::ingest::sync_playlist(*environment.listeners, caller(request),
                                                       std::move(file), step_deadline(environment)));
   auto json = import_report(synced.info, read);
-  json.member("change", kChanges[static_cast<std::size_t>(synced.change)]);
+  json.member("change", change_name(synced));
   co_return json_response(json.end_object().take());
 }
 
@@ -219,10 +314,17 @@ std::vector<Route> playlist_routes() {
        handle<import_m3u>,
        {"name", "visibility", "encoding", "source"}},
       {verb::put, "/api/v1/playlists/import", kLogIn, handle<sync_m3u>, {"source", "encoding"}},
+      {verb::post,
+       "/api/v1/playlists/nsp",
+       kLogIn,
+       handle<import_nsp>,
+       {"name", "visibility", "source", "replace"}},
+      {verb::post, "/api/v1/playlists/preview", kLogIn, handle<preview_playlist>, {"limit"}},
       {verb::get, "/api/v1/playlists/{id}", kLogIn, handle<get_playlist>, {"entries", "limit"}},
       {verb::patch, "/api/v1/playlists/{id}", kLogIn, handle<patch_playlist>, {"entries"}},
       {verb::delete_, "/api/v1/playlists/{id}", kLogIn, handle<delete_playlist>, {}},
       {verb::get, "/api/v1/playlists/{id}/m3u", kLogIn, handle<get_m3u>, {"access_token"}},
+      {verb::get, "/api/v1/playlists/{id}/nsp", kLogIn, handle<get_nsp>, {"access_token"}},
   };
 }
 

@@ -18,7 +18,9 @@ void write_playlist_info(Call& call, const core::PlaylistInfo& info) {
       .set("comment", info.comment)
       .set("owner", info.owner);
   out.set("public", info.visibility != core::Visibility::kPrivate).set("songCount", info.song_count);
-  out.set("duration", whole_seconds(info.duration)).set("created", info.created).set("changed", info.changed);
+  out.set("duration", whole_seconds(info.duration)).set("created", info.created);
+  // Apps keep their copy until this date changes, and a smart playlist can change at any time.
+  out.set("changed", info.smart ? call.environment.clock.wall_now() : info.changed);
   if (info.cover_song) out.set("coverArt", info.cover_song->text());
   if (call.extended) out.set("readonly", !info.editable);
 }

@@ -1,0 +1,1 @@
+kadenza_fuzzer(smart_nsp_fuzz LINK kadenza_core_smart)
