@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Five nodes on this machine: songs that the asked node has not, with all holders well and with one killed or stopped."""
 import http.client
+import os
 import statistics
 import threading
 import time
@@ -165,6 +166,18 @@ def upload_rows(bench, measured, entry):
     yield Row("cluster of 5: upload of 2,000 small files, command line", "songs/s", [rate],
               peer=f"one node without others {number(alone)}; ratio {rate / alone:.2f}; "
               f"{number(busy * 1000 / files)} ms of CPU time per song", target="≥ 100", reached=rate >= 100)
+
+
+def small_files_rows(bench):
+    measured = Measured(bench, "cluster-upload")
+    entry = measured.cluster.grow(3)[0]
+    os.sync()
+    busy_before = measured.busy_seconds()
+    files, seconds = timed_upload(entry, bench.library / "small")
+    busy = measured.busy_seconds() - busy_before
+    yield Row(f"cluster of 3: upload of {files:,} small files, command line", "files/s", [files / seconds],
+              peer=f"{number(busy * 1000 / files)} ms of CPU time per file, all nodes together", target="≥ 300",
+              reached=files / seconds >= 300)
 
 
 def rate_rows(measured, entry):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""What idle nodes cost in clusters of growing size, each node in a network namespace of its own."""
+"""What idle nodes cost in clusters of several sizes, each node in a network namespace of its own."""
 import contextlib
 import os
 import tempfile
@@ -15,8 +15,8 @@ from kadenza import wait_until
 from measure.table import Row
 
 SIZES = (5, 20, 60)
-SETTLING_SECONDS = 240  # joins are followed by lookups and repair rounds, which back off
-MEASURED_SECONDS = 60
+SETTLING_SECONDS = 180  # joins are followed by two minutes of lookups and repair rounds
+MEASURED_SECONDS = 240  # one period of the routine lookups in the largest cluster
 BYTES_TARGET = 1000
 CONNECTIONS_TARGET = 24
 CPU_TARGET = 0.3
@@ -45,10 +45,13 @@ def connections(node: HostNode) -> int:
     return sum(state == "01" and port in (local[-5:], remote[-5:]) for _, local, remote, state, *_ in sockets)
 
 
-def idle_rows(nodes: Sequence[HostNode]) -> Iterator[Row]:
-    before = [counters(node) for node in nodes]
-    time.sleep(MEASURED_SECONDS)
-    pairs = [(first, counters(node)) for first, node in zip(before, nodes)]
+def counters_after_period(node: HostNode, first: Counters) -> Counters:
+    time.sleep(max(0, first.at + MEASURED_SECONDS - time.monotonic()))
+    return counters(node)
+
+
+def idle_rows(nodes: Sequence[HostNode], before: Sequence[Counters]) -> Iterator[Row]:
+    pairs = [(first, counters_after_period(node, first)) for first, node in zip(before, nodes)]
     sent = [(last.sent_bytes - first.sent_bytes) / (last.at - first.at) for first, last in pairs]
     cpu = [100 * (last.cpu_seconds - first.cpu_seconds) / (last.at - first.at) for first, last in pairs]
     written = [len(last.files.items() - first.files.items()) for first, last in pairs]
@@ -74,19 +77,26 @@ def searchable_row(nodes: Sequence[HostNode]) -> Row:
                target=f"≤ {SEARCHABLE_TARGET}", reached=seconds <= SEARCHABLE_TARGET)
 
 
+def start_cluster(hosts: Hosts, size: int) -> list[HostNode]:
+    lan = hosts.lan()
+    nodes: list[HostNode] = []
+    while len(nodes) < size:
+        host = hosts.host(lan)
+        join = ["--join", invite(nodes[0])] if nodes else []
+        nodes.append(host.node("--rpc", f"{host.addresses[0]}:{RPC_PORT}", "--name", host.name,
+                               "--http", f"127.0.0.1:{HTTP_PORT}", *join).start())
+    return nodes
+
+
 def rows(_bench: object) -> Iterator[Row]:
     if reason := why_unavailable():
         yield Row("idle cluster", "", [], note=f"not measured: no network namespaces ({reason})")
         return
     with tempfile.TemporaryDirectory() as scratch, contextlib.closing(Hosts(scratch, [])) as hosts:
-        lan = hosts.lan()
-        nodes: list[HostNode] = []
-        for size in SIZES:
-            while len(nodes) < size:
-                host = hosts.host(lan)
-                join = ["--join", invite(nodes[0])] if nodes else []
-                nodes.append(host.node("--rpc", f"{host.addresses[0]}:{RPC_PORT}", "--name", host.name,
-                                       "--http", f"127.0.0.1:{HTTP_PORT}", *join).start())
-            time.sleep(SETTLING_SECONDS)
-            yield from idle_rows(nodes)
-        yield searchable_row(nodes)
+        # The largest first: it needs the most time to settle.
+        clusters = [start_cluster(hosts, size) for size in reversed(SIZES)][::-1]
+        time.sleep(SETTLING_SECONDS)
+        before = [[counters(node) for node in nodes] for nodes in clusters]
+        for nodes, first in zip(clusters, before):
+            yield from idle_rows(nodes, first)
+        yield searchable_row(clusters[-1])

@@ -5,6 +5,8 @@ import statistics
 import subprocess
 from pathlib import Path
 
+from measure.table import Row
+
 PROGRAM = Path(__file__).resolve().parents[2] / "build/bench/bin/kadenza-load"
 
 
@@ -42,6 +44,16 @@ def in_turn(ours, theirs, rounds):
         mine.append(ours())
         peers.append(theirs())
     return mine, peers
+
+
+def p50_ms(reports):
+    return [report["latency_us"]["p50"] / 1000 for report in reports]
+
+
+def latency_row(name, reports, **columns):
+    """The medians of the reports' percentiles."""
+    return Row(name, "ms", p50_ms(reports), n=sum(report["requests"] for report in reports),
+               p99=statistics.median(report["latency_us"]["p99"] for report in reports) / 1000, **columns)
 
 
 def median_ratio(mine, peers):

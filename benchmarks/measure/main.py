@@ -2,11 +2,13 @@
 """./bench: prepares a node with the measured library, measures, prints one table."""
 import argparse
 import contextlib
+import functools
 import os
 import signal
 import sys
 import tempfile
 import time
+import traceback
 from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parents[2]
@@ -16,18 +18,24 @@ sys.path[:0] = [str(REPOSITORY / "benchmarks"), str(REPOSITORY / "tests"), str(R
 import urllib3  # noqa: E402
 from fixtures import library  # noqa: E402
 from kadenza import Node, wait_until  # noqa: E402
-from measure import (audio, cluster, documents, failover, folders, idle, machine, manual, memory, million, nginx,  # noqa: E402
-                     overload, relay, repair, reupload, search, slow_links, subsonic_api, table, transcode, upload, web)
+from measure import (audio, cluster, cluster_search, datasets, documents, failover, folders, idle, machine,  # noqa: E402
+                     manual, memory, million, nginx, overload, peers, personal, relay, release, repair, reupload, search,
+                     slow_links, smoke, subsonic_api, table, transcode, upload, web)
 
-GROUPS = {"import": None, "audio": audio.rows, "login": audio.login_rows, "search": search.rows, "lists": search.list_rows,
+GROUPS = {"import": lambda bench: bench.import_rows(), "audio": audio.rows, "login": audio.login_rows, "search": search.rows,
+          "release": release.rows, "lists": search.list_rows, "peers": peers.rows,
           "million": million.rows, "upload": upload.small_rows, "large": upload.large_rows, "idle": memory.idle_rows,
-          "listeners": memory.listener_rows, "web": web.rows, "cluster": cluster.rows, "documents": documents.rows,
+          "listeners": memory.listener_rows, "web": web.rows, "cluster": cluster.rows,
+          "cluster-upload": cluster.small_files_rows, "million-cluster": cluster_search.million_rows,
+          "lost-index": cluster_search.lost_index_rows, "documents": documents.rows, "scrobble": personal.scrobble_rows,
           "repair": repair.rows, "failover": failover.rows, "overload": overload.rows, "slow-links": slow_links.rows,
           "relay": relay.rows, "idle-cluster": idle.rows, "reupload": reupload.rows, "subsonic": subsonic_api.rows,
-          "transcode": transcode.rows, "folders": folders.rows, "folders-200k": folders.many_files_rows}
-OF_A_CLUSTER = {"cluster", "documents", "repair", "failover", "slow-links", "relay", "idle-cluster", "subsonic"}
+          "transcode": transcode.rows, "history": personal.history_rows, "smart-playlists": personal.smart_playlist_rows,
+          "folders": folders.rows, "folders-200k": folders.many_files_rows}
+OF_A_CLUSTER = {"cluster", "cluster-upload", "million-cluster", "lost-index", "documents", "scrobble", "repair", "failover",
+                "slow-links", "relay", "idle-cluster", "subsonic"}
 DOCUMENTS = {"docs/benchmarks.md": set(GROUPS) - OF_A_CLUSTER, "docs/benchmarks-cluster.md": OF_A_CLUSTER}
-NEEDS_LIBRARY = {"import", "search", "lists", "idle", "listeners", "web"}
+NEEDS_LIBRARY = {"search", "lists", "peers", "idle", "listeners", "web"}
 
 
 def say(text):
@@ -35,39 +43,61 @@ def say(text):
 
 
 class Bench:
-    """A node with the measured library, a second one behind TLS, and nginx with one of its files."""
+    """What groups share, each started on first use: a node, a second one behind TLS, and nginx with one of its files.
+    `exit` ends what the current group has started."""
 
-    def __init__(self, scratch, cache, rounds):
-        self.scratch, self.cache, self.rounds = Path(scratch), cache, rounds
+    def __init__(self, scratch, cache, music, rounds, with_library):
+        self.scratch, self.cache, self.library, self.rounds = Path(scratch), cache, music, rounds
+        self.with_library = with_library
         self.stamp = int(time.time())
-        say("preparing the library (made once, then kept)")
-        self.library = library.make(cache / "library")
-        self.certificate, self.key = nginx.make_certificate(self.scratch)
-        # Without a line in the log for each request, as nginx here.
-        quiet = ("--log-level", "warning")
-        self.node = Node(self.scratch / "node", *quiet)
-        self.secure = Node(self.scratch / "secure", *quiet, "--tls-cert", self.certificate, "--tls-key", self.key)
-        self.secure.scheme = "https"
-        self.songs = 0
-        self.large_song = None
-        self.exit = contextlib.ExitStack()
+        self.shared, self.exit = contextlib.ExitStack(), contextlib.ExitStack()
 
     def __enter__(self):
-        served = self.scratch / "served"
-        served.mkdir()
-        self.nginx_urls = self.exit.enter_context(
-            nginx.serving(self.scratch / "nginx", served, self.certificate, self.key))
-        for node in (self.node, self.secure):
-            self.exit.callback(node.destroy)
-            node.start()
-            self.large_song = node.stored(self.library / "large" / "large 1.mp3")
-        # The very file: how another copy lies in memory alone makes up to a fifth more or less.
-        (served / "song.mp3").hardlink_to(self.node.blobs()[self.large_song["audio_hash"]])
-        wait_until(lambda: memory.analysed(self.node) and memory.analysed(self.secure), "the song is analysed", 60)
         return self
 
     def __exit__(self, *_):
-        self.exit.close()
+        self.shared.close()
+
+    def start(self, node):
+        self.shared.callback(node.destroy)
+        node.start().stored(self.library / "large" / "large 1.mp3")
+        wait_until(lambda: memory.analysed(node), "the songs are analysed", 60)
+        return datasets.wait_indexed(node)
+
+    @functools.cached_property
+    def node(self):
+        # Without a line in the log for each request, as nginx here.
+        node = Node(self.scratch / "node", *datasets.QUIET)
+        if self.with_library:
+            datasets.copy_library(datasets.imported(self), node.data)
+        return self.start(node)
+
+    @functools.cached_property
+    def secure(self):
+        certificate, key = self.certificate
+        node = Node(self.scratch / "secure", *datasets.QUIET, "--tls-cert", certificate, "--tls-key", key)
+        node.scheme = "https"
+        return self.start(node)
+
+    @functools.cached_property
+    def certificate(self):
+        return nginx.make_certificate(self.scratch)
+
+    @functools.cached_property
+    def large_song(self):
+        return self.node.stored(self.library / "large" / "large 1.mp3")
+
+    @property
+    def songs(self):
+        return self.node.json("/totals")["songs"]
+
+    @functools.cached_property
+    def nginx_urls(self):
+        served = self.scratch / "served"
+        served.mkdir()
+        # The very file: how another copy lies in memory alone makes up to a fifth more or less.
+        (served / "song.mp3").hardlink_to(self.node.blobs()[self.large_song["audio_hash"]])
+        return self.shared.enter_context(nginx.serving(self.scratch / "nginx", served, *self.certificate))
 
     def ours(self, path, tls):
         """What the load client needs to ask the node: URL, path, log-in."""
@@ -78,78 +108,98 @@ class Bench:
         return self.nginx_urls[1 if tls else 0], "/song.mp3"
 
     def import_rows(self):
-        say("uploading the library")
+        node = datasets.standalone(self, "import")
         started = time.perf_counter()
-        report = self.node.cli_json("upload", self.library)
-        took = time.perf_counter() - started
-        if report["refused"] or report["left"]:
-            raise RuntimeError(f"the library was not taken whole: {report['refused']} refused, {report['left']} left")
-        self.songs = self.node.json("/totals")["songs"]
-        yield table.Row("import of 20,304 files, command line", "files/s", [report["added"] / took],
-                        peer="LMS 957 (reads tags of files in place; other machine)")
-        say("waiting for the analysis of all songs")
+        files = datasets.upload_library(self, node)
+        yield table.Row(f"import of {files:,} files, command line", "files/s", [files / (time.perf_counter() - started)])
         started = time.perf_counter()
-        wait_until(lambda: memory.analysed(self.node), "all songs are analysed", 3600)
-        memory.settle(self.node)
+        datasets.wait_analysed(node)
         yield table.Row("analysis after it (loudness, waveform)", "s", [time.perf_counter() - started])
+        datasets.imported(self, node)
 
     def restart(self):
         self.node.stop()
         self.node.start()
 
 
+def on_timeout(*_):
+    raise RuntimeError("the group took longer than --timeout")
+
+
+def measure_group(bench, name, rows, timeout):
+    """Appends the group's rows as they come; returns whether it ran to its end."""
+    say(f"measuring: {name}")
+    started = time.monotonic()
+    try:
+        with bench.exit:
+            bench.exit.callback(signal.alarm, 0)
+            signal.alarm(timeout)
+            for row in GROUPS[name](bench):
+                rows.append(row)
+                say("  " + " | ".join(filter(None, table.cells(row))))
+    except Exception:
+        say(f"{name} failed:\n{traceback.format_exc()}")
+        return False
+    say(f"{name} took {time.monotonic() - started:.0f} s")
+    return True
+
+
+def write_section(name, rows):
+    for path, groups in DOCUMENTS.items():
+        if name in groups:
+            manual.update(REPOSITORY / path, [group for group in GROUPS if group in groups], {name: rows})
+
+
 def measure(chosen, scratch, arguments):
-    rows = {}
-
-    def collect(name, rows_of_group):
-        say(f"measuring: {name}")
-        rows[name] = []
-        for row in rows_of_group:
-            rows[name].append(row)
-            say("  " + " | ".join(filter(None, table.cells(row))))
-
-    with Bench(scratch, arguments.cache, arguments.rounds) as bench:
-        if chosen & NEEDS_LIBRARY:
-            collect("import", bench.import_rows())
-        for name, group in GROUPS.items():
-            if name in chosen and group:
-                collect(name, group(bench))
-    return rows
+    """Returns all rows, and the names of the groups that failed."""
+    say("preparing the library (made once, then kept)")
+    cache, music = arguments.cache, library.make(arguments.cache / "library")
+    if arguments.smoke:
+        cache = cache / "smoke"
+        music = smoke.shrink(music, cache / "library")
+    rows, failed = {name: [] for name in chosen}, []
+    rounds = 1 if arguments.smoke else arguments.rounds
+    with Bench(scratch, cache, music, rounds, with_library=not NEEDS_LIBRARY.isdisjoint(chosen)) as bench:
+        for name in rows:
+            if not measure_group(bench, name, rows[name], arguments.timeout):
+                failed.append(name)
+            elif arguments.write_docs:
+                write_section(name, rows[name])
+    return [row for group in rows.values() for row in group], failed
 
 
 def parse_arguments():
     parser = argparse.ArgumentParser(prog="./bench", description=__doc__.split(": ", 1)[1])
     parser.add_argument("--only", metavar="NAME", action="append", choices=GROUPS,
-                        help="only these rows; may be repeated: " + ", ".join(GROUPS))
+                        help="only this group; may be repeated, and groups run in that order: " + ", ".join(GROUPS))
     parser.add_argument("--rounds", metavar="N", type=int, default=5, help="how often each pair is measured (5)")
     parser.add_argument("--json", action="store_true", help="print JSON instead of the table")
-    parser.add_argument("--write-docs", action="store_true", help=f"replace the measured sections of {' and '.join(DOCUMENTS)}")
+    parser.add_argument("--timeout", metavar="SECONDS", type=int, default=0, help="give up a group after this time")
+    output = parser.add_mutually_exclusive_group()
+    output.add_argument("--write-docs", action="store_true",
+                        help=f"after each group, replace its section of {' or '.join(DOCUMENTS)}")
+    output.add_argument("--smoke", action="store_true", help="use tiny sizes, to test the benchmarks; the figures mean nothing")
     parser.add_argument("--cache", metavar="DIR", type=Path,
                         default=Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "kadenza-bench",
-                        help="where the measured library is kept (%(default)s)")
+                        help="where generated libraries are kept (%(default)s)")
     parser.add_argument("--scratch", metavar="DIR", type=Path, default=REPOSITORY / "build",
                         help="on the disk to be measured (build)")
     return parser.parse_args()
 
 
-def of_groups(rows, groups):
-    return [row for name in GROUPS if name in groups for row in rows.get(name, [])]
-
-
 def main():
     arguments = parse_arguments()
-    chosen = set(arguments.only or GROUPS)
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # so that what was started ends, too
+    signal.signal(signal.SIGALRM, on_timeout)
     urllib3.disable_warnings()
     described = machine.description(REPOSITORY)
     with tempfile.TemporaryDirectory(prefix="bench-", dir=arguments.scratch) as scratch:
-        rows = measure(chosen, scratch, arguments)
-    everything = of_groups(rows, GROUPS)
-    print(table.as_json(everything, described) if arguments.json else table.markdown(everything))
-    for path, groups in DOCUMENTS.items():
-        if arguments.write_docs:
-            manual.update(REPOSITORY / path, [name for name in GROUPS if name in groups], rows)
-    return 0 if all(row.reached is not False for row in everything) else 1
+        rows, failed = measure(arguments.only or list(GROUPS), scratch, arguments)
+        print(table.as_json(rows, described) if arguments.json else table.markdown(rows), flush=True)
+    if failed:
+        say(f"failed: {', '.join(failed)}")
+        return 2
+    return 0 if all(row.reached is not False for row in rows) else 1
 
 
 if __name__ == "__main__":

@@ -60,7 +60,7 @@ def idle_rows(bench):
     wait_until(lambda: len(bench.node.processes()) == 1, "the parser of files has ended, having none to parse", 120)
     pss, rss = bench.node.memory("Pss"), bench.node.memory("Rss")
     yield Row(f"memory, idle with {bench.songs:,} songs", "MB", [pss],
-              peer=f"resident {number(rss)}; LMS 155", target="< 40 MB",
+              peer=f"resident {number(rss)}", target="< 40 MB",
               reached=pss < 40, note="pages that it shares with other processes count in part (PSS)")
 
 

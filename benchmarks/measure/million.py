@@ -3,19 +3,18 @@
 import re
 import subprocess
 import time
-from pathlib import Path
 
 from kadenza import Node
+from measure import datasets
 from measure.table import Row
 
-PROGRAM = Path(__file__).resolve().parents[2] / "build/bench/bin/search_bench"
 SONGS = 1_000_000
 LINE = re.compile(r"^(\S.*?)\s+(\d+)\s+([\d.]+)\s+([\d.]+)\s+([\d.]+)$")  # name, n, p50, p99, worst; ms
 
 
 def rows(bench):
-    folder = bench.cache / "million"  # made by the first run
-    output = subprocess.run([PROGRAM, str(SONGS), folder], stdout=subprocess.PIPE, text=True, check=True).stdout
+    folder = datasets.catalogue(bench, SONGS)
+    output = subprocess.run([datasets.SEARCH_BENCH, str(SONGS), folder], stdout=subprocess.PIPE, text=True, check=True).stdout
     for name, count, p50, p99, _ in filter(None, (m and m.groups() for m in map(LINE.match, output.splitlines()))):
         is_list = name.startswith("500 ")
         yield Row(f"1,000,000 songs, in the process: {name}", "ms", [], n=int(count), median=float(p50), p99=float(p99),

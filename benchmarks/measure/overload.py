@@ -18,6 +18,7 @@ CLIENTS = 120
 COVERS = 24
 COVER_PIXELS = 2364  # 24-bit BMP, just under the limit of 16 MiB
 STALLED_CLIENTS = 900
+STALL_SECONDS = 10
 TARGET_MB = 200
 
 
@@ -45,7 +46,7 @@ def stall(node: Node, messages: list[bytes]) -> str:
     with contextlib.ExitStack() as stack:
         for message in messages:
             stack.enter_context(node.connect(receive_buffer=4096)).sendall(message)
-        time.sleep(10)
+        time.sleep(STALL_SECONDS)
     return ""
 
 

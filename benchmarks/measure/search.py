@@ -5,16 +5,14 @@ import statistics
 import urllib.parse
 
 from fixtures import library
-from measure.load import load
+from measure.load import latency_row, load
 from measure.table import Row
 
-LMS = {"one word": 9.7, "two words": 5.9, "3-letter prefix": 13.4, "no hit": 5.8}
 
-
-def queries():
-    """{class: [queries]}, drawn from the library's own words."""
+def queries(songs=None):
+    """{class: [queries]}, drawn from the words of these songs, or of the measured library."""
     chance = random.Random(1)
-    songs = [tags for *_, tags in library.small_songs()]
+    songs = songs or [tags for *_, tags in library.small_songs()]
 
     def word():
         return chance.choice(chance.choice(songs)["title"].split())
@@ -52,15 +50,13 @@ def rows(bench):
     for name, texts in {"all classes": None, **classes}.items():
         file = everything if texts is None else path_file(bench, name, texts)
         reports = [load(bench.node.url, file, seconds=1, headers=login) for _ in range(3 if texts else bench.rounds)]
-        samples = [report["latency_us"]["p50"] / 1000 for report in reports]
-        yield Row(f"search of {bench.songs:,} songs, {name}", "ms", samples, n=sum(r["requests"] for r in reports),
-                  p99=statistics.median(report["latency_us"]["p99"] for report in reports) / 1000,
-                  peer=f"LMS {LMS[name]} (other machine)" if name in LMS else "", target="p50 < 0.5 ms",
-                  reached=statistics.median(samples) < 0.5)
+        row = latency_row(f"search of {bench.songs:,} songs, {name}", reports, target="p50 < 0.5 ms")
+        row.reached = row.median < 0.5
+        yield row
     reports = [load(bench.node.url, everything, seconds=2, connections=32, headers=login) for _ in range(bench.rounds)]
     rates = [report["requests_per_s"] for report in reports]
     yield Row("searches with 32 clients", "1/s", rates, p99=min(rates), n=sum(r["requests"] for r in reports),
-              peer="LMS 145 (other machine)", target="≥ 3,000", reached=statistics.median(rates) >= 3000)
+              target="≥ 3,000", reached=statistics.median(rates) >= 3000)
 
 
 def list_rows(bench):
@@ -71,9 +67,6 @@ def list_rows(bench):
              "albums of a genre, 500": "/albums?genre=Jazz&limit=500", "artists, 500": "/artists?limit=500"}
     for name, path in lists.items():
         reports = [load(bench.node.url, f"/api/v1{path}", seconds=1, headers=login) for _ in range(3)]
-        samples = [report["latency_us"]["p50"] / 1000 for report in reports]
-        yield Row(name, "ms", samples, n=sum(r["requests"] for r in reports),
-                  p99=statistics.median(report["latency_us"]["p99"] for report in reports) / 1000,
-                  peer={"albums by title, 500": "LMS 155 (other machine)",
-                        "artists, 500": "LMS 101 for 1,298 (other machine)"}.get(name, ""),
-                  target="p50 < 3 ms", reached=statistics.median(samples) < 3)
+        row = latency_row(name, reports, target="p50 < 3 ms")
+        row.reached = row.median < 3
+        yield row

@@ -10,9 +10,8 @@ from collections.abc import Iterator
 from typing import Any
 
 from kadenza import Node, wait_until
-from measure import memory
-from measure.cluster import Measured
-from measure.load import load
+from measure import datasets, memory
+from measure.load import latency_row, load, p50_ms
 from measure.search import queries
 from measure.table import Row, number
 from subsonic import new_app, wait_signed_in
@@ -56,19 +55,10 @@ class Client:
         return ids, times
 
 
-def latency_row(bench: Any, client: Client, name: str, paths: Any, target_ms: float, peer: str) -> Row:
+def request_row(bench: Any, client: Client, name: str, paths: Any, target_ms: float) -> Row:
     reports = [load(client.node.url, paths, seconds=1) for _ in range(bench.rounds)]
-    samples = [report["latency_us"]["p50"] / 1000 for report in reports]
-    return Row(
-        f"Subsonic: {name}",
-        "ms",
-        samples,
-        n=sum(report["requests"] for report in reports),
-        p99=statistics.median(report["latency_us"]["p99"] for report in reports) / 1000,
-        peer=f"LMS {peer} (other machine)",
-        target=f"p50 ≤ {target_ms} ms",
-        reached=statistics.median(samples) <= target_ms,
-    )
+    reached = statistics.median(p50_ms(reports)) <= target_ms
+    return latency_row(f"Subsonic: {name}", reports, target=f"p50 ≤ {target_ms} ms", reached=reached)
 
 
 def request_rows(bench: Any, client: Client) -> Iterator[Row]:
@@ -76,19 +66,18 @@ def request_rows(bench: Any, client: Client) -> Iterator[Row]:
     searches.write_text(
         "".join(client.path("search3", query=text) + "\n" for texts in queries().values() for text in texts)
     )
-    yield latency_row(bench, client, "search3", searches, 1, "9.7")
+    yield request_row(bench, client, "search3", searches, 1)
     rates = [load(client.node.url, searches, seconds=2, connections=32)["requests_per_s"] for _ in range(bench.rounds)]
     yield Row(
         "Subsonic: search3 with 32 clients",
         "1/s",
         rates,
-        peer="LMS 145 (other machine)",
         target="≥ 2,500",
         reached=statistics.median(rates) >= 2500,
     )
-    yield latency_row(bench, client, "getArtists", client.path("getArtists"), 5, "101")
+    yield request_row(bench, client, "getArtists", client.path("getArtists"), 5)
     albums = client.path("getAlbumList2", type="alphabeticalByName", size=PAGE)
-    yield latency_row(bench, client, f"getAlbumList2 of {PAGE}", albums, 5, "155")
+    yield request_row(bench, client, f"getAlbumList2 of {PAGE}", albums, 5)
 
 
 def sync_rows(bench: Any, client: Client) -> Iterator[Row]:
@@ -126,42 +115,23 @@ def transcode_row(client: Client, song: str) -> Row:
         "Subsonic: first transcoded byte of a 40 MB FLAC",
         "ms",
         samples,
-        peer="LMS 318 to 452 (other machine)",
         target="≤ 30 ms",
         reached=statistics.median(samples) <= 30,
     )
 
 
 def rows(bench: Any) -> Iterator[Row]:
-    measured = Measured(bench, "subsonic")
-    nodes = measured.cluster.grow(NODES)
-    try:
-        added = nodes[0].cli("upload", bench.library, "--json", timeout=3600)
-        total = json.loads(added.stdout)["added"]
-        wait_until(
-            lambda: all(node.json("/totals")["songs"] == total and memory.analysed(node) for node in nodes),
-            "every node has analysed the library",
-            3600,
-        )
-        app = new_app(nodes[0], "listener")
-        wait_signed_in(app, nodes)
-        client = Client(nodes[0], app.parameters())
-        app.at(app.url, post=True).star(id=random.Random(1).sample(client.sync("song")[0], STARS))
-        for node in nodes:
-            memory.settle(node)
-        yield from request_rows(bench, client)
-        yield from sync_rows(bench, client)
-        flac = nodes[0].stored(next((bench.library / "large").glob("*.flac")))
-        yield transcode_row(client, flac["id"])
-        wait_until(lambda: len(nodes[0].processes()) == 1, "the media worker has ended", 600)
-        pss = nodes[0].memory()
-        yield Row(
-            "Subsonic: idle memory after these runs",
-            "MB",
-            [pss],
-            peer="LMS 155 (other machine)",
-            target="≤ 50 MB",
-            reached=pss <= 50,
-        )
-    finally:
-        measured.end()
+    nodes = datasets.replicated(bench, "subsonic", datasets.imported(bench), NODES)
+    app = new_app(nodes[0], "listener")
+    wait_signed_in(app, nodes)
+    client = Client(nodes[0], app.parameters())
+    app.at(app.url, post=True).star(id=random.Random(1).sample(client.sync("song")[0], STARS))
+    for node in nodes:
+        memory.settle(node)
+    yield from request_rows(bench, client)
+    yield from sync_rows(bench, client)
+    flac = nodes[0].stored(next((bench.library / "large").glob("*.flac")))
+    yield transcode_row(client, flac["id"])
+    wait_until(lambda: len(nodes[0].processes()) == 1, "the media worker has ended", 600)
+    pss = nodes[0].memory()
+    yield Row("Subsonic: idle memory after these runs", "MB", [pss], target="≤ 50 MB", reached=pss <= 50)

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Uploads from the command line and over HTTP, beside what the same disk allows in the same run."""
+import json
 import statistics
 import time
 
@@ -13,9 +14,9 @@ def timed_upload(node, folder):
     """Uploads a folder of which the node has nothing from the command line: how many files, and in how many seconds."""
     files = sum(1 for _ in folder.rglob("*.mp3"))
     started = time.perf_counter()
-    report = node.cli_json("upload", folder)
+    result = node.cli("upload", folder, "--json", timeout=3600)
     took = time.perf_counter() - started
-    assert report["added"] == files, report
+    assert result.returncode == 0 and json.loads(result.stdout)["added"] == files, result.stdout[-2000:] + result.stderr
     return files, took
 
 
