@@ -87,8 +87,7 @@ def form_cluster(bench: Any, folder: Path) -> None:
         shutil.rmtree(node.data / datasets.INDEX)
         for file in node.data.glob("library.db*"):
             file.unlink()
-        for file in rows.glob("library.db*"):
-            shutil.copy2(file, node.data)
+        datasets.copy_database(rows, node.data)
     (folder / "addresses.json").write_text(json.dumps({node.name: node.rpc for node in cluster.nodes}))
 
 

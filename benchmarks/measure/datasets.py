@@ -14,7 +14,6 @@ from measure.cluster import Measured
 
 SEARCH_BENCH = REPOSITORY / "build/bench/bin/search_bench"
 QUIET = ("--log-level", "warning")
-LIBRARY_FILES = ("library.db", "library.db-wal", "blobs")
 INDEX = "search"
 
 
@@ -37,14 +36,19 @@ def link_or_copy(source: str, target: str) -> None:
         shutil.copy2(source, target)
 
 
-def copy_library(source: Path, target: Path, index: bool = True) -> Path:
+def copy_database(source: Path, target: Path) -> None:
+    for name in ("library.db", "library.db-wal"):
+        if (source / name).exists():
+            shutil.copy2(source / name, target)
+
+
+def copy_library(source: Path, target: Path) -> Path:
     """Copies the songs of a stopped node, without its keys and accounts. Blobs never change, so they are linked."""
     target.mkdir(mode=0o700, parents=True, exist_ok=True)
-    for name in (*LIBRARY_FILES, INDEX) if index else LIBRARY_FILES:
-        if (source / name).is_dir():
-            shutil.copytree(source / name, target / name, copy_function=shutil.copy2 if name == INDEX else link_or_copy)
-        elif (source / name).exists():
-            shutil.copy2(source / name, target / name)
+    copy_database(source, target)
+    shutil.copytree(source / INDEX, target / INDEX)
+    if (source / "blobs").exists():
+        shutil.copytree(source / "blobs", target / "blobs", copy_function=link_or_copy)
     return target
 
 

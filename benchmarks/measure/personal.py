@@ -52,6 +52,7 @@ def scrobble_row(name: str, nodes: Sequence[Node]) -> Row:
     """Includes the work that the nodes defer until after the response."""
     songs = datasets.all_songs(nodes[0])
     fill_month(nodes[0], songs)
+    accepted(nodes[0], "POST", "/me/plays", {"plays": [{"song": songs[-1]["id"]}]})  # loads the month
     for node in nodes:
         memory.settle(node)
     before = [memory.busy_seconds(node) for node in nodes]
