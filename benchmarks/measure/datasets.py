@@ -48,7 +48,8 @@ def copy_library(source: Path, target: Path) -> Path:
     copy_database(source, target)
     shutil.copytree(source / INDEX, target / INDEX)
     if (source / "blobs").exists():
-        shutil.copytree(source / "blobs", target / "blobs", copy_function=link_or_copy)
+        unshared = shutil.ignore_patterns("lock")
+        shutil.copytree(source / "blobs", target / "blobs", ignore=unshared, copy_function=link_or_copy)
     return target
 
 
