@@ -6,11 +6,11 @@
 #include <string_view>
 
 #include <fmt/format.h>
+#include <taglib/asffile.h>
 #include <taglib/mpcfile.h>
 
 extern "C" {
 #include <libavutil/murmur3.h>
-#include <taglib/asffile.h>
 }
 
 #include "core/lyrics.hpp"
