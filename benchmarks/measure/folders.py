@@ -16,6 +16,9 @@ from measure.table import Row, number
 
 LARGE_SONGS = 100
 MANY_FILES = 200_000
+# Of MANY_FILES. A rescan does the same for every file, but adding 200,000 songs first would take many minutes.
+FILES_PER_SONG = 4
+ANALYSED_SONGS = 2000
 
 
 def folder_seconds(node: Node, *arguments: object) -> tuple[float, Any]:
@@ -37,6 +40,25 @@ def seconds_until_searchable(node: Node, folder: Path, songs: int, last_title: s
     return time.perf_counter() - started
 
 
+def let_settle() -> None:
+    """A scan waits for files that were written in the last second."""
+    os.sync()
+    time.sleep(1)
+
+
+def write_songs(folder: Path, songs: int, files_per_song: int = 1) -> None:
+    for index in range(songs):
+        album = folder / f"Artist {index // 40}" / f"Album {index // 10}"
+        album.mkdir(parents=True, exist_ok=True)
+        track = index % 10 + 1
+        (album / f"{track:02}.mp3").write_bytes(
+            mp3.tune(index, title=f"Song {index}", artist=album.parent.name, album=album.name, track=track)
+        )
+        for other in range(1, files_per_song):
+            (album / f"{track:02}-{other}.log").touch()
+    let_settle()
+
+
 def disk_bytes(folder: Path) -> int:
     return sum(path.lstat().st_blocks * 512 for path in folder.rglob("*") if path.name != "ballast")
 
@@ -54,34 +76,50 @@ def new_file_seconds(node: Node, folder: Path, index: int) -> float:
 def small_rows(node: Node, folder: Path) -> Iterator[Row]:
     songs = reupload.SONGS
     reupload.write_albums(folder)
-    audio, empty = sum(path.stat().st_size for path in folder.rglob("*.mp3")), disk_bytes(node.data)
-    os.sync()
+    let_settle()
+    before = memory.busy_seconds(node)
     rate = songs / seconds_until_searchable(node, folder, songs, f"Song {songs - 1}")
     yield Row(
         "folder of 20,000 small files until searchable",
         "files/s",
         [rate],
-        peer="LMS 957, MPD 3,490 (tags only; other machine)",
+        peer=f"{number((memory.busy_seconds(node) - before) * 1000 / songs)} ms of CPU time per file",
         target="≥ 1,500",
         reached=rate >= 1500,
     )
     waits = [new_file_seconds(node, folder, index) for index in range(5)]
     yield Row("a new file until searchable", "s", waits, p99=max(waits), target="≤ 3", reached=max(waits) <= 3)
-    wait_until(lambda: memory.analysed(node), "all songs are analysed", 3600)
-    memory.settle(node)
     again = [folder_seconds(node, "scan")[0] for _ in range(5)]
     yield Row(
         "scan of 20,000 unchanged files",
         "s",
         again,
         p99=max(again),
-        peer="LMS 0.55 (other machine)",
         target="≤ 0.3",
         reached=statistics.median(again) <= 0.3,
+        note="while the songs are being analysed",
     )
+
+
+def disk_rows(node: Node, folder: Path) -> Iterator[Row]:
+    songs = min(ANALYSED_SONGS, reupload.SONGS)
+    write_songs(folder, songs)
+    node.stop()
+    audio, empty = sum(path.stat().st_size for path in folder.rglob("*.mp3")), disk_bytes(node.data)
+    node.start()
+    seconds_until_searchable(node, folder, songs, f"Song {songs - 1}")
+    wait_until(lambda: memory.analysed(node), "all songs are analysed", 600)
+    memory.settle(node)
     node.stop()
     extra = (disk_bytes(node.data) - empty - audio / 1000) / songs / 1000
-    yield Row("extra disk a song, beyond 0.1 % of the audio", "kB", [extra], target="≤ 10", reached=extra <= 10)
+    yield Row(
+        "extra disk a song, beyond 0.1 % of the audio",
+        "kB",
+        [extra],
+        target="≤ 10",
+        reached=extra <= 10,
+        note=f"of {songs:,} analysed songs without covers",
+    )
 
 
 def openssl_seconds(files: list[Path]) -> float:
@@ -99,7 +137,7 @@ def large_rows(node: Node, folder: Path) -> Iterator[Row]:
     for index, path in enumerate(files):
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_bytes(mp3.tune(index, 250, 320, title=f"Long {index}", artist="Large", album=path.parent.name))
-    os.sync()
+    let_settle()
     megabytes = sum(path.stat().st_size for path in files) / 1e6
     theirs = statistics.median(openssl_seconds(files) for _ in range(3))
     ours = seconds_until_searchable(node, folder, LARGE_SONGS, f"Long {LARGE_SONGS - 1}")
@@ -114,16 +152,14 @@ def large_rows(node: Node, folder: Path) -> Iterator[Row]:
 
 
 def many_rows(node: Node, folder: Path) -> Iterator[Row]:
-    for index in range(MANY_FILES):
-        album = folder / f"Artist {index // 40}" / f"Album {index // 10}"
-        album.mkdir(parents=True, exist_ok=True)
-        tune = mp3.tune(index, 0.2, title=f"Song {index}", artist=album.parent.name, album=album.name)
-        (album / f"{index % 10 + 1:02}.mp3").write_bytes(tune)
-    seconds_until_searchable(node, folder, MANY_FILES, f"Song {MANY_FILES - 1}")
+    songs = MANY_FILES // FILES_PER_SONG
+    write_songs(folder, songs, FILES_PER_SONG)
+    seconds_until_searchable(node, folder, songs, f"Song {songs - 1}")
     node.stop()
     node.start()
     again = [folder_seconds(node, "scan")[0] for _ in range(4)][1:]
-    yield Row("scan of 200,000 unchanged files", "s", again, target="≤ 3", reached=statistics.median(again) <= 3)
+    name = f"scan of {MANY_FILES:,} unchanged files, {songs:,} of them songs"
+    yield Row(name, "s", again, target="≤ 3", reached=statistics.median(again) <= 3)
     status = Path(f"/proc/{node.process.pid}/status").read_text()
     peak = int(status.split("VmHWM:")[1].split()[0]) / 1000
     yield Row("peak memory of the node during those scans", "MB", [peak], target="≤ 150", reached=peak <= 150)
@@ -140,6 +176,7 @@ def measured(bench: Any, name: str, part: Any) -> Iterator[Row]:
 def rows(bench: Any) -> Iterator[Row]:
     yield from measured(bench, "small", small_rows)
     yield from measured(bench, "large", large_rows)
+    yield from measured(bench, "disk", disk_rows)
 
 
 def many_files_rows(bench: Any) -> Iterator[Row]:
