@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/catalogue/connection.hpp"
 
+#include <mutex>
+
 #include <SQLiteCpp/Column.h>
 #include <SQLiteCpp/Exception.h>
 #include <fmt/format.h>
@@ -12,6 +14,9 @@ namespace {
 constexpr int kBusyTimeoutMs = 10'000;  // only another process, such as a backup, can make us wait
 
 int open_flags(Connection::Mode mode) {
+  // SQLite's memory statistics take a global lock for each allocation. This must precede the first open.
+  static std::once_flag configured;
+  std::call_once(configured, [] { sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0); });
   // A connection has one owner at a time, so SQLite's own lock per connection is left out.
   return (mode == Connection::Mode::kReadWrite ? SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE
                                                : SQLite::OPEN_READONLY) |

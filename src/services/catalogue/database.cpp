@@ -102,14 +102,14 @@ Result<void> Database::write(const Write& work) {
 std::vector<Result<void>> Database::commit_batch(const std::vector<Waiting*>& batch) {
   std::vector<Result<void>> results(batch.size());
   const auto all_or_nothing = guarded([&]() -> Result<void> {
-    writer_->raw().exec("BEGIN IMMEDIATE");
+    Query(*writer_, "BEGIN IMMEDIATE").run();
     // Who writes alone needs no savepoint, in which each statement costs more the more pages have changed.
     const bool alone = batch.size() == 1;
     for (std::size_t i = 0; i < batch.size(); ++i) {
       results[i] = alone ? run(*batch[i]->work) : run_in_savepoint(*batch[i]->work);
       if (!results[i] && (alone || !writer_->in_transaction())) return std::unexpected(results[i].error());
     }
-    writer_->raw().exec("COMMIT");
+    Query(*writer_, "COMMIT").run();
     ++writes_;
     return {};
   });
@@ -129,11 +129,11 @@ Result<void> Database::run(const Write& work) {
 }
 
 Result<void> Database::run_in_savepoint(const Write& work) {
-  writer_->raw().exec("SAVEPOINT one");
+  Query(*writer_, "SAVEPOINT one").run();
   auto result = run(work);
   // A full disk or an I/O error makes SQLite roll back everything by itself.
   if (!result && writer_->in_transaction()) writer_->raw().exec("ROLLBACK TO one");
-  if (writer_->in_transaction()) writer_->raw().exec("RELEASE one");
+  if (writer_->in_transaction()) Query(*writer_, "RELEASE one").run();
   return result;
 }
 

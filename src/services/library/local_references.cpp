@@ -2,6 +2,7 @@
 #include "services/library/local_references.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <utility>
@@ -22,6 +23,11 @@ namespace {
 
 /// Also how many songs of a scan can share a database commit.
 constexpr std::size_t kFolderWaiters = 32;
+/// Half of them, so that the others prepare the next commit meanwhile.
+constexpr std::size_t kSongsPerCommit = kFolderWaiters / 2;
+constexpr auto kCommitDelayMax = std::chrono::milliseconds(50);
+/// A larger file takes longer to read than to commit alone.
+constexpr std::uint64_t kBatchedFileBytesMax = std::uint64_t{1} << 20;
 /// The default upload limit, and so what every replica accepts unless its operator has lowered that.
 constexpr std::uint64_t kInPlaceBytesMax = std::uint64_t{2} << 30;
 constexpr std::uint64_t kHashedAtOnce = std::uint64_t{4} << 20;
@@ -113,7 +119,9 @@ class LocalReferences::File final : public IncomingFile {
         place_(std::move(place)),
         opened_(std::move(opened)),
         info_(std::move(info)),
-        owner_(std::move(owner)) {}
+        owner_(std::move(owner)) {
+    if (info_.size <= kBatchedFileBytesMax) ticket_.emplace(library_.folder_files.commits_);
+  }
 
   core::Digest audio() const override { return info_.digest; }
 
@@ -172,6 +180,7 @@ class LocalReferences::File final : public IncomingFile {
       // The tracks of an album share one, and storing it again would sync the disk for each.
       if (!library_.blobs.contains(*song.cover)) KADENZA_TRY_VOID(library_.blobs.put(cover->bytes));
     }
+    if (ticket_) ticket_->wait();
     const bool known = library_.reference_store->contains(song.audio);
     KADENZA_TRY_VOID(library_.reference_store->add({info_.digest, info_.size, place_}));
     auto held = library_.writer.store(record, on_conflict);
@@ -192,7 +201,11 @@ class LocalReferences::File final : public IncomingFile {
   const blobs::BlobInfo info_;
   const std::string owner_;
   std::optional<media::Probe> probe_;
+  std::optional<CommitGate::Ticket> ticket_;
 };
+
+LocalReferences::LocalReferences(LocalLibrary::Parts& library)
+    : library_(library), commits_(std::make_shared<CommitGate>(kSongsPerCommit, kCommitDelayMax)) {}
 
 boost::asio::any_io_executor LocalReferences::waiters() {
   std::call_once(started_, [this] { waiters_.emplace(kFolderWaiters); });

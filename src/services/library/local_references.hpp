@@ -10,6 +10,7 @@
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/thread_pool.hpp>
 
+#include "services/library/commit_gate.hpp"
 #include "services/library/file_references.hpp"
 #include "services/library/local_library.hpp"
 
@@ -18,7 +19,7 @@ namespace kadenza::services::library {
 /// The referenced files of a LocalLibrary, of which it is a part.
 class LocalReferences final : public FileReferences {
  public:
-  explicit LocalReferences(LocalLibrary::Parts& library) : library_(library) {}
+  explicit LocalReferences(LocalLibrary::Parts& library);
   ~LocalReferences() override { join(); }
 
   core::Result<void> check_level() const override;
@@ -56,6 +57,7 @@ class LocalReferences final : public FileReferences {
   class File;
 
   LocalLibrary::Parts& library_;
+  const std::shared_ptr<CommitGate> commits_;
   std::once_flag started_;
   std::optional<boost::asio::thread_pool> waiters_;
 };

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/library/local_rows.hpp"
 
+#include <cstdint>
+#include <span>
 #include <utility>
 
 #include <fmt/format.h>
@@ -12,10 +14,35 @@ namespace kadenza::services::library {
 
 using core::Result;
 
+namespace {
+
+constexpr std::uint32_t kLookupRowsMax = 64;
+
+}  // namespace
+
+/// Amendments are left to merge_now(), which also writes their sidecar.
+core::Task<bool> LocalRows::is_stored(const core::Song& row) {
+  if (row.overlay) co_return false;
+  auto work = [this, &row] {
+    const auto found = reader_.find(std::span(&row.id, 1));
+    return found && !found->empty() && found->front() == row;
+  };
+  co_return co_await lookups_.run(std::move(work));
+}
+
 core::Task<Result<RowStore::Merged>> LocalRows::merge(std::vector<core::Song> rows) {
   if (rows.size() > kMergedMax) {
     co_return core::fail(core::Errc::kTooLarge,
                          fmt::format("at most {} rows can be merged at once", kMergedMax));
+  }
+  // Most rows that an upload announces have come with the record, and need not queue for the writer.
+  if (rows.size() == 1) {
+    const bool stored = co_await is_stored(rows.front());
+    if (stored) {
+      forget(rows.front().id);
+      index_->notify();
+      co_return Merged();
+    }
   }
   auto work = [this, rows = std::move(rows)] { return merge_now(rows); };
   auto merged = co_await core::run_on(blocking_, std::move(work));
@@ -40,7 +67,8 @@ core::Task<Result<std::vector<catalogue::RowVersion>>> LocalRows::versions(std::
 }
 
 core::Task<Result<std::vector<core::Song>>> LocalRows::rows(std::vector<core::SongId> ids) {
-  auto work = [this, ids = std::move(ids)] { return reader_.find(ids); };
+  auto work = [this, &ids] { return reader_.find(ids); };
+  if (ids.size() == 1) co_return co_await lookups_.run(std::move(work));
   co_return co_await core::run_on(blocking_, std::move(work));
 }
 
@@ -73,7 +101,9 @@ Result<core::Song> LocalRows::song(const core::SongId& id) {
 }
 
 core::Task<Result<std::vector<core::Song>>> LocalRows::find(catalogue::RowQuery query) {
-  auto work = [this, query = std::move(query)] { return catalogue_.find(query); };
+  auto work = [this, &query] { return catalogue_.find(query); };
+  if (query.by != catalogue::RowQuery::By::kRemoved && query.limit <= kLookupRowsMax)
+    co_return co_await lookups_.run(std::move(work));
   co_return co_await core::run_on(blocking_, std::move(work));
 }
 

@@ -10,18 +10,20 @@
 #include "services/catalogue/catalogue.hpp"
 #include "services/catalogue/shard_reader.hpp"
 #include "services/library/amendment_sidecars.hpp"
+#include "services/library/burst_reads.hpp"
 #include "services/library/row_store.hpp"
 #include "services/search/index_updater.hpp"
 
 namespace kadenza::services::library {
 
-/// A LocalLibrary's rows for the exchange with other nodes. `catalogue` must outlive it.
+/// A LocalLibrary's rows for the exchange with other nodes. `catalogue` and `lookups` must outlive it.
 class LocalRows final : public RowStore {
  public:
-  LocalRows(catalogue::Catalogue& catalogue, const std::filesystem::path& data,
+  LocalRows(catalogue::Catalogue& catalogue, BurstReads& lookups, const std::filesystem::path& data,
             std::shared_ptr<blobs::Disk> disk, boost::asio::any_io_executor blocking,
             std::function<void()> on_synchronized)
       : catalogue_(catalogue),
+        lookups_(lookups),
         reader_(catalogue.database()),
         sidecars_(data, std::move(disk)),
         blocking_(std::move(blocking)),
@@ -63,9 +65,11 @@ class LocalRows final : public RowStore {
  private:
   static constexpr std::size_t kCachedSongs = 512;
 
+  core::Task<bool> is_stored(const core::Song& row);
   core::Result<Merged> merge_now(const std::vector<core::Song>& rows);
 
   catalogue::Catalogue& catalogue_;
+  BurstReads& lookups_;
   catalogue::ShardReader reader_;
   AmendmentSidecars sidecars_;
   core::LruCache<core::SongId, std::shared_ptr<const core::Song>> cache_{kCachedSongs};

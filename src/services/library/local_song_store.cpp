@@ -58,7 +58,7 @@ core::Task<Result<std::unique_ptr<IncomingSong>>> LocalSongStore::receive(
 core::Task<Result<std::shared_ptr<const core::SongRecord>>> LocalSongStore::record(core::SongId id) {
   if (auto cached = library_.cached_record(id)) co_return cached;
   auto work = [this, id] { return library_.record(id); };
-  co_return co_await core::run_on(library_.options.blocking, std::move(work));
+  co_return co_await library_.burst_reads.run(std::move(work));
 }
 
 core::Task<Result<std::vector<std::uint8_t>>> LocalSongStore::read(core::SongId id, core::ByteRange range) {

@@ -17,6 +17,7 @@
 #include "services/documents/local_documents.hpp"
 #include "services/library/analyser.hpp"
 #include "services/library/blob_references.hpp"
+#include "services/library/burst_reads.hpp"
 #include "services/library/editing/editor.hpp"
 #include "services/library/in_place.hpp"
 #include "services/library/local_library.hpp"
@@ -77,6 +78,7 @@ struct LocalLibrary::Parts {
   catalogue::Database* const database;
   catalogue::RecordStore records;
   catalogue::Catalogue catalogue;
+  BurstReads burst_reads{*options.clock, options.blocking};
   LocalRows rows;
   documents::LocalDocuments documents;
   BlobReferences references;

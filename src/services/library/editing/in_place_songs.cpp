@@ -172,7 +172,9 @@ class OpenedFile final : public InPlaceFile {
   core::Digest audio() const override { return file_->audio(); }
 
   Task<Result<ExaminedSong>> examine(core::TagOverrides overrides, core::Deadline deadline) override {
-    return file_->examine(std::move(overrides), deadline);
+    KADENZA_CO_TRY(auto examined, co_await file_->examine(std::move(overrides), deadline));
+    stream_ = examined.record.song.stream;
+    co_return examined;
   }
 
   Task<Result<UploadOutcome>> add(core::TagOverrides overrides, core::Deadline deadline) override {
@@ -217,8 +219,8 @@ class OpenedFile final : public InPlaceFile {
   Task<Result<std::vector<core::PreviousFile>>> with_files_of_other_folders(core::TagOverrides overrides,
                                                                             core::Deadline deadline) {
     auto previous = overrides.previous;
-    KADENZA_CO_TRY(const auto examined, co_await file_->examine(std::move(overrides), deadline));
-    const auto stream = examined.record.song.stream;
+    if (!stream_) KADENZA_CO_TRY_VOID(co_await examine(std::move(overrides), deadline));
+    const auto stream = stream_;
     if (!stream) co_return previous;
     const auto& editing = node_->editing();
     const auto query = RowQuery::of(RowQuery::By::kStream, *stream);
@@ -272,6 +274,7 @@ class OpenedFile final : public InPlaceFile {
   const std::shared_ptr<IncomingFile> file_;
   const FolderFile place_;
   const std::string owner_;
+  std::optional<core::Digest> stream_;  ///< once examined
 };
 
 class FolderSongs final : public InPlaceSongs {

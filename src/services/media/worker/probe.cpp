@@ -31,14 +31,18 @@ constexpr std::size_t kKeptBytesMax = 32u << 20;
 /// The last seconds of a stream, as packets.
 class Tail {
  public:
-  void push(const AVPacket& packet, double seconds) {
-    Packet kept(av_packet_clone(&packet));
+  /// Takes the packet's content.
+  void push(AVPacket& packet, double seconds) {
+    Packet kept = spare_ ? std::move(spare_) : Packet(av_packet_alloc());
     if (!kept) throw std::bad_alloc();
     bytes_ += static_cast<std::size_t>(packet.size);
+    av_packet_move_ref(kept.get(), &packet);
     packets_.push_back({std::move(kept), seconds});
     while (packets_.size() > 1 &&
            (seconds - packets_.front().seconds > kEndSeconds || bytes_ > kKeptBytesMax)) {
       bytes_ -= static_cast<std::size_t>(packets_.front().packet->size);
+      spare_ = std::move(packets_.front().packet);
+      av_packet_unref(spare_.get());
       packets_.pop_front();
       is_whole_ = false;
     }
@@ -58,6 +62,7 @@ class Tail {
     double seconds;
   };
   std::deque<Kept> packets_;
+  Packet spare_;
   std::size_t bytes_ = 0;
   bool is_whole_ = true;
 };
