@@ -7,6 +7,7 @@
 #include <system_error>
 #include <utility>
 
+#include <boost/json/serialize.hpp>
 #include <fmt/format.h>
 
 #include "core/identity.hpp"
@@ -42,6 +43,12 @@ std::string exported_playlist(const boost::json::value& playlist, const SavedSon
   return text;
 }
 
+std::string exported_rules(const boost::json::value& playlist, boost::json::object rules) {
+  rules["name"] = text_in(playlist, "name");
+  rules["comment"] = text_in(playlist, "comment");
+  return boost::json::serialize(rules) + '\n';
+}
+
 core::Result<void> write_playlists(const boost::json::value& data, const ExportedFiles& files,
                                    const std::filesystem::path& folder) {
   SavedSongs songs;
@@ -52,6 +59,12 @@ core::Result<void> write_playlists(const boost::json::value& data, const Exporte
     auto name = plain;
     for (int number = 2; !taken.insert(core::normalise(name)).second; ++number)
       name = fmt::format("{} ({})", plain, number);
+    const auto* rules = playlist.is_object() ? playlist.get_object().if_contains("rules") : nullptr;
+    if (rules != nullptr && rules->is_object()) {
+      KADENZA_TRY_VOID(
+          core::replace_file(folder / (name + ".nsp"), exported_rules(playlist, rules->get_object()), 0644));
+      continue;
+    }
     KADENZA_TRY_VOID(core::replace_file(folder / (name + ".m3u8"),
                                         exported_playlist(playlist, songs, files, folder), 0644));
   }

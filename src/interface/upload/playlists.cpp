@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "interface/upload/playlists.hpp"
 
+#include <algorithm>
 #include <filesystem>
 #include <map>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
@@ -116,7 +118,11 @@ core::Task<void> sync_playlists(middleware::Client& client, std::span<const Uplo
                                 UploadReport& report) {
   if (playlists.empty()) co_return;
   FileMemory memory;
-  for (const UploadFile& playlist : playlists) {
+  // Rules may refer to the other playlists.
+  std::vector<UploadFile> ordered(playlists.begin(), playlists.end());
+  std::ranges::stable_partition(ordered,
+                                [](const UploadFile& file) { return !core::ingest::is_nsp_name(file.path); });
+  for (const UploadFile& playlist : ordered) {
     const auto answer = co_await sync_playlist(client, memory, playlist.path);
     if (answer) {
       report.add_playlist(playlist.path, *answer);

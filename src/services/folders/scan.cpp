@@ -382,7 +382,11 @@ class Scan : public std::enable_shared_from_this<Scan> {
         }
       }
     }
-    for (auto& entry : playlists) {
+    // Rules may refer to the other playlists.
+    std::vector<std::pair<std::string, SeenFile>> ordered(playlists.begin(), playlists.end());
+    std::ranges::stable_partition(ordered,
+                                  [](const auto& one) { return !core::ingest::is_nsp_name(one.first); });
+    for (auto& entry : ordered) {
       SeenFile& file = entry.second;
       const auto complete = co_await import_playlist(file.path);
       file.result = complete && !*complete ? SeenFile::Result::kOpenPlaylist : SeenFile::Result::kOther;

@@ -92,10 +92,10 @@ Result<void> prepare_smart_edit(PlaylistEdit& edit) {
 /// Older nodes would show it as an empty playlist and add songs to it.
 Result<void> check_smart_level(core::FeatureLevel level) {
   if (level >= core::kImportedHistory) return {};
-  return core::fail(
-      core::Errc::kUnavailable,
-      core::message("smart_playlists_need_upgrade",
-                    "Smart playlists need Kadenza 0.5 or later on every node. Upgrade the others."));
+  return core::fail(core::Errc::kUnavailable,
+                    core::message("smart_playlists_need_upgrade",
+                                  "Smart playlists need Kadenza 0.5 or later on every node. “kadenza cluster "
+                                  "members” names those to upgrade."));
 }
 
 Result<void> remove_document(Document& document, const NextStamp& next) {

@@ -30,10 +30,15 @@ using Mentions = std::map<ItemRef, Mentioned>;
 
 Task<Result<void>> export_playlist(Environment& environment, const core::Principal& who, core::PlaylistId id,
                                    JsonWriter& json, Mentions& mentions) {
-  const auto playlist = co_await environment.listeners->playlist(who, id, step_deadline(environment));
+  auto playlist = co_await environment.listeners->playlist(who, id, step_deadline(environment));
   if (!playlist && playlist.error().code == core::Errc::kNotFound) co_return Result<void>();
   if (!playlist) co_return std::unexpected(playlist.error());
-  json.begin_object().member("name", playlist->info.name).member("comment", playlist->info.comment);
+  json.begin_object().member("id", id.text());
+  json.member("name", playlist->info.name).member("comment", playlist->info.comment);
+  if (playlist->info.smart) {
+    json.key("rules").raw(playlist->rules);
+    playlist->entries.clear();
+  }
   json.member("visibility", to_string(playlist->info.visibility)).key("songs").begin_array();
   for (const auto& entry : playlist->entries) {
     json.value(entry.song.id.text());

@@ -64,7 +64,7 @@ export async function request<T>(method: string, path: string, body?: object, si
     if (method === 'GET' && access.token && access.token !== token) return request(method, path, body, signal);
   }
   if (!response.ok) throw await problemOf(response);
-  if (method !== 'GET') replication.report(response.headers.get('Kadenza-Replicated') !== 'false');
+  if (method !== 'GET' && !path.startsWith('/playlists/preview')) replication.report(response.headers.get('Kadenza-Replicated') !== 'false');
   return response.status === 204 ? (undefined as T) : ((await response.json()) as T);
 }
 

@@ -6,9 +6,11 @@ import type { Album, Artist, Page, ResponseOf, Schemas, Song } from './types';
 export type Visibility = Schemas['Visibility'];
 export type PlaylistInfo = Schemas['PlaylistInfo'];
 /** Only a request with `entries=0` leaves the entries out. */
-export type Playlist = PlaylistInfo & Required<Pick<Schemas['Playlist'], 'entries'>>;
+export type Playlist = Schemas['Playlist'] & Required<Pick<Schemas['Playlist'], 'entries'>>;
 export type PlaylistEntry = Playlist['entries'][number];
 export type PlaylistChanges = Schemas['PlaylistEdit'];
+export type SmartRules = Schemas['SmartRules'];
+export type SmartPreview = ResponseOf<'/api/v1/playlists/preview', 'post'>;
 export type ImportedPlaylist = ResponseOf<'/api/v1/playlists/import', 'post'>;
 
 export const playlists = async () => (await get<{ items: PlaylistInfo[] }>('/playlists')).items;
@@ -20,6 +22,10 @@ export const changePlaylist = (id: string, changes: PlaylistChanges) =>
 export const deletePlaylist = (id: string) => request<void>('DELETE', `/playlists/${id}`);
 export const importPlaylist = (name: string, file: Blob) =>
   request<ImportedPlaylist>('POST', withQuery('/playlists/import', { name }), file);
+export const importNsp = (file: File) =>
+  request<ImportedPlaylist>('POST', withQuery('/playlists/nsp', { source: file.name }), file);
+export const previewPlaylist = (rules: SmartRules, signal: AbortSignal) =>
+  request<SmartPreview>('POST', '/playlists/preview?limit=25', { rules }, signal);
 
 export interface Kinds {
   songs: Song;

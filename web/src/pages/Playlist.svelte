@@ -105,13 +105,20 @@
 </script>
 
 {#snippet skeleton()}<SkeletonRows />{/snippet}
-{#snippet remedy()}<a class="button" href="songs">{t('playlist.browse')}</a>{/snippet}
+{#snippet remedy()}
+  {#if !playlist?.smart}
+    <a class="button" href="songs">{t('playlist.browse')}</a>
+  {:else if playlist.owned}
+    <a class="button" href="playlist/{id}/rules">{t('smart.edit')}</a>
+  {/if}
+{/snippet}
 {#if playlist}
   <Hero song={playlist.cover_song} seed={playlist.id}>
     <PageTitle title={playlist.name} inline />
     {#if playlist.comment}<p>{playlist.comment}</p>{/if}
     <p class="muted">
       {joined(
+        playlist.smart && t('smart.playlist'),
         t(`playlist.${playlist.visibility}`),
         playlist.owner,
         songCount(playlist.song_count),
@@ -131,7 +138,14 @@
       <button role="menuitem" onclick={() => saveFile(`/playlists/${id}/m3u`)}
         ><FileDown size={18} /> {t('playlist.export')}</button
       >
-      {#if playlist.owned}
+      {#if playlist.smart}
+        <button role="menuitem" onclick={() => saveFile(`/playlists/${id}/nsp`)}
+          ><FileDown size={18} /> {t('smart.export')}</button
+        >
+      {/if}
+      {#if playlist.owned && playlist.smart}
+        <button role="menuitem" onclick={() => go(`/playlist/${id}/rules`)}><Pencil size={18} /> {t('smart.edit')}</button>
+      {:else if playlist.owned}
         <button role="menuitem" onclick={() => openDialog(import('../playlists/PlaylistDialog.svelte'), { playlist })}
           ><Pencil size={18} /> {t('playlist.edit')}</button
         >
@@ -157,7 +171,7 @@
     retry={answer.load}
     {skeleton}
     empty={songs.length === 0}
-    nothing={t('playlist.empty')}
+    nothing={t(playlist.smart ? 'smart.empty' : 'playlist.empty')}
     {remedy}
   />
 {:else}

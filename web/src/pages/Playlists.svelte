@@ -2,7 +2,7 @@
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
   import { Answer } from '../api/pager.svelte';
-  import { importPlaylist, type ImportedPlaylist } from '../api/personal';
+  import { importNsp, importPlaylist, type ImportedPlaylist } from '../api/personal';
   import { t } from '../i18n/index.svelte';
   import { readPlaylists } from '../playlists/listed.svelte';
   import PlaylistCard from '../playlists/PlaylistCard.svelte';
@@ -18,13 +18,12 @@
   let input: HTMLInputElement;
   let imported = $state.raw<ImportedPlaylist[]>([]);
 
+  const importFile = (file: File) =>
+    /\.nsp$/i.test(file.name) ? importNsp(file) : importPlaylist(file.name.replace(/\.m3u8?$/i, ''), file);
   async function importChosen() {
     const files = [...(input.files ?? [])];
     input.value = '';
-    for (const file of files)
-      await attempt(
-        async () => (imported = [...imported, await importPlaylist(file.name.replace(/\.m3u8?$/i, ''), file)]),
-      );
+    for (const file of files) await attempt(async () => (imported = [...imported, await importFile(file)]));
     await answer.load();
   }
 </script>
@@ -34,11 +33,12 @@
     <button class="button primary" onclick={() => openDialog(import('../playlists/PlaylistDialog.svelte'), {})}
       ><Plus size={18} /> {t('playlist.new')}</button
     >
+    <a class="button" href="playlist/new-smart">{t('smart.new')}</a>
     <button class="button" onclick={() => input.click()}>{t('playlist.import')}</button>
     <input
       bind:this={input}
       type="file"
-      accept=".m3u,.m3u8"
+      accept=".m3u,.m3u8,.nsp"
       multiple
       hidden
       aria-label={t('playlist.import')}

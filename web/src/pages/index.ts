@@ -33,7 +33,9 @@ type Load = () => Promise<{ default: unknown }>;
 
 const lazyPages: Record<string, Load> = {
   '/playlists': () => import('./Playlists.svelte'),
+  '/playlist/new-smart': () => import('./SmartPlaylist.svelte'),
   '/playlist/{id}': () => import('./Playlist.svelte'),
+  '/playlist/{id}/rules': () => import('./SmartPlaylist.svelte'),
   '/favorites': () => import('./Ranked.svelte'),
   '/history': () => import('./Ranked.svelte'),
   '/kept': () => import('./Kept.svelte'),

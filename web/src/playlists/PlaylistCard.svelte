@@ -2,6 +2,7 @@
 <script lang="ts">
   import type { PlaylistInfo } from '../api/personal';
   import { joined, songCount } from '../format';
+  import { t } from '../i18n/index.svelte';
   import { session } from '../session.svelte';
   import Cover from '../ui/Cover.svelte';
 
@@ -12,7 +13,7 @@
   <Cover song={playlist.cover_song} seed={playlist.id} size={220} />
   <span class="name cut">{playlist.name}</span>
   <span class="muted cut"
-    >{joined(songCount(playlist.song_count), playlist.owner !== session.current?.user && playlist.owner)}</span
+    >{joined(playlist.smart && t('smart.badge'), songCount(playlist.song_count), playlist.owner !== session.current?.user && playlist.owner)}</span
   >
 </a>
 

@@ -1,20 +1,21 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-// The M3U files of an uploaded folder.
+// The M3U and .nsp files of an uploaded folder.
 import { request } from '../api/client';
 import { fullPath, type Located } from './files';
 import { comparable, decodeText } from './ignore';
 
 const playlistBytesMax = 16 << 20;
+const isNsp = ({ file }: Located) => /\.nsp$/i.test(file.name);
 
-/** Not those of an export, which come back with its personal data. */
+/** Not those of an export, which come back with its personal data. Rules come last: they may refer to the others. */
 export function playlistsAmong(files: Located[]): Located[] {
   const exports = new Set(
     files.filter(({ file }) => file.name === 'personal-data.json').map(({ folders }) => folders.join('/')),
   );
   return files.filter(
     ({ file, folders }) =>
-      /\.m3u8?$/i.test(file.name) && file.size <= playlistBytesMax && !exports.has(folders.join('/')),
-  );
+      /\.(m3u8?|nsp)$/i.test(file.name) && file.size <= playlistBytesMax && !exports.has(folders.join('/')),
+  ).sort((a, b) => Number(isNsp(a)) - Number(isNsp(b)));
 }
 
 function percentDecoded(text: string): string {
@@ -51,6 +52,7 @@ export async function syncPlaylist(playlist: Located, songs: Map<string, string>
   const bytes = new Uint8Array(await playlist.file.arrayBuffer());
   const text = decodeText(bytes);
   // The node knows more legacy encodings, but lines in ASCII cannot follow UTF-16.
-  const body = new Blob([bytes[0] >= 0xfe ? text : bytes, resolvedLines(text, playlist.folders, songs)]);
+  const resolved = isNsp(playlist) ? '' : resolvedLines(text, playlist.folders, songs);
+  const body = new Blob([bytes[0] >= 0xfe ? text : bytes, resolved]);
   await request('PUT', `/playlists/import?source=${encodeURIComponent(fullPath(playlist))}`, body);
 }

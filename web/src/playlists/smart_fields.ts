@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// The fields of src/core/smart/fields.cpp, and the operators that the editor offers for them.
+import type { Messages } from '../i18n/en';
+import { t } from '../i18n/index.svelte';
+
+export type FieldType = 'text' | 'number' | 'date' | 'flag' | 'playlist';
+
+const personal = { loved: 'flag', rating: 'number', playcount: 'number', lastplayed: 'date', dateloved: 'date' } as const;
+const totals = { dateadded: 'date', duration: 'number', size: 'number', songcount: 'number' } as const;
+const prefixed = (prefix: string, fields: Record<string, FieldType>) =>
+  Object.fromEntries(Object.entries(fields).map(([name, type]) => [prefix + name, type]));
+const typed = (type: FieldType, names: string) => Object.fromEntries(names.split(' ').map((name) => [name, type]));
+
+/** `playlist` stands for the operators inPlaylist and notInPlaylist, which have no field. */
+export const fieldGroups = {
+  tags: {
+    ...typed('text', 'title artist album albumartist genre'),
+    ...typed('number', 'year originalyear'),
+    originaldate: 'date',
+    ...typed('text', 'composer conductor performer work comment albumversion'),
+    ...typed('number', 'tracknumber discnumber bpm'),
+    ...typed('flag', 'compilation hascoverart lyrics'),
+  },
+  personal: { ...personal, playlist: 'playlist' },
+  library: {
+    dateadded: 'date',
+    addedby: 'text',
+    addedbyme: 'flag',
+    filetype: 'text',
+    ...typed('number', 'duration bitrate bitdepth samplerate channels size'),
+    missing: 'flag',
+  },
+  album: prefixed('album', { ...personal, ...totals }),
+  artist: prefixed('artist', personal),
+  technical: {
+    ...typed('text', 'codec isrc discsubtitle albumcomment sorttitle sortartist sortalbum sortalbumartist'),
+    ...typed('text', 'mbz_recording_id mbz_album_id mbz_artist_id mbz_album_artist_id'),
+    ...typed('number', 'tracktotal disctotal rgtrackgain rgtrackpeak rgalbumgain rgalbumpeak'),
+  },
+} satisfies Record<string, Record<string, FieldType>>;
+export type FieldGroup = keyof typeof fieldGroups;
+
+const types: Record<string, FieldType> = Object.assign({}, ...Object.values(fieldGroups));
+export const typeOf = (field: string): FieldType => types[field] ?? 'text';
+
+export const operators = {
+  text: ['contains', 'notContains', 'is', 'isNot', 'startsWith', 'endsWith', 'isPresent', 'isMissing'],
+  number: ['is', 'isNot', 'gt', 'lt', 'inTheRange', 'isPresent', 'isMissing'],
+  date: ['inTheLast', 'notInTheLast', 'after', 'before', 'inTheRange', 'is', 'isNot', 'isPresent', 'isMissing'],
+  flag: ['yes', 'no'],
+  playlist: ['inPlaylist', 'notInPlaylist'],
+} as const;
+export type Operator = (typeof operators)[FieldType][number];
+
+/** Technical fields go by their names. */
+export function fieldLabel(group: FieldGroup, field: string): string {
+  const label = (name: string) => t(`smart.field.${name}` as keyof Messages);
+  if (group === 'technical') return field;
+  return group === 'album' || group === 'artist' ? `${label(group)}: ${label(field.slice(group.length))}` : label(field);
+}
