@@ -208,15 +208,16 @@ class SongSelector {
   std::vector<double> numbers(const SmartField& field, const Rows& rows) {
     using enum SmartField::Source;
     if (field.is_annotation())
-      return each(rows,
-                  [&](auto row) { return annotation_value(annotation(field.source, row), field.part); });
+      return each(rows, [&](SongColumns::Row row) {
+        return annotation_value(annotation(field.source, row), field.part);
+      });
     if (field.source == kAddedByOwner) {
       const auto& owners = columns_.texts(field);
       const auto owner = "\n" + SongColumns::comparable(input_.owner) + "\n";
-      return each(rows, [&](auto row) { return owners[row] == owner ? 1.0 : 0.0; });
+      return each(rows, [&](SongColumns::Row row) { return owners[row] == owner ? 1.0 : 0.0; });
     }
     const auto& column = columns_.numbers(field);
-    if (field.source == kSong) return each(rows, [&](auto row) { return column[row]; });
+    if (field.source == kSong) return each(rows, [&](SongColumns::Row row) { return column[row]; });
     std::vector<double> totals(columns_.albums().size(), field.source == kAlbumSum ? 0 : kInfinity);
     for (std::size_t row = 0; row < songs_.size(); ++row) {
       if (songs_[row].state == SongColumns::State::kDead || songs_[row].album == SongColumns::kNoAlbum)
@@ -224,7 +225,7 @@ class SongSelector {
       double& total = totals[songs_[row].album];
       total = field.source == kAlbumSum ? total + column[row] : std::min(total, column[row]);
     }
-    return each(rows, [&](auto row) {
+    return each(rows, [&](SongColumns::Row row) {
       return songs_[row].album != SongColumns::kNoAlbum ? totals[songs_[row].album] : column[row];
     });
   }
@@ -261,8 +262,9 @@ class SongSelector {
     SortColumn column;
     column.descending = key.descending;
     if (key.field == nullptr) {
-      column.numbers = each(
-          rows, [this, salt = seed()](auto row) { return random_rank(last_word(songs_[row].id) ^ salt); });
+      column.numbers = each(rows, [this, salt = seed()](SongColumns::Row row) {
+        return random_rank(last_word(songs_[row].id) ^ salt);
+      });
     } else if (key.field->type == SmartField::Type::kText) {
       const auto& keys = columns_.sort_keys(*key.field);
       column.texts.reserve(rows.size());

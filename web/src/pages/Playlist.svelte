@@ -144,7 +144,9 @@
         >
       {/if}
       {#if playlist.owned && playlist.smart}
-        <button role="menuitem" onclick={() => go(`/playlist/${id}/rules`)}><Pencil size={18} /> {t('smart.edit')}</button>
+        <button role="menuitem" onclick={() => go(`/playlist/${id}/rules`)}
+          ><Pencil size={18} /> {t('smart.edit')}</button
+        >
       {:else if playlist.owned}
         <button role="menuitem" onclick={() => openDialog(import('../playlists/PlaylistDialog.svelte'), { playlist })}
           ><Pencil size={18} /> {t('playlist.edit')}</button

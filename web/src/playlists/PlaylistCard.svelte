@@ -13,7 +13,11 @@
   <Cover song={playlist.cover_song} seed={playlist.id} size={220} />
   <span class="name cut">{playlist.name}</span>
   <span class="muted cut"
-    >{joined(playlist.smart && t('smart.badge'), songCount(playlist.song_count), playlist.owner !== session.current?.user && playlist.owner)}</span
+    >{joined(
+      playlist.smart && t('smart.badge'),
+      songCount(playlist.song_count),
+      playlist.owner !== session.current?.user && playlist.owner,
+    )}</span
   >
 </a>
 

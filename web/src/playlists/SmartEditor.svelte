@@ -56,7 +56,9 @@
     {#if !stored}
       <div class="toolbar" role="group" aria-label={t('smart.templates')}>
         {#each Object.keys(templates) as Template[] as template (template)}
-          <button type="button" class="chip" onclick={() => startFrom(template)}>{t(`smart.template.${template}`)}</button>
+          <button type="button" class="chip" onclick={() => startFrom(template)}
+            >{t(`smart.template.${template}`)}</button
+          >
         {/each}
       </div>
     {/if}

@@ -80,7 +80,8 @@
     <option value="limit">{t('smart.limit.songs')}</option>
     <option value="limitPercent">{t('smart.limit.percent')}</option>
   </select>
-  <label class="field">{t('smart.offset')}<input class="input" type="number" min="0" bind:value={draft.offset} /></label>
+  <label class="field">{t('smart.offset')}<input class="input" type="number" min="0" bind:value={draft.offset} /></label
+  >
 </div>
 
 <style>

@@ -5,7 +5,13 @@ import { t } from '../i18n/index.svelte';
 
 export type FieldType = 'text' | 'number' | 'date' | 'flag' | 'playlist';
 
-const personal = { loved: 'flag', rating: 'number', playcount: 'number', lastplayed: 'date', dateloved: 'date' } as const;
+const personal = {
+  loved: 'flag',
+  rating: 'number',
+  playcount: 'number',
+  lastplayed: 'date',
+  dateloved: 'date',
+} as const;
 const totals = { dateadded: 'date', duration: 'number', size: 'number', songcount: 'number' } as const;
 const prefixed = (prefix: string, fields: Record<string, FieldType>) =>
   Object.fromEntries(Object.entries(fields).map(([name, type]) => [prefix + name, type]));
@@ -56,5 +62,7 @@ export type Operator = (typeof operators)[FieldType][number];
 export function fieldLabel(group: FieldGroup, field: string): string {
   const label = (name: string) => t(`smart.field.${name}` as keyof Messages);
   if (group === 'technical') return field;
-  return group === 'album' || group === 'artist' ? `${label(group)}: ${label(field.slice(group.length))}` : label(field);
+  return group === 'album' || group === 'artist'
+    ? `${label(group)}: ${label(field.slice(group.length))}`
+    : label(field);
 }

@@ -55,9 +55,11 @@ function fromRule(rule: Rule): Condition | Group {
   const [[key, value]] = Object.entries(argument as Record<string, Input | boolean | Input[]>);
   const condition = { ...newCondition(name.endsWith('Playlist') ? 'playlist' : key), operator: name as Operator };
   const type = typeOf(condition.field);
-  if (type === 'flag') return { ...condition, operator: value === (name === 'is' || name === 'isPresent') ? 'yes' : 'no' };
+  if (type === 'flag')
+    return { ...condition, operator: value === (name === 'is' || name === 'isPresent') ? 'yes' : 'no' };
   if (type === 'date' && (name === 'gt' || name === 'lt')) condition.operator = name === 'gt' ? 'after' : 'before';
-  if (value === '' && (name === 'is' || name === 'isNot')) condition.operator = name === 'is' ? 'isMissing' : 'isPresent';
+  if (value === '' && (name === 'is' || name === 'isNot'))
+    condition.operator = name === 'is' ? 'isMissing' : 'isPresent';
   if (Array.isArray(value)) [condition.value, condition.upper] = value;
   else if (typeof value !== 'boolean') condition.value = value;
   return condition;
@@ -67,7 +69,9 @@ function fromRule(rule: Rule): Condition | Group {
 export function toDraft(rules: SmartRules): Draft {
   return {
     root: fromRule(rules.any ? { any: rules.any } : { all: rules.all ?? [] }) as Group,
-    sort: (rules.sort ?? 'title').split(',').map((key) => ({ field: key.replace('-', ''), descending: key[0] === '-' })),
+    sort: (rules.sort ?? 'title')
+      .split(',')
+      .map((key) => ({ field: key.replace('-', ''), descending: key[0] === '-' })),
     limit: rules.limit ?? rules.limitPercent ?? null,
     unit: rules.limitPercent ? 'limitPercent' : 'limit',
     offset: rules.offset ?? null,
@@ -101,7 +105,11 @@ export function fromDraft({ root, sort, limit, unit, offset, refreshDelay }: Dra
 
 export const templates = {
   unplayed: { all: [{ notInTheLast: { lastplayed: 365 } }], sort: 'random', limit: 100 },
-  friends: { all: [{ inTheLast: { dateadded: 30 } }, { is: { addedbyme: false } }], sort: '-albumdateadded', limit: 200 },
+  friends: {
+    all: [{ inTheLast: { dateadded: 30 } }, { is: { addedbyme: false } }],
+    sort: '-albumdateadded',
+    limit: 200,
+  },
   most_played: { all: [{ gt: { playcount: 0 } }], sort: '-playcount', limit: 100 },
   forgotten: {
     all: [{ any: [{ is: { loved: true } }, { gt: { rating: 3 } }] }, { notInTheLast: { lastplayed: 90 } }],

@@ -12,10 +12,12 @@ export function playlistsAmong(files: Located[]): Located[] {
   const exports = new Set(
     files.filter(({ file }) => file.name === 'personal-data.json').map(({ folders }) => folders.join('/')),
   );
-  return files.filter(
-    ({ file, folders }) =>
-      /\.(m3u8?|nsp)$/i.test(file.name) && file.size <= playlistBytesMax && !exports.has(folders.join('/')),
-  ).sort((a, b) => Number(isNsp(a)) - Number(isNsp(b)));
+  return files
+    .filter(
+      ({ file, folders }) =>
+        /\.(m3u8?|nsp)$/i.test(file.name) && file.size <= playlistBytesMax && !exports.has(folders.join('/')),
+    )
+    .sort((a, b) => Number(isNsp(a)) - Number(isNsp(b)));
 }
 
 function percentDecoded(text: string): string {
