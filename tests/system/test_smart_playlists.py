@@ -43,7 +43,8 @@ def test_follows_the_library_and_is_read_only(admin):
 
     song = admin.songs["C"]["id"]
     assert_problem(admin.request("PATCH", f"/playlists/{playlist['id']}", json={"add": [song]}), 403, "forbidden")
-    added = admin.node.cli("account", "app-password", "add", "admin", "--data", admin.node.data, "--json")
+    added = admin.node.cli("account", "app-password", "add", "admin", "--label", "tests", "--data", admin.node.data,
+                           "--json")
     app = App(admin.node.url, "admin", json.loads(added.stdout)["password"])
     seen = app.getPlaylist(id=playlist["id"])["playlist"]
     assert (seen["readonly"], [entry["title"] for entry in seen["entry"]]) == (True, ["B", "A"])
@@ -131,7 +132,7 @@ def test_waits_for_the_upgrade_and_is_the_same_through_every_node(new_node, rele
     assert user.request("POST", "/playlists", json=body).json()["message_id"] == "smart_playlists_need_upgrade"
     upgrade(second)
     playlist = wait_until(lambda: user.request("POST", "/playlists", json=body), "the feature level rises", 60).json()
-    elsewhere = user.at(second)
+    elsewhere = User(second, second.token)
     wait_until(lambda: second.json("/totals")["songs"] == 8, "the second node lists every song")
     assert titles(elsewhere.playlist(playlist)) == titles(user.playlist(playlist))
     assert playlist["song_count"] == 5
