@@ -69,6 +69,8 @@ core::Task<std::optional<Lesson>> ask_for_nodes(Failover& nodes, Request request
   const core::Result<std::string> text = co_await answer->read_all(kNetworkBytesMax);
   if (!text) co_return std::nullopt;
   if (answer->status() == kReady) lesson.nodes = endpoints_in(*text);
+  // First, so that a full book has room for the new addresses.
+  nodes.book().drop_unlisted(lesson.origin, lesson.nodes);
   for (const Endpoint& endpoint : lesson.nodes) nodes.book().learn(endpoint, *teacher);
   co_return lesson;
 }
@@ -94,11 +96,11 @@ core::Task<std::optional<Lesson>> learn_nodes_as_app(Failover& nodes, std::strin
 
 core::Task<void> probe_nodes(Failover& nodes, std::chrono::milliseconds limit) {
   const auto executor = co_await asio::this_coro::executor;
-  const std::size_t count = nodes.book().nodes().size();
-  const auto round = std::make_shared<ProbeRound>(executor, count);
+  const auto probed = nodes.order();
+  const auto round = std::make_shared<ProbeRound>(executor, probed.size());
   const std::unique_ptr<ProbeRound, void (*)(ProbeRound*)> at_the_end(
       round.get(), [](ProbeRound* ended) { ended->abandoned = true; });
-  for (std::size_t i = 0; i < count; ++i) {
+  for (const std::size_t i : probed) {
     auto ended = [](const std::exception_ptr& thrown) {
       if (thrown) std::rethrow_exception(thrown);
     };

@@ -148,7 +148,7 @@ void Failover::set_token(const Endpoint& endpoint, std::string token) {
 
 bool Failover::has_another(const Endpoint& than) const {
   const core::Instant now = clock_.now();
-  for (std::size_t i = 0; i < book_.nodes().size(); ++i) {
+  for (const std::size_t i : book_.order(now)) {
     if (!book_.rests(i, now) && book_[i].endpoint != than) return true;
   }
   return false;
@@ -201,7 +201,7 @@ bool Failover::take(core::Result<Response> answer, std::size_t node, const Reque
 
 core::Task<core::Result<Response>> Failover::ask_one(std::size_t node, Request& request) {
   const Endpoint endpoint = book_[node].endpoint;
-  const bool only = book_.nodes().size() == 1;
+  const bool only = book_.size() == 1;
   if (request.body != nullptr && is_upload(request.head.method(), request.head.target())) {
     request.timeouts = upload_timeouts(request.timeouts.value_or(http_->timeouts()), request.body->size());
   } else if (only) {
@@ -262,7 +262,7 @@ core::Task<core::Result<Response>> Failover::send(Request& request, Wanted wante
   Rounds rounds;
   while (true) {
     Outcome outcome;
-    if (hedged && book_.nodes().size() > 1) {
+    if (hedged && book_.size() > 1) {
       outcome = co_await ask_hedged(request, wanted);
     } else {
       outcome = co_await ask_each(request, wanted);

@@ -32,9 +32,14 @@ NodeBook::NodeBook(std::vector<Server> given, core::Random& random)
 }
 
 std::optional<std::size_t> NodeBook::find(const Endpoint& endpoint) const {
-  const auto node = std::ranges::find(nodes_, endpoint, &KnownNode::endpoint);
+  const auto node = std::ranges::find_if(
+      nodes_, [&](const KnownNode& one) { return !one.dropped && one.endpoint == endpoint; });
   if (node == nodes_.end()) return std::nullopt;
   return static_cast<std::size_t>(node - nodes_.begin());
+}
+
+std::size_t NodeBook::size() const {
+  return static_cast<std::size_t>(std::ranges::count(nodes_, false, &KnownNode::dropped));
 }
 
 const std::string& NodeBook::token_for(std::size_t index) const {
@@ -52,9 +57,19 @@ bool NodeBook::learn(const Endpoint& endpoint, std::size_t teacher) {
     if (token_for(*known).empty()) nodes_[*known].origin = origin;
     return false;
   }
-  if (nodes_.size() >= kNodesMax) return false;
-  nodes_.push_back({.endpoint = endpoint, .token = {}, .origin = origin, .round_trip = std::nullopt});
+  auto slot = std::ranges::find_if(nodes_, &KnownNode::dropped);
+  if (slot == nodes_.end() && nodes_.size() >= kNodesMax) return false;
+  if (slot == nodes_.end()) slot = nodes_.emplace(nodes_.end());
+  *slot = {.endpoint = endpoint, .token = {}, .origin = origin, .round_trip = std::nullopt};
   return true;
+}
+
+void NodeBook::drop_unlisted(std::size_t origin, std::span<const Endpoint> listed) {
+  const auto is_listed = [&](const KnownNode& node) { return std::ranges::count(listed, node.endpoint) > 0; };
+  for (KnownNode& node : std::span(nodes_).subspan(given_)) {
+    const bool same_network = node.origin == origin || is_listed(nodes_[node.origin]);
+    if (same_network && node.failures > 0 && !is_listed(node)) node.dropped = true;
+  }
 }
 
 bool NodeBook::rests(std::size_t index, core::Instant now) const {
@@ -68,10 +83,12 @@ std::vector<std::size_t> NodeBook::order(core::Instant now) const {
     return std::tuple(resting, since, nodes_[i].cut_off, nodes_[i].round_trip.value_or(core::Duration::max()),
                       i);
   };
-  std::vector<std::size_t> order(nodes_.size());
-  for (std::size_t i = 0; i < order.size(); ++i) order[i] = i;
+  std::vector<std::size_t> order;
+  for (std::size_t i = 0; i < nodes_.size(); ++i) {
+    if (!nodes_[i].dropped) order.push_back(i);
+  }
   std::ranges::sort(order, {}, rank);
-  if (!last_ || rests(*last_, now)) return order;
+  if (!last_ || nodes_[*last_].dropped || rests(*last_, now)) return order;
   if (nodes_[*last_].cut_off && !nodes_[order.front()].cut_off) return order;
   const auto quickest = nodes_[order.front()].round_trip;
   const auto of_last = nodes_[*last_].round_trip;

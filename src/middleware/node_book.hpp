@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -27,10 +28,11 @@ struct KnownNode {
   unsigned failures = 0;                     ///< in a row
   core::Instant rest_until{};                ///< asked last until then, when it failed
   bool cut_off = false;                      ///< it answers, but has no quorum
+  bool dropped = false;                      ///< its index is free
 };
 
 /// Which nodes there are and whom to ask first. Pure: time and randomness come from its owner. A node keeps
-/// its index for ever; nodes are added, never taken out. One owner, one thread.
+/// its index until it is dropped; a node that is learnt later may then get it. One owner, one thread.
 class NodeBook {
  public:
   static constexpr std::size_t kNodesMax = 64;
@@ -42,6 +44,8 @@ class NodeBook {
 
   const std::vector<KnownNode>& nodes() const noexcept { return nodes_; }
   const KnownNode& operator[](std::size_t index) const { return nodes_[index]; }
+  /// Without those that were dropped.
+  std::size_t size() const;
   std::size_t given() const noexcept { return given_; }
   std::optional<std::size_t> find(const Endpoint& endpoint) const;
   /// The token to show to this node: of its own log-in, else of the node through which it was met.
@@ -53,6 +57,9 @@ class NodeBook {
   /// from one with it, nor an address of this very machine from one on another. A given node without a
   /// log-in of its own is from then on shown that of the network it belongs to.
   bool learn(const Endpoint& endpoint, std::size_t teacher);
+  /// Drops the nodes that were met through `origin`, have failed, and are not among `listed`, all that its
+  /// network names now. Given nodes stay.
+  void drop_unlisted(std::size_t origin, std::span<const Endpoint> listed);
   void set_token(std::size_t index, std::string token) { nodes_[index].token = std::move(token); }
 
   /// Whom to ask, first to last: the one that answered last, unless another is twice as quick; the quickest;

@@ -98,7 +98,7 @@ core::Task<void> Proxy::accept_all() {
 }
 
 core::Task<void> Proxy::learn() {
-  const std::size_t before = nodes_.book().nodes().size();
+  const auto before = nodes_.book().nodes();
   tried_ = shared_.authorization + shared_.subsonic_credentials;
   auto lesson = co_await learn_nodes(nodes_);
   if (!lesson && !shared_.authorization.empty()) lesson = co_await learn_nodes(nodes_, shared_.authorization);
@@ -109,8 +109,13 @@ core::Task<void> Proxy::learn() {
   if (!lesson) co_return;
   (void)memory_.keep(*lesson, nodes_.book(), core::SystemClock().wall_now());
   const auto& known = nodes_.book().nodes();
-  for (std::size_t i = before; i < known.size(); ++i)
-    core::log::info("discovered a node: {}", known[i].endpoint.url());
+  for (std::size_t i = 0; i < known.size(); ++i) {
+    const bool was_used = i < before.size() && !before[i].dropped;
+    if (was_used && !known[i].dropped && known[i].endpoint == before[i].endpoint) continue;
+    if (was_used) core::log::info("dropped {}, which the cluster no longer lists", before[i].endpoint.url());
+    if (!known[i].dropped) core::log::info("discovered a node: {}", known[i].endpoint.url());
+    if (i < well_.size()) well_[i] = true;
+  }
 }
 
 void Proxy::tell_changes() {
@@ -118,7 +123,7 @@ void Proxy::tell_changes() {
   well_.resize(known.size(), true);
   for (std::size_t i = 0; i < known.size(); ++i) {
     const bool well = known[i].failures == 0;
-    if (well == well_[i]) continue;
+    if (known[i].dropped || well == well_[i]) continue;
     well_[i] = well;
     if (well) {
       core::log::info("{} answers again", known[i].endpoint.url());
@@ -131,7 +136,7 @@ void Proxy::tell_changes() {
 core::Task<void> Proxy::keep_up() {
   asio::steady_timer timer(executor_);
   for (unsigned round = 0;; ++round) {
-    const bool alone = nodes_.book().nodes().size() == 1;
+    const bool alone = nodes_.book().size() == 1;
     const bool new_log_in = alone && tried_ != shared_.authorization + shared_.subsonic_credentials;
     if (round % kProbesPerLesson == 0 || new_log_in) co_await learn();
     if (!alone) co_await probe_nodes(nodes_, kProbeLimit);

@@ -29,6 +29,26 @@ TEST_F(Book, NodesAreTriedAsGivenWhileNothingIsKnown) {
   EXPECT_EQ(book_.order(kStart), (Order{0, 1, 2}));
 }
 
+TEST_F(Book, AnAddressIsDroppedWhenItFailsAndItsNetworkNoLongerListsIt) {
+  for (const char* url : {"http://gone:1", "http://down:1", "http://unlisted:1"}) book_.learn(at(url), 0);
+  book_.learn(at("http://elsewhere:1"), 1);
+  for (const std::size_t index : Order{2, 3, 4, 6}) book_.failed(index, kStart);
+  const std::vector listed{at("http://a:1"), at("http://down:1")};
+  book_.drop_unlisted(0, listed);
+  EXPECT_FALSE(book_.find(at("http://gone:1")));
+  EXPECT_EQ(book_.order(kStart + NodeBook::kLongestRest), (Order{0, 1, 2, 4, 5, 6}));
+}
+
+TEST_F(Book, AddressesThatKeepChangingNeverFillTheBook) {
+  for (std::size_t day = 0; day < 2 * NodeBook::kNodesMax; ++day) {
+    const std::vector listed{*parse_endpoint("http://day" + std::to_string(day) + ":1")};
+    book_.drop_unlisted(0, listed);
+    ASSERT_TRUE(book_.learn(listed.front(), 0));
+    book_.failed(*book_.find(listed.front()), kStart);
+  }
+  EXPECT_EQ(book_.size(), 4U);
+}
+
 TEST_F(Book, TheQuickestGoesFirstAndTheUnmeasuredAfter) {
   book_.measured(1, milliseconds(30));
   book_.measured(2, milliseconds(20));
