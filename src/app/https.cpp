@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <optional>
 #include <utility>
 
 #include <boost/asio/steady_timer.hpp>
@@ -58,19 +59,25 @@ struct Names {
   std::vector<std::string> welcome;
 };
 
-/// What people named is required; otherwise the addresses that are listened on. This machine's other names
-/// are welcome.
+std::optional<std::string> public_host(const interface::ServeOptions& options) {
+  if (!options.public_url || !options.public_url->url.starts_with("https:")) return std::nullopt;
+  return options.public_url->host;
+}
+
+/// The names of --https-name are required; without any name, the addresses that are listened on. This
+/// machine's other names are welcome. So is the public URL's: the cluster's domain or a proxy may have its
+/// certificate.
 Result<Names> names_of(const interface::ServeOptions& options) {
   Names names;
   for (const std::string& text : options.https_names) {
     KADENZA_TRY(const std::string name, identity::web_name(text));
     add_once(names.required, name);
   }
-  if (options.public_url && options.public_url->url.starts_with("https:")) {
-    KADENZA_TRY(const std::string name, identity::web_name(options.public_url->host));
-    add_once(names.required, name);
+  if (const auto host = public_host(options)) {
+    KADENZA_TRY(const std::string name, identity::web_name(*host));
+    add_once(names.welcome, name);
   }
-  const bool named = !names.required.empty();
+  const bool named = !names.required.empty() || !names.welcome.empty();
   for (const auto& listen : options.http) {
     if (core::is_unspecified(listen.host)) continue;
     KADENZA_TRY(const std::string name, identity::web_name(listen.host));
@@ -84,9 +91,11 @@ Result<Names> names_of(const interface::ServeOptions& options) {
   return names;
 }
 
-/// Those that a listener on all addresses answers at now, and that a web authority may certify.
-std::vector<std::string> private_addresses(const interface::ServeOptions& options) {
+/// A certificate that lacks one of these is renewed early: the public URL's host, and the private addresses
+/// that a listener on all addresses answers at now.
+std::vector<std::string> changing_names(const interface::ServeOptions& options) {
   std::vector<std::string> addresses;
+  if (const auto name = identity::web_name(public_host(options).value_or(""))) addresses.push_back(*name);
   for (const auto& listen : options.http) {
     if (!core::is_unspecified(listen.host)) continue;
     for (const auto& one : machine_addresses(listen.host.contains(':'))) {
@@ -166,7 +175,7 @@ Result<void> Https::set_up_own() {
                                           .sources = std::move(sources),
                                           .blocking = options_.blocking,
                                           .clock = options_.clock,
-                                          .addresses = [this] { return private_addresses(options_.serve); }});
+                                          .addresses = [this] { return changing_names(options_.serve); }});
   return {};
 }
 
@@ -189,6 +198,11 @@ Task<Result<void>> Https::prepare() {
   }
   if (!refreshed) core::log::warn("cannot renew the HTTPS certificate: {}", refreshed.error().detail);
   if (!held->has_intermediate()) core::log::warn("{}", direct_root_warning());
+  if (const auto name = identity::web_name(public_host(options_.serve).value_or(""));
+      name && std::ranges::count(identity::names_of(held->certificate), *name) == 0)
+    core::log::warn(
+        "the private certificate does not cover {}; public-url needs the cluster's domain or a reverse proxy",
+        *name);
   core::log::info("the HTTPS certificate for {} is valid until {}",
                   fmt::join(identity::names_of(held->certificate), ", "),
                   written(held->certificate.not_after()));

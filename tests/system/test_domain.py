@@ -88,6 +88,22 @@ def test_the_providers_retry_after_outlasts_a_restart(internet, new_services):
 
 
 @pytest.mark.full
+@pytest.mark.timeout(600)
+def test_a_domain_that_is_the_public_url_and_is_removed_before_a_revocation(internet, new_services):
+    services = new_services()
+    first = found(services.client(internet.host()), *SERVE, "--public-url", f"https://{DUCKDNS_NAME}:{HTTP_PORT}")
+    [second] = join(first, services.client(internet.host()))
+    wait_connected([first, second])
+    succeeded(set_domain(first, services, DUCKDNS_NAME))
+    serial = wait_until(lambda: Phone(internet, services).serial(DUCKDNS_NAME, first.host.addresses[0]), "it is served")
+    second.kill()
+    operate(first, "cluster", "remove", second.name, "--yes")
+    operate(first, "cluster", "domain", "remove")
+    wait_until(lambda: services.is_revoked(serial), "the removed node's certificate is revoked", 240)
+    wait_until(lambda: "domain_revocation_pending" not in problems(first), "nothing is pending")
+
+
+@pytest.mark.full
 def test_a_pause_of_the_provider_and_a_resolver_that_lacks_the_new_name(internet, new_services):
     services = new_services()
     services.pauses.append(12)

@@ -176,6 +176,12 @@ def test_a_certificate_that_was_replaced_is_read_without_a_restart(new_node, tmp
     wait_until(lambda: peer_certificate(node) == new, "the new certificate is shown")
 
 
+def test_a_public_url_that_the_authority_cannot_certify_does_not_stop_the_node(cluster):
+    node = start_secure(cluster, "--public-url", "https://attic.dedyn.io:4747")
+    assert "Kadenza is ready at https://attic.dedyn.io:4747\n" in node.log()
+    assert "does not cover attic.dedyn.io" in node.log()
+
+
 def test_a_public_url_is_what_the_others_are_told(cluster, tmp_path):
     first = start_secure(cluster)
     second = start_secure(cluster, "--public-url", "https://cellar.local:4799/")

@@ -121,7 +121,7 @@ core::Task<void> Certifier::maintain() {
     co_return;
   }
   const auto state = store_.state();
-  if (!state->config || state->locked) {
+  if ((!state->config && !state->retired) || state->locked) {
     due_since_.reset();
     co_return;
   }
@@ -133,7 +133,7 @@ core::Task<void> Certifier::maintain() {
   const auto view = store_.cluster.document().view();
   const auto rank =
       std::ranges::count_if(view->members, [this](const auto& one) { return one.id < store_.self(); });
-  const bool renewal = now >= domain::renewal_turn(*state, static_cast<std::size_t>(rank));
+  const bool renewal = state->config && now >= domain::renewal_turn(*state, static_cast<std::size_t>(rank));
   // Settling starts again after a hold, or all nodes would order at the moment when it ends.
   const bool due =
       renewal ? !domain::order_hold(*state, *state->config, store_.self(), domain::Initiator::kRenewal, now)
@@ -168,7 +168,8 @@ core::Task<void> Certifier::renew() {
 
 core::Task<void> Certifier::revoke() {
   const auto state = store_.state();
-  const auto roots = co_await web_.roots_file(*state->config);
+  const domain::Config& settings = state->config ? *state->config : *state->retired;
+  const auto roots = co_await web_.roots_file(settings);
   for (const std::string& key : domain::certificates_to_revoke(*state, store_.clock.wall_now())) {
     Lego lego(store_, roots.value_or(std::nullopt));
     const auto revoked = co_await lego.revoke(state->certificates.at(key));

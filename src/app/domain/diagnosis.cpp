@@ -84,6 +84,11 @@ std::vector<Finding> diagnose_domain(const DomainFacts& facts) {
                                                "from another node; if this warning stays, "
                                                "set the domain again.")));
   }
+  if (!domain::certificates_to_revoke(facts.state, facts.now).empty()) {
+    all.push_back(domain_warning(core::message(
+        "domain_revocation_pending",
+        "A certificate that a removed node holds is not revoked yet. This is retried every hour.")));
+  }
   if (!facts.state.config) return all;
   check_domain_certificate(facts, all);
   check_domain_access(facts, all);
@@ -92,11 +97,6 @@ std::vector<Finding> diagnose_domain(const DomainFacts& facts) {
                                                "A removed node still knows the DNS token. Replace the token "
                                                "at the provider, then give the new one to "
                                                "“kadenza cluster domain set”.")));
-  }
-  if (!domain::certificates_to_revoke(facts.state, facts.now).empty()) {
-    all.push_back(domain_warning(core::message(
-        "domain_revocation_pending",
-        "A certificate that a removed node holds is not revoked yet. This is retried every hour.")));
   }
   return all;
 }

@@ -288,7 +288,7 @@ JsonTask Domain::State::remove_domain() {
   KADENZA_CO_TRY_VOID(check_can_change());
   KADENZA_CO_TRY_VOID(check_no_setup());
   const auto before = store.state();
-  const auto removal = domain::remove_domain();
+  const auto removal = domain::remove_domain(store.cluster.account_keys(), *before);
   KADENZA_CO_TRY_VOID(co_await store.write(removal));
   setup.reset();
   install_certificate();

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "distributed/domain/records.hpp"
 
+#include <algorithm>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -17,6 +19,7 @@ using cluster::ClusterState;
 
 constexpr std::string_view kSealedPrefix = "domain/sealed/";
 constexpr std::string_view kConfigKey = "domain/sealed/config";
+constexpr std::string_view kRetiredKey = "domain/sealed/retired";
 constexpr std::string_view kCertificatePrefix = "domain/sealed/certificate/";
 constexpr std::string_view kNodePrefix = "domain/node/";
 
@@ -70,6 +73,8 @@ State read_state(const cluster::View& view, const services::accounts::AccountKey
       state.locked = true;
     } else if (Config config; key == kConfigKey && config.ParseFromString(unsealed->text)) {
       state.config = std::move(config);
+    } else if (Config old; key == kRetiredKey && old.ParseFromString(unsealed->text)) {
+      state.retired = std::move(old);
     } else if (Certificate one; key.starts_with(kCertificatePrefix) && one.ParseFromString(unsealed->text)) {
       state.certificates[key] = std::move(one);
     }
@@ -101,6 +106,7 @@ Write put_config(Keys keys, const Config& config, const std::optional<Certificat
       if (entry.value && key.starts_with(kCertificatePrefix) && !keys->unseal(*entry.value, key))
         delta.settings.remove(key, stamp);
     }
+    if (now.settings.find(kRetiredKey) != nullptr) delta.settings.remove(kRetiredKey, stamp);
     return {};
   };
 }
@@ -118,14 +124,31 @@ Write remove_certificate(std::string key) {
   return [key = std::move(key)](const ClusterState& now, crdt::Stamp stamp,
                                 ClusterState& delta) -> core::Result<void> {
     if (now.settings.find(key) != nullptr) delta.settings.remove(key, stamp);
+    const auto is_other = [&key](const auto& one) {
+      return one.second.value && one.first != key && one.first.starts_with(kCertificatePrefix);
+    };
+    if (now.settings.find(kRetiredKey) != nullptr && std::ranges::none_of(now.settings.entries(), is_other))
+      delta.settings.remove(kRetiredKey, stamp);
     return {};
   };
 }
 
-Write remove_domain() {
-  return [](const ClusterState& now, crdt::Stamp stamp, ClusterState& delta) -> core::Result<void> {
+Write remove_domain(Keys keys, const State& state) {
+  std::set<std::string> exposed;
+  for (const auto& [key, one] : state.certificates) {
+    if (one.removals() < state.removals) exposed.insert(key);
+  }
+  std::optional<Config> retired;
+  if (state.config && !exposed.empty()) {
+    retired.emplace().set_name(state.config->name());
+    retired->set_trusted_roots(state.config->trusted_roots());
+  }
+  return [keys = std::move(keys), exposed, retired](const ClusterState& now, crdt::Stamp stamp,
+                                                    ClusterState& delta) -> core::Result<void> {
     delta.settings.remove(kConfigKey, stamp);
+    if (retired) put_sealed(keys, kRetiredKey, *retired, stamp, delta);
     for (const auto& [key, entry] : now.settings.entries()) {
+      if (exposed.contains(key)) continue;
       if (entry.value && (key.starts_with(kCertificatePrefix) || key.starts_with(kNodePrefix)))
         delta.settings.remove(key, stamp);
     }

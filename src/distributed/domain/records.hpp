@@ -42,6 +42,8 @@ bool belongs_to(const Record& record, const Config& config) {
 /// The domain's entries in the cluster document, unsealed.
 struct State {
   std::optional<Config> config;
+  /// What revocations need of a removed domain's settings. It has no token.
+  std::optional<Config> retired;
   /// Each has its own key, so that two nodes that renew at once overwrite nothing.
   std::map<std::string, Certificate> certificates;
   std::map<core::NodeId, Ledger> ledgers;  ///< of removed members too
@@ -65,8 +67,9 @@ Write put_config(Keys keys, const Config& config, const std::optional<Certificat
 /// Writes nothing if the domain was removed meanwhile.
 Write put_certificate(Keys keys, const Certificate& certificate);
 Write remove_certificate(std::string key);
-/// Keeps the ledgers: the rate limits outlast the domain.
-Write remove_domain();
+/// Keeps the ledgers, because the rate limits outlast the domain, and the certificates that a removed member
+/// holds, until they are revoked.
+Write remove_domain(Keys keys, const State& state);
 Write put_node(core::NodeId node, const v1::DomainNode& record);
 Write change_ledger(core::NodeId node, std::function<void(Ledger&)> change);
 /// Seals again what has a key older than the previous one. Never wins against a concurrent change.

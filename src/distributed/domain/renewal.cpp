@@ -109,8 +109,9 @@ std::vector<std::string> certificates_to_revoke(const State& state, core::WallTi
   std::vector<std::string> keys;
   const Certificate* current = state.certificate();
   for (const auto& [key, one] : state.certificates) {
-    if (current != nullptr && one.removals() < current->removals() && from_ms(one.not_after_ms()) > now)
-      keys.push_back(key);
+    const bool exposed = current != nullptr ? one.removals() < current->removals()
+                                            : !state.config && one.removals() < state.removals;
+    if (exposed && from_ms(one.not_after_ms()) > now) keys.push_back(key);
   }
   return keys;
 }
@@ -119,7 +120,8 @@ std::vector<std::string> certificates_to_forget(const State& state, core::WallTi
   std::vector<std::string> keys;
   const Certificate* current = state.certificate();
   for (const auto& [key, one] : state.certificates) {
-    if (current != nullptr && &one != current && from_ms(one.not_after_ms()) < now) keys.push_back(key);
+    if ((current != nullptr || !state.config) && &one != current && from_ms(one.not_after_ms()) < now)
+      keys.push_back(key);
   }
   return keys;
 }

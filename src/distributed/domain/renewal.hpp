@@ -49,7 +49,8 @@ void record_order(Ledger& ledger, Order order);
 /// The last finished order for the domain, of any node, if it failed.
 const Order* last_failure(const State& state);
 
-/// Keys of the certificates that a removed member holds, that are still valid and that have been replaced.
+/// Keys of the certificates that a removed member holds, that are still valid and that have been replaced or
+/// whose domain has been removed.
 std::vector<std::string> certificates_to_revoke(const State& state, core::WallTime now);
 /// Keys of the expired certificates, except the one in use.
 std::vector<std::string> certificates_to_forget(const State& state, core::WallTime now);

@@ -8,6 +8,7 @@
 
 #include <gtest/gtest.h>
 
+#include "distributed/domain/renewal.hpp"
 #include "fixture.hpp"
 
 namespace kadenza::distributed::domain {
@@ -58,7 +59,7 @@ TEST_F(DomainRecords, SecretsAreSealedAndSurviveKeyRotations) {
 TEST_F(DomainRecords, ResealingOnAStaleNodeDoesNotUndoARemoval) {
   const auto stale = ClusterDocument::open(options(2), document->view()->bytes).value();
   ASSERT_TRUE(document->write(put_node(node(1), {})));
-  ASSERT_TRUE(document->write(remove_domain()));
+  ASSERT_TRUE(document->write(remove_domain(keys, state())));
   rotate();
   rotate();
   ASSERT_TRUE(stale->write(reseal(keys)));
@@ -67,11 +68,28 @@ TEST_F(DomainRecords, ResealingOnAStaleNodeDoesNotUndoARemoval) {
   EXPECT_TRUE(state().certificates.empty());
 }
 
+TEST_F(DomainRecords, ARemovedNodesCertificateOutlastsTheDomainUntilItIsRevoked) {
+  ASSERT_TRUE(document->write(cluster::put_member(node(2), {})));
+  ASSERT_TRUE(document->write(cluster::remove_member(node(2))));
+  const auto exposed = state().certificates.begin()->first;
+  ASSERT_TRUE(document->write(put_certificate(keys, certificate_from(kStart + std::chrono::hours(1), 1))));
+  ASSERT_TRUE(document->write(remove_domain(keys, state())));
+  EXPECT_FALSE(state().config);
+  ASSERT_TRUE(state().retired);
+  EXPECT_EQ(state().retired->token(), "");
+  EXPECT_EQ(certificates_to_revoke(state(), kStart), std::vector{exposed});
+  EXPECT_EQ(certificates_to_forget(state(), kStart + std::chrono::days(46)), std::vector{exposed});
+
+  ASSERT_TRUE(document->write(remove_certificate(exposed)));
+  EXPECT_FALSE(state().retired);
+  EXPECT_TRUE(state().certificates.empty());
+}
+
 TEST_F(DomainRecords, LedgersOutlastTheDomainAndTheirNode) {
   ASSERT_TRUE(document->write(cluster::put_member(node(2), {})));
   ASSERT_TRUE(document->write(change_ledger(node(2), [](Ledger& ledger) { ledger.add_orders(); })));
   ASSERT_TRUE(document->write(cluster::remove_member(node(2))));
-  ASSERT_TRUE(document->write(remove_domain()));
+  ASSERT_TRUE(document->write(remove_domain(keys, state())));
   ASSERT_TRUE(document->write(put_certificate(keys, certificate_from(kStart))));
   EXPECT_EQ(state().ledger_of(node(2)).orders_size(), 1);
   EXPECT_TRUE(state().certificates.empty());
