@@ -24,6 +24,11 @@ void Mender::note(const core::SongId& id) {
   core::log::error("song {} is corrupt on disk; repairing it from another node", id.text());
 }
 
+void Mender::retry_now() {
+  const std::lock_guard lock(mutex_);
+  for (auto& [id, attempt] : pending_) attempt = {clock_.now(), kFirstPause};
+}
+
 std::optional<core::SongId> Mender::due() {
   const auto now = clock_.now();
   const std::lock_guard lock(mutex_);

@@ -24,6 +24,8 @@ class Mender {
       : fetcher_(fetcher), book_(book), clock_(clock), timers_(timers) {}
 
   void note(const core::SongId& id);
+  /// Ends every backoff, because a node with a good copy may have come online.
+  void retry_now();
   core::Task<void> run();
 
  private:

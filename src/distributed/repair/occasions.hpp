@@ -55,6 +55,8 @@ class Occasions {
   /// A round begins, with these others, in any order: also those that leave, although they share nothing, so
   /// that they hear that this node stays.
   std::vector<kademlia::Contact> begin();
+  /// Whether this round has other members than the last, or was requested.
+  bool members_changed() const noexcept { return members_changed_; }
   /// A round has ended. The pause before the next one is short when there is `more` to do or the members
   /// were others in this one, and otherwise twice as long as the last; it ends early when there is a reason.
   core::Task<void> wait(bool more);

@@ -166,7 +166,9 @@ core::Task<void> SongRepair::run() {
   co_await load();
   background_.spawn([this] { return scrubber_.run(); });
   while (true) {
-    auto round = co_await compare_with(occasions_.begin());
+    auto others = occasions_.begin();
+    if (occasions_.members_changed()) mender_.retry_now();
+    auto round = co_await compare_with(std::move(others));
     const bool moves = co_await hand_over(round);
     const bool at_once = round.more;
     note(std::move(round));

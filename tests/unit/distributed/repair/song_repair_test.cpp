@@ -171,7 +171,7 @@ TEST(SongRepair, RotThatNobodyElseCanHealIsTriedAgainUntilSomebodyCan) {
   world.crash(holders[2]);
   rotten.disk.rot(song.id, 10);
   (void)world.wait(rotten.process().store.read(song.id, {0, 10}));
-  world.engine.run_for(20s);
+  world.engine.run_for(600s);  // the backoff has grown to minutes
   EXPECT_NE(*rotten.disk.audio(song.id), whole);
   world.start(holders[2]);
   EXPECT_TRUE(world.comes_true(120s, [&] { return *rotten.disk.audio(song.id) == whole; }));
