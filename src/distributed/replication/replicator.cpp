@@ -134,7 +134,11 @@ core::Task<Result<core::UploadOutcome>> Replicator::place(std::shared_ptr<const 
   } else if (held) {
     record.song = std::move(*held);  // what is there is completed to its number of copies
   } else {
-    record.song.first_stored = std::get<core::WallTime>(claimed->outcome);
+    // A record that is filed again keeps its time, by which it is known as a version of its replacements.
+    const bool refiled =
+        !record.song.tags.title_qualifier.empty() && record.song.first_stored != core::WallTime{};
+    const auto now = std::get<core::WallTime>(claimed->outcome);
+    record.song.first_stored = refiled ? std::min(now, record.song.first_stored) : now;
   }
   const auto row = co_await row_of(record.song.id);
   if (row && row->audio != record.song.audio && ((!held && !replaces) || wins_over(*row, record.song))) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <iterator>
 
 #include "core/attachments.hpp"
@@ -20,6 +21,8 @@ using core::Result;
 using core::Song;
 using core::Task;
 using core::UploadOutcome;
+
+constexpr auto kWinnerRefreshTimeout = std::chrono::seconds(2);
 
 core::TagPrint print_of(const Song& song) {
   return core::TagPrint::of(song.tags, song.cover, song.lyrics);
@@ -84,6 +87,15 @@ Song with_amendments_of(const Song& record, const Song& row) {
     carried.emplace_back(amendment).origin = core::Origin::of(core::as_stored(record));
   }
   return core::amended(record, carried);
+}
+
+/// Whether the song with this id is the recording of `record`, with audio that has replaced the record's.
+Task<Result<bool>> has_replaced(const Editing& editing, core::SongId id, const Song& record) {
+  KADENZA_CO_TRY(const auto row, co_await find_row(editing, id));
+  if (!row || !catalogue::replaces(*row, record) || core::are_distinct_tracks(*row, record)) co_return false;
+  // Both sides of a partition may have stored the file, and a replacement may have another length.
+  const auto previous = core::PreviousAudio::of(*row);
+  co_return !core::are_distinct_recordings(*row, record) || (previous && previous->audio == record.audio);
 }
 
 }  // namespace
@@ -377,12 +389,21 @@ FiledUpload::Outcome FiledUpload::store_as(Song song) {
 
 Task<Result<void>> file_again(const Editing& editing, core::SongRecord loser, core::Deadline deadline) {
   const auto id = loser.song.id;
+  // A replacement takes the id back from the record that won it, and this node may have missed one.
+  KADENZA_CO_TRY(auto winner, co_await find_row(editing, id));
+  if (winner) {
+    std::vector rows{std::move(*winner)};
+    const auto by = std::min<core::Deadline>(deadline, editing.clock.now() + kWinnerRefreshTimeout);
+    (void)co_await editing.replication.refresh(std::move(rows), by);
+  }
   ExaminedSong copy{.record = loser};
   if (loser.song.cover) {
     KADENZA_CO_TRY(copy.cover, co_await editing.songs.cover_of(id));
   }
   auto song = loser.song;
   while (true) {
+    KADENZA_CO_TRY(const bool replaced, co_await has_replaced(editing, song.id, song));
+    if (replaced) co_return co_await forward_amendments(editing, id);
     song = with_next_qualifier(std::move(song));
     copy.record.song = editing.songs.check_extended() ? song : formats::without_extensions(song);
     RangeReader read = [&editing, id](core::ByteRange range) { return editing.songs.read(id, range); };

@@ -9,11 +9,10 @@ namespace {
 
 TEST(SimulatedCorrections, ConvergeAndLoseNoTrack) {
   std::map<std::string, std::uint64_t> happened;
-  // --gtest_repeat=N --gtest_shuffle runs further seeds. Seed 2 fails: it lists a replaced file as a
-  // second song, a known limit (docs/corrections.md).
+  // --gtest_repeat=N --gtest_shuffle runs further seeds.
   const auto first = GTEST_FLAG_GET(shuffle)
                          ? static_cast<std::uint64_t>(::testing::UnitTest::GetInstance()->random_seed()) * 3
-                         : 6;
+                         : 1;
   for (auto seed = first; seed < first + 3; ++seed) {
     const auto report = sim::run_corrections(seed);
     EXPECT_EQ(report.violations, std::vector<std::string>()) << "seed " << seed;

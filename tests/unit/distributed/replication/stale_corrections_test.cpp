@@ -164,6 +164,24 @@ TEST_F(StaleCorrections, AStaleRowIsNotRefreshedIntoTheTrackThatHasWonItsId) {
   EXPECT_EQ(refreshed(winner).value().audio, replaced.audio);
 }
 
+TEST_F(StaleCorrections, AReplicaThatMissedAReplacementDoesNotFileTheOldAudioAgain) {
+  const auto song = stored_everywhere();
+  auto& hosts = world_.hosts();
+  std::size_t stale = 0;
+  while (!hosts[stale].disk.holds(song.id)) ++stale;
+  const auto record = wait(editing(stale)->songs.record(song.id)).value();
+  world_.network().set_group(hosts[stale].address, 1);
+  world_.network().cut(0, 1);
+  world_.network().cut(1, 0);
+  upload((stale + 1) % hosts.size(), 2, {.replace = song.id});
+  world_.network().heal();
+  const auto through = editing(stale);
+  EXPECT_TRUE(wait(services::library::file_again(*through, *record, world_.now() + 1min)));
+  settle();
+  ASSERT_EQ(songs().size(), 1U);
+  EXPECT_EQ(songs().front().audio, core::sha256(file(2)));
+}
+
 TEST_F(StaleCorrections, AnAlbumThatAPartitionMixedTakesTheMissingTracksOfBothReleases) {
   const auto of_release = [](std::string release, std::string title) {
     return core::TagOverrides{.title = std::move(title),
