@@ -18,6 +18,7 @@
 #include "distributed/streaming/remote_audio_stream.hpp"
 #include "distributed/streaming/verify_chunks.hpp"
 #include "services/blobs/blob_store.hpp"
+#include "services/blobs/disk.hpp"
 #include "services/library/local_audio_stream.hpp"
 
 namespace kadenza::distributed::streaming {
@@ -56,6 +57,16 @@ class Waiting {
   const Source source_;
   const core::Instant begun_;
   bool over_ = false;
+};
+
+/// Asking again within one request would not help: a disk or mount does not come back that soon.
+bool is_folder_offline(const core::Error& error) {
+  return error.detail.id() == services::blobs::folder_offline_error().detail.id();
+}
+
+/// The answers of the sources that will not serve a song.
+struct Refusals {
+  std::size_t not_found = 0, offline = 0;
 };
 
 /// A record from elsewhere that can be worked with: it is of this song, and its chunks cover its size.
@@ -196,7 +207,8 @@ core::Task<Result<Piece>> RemoteSongs::fetch_from_others(std::shared_ptr<const R
       keep(*piece);
       co_return piece;
     }
-    const bool final = piece.error().code == Errc::kNotFound || piece.error().code == Errc::kInvalidArgument;
+    const bool final = piece.error().code == Errc::kNotFound ||
+                       piece.error().code == Errc::kInvalidArgument || is_folder_offline(piece.error());
     const bool too_late = parts_.clock.now() + kRoundPause >= request->deadline;
     if (final || (too_late && !core::planted(core::PlantedBug::kEndlessFetch))) co_return piece;
     co_await parts_.timers.sleep_until(parts_.clock.now() + kRoundPause);
@@ -222,26 +234,29 @@ core::Task<Result<T>> RemoteSongs::ask_any(core::SongId id, core::Deadline deadl
   typename Hedge<T>::Patience patience = [self = shared_from_this(), sources](std::size_t index) {
     return self->sources_.patience(sources[index]);
   };
-  const auto not_found = std::make_shared<std::size_t>(0);
-  typename Hedge<T>::Attempt attempt = [self = shared_from_this(), sources = std::move(sources), not_found,
+  const auto refusals = std::make_shared<Refusals>();
+  typename Hedge<T>::Attempt attempt = [self = shared_from_this(), sources = std::move(sources), refusals,
                                         ask = std::move(ask)](std::size_t index) -> core::Task<Result<T>> {
     if (index == 1) ++self->counters_.hedged;
     auto result = co_await ask(sources[index]);
-    if (!result && result.error().code == Errc::kNotFound) ++*not_found;
+    if (!result && result.error().code == Errc::kNotFound) ++refusals->not_found;
+    if (!result && is_folder_offline(result.error())) ++refusals->offline;
     co_return result;
   };
   auto result =
       co_await Hedge<T>::run(parts_.clock, parts_.timers, attempts, std::move(patience), std::move(attempt));
-  if (!result && *not_found == attempts) {
+  if (!result && refusals->not_found == attempts) {
     co_return core::fail(Errc::kNotFound, core::message("replica_not_found", "no node has this song"));
   }
-  if (!result && result.error().code == Errc::kNotFound) {
+  const auto refused = refusals->not_found + refusals->offline;
+  if (!result && refused == attempts) co_return std::unexpected(services::blobs::folder_offline_error());
+  if (!result && (result.error().code == Errc::kNotFound || is_folder_offline(result.error()))) {
     co_return core::fail(
         Errc::kUnavailable,
         core::message(
             "song_lookup_incomplete",
             "{} of the {} nodes that may have this song did not respond; start them, or run “kadenza health”",
-            attempts - *not_found, attempts));
+            attempts - refused, attempts));
   }
   co_return result;
 }

@@ -16,6 +16,7 @@
 #include "core/spawn.hpp"
 #include "distributed/kademlia/distance.hpp"
 #include "distributed/streaming/remote_audio_stream.hpp"
+#include "services/blobs/disk.hpp"
 #include "sim/coroutines.hpp"
 #include "sim/engine.hpp"
 #include "tests/support/temporary_folder.hpp"
@@ -38,6 +39,7 @@ class FakeReplicas final : public Replicas {
     bool hangs = false;
     bool corrupts = false;
     bool gone = false;
+    bool folder_offline = false;
     std::uint32_t copies = 0;
     int asked = 0;
   };
@@ -52,6 +54,7 @@ class FakeReplicas final : public Replicas {
     co_await timers_.sleep_until(holder.hangs ? deadline : engine_.now() + holder.delay);
     if (holder.hangs) co_return core::fail(Errc::kDeadlineExceeded);
     if (holder.gone) co_return core::fail(Errc::kUnavailable, "nobody listens there");
+    if (holder.folder_offline) co_return std::unexpected(services::blobs::folder_offline_error());
     const bool other = wanted && *wanted != record->song.audio;
     if (!holder.holds || other) co_return core::fail(Errc::kNotFound, "not held");
     RemotePiece piece;
@@ -274,6 +277,16 @@ TEST_F(RemoteSongsTest, NotFoundOnlyWhenEverybodyHasSaidSo) {
   EXPECT_EQ(wait(read_all({0, 1})).error().code, Errc::kNotFound);
   holder(0).gone = true;
   EXPECT_EQ(wait(read_all({0, 1})).error().code, Errc::kUnavailable);
+}
+
+TEST_F(RemoteSongsTest, AnOfflineFolderIsAskedOnceUnlessAnotherNodeMayHaveTheSong) {
+  for (auto& [id, node] : replicas.holders) node.holds = false;
+  holder(0).folder_offline = true;
+  EXPECT_EQ(wait(read_all({0, 1})).error().detail.id(), "library_folder_offline");
+  EXPECT_EQ(holder(0).asked, 1);
+  holder(1).gone = true;
+  EXPECT_EQ(wait(read_all({0, 1})).error().code, Errc::kUnavailable);
+  EXPECT_GT(holder(1).asked, 2);
 }
 
 TEST_F(RemoteSongsTest, AHolderThatComesBackInTimeEndsTheWait) {
