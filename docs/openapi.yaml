@@ -674,7 +674,7 @@ paths:
         - { name: image, in: query, description: "The audio is a part of this image, not of the body.", schema: { type: string } }
         - { name: start, in: query, description: In CUE frames of 1/75 s., schema: { type: integer, minimum: 0 } }
         - { name: end, in: query, description: In CUE frames; 0 = the end of the image., schema: { type: integer, minimum: 0 } }
-        - { name: match, in: query, description: "From the plan. Default: equal names are one song, whatever their lengths.", schema: { type: string, enum: [recording, exact] } }
+        - { name: match, in: query, description: "From the plan. Default: equal names are one song, whatever their lengths.", schema: { type: string, enum: [copy, recording, exact] } }
         - { name: previous, in: query, description: "The `source` of an earlier upload; see folder-uploads.md.", schema: { type: array, maxItems: 64, items: { type: string } } }
         - { name: upgrade, in: query, description: A lossless file replaces its lossy song if the caller may edit it., schema: { type: string, enum: ["0", "1"] } }
       requestBody:
@@ -706,7 +706,7 @@ paths:
         - { name: image, in: query, schema: { type: string } }
         - { name: start, in: query, schema: { type: integer, minimum: 0 } }
         - { name: end, in: query, schema: { type: integer, minimum: 0 } }
-        - { name: match, in: query, schema: { type: string, enum: [recording, exact] } }
+        - { name: match, in: query, schema: { type: string, enum: [copy, recording, exact] } }
         - { name: previous, in: query, schema: { type: array, maxItems: 64, items: { type: string } } }
         - { name: upgrade, in: query, schema: { type: string, enum: ["0", "1"] } }
         - { name: artist_picture_bytes, in: query, description: A picture of this length lies between the cover and the lyrics., schema: { type: integer, minimum: 0, maximum: 67108864 } }
@@ -1889,7 +1889,7 @@ components:
       type: object
       required: [files]
       properties:
-        files: { type: array, maxItems: 8000, items: { type: object, required: [path, size], properties: { path: { type: string }, size: { type: integer }, facts: { type: object }, song: { $ref: "#/components/schemas/Id", description: The song that this path became earlier. } } } }
+        files: { type: array, maxItems: 8000, items: { type: object, required: [path, size], properties: { path: { type: string }, size: { type: integer }, facts: { type: object }, vanished: { type: array, maxItems: 8, items: { $ref: "#/components/schemas/Id" }, description: "With `predict`: songs of vanished files that this one may be." }, song: { $ref: "#/components/schemas/Id", description: The song that this path became earlier. } } } }
         title: { type: string }
         artist: { type: string }
         album: { type: string }
@@ -1899,6 +1899,7 @@ components:
         partial: { type: boolean, description: Only some audio files of the folder are listed. }
         full: { type: boolean, description: Answer with all tags of each song. }
         predict: { type: boolean, description: Answer with the stored song that each one probably is. }
+        update: { type: boolean, description: Predict an upload with `update=1`. }
         earlier_albums: { type: array, items: { type: object }, description: "`albums` of earlier plans." }
     PlanError:
       type: object
@@ -1923,9 +1924,13 @@ components:
         cut: { type: boolean, description: A track of a CUE image. }
         cover: { type: integer, description: Index of a picture. }
         artist_picture: { type: integer, description: Index of a picture of the album artist. }
-        match: { type: string, enum: [recording, exact], description: For the parameter of that name. }
+        match: { type: string, enum: [copy, recording, exact], description: For the parameter of that name. }
         duration_ms: { type: integer, description: "As its header states; 0 = unknown." }
         lossless: { type: boolean }
+        channels: { type: integer }
+        format: { type: string, description: The file's extension. }
+        bit_rate: { type: integer, description: "Of the whole file, in bit/s." }
+        print: { type: string, description: A checksum or sketch of the audio; may be empty. }
         source: { type: string, description: "The id of its names and its tags, encoded like the `source` of an upload." }
         stored: { type: object, required: [id, lossless], properties: { id: { $ref: "#/components/schemas/Id" }, lossless: { type: boolean } } }
         lyrics: { type: string }

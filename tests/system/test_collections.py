@@ -3,6 +3,7 @@
 import json
 import os
 import random
+import shutil
 import sqlite3
 import struct
 
@@ -196,7 +197,7 @@ def test_a_dry_run_shows_albums_and_problems_and_stores_nothing(empty, tmp_path)
     album(tmp_path / "a", "Faro", "Faro", ["North", "South"], date=1981)
     album(tmp_path / "b", "Faro", "Faro", ["East"], date=1999)
     picture(tmp_path / "a/cover.jpg", "red")
-    track(tmp_path / "a/copy.mp3", "North", "Faro", "Faro", tracknumber=1)
+    shutil.copy(tmp_path / "a/01 North.mp3", tmp_path / "a/copy.mp3")
     track(tmp_path / "untagged.mp3")
     (tmp_path / "text.mp3").write_text("no audio")
     result = empty.cli("upload", tmp_path, "--dry-run")

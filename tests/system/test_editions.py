@@ -76,6 +76,43 @@ def test_folder_names_tell_editions_with_equal_tags(empty, tmp_path):
     assert {song["album_version"] for song in empty.json("/songs")["items"]} == {"Mono", "Stereo", "2011 Remaster"}
 
 
+@pytest.mark.parametrize("kind, together", [
+    ("flac", True), ("mp3", False), pytest.param("flac", False, marks=pytest.mark.full),
+    pytest.param("mp3", True, marks=pytest.mark.full)])
+def test_other_audio_with_equal_tags_and_lengths_is_never_skipped(empty, tmp_path, kind, together):
+    for name, titles in (("Tides", TIDES), ("Tides [Japan]", [*TIDES, "Bonus"]), ("Tides [MFSL]", TIDES)):
+        release(tmp_path / name, titles, kind)
+    for name in ("a", "b"):
+        recording(tmp_path / f"single {name}/Buoy.{kind}", "Buoy", album=None)
+    for folder in [tmp_path] if together else sorted(tmp_path.glob("[Ts]*")):
+        upload_as_predicted(empty, folder)
+    assert track_lists(empty) == [TIDES, TIDES, [*TIDES, "Bonus"]] and len(empty.json("/songs")["items"]) == 12
+    for path in shutil.copytree(tmp_path / "Tides [MFSL]", tmp_path / "copy").iterdir():
+        retag(path, genre="Folk")
+    next(empty.home.rglob("known-files")).unlink()
+    assert upload_as_predicted(empty, tmp_path)["added"] == 0
+
+
+@pytest.mark.full
+def test_another_format_is_a_copy_only_at_the_same_length(empty, tmp_path):
+    release(tmp_path / "friday", TIDES[:2], "flac", seconds=2)
+    release(tmp_path / "saturday", TIDES[:2], seconds=4)
+    (tmp_path / "phone").mkdir()
+    for path in (tmp_path / "friday").iterdir():
+        collection.convert(path, tmp_path / "phone" / f"{path.stem}.mp3")
+    assert upload_as_predicted(empty, tmp_path)["other_audio"] == 2
+    assert track_lists(empty) == [TIDES[:2]] * 2
+
+
+def test_discs_without_any_number_do_not_interleave(empty, tmp_path):
+    discs = {"Morning": ["Intro", "Ebb"], "Night": ["Intro", "Neap", "Spring"], "Noon": ["Slack"]}
+    for name, titles in discs.items():
+        release(tmp_path / "Tides" / name, titles)
+    upload_as_predicted(empty, tmp_path / "Tides")
+    assert empty.cli_json("upload", tmp_path, "--update")["already_there"] == 6
+    assert track_lists(empty) == [sum(discs.values(), [])]
+
+
 def test_editions_in_one_folder_and_one_that_has_the_original_year(empty, tmp_path):
     for name, channels in (("a", 1), ("b", 2)):
         recording(tmp_path / f"channels/{name}.flac", "Ebb", channels=channels, album="Rocks", tracknumber=1)

@@ -76,6 +76,19 @@ def test_a_retag_waits_for_update_and_follows_a_move(empty, tmp_path):
     assert (ids(empty), albums(empty)) == (before, [("La Marea", "Mareas", 1991, TIDES)])
 
 
+@pytest.mark.parametrize("kind", ["mp3", pytest.param("flac", marks=pytest.mark.full)])
+def test_a_dry_run_knows_a_file_that_was_moved_and_completely_retagged(empty, tmp_path, kind):
+    first, second, deleted = release(tmp_path / "old", kind=kind)
+    empty.cli_json("upload", tmp_path)
+    deleted.unlink()
+    recording(tmp_path / f"new/c.{kind}", "Stranger", tracknumber=3)
+    names = {"artist": "Other", "album": "Numbers"}
+    retag(first.rename(tmp_path / f"new/a.{kind}"), title="One", **names)
+    assert upload_as_predicted(empty, tmp_path)["added"] == 1
+    retag(second.rename(tmp_path / f"new/b.{kind}"), title="Nine", tracknumber=9, **names)
+    assert upload_as_predicted(empty, tmp_path, "--update")["updated"] == 2
+
+
 @pytest.mark.parametrize("numbers", [(2, 1), (2, 3)], ids=["swapped", "shifted"])
 def test_renumbered_files_take_each_others_paths(empty, tmp_path, numbers):
     files = release(tmp_path, TIDES[:2])

@@ -265,6 +265,8 @@ void number_disc_folders(const Folder& folder, std::span<PlannedSong> songs) {
 /// The tracks at the positions that two releases share, counted by how they differ.
 struct Clashes {
   std::size_t shared = 0, years = 0, lengths = 0, titles_or_lengths = 0, channels = 0, formats = 0;
+  std::size_t same_audio = 0, other_audio = 0;  ///< of equal length, by their prints
+  std::size_t other_takes = 0;                  ///< whose lengths differ more than two encodings do
 
   Clashes(const Release& a, const Release& b) {
     for (const auto& [position, ours] : a.tracks) {
@@ -281,6 +283,11 @@ struct Clashes {
       // A small lossy copy may be mixed down to mono.
       channels += fewer != 0 && fewer != more && (!format || more > 2) ? 1U : 0U;
       formats += format ? 1U : 0U;
+      const Likeness likeness = compare_audio(ours.audio, theirs.audio);
+      const bool as_long =
+          std::chrono::abs(ours.audio.duration - theirs.audio.duration) <= kTranscodingTolerance;
+      same_audio += likeness == Likeness::kSameAudio ? 1U : 0U;
+      if (likeness == Likeness::kDifferent) ++(as_long ? other_audio : other_takes);
     }
   }
 };
@@ -294,7 +301,17 @@ bool is_other_release(const Release& a, const Release& b) {
   if (!a.musicbrainz.empty() && !b.musicbrainz.empty()) return a.musicbrainz != b.musicbrainz;
   const Clashes clashes(a, b);
   if (clashes.shared == 0) return false;
+  const bool is_copy = clashes.same_audio > 0 && clashes.other_audio + clashes.other_takes == 0;
+  if (is_copy && clashes.shared == a.tracks.size()) return false;
   if (a.version.empty() != b.version.empty() && clashes.formats == 0) return true;
+  // A single file is more likely an addition to an album than an edition of it.
+  const bool is_addition =
+      a.tracks.size() == 1 &&
+      (b.tracks.size() > 1 || a.tracks.begin()->second.title != b.tracks.begin()->second.title);
+  if (!is_addition &&
+      (clashes.other_audio > clashes.same_audio ||
+       (clashes.other_takes * 3 >= clashes.shared && clashes.other_takes > clashes.same_audio)))
+    return true;
   if (std::max(clashes.years, clashes.channels) * 2 >= clashes.shared) return true;
   // One track with another name or length is a mistake or a hidden track, unless the album is short.
   return clashes.titles_or_lengths * 3 >= clashes.shared &&
@@ -305,6 +322,21 @@ bool is_other_release(const Release& a, const Release& b) {
 bool has_other_tracks(const Release& a, const Release& b) {
   const Clashes clashes(a, b);
   return have_other_versions(a, b) || clashes.lengths > 0 || clashes.shared < a.tracks.size();
+}
+
+/// Whether `release` goes on where the tracks of `disc` end, rather than being a version of them.
+bool is_next_disc(const Release& release, const std::vector<const Release::Track*>& disc) {
+  std::size_t common = 0;
+  for (const auto& entry : release.tracks) {
+    const Release::Track& ours = entry.second;
+    const auto is_same = [&](const Release::Track* theirs) {
+      return ours.title == theirs->title || compare_audio(ours.audio, theirs->audio) == Likeness::kSameAudio;
+    };
+    common += std::ranges::any_of(disc, is_same) ? 1U : 0U;
+  }
+  // Each disc may have an "Intro".
+  const std::size_t fewer = std::min(release.tracks.size(), disc.size());
+  return common * 3 < fewer || (common == 1 && fewer > 1);
 }
 
 }  // namespace
@@ -350,13 +382,14 @@ bool is_named_after(std::string_view folder, std::string_view name) {
   return !wanted.empty() && letters(name_of(folder)).contains(wanted);
 }
 
-void Release::add(const Tags& tags, Audio audio) {
+void Release::add(const Tags& tags, AudioTraits audio, std::optional<SongId> song) {
   name = album_id(tags.listed_artist(), tags.album);
   qualifier = tags.album_qualifier;
   year = std::max(year, tags.year);
   if (musicbrainz.empty()) musicbrainz = tags.musicbrainz_release;
   if (version.empty()) version = tags.album_version;
-  if (tags.track > 0) tracks.try_emplace(position_of(tags), Track{loose_name(tags.title), tags.year, audio});
+  if (tags.track > 0)
+    tracks.try_emplace(position_of(tags), Track{loose_name(tags.title), tags.year, std::move(audio), song});
 }
 
 std::vector<std::string> possible_qualifiers(const Release& release) {
@@ -372,6 +405,36 @@ std::vector<std::string> possible_qualifiers(const Release& release) {
 
 std::string edition_qualifier(std::size_t number) {
   return fmt::format("edition {}", number);
+}
+
+std::uint16_t choose_disc(const Release& release, const Tags& names, std::string_view folder,
+                          std::span<const Release> known) {
+  static const NamePattern dated_pattern(u".*(?:19|20)[0-9]{2}.*");
+  if (release.tracks.empty() || release.tracks.rbegin()->first >> 16U > 1) return 0;
+  const auto above = folder_of(folder);
+  const bool inside_album = is_named_after(above, names.album) && !is_named_after(folder, names.album) &&
+                            normalise(name_of(above)) != normalise(names.listed_artist()) &&
+                            !dated_pattern.match(name_of(folder));
+  std::map<std::uint16_t, std::map<std::uint32_t, const Release::Track*>> discs;
+  for (const Release& other : known) {
+    const bool has_ids = !release.musicbrainz.empty() && !other.musicbrainz.empty();
+    if (!other.qualifier.empty() || (has_ids ? release.musicbrainz != other.musicbrainz : !inside_album) ||
+        other.year != release.year || normalise(other.version) != normalise(release.version))
+      continue;
+    for (const auto& [position, track] : other.tracks) {
+      const auto disc = static_cast<std::uint16_t>(position >> 16U);
+      if (track.song && release.songs.contains(*track.song)) return disc > 1 ? disc : 0;
+      discs[disc].emplace(position, &track);
+    }
+  }
+  // Track numbers that go on from those of the first disc need no disc number.
+  const auto is_taken = [&discs](const auto& entry) { return discs[1].contains(entry.first); };
+  if (std::ranges::none_of(release.tracks, is_taken)) return 0;
+  for (std::uint16_t disc = 1;; ++disc) {
+    std::vector<const Release::Track*> tracks;
+    for (const auto& entry : discs[disc]) tracks.push_back(entry.second);
+    if (!is_next_disc(release, tracks)) return disc > 1 ? disc : 0;
+  }
 }
 
 Edition choose_edition(const Release& release, std::span<const Release> known) {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -27,15 +27,11 @@ bool is_named_after(std::string_view folder, std::string_view name);
 
 /// What tells apart albums with the same artist and title.
 struct Release {
-  struct Audio {
-    std::chrono::milliseconds duration{0};  ///< 0: unknown
-    std::uint8_t channels = 0;              ///< likewise
-    bool lossless = false;
-  };
   struct Track {
     std::string title;
     std::uint16_t year = 0;
-    Audio audio;
+    AudioTraits audio;
+    std::optional<SongId> song{};  ///< if it is stored
   };
 
   AlbumId name;  ///< the id without a qualifier
@@ -45,13 +41,18 @@ struct Release {
   std::set<SongId> songs;                 ///< the stored songs that it has, or that its files became
 
   /// Of two songs at one position, the first counts.
-  void add(const Tags& tags, Audio audio);
+  void add(const Tags& tags, AudioTraits audio, std::optional<SongId> song = std::nullopt);
 };
 
 /// The qualifiers that `release` may get, the preferred one first. After them come the numbered ones.
 std::vector<std::string> possible_qualifiers(const Release& release);
 /// From 2.
 std::string edition_qualifier(std::size_t number);
+
+/// For a release without disc numbers in `folder`: the disc that it is of the album with its plain name, if
+/// it has other titles than the discs before it. Otherwise 0. `known` are the releases with its name.
+std::uint16_t choose_disc(const Release& release, const Tags& names, std::string_view folder,
+                          std::span<const Release> known);
 
 struct Edition {
   std::string qualifier;     ///< empty unless it differs from the release that has the plain name

@@ -12,6 +12,7 @@
 #include "core/ingest/albums.hpp"
 #include "core/ingest/covers.hpp"
 #include "core/ingest/file_roles.hpp"
+#include "core/ingest/name_rules.hpp"
 #include "core/ingest/tag_rules.hpp"
 #include "core/ingest/text.hpp"
 #include "core/lyrics.hpp"
@@ -367,6 +368,12 @@ class Planner {
     }
   }
 
+  bool differ_in_extension(const PlannedSong& a, const PlannedSong& b) const {
+    const std::string &ours = files_[a.file].path, &theirs = files_[b.file].path;
+    return lower_extension(ours) != lower_extension(theirs) && folder_of(ours) == folder_of(theirs) &&
+           stem_of(ours) == stem_of(theirs);
+  }
+
   /// The first of equal names gets the plain id, and of two formats the lossless one is kept.
   void order_songs() {
     std::ranges::stable_sort(plan_.songs, {}, [this](const PlannedSong& song) {
@@ -388,6 +395,8 @@ class Planner {
             twin.album_folder == song.album_folder && !song.tags.album.empty() &&
             TrackPosition::of(twin.tags).differs_from(TrackPosition::of(song.tags)))
           twin.match = song.match = Matching::kExact;
+        if (song.match == Matching::kRecording && differ_in_extension(twin, song))
+          song.match = Matching::kCopy;
       }
     }
   }
@@ -408,6 +417,16 @@ class Planner {
 
 FolderPlan plan_folder(const Folder& folder) {
   return Planner(folder).run();
+}
+
+AudioTraits planned_audio(const Folder& folder, const PlannedSong& song) {
+  const FolderFile& file = folder.files[song.file];
+  AudioTraits audio{song.duration, file.facts.channels, song.lossless, "flac"};
+  if (song.cut) return audio;
+  audio.format = lower_extension(name_of(file.path)).erase(0, 1);
+  audio.bit_rate = file_bit_rate(file.size, song.duration);
+  audio.print = file.facts.print;
+  return audio;
 }
 
 TagValues planned_values(const PlannedSong& song) {

@@ -10,6 +10,7 @@
 
 #include "core/ingest/cue_sheet.hpp"
 #include "core/ingest/encoding.hpp"
+#include "core/ingest/recordings.hpp"
 #include "core/music_library.hpp"
 #include "core/tag_fields.hpp"
 
@@ -28,13 +29,15 @@ struct FileFacts {
   std::optional<Error> error;
   std::chrono::milliseconds duration{0};  ///< as the header states it; 0: unknown
   std::uint8_t channels = 0;
+  std::string print{};  ///< as AudioTraits::print
 };
 
 struct FolderFile {
   std::string path;
   std::uint64_t size = 0;
   FileFacts facts;
-  std::optional<SongId> song{};  ///< that the file at this path became earlier
+  std::optional<SongId> song{};    ///< that the file at this path became earlier
+  std::vector<SongId> vanished{};  ///< songs of files that are gone, and that this one may be
 };
 
 /// A song in the manifest of an export. Its values replace those of the file.
@@ -84,6 +87,9 @@ struct FolderPlan {
 };
 
 FolderPlan plan_folder(const Folder& folder);
+
+/// The bit rate includes the tags.
+AudioTraits planned_audio(const Folder& folder, const PlannedSong& song);
 
 /// The values that turn the file's own tags into the planned ones, for TagOverrides::fields.
 TagValues planned_values(const PlannedSong& song);

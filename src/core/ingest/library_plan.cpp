@@ -2,6 +2,7 @@
 #include "core/ingest/library_plan.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <iterator>
 #include <map>
 #include <set>
@@ -19,7 +20,48 @@
 namespace kadenza::core::ingest {
 namespace {
 
-constexpr std::size_t kEditionsMax = 1000, kQualifiedTitlesMax = 16;
+constexpr std::size_t kEditionsMax = 1000, kQualifiedTitlesMax = 16, kSampledTracksMax = 3;
+constexpr auto kSamplingTimeout = std::chrono::seconds(5);
+
+AudioTraits stored_audio(const Song& song) {
+  auto audio = AudioTraits::of(song);
+  audio.bit_rate = file_bit_rate(song.size, audio.duration);
+  return audio;
+}
+
+/// Reads the prints of stored songs. One whose replicas are offline must not hold up a plan, so all reads
+/// share a short timeout, after which prints are unknown.
+class Sampler {
+ public:
+  Sampler(MusicLibrary& library, const Clock& clock, Deadline deadline)
+      : library_(library),
+        clock_(clock),
+        deadline_(std::min<Deadline>(deadline, clock.now() + kSamplingTimeout)) {}
+
+  /// With a print if that can tell the song from `file`.
+  Task<AudioTraits> audio_of(const Song& song, const AudioTraits& file) {
+    auto audio = stored_audio(song);
+    if (!audio.print.empty() || !file.print.starts_with('s') || audio.format != file.format || song.missing ||
+        is_other_recording({}, audio.duration, {}, file.duration) || clock_.now() >= deadline_)
+      co_return audio;
+    std::vector<std::uint8_t> tail(std::min<std::uint64_t>(song.size, kSketchedBytes));
+    const ByteRange range{song.size - tail.size(), tail.size()};
+    const auto stream = co_await library_.open(song.id, song.audio, range, deadline_);
+    if (!stream) co_return audio;
+    for (std::span<std::uint8_t> rest = tail; !rest.empty();) {
+      const auto count = co_await (*stream)->read(rest, deadline_);
+      if (!count || *count == 0) co_return audio;
+      rest = rest.subspan(*count);
+    }
+    audio.print = tail_sketch(tail);
+    co_return audio;
+  }
+
+ private:
+  MusicLibrary& library_;
+  const Clock& clock_;
+  const Deadline deadline_;
+};
 
 std::string manifest_text(const boost::json::object& object, std::string_view name) {
   const auto* value = object.if_contains(name);
@@ -100,7 +142,7 @@ std::vector<PlannedAlbum> planned_albums(const Folder& folder, FolderPlan& plan)
       const auto version = normalise(tags.album_version);
       auto& album = editions[versions.contains(version) ? version : *versions.begin()];
       const FolderFile& file = folder.files[song->file];
-      album.release.add(tags, {song->duration, file.facts.channels, file.facts.lossless});
+      album.release.add(tags, planned_audio(folder, *song));
       if (file.song) album.release.songs.insert(*file.song);
       if (album.songs.empty()) album.names = std::move(tags);
       album.songs.push_back(song);
@@ -132,8 +174,9 @@ PlannedSong* former_file(const PlannedAlbum& album, const Song& song) {
 Release stored_release(const std::vector<Song>& songs, PlannedAlbum& album) {
   Release release;
   const auto add = [&release](const Song& song, const Tags& tags) {
-    const AudioProperties& audio = song.properties;
-    release.add(tags, {audio.duration, audio.channels, is_lossless(audio)});
+    auto audio = stored_audio(song);
+    if (song.missing) audio.format.clear();  // any rip may take its place
+    release.add(tags, std::move(audio), song.id);
     release.songs.insert(song.id);
   };
   std::vector<std::pair<const Song*, PlannedSong*>> own;
@@ -153,8 +196,23 @@ Release stored_release(const std::vector<Song>& songs, PlannedAlbum& album) {
   return release;
 }
 
+/// Gives a few tracks of `stored` their prints, unless the album's files are known to be its songs.
+Task<void> sample_release(Sampler& sampler, const std::vector<Song>& songs, const Release& planned,
+                          Release& stored) {
+  if (std::ranges::any_of(planned.songs, [&](const SongId& id) { return stored.songs.contains(id); }))
+    co_return;
+  std::size_t sampled = 0;
+  for (auto& entry : stored.tracks) {
+    const auto ours = planned.tracks.find(entry.first);
+    const auto song = std::ranges::find(songs, entry.second.song.value_or(SongId()), &Song::id);
+    if (ours == planned.tracks.end() || song == songs.end() || song->missing) continue;
+    entry.second.audio = co_await sampler.audio_of(*song, ours->second.audio);
+    if (!entry.second.audio.print.empty() && ++sampled == kSampledTracksMax) break;
+  }
+}
+
 /// Adds the stored albums with its names and these qualifiers to `releases`; returns whether there were any.
-Task<Result<bool>> add_stored_releases(MusicLibrary& library, PlannedAlbum& planned,
+Task<Result<bool>> add_stored_releases(MusicLibrary& library, Sampler& sampler, PlannedAlbum& planned,
                                        std::vector<std::string> qualifiers, std::vector<Release>& releases,
                                        Deadline deadline) {
   Tags names = planned.names;
@@ -169,21 +227,23 @@ Task<Result<bool>> add_stored_releases(MusicLibrary& library, PlannedAlbum& plan
     if (!album) continue;
     any = true;
     const auto detail = co_await library.album(album->id, deadline);
-    if (detail && !detail->songs.empty()) releases.push_back(stored_release(detail->songs, planned));
+    if (!detail || detail->songs.empty()) continue;
+    releases.push_back(stored_release(detail->songs, planned));
+    co_await sample_release(sampler, detail->songs, planned.release, releases.back());
   }
   co_return any;
 }
 
 /// The albums of the library whose ids `album` could get.
-Task<Result<std::vector<Release>>> stored_releases(MusicLibrary& library, PlannedAlbum& album,
-                                                   Deadline deadline) {
+Task<Result<std::vector<Release>>> stored_releases(MusicLibrary& library, Sampler& sampler,
+                                                   PlannedAlbum& album, Deadline deadline) {
   std::vector<Release> releases;
   auto qualifiers = possible_qualifiers(album.release);
   qualifiers.emplace_back();
   for (std::size_t edition = 2; edition <= kEditionsMax; ++edition) {
     qualifiers.push_back(edition_qualifier(edition));
     KADENZA_CO_TRY(const bool any,
-                   co_await add_stored_releases(library, album, qualifiers, releases, deadline));
+                   co_await add_stored_releases(library, sampler, album, qualifiers, releases, deadline));
     if (!any) break;
     qualifiers.clear();
   }
@@ -195,6 +255,77 @@ bool shares_a_name(const Tags& a, const Tags& b) {
   return a.title == b.title || (a.artist == b.artist && a.track == b.track) ||
          (!a.album.empty() && a.album == b.album);
 }
+
+void move_to_disc(PlannedAlbum& album, std::uint16_t disc) {
+  for (PlannedSong* song : album.songs) {
+    song->tags.disc = disc;
+    if (song->tags.disc_total == 1) song->tags.disc_total = 0;
+  }
+  for (auto& [position, track] : std::exchange(album.release.tracks, {}))
+    album.release.tracks.emplace(std::uint32_t{disc} << 16U | (position & UINT16_MAX), std::move(track));
+}
+
+/// Predicts match_upload() for one song after the other.
+class Predictor {
+ public:
+  Predictor(MusicLibrary& library, Sampler& sampler, const Folder& folder, bool update, Deadline deadline)
+      : library_(library), sampler_(sampler), folder_(folder), update_(update), deadline_(deadline) {}
+
+  Task<Result<std::optional<Song>>> find(const PlannedSong& song, Tags tags) {
+    const auto audio = planned_audio(folder_, song);
+    if (song.known_song) {
+      KADENZA_CO_TRY(auto known, co_await look_up(*song.known_song));
+      bool is_own = known && shares_a_name(tags, known->tags) &&
+                    !is_other_recording(tags, song.duration, tags, known->properties.duration);
+      if (known && !is_own) {
+        const auto theirs = co_await sampler_.audio_of(*known, audio);
+        is_own = compare_audio(audio, theirs) == Likeness::kSameAudio;
+      }
+      if (is_own) co_return known;
+    }
+    for (const SongId& id : folder_.files[song.file].vanished) {
+      KADENZA_CO_TRY(auto gone, co_await look_up(id));
+      if (!gone || song.cut || moved_.contains(id)) continue;
+      const bool doubtful = normalise(gone->tags.album) != normalise(tags.album) &&
+                            TrackPosition::of(gone->tags).differs_from(TrackPosition::of(tags));
+      if (doubtful && !update_) continue;
+      const auto theirs = co_await sampler_.audio_of(*gone, audio);
+      // In other formats, a retag may change the end of the file.
+      const bool reliable =
+          audio.has_checksum() || audio.format == "mp3" || audio.format == "ogg" || audio.format == "opus";
+      if (reliable && compare_audio(audio, theirs) == Likeness::kDifferent) continue;
+      moved_.insert(id);
+      co_return gone;
+    }
+    for (std::size_t round = 0; round < kQualifiedTitlesMax; ++round) {
+      KADENZA_CO_TRY(auto named, co_await look_up(tags.song_id()));
+      if (!named) break;
+      if (!is_other_recording(tags, song.duration, named->tags, named->properties.duration) &&
+          !TrackPosition::of(tags).differs_from(TrackPosition::of(named->tags))) {
+        const auto theirs = co_await sampler_.audio_of(*named, audio);
+        if (song.match == Matching::kCopy || compare_audio(audio, theirs) != Likeness::kDifferent)
+          co_return named;
+      }
+      tags.title_qualifier = next_title_qualifier(tags);
+    }
+    co_return std::nullopt;
+  }
+
+ private:
+  Task<Result<std::optional<Song>>> look_up(SongId id) {
+    LookupRequest lookup;
+    lookup.songs.push_back(id);
+    KADENZA_CO_TRY(auto found, co_await library_.lookup(std::move(lookup), deadline_));
+    co_return std::move(found.songs.front());
+  }
+
+  MusicLibrary& library_;
+  Sampler& sampler_;
+  const Folder& folder_;
+  const bool update_;
+  const Deadline deadline_;
+  std::set<SongId> moved_;
+};
 
 }  // namespace
 
@@ -215,8 +346,9 @@ FileFacts text_facts(FileRole role, std::uint64_t size, std::string_view bytes) 
   return facts;
 }
 
-FileFacts audio_facts(Inspection inspection) {
+FileFacts audio_facts(Inspection inspection, std::string print) {
   FileFacts facts;
+  facts.print = std::move(print);
   facts.tags = std::move(inspection.tags);
   facts.text = std::move(inspection.cue_sheet);
   facts.legacy_text = inspection.legacy_text;
@@ -227,22 +359,25 @@ FileFacts audio_facts(Inspection inspection) {
   return facts;
 }
 
-Task<Result<LibraryPlan>> plan_for_library(MusicLibrary& library, Folder folder, std::vector<Release> earlier,
-                                           Deadline deadline) {
+Task<Result<LibraryPlan>> plan_for_library(MusicLibrary& library, const Clock& clock, Folder folder,
+                                           std::vector<Release> earlier, Deadline deadline) {
   for (FolderFile& file : folder.files) {
     if (role_of(file.path) == FileRole::kManifest) take_manifest(file, folder.manifest);
   }
   LibraryPlan planned;
   planned.plan = plan_folder(folder);
   auto albums = planned_albums(folder, planned.plan);
+  Sampler sampler(library, clock, deadline);
   for (PlannedAlbum& album : albums) {
-    KADENZA_CO_TRY(auto known, co_await stored_releases(library, album, deadline));
+    KADENZA_CO_TRY(auto known, co_await stored_releases(library, sampler, album, deadline));
     known.insert(known.end(), earlier.begin(), earlier.end());
     std::erase_if(known, [&album](const Release& other) { return other.name != album.release.name; });
+    const auto disc = choose_disc(album.release, album.names, album.songs.front()->album_folder, known);
+    if (disc > 0) move_to_disc(album, disc);
     const Edition edition = choose_edition(album.release, known);
     for (PlannedSong* song : album.songs) {
       song->tags.album_qualifier = edition.qualifier;
-      if (edition.is_distinct) song->match = Matching::kExact;
+      if (edition.is_distinct && song->match != Matching::kCopy) song->match = Matching::kExact;
     }
     album.release.qualifier = edition.qualifier;
     earlier.push_back(album.release);
@@ -251,36 +386,16 @@ Task<Result<LibraryPlan>> plan_for_library(MusicLibrary& library, Folder folder,
   co_return planned;
 }
 
-Task<Result<std::vector<std::optional<Song>>>> predict_stored(MusicLibrary& library, const FolderPlan& plan,
-                                                              Deadline deadline) {
+Task<Result<std::vector<std::optional<Song>>>> predict_stored(MusicLibrary& library, const Clock& clock,
+                                                              const Folder& folder, const FolderPlan& plan,
+                                                              bool update, Deadline deadline) {
+  Sampler sampler(library, clock, deadline);
+  Predictor predictor(library, sampler, folder, update, deadline);
   std::vector<std::optional<Song>> stored(plan.songs.size());
-  std::map<std::size_t, Tags> open;
   for (std::size_t i = 0; i < plan.songs.size(); ++i) {
-    if (auto tags = checked_tags(plan.songs[i].tags)) open.emplace(i, std::move(*tags));
-  }
-  for (std::size_t round = 0; round < kQualifiedTitlesMax && !open.empty(); ++round) {
-    LookupRequest lookup;
-    for (const auto& entry : open) {
-      const SongId id = entry.second.song_id();
-      lookup.songs.push_back(id);
-      lookup.songs.push_back(plan.songs[entry.first].known_song.value_or(id));
-    }
-    KADENZA_CO_TRY(const auto found, co_await library.lookup(std::move(lookup), deadline));
-    auto next = found.songs.begin();
-    for (auto entry = open.begin(); entry != open.end(); next += 2) {
-      const PlannedSong& song = plan.songs[entry->first];
-      Tags& tags = entry->second;
-      const auto &named = next[0], &known = next[1];
-      if (song.known_song && known && shares_a_name(tags, known->tags) &&
-          !is_other_recording(tags, song.duration, tags, known->properties.duration)) {
-        stored[entry->first] = known;
-      } else if (named && !is_other_recording(tags, song.duration, named->tags, named->properties.duration) &&
-                 !TrackPosition::of(tags).differs_from(TrackPosition::of(named->tags))) {
-        stored[entry->first] = named;
-      }
-      tags.title_qualifier = next_title_qualifier(tags);
-      entry = stored[entry->first] || !named ? open.erase(entry) : std::next(entry);
-    }
+    auto tags = checked_tags(plan.songs[i].tags);
+    if (!tags) continue;
+    KADENZA_CO_TRY(stored[i], co_await predictor.find(plan.songs[i], std::move(*tags)));
   }
   co_return stored;
 }

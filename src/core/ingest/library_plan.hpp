@@ -3,9 +3,11 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
+#include "core/clock.hpp"
 #include "core/ingest/albums.hpp"
 #include "core/ingest/file_roles.hpp"
 #include "core/ingest/folder_plan.hpp"
@@ -19,7 +21,8 @@ namespace kadenza::core::ingest {
 std::uint64_t text_bytes_max(FileRole role);
 /// The facts of such a file of `size` bytes; an error if it is too large. Pure.
 FileFacts text_facts(FileRole role, std::uint64_t size, std::string_view bytes);
-FileFacts audio_facts(Inspection inspection);
+/// `print` is the audio_print() of the excerpts.
+FileFacts audio_facts(Inspection inspection, std::string print);
 
 struct LibraryPlan {
   FolderPlan plan;
@@ -28,13 +31,16 @@ struct LibraryPlan {
 
 /// plan_folder(), with the manifests among the files applied, and with qualifiers that keep its albums apart
 /// from other releases with their names. `earlier` are the releases of groups that may not be stored yet.
-/// Stores nothing; errors are the library's.
-Task<Result<LibraryPlan>> plan_for_library(MusicLibrary& library, Folder folder, std::vector<Release> earlier,
-                                           Deadline deadline);
+/// Stores nothing, and reads a few KiB of stored songs that the files may be copies of; errors are the
+/// library's.
+Task<Result<LibraryPlan>> plan_for_library(MusicLibrary& library, const Clock& clock, Folder folder,
+                                           std::vector<Release> earlier, Deadline deadline);
 
-/// For each planned song, the stored song that it probably is, judging by names and lengths.
-Task<Result<std::vector<std::optional<Song>>>> predict_stored(MusicLibrary& library, const FolderPlan& plan,
-                                                              Deadline deadline);
+/// For each planned song, the stored song that it probably is, judging by names, lengths and prints.
+/// `update`: as TagOverrides::update.
+Task<Result<std::vector<std::optional<Song>>>> predict_stored(MusicLibrary& library, const Clock& clock,
+                                                              const Folder& folder, const FolderPlan& plan,
+                                                              bool update, Deadline deadline);
 
 /// All but the pictures: read `song.cover` and `song.artist_picture` and pass them through
 /// MediaReader::prepare_cover(). Pure.

@@ -270,24 +270,13 @@ class UploadRun {
       for (const core::Message& warning : song.warnings) report.warn(path, warning);
       if (const auto& error = song.error ? song.error : song.expected_error) {
         report.add(path, std::unexpected(*error));
-      } else if (song.stored_lossless || seems_moved(song)) {
+      } else if (song.stored_lossless) {
         report.dry_run->add_stored(song, batch_.options.update);
       } else if (const std::string* twin = report.dry_run->add(song)) {
         report.warn(path, trf("it has the names and number of {}, so it will be skipped", *twin));
       }
       if (pending_[index_of(song.file)]) finish(*song.file, nullptr);
     }
-  }
-
-  /// Only the audio can prove it, which a dry run does not read.
-  bool seems_moved(const PlannedUpload& song) {
-    if (!song.source || song.duration.count() == 0 || memory_.find(song.file->path) != nullptr) return false;
-    const auto previous = memory_.previous(song.file->path, 0, song.source->tags, song.duration, false);
-    return std::ranges::any_of(previous, [&](const core::PreviousFile& file) {
-      const core::TagPrint& tags = file.identity.tags;
-      return tags.has("track", song.track > 0 ? std::to_string(song.track) : "") &&
-             (tags.has("title", song.title) || tags.has("artist", song.artist));
-    });
   }
 
   /// The parameters that tell the node which song the file is.

@@ -30,13 +30,16 @@ const std::string* DryRun::add(const PlannedUpload& song) {
     Recording& earlier = at->second;
     const core::Tags theirs = core::with_values({}, earlier.tags);
     if (core::TrackPosition::of(tags).differs_from(core::TrackPosition::of(theirs)) ||
-        core::is_other_recording(tags, song.duration, theirs, earlier.duration))
+        core::is_other_recording(tags, song.duration, theirs, earlier.audio.duration))
+      continue;
+    if (song.match != "copy" &&
+        core::ingest::compare_audio(song.audio, earlier.audio) == core::ingest::Likeness::kDifferent)
       continue;
     if (!song.lossless || std::exchange(earlier.lossless, true)) return earlier.path;
     count_bytes(song.file);  // it will replace the lossy one
     return nullptr;
   }
-  Recording recording{song.tags, song.duration, song.lossless, &song.file->path};
+  Recording recording{song.tags, song.audio, song.lossless, &song.file->path};
   std::erase_if(recording.tags, [](const auto& tag) {
     const auto& name = tag.first;
     return name != "disc" && name != "track" && name != "year" && name != "album" &&

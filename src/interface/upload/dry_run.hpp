@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
-#include <chrono>
 #include <cstdint>
 #include <map>
 #include <set>
 #include <string>
 #include <vector>
 
+#include "core/ingest/recordings.hpp"
 #include "core/tag_fields.hpp"
 #include "interface/console.hpp"
 
@@ -51,7 +51,7 @@ class DryRun {
 
   struct Recording {
     core::TagValues tags;  ///< those that tell recordings apart
-    std::chrono::milliseconds duration{0};
+    core::ingest::AudioTraits audio;
     bool lossless = false;
     const std::string* path = nullptr;
   };

@@ -121,6 +121,19 @@ std::vector<PreviousFile> FileMemory::previous(const std::string& path, std::siz
   return found;
 }
 
+std::vector<core::SongId> FileMemory::moved_from(const std::string& path, const core::TagPrint& tags,
+                                                 std::chrono::milliseconds duration) {
+  std::vector<core::SongId> songs;
+  const auto as_long = [&](const std::string& other) { return vanished_.find(other)->duration == duration; };
+  for (const PreviousFile& file : previous(path, 0, tags, duration, false)) {
+    if (file.relation != PreviousFile::Relation::kVanished) continue;
+    if (tags.shared_with(file.identity.tags) * 2 >= tags.shared_with(tags) ||
+        std::ranges::any_of(vanished_.paths_of(file.identity.song), as_long))
+      songs.push_back(file.identity.song);
+  }
+  return songs;
+}
+
 void FileMemory::remember(const std::string& path, KnownFile file) {
   for (const core::FileIdentity& identity : file.songs) {
     for (const std::string& moved : vanished_.paths_of(identity.song)) {

@@ -42,6 +42,11 @@ class FileMemory {
                                            const core::TagPrint& tags, std::chrono::milliseconds duration,
                                            bool with_present);
 
+  /// For a dry run: the songs of vanished files that have exactly this length, or nearly and half of these
+  /// tags.
+  std::vector<core::SongId> moved_from(const std::string& path, const core::TagPrint& tags,
+                                       std::chrono::milliseconds duration);
+
   /// Also forgets the vanished files that became these songs.
   void remember(const std::string& path, core::ingest::KnownFile file);
   /// Keeps what other uploads have saved meanwhile.

@@ -41,8 +41,8 @@ std::vector<std::string> path_components(std::string_view path) {
   return names;
 }
 
-/// The node gets the folders below the argument, three at most, or else the name of the group's folder. It
-/// also gets the names of the folders above in which the group has pictures.
+/// The node gets the folders below the argument, three at most, or else the names of the group's folder and
+/// its parent. It also gets the names of the folders above in which the group has pictures.
 class GroupPaths {
  public:
   GroupPaths(const FolderGroup& group, const std::string& encoding)
@@ -51,7 +51,7 @@ class GroupPaths {
     const std::size_t guessable =
         path_components(std::string_view(first.path).substr(first.root_length)).size();
     const std::size_t inside = path_components(first.path).size() - depth_;
-    std::size_t wanted = std::clamp<std::size_t>(guessable - std::min(guessable, inside), 1, 3);
+    std::size_t wanted = std::clamp<std::size_t>(guessable - std::min(guessable, inside), 2, 3);
     const auto folders = path_components(group.folder);
     for (const UploadFile* file : group.sidecars)
       wanted = std::max(wanted, depth_ - shared_depth(folders, path_components(file->path)) + 1);
@@ -202,6 +202,12 @@ PlannedUpload read_planned_song(const boost::json::object& object, std::span<con
   song.lossless = middleware::flag(object, "lossless");
   if (const auto* stored = object.if_contains("stored"); stored != nullptr && stored->is_object())
     song.stored_lossless = middleware::flag(stored->get_object(), "lossless");
+  song.audio = {song.duration,
+                0,
+                song.lossless,
+                text(object, "format"),
+                static_cast<std::uint32_t>(whole_number(object, "bit_rate")),
+                text(object, "print")};
   song.lyrics = text(object, "lyrics");
   song.title = text(object, "title");
   song.artist = text(object, "artist");
@@ -255,7 +261,7 @@ PlannedUpload as_it_is(const UploadFile* file, std::optional<core::Error> error 
 
 }  // namespace
 
-core::Task<core::Result<boost::json::object>> UploadPlanner::request_plan(boost::json::object request) {
+core::Task<core::Result<boost::json::object>> UploadPlanner::request_plan(boost::json::object& request) {
   const std::string target = "/api/v1/uploads/plan";
   KADENZA_CO_TRY(auto answer, co_await client_.call_json(boost::beast::http::verb::post, target, request));
   const auto name_of = [](const boost::json::value& album) {
@@ -268,8 +274,7 @@ core::Task<core::Result<boost::json::object>> UploadPlanner::request_plan(boost:
   }
   if (!earlier.empty()) {
     request["earlier_albums"] = std::move(earlier);
-    KADENZA_CO_TRY(answer,
-                   co_await client_.call_json(boost::beast::http::verb::post, target, std::move(request)));
+    KADENZA_CO_TRY(answer, co_await client_.call_json(boost::beast::http::verb::post, target, request));
   }
   constexpr std::size_t kRememberedPerNameMax = 1000;
   for (const auto& album : middleware::items(answer, "albums")) {
@@ -283,6 +288,22 @@ std::optional<core::SongId> UploadPlanner::known_song(const UploadFile& file) co
   const auto* known = memory_ != nullptr ? memory_->find(file.path) : nullptr;
   if (known == nullptr || known->songs.empty()) return std::nullopt;
   return known->songs.front().song;
+}
+
+bool UploadPlanner::add_vanished(const GroupPlan& plan, std::span<const UploadFile* const> files,
+                                 boost::json::array& listing) {
+  bool any = false;
+  for (const PlannedUpload& song : plan.songs) {
+    if (song.stored_lossless || !song.source || song.cut || song.duration.count() == 0) continue;
+    boost::json::array ids;
+    for (const core::SongId& id : memory_->moved_from(song.file->path, song.source->tags, song.duration))
+      ids.emplace_back(id.text());
+    if (ids.empty()) continue;
+    const auto index = static_cast<std::size_t>(std::ranges::find(files, song.file) - files.begin());
+    listing[index].as_object()["vanished"] = std::move(ids);
+    any = true;
+  }
+  return any;
 }
 
 core::Task<core::Result<GroupPlan>> UploadPlanner::plan(const FolderGroup& group) {
@@ -328,10 +349,16 @@ core::Task<core::Result<GroupPlan>> UploadPlanner::plan(const FolderGroup& group
                               {"skip", paths.skip()},
                               {"partial", group.audio.front()->loose},
                               {"predict", options_.dry_run},
+                              {"update", options_.update},
                               {"full", with_tags_}};
   request["files"] = std::move(listing);
-  KADENZA_CO_TRY(const auto answer, co_await request_plan(std::move(request)));
+  KADENZA_CO_TRY(auto answer, co_await request_plan(request));
   GroupPlan plan = read_plan(answer, planned);
+  if (options_.dry_run && memory_ != nullptr && add_vanished(plan, planned, request["files"].as_array())) {
+    const std::string target = "/api/v1/uploads/plan";
+    KADENZA_CO_TRY(answer, co_await client_.call_json(boost::beast::http::verb::post, target, request));
+    plan = read_plan(answer, planned);
+  }
   std::ranges::move(unplanned.songs, std::back_inserter(plan.songs));
   std::ranges::move(unplanned.warnings, std::back_inserter(plan.warnings));
   co_return plan;

@@ -5,11 +5,13 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "core/file_identity.hpp"
+#include "core/ingest/recordings.hpp"
 #include "core/tag_fields.hpp"
 #include "interface/upload/file_memory.hpp"
 #include "interface/upload/folder_groups.hpp"
@@ -28,6 +30,7 @@ struct PlannedUpload {
   std::optional<core::FileIdentity> source;  ///< the id of its names, and its tags
   std::chrono::milliseconds duration{0};
   bool lossless = false;
+  core::ingest::AudioTraits audio;  ///< for --dry-run
   /// For --dry-run: set if the library seems to have the song, to whether it has it in a lossless format.
   std::optional<bool> stored_lossless;
   std::string title, artist, album, album_artist, album_qualifier;
@@ -58,7 +61,11 @@ class UploadPlanner {
 
  private:
   std::optional<core::SongId> known_song(const UploadFile& file) const;
-  core::Task<core::Result<boost::json::object>> request_plan(boost::json::object request);
+  /// Adds `earlier_albums` to the request.
+  core::Task<core::Result<boost::json::object>> request_plan(boost::json::object& request);
+  /// Tells the listing which songs its new files may be after a move. False if there are none.
+  bool add_vanished(const GroupPlan& plan, std::span<const UploadFile* const> files,
+                    boost::json::array& listing);
 
   middleware::Client& client_;
   const UploadOptions& options_;

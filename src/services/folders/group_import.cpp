@@ -116,6 +116,7 @@ Task<Result<FileFacts>> GroupImport::facts_of(const SeenFile& file, bool audio) 
     core::ingest::Excerpts excerpts{size, {}};
     for (std::size_t i = 0; i < ranges.size(); ++i)
       excerpts.parts.push_back({ranges[i].offset, std::move(parts[i])});
+    auto print = core::ingest::audio_print(excerpts);
     KADENZA_CO_TRY(auto found, co_await context_.media.inspect(
                                    std::move(excerpts), core::owner_key(scan_.owner), context_.deadline()));
     if (found.missing && found.missing->offset < size && ranges.size() < core::ingest::kExcerptsMax) {
@@ -123,7 +124,7 @@ Task<Result<FileFacts>> GroupImport::facts_of(const SeenFile& file, bool audio) 
       total += ranges.back().length;
       if (total <= core::ingest::kExcerptBytesMax) continue;
     }
-    co_return core::ingest::audio_facts(std::move(found));
+    co_return core::ingest::audio_facts(std::move(found), std::move(print));
   }
 }
 
@@ -185,8 +186,9 @@ Task<bool> GroupImport::read() {
 
 Task<Result<std::vector<core::AlbumId>>> GroupImport::plan() {
   std::vector<core::ingest::Release> none;
-  KADENZA_CO_TRY(auto planned, co_await core::ingest::plan_for_library(context_.library, input_,
-                                                                       std::move(none), context_.deadline()));
+  KADENZA_CO_TRY(auto planned,
+                 co_await core::ingest::plan_for_library(context_.library, context_.clock, input_,
+                                                         std::move(none), context_.deadline()));
   plan_ = std::move(planned.plan);
   std::vector<core::AlbumId> albums;
   albums.reserve(planned.releases.size());
@@ -413,7 +415,11 @@ Task<Result<KnownFile>> GroupImport::add_in_place(const SeenFile& file, const So
                                                           scan_.owner.role == core::Role::kAdmin, deadline));
     rewritten = true;
   }
-  if (outcome.song.missing && !outcome.song.removed && outcome.song.audio != opened->audio()) {
+  // The owner uploaded this file before a retag. It takes the upload's place, so that it can be restored.
+  const bool was_uploaded = outcome.same_audio && outcome.song.owner == core::owner_key(scan_.owner) &&
+                            !outcome.song.source && !context_.in_place.is_referenced(outcome.song.audio);
+  if ((outcome.song.missing || was_uploaded) && !outcome.song.removed &&
+      outcome.song.audio != opened->audio()) {
     KADENZA_CO_TRY(outcome.song, co_await opened->replace(outcome.song.id, outcome.song.audio,
                                                           scan_.owner.role == core::Role::kAdmin, deadline));
     rewritten = outcome.song.audio == opened->audio();

@@ -9,7 +9,7 @@ kadenza_library(kadenza_services_copies
 kadenza_library(kadenza_services_editing
   SOURCES editing/artist_picture.cpp editing/editing.cpp editing/editor.cpp editing/filed_upload.cpp editing/in_place_songs.cpp
           editing/maintenance.cpp editing/matching.cpp
-  LINK kadenza_core kadenza_services_catalogue kadenza_services_formats
+  LINK kadenza_core kadenza_core_ingest kadenza_services_catalogue kadenza_services_formats
   PRECOMPILED_ASIO)
 
 kadenza_library(kadenza_services_library

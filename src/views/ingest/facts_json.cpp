@@ -13,6 +13,7 @@ namespace {
 
 /// Only the start of a longer tag would be stored.
 constexpr std::size_t kFactTextBytesMax = core::kTagTextBytesMax * core::kTagListMax;
+constexpr std::size_t kPrintBytesMax = 128;
 
 core::Tags read_tag_values(const boost::json::object& values) {
   core::Tags tags;
@@ -76,6 +77,7 @@ void write_facts(JsonWriter& json, const core::ingest::FileFacts& facts) {
   if (facts.lossless) json.member("lossless", true);
   if (facts.has_cover) json.member("has_cover", true);
   json.member("duration_ms", facts.duration.count()).member("channels", unsigned{facts.channels});
+  if (!facts.print.empty()) json.member("print", facts.print);
   if (facts.error) write_error(json, "error", *facts.error);
   json.end_object();
 }
@@ -89,10 +91,17 @@ core::ingest::FileFacts read_facts(const boost::json::object& object) {
   facts.has_cover = json_flag(object, "has_cover");
   facts.duration = std::chrono::milliseconds(json_number(object, "duration_ms") & UINT32_MAX);
   facts.channels = static_cast<std::uint8_t>(json_number(object, "channels"));
+  facts.print = json_text(object, "print").substr(0, kPrintBytesMax);
   const auto& error = json_object(object.if_contains("error"));
   if (const auto code = core::parse_errc(json_text(error, "code")))
     facts.error = {*code, core::message_in(error)};
   return facts;
+}
+
+void write_audio(JsonWriter& json, const core::ingest::AudioTraits& audio) {
+  json.member("duration_ms", audio.duration.count()).member("channels", unsigned{audio.channels});
+  json.member("lossless", audio.lossless).member("format", audio.format);
+  json.member("bit_rate", audio.bit_rate).member("print", audio.print);
 }
 
 void write_release(JsonWriter& json, const core::ingest::Release& release) {
@@ -106,9 +115,8 @@ void write_release(JsonWriter& json, const core::ingest::Release& release) {
   json.end_array().key("tracks").begin_array();
   for (const auto& [position, track] : release.tracks) {
     json.begin_object().member("title", track.title).member("year", track.year);
-    json.member("duration_ms", track.audio.duration.count())
-        .member("channels", unsigned{track.audio.channels});
-    json.member("lossless", track.audio.lossless).end_object();
+    write_audio(json, track.audio);
+    json.end_object();
   }
   json.end_array().end_object();
 }
@@ -130,7 +138,9 @@ core::ingest::Release read_release(const boost::json::object& object) {
     track = {json_text(item, "title"),
              static_cast<std::uint16_t>(json_number(item, "year")),
              {std::chrono::milliseconds(json_number(item, "duration_ms") & UINT32_MAX),
-              static_cast<std::uint8_t>(json_number(item, "channels")), json_flag(item, "lossless")}};
+              static_cast<std::uint8_t>(json_number(item, "channels")), json_flag(item, "lossless"),
+              json_text(item, "format"), static_cast<std::uint32_t>(json_number(item, "bit_rate")),
+              json_text(item, "print").substr(0, kPrintBytesMax)}};
   }
   return release;
 }

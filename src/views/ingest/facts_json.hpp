@@ -28,6 +28,8 @@ void write_error(JsonWriter& json, std::string_view name, const core::Error& err
 void write_facts(JsonWriter& json, const core::ingest::FileFacts& facts);
 core::ingest::FileFacts read_facts(const boost::json::object& object);
 
+/// As members of the open object.
+void write_audio(JsonWriter& json, const core::ingest::AudioTraits& audio);
 void write_release(JsonWriter& json, const core::ingest::Release& release);
 core::ingest::Release read_release(const boost::json::object& object);
 

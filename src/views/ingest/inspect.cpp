@@ -147,6 +147,7 @@ class Inspector {
 
   core::Task<core::Result<Finding>> inspect_audio(Excerpts excerpts) {
     const auto deadline = environment_.clock.now() + environment_.options.timeouts.store;
+    auto print = core::ingest::audio_print(excerpts);
     auto found = co_await media_->inspect(std::move(excerpts), request_.principal->key(), deadline);
     if (!found && !is_fault_of_file(found.error())) co_return std::unexpected(found.error());
     Finding finding;
@@ -155,7 +156,7 @@ class Inspector {
       co_return finding;
     }
     finding.missing = found->missing;
-    finding.facts = core::ingest::audio_facts(std::move(*found));
+    finding.facts = core::ingest::audio_facts(std::move(*found), std::move(print));
     co_return finding;
   }
 

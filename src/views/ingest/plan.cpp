@@ -24,6 +24,7 @@ using core::ingest::Release;
 constexpr std::size_t kPlanBytesMax = 24U << 20U;
 constexpr std::size_t kPlannedFilesMax = 8000;
 constexpr std::size_t kPlannedPathBytesMax = 4096;
+constexpr std::size_t kVanishedSongsMax = 8;
 
 core::Result<Folder> read_folder(const boost::json::object& body) {
   const auto files = json_items(body, "files");
@@ -49,20 +50,29 @@ core::Result<Folder> read_folder(const boost::json::object& body) {
     if (file.path.empty() || file.path.size() > kPlannedPathBytesMax)
       return core::fail(core::Errc::kInvalidArgument, "Each file needs a \"path\" of at most 4,096 bytes.");
     file.song = core::SongId::parse(json_text(object, "song"));
+    for (const auto& id : json_items(object, "vanished")) {
+      const auto song = id.is_string() ? core::SongId::parse(id.get_string()) : std::nullopt;
+      if (song && file.vanished.size() < kVanishedSongsMax) file.vanished.push_back(*song);
+    }
   }
   return folder;
 }
 
-void write_planned_song(JsonWriter& json, const PlannedSong& song, const std::optional<core::Song>& stored,
-                        bool full) {
+std::string_view matching_name(core::Matching match) {
+  if (match == core::Matching::kCopy) return "copy";
+  return match == core::Matching::kExact ? "exact" : "recording";
+}
+
+void write_planned_song(JsonWriter& json, const Folder& folder, const PlannedSong& song,
+                        const std::optional<core::Song>& stored, bool full) {
   const core::Tags tags = core::checked_tags(song.tags).value_or(song.tags);
   json.begin_object().member("file", song.file).member("query", upload_query(song));
   json.member("title", tags.title).member("artist", tags.artist).member("album", tags.album);
   json.member("album_artist", tags.listed_artist()).member("album_qualifier", tags.album_qualifier);
   json.member("disc", tags.disc).member("track", tags.track).member("year", tags.year);
   json.member("guessed", song.guessed).member("cut", song.cut.has_value());
-  json.member("match", song.match == core::Matching::kExact ? "exact" : "recording");
-  json.member("duration_ms", song.duration.count()).member("lossless", song.lossless);
+  json.member("match", matching_name(song.match));
+  write_audio(json, core::ingest::planned_audio(folder, song));
   core::PreviousFile planned;
   planned.identity.song = tags.song_id();
   planned.identity.tags = core::TagPrint::of(tags);
@@ -91,12 +101,12 @@ void write_planned_song(JsonWriter& json, const PlannedSong& song, const std::op
   write_warnings(json, song.warnings).end_object();
 }
 
-std::string plan_json(const FolderPlan& plan, const std::vector<Release>& releases,
+std::string plan_json(const Folder& folder, const FolderPlan& plan, const std::vector<Release>& releases,
                       const std::vector<std::optional<core::Song>>& stored, bool full) {
   JsonWriter json;
   json.begin_object().key("songs").begin_array();
   for (std::size_t i = 0; i < plan.songs.size(); ++i)
-    write_planned_song(json, plan.songs[i], stored[i], full);
+    write_planned_song(json, folder, plan.songs[i], stored[i], full);
   json.end_array().key("used").begin_array();
   for (const std::size_t file : plan.used) json.value(file);
   json.end_array().key("warnings").begin_array();
@@ -110,25 +120,26 @@ std::string plan_json(const FolderPlan& plan, const std::vector<Release>& releas
 core::Task<core::Result<std::string>> make_plan(Environment& environment, Request& request) {
   auto& budget = environment.budgets.upload_cover_bytes;
   const auto length = std::min<std::size_t>(request.body.length().value_or(kPlanBytesMax), kPlanBytesMax);
-  constexpr std::size_t kCopies = 4;  // text, JSON tree, plan, answer
+  constexpr std::size_t kCopies = 5;  // text, JSON tree, folder, plan, answer
   const auto memory = co_await budget.acquire(environment.options.timeouts.store,
                                               std::min(kCopies * length, budget.capacity()));
   if (!memory) co_return std::unexpected(overloaded());
   KADENZA_CO_TRY(const auto body, co_await read_json(request.body, kPlanBytesMax));
-  KADENZA_CO_TRY(auto folder, read_folder(body));
+  KADENZA_CO_TRY(const auto folder, read_folder(body));
   std::vector<Release> earlier;
   for (const auto& item : json_items(body, "earlier_albums"))
     earlier.push_back(read_release(json_object(&item)));
   const auto deadline = environment.clock.now() + environment.options.timeouts.call;
   KADENZA_CO_TRY(const auto planned,
-                 co_await core::ingest::plan_for_library(environment.library, std::move(folder),
+                 co_await core::ingest::plan_for_library(environment.library, environment.clock, folder,
                                                          std::move(earlier), deadline));
   std::vector<std::optional<core::Song>> stored(planned.plan.songs.size());
   if (json_flag(body, "predict")) {
     KADENZA_CO_TRY(stored,
-                   co_await core::ingest::predict_stored(environment.library, planned.plan, deadline));
+                   co_await core::ingest::predict_stored(environment.library, environment.clock, folder,
+                                                         planned.plan, json_flag(body, "update"), deadline));
   }
-  co_return plan_json(planned.plan, planned.releases, stored, json_flag(body, "full"));
+  co_return plan_json(folder, planned.plan, planned.releases, stored, json_flag(body, "full"));
 }
 
 }  // namespace

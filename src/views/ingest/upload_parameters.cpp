@@ -81,6 +81,7 @@ core::Result<void> UploadParameters::take(std::string_view name, std::string val
   if (name == "artist_picture_bytes")
     return set_number(artist_picture_bytes, name, value, core::ingest::kFolderCoverBytesMax);
   if (name == "previous") return add_previous(overrides, value);
+  if (name == "match" && value == "copy") overrides.match = core::Matching::kCopy;
   if (name == "match" && value == "recording") overrides.match = core::Matching::kRecording;
   if (name == "match" && value == "exact") overrides.match = core::Matching::kExact;
   if (name == "upgrade") overrides.upgrade = value == "1";

@@ -5,5 +5,5 @@ kadenza_test(core_test
   LINK kadenza_core fmt)
 
 kadenza_test(ingest_test
-  SOURCES ingest/cue_sheet_test.cpp ingest/encoding_test.cpp ingest/ignore_rules_test.cpp
+  SOURCES ingest/cue_sheet_test.cpp ingest/encoding_test.cpp ingest/ignore_rules_test.cpp ingest/recordings_test.cpp
   LINK kadenza_core_ingest fmt)

@@ -6,6 +6,7 @@
 
 #include "core/attachments.hpp"
 #include "core/identity.hpp"
+#include "core/ingest/recordings.hpp"
 
 namespace kadenza::services::library {
 namespace {
@@ -179,6 +180,22 @@ bool was_replaced(const Song& existing, const Song& upload) {
   return previous && previous->audio == upload.audio;
 }
 
+/// For a song with the upload's names and other audio: whether nothing would be lost by taking it for the
+/// upload.
+bool stands_for(const Song& existing, const Song& upload, const core::TagOverrides& overrides) {
+  // Without both streams a retag cannot be told from other audio.
+  if (!existing.stream || !upload.stream) return true;
+  // In these cases a library folder's file becomes the song's audio.
+  const auto was_here = [&existing](const PreviousFile& file) {
+    return file.relation == PreviousFile::Relation::kSamePath && file.identity.file == existing.audio;
+  };
+  if (existing.missing || (overrides.follow && std::ranges::any_of(overrides.previous, was_here)))
+    return true;
+  return core::ingest::compare_audio(core::ingest::AudioTraits::of(existing),
+                                     core::ingest::AudioTraits::of(upload)) ==
+         core::ingest::Likeness::kOtherEncoding;
+}
+
 /// Years alone never tell two releases apart: the album must be of one other year and have this track number.
 bool is_other_release(const std::vector<Song>& album, const Song& upload) {
   const auto& tags = upload.tags;
@@ -260,10 +277,12 @@ bool is_better_audio(const Song& existing, const Song& upload) {
 
 bool is_another_song(const Song& existing, const Song& upload, const core::TagOverrides& overrides) {
   if (core::have_same_audio(existing, upload)) return is_elsewhere(existing, upload, overrides);
-  if (overrides.match != core::Matching::kNames && !was_replaced(existing, upload) &&
-      core::is_other_recording(existing.tags, existing.properties.duration, upload.tags,
-                               upload.properties.duration))
-    return true;
+  if (overrides.match != core::Matching::kNames && !was_replaced(existing, upload)) {
+    if (core::is_other_recording(existing.tags, existing.properties.duration, upload.tags,
+                                 upload.properties.duration))
+      return true;
+    if (overrides.match != core::Matching::kCopy && !stands_for(existing, upload, overrides)) return true;
+  }
   if (both_differ(existing.tags.musicbrainz_release, upload.tags.musicbrainz_release)) return true;
   const auto position = TrackPosition::of(upload.tags);
   if (position.differs_from(TrackPosition::of(existing.tags)) && core::are_distinct_tracks(existing, upload))

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "core/ingest/recordings.hpp"
+
+#include <algorithm>
+#include <string_view>
+#include <vector>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/file_identity.hpp"
+
+namespace kadenza::core::ingest {
+namespace {
+
+constexpr std::size_t kFlacChecksumAt = 26, kFlacChecksumBytes = 16;
+constexpr std::size_t kSketchHashes = 16, kSketchHashDigits = 6;
+
+std::string checksum_print(std::span<const std::uint8_t> checksum) {
+  if (std::ranges::all_of(checksum, [](std::uint8_t byte) { return byte == 0; })) return {};
+  return fmt::format("m{:02x}", fmt::join(checksum, ""));
+}
+
+/// A short tag at the end of a file displaces a few hashes of its sketch.
+bool prints_match(std::string_view a, std::string_view b) {
+  if (!a.starts_with('s')) return a == b;
+  std::size_t common = 0;
+  for (std::size_t at = 1; at + kSketchHashDigits <= a.size(); at += kSketchHashDigits)
+    common += b.contains(a.substr(at, kSketchHashDigits)) ? 1U : 0U;
+  return common * 4 >= kSketchHashes * 3;
+}
+
+}  // namespace
+
+AudioTraits AudioTraits::of(const Song& song) {
+  const AudioProperties& audio = song.properties;
+  AudioTraits traits{audio.duration, audio.channels, is_lossless(audio),
+                     std::string(file_extension(audio.format)), audio.bit_rate};
+  // Other streams have a hash of their packets, which ends in 1.
+  if (audio.format == AudioFormat::kFlac && song.stream && song.stream->bytes.back() == 0)
+    traits.print = checksum_print(std::span(song.stream->bytes).first(kFlacChecksumBytes));
+  return traits;
+}
+
+/// The least hashes of all runs of 8 bytes that occur once (a bottom-k sketch), so offsets do not matter.
+std::string tail_sketch(std::span<const std::uint8_t> tail) {
+  constexpr std::uint64_t kMultiplier = 0x9E3779B97F4A7C15U, kSampledBelow = UINT64_MAX / 32;
+  std::vector<std::uint64_t> hashes;
+  std::uint64_t run = 0;
+  for (const std::uint8_t byte : tail.last(std::min(tail.size(), kSketchedBytes))) {
+    run = run << 8U | byte;
+    if (run * kMultiplier < kSampledBelow) hashes.push_back(run * kMultiplier);
+  }
+  std::ranges::sort(hashes);
+  std::string sketch = "s";
+  for (auto at = hashes.begin(); at != hashes.end();) {
+    const auto next = std::upper_bound(at, hashes.end(), *at);
+    if (next - at == 1) sketch += fmt::format("{:06x}", *at >> 32U & 0xFFFFFFU);
+    if (sketch.size() > kSketchHashes * kSketchHashDigits) return sketch;
+    at = next;
+  }
+  return {};
+}
+
+std::string audio_print(const Excerpts& excerpts) {
+  std::span<const std::uint8_t> tail;
+  for (const Excerpts::Part& part : excerpts.parts) {
+    const std::span<const std::uint8_t> bytes = part.bytes;
+    if (part.offset == 0 && bytes.size() >= kFlacChecksumAt + kFlacChecksumBytes &&
+        std::ranges::equal(bytes.first(4), std::string_view("fLaC")))
+      return checksum_print(bytes.subspan(kFlacChecksumAt, kFlacChecksumBytes));
+    if (part.offset + bytes.size() == excerpts.file_size && bytes.size() > tail.size()) tail = bytes;
+  }
+  return tail_sketch(tail);
+}
+
+Likeness compare_audio(const AudioTraits& a, const AudioTraits& b) {
+  const bool comparable = !a.print.empty() && b.print.starts_with(a.print.front());
+  if (comparable && prints_match(a.print, b.print)) return Likeness::kSameAudio;
+  if (a.format.empty() || b.format.empty()) return Likeness::kUnknown;
+  if (a.duration.count() > 0 && b.duration.count() > 0) {
+    if (std::chrono::abs(a.duration - b.duration) > kTranscodingTolerance) return Likeness::kDifferent;
+    // The usual bit rates are a quarter apart, and those of one encoder setting are closer.
+    const std::uint64_t lower = std::min(a.bit_rate, b.bit_rate), higher = std::max(a.bit_rate, b.bit_rate);
+    if (a.format != b.format || a.lossless != b.lossless ||
+        (!a.lossless && lower > 0 && higher * 6 > lower * 7))
+      return Likeness::kOtherEncoding;
+  }
+  return comparable ? Likeness::kDifferent : Likeness::kUnknown;
+}
+
+}  // namespace kadenza::core::ingest
