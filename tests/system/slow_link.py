@@ -11,13 +11,20 @@ from kadenza import BINARY, wait_until
 KBPS = 320
 
 
+def add_node(hosts: Hosts, lan: Lan, issuer: HostNode | None, binary: Path = BINARY) -> HostNode:
+    """On a new host. Without an issuer it founds a cluster."""
+    host = hosts.host(lan)
+    join = ["--join", invite(issuer)] if issuer else []
+    node = host.node("--rpc", f"{host.addresses[0]}:{RPC_PORT}", "--name", host.name,
+                     "--http", f"127.0.0.1:{HTTP_PORT}", *join, binary=binary)
+    node.start()
+    return node
+
+
 def start_cluster(hosts: Hosts, lan: Lan, binaries: Sequence[Path] = (BINARY,) * 3) -> list[HostNode]:
     nodes: list[HostNode] = []
     for binary in binaries:
-        host = hosts.host(lan)
-        join = ["--join", invite(nodes[0])] if nodes else []
-        nodes.append(host.node("--rpc", f"{host.addresses[0]}:{RPC_PORT}", "--name", host.name,
-                               "--http", f"127.0.0.1:{HTTP_PORT}", *join, binary=binary).start())
+        nodes.append(add_node(hosts, lan, nodes[0] if nodes else None, binary))
     ids = {id_of(node) for node in nodes}
     wait_until(lambda: all(ids <= usable_members(node) for node in nodes), "the nodes know each other", 60)
     return nodes

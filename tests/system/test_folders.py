@@ -9,6 +9,7 @@ import pytest
 from cluster import Cluster
 from fixtures import collection, mp3
 from kadenza import BINARY, REPOSITORY, assert_problem, wait_until
+from slow_link import add_node, start_cluster
 from test_account import account, as_user, log_in
 
 
@@ -145,6 +146,77 @@ def test_a_folder_that_was_uploaded_keeps_its_songs_and_releases_the_copies(new_
 
 
 @pytest.mark.full
+def test_a_file_that_was_retagged_after_its_upload_becomes_the_songs_file(new_node, tmp_path):
+    node, music = new_node(), tmp_path / "Music"
+    (path,) = write_album(music, "One", 0, 1)
+    song = node.cli_json("upload", music)["files"][0]["song"]
+    collection.retag(path, genre="Folk")
+    folder(node, "add", music)
+    assert coverage(node) == {"pending": 1}
+    assert node.audio(song["id"]).content == path.read_bytes()
+    assert collection.songs(node)["One 1"]["genres"] == ["Folk"]
+
+
+@pytest.mark.full
+def test_a_folder_keeps_editions_with_equal_tags(new_node, tmp_path):
+    node, music = new_node(), tmp_path / "Music"
+    for seed, name in enumerate(("Original", "Japan")):
+        write_album(music / name, "One", 10 * seed)
+    shutil.copytree(music / "Japan", music / "Spare")
+    assert folder(node, "add", music)["scan"]["added"] == 4
+    assert collection.albums(node) == [("Ana", "One", 0, ["One 1", "One 2"])] * 2
+
+
+@pytest.mark.full
+def test_lost_references_come_back_at_the_next_start(new_node, tmp_path):
+    node, music = new_node(), tmp_path / "Music"
+    (path,) = write_album(music, "One", 0, 1)
+    folder(node, "add", music)
+    song = wait_song(node, "One 1")
+    node.stop()
+    (node.data / "references.log").unlink()
+    node.start()
+    wait_until(lambda: node.audio(song["id"]).content == path.read_bytes(), "the song plays again")
+
+
+@pytest.mark.full
+def test_another_node_says_that_the_folder_of_a_song_without_backup_is_offline(new_node, tmp_path):
+    cluster, music = Cluster(new_node), tmp_path / "Music"
+    ana, ben = cluster.add(), cluster.add("--no-replicas")
+    write_album(music, "One", 0, 1)
+    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    song = wait_song(ben, "One 1")
+    music.rename(tmp_path / "unplugged")
+    folder(ana, "scan", expect=1)
+    answer = ben.audio(song["id"])
+    assert (answer.status_code, answer.json()["message_id"]) == (503, "library_folder_offline")
+
+
+@pytest.mark.full
+def test_only_the_node_that_took_a_folder_over_last_reads_it(new_node, tmp_path):
+    cluster, music, copy = Cluster(new_node), tmp_path / "Music", tmp_path / "Copy"
+    ben, ana = cluster.grow(2)
+    write_album(music, "One", 0)
+    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    (listed,) = wait_until(lambda: folder(ben, "list")["others"], "the folder is listed")
+    wait_until(lambda: coverage(ana) == {"exact": 2}, "the folder is backed up")
+    shutil.copytree(music, copy)
+    assert "problem" not in folder(ben, "add", copy, "--id", listed["id"])
+    ana.stop()
+    ana.start()
+    cluster.wait_complete()
+    write_album(music, "Two", 10, 1)
+    assert folder(ana, "scan", expect=1)["folders"][0]["problem"]["message_id"] == "folder_read_elsewhere"
+    assert "Two 1" not in collection.songs(ana)
+
+    assert "problem" not in folder(ana, "add", music, "--id", listed["id"])
+    wait_song(ben, "Two 1")
+    assert "node1" in folder(ben, "scan", expect=1)["folders"][0]["problem"]["detail"]
+    folder(ben, "remove", copy)
+    assert folder(ben, "add", copy)["id"] != listed["id"]
+
+
+@pytest.mark.full
 def test_sidecars_playlists_and_odd_names(new_node, tmp_path):
     node, music = new_node(), tmp_path / "Music"
     paths = write_album(music, "One", 0)
@@ -257,17 +329,16 @@ def test_only_the_host_adds_folders_and_bad_ones_are_explained(new_node, tmp_pat
 
 @pytest.mark.full
 @pytest.mark.timeout(600)
-def test_friends_back_up_a_folder_and_a_new_machine_restores_it(new_node, tmp_path):
-    cluster, anas, bens = Cluster(new_node), tmp_path / "ana", tmp_path / "ben"
-    ben, ana = cluster.add(), cluster.add(through_a_way=True)
-    cluster.wait_complete()
+def test_friends_back_up_a_folder_and_a_new_machine_restores_it(hosts, tmp_path):
+    lan, anas, bens = hosts.lan(), tmp_path / "ana", tmp_path / "ben"
+    ben, ana = start_cluster(hosts, lan, [BINARY] * 2)
     retagged, moved, deleted = (
         write_album(anas, name, 10 * n, seconds=40) for n, name in enumerate(("One", "Two", "Three"))
     )
     (anas / os.fsdecode(b"caf\xe9.mp3")).write_bytes(mp3.tune(99, title="Latin", artist="Ana"))
     (anas / "rip.log").write_text("log")
     (bens_file,) = write_album(bens, "Other", 50, 1, artist="Ben")
-    ana.way.bytes_per_second = 250_000
+    ana.host.limit_uplink(2e6)
     wait_until(lambda: "problem" not in folder(ben, "add", bens), "the cluster has its feature level")
     wait_until(lambda: "problem" not in folder(ana, "add", anas), "the cluster has its feature level")
 
@@ -280,6 +351,7 @@ def test_friends_back_up_a_folder_and_a_new_machine_restores_it(new_node, tmp_pa
     ben.finds(song, "three")
     assert ben.audio(song["id"]).content == deleted[1].read_bytes()
     wait_until(lambda: coverage(ana) == {"exact": 7, "not_covered": 1}, "the folder is backed up", 180)
+    assert ana.host.sent_bytes() > sum(map(len, tree(anas).values()))
 
     ids = [wait_song(ben, title)["id"] for title in ("One 1", "Two 1", "Three 1")]
     for one in ids:
@@ -302,8 +374,8 @@ def test_friends_back_up_a_folder_and_a_new_machine_restores_it(new_node, tmp_pa
     modified = retagged[0].stat().st_mtime_ns
     ana.kill()
     shutil.rmtree(anas)
-    new = cluster.add()
-    cluster.wait_complete([ben, new])
+    shutil.rmtree(ana.data)
+    new = add_node(hosts, lan, ben)
     wait_until(lambda: len(collection.songs(new)) == 8, "the new machine has the catalogue")
     others = wait_until(lambda: len(found := folder(new, "list")["others"]) == 2 and found, "it lists both folders")
     (lost,) = (other for other in others if other["path"] == str(anas))

@@ -62,12 +62,15 @@ Task<Result<std::vector<ListedFolder>>> listed_folders(Store& store, core::Deadl
       *text = rest.substr(0, rest.find('\0'));
       rest.remove_prefix(std::min(text->size() + 1, rest.size()));
     }
+    std::from_chars(rest.data(), rest.data() + rest.size(), folder.epoch);
   }
   co_return folders;
 }
 
 Task<Result<void>> list_folder(Store& store, ListedFolder folder, core::Deadline deadline) {
-  Fields fields{{folder.id, folder.node + '\0' + folder.owner + '\0' + folder.root}};
+  auto value = folder.node + '\0' + folder.owner + '\0' + folder.root;
+  if (folder.epoch > 0) value += '\0' + std::to_string(folder.epoch);
+  Fields fields{{folder.id, std::move(value)}};
   return write_fields(store, std::string(kFoldersDocument), std::move(fields), deadline);
 }
 

@@ -22,6 +22,8 @@ struct ListedFolder {
   std::string node;   ///< the name of its node
   std::string root;   ///< its path there; any bytes
   std::string owner;  ///< a core::owner_key()
+  std::uint64_t epoch =
+      0;  ///< grows when a node takes the folder over; nodes with a lower one stop reading it
 
   friend bool operator==(const ListedFolder&, const ListedFolder&) = default;
 };

@@ -14,6 +14,7 @@
 #include "core/blocking.hpp"
 #include "core/log.hpp"
 #include "core/song_editor.hpp"
+#include "services/folders/lost_references.hpp"
 
 namespace kadenza::services::folders {
 namespace {
@@ -127,6 +128,10 @@ Task<void> Folder::run() {
 Task<Result<ScanOutcome>> Folder::scan_as_owner(ScanRequest request) {
   KADENZA_CO_TRY_VOID(context_.in_place.check_level());
   KADENZA_CO_TRY(const auto owner, folder_owner(context_, state_.settings.owner));
+  if (!references_checked_ && request.scope.contains("")) {
+    const auto checked = co_await queue_unreferenced_files(state_);
+    references_checked_ = checked.value_or(false);
+  }
   const bool release = std::exchange(release_, false);
   KADENZA_CO_TRY(auto outcome, co_await scan_folder(state_, owner, std::move(request), background_));
   if (release && !outcome.offline) KADENZA_CO_TRY_VOID(co_await release_copies());

@@ -83,7 +83,7 @@ class Folder {
   boost::asio::steady_timer wake_;
   FolderProgress progress_;
   ScanRequest next_;
-  bool release_ = false, scanning_ = false, sampling_ = false;
+  bool release_ = false, scanning_ = false, sampling_ = false, references_checked_ = false;
   core::Instant due_{}, periodic_{};  ///< of `next_`, and of the next scan of everything
   core::Duration backoff_{};
   BackupRate rate_;

@@ -260,6 +260,17 @@ Task<Result<FolderSettings>> FolderService::settings_for(AddRequest request) {
     settings.id = found.listed.id;
     settings.owner = found.listed.owner;
   }
+  if (!request.id.empty() || settings.removed) {
+    const auto all = co_await file_lists::listed_folders(context_.documents, context_.deadline());
+    const auto listed = all.value_or(std::vector<ListedFolder>());
+    const auto current = std::ranges::find(listed, settings.id, &ListedFolder::id);
+    const std::uint64_t epoch = current != listed.end() ? current->epoch : 0;
+    const bool is_own = current != listed.end() && current->node == context_.node && epoch == settings.epoch;
+    const auto now = static_cast<std::uint64_t>(context_.clock.wall_now().time_since_epoch().count());
+    if (!request.id.empty() && !is_own) settings.epoch = std::max({epoch + 1, settings.epoch + 1, now});
+    // The id has gone to another node since this path was removed, so the path starts anew.
+    if (epoch > settings.epoch) settings.id.clear();
+  }
   if (settings.id.empty()) settings.id = new_id(request.path);
   settings.path = request.path;
   settings.removed = false;
@@ -312,7 +323,8 @@ Task<Result<std::shared_ptr<Folder>>> FolderService::add(AddRequest request) {
   if (const auto running = folders_.find(settings.path); running != folders_.end()) folder = running->second;
   if (folder && folder->state().settings != settings) {
     const FolderSettings& old = folder->state().settings;
-    full = old.guess != settings.guess || old.encoding != settings.encoding || old.owner != settings.owner;
+    full = old.guess != settings.guess || old.encoding != settings.encoding || old.owner != settings.owner ||
+           old.epoch != settings.epoch;
     co_await folder->stop();
     (void)co_await context_.in_place.flush();
     (void)co_await folder->state().list.save();

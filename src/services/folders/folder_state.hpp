@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -95,9 +96,10 @@ struct FolderState {
   Watcher watcher;
   SharedFileList list;
   ScanCounts counts;
-  std::uint64_t new_bytes = 0;  ///< of all files that scans have given the backup to copy
-  bool remote = false;          ///< on a network file system
-  bool listed = false;          ///< among the folders of the cluster, since this start
+  std::uint64_t new_bytes = 0;            ///< of all files that scans have given the backup to copy
+  bool remote = false;                    ///< on a network file system
+  bool listed = false;                    ///< among the folders of the cluster, since this start
+  std::optional<core::Error> taken_over;  ///< as the list of folders last showed
   std::atomic<bool> stopping = false;
 };
 

@@ -29,6 +29,8 @@ core::Result<std::vector<FolderSettings>> load_registry(const std::filesystem::p
       for (const auto& pattern : entry.at("exclude").as_array())
         folder.exclude.emplace_back(pattern.as_string());
       folder.encoding = entry.at("encoding").as_string();
+      if (const auto* epoch = entry.as_object().if_contains("epoch"))
+        folder.epoch = epoch->to_number<std::uint64_t>();
       folder.guess = entry.at("guess").as_bool();
       folder.configured = entry.at("configured").as_bool();
       folder.removed = entry.at("removed").as_bool();
@@ -52,6 +54,7 @@ core::Result<void> save_registry(const std::filesystem::path& file,
                               {"owner", folder.owner},    {"encoding", folder.encoding},
                               {"guess", folder.guess},    {"configured", folder.configured},
                               {"removed", folder.removed}};
+    entry["epoch"] = folder.epoch;
     entry["exclude"] = boost::json::array(folder.exclude.begin(), folder.exclude.end());
     entries.emplace_back(std::move(entry));
   }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <filesystem>
 #include <string>
 #include <vector>
@@ -20,6 +21,7 @@ struct FolderSettings {
   std::string owner;  ///< a core::owner_key(); empty until the node knows an admin
   std::vector<std::string> exclude;
   std::string encoding;
+  std::uint64_t epoch = 0;  ///< as ListedFolder::epoch
   bool guess = true;
   bool configured = false;  ///< it comes and goes with `serve.folder`
   bool removed = false;     ///< remembered, so that adding the path again continues its file list

@@ -36,6 +36,7 @@ using core::Task;
 
 constexpr core::Duration kLocalSettle = std::chrono::seconds(1), kRemoteSettle = std::chrono::seconds(5);
 constexpr auto kCheckpointEvery = std::chrono::seconds(3);
+constexpr auto kListingTimeout = std::chrono::seconds(2);
 constexpr auto kGroupsTimeout = std::chrono::days(30);
 constexpr std::size_t kGroupSlots = 40, kSlotsPerGroupMax = 8;
 /// In a larger directory, a new file is planned without its unchanged neighbours.
@@ -103,13 +104,31 @@ class Scan : public std::enable_shared_from_this<Scan> {
     return walk_folder(wanted, folder_.cache);
   }
 
-  /// Not while the folder is offline: it may have been restored on another node, which reads it now.
+  /// Not while the folder is offline: it may have been restored on another node, which reads it now. Fails if
+  /// another node has taken it over, because two would undo each other's changes to the file list.
   Task<Result<void>> announce() {
+    if (folder_.listed && walk_.is_empty() && folder_.settings.epoch == 0) co_return Result<void>();
+    file_lists::ListedFolder own{folder_.settings.id, context_.node, folder_.settings.path,
+                                 core::owner_key(progress_.owner), folder_.settings.epoch};
+    const auto all =
+        co_await file_lists::listed_folders(context_.documents, context_.clock.now() + kListingTimeout);
+    if (all) {
+      const auto entry = std::ranges::find(*all, own.id, &file_lists::ListedFolder::id);
+      folder_.listed = entry != all->end() && *entry == own;
+      folder_.taken_over.reset();
+      if (entry != all->end() && entry->epoch > own.epoch) {
+        folder_.taken_over = {core::Errc::kConflict,
+                              core::message("folder_read_elsewhere",
+                                            "The node {} has taken this folder over. Run “kadenza folder "
+                                            "remove {}” here, or add it again with --id to take it back.",
+                                            entry->node, own.id)};
+      }
+    }
+    if (folder_.taken_over) co_return std::unexpected(*folder_.taken_over);
+    // A node that is cut off reads on. If it overwrites a takeover, the other node's next scan repeats that.
     if (folder_.listed) co_return Result<void>();
-    file_lists::ListedFolder listed{folder_.settings.id, context_.node, folder_.settings.path,
-                                    core::owner_key(progress_.owner)};
     KADENZA_CO_TRY_VOID(
-        co_await file_lists::list_folder(context_.documents, std::move(listed), context_.deadline()));
+        co_await file_lists::list_folder(context_.documents, std::move(own), context_.deadline()));
     folder_.listed = true;
     co_return Result<void>();
   }

@@ -124,7 +124,7 @@ TEST(FileList, WhatIsWrittenAfterAnIncompleteLoadWinsAndLosesNothing) {
 
 TEST(FileList, FoldersAreListedOnlyWithProof) {
   MemoryStore store;
-  const ListedFolder folder{"f", "attic", "/m\xFAsica", "1/ana"};
+  const ListedFolder folder{"f", "attic", "/m\xFAsica", "1/ana", 7};
   ASSERT_TRUE(finished(list_folder(store, folder, kNoDeadline)));
   ASSERT_TRUE(finished(list_folder(store, {"g", "", "", ""}, kNoDeadline)));
   ASSERT_TRUE(finished(unlist_folder(store, "g", kNoDeadline)));
