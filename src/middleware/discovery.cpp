@@ -96,7 +96,7 @@ core::Task<std::optional<Lesson>> learn_nodes_as_app(Failover& nodes, std::strin
 
 core::Task<void> probe_nodes(Failover& nodes, std::chrono::milliseconds limit) {
   const auto executor = co_await asio::this_coro::executor;
-  const auto probed = nodes.order();
+  const auto probed = nodes.book().order(nodes.now());
   const auto round = std::make_shared<ProbeRound>(executor, probed.size());
   const std::unique_ptr<ProbeRound, void (*)(ProbeRound*)> at_the_end(
       round.get(), [](ProbeRound* ended) { ended->abandoned = true; });

@@ -19,6 +19,12 @@ def empty(new_node):
     return new_node()
 
 
+@pytest.fixture
+def fixed_tunes(monkeypatch):
+    """A dry run judges an MP3 by its last notes, which some tunes share or repeat."""
+    monkeypatch.setitem(globals(), "PITCHES", itertools.count(310, 13))
+
+
 def recording(path, title, seconds=1, channels=1, **more):
     path.parent.mkdir(parents=True, exist_ok=True)
     if path.suffix == ".mp3":
@@ -79,7 +85,7 @@ def test_folder_names_tell_editions_with_equal_tags(empty, tmp_path):
 @pytest.mark.parametrize("kind, together", [
     ("flac", True), ("mp3", False), pytest.param("flac", False, marks=pytest.mark.full),
     pytest.param("mp3", True, marks=pytest.mark.full)])
-def test_other_audio_with_equal_tags_and_lengths_is_never_skipped(empty, tmp_path, kind, together):
+def test_other_audio_with_equal_tags_and_lengths_is_never_skipped(empty, fixed_tunes, tmp_path, kind, together):
     for name, titles in (("Tides", TIDES), ("Tides [Japan]", [*TIDES, "Bonus"]), ("Tides [MFSL]", TIDES)):
         release(tmp_path / name, titles, kind)
     for name in ("a", "b"):
@@ -104,7 +110,7 @@ def test_another_format_is_a_copy_only_at_the_same_length(empty, tmp_path):
     assert track_lists(empty) == [TIDES[:2]] * 2
 
 
-def test_discs_without_any_number_do_not_interleave(empty, tmp_path):
+def test_discs_without_any_number_do_not_interleave(empty, fixed_tunes, tmp_path):
     discs = {"Morning": ["Intro", "Ebb"], "Night": ["Intro", "Neap", "Spring"], "Noon": ["Slack"]}
     for name, titles in discs.items():
         release(tmp_path / "Tides" / name, titles)

@@ -4,7 +4,7 @@ import shutil
 
 import pytest
 from fixtures.collection import albums, retag, songs
-from test_editions import TIDES, recording, release, track_lists, upload_as_predicted
+from test_editions import TIDES, fixed_tunes, recording, release, track_lists, upload_as_predicted  # noqa: F401
 
 
 @pytest.fixture
@@ -76,6 +76,7 @@ def test_a_retag_waits_for_update_and_follows_a_move(empty, tmp_path):
     assert (ids(empty), albums(empty)) == (before, [("La Marea", "Mareas", 1991, TIDES)])
 
 
+@pytest.mark.usefixtures("fixed_tunes")
 @pytest.mark.parametrize("kind", ["mp3", pytest.param("flac", marks=pytest.mark.full)])
 def test_a_dry_run_knows_a_file_that_was_moved_and_completely_retagged(empty, tmp_path, kind):
     first, second, deleted = release(tmp_path / "old", kind=kind)

@@ -392,9 +392,10 @@ Task<Result<void>> file_again(const Editing& editing, core::SongRecord loser, co
   // A replacement takes the id back from the record that won it, and this node may have missed one.
   KADENZA_CO_TRY(auto winner, co_await find_row(editing, id));
   if (winner) {
-    std::vector rows{std::move(*winner)};
     const auto by = std::min<core::Deadline>(deadline, editing.clock.now() + kWinnerRefreshTimeout);
+    std::vector rows{*winner};
     (void)co_await editing.replication.refresh(std::move(rows), by);
+    (void)co_await editing.replication.synchronize(std::move(*winner), by + kWinnerRefreshTimeout);
   }
   ExaminedSong copy{.record = loser};
   if (loser.song.cover) {
