@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Data folders that take minutes to make. They are cached, and each node starts from a copy."""
+import functools
 import json
 import os
 import shutil
@@ -104,12 +105,19 @@ def imported(bench: Any, uploaded: Node | None = None) -> Path:
     return cached(bench.cache / "imported", make)
 
 
+@functools.cache
 def catalogue(bench: Any, songs: int) -> Path:
     """Synthetic catalogue rows and their full search index, without audio."""
-    return cached(
+    folder = cached(
         bench.cache / f"catalogue-{songs}",
-        lambda folder: subprocess.run([SEARCH_BENCH, str(songs), folder], stdout=subprocess.DEVNULL, check=True),
+        lambda new: subprocess.run([SEARCH_BENCH, str(songs), new], stdout=subprocess.DEVNULL, check=True),
     )
+    # Migrates a folder of an older program once, instead of in each copy.
+    node = Node(bench.scratch / folder.name, *QUIET, data=folder)
+    bench.exit.callback(node.destroy)
+    wait_until(node.launch().is_ready, "the catalogue is migrated", 1800)
+    wait_indexed(node).stop()
+    return folder
 
 
 def all_songs(node: Node) -> list[dict[str, Any]]:
