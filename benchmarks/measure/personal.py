@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Personal data at its limits: a scrobble in a full month, an imported history, and smart playlists."""
 import datetime
+import itertools
 import json
 import plistlib
 import random
@@ -43,8 +44,10 @@ def fill_month(node: Node, songs: Sequence[Song]) -> None:
     chance = random.Random(1)
     times = chance.sample(range(int(first.timestamp() * 1000), int(now.timestamp() * 1000)), PLAYS)
     plays = [{"song": chance.choice(songs)["id"], "time": at} for at in sorted(times)]
-    for start in range(0, PLAYS, 5000):
-        accepted(node, "POST", "/me/plays", {"plays": plays[start:start + 5000]})
+    # A month continues in a new document after 1,000 plays. The last request leaves a nearly full one, the worst case.
+    last = max(0, PLAYS - 900)
+    for start, end in itertools.pairwise([*range(0, last, 5000), last, PLAYS]):
+        accepted(node, "POST", "/me/plays", {"plays": plays[start:end]})
     assert node.json("/me/plays", limit=1)["total"] == PLAYS
 
 
