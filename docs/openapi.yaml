@@ -1233,6 +1233,61 @@ paths:
       responses:
         "200": { description: "As /api/v1/songs/{id}/transcode.", content: { "audio/*": { schema: { type: string, contentEncoding: binary } } } }
         default: { $ref: "#/components/responses/Problem" }
+  /api/v1/scrobbling:
+    get:
+      summary: The caller's connections to ListenBrainz and Last.fm
+      responses:
+        "200": { description: "One item for each service.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/ScrobbleStatus" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/scrobbling/{service}:
+    put:
+      summary: Connect a service
+      description: "The node checks the token with the service. 400 if the service refuses it or Last.fm access is not approved yet; 409 if the service is unreachable or not configured, if `url` differs, or below feature level 7."
+      parameters:
+        - { name: service, in: path, required: true, schema: { enum: [listenbrainz, lastfm] } }
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [token], properties: { token: { type: string, maxLength: 128, description: "A ListenBrainz user token, or the token of an approval." }, url: { type: string, description: "The URL that the user expects the token to go to." } } }
+      responses:
+        "200": { description: "Connected.", content: { "application/json": { schema: { $ref: "#/components/schemas/ScrobbleStatus" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    delete:
+      summary: Disconnect a service and discard the waiting plays
+      parameters:
+        - { name: service, in: path, required: true, schema: { enum: [listenbrainz, lastfm] } }
+      responses:
+        "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/scrobbling/{service}/approval:
+    post:
+      summary: Start connecting Last.fm
+      parameters:
+        - { name: service, in: path, required: true, schema: { enum: [listenbrainz, lastfm] } }
+      responses:
+        "200": { description: "Open `url`, allow access, then connect with `token`.", content: { "application/json": { schema: { $ref: "#/components/schemas/ScrobbleApproval" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/scrobbling-services:
+    get:
+      summary: Settings of the scrobbling services (admin)
+      responses:
+        "200": { description: "Without secrets.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/ScrobbleSettings" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/scrobbling-services/{service}:
+    patch:
+      summary: Change the settings of a scrobbling service (admin)
+      description: Tokens that were given for another URL or API key are no longer used.
+      parameters:
+        - { name: service, in: path, required: true, schema: { enum: [listenbrainz, lastfm] } }
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: "#/components/schemas/ScrobbleSettingsChange" }
+      responses:
+        "200": { description: "The settings.", content: { "application/json": { schema: { $ref: "#/components/schemas/ScrobbleSettings" } } } }
+        default: { $ref: "#/components/responses/Problem" }
   /api/v1/radio-stations:
     get:
       summary: Internet radio stations
@@ -2034,6 +2089,44 @@ components:
         expires: { type: [string, "null"], format: date-time }
         visits: { type: integer, minimum: 0 }
         last_visited: { type: [string, "null"], format: date-time }
+    ScrobbleStatus:
+      type: object
+      description: "`waiting`, `discarded`, `last_sent` and `retry_at` are those of the answering node."
+      required: [service, name, url, state, user, waiting, discarded, last_sent, retry_at, problem]
+      properties:
+        service: { enum: [listenbrainz, lastfm] }
+        name: { type: string }
+        url: { type: string }
+        state: { enum: [unavailable, disconnected, connected, needs_reconnect] }
+        user: { type: string, description: "The name at the service; may be empty." }
+        waiting: { type: integer }
+        discarded: { type: integer, description: "Plays that the service refused or the queue dropped, since the node started." }
+        last_sent: { type: [string, "null"], format: date-time }
+        retry_at: { type: [string, "null"], format: date-time }
+        problem: { oneOf: [{ $ref: "#/components/schemas/Message" }, { type: "null" }] }
+    ScrobbleApproval:
+      type: object
+      required: [url, token]
+      properties:
+        url: { type: string }
+        token: { type: string }
+    ScrobbleSettings:
+      type: object
+      required: [service, name, url]
+      properties:
+        service: { enum: [listenbrainz, lastfm] }
+        name: { type: string }
+        url: { type: string }
+        approval_url: { type: string, description: Last.fm only. }
+        has_api_key: { type: boolean, description: Last.fm only. }
+    ScrobbleSettingsChange:
+      type: object
+      description: An absent member stays; an empty one is reset. ListenBrainz has only `url`. Key and secret go together.
+      properties:
+        url: { type: string, maxLength: 256 }
+        approval_url: { type: string, maxLength: 256 }
+        api_key: { type: string, maxLength: 128 }
+        api_secret: { type: string, maxLength: 128 }
     RadioStation:
       type: object
       required: [id, name, stream_url, homepage_url]

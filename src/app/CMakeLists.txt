@@ -11,6 +11,8 @@ target_sources(kadenza PRIVATE library_folders.cpp)
 target_link_libraries(kadenza PRIVATE kadenza_services_folders kadenza_services_listeners kadenza_services_transcoding)
 target_link_libraries(kadenza PRIVATE kadenza_distributed_connectivity)
 target_sources(kadenza PRIVATE member_probe.cpp)
+target_sources(kadenza PRIVATE scrobbling.cpp)
+target_link_libraries(kadenza PRIVATE kadenza_services_scrobbling)
 target_sources(kadenza PRIVATE domain/certifier.cpp domain/diagnosis.cpp domain/domain.cpp domain/exposure.cpp domain/lego.cpp
   domain/code_relay.cpp domain/publisher.cpp domain/store.cpp domain/web_client.cpp)
 target_link_libraries(kadenza PRIVATE kadenza_distributed_domain)

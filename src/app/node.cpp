@@ -36,6 +36,7 @@
 #include "app/network.hpp"
 #include "app/personal_data.hpp"
 #include "app/public_urls.hpp"
+#include "app/scrobbling.hpp"
 #include "app/standing.hpp"
 #include "core/background.hpp"
 #include "core/clock.hpp"
@@ -194,6 +195,7 @@ struct Node::Parts {
   std::unique_ptr<core::Background> erasing;
   bool began_cluster = false;
   std::unique_ptr<PersonalData> personal_data;
+  std::unique_ptr<Scrobbling> scrobbling;
   core::SystemTimers folder_timers;
   std::unique_ptr<LibraryFolders> folders;
   std::unique_ptr<services::transcoding::SandboxTranscoder> transcoder;
@@ -500,6 +502,13 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
                                                         .cache_folder = options.data / "transcodes",
                                                         .cache_bytes = options.transcode_cache,
                                                         .slots = options.transcodes});
+  const auto check_level = [this] {
+    return cluster ? cluster->document().view()->require_level(core::kImportedHistory) : Result<void>();
+  };
+  scrobbling = std::make_unique<Scrobbling>(
+      Scrobbling::Parts{personal_data->listeners(), everything, accounts().book(), clock, io.get_executor(),
+                        blocking.get_executor(), options.data, check_level});
+  dependencies.scrobbling = &scrobbling->scrobbler();
   dependencies.transcoder = transcoder.get();
   dependencies.users = users.get();
   if (cluster) {
@@ -603,6 +612,7 @@ void Node::stop() {
   parts.remove_local_tokens();
   if (parts.https) parts.wait_for(parts.https->stop());
   if (parts.http) parts.wait_for(parts.http->stop());
+  if (parts.scrobbling) parts.wait_for(parts.scrobbling->stop());
   if (parts.cluster_domain) parts.wait_for(parts.cluster_domain->stop());
   if (parts.folders) parts.wait_for(parts.folders->stop());
   if (parts.erasing) parts.wait_for(parts.erasing->stop());

@@ -12,6 +12,7 @@
 #include "interface/i18n.hpp"
 #include "interface/listening/commands.hpp"
 #include "interface/replication_command.hpp"
+#include "interface/scrobble_command.hpp"
 #include "middleware/user_folders.hpp"
 
 namespace kadenza::interface {
@@ -99,6 +100,7 @@ CommandLine::CommandLine(const std::string& version)
   add_node_command();
   add_replication_command(*this);
   add_domain_command(*this);
+  add_scrobble_command(*this);
   add_doctor_command(*this);
   add_health_command(*this);
   add_rpc();

@@ -5,6 +5,7 @@
 #include "views/handlers.hpp"
 #include "views/health_source.hpp"
 #include "views/network_metrics.hpp"
+#include "views/scrobbling_metrics.hpp"
 
 namespace kadenza::views {
 
@@ -53,6 +54,7 @@ core::Task<Response> get_metrics(Environment& environment, Request& request) {
   }
   if (environment.health != nullptr)
     text += metrics_text(environment.health->disk(), environment.health->recent().get());
+  if (environment.scrobbling != nullptr) text += scrobbling_metrics(*environment.scrobbling);
   auto response =
       text_response(http::status::ok, "text/plain; version=0.0.4; charset=utf-8", std::move(text));
   response.add("Cache-Control", "no-store");

@@ -173,6 +173,13 @@ ROUTES = {
     "GET /domain": (admins(200), plain),
     "PUT /domain": (admins(400), lambda w, u: call(json={})),
     "DELETE /domain": (admins(200), plain),
+    # These nodes are not in a namespace: no call may get as far as a request to a service.
+    "GET /scrobbling": (users(200), plain),
+    "PUT /scrobbling/{service}": (users(404), lambda w, u: call("unknown", json={})),
+    "DELETE /scrobbling/{service}": (users(204), lambda w, u: call("lastfm")),
+    "POST /scrobbling/{service}/approval": (users(404), lambda w, u: call("unknown")),
+    "GET /scrobbling-services": (admins(200), plain),
+    "PATCH /scrobbling-services/{service}": (admins(200), lambda w, u: call("lastfm", json={})),
     "GET /health": (admins(200), plain),
     "GET /folders": (admins(200), plain),
     "POST /folders/scan": (admins(202), plain),

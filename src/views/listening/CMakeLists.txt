@@ -1,6 +1,7 @@
 # Handlers and the route table refer to each other, as static libraries may.
 kadenza_library(kadenza_views_listening PRECOMPILED_ASIO
   SOURCES
+    scrobbling.cpp
     annotations.cpp backup_export.cpp handler.cpp import.cpp
     playback.cpp playlists.cpp radio.cpp share_page.cpp shares.cpp
   LINK kadenza_views kadenza_core_importing kadenza_core_ingest kadenza_core_ingest_library kadenza_core_smart)

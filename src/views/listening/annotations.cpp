@@ -10,6 +10,7 @@
 #include "views/json.hpp"
 #include "views/listening/handler.hpp"
 #include "views/listening/routes.hpp"
+#include "views/plays.hpp"
 
 namespace kadenza::views::listening {
 namespace {
@@ -138,8 +139,7 @@ Reply post_plays(Environment& environment, Request& request) {
   if (plays.empty()) input.reject("plays", "an array of at least one play");
   KADENZA_CO_TRY_VOID(input.result());
   KADENZA_CO_TRY_VOID(co_await drop_missing(environment, plays, request.deadline));
-  KADENZA_CO_TRY_VOID(
-      co_await environment.listeners->add_plays(caller(request), std::move(plays), request.deadline));
+  KADENZA_CO_TRY_VOID(co_await record_plays(environment, request, std::move(plays)));
   co_return no_content();
 }
 

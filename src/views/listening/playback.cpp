@@ -8,6 +8,7 @@
 #include "views/json.hpp"
 #include "views/listening/handler.hpp"
 #include "views/listening/routes.hpp"
+#include "views/plays.hpp"
 
 namespace kadenza::views::listening {
 namespace {
@@ -57,8 +58,7 @@ Reply put_now_playing(Environment& environment, Request& request) {
   playing.position = input.duration(body.object, "position_ms");
   playing.paused = input.flag(body.object, "paused").value_or(false);
   KADENZA_CO_TRY_VOID(input.result());
-  KADENZA_CO_TRY_VOID(
-      co_await environment.listeners->report_playing(caller(request), std::move(playing), request.deadline));
+  KADENZA_CO_TRY_VOID(co_await record_playing(environment, request, std::move(playing)));
   co_return no_content();
 }
 

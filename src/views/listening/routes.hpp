@@ -14,6 +14,7 @@ std::vector<Route> import_routes();
 std::vector<Route> playback_routes();
 std::vector<Route> playlist_routes();
 std::vector<Route> radio_routes();
+std::vector<Route> scrobbling_routes();
 std::vector<Route> share_routes();
 
 }  // namespace kadenza::views::listening

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "views/batches.hpp"
+#include "views/plays.hpp"
 #include "views/subsonic/catalogue.hpp"
 #include "views/subsonic/endpoints.hpp"
 #include "views/subsonic/entities.hpp"
@@ -61,7 +62,7 @@ Outcome scrobble(Call& call) {
     core::NowPlaying playing;
     playing.client = call.client();
     playing.song = songs.back();
-    co_return co_await call.listeners().report_playing(call.who(), std::move(playing), call.deadline());
+    co_return co_await record_playing(call.environment, call.request, std::move(playing));
   }
   const auto times = call.request.parameters("time");
   const auto now = call.environment.clock.wall_now();
@@ -76,7 +77,7 @@ Outcome scrobble(Call& call) {
     plays.push_back({songs[i], time});
   }
   KADENZA_CO_TRY_VOID(co_await drop_missing(call.environment, plays, call.deadline()));
-  co_return co_await call.listeners().add_plays(call.who(), std::move(plays), call.deadline());
+  co_return co_await record_plays(call.environment, call.request, std::move(plays));
 }
 
 Outcome report_playback(Call& call) {
@@ -89,14 +90,15 @@ Outcome report_playback(Call& call) {
   playing.position = std::chrono::milliseconds(position);
   playing.paused = state == "paused";
   if (state == "starting" || state == "playing" || state == "paused")
-    co_return co_await call.listeners().report_playing(call.who(), std::move(playing), call.deadline());
+    co_return co_await record_playing(call.environment, call.request, std::move(playing));
   if (state != "stopped")
     co_return core::fail(core::Errc::kInvalidArgument, "state must be starting, playing, paused or stopped.");
 
   KADENZA_CO_TRY(const auto song, co_await call.library().song(playing.song, call.deadline()));
   if (!ignore_scrobble && playing.position >= std::min(song.properties.duration / 2, kPlayedAfter)) {
     std::vector<core::Play> plays{{song.id, call.environment.clock.wall_now()}};
-    KADENZA_CO_TRY_VOID(co_await call.listeners().add_plays(call.who(), std::move(plays), call.deadline()));
+    KADENZA_CO_TRY_VOID(
+        co_await record_plays(call.environment, call.request, std::move(plays), playing.position));
   }
   co_return co_await call.listeners().report_stopped(call.who(), std::move(playing.client), call.deadline());
 }

@@ -8,6 +8,7 @@
   import { date, joined } from '../format';
   import { t } from '../i18n/index.svelte';
   import { saveFile } from '../library/save_file';
+  import Scrobbling from '../scrobbling/Scrobbling.svelte';
   import { session } from '../session.svelte';
   import { attempt } from '../ui/attempt';
   import { confirmAction, openDialog } from '../ui/dialogs.svelte';
@@ -62,6 +63,7 @@
       >{t('apps.connect')}</button
     >
   </Panel>
+  <Scrobbling />
   <Panel title={t('sign_in.password')} about={t('password.about')}>
     <button class="button" onclick={() => openDialog(import('../account/PasswordDialog.svelte'), {})}
       >{t('password.change')}</button

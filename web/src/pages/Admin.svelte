@@ -5,6 +5,7 @@
   import Health from '../admin/Health.svelte';
   import Users from '../admin/Users.svelte';
   import { t } from '../i18n/index.svelte';
+  import Services from '../scrobbling/Services.svelte';
   import { session } from '../session.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
 </script>
@@ -13,7 +14,7 @@
   {#if session.isAdmin}<a class="button" href="removed">{t('nav.removed')}</a>{/if}
 </PageTitle>
 {#if session.isAdmin}
-  <div class="panels"><Users /><Folders /><Domain /><Health /></div>
+  <div class="panels"><Users /><Folders /><Domain /><Services /><Health /></div>
 {:else}
   <p class="panel">{t('problem.forbidden')}</p>
 {/if}

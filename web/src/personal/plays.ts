@@ -46,6 +46,11 @@ export class PlayCounter {
   #heardS = 0;
   #counted = false;
 
+  /** A play is dated from its start, as scrobbling services expect. */
+  get heardMs(): number {
+    return Math.round(this.#heardS * 1000);
+  }
+
   /** Takes the position of a queue entry; true once per play. */
   observe(key: number, timeS: number, durationS: number): boolean {
     const stepS = timeS - this.#timeS;

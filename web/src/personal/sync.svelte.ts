@@ -7,6 +7,7 @@ import { savedQueue, saveQueue, type SavedQueue } from '../api/personal';
 import { connection } from '../library/connection.svelte';
 import { learnNodes } from '../library/other_nodes';
 import { player } from '../player/player.svelte';
+import { announce } from '../scrobbling/now_playing';
 import { session } from '../session.svelte';
 import { closeDialog } from '../ui/dialogs.svelte';
 import { annotations } from './annotations.svelte';
@@ -83,7 +84,14 @@ export function startSync(user: string): void {
   $effect(() => {
     const { entry, timeS, durationS } = player;
     if (entry && counter.observe(entry.key, timeS, durationS))
-      untrack(() => recordPlay(user, { song: entry.song.id, time: Date.now() }));
+      untrack(() => recordPlay(user, { song: entry.song.id, time: Date.now() - counter.heardMs }));
+  });
+  const playingSong = $derived(player.playing ? player.entry?.song.id : undefined);
+  $effect(() => {
+    const song = playingSong;
+    if (!song) return;
+    const timer = setTimeout(() => connection.reachable && announce(user, song, player.timeS, client()), saveDelayMs);
+    return () => clearTimeout(timer);
   });
   // Only a device that plays saves its queue, so opening the player does not overwrite another's.
   $effect(() => {

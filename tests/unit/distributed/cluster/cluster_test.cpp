@@ -528,6 +528,35 @@ TEST(ClusterAccounts, ARevokedAppPasswordStaysRevokedAfterAnyAbsence) {
   EXPECT_EQ(count_in(later), 0U);
 }
 
+TEST(ClusterAccounts, SecretsSurviveKeyRotationsAndGoWithTheirAccount) {
+  using services::accounts::AccountKeys;
+  Cluster cluster(1);
+  Node& node = cluster.node(0);
+  ASSERT_TRUE(node.accounts->create_user("ana", "long enough", core::Role::kListener));
+  const auto document = ClusterDocument::open(node.options(), cluster.view(0)->bytes).value();
+  ASSERT_TRUE(document->write(raise_feature_level(core::kImportedHistory)));
+  const auto keys = std::make_shared<AccountKeys>();
+  keys->set({AccountKeys::Key{0}});
+  DocumentBook book(*document, *node.exchange, keys);
+  const std::string ana = book.user("ana")->key();
+  ASSERT_TRUE(book.put_secret(ana, "service", "her token"));
+  ASSERT_TRUE(book.put_secret("", "service", "for all"));
+  EXPECT_FALSE(document->view()->bytes.contains("her token"));
+
+  std::vector<AccountKeys::Key> ring(3);
+  for (std::uint8_t rotation = 1; rotation < 10; ++rotation) {
+    ring.insert(ring.begin(), AccountKeys::Key{rotation});
+    ring.pop_back();
+    keys->set(ring);
+    ASSERT_TRUE(document->write(reseal_settings(keys, kAccountSecretPrefix)));
+  }
+  EXPECT_EQ(book.secret(ana, "service").value(), "her token");
+
+  ASSERT_TRUE(book.remove_user("ana"));
+  EXPECT_FALSE(document->view()->state.settings.entries().contains(account_secret_key(ana, "service")));
+  EXPECT_EQ(book.secret("", "service").value(), "for all");
+}
+
 TEST(ClusterAccounts, AConcurrentPasswordChangeDoesNotEnableAUser) {
   Cluster cluster(2);
   ASSERT_TRUE(cluster.node(0).accounts->create_user("ana", "long enough", core::Role::kListener));

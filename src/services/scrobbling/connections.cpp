@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/scrobbling/connections.hpp"
+
+#include <cstddef>
+#include <utility>
+
+#include <boost/json/serialize.hpp>
+#include <fmt/format.h>
+
+#include "core/sha256.hpp"
+#include "services/accounts/password.hpp"
+#include "services/scrobbling/json.hpp"
+
+namespace kadenza::services::scrobbling {
+namespace {
+
+constexpr std::string_view kForAll;
+constexpr std::size_t kConnectionIdBytes = 5;
+constexpr std::size_t kRemoteUserBytesMax = 64;
+
+std::string secret_name(Service service, std::string_view part) {
+  return fmt::format("{}-{}", core::to_string(service), part);
+}
+
+/// Names the recipient that a token was given for.
+std::string audience_of(const ServiceConfig& config) {
+  constexpr std::size_t kAudienceCharacters = 26;  // 130 bits
+  return core::sha256(config.url + '\n' + config.api_key).text().substr(0, kAudienceCharacters);
+}
+
+}  // namespace
+
+core::Result<ServiceConfig> Connections::config(Service service) const {
+  KADENZA_TRY(const auto url, book_.secret(kForAll, secret_name(service, "url")));
+  if (service == Service::kListenBrainz)
+    return ServiceConfig{.url = url.value_or("https://api.listenbrainz.org")};
+  KADENZA_TRY(const auto approval_url, book_.secret(kForAll, secret_name(service, "approval-url")));
+  KADENZA_TRY(const auto api, book_.secret(kForAll, secret_name(service, "api")));
+  const auto pair = parse_json(api.value_or(""));
+  return ServiceConfig{url.value_or("https://ws.audioscrobbler.com/2.0"),
+                       approval_url.value_or("https://www.last.fm/api/auth"), text_of(pair, "key"),
+                       text_of(pair, "secret")};
+}
+
+core::Result<void> Connections::configure(Service service, const core::ScrobbleSettingsChange& change) {
+  const auto put = [&](std::string_view part, const std::string& text) {
+    return book_.put_secret(kForAll, secret_name(service, part),
+                            text.empty() ? std::nullopt : std::optional(text));
+  };
+  if (change.url) KADENZA_TRY_VOID(put("url", *change.url));
+  if (change.approval_url) KADENZA_TRY_VOID(put("approval-url", *change.approval_url));
+  if (!change.api_key || !change.api_secret) return {};
+  const boost::json::object pair{{"key", *change.api_key}, {"secret", *change.api_secret}};
+  return put("api", change.api_key->empty() ? std::string() : boost::json::serialize(pair));
+}
+
+core::Result<std::optional<Connection>> Connections::find(Service service, std::string_view account) const {
+  KADENZA_TRY(const auto text, book_.secret(account, secret_name(service, "connection")));
+  if (!text) return std::nullopt;
+  const auto stored = parse_json(*text);
+  Connection found{.id = text_of(stored, "id"),
+                   .grant_id = text_of(stored, "grant"),
+                   .remote_user = text_of(stored, "user")};
+  KADENZA_TRY(found.config, config(service));
+  const auto rejected = book_.secret(account, secret_name(service, "rejected")).value_or(std::nullopt);
+  if (text_of(stored, "audience") != audience_of(found.config)) {
+    found.problem = core::message("scrobble_service_changed",
+                                  "An admin changed the URL or API key of {}. Connect again to resume.",
+                                  core::display_name(service));
+  } else if (rejected == found.grant_id) {
+    found.problem = core::message("scrobble_token_rejected",
+                                  "{} no longer accepts your authorization. Connect again to resume.",
+                                  core::display_name(service));
+  } else {
+    found.token = text_of(stored, "token");
+  }
+  return found;
+}
+
+core::Result<void> Connections::connect(Service service, std::string_view account,
+                                        const ServiceConfig& checked_with, const Grant& grant) {
+  const auto before = find(service, account).value_or(std::nullopt);
+  const boost::json::object stored{
+      {"id", before ? before->id : accounts::random_secret(kConnectionIdBytes)},
+      {"grant", accounts::random_secret(kConnectionIdBytes)},
+      {"audience", audience_of(checked_with)},
+      {"user", grant.user.size() <= kRemoteUserBytesMax ? grant.user : std::string()},
+      {"token", grant.token}};
+  return book_.put_secret(account, secret_name(service, "connection"), boost::json::serialize(stored));
+}
+
+core::Result<void> Connections::disconnect(Service service, std::string_view account) {
+  return book_.put_secret(account, secret_name(service, "connection"), std::nullopt);
+}
+
+core::Result<void> Connections::note_rejected(Service service, std::string_view account,
+                                              const std::string& grant_id) {
+  return book_.put_secret(account, secret_name(service, "rejected"), grant_id);
+}
+
+}  // namespace kadenza::services::scrobbling

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include <string>
+#include <utility>
+
+#include <boost/json/serialize.hpp>
+
+#include "services/scrobbling/json.hpp"
+#include "services/scrobbling/protocol.hpp"
+
+namespace kadenza::services::scrobbling {
+namespace {
+
+class ListenBrainz final : public Protocol {
+ public:
+  bool takes(const Track& track) const override { return !track.artist.empty() && !track.title.empty(); }
+
+  HttpCall submit(const ServiceConfig& config, std::string_view token,
+                  std::span<const Listen> listens) const override {
+    boost::json::array payload;
+    for (const Listen& listen : listens) {
+      auto entry = entry_of(listen.track);
+      entry["listened_at"] = listen.started.time_since_epoch().count();
+      payload.emplace_back(std::move(entry));
+    }
+    return submission(config, token, listens.size() == 1 ? "single" : "import", std::move(payload));
+  }
+
+  HttpCall now_playing(const ServiceConfig& config, std::string_view token,
+                       const Track& track) const override {
+    boost::json::array payload;
+    payload.emplace_back(entry_of(track));
+    return submission(config, token, "playing_now", std::move(payload));
+  }
+
+  Verdict verdict(const HttpReply& reply) const override {
+    using enum Verdict::Kind;
+    if (reply.status == 429) return {.kind = kRateLimited, .problem = rate_limited(kService)};
+    // A captive portal or a proxy answers with any status, but not in JSON.
+    if (const auto body = parse_json(reply.body); body.is_object()) {
+      if (reply.status == 200 && text_of(body, "status") == "ok") return {.kind = kDelivered};
+      if (reply.status == 400) return {.kind = kRefused};
+      if (reply.status == 401) return {.kind = kUnauthorized};
+    }
+    return {.kind = kFailed, .problem = unexpected_reply(kService, reply.status)};
+  }
+
+  HttpCall log_in(const ServiceConfig& config, std::string_view token) const override {
+    return {.base_url = config.url, .path = "/1/validate-token", .authorization = authorization(token)};
+  }
+
+  core::Result<Grant> grant(const HttpReply& reply, std::string_view token) const override {
+    const auto body = parse_json(reply.body);
+    const bool* valid = member_of(body, "valid").if_bool();
+    if (reply.status == 200 && valid != nullptr && *valid)
+      return Grant{std::string(token), text_of(body, "user_name")};
+    if (reply.status == 401 || (valid != nullptr && !*valid)) {
+      return core::fail(core::Errc::kInvalidArgument,
+                        core::message("listenbrainz_token_invalid",
+                                      "ListenBrainz does not know this token. Copy the user token from your "
+                                      "ListenBrainz settings."));
+    }
+    return core::fail(core::Errc::kConflict, reply.status == 429 ? rate_limited(kService)
+                                                                 : unexpected_reply(kService, reply.status));
+  }
+
+ private:
+  static constexpr Service kService = Service::kListenBrainz;
+
+  static std::string authorization(std::string_view token) { return std::string("Token ").append(token); }
+
+  static boost::json::object entry_of(const Track& track) {
+    boost::json::object info;
+    info["submission_client"] = "Kadenza";
+    if (track.duration.count() > 0) info["duration_ms"] = track.duration.count();
+    if (track.number > 0) info["tracknumber"] = track.number;
+    if (!track.isrc.empty()) info["isrc"] = track.isrc;
+    if (!track.recording_mbid.empty()) info["recording_mbid"] = track.recording_mbid;
+    if (!track.release_mbid.empty()) info["release_mbid"] = track.release_mbid;
+    if (!track.artist_mbid.empty()) info["artist_mbids"].emplace_array().emplace_back(track.artist_mbid);
+    boost::json::object metadata{{"artist_name", track.artist}, {"track_name", track.title}};
+    if (!track.album.empty()) metadata["release_name"] = track.album;
+    metadata["additional_info"] = std::move(info);
+    boost::json::object entry;
+    entry["track_metadata"] = std::move(metadata);
+    return entry;
+  }
+
+  static HttpCall submission(const ServiceConfig& config, std::string_view token, const char* type,
+                             boost::json::array payload) {
+    boost::json::object body;
+    body["listen_type"] = type;
+    body["payload"] = std::move(payload);
+    return {config.url, "/1/submit-listens", authorization(token), "application/json",
+            boost::json::serialize(body)};
+  }
+};
+
+}  // namespace
+
+const Protocol& listenbrainz() {
+  static const ListenBrainz protocol;
+  return protocol;
+}
+
+}  // namespace kadenza::services::scrobbling

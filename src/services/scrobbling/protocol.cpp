@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/scrobbling/protocol.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+namespace kadenza::services::scrobbling {
+
+std::chrono::seconds requested_pause(const HttpReply& reply) {
+  const auto seconds_in = [](const std::string& field) {
+    std::int64_t count = 0;
+    std::from_chars(field.data(), field.data() + field.size(), count);
+    return std::clamp<std::chrono::seconds>(std::chrono::seconds(count), {}, std::chrono::days(1));
+  };
+  const bool exhausted = reply.status == 429 || reply.rate_remaining == "0";
+  return std::max(seconds_in(reply.retry_after),
+                  exhausted ? seconds_in(reply.rate_reset_in) : std::chrono::seconds(0));
+}
+
+bool is_credential(std::string_view text) {
+  constexpr std::size_t kCredentialBytesMax = 128;
+  return !text.empty() && text.size() <= kCredentialBytesMax &&
+         std::ranges::all_of(text, [](char c) { return c > ' ' && c <= '~'; });
+}
+
+core::Message unexpected_reply(Service service, unsigned status) {
+  return core::message(
+      "scrobble_unexpected_reply",
+      "{} sent an unexpected response (HTTP {}). If this lasts, ask an admin to check its URL.",
+      core::display_name(service), status);
+}
+
+core::Message rate_limited(Service service) {
+  return core::message("scrobble_rate_limited", "The rate limit of {} was reached. It resets shortly.",
+                       core::display_name(service));
+}
+
+core::Message unreachable(Service service, const core::Error& cause) {
+  return core::message("scrobble_unreachable", "The server cannot reach {}. {}", core::display_name(service),
+                       cause.detail);
+}
+
+}  // namespace kadenza::services::scrobbling

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <boost/asio/any_io_executor.hpp>
+
+#include "core/clock.hpp"
+#include "core/scrobbling.hpp"
+#include "core/task.hpp"
+#include "services/scrobbling/connections.hpp"
+#include "services/scrobbling/protocol.hpp"
+#include "services/scrobbling/queue.hpp"
+
+namespace kadenza::services::scrobbling {
+
+/// Sends this node's plays to one service, a request at a time, taking users in turn. Thread-safe, but only
+/// one step() may run at once.
+///
+/// A play leaves the queue when the service has taken or refused it, or when its connection is gone. So a
+/// lost reply can send it twice, and nothing loses it. A rate limit pauses the whole service; any other
+/// failure delays only that user, so that one account cannot block the others.
+class Sender {
+ public:
+  /// The references outlive it.
+  struct Parts {
+    Connections& connections;
+    Queue& queue;
+    Web& web;
+    const core::Clock& clock;
+    boost::asio::any_io_executor blocking;
+  };
+  Sender(Service service, Parts parts);
+
+  /// Makes at most one request. Returns when to call it again.
+  core::Task<core::Instant> step();
+
+  /// Replaces an announcement that was not sent yet. Further reports of the same track are ignored until it
+  /// would have ended.
+  void announce(const std::string& account, Track track, core::Duration remaining);
+  void note_dropped(const std::string& account, std::size_t count);
+  /// For requests outside step(). They share the service's rate limit.
+  bool is_paused(const std::string& url) const;
+  void note_reply(const std::string& url, const HttpReply& reply);
+
+  /// Adds the state of this node's queue.
+  void describe(const std::string& account, const Connection& connection, core::ScrobbleStatus& status) const;
+  core::ScrobbleCounts counts() const;
+
+ private:
+  struct Backoff {
+    std::string grant_id = {};  ///< connecting again ends it
+    unsigned failures = 0;
+    core::Instant until{};
+    core::Message problem = {};
+  };
+  struct User {
+    Backoff backoff;
+    std::size_t send_singly = 0;  ///< plays left of a refused batch
+    std::optional<core::WallTime> last_sent;
+    std::uint64_t discarded = 0;
+    Track playing;
+    core::Instant playing_until{};
+    std::optional<core::Instant> announce_by;
+  };
+  struct Turn {
+    std::string account = {};
+    std::optional<Track> announcement = {};
+    std::size_t batch = kListensPerRequest;
+  };
+
+  std::optional<Turn> next_turn();
+  /// Needs `mutex_`.
+  bool may_send(const std::string& account, const Connection& connection) const;
+  core::Task<void> send_announcement(Turn turn);
+  core::Task<void> send_plays(Turn turn);
+  core::Task<Verdict> request(std::string account, Connection connection, HttpCall call);
+  void settle(const std::string& account, const Connection& connection, const std::vector<Queue::Entry>& sent,
+              const Verdict& verdict);
+  core::Task<void> remove_finished();
+
+  const Service service_;
+  const Parts parts_;
+
+  // Only for step():
+  std::string last_account_;
+  /// Settled but still in the queue. Nothing is sent until they are removed, or a full disk would repeat
+  /// them.
+  std::vector<std::int64_t> finished_;
+  core::Instant next_request_{};
+
+  mutable std::mutex mutex_;  ///< guards all below
+  std::map<std::string, User> users_;
+  std::string paused_url_;
+  core::Instant paused_until_{};
+  core::ScrobbleCounts counts_;
+};
+
+}  // namespace kadenza::services::scrobbling

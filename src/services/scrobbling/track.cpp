@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/scrobbling/track.hpp"
+
+#include <cctype>
+#include <cstddef>
+
+#include <boost/json/serialize.hpp>
+
+#include "services/scrobbling/json.hpp"
+
+namespace kadenza::services::scrobbling {
+namespace {
+
+/// ListenBrainz takes 10,240 bytes for a whole listen.
+constexpr std::size_t kTagBytesMax = 1000;
+
+std::string clipped(const std::string& text) {
+  if (text.size() <= kTagBytesMax) return text;
+  std::size_t end = kTagBytesMax;
+  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80U) --end;
+  return text.substr(0, end);
+}
+
+/// ListenBrainz refuses a whole listen for one malformed id.
+std::string uuid_or_empty(const std::string& text) {
+  constexpr std::string_view kShape = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
+  if (text.size() != kShape.size()) return {};
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (kShape[i] == '-' ? text[i] != '-' : std::isxdigit(static_cast<unsigned char>(text[i])) == 0)
+      return {};
+  }
+  return text;
+}
+
+}  // namespace
+
+Track Track::of(const core::Song& song) {
+  const core::Tags& tags = song.tags;
+  return {.artist = clipped(tags.artist),
+          .title = clipped(tags.title),
+          .album = clipped(tags.album),
+          .album_artist = clipped(tags.album_artist),
+          .isrc = clipped(tags.isrc),
+          .recording_mbid = uuid_or_empty(tags.musicbrainz_recording),
+          .release_mbid = uuid_or_empty(tags.musicbrainz_release),
+          .artist_mbid = uuid_or_empty(tags.musicbrainz_artist),
+          .number = tags.track,
+          .duration = song.properties.duration};
+}
+
+std::string Track::encode() const {
+  return boost::json::serialize(boost::json::object{{"artist", artist},
+                                                    {"title", title},
+                                                    {"album", album},
+                                                    {"album_artist", album_artist},
+                                                    {"isrc", isrc},
+                                                    {"recording_mbid", recording_mbid},
+                                                    {"release_mbid", release_mbid},
+                                                    {"artist_mbid", artist_mbid},
+                                                    {"number", number},
+                                                    {"duration_ms", duration.count()}});
+}
+
+std::optional<Track> Track::decode(std::string_view text) {
+  const auto stored = parse_json(text);
+  if (!stored.is_object()) return std::nullopt;
+  return Track{.artist = text_of(stored, "artist"),
+               .title = text_of(stored, "title"),
+               .album = text_of(stored, "album"),
+               .album_artist = text_of(stored, "album_artist"),
+               .isrc = text_of(stored, "isrc"),
+               .recording_mbid = text_of(stored, "recording_mbid"),
+               .release_mbid = text_of(stored, "release_mbid"),
+               .artist_mbid = text_of(stored, "artist_mbid"),
+               .number = static_cast<std::uint16_t>(number_of(stored, "number")),
+               .duration = std::chrono::milliseconds(number_of(stored, "duration_ms"))};
+}
+
+}  // namespace kadenza::services::scrobbling

@@ -1,0 +1,36 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""docs/metrics.md lists exactly the metrics that a node has, with their types and labels."""
+import re
+
+from cluster import Cluster
+from kadenza import REPOSITORY, wait_until
+
+ONLY_WITH_HTTPS = "kadenza_tls_certificate_expiry_timestamp_seconds"
+REFERENCE = (REPOSITORY / "docs/metrics.md").read_text()
+DOCUMENTED = {name: (kind, set(re.findall(r"`(\w+)`", labels)))
+              for name, kind, labels in re.findall(r"^\| `(\w+)` \| (\w+) \|([^|]*)\|", REFERENCE, re.MULTILINE)}
+
+
+def test_the_reference_matches_a_node(new_node, next_tune):
+    cluster = Cluster(new_node)
+    node = cluster.add()
+    node.stored(next_tune())
+    node.json("/health")
+    wait_until(lambda: "kadenza_health_" in node.get("/metrics").text, "the health check has run")
+    text = node.get("/metrics").text
+    cluster.close()
+
+    def labels(name):
+        series = re.findall(rf"^{name}(?:_count)?\{{(.*)\}} ", text, re.MULTILINE)
+        return set(re.findall(r'(\w+)="', "".join(series)))
+
+    served = {name: (kind, labels(name)) for name, kind in re.findall(r"^# TYPE (\w+) (\w+)$", text, re.MULTILINE)}
+    assert served | {ONLY_WITH_HTTPS: ("gauge", set())} == DOCUMENTED
+
+
+def test_the_source_and_the_alerts_name_only_documented_metrics():
+    source = "".join(file.read_text() for file in (REPOSITORY / "src").rglob("*metrics.cpp"))
+    alerts = "".join(file.read_text() for file in (REPOSITORY / "packaging").rglob("alerts.yml"))
+    named = set(re.findall(r"\bkadenza_\w*[a-z]\b", source + alerts + REFERENCE))
+    assert ONLY_WITH_HTTPS in source
+    assert {name.removesuffix("_bucket") for name in named} <= DOCUMENTED.keys()
