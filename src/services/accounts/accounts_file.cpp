@@ -20,7 +20,7 @@ namespace json = boost::json;
 
 constexpr int kVersion = 1;
 constexpr std::size_t kFileBytesMax = 64u << 20;
-constexpr mode_t kOwnerOnly = 0600;
+constexpr mode_t kAccountsFileMode = 0600;
 
 std::filesystem::path secrets_key_file(std::filesystem::path accounts) {
   return accounts += ".key";
@@ -183,7 +183,7 @@ core::Result<std::optional<AccountsData>> load_accounts(const std::filesystem::p
 }
 
 core::Result<void> save_accounts(const std::filesystem::path& file, const AccountsData& data) {
-  return core::replace_file(file, serialise_accounts(data), kOwnerOnly);
+  return core::replace_file(file, serialise_accounts(data), kAccountsFileMode);
 }
 
 std::string secret_context(std::string_view user, std::string_view name) {
@@ -207,7 +207,7 @@ core::Result<void> create_secrets_key(const std::filesystem::path& file, Account
   AccountKeys::Key key{};
   crypto_kdf_keygen(key.data());
   const std::string_view bytes(reinterpret_cast<const char*>(key.data()), key.size());
-  KADENZA_TRY_VOID(core::replace_file(secrets_key_file(file), bytes, kOwnerOnly));
+  KADENZA_TRY_VOID(core::replace_file(secrets_key_file(file), bytes, kAccountsFileMode));
   keys.set({key});
   return {};
 }
