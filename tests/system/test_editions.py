@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """A folder upload keeps every recording once, and a dry run says so beforehand."""
+import io
 import itertools
+import random
 import shutil
 import subprocess
 
@@ -8,6 +10,8 @@ import pytest
 from fixtures import collection, mp3
 from fixtures.collection import albums, cover, picture, retag, songs, track
 from kadenza import BINARY
+from mutagen import mp4
+from PIL import Image
 from test_cue import sheet
 
 PITCHES = itertools.count(310, 13)
@@ -97,6 +101,33 @@ def test_other_audio_with_equal_tags_and_lengths_is_never_skipped(empty, fixed_t
         retag(path, genre="Folk")
     next(empty.home.rglob("known-files")).unlink()
     assert upload_as_predicted(empty, tmp_path)["added"] == 0
+
+
+def test_a_retagged_copy_with_one_more_track_adds_that_track(empty, tmp_path):
+    """These files end in their cover, and their headers claim two channels for one."""
+    def add_cover(paths):
+        image = io.BytesIO()
+        Image.frombytes("RGB", (64, 64), random.Random(1).randbytes(3 * 64 * 64)).save(image, "PNG")
+        for path in paths:
+            file = mp4.MP4(path)
+            file["covr"] = [mp4.MP4Cover(image.getvalue(), mp4.MP4Cover.FORMAT_PNG)]
+            file.save(padding=lambda _: 0)
+
+    def noise(name, number, title, seconds):
+        path = tmp_path / name / f"{number}.m4a"
+        path.parent.mkdir(exist_ok=True)
+        source = ["-f", "lavfi", "-i", f"anoisesrc=seed={next(PITCHES)}:d={seconds}:r=44100"]
+        subprocess.run(["ffmpeg", "-nostdin", "-v", "error", *source, path], check=True)
+        return retag(path, title=title, artist="Marea", album="Tides", tracknumber=number)
+
+    for number in (1, 2):
+        noise("mine", number, TIDES[number - 1], 1)
+    empty.cli_json("upload", tmp_path / "mine")
+    shutil.copytree(tmp_path / "mine", tmp_path / "theirs")
+    noise("theirs", 3, TIDES[2], 1)
+    add_cover((tmp_path / "theirs").iterdir())
+    assert upload_as_predicted(empty, tmp_path / "theirs")["added"] == 1
+    assert track_lists(empty) == [TIDES]
 
 
 @pytest.mark.full

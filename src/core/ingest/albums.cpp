@@ -267,6 +267,7 @@ struct Clashes {
   std::size_t shared = 0, years = 0, lengths = 0, titles_or_lengths = 0, channels = 0, formats = 0;
   std::size_t same_audio = 0, other_audio = 0;  ///< of equal length, by their prints
   std::size_t other_takes = 0;                  ///< whose lengths differ more than two encodings do
+  std::size_t other_samples = 0;                ///< by their checksums
 
   Clashes(const Release& a, const Release& b) {
     for (const auto& [position, ours] : a.tracks) {
@@ -280,14 +281,19 @@ struct Clashes {
       years += ours.year != 0 && theirs.year != 0 && ours.year != theirs.year ? 1U : 0U;
       lengths += length ? 1U : 0U;
       titles_or_lengths += length || ours.title != theirs.title ? 1U : 0U;
+      const auto gap = std::chrono::abs(ours.audio.duration - theirs.audio.duration);
+      // An MP4 header often states two channels whatever the audio has.
+      const bool misstated = ours.audio.format == "m4a" && theirs.audio.format == "m4a" &&
+                             (fewer == 2 || more == 2) && gap <= kSameAudioTolerance;
       // A small lossy copy may be mixed down to mono.
-      channels += fewer != 0 && fewer != more && (!format || more > 2) ? 1U : 0U;
+      channels += fewer != 0 && fewer != more && (!format || more > 2) && !misstated ? 1U : 0U;
       formats += format ? 1U : 0U;
       const Likeness likeness = compare_audio(ours.audio, theirs.audio);
-      const bool as_long =
-          std::chrono::abs(ours.audio.duration - theirs.audio.duration) <= kTranscodingTolerance;
+      const bool as_long = gap <= kTranscodingTolerance;
       same_audio += likeness == Likeness::kSameAudio ? 1U : 0U;
       if (likeness == Likeness::kDifferent) ++(as_long ? other_audio : other_takes);
+      if (likeness == Likeness::kDifferent && ours.audio.has_checksum() && theirs.audio.has_checksum())
+        ++other_samples;
     }
   }
 };
@@ -296,7 +302,10 @@ bool have_other_versions(const Release& a, const Release& b) {
   return !a.version.empty() && !b.version.empty() && normalise(a.version) != normalise(b.version);
 }
 
-bool is_other_release(const Release& a, const Release& b) {
+/// Sketches and the lengths in headers can be wrong about a copy.
+enum class Evidence : std::uint8_t { kAny, kCertain };
+
+bool is_other_release(const Release& a, const Release& b, Evidence evidence = Evidence::kAny) {
   if (have_other_versions(a, b)) return true;
   if (!a.musicbrainz.empty() && !b.musicbrainz.empty()) return a.musicbrainz != b.musicbrainz;
   const Clashes clashes(a, b);
@@ -308,7 +317,7 @@ bool is_other_release(const Release& a, const Release& b) {
   const bool is_addition =
       a.tracks.size() == 1 &&
       (b.tracks.size() > 1 || a.tracks.begin()->second.title != b.tracks.begin()->second.title);
-  if (!is_addition &&
+  if (!is_addition && (evidence == Evidence::kAny || clashes.other_samples > 0) &&
       (clashes.other_audio > clashes.same_audio ||
        (clashes.other_takes * 3 >= clashes.shared && clashes.other_takes > clashes.same_audio)))
     return true;
@@ -440,7 +449,7 @@ std::uint16_t choose_disc(const Release& release, const Tags& names, std::string
 Edition choose_edition(const Release& release, std::span<const Release> known) {
   const auto with = [&](std::string qualifier) {
     const bool is_distinct = std::ranges::any_of(known, [&](const Release& other) {
-      return other.qualifier != qualifier && is_other_release(release, other) &&
+      return other.qualifier != qualifier && is_other_release(release, other, Evidence::kCertain) &&
              has_other_tracks(release, other);
     });
     return Edition{std::move(qualifier), is_distinct};

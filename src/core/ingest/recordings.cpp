@@ -2,6 +2,7 @@
 #include "core/ingest/recordings.hpp"
 
 #include <algorithm>
+#include <array>
 #include <string_view>
 #include <vector>
 
@@ -28,6 +29,25 @@ bool prints_match(std::string_view a, std::string_view b) {
   for (std::size_t at = 1; at + kSketchHashDigits <= a.size(); at += kSketchHashDigits)
     common += b.contains(a.substr(at, kSketchHashDigits)) ? 1U : 0U;
   return common * 4 >= kSketchHashes * 3;
+}
+
+/// Files in these formats may end in their tags, which a retag changes and the tracks of an album share.
+bool may_end_in_tags(std::string_view format) {
+  constexpr std::array<std::string_view, 8> kEndInAudio{"mp3",  "mp2", "ogg", "oga",
+                                                        "opus", "wma", "aac", "flac"};
+  return std::ranges::find(kEndInAudio, format) == kEndInAudio.end();
+}
+
+/// A sketch that may be of tags counts only if the lengths say the same.
+Likeness compare_prints(const AudioTraits& a, const AudioTraits& b) {
+  if (a.print.empty() || !b.print.starts_with(a.print.front())) return Likeness::kUnknown;
+  const bool match = prints_match(a.print, b.print);
+  if (!a.has_checksum() && may_end_in_tags(a.format)) {
+    if (a.duration.count() == 0 || b.duration.count() == 0) return Likeness::kUnknown;
+    const auto gap = std::chrono::abs(a.duration - b.duration);
+    if (match ? gap > kTranscodingTolerance : gap <= kSameAudioTolerance) return Likeness::kUnknown;
+  }
+  return match ? Likeness::kSameAudio : Likeness::kDifferent;
 }
 
 }  // namespace
@@ -75,8 +95,8 @@ std::string audio_print(const Excerpts& excerpts) {
 }
 
 Likeness compare_audio(const AudioTraits& a, const AudioTraits& b) {
-  const bool comparable = !a.print.empty() && b.print.starts_with(a.print.front());
-  if (comparable && prints_match(a.print, b.print)) return Likeness::kSameAudio;
+  const Likeness by_prints = compare_prints(a, b);
+  if (by_prints == Likeness::kSameAudio) return by_prints;
   if (a.format.empty() || b.format.empty()) return Likeness::kUnknown;
   if (a.duration.count() > 0 && b.duration.count() > 0) {
     if (std::chrono::abs(a.duration - b.duration) > kTranscodingTolerance) return Likeness::kDifferent;
@@ -86,7 +106,7 @@ Likeness compare_audio(const AudioTraits& a, const AudioTraits& b) {
         (!a.lossless && lower > 0 && higher * 6 > lower * 7))
       return Likeness::kOtherEncoding;
   }
-  return comparable ? Likeness::kDifferent : Likeness::kUnknown;
+  return by_prints;
 }
 
 }  // namespace kadenza::core::ingest

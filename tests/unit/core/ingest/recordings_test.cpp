@@ -64,6 +64,25 @@ TEST(Recordings, AnotherEncodingHasTheSameLength) {
   EXPECT_EQ(compare_audio(mp3_of(noise(1)), smaller), Likeness::kOtherEncoding);
 }
 
+TEST(Recordings, ASketchThatMayBeOfTagsNeedsTheLengthsToAgree) {
+  const auto m4a_of = [](unsigned seed, std::chrono::milliseconds duration) {
+    auto audio = mp3_of(noise(seed), duration);
+    audio.format = "m4a";
+    return audio;
+  };
+  EXPECT_EQ(compare_audio(m4a_of(1, 200s), m4a_of(1, 200s)), Likeness::kSameAudio);
+  EXPECT_EQ(compare_audio(m4a_of(1, 200s), m4a_of(2, 200s)), Likeness::kUnknown);    // a new cover
+  EXPECT_EQ(compare_audio(m4a_of(1, 200s), m4a_of(1, 201s)), Likeness::kDifferent);  // the album's cover
+  EXPECT_EQ(compare_audio(m4a_of(1, 200s), m4a_of(2, 200'200ms)), Likeness::kDifferent);
+}
+
+TEST(Recordings, AWrongSketchCannotStoreAnAlbumTwice) {
+  const std::vector known{release_of({"Ebb", "Flood", "Slack"}, 0)};
+  const Edition edition = choose_edition(release_of({"Ebb", "Flood", "Slack", "Demo"}, 10), known);
+  EXPECT_EQ(edition.qualifier, "edition 2");
+  EXPECT_FALSE(edition.is_distinct);
+}
+
 TEST(Recordings, EqualTagsWithOtherAudioAreAnotherEdition) {
   const std::vector<std::string> titles{"Ebb", "Flood", "Slack"};
   const std::vector known{release_of(titles, 0)};
