@@ -250,12 +250,19 @@ Task<Result<void>> AnnotationCache::edit(core::Principal who, Changes changes, c
   };
   const auto written = co_await in_parallel(edits.size(), std::move(write));
   if (changed.empty()) co_return written;
+  // The remembered head is as last read, so it lacks the parts that this node has created since. A head that
+  // is built on it must list them, or its readers would take their marks for absent.
+  std::vector<std::string> held;
   Store::Change stamp = [&](Document& head, const NextStamp& next) -> Result<void> {
     for (const auto& name : changed) head.fields.put(name, {}, next());
+    for (const auto& name : held) {
+      if (head.fields.find(name) == nullptr) head.fields.put(name, {}, next());
+    }
     return {};
   };
   const auto remembered_head = [&] {
     const std::lock_guard lock(user->mutex);
+    for (const auto& part : user->parts) held.push_back(part.first);
     return user->head;
   };
   if (core::planted(core::PlantedBug::kHeadNotStamped) && remembered_head()) co_return written;

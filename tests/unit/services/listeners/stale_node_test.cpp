@@ -53,12 +53,27 @@ class StaleNode : public ::testing::Test {
                                             core::Deadline deadline) override {
       return local.edit(std::move(name), std::move(change), deadline);
     }
+    core::Task<core::Result<Read>> edit_available(std::string name, Change change, Fallback fallback,
+                                                  core::Deadline deadline) override {
+      Change on_remembered = [&](Document& document, const NextStamp& next) {
+        if (stand_in != nullptr && fallback.remembered)
+          document.merge(fallback.remembered().value_or(Document()));
+        return change(document, next);
+      };
+      LocalStore& store = stand_in != nullptr ? stand_in->local : local;
+      auto edited = co_await store.edit(std::move(name), std::move(on_remembered), deadline);
+      if (!edited) co_return std::unexpected(std::move(edited).error());
+      Read result;
+      result.document = std::move(*edited);
+      co_return result;
+    }
 
     sim::MemoryDocumentStore disk;
     LocalStore local;
     core::SeededRandom random;
     StoredListeners listeners;
     bool cut_off = false;
+    Node* stand_in = nullptr;  ///< takes the edits while the replicas are out of reach
   };
 
   /// Each call is later than the one before.
@@ -234,6 +249,18 @@ TEST_F(StaleNode, ShowsAStarWhoseDocumentArrivesAfterTheHead) {
   heal();
   clock.elapsed += 5s;
   EXPECT_TRUE(shown(other, song).starred);
+}
+
+TEST_F(StaleNode, AHeadWrittenWithoutItsReplicasListsTheNodesOwnParts) {
+  const auto part = mark_part(core::ItemRef::of(song));
+  auto elsewhere = song;
+  for (int i = 0; mark_part(core::ItemRef::of(elsewhere)) == part; ++i)
+    elsewhere = library.add(std::to_string(i), {});
+  mark(one, song, true);
+  one.stand_in = &other;
+  mark(one, elsewhere, true);
+  const auto head = call(other.read(user_document("annotations", ana), kForever)).value();
+  EXPECT_NE(head.document.fields.find(part), nullptr);
 }
 
 TEST_F(StaleNode, DatesDoNotComeFromStamps) {
