@@ -45,7 +45,7 @@ def test_of_two_formats_the_lossless_one_stays_and_the_other_is_counted(empty, t
     for kind in ("mp3", "ogg", "flac"):
         track(tmp_path / f"01.{kind}", "Once", "Twin", "Formats", tracknumber=1)
     result = empty.cli("upload", tmp_path)
-    assert "1 added, 0 already there, 0 refused, 2 different recordings skipped" in result.stdout
+    assert "1 added, 0 already there, 0 refused, 2 copies of stored songs skipped" in result.stdout
     assert songs(empty)["Once"]["format"] == "flac"
 
 

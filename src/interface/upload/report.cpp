@@ -66,7 +66,7 @@ void UploadReport::add_text(const std::string& path, Outcome outcome,
     ++upgradable_;
     messages_.push_back(trf("skipped: {}: the song is stored in a lossy format", printable(path)));
   } else if (outcome == kOtherAudio) {
-    messages_.push_back(trf("skipped: {}: a different recording has this title", printable(path)));
+    messages_.push_back(trf("skipped: {}: the song is stored from another file", printable(path)));
   }
   if (outcome == kRemoved) messages_.push_back(trf("skipped: {}: the song was removed", printable(path)));
   if (outcome == kAlreadyThere && !answer.differences.empty()) {
@@ -167,7 +167,7 @@ void UploadReport::print_counts() const {
   };
   const std::size_t skipped = counts_[kOtherAudio], updated = counts_[kUpdated], removed = counts_[kRemoved];
   append(trn("{} song updated", "{} songs updated", updated), updated);
-  append(trn("{} different recording skipped", "{} different recordings skipped", skipped), skipped);
+  append(trn("{} copy of a stored song skipped", "{} copies of stored songs skipped", skipped), skipped);
   append(trn("{} removed song skipped", "{} removed songs skipped", removed), removed);
   const double rate = static_cast<double>(bytes) / std::max(time.count(), 0.001);
   const auto seconds = static_cast<std::size_t>(std::chrono::round<std::chrono::seconds>(time).count());

@@ -71,7 +71,7 @@ TEST_F(UploadCommand, FoldersGoUpAndEveryOutcomeIsTold) {
   const Ended run = upload(server.url());
   EXPECT_EQ(run.code, 1);
   EXPECT_EQ(run.out.substr(0, run.out.find(" (")),
-            "1 added, 1 already there, 1 refused, 1 different recording skipped");
+            "1 added, 1 already there, 1 refused, 1 copy of a stored song skipped");
   EXPECT_NE(run.err.find("bad.opus: The title is missing."), std::string::npos) << run.err;
   EXPECT_EQ(run.err.find("cover.jpg"), std::string::npos);
 }

@@ -117,10 +117,11 @@ TEST_F(Rendering, AnUploadIsSummedUp) {
   report.bytes = 10'000'000;
   report.time = 2s;
   report.print();
-  EXPECT_EQ(out_.str(),
-            "2 added, 1 already there, 1 refused, 1 different recording skipped (10.0 MB, 5.0 MB/s, 0:02)\n");
+  EXPECT_EQ(
+      out_.str(),
+      "2 added, 1 already there, 1 refused, 1 copy of a stored song skipped (10.0 MB, 5.0 MB/s, 0:02)\n");
   EXPECT_NE(err_.str().find("file.mp3: The title is missing."), std::string::npos) << err_.str();
-  EXPECT_NE(err_.str().find("skipped: other.mp3: a different recording has this title"), std::string::npos);
+  EXPECT_NE(err_.str().find("skipped: other.mp3: the song is stored from another file"), std::string::npos);
   EXPECT_EQ(report.exit_code(), ExitCode::kFailed);
 }
 
