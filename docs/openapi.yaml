@@ -6,8 +6,8 @@ info:
   description: |
     The HTTP API of every Kadenza node.
 
-    Lists are paginated: pass `next` as `cursor` until it is null. `partial: true` means that some nodes
-    did not respond and something may be missing. Texts that are absent are "", numbers and ids null. Errors are
+    Lists are paginated: pass `next` as `cursor` until it is null. `partial: true` means that something
+    may be missing, and `partial_reason` says why. Texts that are absent are "", numbers and ids null. Errors are
     `application/problem+json` (RFC 9457); `code` is for programs, `detail` is English text for people, and `message_id`
     with `message_args` lets a client translate it. Every response has `X-Request-Id`. HEAD works wherever GET does.
     /api/v1 allows any origin and uses no cookies. Every other path belongs to the web player.
@@ -1564,6 +1564,7 @@ components:
         leaving: { type: boolean, description: It hands its songs over before it leaves (kadenza node drain). }
         round_trip_ms: { type: [number, "null"] }
         stored_bytes: { type: [integer, "null"], description: Null until it was heard. }
+        search_shards: { type: [integer, "null"], description: Search shards that it has indexed. Null until it was heard. }
         capacity_bytes: { type: integer, description: Configured. }
         reachability: { type: string, enum: [unknown, reachable, unreachable], description: "Whether it accepts connections, as it publishes." }
         path: { type: [string, "null"], enum: [direct, relayed, null], description: Of this node's latest connection to it; null before the first and after a failed attempt. }
@@ -1587,6 +1588,24 @@ components:
             write_quorum: { type: integer, description: Nodes that store a song before its upload is acknowledged. }
             candidates: { type: integer, description: Nodes nearest to a song among which its holders are. }
             partitions: { type: integer, description: Parts into which songs fall. }
+        search:
+          type: object
+          description: This node's part of the search index, and its searches since the start.
+          required: [shards, indexed, assigned, building, songs, bytes, budget, local, distributed, partial, requests, hedged, served]
+          properties:
+            shards: { type: integer, description: Of the whole library. }
+            indexed: { type: integer, description: Shards that it can search now. }
+            assigned: { type: integer, description: Shards that it should index. }
+            building: { type: boolean, description: "The index is catching up, or gaining or dropping shards." }
+            songs: { type: integer, description: In the indexed shards. }
+            bytes: { type: integer, description: On disk. }
+            budget: { type: integer, description: "`serve.search-index`, in bytes." }
+            local: { type: integer, description: Searches answered from its own index. }
+            distributed: { type: integer, description: Searches that needed other nodes. }
+            partial: { type: integer, description: Searches with partial results. }
+            requests: { type: integer, description: Sent to other nodes. }
+            hedged: { type: integer, description: Requests sent because another was slow. }
+            served: { type: integer, description: Requests of other nodes. }
         connectivity:
           type: object
           description: How other members reach this node.
@@ -1847,7 +1866,7 @@ components:
         - { $ref: "#/components/schemas/Album" }
         - type: object
           required: [songs, partial]
-          properties: { songs: { type: array, items: { $ref: "#/components/schemas/Song" } }, partial: { type: boolean } }
+          properties: { songs: { type: array, items: { $ref: "#/components/schemas/Song" } }, partial: { type: boolean }, partial_reason: { $ref: "#/components/schemas/PartialReason" } }
     ArtistDetail:
       allOf:
         - { $ref: "#/components/schemas/Artist" }
@@ -1857,6 +1876,7 @@ components:
             albums: { type: array, items: { $ref: "#/components/schemas/Album" } }
             appears_on: { type: array, items: { $ref: "#/components/schemas/Album" } }
             partial: { type: boolean }
+            partial_reason: { $ref: "#/components/schemas/PartialReason" }
     Page:
       type: object
       required: [items, next, partial]
@@ -1888,6 +1908,20 @@ components:
         artists: { type: array, items: { allOf: [{ $ref: "#/components/schemas/Artist" }, { $ref: "#/components/schemas/Match" }] } }
         next: { type: [string, "null"], description: Cursor of the next songs. }
         partial: { type: boolean }
+        partial_reason: { $ref: "#/components/schemas/PartialReason" }
+        nodes:
+          type: array
+          description: The nodes that answered, and how many of the 256 shards each searched. Empty if only this node's index was needed.
+          items:
+            type: object
+            required: [id, name, shards]
+            properties: { id: { $ref: "#/components/schemas/Id" }, name: { type: string }, shards: { type: integer } }
+    PartialReason:
+      type: [string, "null"]
+      enum: [indexing, nodes_unavailable, row_limit, null]
+      description: >-
+        Null unless `partial`. `indexing`: an index or the catalogue is catching up. `nodes_unavailable`: no node that indexes some of
+        the songs answered in time. `row_limit`: an album or artist has more than the 10,000 rows that one response lists.
     Waveform:
       type: object
       required: [loudness, waveform, damaged]

@@ -26,7 +26,7 @@ kadenza_library(kadenza_sim_library
 
 target_sources(kadenza_sim_library PRIVATE
   library_accounts.cpp library_annotations.cpp library_clients.cpp library_corrections.cpp library_folders.cpp
-  library_playlists.cpp library_tracks.cpp seeded_sodium.cpp visit.cpp write_history.cpp)
+  library_playlists.cpp library_search.cpp library_tracks.cpp memory_shard_index.cpp search_cost.cpp seeded_sodium.cpp visit.cpp write_history.cpp)
 
 kadenza_library(kadenza_sim_listening
   SOURCES listening.cpp listening_world.cpp player.cpp streaming_process.cpp

@@ -21,9 +21,11 @@ using namespace std::chrono_literals;
 
 constexpr core::Duration kSettling = 4min;
 
-LibraryOptions production(const IdleOptions& options) {
+}  // namespace
+
+LibraryOptions production_options(std::uint32_t nodes) {
   LibraryOptions library;
-  library.hosts = options.nodes;
+  library.hosts = nodes;
   library.settings = {};
   library.grace = 15min;
   library.compare = 60s;
@@ -31,9 +33,9 @@ LibraryOptions production(const IdleOptions& options) {
   return library;
 }
 
-/// Every song on its holders, and its row everywhere. All have the same few bytes, and nodes share what they
-/// have in memory: with a million songs it counts.
-void fill(LibraryWorld& world, std::uint32_t songs) {
+// All songs have the same few bytes, and nodes share what they have in memory: with a million songs it
+// counts.
+void fill_library(LibraryWorld& world, std::uint32_t songs) {
   const auto audio = std::make_shared<const std::vector<std::uint8_t>>(pretended_audio("", "", "", 0, 100));
   const auto digest = core::sha256(*audio);
   const auto settings = world.options().settings;
@@ -63,11 +65,9 @@ void fill(LibraryWorld& world, std::uint32_t songs) {
   }
 }
 
-}  // namespace
-
 Idle measure_idle(const IdleOptions& options) {
-  LibraryWorld world(options.seed, production(options));
-  fill(world, options.songs);
+  LibraryWorld world(options.seed, production_options(options.nodes));
+  fill_library(world, options.songs);
   world.form();
   world.run_for(kSettling);
   const auto before = world.peer_network().traffic();

@@ -6,8 +6,16 @@
 #include <string>
 
 #include "core/clock.hpp"
+#include "sim/library_options.hpp"
 
 namespace kadenza::sim {
+
+class LibraryWorld;
+
+/// Production's settings and periods, without faults.
+LibraryOptions production_options(std::uint32_t nodes);
+/// Puts every song on its holders, and its row everywhere.
+void fill_library(LibraryWorld& world, std::uint32_t songs);
 
 /// A cluster in which nothing happens: every song is where it belongs, and the nodes go on comparing.
 struct IdleOptions {

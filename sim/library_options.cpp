@@ -120,6 +120,16 @@ LibraryOptions LibraryOptions::scenario(std::string_view name, std::uint32_t hos
     options.lost_disks = 0.3;
     options.departures = 0.3;
     options.retain_surplus = false;
+  } else if (name == "search") {
+    options.partial_indexes = true;
+    options.late_hosts = 2;
+    options.laptops = 1;
+    options.plays = options.edits = 2;
+    options.crashes = 3;
+    options.stalls = 2;
+    options.partitions = 1;
+    options.lost_disks = 0.3;
+    options.departures = 0.3;
   } else if (name == "absence") {
     focus_on_clients(options);
     options.absent_hosts = options.hosts / 2;

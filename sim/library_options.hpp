@@ -36,6 +36,7 @@ struct LibraryOptions {
   /// Of files in the library folders of the first three hosts; the first two mount the same one.
   double file_changes = 0;
   double loss = 0;
+  bool partial_indexes = false;  ///< each host indexes only the search shards placed on it
 
   double crashes = 0;
   double lost_disks = 0;
@@ -59,9 +60,9 @@ struct LibraryOptions {
   static LibraryOptions draw(std::uint64_t seed);
   /// One of kScenarios; `hosts` 0 is its own size.
   static LibraryOptions scenario(std::string_view name, std::uint32_t hosts);
-  static constexpr std::array kScenarios{"homes",     "cancelled-drain", "replication",
-                                         "conflicts", "failing-disks",   "cut-off",
-                                         "absence",   "wrong-clocks",    "folders"};
+  static constexpr std::array kScenarios{"homes",         "cancelled-drain", "replication", "conflicts",
+                                         "failing-disks", "cut-off",         "absence",     "wrong-clocks",
+                                         "folders",       "search"};
   std::string text() const;
 };
 

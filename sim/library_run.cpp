@@ -11,6 +11,7 @@
 #include "sim/library_documents.hpp"
 #include "sim/library_faults.hpp"
 #include "sim/library_folders.hpp"
+#include "sim/library_search.hpp"
 #include "sim/library_work.hpp"
 #include "sim/library_world.hpp"
 
@@ -54,6 +55,7 @@ void serve_until(LibraryWorld& world, Actors& actors, core::Instant until) {
   actors.folders.begin(until);
   while (world.now() < until) {
     world.run_for(5s);
+    search_during_faults(world);
     actors.work.check_all_end();
     actors.documents.check_nothing_lost();
     actors.folders.check_nothing_lost();
@@ -77,6 +79,7 @@ core::Duration wait_until_whole(LibraryWorld& world, Actors& actors) {
   const auto look = [&] {
     auto missing = what_is_missing(world);
     if (!missing) missing = change_is_unfinished(world);
+    if (!missing) missing = misplaced_shards(world);
     actors.folders.check_nothing_lost();
     if (!missing) missing = actors.folders.what_is_missing();
     return missing ? missing : actors.documents.what_is_missing();
@@ -155,6 +158,7 @@ LibraryReport run_phases(LibraryWorld& world, Actors& actors) {
       report.healed = wait_until_whole(world, actors);
       check_outcome(world, actors);
     }
+    if (sound()) check_searches(world);
     if (sound()) last_writes(world, actors);
     if (sound()) final_plays(world, actors.work);
     if (sound()) actors.folders.play_everything();

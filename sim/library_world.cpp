@@ -206,6 +206,7 @@ void LibraryWorld::start(LibraryHost& host) {
                                                            .number = ++processes_,
                                                            .account_keys = account_keys_,
                                                            .retains_surplus = options_.retain_surplus,
+                                                           .partial_index = options_.partial_indexes,
                                                            .random = random_.fork()}));
   set_clock(host, draw_wrong_clock(host));
   narrate("host {} starts", host.address);

@@ -14,6 +14,7 @@
 #include "sim/library_command.hpp"
 #include "sim/listening.hpp"
 #include "sim/measure.hpp"
+#include "sim/search_cost.hpp"
 #include "sim/swarm_run.hpp"
 
 namespace kadenza::sim {
@@ -29,6 +30,7 @@ constexpr const char* kExamples = R"(Examples:
   kadenza-sim measure --nodes 1000 --scenario churn --json
   kadenza-sim listen --nodes 1000 --hours 1           people who listen, with lines, churn and lost packets
   kadenza-sim idle --nodes 20 --songs 1000            what comparing costs while nothing happens
+  kadenza-sim search --nodes 200                      what a search costs with partial indexes
   kadenza-sim balance --nodes 20 --class 8 --class 9 --class 10
 )";
 
@@ -153,9 +155,18 @@ int main_with(int argc, char** argv) {
   idle->add_option("--seed", nothing.seed, "Decides everything")->capture_default_str();
   idle->add_flag("--json", json, "One line of JSON instead of a table");
 
+  SearchCostOptions searches;
+  auto* search = app.add_subcommand("search", "Nodes, messages and bytes of a search with partial indexes");
+  search->add_option("--nodes", searches.nodes, "How many")
+      ->check(CLI::Range(1, 1024))
+      ->capture_default_str();
+  search->add_option("--songs", searches.songs, "How many")->capture_default_str();
+  search->add_option("--seed", searches.seed, "Decides everything")->capture_default_str();
+  search->add_flag("--json", json, "One line of JSON instead of a table");
+
 #ifdef KADENZA_PLANTED_BUGS
   int bug = 0;
-  app.add_option("--planted-bug", bug, "1 … 32, in the order of planted_bugs.hpp");
+  app.add_option("--planted-bug", bug, "1 … 33, in the order of planted_bugs.hpp");
 #endif
 
   CLI11_PARSE(app, argc, argv);
@@ -172,6 +183,11 @@ int main_with(int argc, char** argv) {
   }
   if (idle->parsed()) {
     const Idle measured = measure_idle(nothing);
+    fmt::print("{}\n", json ? as_json(measured) : as_text(measured));
+    return 0;
+  }
+  if (search->parsed()) {
+    const SearchCost measured = measure_search(searches);
     fmt::print("{}\n", json ? as_json(measured) : as_text(measured));
     return 0;
   }

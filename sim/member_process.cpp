@@ -198,6 +198,7 @@ MemberProcess::MemberProcess(Parts parts)
   for (const auto& seed : parts_.seeds) contacts_[seed.id] = seed;
   enrolled_.serve(handlers_);
   member_.serve(handlers_);
+  search_.serve(handlers_);
 }
 
 MemberProcess::~MemberProcess() = default;
@@ -221,9 +222,26 @@ distributed::repair::SongRepair::Options MemberProcess::repair_options() {
   return options;
 }
 
+distributed::search::SearchParts MemberProcess::search_parts() {
+  return {.index = shard_index_,
+          .catalogue = member_.shared_catalogue(),
+          .directory = member_.directory(),
+          .peers = member_.peers(),
+          .clock = clock_,
+          .timers = parts_.timers,
+          .executor = parts_.coroutines.context().get_executor(),
+          .budget = 0,
+          .grace = parts_.grace,
+          .settings = [this] { return member_.settings(); },
+          .enrolled = [this] { return enrolled_.count(); },
+          .is_enabled = [] { return true; },
+          .name_of = [](const core::NodeId&) { return std::string(); }};
+}
+
 void MemberProcess::start() {
   enrolled_.start();
   member_.start();
+  if (parts_.partial_index) search_.start();
   erasing_.spawn([this] { return eraser_.run(); });
 }
 
@@ -241,6 +259,7 @@ void MemberProcess::kill() {
 
 Task<void> MemberProcess::stop() {
   co_await erasing_.stop();
+  if (parts_.partial_index) co_await search_.stop();
   co_await member_.stop();
   co_await enrolled_.stop();
 }

@@ -18,6 +18,7 @@
 #include "distributed/peers/handlers.hpp"
 #include "distributed/peers/peers.hpp"
 #include "distributed/placement/routing.hpp"
+#include "distributed/search/cluster_search.hpp"
 #include "services/accounts/account_keys.hpp"
 #include "services/accounts/password_accounts.hpp"
 #include "services/accounts/user_manager.hpp"
@@ -28,6 +29,7 @@
 #include "sim/enrolled.hpp"
 #include "sim/memory_document_store.hpp"
 #include "sim/memory_row_store.hpp"
+#include "sim/memory_shard_index.hpp"
 #include "sim/memory_song_store.hpp"
 #include "sim/mortal_peers.hpp"
 #include "sim/random.hpp"
@@ -60,6 +62,7 @@ class MemberProcess {
     std::uint64_t number = 0;  ///< no other process of the world has it
     std::shared_ptr<const services::accounts::AccountKeys> account_keys;
     bool retains_surplus = false;
+    bool partial_index = false;  ///< otherwise search is not simulated
     Random random;
   };
   explicit MemberProcess(Parts parts);
@@ -76,6 +79,8 @@ class MemberProcess {
 
   const distributed::peers::Handlers& handlers() const { return handlers_; }
   distributed::Member& member() { return member_; }
+  distributed::search::ClusterSearch& search() { return search_; }
+  const MemoryShardIndex& shard_index() const { return shard_index_; }
   /// If its disk mounts a folder. Its backup() is not simulated.
   services::library::InPlaceSongs& in_place() { return *in_place_; }
   Enrolled& enrolled() { return enrolled_; }
@@ -100,6 +105,7 @@ class MemberProcess {
   /// As in production: the seeds, and whoever has been in the routing table.
   std::vector<distributed::kademlia::Contact> known_contacts();
   distributed::repair::SongRepair::Options repair_options();
+  distributed::search::SearchParts search_parts();
 
   const Parts parts_;
   bool alive_ = true;
@@ -117,6 +123,8 @@ class MemberProcess {
   const std::unique_ptr<services::library::InPlaceSongs> in_place_ =
       services::library::make_in_place_songs(member_.replicator()->editing(), member_.replicator());
   distributed::MemberUpkeep upkeep_;
+  MemoryShardIndex shard_index_{parts_.rows, clock_};
+  distributed::search::ClusterSearch search_{search_parts()};
   services::accounts::PasswordAccounts accounts_;
   services::accounts::UserManager users_;
   RowLibrary library_;

@@ -129,6 +129,9 @@ class MemoryRowStore final : public services::library::RowStore {
     for (const auto& [id, row] : rows_) all.emplace(id, *row.song);
     return all;
   }
+  void for_each(const std::function<void(const core::Song&)>& visit) const {
+    for (const auto& [id, row] : rows_) visit(*row.song);
+  }
   std::optional<core::Song> row(const core::SongId& id) const {
     const auto found = rows_.find(id);
     return found == rows_.end() ? std::nullopt : std::optional(*found->second.song);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Measures the catalogue and the search index of one node on synthetic songs: titles of words with a Zipf
 // distribution in several scripts. Usage: search_bench [SONGS [DIR]]; a DIR that has a library is used as it
-// is.
+// is. DIR/queries.tsv gets the class and text of every query.
 #include <algorithm>
 #include <chrono>
 #include <cmath>
@@ -143,47 +143,59 @@ const std::string& long_word(const Words& words, std::size_t letters, std::mt199
   }
 }
 
-void measure_searches(const services::search::SearchIndex& index, const Words& words) {
+void measure_searches(const services::search::SearchIndex& index, const Words& words,
+                      const std::filesystem::path& query_file) {
   std::mt19937 random(99);
   std::size_t results = 0;
+  std::vector<std::string> queries;
   const auto search = [&](const std::string& query) {
     const auto found = index.search({.query = query}).value();
     results += found.songs.size();
+    queries.push_back(query);
   };
-  measure("one-letter prefix", 400, [&](auto i) { search(std::string(1, static_cast<char>('a' + i % 26))); });
-  measure("two- and three-letter prefix", 1000,
-          [&](auto i) { search(long_word(words, 5, random).substr(0, 2 + i % 2)); });
-  measure("five-letter prefix", 1000, [&](auto) { search(long_word(words, 6, random).substr(0, 5)); });
-  measure("common word", 1000, [&](auto) { search(words.by_rank(random() % 100)); });
-  measure("any word", 1000, [&](auto) { search(words.by_rank(random() % 19'000)); });
-  measure("two common words", 1000,
-          [&](auto) { search(words.by_rank(random() % 200) + " " + words.by_rank(random() % 200)); });
-  measure("two words", 1000,
-          [&](auto) { search(words.by_rank(random() % 5000) + " " + words.by_rank(random() % 5000)); });
-  measure("four words, two in every tenth title", 1000, [&](auto) {
+  std::ofstream file(query_file);
+  const auto measure_class = [&](const std::string& name, std::size_t times,
+                                 const std::function<void(std::size_t)>& work) {
+    measure(name, times, work);
+    for (const auto& query : queries) file << name << '\t' << query << '\n';
+    queries.clear();
+  };
+  measure_class("one-letter prefix", 400,
+                [&](auto i) { search(std::string(1, static_cast<char>('a' + i % 26))); });
+  measure_class("two- and three-letter prefix", 1000,
+                [&](auto i) { search(long_word(words, 5, random).substr(0, 2 + i % 2)); });
+  measure_class("five-letter prefix", 1000, [&](auto) { search(long_word(words, 6, random).substr(0, 5)); });
+  measure_class("common word", 1000, [&](auto) { search(words.by_rank(random() % 100)); });
+  measure_class("any word", 1000, [&](auto) { search(words.by_rank(random() % 19'000)); });
+  measure_class("two common words", 1000,
+                [&](auto) { search(words.by_rank(random() % 200) + " " + words.by_rank(random() % 200)); });
+  measure_class("two words", 1000,
+                [&](auto) { search(words.by_rank(random() % 5000) + " " + words.by_rank(random() % 5000)); });
+  measure_class("four words, two in every tenth title", 1000, [&](auto) {
     const auto some = [&](std::size_t ranks) { return words.by_rank(random() % ranks) + " "; };
     search(some(1000) + some(3) + some(3) + some(1000));
   });
-  measure("word and one letter", 1000,
-          [&](auto i) { search(words.by_rank(random() % 3000) + " " + static_cast<char>('a' + i % 26)); });
-  measure("typo, 4 to 7 letters", 1000,
-          [&](auto) { search(misspelt(long_word(words, 4, random).substr(0, 7), random)); });
-  measure("typo, 8 letters and more", 1000,
-          [&](auto) { search(misspelt(misspelt(long_word(words, 8, random), random), random)); });
-  measure("two words with typos", 1000, [&](auto) {
+  measure_class("word and one letter", 1000, [&](auto i) {
+    search(words.by_rank(random() % 3000) + " " + static_cast<char>('a' + i % 26));
+  });
+  measure_class("typo, 4 to 7 letters", 1000,
+                [&](auto) { search(misspelt(long_word(words, 4, random).substr(0, 7), random)); });
+  measure_class("typo, 8 letters and more", 1000,
+                [&](auto) { search(misspelt(misspelt(long_word(words, 8, random), random), random)); });
+  measure_class("two words with typos", 1000, [&](auto) {
     search(misspelt(long_word(words, 5, random), random) + " " +
            misspelt(long_word(words, 5, random), random));
   });
   const auto common = [&] { return words.by_rank(random() % 50); };
-  measure("one word too many", 300, [&](auto) { search(common() + " qxzj " + common()); });
-  measure("two words joined", 300, [&](auto) { search(common() + common()); });
-  measure("two unfinished words", 300, [&](auto) {
+  measure_class("one word too many", 300, [&](auto) { search(common() + " qxzj " + common()); });
+  measure_class("two words joined", 300, [&](auto) { search(common() + common()); });
+  measure_class("two unfinished words", 300, [&](auto) {
     search(long_word(words, 5, random).substr(0, 3) + " " + long_word(words, 5, random).substr(0, 3));
   });
-  measure("word and year", 300, [&](auto i) { search(fmt::format("{} {}", common(), 1960 + i % 65)); });
-  measure("miss, 6 letters", 1000, [&](auto i) { search(fmt::format("qx{}zj{}", i % 10, i)); });
-  measure("miss, 10 letters", 1000, [&](auto i) { search(fmt::format("xqzwvkjh{}", i)); });
-  measure("sixteen words", 200, [&](auto) {
+  measure_class("word and year", 300, [&](auto i) { search(fmt::format("{} {}", common(), 1960 + i % 65)); });
+  measure_class("miss, 6 letters", 1000, [&](auto i) { search(fmt::format("qx{}zj{}", i % 10, i)); });
+  measure_class("miss, 10 letters", 1000, [&](auto i) { search(fmt::format("xqzwvkjh{}", i)); });
+  measure_class("sixteen words", 200, [&](auto) {
     std::string query;
     for (int i = 0; i < 16; ++i) query += words.by_rank(random() % 300) + " ";
     search(query.substr(0, core::kQueryBytesMax));
@@ -255,7 +267,7 @@ int run(std::size_t count, const std::filesystem::path& directory) {
   fmt::print("ready after {:.0f} ms, {:.1f} MB more resident\n", milliseconds_since(start),
              resident_mb() - before);
   fmt::print("{:<34} {:>7} {:>9} {:>9} {:>9}\n", "", "n", "p50 ms", "p99 ms", "max ms");
-  measure_searches(*index, words);
+  measure_searches(*index, words, directory / "queries.tsv");
   measure_lists(rows);
   fmt::print("{:.1f} MB more resident in the end\n", resident_mb() - before);
   return 0;

@@ -24,6 +24,7 @@
 #include "distributed/peers/node_methods.hpp"
 #include "distributed/replication_command.hpp"
 #include "distributed/rpc/secure_random.hpp"
+#include "distributed/search/cluster_search.hpp"
 #include "distributed/song_holders.hpp"
 #include "distributed/streaming/song_cache.hpp"
 #include "services/library/local_library.hpp"
@@ -57,6 +58,7 @@ struct Music::Parts {
 
   Result<void> open();
   Result<void> open_member();
+  void open_search();
   Result<void> open_accounts();
   void open_view();
   void open_health();
@@ -78,6 +80,7 @@ struct Music::Parts {
   std::unique_ptr<KademliaRouting> routing;
   std::unique_ptr<Member> member;
   std::unique_ptr<MemberUpkeep> upkeep;
+  std::unique_ptr<search::ClusterSearch> searcher;
   std::unique_ptr<DistributedLibrary> library;
   std::unique_ptr<cluster::ClusterAccounts> accounts;
   std::unique_ptr<MemberBook> members;
@@ -167,8 +170,35 @@ Result<void> Music::Parts::open_member() {
       .on_round = [this](unsigned) { return keep_books(); }});
   upkeep = std::make_unique<MemberUpkeep>(
       MemberUpkeep::Parts{*member, document, options.cluster.exchange(), clock, options.blocking});
-  library = std::make_unique<DistributedLibrary>(options.local, member->replicator(), member->remote_songs());
+  open_search();
+  library = std::make_unique<DistributedLibrary>(options.local, member->replicator(), member->remote_songs(),
+                                                 *searcher);
   return {};
+}
+
+void Music::Parts::open_search() {
+  auto& document = options.cluster.document();
+  searcher = std::make_unique<search::ClusterSearch>(search::SearchParts{
+      .index = options.local.search_shards(),
+      .catalogue = member->shared_catalogue(),
+      .directory = member->directory(),
+      .peers = member->peers(),
+      .clock = clock,
+      .timers = timers,
+      .executor = options.io,
+      .budget = options.search_budget,
+      .grace = options.grace,
+      .settings = [this] { return member->settings(); },
+      .enrolled = [&document, self = options.self.id] { return document.view()->active_members(self); },
+      .is_enabled =
+          [&document] { return document.view()->require_level(core::kDistributedSearch).has_value(); },
+      .name_of =
+          [&document](const core::NodeId& id) {
+            const auto listed = document.view();
+            const cluster::Member* found = listed->find(id);
+            return found != nullptr ? found->record.name : std::string();
+          }});
+  searcher->serve(options.cluster.handlers());
 }
 
 Result<void> Music::Parts::open_accounts() {
@@ -193,6 +223,7 @@ void Music::Parts::open_view() {
                         member->settings(), deadline);
   };
   above.repair = [this] { return member->repair_state(); };
+  above.search = [this] { return searcher->state(); };
   above.has_quorum = [this] { return member->documents().has_quorum(); };
   above.refusals = [this] { return options.cluster.refusals(); };
   above.refresh = [this] { return members->refresh(); };
@@ -227,6 +258,7 @@ void Music::Parts::serve_describe() {
         reply.set_name(options.cluster.name());
         reply.set_capacity_bytes(stores_nothing() ? 0 : options.capacity);
         reply.set_used_bytes(options.local.songs().used_bytes());
+        reply.set_search_shards(searcher->state().indexed);
         const auto documents = member->repair_state().documents;
         const bool unreplicated = options.cluster.document().view()->settings.replicas == 1;
         reply.set_undelivered_documents(unreplicated ? documents.held : documents.surplus);
@@ -305,11 +337,13 @@ Result<std::unique_ptr<Music>> Music::open(Options options) {
 
 void Music::start() {
   parts_->member->start();
+  parts_->searcher->start();
   parts_->members->start();
 }
 
 Task<void> Music::stop() {
   co_await parts_->members->stop();
+  co_await parts_->searcher->stop();
   co_await parts_->member->stop();
 }
 

@@ -231,6 +231,7 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
     library_options.audio = audio_waiters.emplace(kBlockingThreads).get_executor();
   library_options.clock = &clock;
   library_options.clustered = options.network.has_value();
+  if (options.network) library_options.search_budget = options.search_index;
   library_options.check_extended = [this] {
     return cluster ? cluster->document().view()->require_level(core::kExtensibleFormats) : Result<void>();
   };
@@ -324,6 +325,7 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
                                   .grace = options.grace,
                                   .repair_rate = options.repair_rate,
                                   .scrub_every = options.scrub_every,
+                                  .search_budget = options.search_index,
                                   .version = KADENZA_VERSION,
                                   .io = io.get_executor(),
                                   .blocking = blocking.get_executor(),

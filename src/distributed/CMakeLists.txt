@@ -13,13 +13,14 @@ add_subdirectory(placement)
 add_subdirectory(repair)
 add_subdirectory(replication)
 add_subdirectory(rpc)
+add_subdirectory(search)
 add_subdirectory(streaming)
 
 # What a node does for the others, whatever carries the calls: the simulator runs it.
 kadenza_library(kadenza_distributed_member
   SOURCES member.cpp member_book.cpp member_upkeep.cpp song_holders.cpp
   LINK kadenza_distributed_catalogue kadenza_distributed_cluster kadenza_distributed_documents kadenza_distributed_repair
-       kadenza_distributed_replication kadenza_distributed_streaming kadenza_proto_node kadenza_core
+       kadenza_distributed_replication kadenza_distributed_search kadenza_distributed_streaming kadenza_proto_node kadenza_core
   PRECOMPILED_ASIO)
 
 kadenza_library(kadenza_distributed

@@ -3,11 +3,13 @@
 
 #include <algorithm>
 #include <chrono>
+#include <span>
 
 #include "core/artist_picture.hpp"
 #include "core/attachments.hpp"
 #include "distributed/replication/replicated_upload.hpp"
 #include "distributed/replication/replicator.hpp"
+#include "distributed/search/cluster_search.hpp"
 #include "distributed/streaming/failover_stream.hpp"
 #include "distributed/streaming/remote_songs.hpp"
 #include "services/library/file_references.hpp"
@@ -31,12 +33,39 @@ bool is_offline_here(services::library::SongStore& songs, const core::Song& row)
          references->state(row.audio) == services::blobs::ReferenceState::kUnavailable;
 }
 
+namespace {
+
+/// A song of another node's shard is found only once its row has reached that node.
+class ShardedUpload final : public core::Upload {
+ public:
+  ShardedUpload(std::unique_ptr<core::Upload> upload, const services::search::ShardIndex& index)
+      : upload_(std::move(upload)), index_(index) {}
+
+  Task<Result<void>> write(std::span<const std::uint8_t> bytes, core::Deadline deadline) override {
+    return upload_->write(bytes, deadline);
+  }
+  Task<Result<core::UploadOutcome>> finish(core::TagOverrides overrides, core::Deadline deadline) override {
+    auto outcome = co_await upload_->finish(std::move(overrides), deadline);
+    if (outcome && outcome->added && !index_.status().assigned[outcome->song.id.bytes[0]])
+      outcome->searchable = false;
+    co_return outcome;
+  }
+
+ private:
+  const std::unique_ptr<core::Upload> upload_;
+  const services::search::ShardIndex& index_;
+};
+
+}  // namespace
+
 DistributedLibrary::DistributedLibrary(services::library::LocalLibrary& local,
                                        std::shared_ptr<replication::Replicator> replicator,
-                                       std::shared_ptr<streaming::RemoteSongs> remote)
+                                       std::shared_ptr<streaming::RemoteSongs> remote,
+                                       search::ClusterSearch& searcher)
     : local_(local),
       replicator_(std::move(replicator)),
       remote_(std::move(remote)),
+      searcher_(searcher),
       editor_(replicator_->editing()) {}
 
 Task<Result<std::unique_ptr<core::Upload>>> DistributedLibrary::start_upload(
@@ -45,8 +74,9 @@ Task<Result<std::unique_ptr<core::Upload>>> DistributedLibrary::start_upload(
   auto purpose = services::library::SongStore::Purpose::upload(uploader);
   auto incoming = co_await local_.songs().receive(expected_size, std::move(purpose), deadline);
   if (!incoming) co_return std::unexpected(std::move(incoming).error());
-  co_return std::make_unique<replication::ReplicatedUpload>(replicator_, std::move(*incoming),
-                                                            std::move(uploader));
+  auto upload =
+      std::make_unique<replication::ReplicatedUpload>(replicator_, std::move(*incoming), std::move(uploader));
+  co_return std::make_unique<ShardedUpload>(std::move(upload), local_.search_shards());
 }
 
 Task<Result<core::Song>> DistributedLibrary::find_uploaded(core::Digest audio, core::TagOverrides overrides,
@@ -152,7 +182,7 @@ Task<Result<core::DerivedFacts>> DistributedLibrary::derived_facts(core::SongId 
 
 Task<Result<core::SearchResults>> DistributedLibrary::search(core::SearchRequest request,
                                                              core::Deadline deadline) {
-  return local_.search(std::move(request), deadline);
+  return searcher_.search(std::move(request), deadline);
 }
 Task<Result<core::Page<core::Song>>> DistributedLibrary::songs(core::SongListRequest request,
                                                                core::Deadline deadline) {

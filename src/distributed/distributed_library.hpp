@@ -13,6 +13,9 @@ class LocalLibrary;
 namespace kadenza::distributed::replication {
 class Replicator;
 }
+namespace kadenza::distributed::search {
+class ClusterSearch;
+}
 namespace kadenza::distributed::streaming {
 class RemoteSongs;
 }
@@ -20,14 +23,14 @@ class RemoteSongs;
 namespace kadenza::distributed {
 
 /// The music of the whole network: uploads go to their holders, songs come from this node's disk or from the
-/// best replica, and the catalogue, which follows that of all nodes, answers search and lists here.
+/// best replica, and the catalogue, which follows that of all nodes, answers lists here.
 /// Thread-safe.
 class DistributedLibrary final : public core::MusicLibrary {
  public:
-  /// `local` outlives the library.
+  /// `local` and `searcher` outlive the library.
   DistributedLibrary(services::library::LocalLibrary& local,
                      std::shared_ptr<replication::Replicator> replicator,
-                     std::shared_ptr<streaming::RemoteSongs> remote);
+                     std::shared_ptr<streaming::RemoteSongs> remote, search::ClusterSearch& searcher);
 
   core::Task<core::Result<std::unique_ptr<core::Upload>>> start_upload(
       std::optional<std::uint64_t> expected_size, std::string uploader, core::Deadline deadline) override;
@@ -75,6 +78,7 @@ class DistributedLibrary final : public core::MusicLibrary {
   services::library::LocalLibrary& local_;
   const std::shared_ptr<replication::Replicator> replicator_;
   const std::shared_ptr<streaming::RemoteSongs> remote_;
+  search::ClusterSearch& searcher_;
   services::library::Editor editor_;
 };
 

@@ -77,6 +77,7 @@ core::Task<void> MemberBook::ask(kademlia::Contact member) {
   auto& description = described_[member.id];
   description.answered = reply.has_value();
   if (reply) description.stored_bytes = reply->used_bytes();
+  if (reply && reply->has_search_shards()) description.search_shards = reply->search_shards();
 }
 
 std::vector<core::NetworkMember> MemberBook::members(std::uint64_t self_stored) const {
@@ -101,6 +102,7 @@ std::vector<core::NetworkMember> MemberBook::members(std::uint64_t self_stored) 
       const std::lock_guard lock(mutex_);
       if (const auto found = described_.find(member.id); found != described_.end()) {
         shown.stored_bytes = found->second.stored_bytes;
+        shown.search_shards = found->second.search_shards;
         if (member.record.no_replicas) shown.healthy = found->second.answered;
       }
     }

@@ -55,6 +55,7 @@ class MemberBook {
  private:
   struct Description {
     std::uint64_t stored_bytes = 0;
+    std::optional<std::uint32_t> search_shards;
     bool answered = false;  ///< the last time that it was asked
   };
 

@@ -165,6 +165,10 @@ core::Task<core::Result<core::NetworkSnapshot>> NetworkView::snapshot(core::Dead
   above_.connectivity(snapshot);
   snapshot.refused = in_words_of_core(above_.refusals());
   snapshot.repair = above_.repair();
+  snapshot.search = above_.search();
+  for (auto& member : snapshot.members) {
+    if (member.self) member.search_shards = snapshot.search.indexed;
+  }
   snapshot.settings = above_.settings();
   co_return snapshot;
 }

@@ -23,6 +23,7 @@ class NetworkView final : public core::Network {
         holders;
     std::function<rpc::RefusalCounters::Snapshot()> refusals;
     std::function<core::RepairState()> repair;
+    std::function<core::SearchState()> search;
     std::function<core::NetworkSettings()> settings;
     std::function<bool()> has_quorum;
     std::function<core::Task<void>()> refresh;                 ///< awaited before `members`

@@ -283,6 +283,11 @@ void CommandLine::add_repair_options() {
       serve->add_option("--repair-rate", serve_.repair_rate, tr("Rate limit of repair, per second")),
       tr("SIZE"))
       ->capture_default_str();
+  serve_setting(
+      serve->add_option("--search-index", serve_.search_index,
+                        tr("Size limit of the search index in a cluster; 0 = only this node's share")),
+      tr("SIZE"))
+      ->capture_default_str();
   serve_setting(serve->add_option("--scrub-every", serve_.scrub_every,
                                   tr("Check all stored audio for corruption once in this time")),
                 tr("TIME"))
@@ -350,6 +355,7 @@ void CommandLine::add_search() {
   auto* limit = search->add_option("-n,--limit", search_options.limit, tr("Show at most this many songs"));
   limit->type_name(tr("N"))->check(CLI::Range(1U, 500U))->capture_default_str();
   settings_.add(*search, *limit, "search.limit");
+  search->add_flag("--nodes", search_options.nodes, tr("Show which nodes answered"));
   add_client_options(*search);
 }
 
@@ -678,6 +684,9 @@ core::Result<ServeOptions> CommandLine::serve_options() const {
   KADENZA_TRY(options.upload_limit, parse_size(serve_.upload_limit));
   options.transcodes = serve_.transcodes;
   KADENZA_TRY(options.transcode_cache, parse_size(serve_.transcode_cache));
+  if (serve_.search_index != "0") {
+    KADENZA_TRY(options.search_index, parse_size(serve_.search_index));
+  }
   KADENZA_TRY(options.grace, parse_duration(serve_.grace));
   KADENZA_TRY(options.repair_rate, parse_size(serve_.repair_rate));
   KADENZA_TRY(options.scrub_every, parse_duration(serve_.scrub_every));

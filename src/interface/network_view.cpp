@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "interface/i18n.hpp"
+#include "interface/json_count.hpp"
 #include "interface/node_socket.hpp"
 #include "interface/table.hpp"
 
@@ -92,15 +93,37 @@ std::string path_text(const boost::json::value& node, const NodeNames& names) {
   return error.empty() ? tr("not connected") : error;
 }
 
-void print_members(Console& console, const boost::json::array& nodes, const NodeNames& names) {
+std::string search_share(const boost::json::value& node, const boost::json::value& search) {
+  const auto indexed = count_of(node, "search_shards");
+  const auto shards = count_of(search, "shards").value_or(0);
+  return indexed && shards > 0 ? trf("indexes {} %", (100 * *indexed + shards / 2) / shards) : "";
+}
+
+void print_search_index(Console& console, const boost::json::value& search) {
+  const auto count = [&](std::string_view key) { return count_of(search, key).value_or(0); };
+  if (count("shards") == 0) return;  // an older node
+  console.out << styled(console, Style::kBold, tr("Search index")) << '\n';
+  Table table({false, false});
+  const auto row = [&](const char* name, std::string text) { table.add({{name}, {std::move(text)}}); };
+  row(tr("indexed"), trf("{} of {} shards, {} songs, {}", count("indexed"), count("shards"), count("songs"),
+                         format_bytes(static_cast<double>(count("bytes")))));
+  if (is_true(search, "building")) row(tr("building"), trf("{} shards assigned", count("assigned")));
+  row(tr("searches"),
+      trf("{} local, {} across nodes, {} partial", count("local"), count("distributed"), count("partial")));
+  table.print(console, Table::kGap);
+}
+
+void print_members(Console& console, const boost::json::array& nodes, const NodeNames& names,
+                   const boost::json::value& search) {
   if (nodes.empty()) return;
   console.out << styled(console, Style::kBold, tr("Members")) << '\n';
-  Table table({false, false, false, false});
+  Table table({false, false, false, false, false});
   for (const auto& node : nodes) {
     table.add({{text_of(node, "name")},
                {short_id(text_of(node, "id"))},
                {is_true(node, "healthy") ? tr("online") : tr("offline")},
-               {path_text(node, names)}});
+               {path_text(node, names)},
+               {search_share(node, search)}});
   }
   table.print(console, Table::kGap);
 }
@@ -199,7 +222,8 @@ void print_network(Console& console, const middleware::NetworkAnswer& answer) {
   }
   for (const auto& name : answer.leaving) table.add({{tr("leaving")}, {printable(name)}});
   table.print(console, Table::kGap);
-  print_members(console, nodes, names);
+  const auto search = answer.json.contains("search") ? answer.json.at("search") : boost::json::value();
+  print_members(console, nodes, names, search);
   for (const auto& bucket : answer.buckets) {
     if (bucket.contacts.empty() && bucket.candidates.empty()) continue;
     console.out << styled(
@@ -210,6 +234,7 @@ void print_network(Console& console, const middleware::NetworkAnswer& answer) {
     print_contacts(console, bucket, names);
   }
   if (answer.repair) print_repair(console, *answer.repair);
+  print_search_index(console, search);
   print_traffic(console, answer);
 }
 

@@ -24,6 +24,7 @@ ExitCode run_search(const CommandLine& line, Console& console, const middleware:
     console.out << boost::json::serialize(answer.json) << '\n';
   } else {
     print_search(console, answer);
+    if (line.search_options.nodes) print_search_nodes(console, answer);
   }
   return ExitCode::kOk;
 }

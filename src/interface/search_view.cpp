@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 
 #include "interface/i18n.hpp"
+#include "interface/json_count.hpp"
+#include "interface/node_socket.hpp"
 #include "interface/table.hpp"
 
 namespace kadenza::interface {
@@ -89,9 +91,28 @@ void print_search(Console& console, const middleware::SearchAnswer& answer) {
   if (answer.songs.empty() && answer.albums.empty() && answer.artists.empty()) {
     console.out << tr("Nothing was found.") << '\n';
   }
-  if (answer.partial) {
-    console.err << tr("Some nodes timed out; there may be more.") << '\n';
+  if (!answer.partial) return;
+  if (answer.partial_reason == "nodes_unavailable") {
+    console.err << tr("Some nodes did not respond, so results may be missing. See “kadenza network”.")
+                << '\n';
+  } else {
+    console.err << tr("The search index is still being built, so results may be missing. Try again later.")
+                << '\n';
   }
+}
+
+void print_search_nodes(Console& console, const middleware::SearchAnswer& answer) {
+  console.out << styled(console, Style::kBold, tr("Answered by")) << '\n';
+  const boost::json::value whole = answer.json;
+  const auto& nodes = list_of(whole, "nodes");
+  Table table({false, false});
+  for (const auto& node : nodes) {
+    const auto shards = count_of(node, "shards").value_or(0);
+    table.add(
+        {{text_of(node, "name")}, {fmt::format(fmt::runtime(trn("{} shard", "{} shards", shards)), shards)}});
+  }
+  if (nodes.empty()) table.add({{tr("this node")}, {""}});
+  table.print(console, Table::kGap);
 }
 
 }  // namespace kadenza::interface

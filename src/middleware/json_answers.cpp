@@ -133,6 +133,7 @@ core::Result<SearchAnswer> read_search(json::object object) {
         {text(item, "id"), text(item, "name"), whole_number(item, "song_count"), highlights(item)});
   });
   answer.partial = flag(object, "partial", false);
+  answer.partial_reason = text(object, "partial_reason");
   answer.json = std::move(object);
   return answer;
 }

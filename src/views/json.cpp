@@ -9,6 +9,7 @@
 #include "core/tag_fields.hpp"
 #include "views/http_date.hpp"
 #include "views/message_writer.hpp"
+#include "views/partial_reason.hpp"
 #include "views/url.hpp"
 
 namespace kadenza::views {
@@ -174,6 +175,11 @@ std::string object(const T& item) {
   return json.take();
 }
 
+void write_partial_reason(JsonWriter& json, bool partial, std::string_view reason) {
+  json.key("partial_reason");
+  partial ? json.value(reason) : json.null();
+}
+
 }  // namespace
 
 void write(JsonWriter& json, const core::Song& song) {
@@ -220,7 +226,9 @@ std::string to_json(const core::AlbumDetail& detail) {
   json.begin_object();
   write_members(json, detail.album);
   write_all(json, "songs", detail.songs);
-  json.member("partial", detail.partial).end_object();
+  json.member("partial", detail.partial);
+  write_partial_reason(json, detail.partial, "row_limit");
+  json.end_object();
   return json.take();
 }
 
@@ -230,7 +238,9 @@ std::string to_json(const core::ArtistDetail& detail) {
   write_members(json, detail.artist);
   write_all(json, "albums", detail.albums);
   write_all(json, "appears_on", detail.appears_on);
-  json.member("partial", detail.partial).end_object();
+  json.member("partial", detail.partial);
+  write_partial_reason(json, detail.partial, "row_limit");
+  json.end_object();
   return json.take();
 }
 
@@ -283,6 +293,13 @@ std::string to_json(const core::SearchResults& results) {
   write_matches(json, "albums", results.albums);
   write_matches(json, "artists", results.artists);
   write_cursor(json, results.next, results.partial);
+  write_partial_reason(json, results.partial, partial_reason_name(results.reason));
+  json.key("nodes").begin_array();
+  for (const auto& node : results.nodes) {
+    json.begin_object().member("id", node.id.text()).member("name", node.name);
+    json.member("shards", node.shards).end_object();
+  }
+  json.end_array();
   json.end_object();
   return json.take();
 }

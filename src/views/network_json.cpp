@@ -111,6 +111,8 @@ void write_members(JsonWriter& json, const std::vector<core::NetworkMember>& mem
     write_path(json, member.path);
     json.key("stored_bytes");
     member.stored_bytes ? json.value(*member.stored_bytes) : json.null();
+    json.key("search_shards");
+    member.search_shards ? json.value(*member.search_shards) : json.null();
     json.member("capacity_bytes", member.capacity_bytes).end_object();
   }
   json.end_array();
@@ -161,6 +163,15 @@ void write_repair(JsonWriter& json, const core::RepairState& repair) {
   json.end_object();
 }
 
+void write_search(JsonWriter& json, const core::SearchState& search) {
+  json.key("search").begin_object().member("shards", search.shards).member("indexed", search.indexed);
+  json.member("assigned", search.assigned).member("building", search.building).member("songs", search.songs);
+  json.member("bytes", search.bytes).member("budget", search.budget).member("local", search.local);
+  json.member("distributed", search.distributed).member("partial", search.partial);
+  json.member("requests", search.requests).member("hedged", search.hedged).member("served", search.served);
+  json.end_object();
+}
+
 void write_hop(JsonWriter& json, const core::LookupHop& hop) {
   json.begin_object().member("id", hop.id.text()).member("endpoint", hop.endpoint).member("hop", hop.hop);
   json.key("told_by");
@@ -194,6 +205,7 @@ std::string to_json(const core::NetworkSnapshot& snapshot) {
   for (const auto& [reason, count] : snapshot.refused) json.member(reason, count);
   json.end_object();
   write_repair(json, snapshot.repair);
+  write_search(json, snapshot.search);
   write_round_trips(json, snapshot.round_trips);
   return json.end_object().take();
 }

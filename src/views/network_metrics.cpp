@@ -121,6 +121,25 @@ void add_repair(std::vector<MetricFamily>& families, const core::RepairState& re
   counts("kadenza_scrub_healed_total", "Corrupt songs repaired from another replica.", repair.healed);
 }
 
+void add_search(std::vector<MetricFamily>& families, const core::SearchState& search) {
+  const auto shows = [&](const char* name, const char* help, std::uint64_t value) {
+    families.push_back({name, help, MetricType::Gauge, {gauge(static_cast<double>(value))}});
+  };
+  const auto counts = [&](const char* name, const char* help, std::uint64_t value) {
+    families.push_back({name, help, MetricType::Counter, {counter(value)}});
+  };
+  shows("kadenza_search_shards", "Search shards that this node has indexed, of 256.", search.indexed);
+  shows("kadenza_search_assigned_shards", "Search shards that this node should index.", search.assigned);
+  shows("kadenza_search_index_songs", "Songs in the indexed shards.", search.songs);
+  shows("kadenza_search_index_bytes", "Size of the search index on disk.", search.bytes);
+  counts("kadenza_search_local_total", "Searches answered from this node's index alone.", search.local);
+  counts("kadenza_search_distributed_total", "Searches that needed other nodes.", search.distributed);
+  counts("kadenza_search_partial_total", "Searches with partial results.", search.partial);
+  counts("kadenza_search_requests_total", "Search requests sent to other nodes.", search.requests);
+  counts("kadenza_search_hedged_total", "Search requests sent because another was slow.", search.hedged);
+  counts("kadenza_search_served_total", "Search requests answered for other nodes.", search.served);
+}
+
 MetricFamily round_trips(const core::RoundTrips& trips) {
   ClientMetric metric;
   metric.histogram.sample_count = trips.count;
@@ -156,6 +175,7 @@ std::string metrics_text(const core::NetworkSnapshot& snapshot) {
   families.push_back(contacts(snapshot));
   families.push_back(refused(snapshot));
   add_repair(families, snapshot.repair);
+  add_search(families, snapshot.search);
   families.push_back(round_trips(snapshot.round_trips));
   return prometheus::TextSerializer().Serialize(families);
 }

@@ -46,6 +46,7 @@ CAUGHT = {
     30: (CUT_OFF, "are one account"),
     31: (CUT_OFF, ": audio is"),
     32: (CUT_OFF, " of song "),
+    33: ([*LIBRARY, "--scenario", "search"], " 0 times"),
 }
 
 

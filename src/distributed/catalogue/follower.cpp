@@ -74,6 +74,10 @@ void Follower::apply(const std::vector<kademlia::Contact>& neighbours) {
     session->contact = neighbour;
     restart(session);
   }
+  // The last neighbour that was awaited may just have turned out to be offline.
+  const auto is_compared = [](const auto& entry) { return entry.second->compared; };
+  if (!parts_.intake.is_synchronized() && !sessions_.empty() && std::ranges::all_of(sessions_, is_compared))
+    parts_.intake.note_synchronized();
 }
 
 void Follower::restart(const std::shared_ptr<Session>& session) {

@@ -14,7 +14,7 @@ kadenza_library(kadenza_services_editing
 
 kadenza_library(kadenza_services_library
   SOURCES amendment_sidecars.cpp analyser.cpp blob_references.cpp commit_gate.cpp health_check.cpp
-          local_library.cpp local_references.cpp local_rows.cpp
+          local_library.cpp local_references.cpp local_rows.cpp local_search.cpp
           local_song_store.cpp local_upload.cpp record_sidecars.cpp record_writer.cpp short_calls.cpp
           recovery/database_file.cpp recovery/orphans.cpp recovery/recovery.cpp
   LINK kadenza_core kadenza_services_blobs kadenza_services_catalogue kadenza_services_copies kadenza_services_documents kadenza_services_media

@@ -33,8 +33,6 @@ constexpr std::size_t kCachedRecords = 512;
 constexpr std::size_t kCachedCoverBytes = 8 << 20;
 constexpr std::size_t kVerifiedBlobs = 4096;
 constexpr std::size_t kOpenBlobs = 256;
-/// The longest that a search waits for the index to commit recent uploads.
-constexpr core::Duration kIndexTimeout = std::chrono::seconds(5);
 
 /// The sizes that covers are scaled to, so that a stranger's choice of numbers cannot make work without end.
 /// Includes every size that the web player requests.
@@ -100,17 +98,19 @@ LocalLibrary::Parts::~Parts() {
 }
 
 Result<void> LocalLibrary::Parts::start() {
+  const search::SearchIndex::Options index_options{.budget = options.search_budget};
   // Before recovery, while an index that is ahead of an old database can still be recognised.
-  KADENZA_TRY(index, search::SearchIndex::open(options.data / "search", catalogue));
+  KADENZA_TRY(index, search::SearchIndex::open(options.data / "search", catalogue, index_options));
   const auto last_change = catalogue.last_change();
   KADENZA_TRY_VOID(recovery.restore());
   if (catalogue.last_change() != last_change) {
     index.reset();  // opened again, it knows that its results are partial
-    KADENZA_TRY(index, search::SearchIndex::open(options.data / "search", catalogue));
+    KADENZA_TRY(index, search::SearchIndex::open(options.data / "search", catalogue, index_options));
   }
   index_updater.emplace(*index, [](const core::Error& error) {
     core::log::error("cannot update the search index: {}", error.detail);
   });
+  searching.emplace(*index, *index_updater, *options.clock, options.blocking);
   rows.start(*index_updater);
   blobs.disk()->watch([this] { song_store.note_disk_changed(); });
   reference_store->watch([this] { song_store.note_references_changed(); });
@@ -208,6 +208,10 @@ RowStore& LocalLibrary::rows() {
   return parts_->rows;
 }
 
+search::ShardIndex& LocalLibrary::search_shards() {
+  return *parts_->searching;
+}
+
 documents::DocumentStore& LocalLibrary::documents() {
   return parts_->documents;
 }
@@ -218,7 +222,7 @@ core::Task<void> LocalLibrary::stop() {
   co_await parts_->maintenance.stop();
   co_await parts_->analyser.stop();
   // Otherwise the first searches after the next start would be partial.
-  (void)co_await parts_->index_updater->catch_up(kIndexTimeout);
+  (void)co_await parts_->index_updater->catch_up(LocalSearch::kIndexTimeout);
 }
 
 media::MediaService& LocalLibrary::media() {
@@ -378,20 +382,7 @@ core::Task<Result<core::DerivedFacts>> LocalLibrary::derived_facts(core::SongId 
 
 core::Task<Result<core::SearchResults>> LocalLibrary::search(core::SearchRequest request,
                                                              core::Deadline deadline) {
-  // Read-your-writes. The search waits, not the upload, so that an import keeps sharing commits.
-  bool current = parts_->index_updater->current();
-  if (!current) {
-    KADENZA_CO_TRY_VOID(parts_->in_time(deadline));
-    const auto timeout =
-        std::min<core::Duration>(kIndexTimeout, (deadline - parts_->options.clock->now()) / 2);
-    current = co_await parts_->index_updater->catch_up(timeout);
-  }
-  auto work = [this, current, request = std::move(request)] {
-    auto results = parts_->index->search(request);
-    if (results && !current) results->partial = true;
-    return results;
-  };
-  co_return co_await in_turn(*parts_, parts_->searches, deadline, std::move(work));
+  return parts_->searching->search(std::move(request), deadline);
 }
 
 core::Task<Result<core::Page<core::Song>>> LocalLibrary::songs(core::SongListRequest request,

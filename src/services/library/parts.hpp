@@ -24,6 +24,7 @@
 #include "services/library/local_references.hpp"
 #include "services/library/local_replication.hpp"
 #include "services/library/local_rows.hpp"
+#include "services/library/local_search.hpp"
 #include "services/library/local_song_store.hpp"
 #include "services/library/recovery/recovery.hpp"
 #include "services/library/short_calls.hpp"
@@ -91,6 +92,7 @@ struct LocalLibrary::Parts {
   Analyser analyser;
   std::unique_ptr<search::SearchIndex> index;
   std::optional<search::IndexUpdater> index_updater;
+  std::optional<LocalSearch> searching;
   core::LruCache<core::SongId, std::shared_ptr<const core::SongRecord>> record_cache;
   core::LruCache<std::string, std::shared_ptr<const core::Image>> cover_cache;
   /// Files of the songs played last, so that a player's many small ranges open them once. None of a
@@ -106,7 +108,7 @@ struct LocalLibrary::Parts {
   core::SystemClock system_clock;
   core::SystemTimers timers;
   core::Background maintenance;
-  ShortCalls searches, lists, lookups;  ///< what reads of each kind have taken lately
+  ShortCalls lists, lookups;  ///< what reads of each kind have taken lately
   Recovery recovery;
 };
 

@@ -2,26 +2,82 @@
 #include "services/search/finder.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 namespace kadenza::services::search {
 
-std::vector<Found> Finder::find(RowKind kind, std::size_t limit, std::optional<Found> from) {
+namespace {
+
+bool is_found(const std::vector<Found>& found, catalogue::Position position) {
+  return std::ranges::find(found, position, &Found::position) != found.end();
+}
+
+/// The songs with the greatest keys so far, in descending order: `wanted` of them, and any that tie.
+struct NewestSongs {
+  /// Whether a song with this key could be among them.
+  bool admits(SongOrder::Key key) const { return songs.size() < wanted || key >= songs[wanted - 1].first; }
+
+  void add(SongOrder::Key key, catalogue::Position position) {
+    const std::pair song(key, position);
+    songs.insert(std::ranges::upper_bound(songs, song, std::greater<>()), song);
+    while (!admits(songs.back().first)) songs.pop_back();
+  }
+
+  std::size_t wanted = 0;
+  std::vector<std::pair<SongOrder::Key, catalogue::Position>> songs = {};
+};
+
+}  // namespace
+
+// A row belongs to the best of its tiers only. On a first page all rows of better tiers are among those
+// found, and the index need not be asked for them again.
+std::vector<Found> Finder::find(RowKind kind, std::size_t limit) {
   std::vector<Found> found;
-  // A row belongs to the best of its tiers only. On a first page all rows of better tiers are among those
-  // found, and the index need not be asked for them again.
   for (const auto& here : kTiers) {
     if (found.size() == limit) break;
-    if (from && here.rank > from->tier->rank) continue;
-    auto stream = rows_in(kind, here);
-    if (from) stream = without(std::move(stream), [this, kind, &here] { return better_than(kind, here); });
+    const auto stream = rows_in(kind, here);
     if (!stream) continue;
-    std::uint64_t document = from && &here == from->tier ? document_id(kind, from->position) : 0;
+    std::uint64_t document = 0;
     while (found.size() < limit && (document = stream->seek(document)) != Stream::kEnd) {
       const auto position = position_of(kind, static_cast<Xapian::docid>(document++));
-      if (std::ranges::find(found, position, &Found::position) == found.end())
-        found.push_back({&here, position});
+      if (!is_found(found, position)) found.push_back({&here, position});
     }
+  }
+  return found;
+}
+
+std::vector<Found> Finder::find_songs(const SongOrder& order, const ShardSet& shards, std::size_t limit,
+                                      const std::optional<Hit>& after) {
+  const Tier* const first = after ? tier_in(after->score) : nullptr;
+  std::vector<Found> found;
+  for (const auto& here : kTiers) {
+    if (found.size() >= limit) break;
+    if (first != nullptr && here.rank > first->rank) continue;
+    auto stream = rows_in(RowKind::kSong, here);
+    if (after)
+      stream = without(std::move(stream), [this, &here] { return better_than(RowKind::kSong, here); });
+    if (!stream) continue;
+    const auto from = &here == first
+                          ? SongOrder::key_of(newest_in(after->score), core::SongId{after->id.bytes})
+                          : UINT64_MAX;
+    NewestSongs newest{.wanted = limit - found.size()};
+    for (auto end = order.end_of(from); end > 0 && newest.admits(order.greatest_up_to(end - 1));) {
+      const auto document = stream->seek(document_id(RowKind::kSong, order.position(end - 1)));
+      if (document == Stream::kEnd) break;
+      const auto position = position_of(RowKind::kSong, static_cast<Xapian::docid>(document));
+      end = order.count_up_to(position, end);
+      if (end == 0 || order.position(end - 1) != position) continue;  // removed since this commit
+      const auto key = order.key(--end);
+      if (key > from || !shards[SongOrder::shard_in(key)] || !newest.admits(key) || is_found(found, position))
+        continue;
+      if (key == from) {
+        ++newest.wanted;
+        ++limit;
+      }
+      newest.add(key, position);
+    }
+    for (const auto& song : newest.songs) found.push_back({&here, song.second});
   }
   return found;
 }

@@ -13,6 +13,8 @@
 #include "services/search/posting_lists.hpp"
 #include "services/search/query_plan.hpp"
 #include "services/search/scoring.hpp"
+#include "services/search/shard_index.hpp"
+#include "services/search/song_order.hpp"
 #include "services/search/streams.hpp"
 #include "services/search/terms.hpp"
 #include "services/search/vocabulary.hpp"
@@ -34,8 +36,12 @@ class Finder {
   Finder(PostingLists& lists, const QueryPlan& plan, const VocabularySnapshot& words)
       : lists_(lists), plan_(plan), words_(words) {}
 
-  /// Up to `limit` rows of a kind, beginning at `from` when given.
-  std::vector<Found> find(RowKind kind, std::size_t limit, std::optional<Found> from = std::nullopt);
+  /// Up to `limit` albums or artists.
+  std::vector<Found> find(RowKind kind, std::size_t limit);
+  /// The first `limit` songs of the shards that follow `after`, whose score must be valid. Songs that have
+  /// the same SongOrder::Key as `after` or as the last one are included besides.
+  std::vector<Found> find_songs(const SongOrder& order, const ShardSet& shards, std::size_t limit,
+                                const std::optional<Hit>& after);
 
  private:
   /// The rows that are good enough for the tier; some may belong to a better one.

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/search/index_store.hpp"
 
+#include <algorithm>
 #include <charconv>
+#include <string>
+#include <system_error>
 #include <utility>
 
 #include <fcntl.h>
@@ -18,6 +21,8 @@ using core::Result;
 
 constexpr const char* kOwnerKey = "owner";
 constexpr const char* kLastKey = "last";
+constexpr const char* kHeldKey = "held";
+constexpr const char* kStoredKey = "stored";
 constexpr int kFlags = Xapian::DB_BACKEND_GLASS;
 
 template <class Work>
@@ -45,6 +50,27 @@ bool has_room(const std::filesystem::path& folder) {
   return !probe || ::posix_fallocate(probe.get(), 0, kCommitBytes) == 0;
 }
 
+ShardSet parse_shards(const std::string& bits) {
+  ShardSet shards = all_shards();
+  if (bits.size() != shards.size()) return shards;
+  for (std::size_t i = 0; i < bits.size(); ++i) shards[i] = bits[bits.size() - 1 - i] == '1';
+  return shards;
+}
+
+/// Those of the ids that are documents. A row may come and go between two updates, or be of another shard.
+std::vector<Xapian::docid> existing(const Xapian::Database& database, std::vector<Xapian::docid> ids) {
+  if (ids.empty()) return ids;
+  std::ranges::sort(ids);
+  std::vector<Xapian::docid> found;
+  const auto end = database.postlist_end("");
+  auto at = database.postlist_begin("");
+  for (const auto id : ids) {
+    if (at != end && *at < id) at.skip_to(id);
+    if (at != end && *at == id && (found.empty() || found.back() != id)) found.push_back(id);
+  }
+  return found;
+}
+
 }  // namespace
 
 IndexStore::IndexStore(std::filesystem::path directory, std::string owner, std::size_t readers)
@@ -59,13 +85,33 @@ Result<void> IndexStore::attach(int flags) {
     vocabulary_ = std::move(words);
   }
   ++generation_;
+  measure();
   return {};
+}
+
+void IndexStore::save(std::uint64_t last, const Shards& shards) {
+  writer_.set_metadata(kLastKey, std::to_string(last));
+  writer_.set_metadata(kHeldKey, shards.held.to_string());
+  writer_.set_metadata(kStoredKey, shards.stored.to_string());
+  writer_.commit();
+  measure();
+}
+
+void IndexStore::measure() {
+  std::uint64_t total = 0;
+  std::error_code error;
+  for (const auto& file : std::filesystem::directory_iterator(directory_, error)) {
+    if (const auto size = file.file_size(error); !error) total += size;
+  }
+  bytes_ = total;
 }
 
 Result<bool> IndexStore::open() {
   bool usable = false;
   const auto opened = guarded([&]() -> Result<void> {
+    std::filesystem::remove_all(compacted_directory());
     KADENZA_TRY_VOID(attach(Xapian::DB_OPEN));
+    shards_ = {parse_shards(writer_.get_metadata(kHeldKey)), parse_shards(writer_.get_metadata(kStoredKey))};
     const auto last = writer_.get_metadata(kLastKey);
     const auto parsed = std::from_chars(last.data(), last.data() + last.size(), last_);
     usable = parsed.ec == std::errc() && writer_.get_metadata(kOwnerKey) == owner_;
@@ -75,7 +121,7 @@ Result<bool> IndexStore::open() {
   return opened && usable;
 }
 
-Result<void> IndexStore::reset() {
+Result<void> IndexStore::reset(const Shards& shards) {
   return guarded([&]() -> Result<void> {
     writer_.close();
     std::filesystem::remove_all(directory_);
@@ -83,26 +129,19 @@ Result<void> IndexStore::reset() {
     last_ = 0;
     KADENZA_TRY_VOID(attach(Xapian::DB_CREATE_OR_OVERWRITE));
     writer_.set_metadata(kOwnerKey, owner_);
-    writer_.set_metadata(kLastKey, "0");
-    writer_.commit();
+    save(0, shards);
     ++commit_;
     return {};
   });
 }
 
 Result<void> IndexStore::write(const std::vector<Xapian::docid>& removed, const Documents& documents,
-                               std::uint64_t last, const Vocabulary::NewWords& words) {
+                               std::uint64_t last, const Shards& shards, const Vocabulary::NewWords& words) {
   const auto written = guarded([&]() -> Result<void> {
     if (!attached_) KADENZA_TRY_VOID(attach(Xapian::DB_OPEN));
-    for (const auto id : removed) {
-      try {
-        writer_.delete_document(id);
-      } catch (const Xapian::DocNotFoundError&) {  // it came and went between two updates
-      }
-    }
+    for (const auto id : existing(writer_, removed)) writer_.delete_document(id);
     for (const auto& [id, document] : documents) writer_.replace_document(id, document);
-    writer_.set_metadata(kLastKey, std::to_string(last));
-    writer_.commit();
+    save(last, shards);
     vocabulary_->add(words);
     last_ = last;
     ++commit_;
@@ -116,6 +155,33 @@ Result<void> IndexStore::write(const std::vector<Xapian::docid>& removed, const 
       core::message(
           "search_index_disk_full",
           "no disk space for the search index; recent uploads will be searchable once space is freed"));
+}
+
+Result<void> IndexStore::compact() {
+  const auto compacted = guarded([&]() -> Result<void> {
+    Xapian::Database(directory_.string()).compact(compacted_directory(), Xapian::DBCOMPACT_NO_RENUMBER);
+    writer_ = Xapian::WritableDatabase();
+    attached_ = false;
+    {
+      const std::lock_guard lock(files_mutex_);
+      ++generation_;
+      std::filesystem::remove_all(directory_);
+      std::filesystem::rename(compacted_directory(), directory_);
+    }
+    {
+      const std::lock_guard lock(readers_mutex_);
+      idle_.clear();  // they keep the old files on disk
+    }
+    return attach(Xapian::DB_OPEN);
+  });
+  std::error_code ignored;
+  std::filesystem::remove_all(compacted_directory(), ignored);
+  return compacted;
+}
+
+VocabularySnapshot IndexStore::vocabulary() const {
+  const std::lock_guard lock(vocabulary_mutex_);
+  return vocabulary_->snapshot();
 }
 
 Result<void> IndexStore::read(const Read& work) const {
@@ -138,10 +204,7 @@ Result<void> IndexStore::read(const Read& work) const {
 void IndexStore::read_once(const Read& work) const {
   auto reader = take_reader();
   try {
-    const auto words = [&] {
-      const std::lock_guard lock(vocabulary_mutex_);
-      return vocabulary_->snapshot();
-    }();
+    const auto words = vocabulary();
     PostingLists lists(reader->database, *reader->lists);
     work(lists, words);
   } catch (...) {
@@ -163,6 +226,7 @@ std::unique_ptr<IndexStore::Reader> IndexStore::take_reader() const {
     }
   }
   try {
+    const std::shared_lock lock(files_mutex_);
     const auto commit = commit_.load(), generation = generation_.load();
     if (!reader || reader->generation != generation) {
       reader = std::make_unique<Reader>(

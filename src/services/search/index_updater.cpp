@@ -32,8 +32,8 @@ IndexUpdater::~IndexUpdater() {
 void IndexUpdater::notify() {
   {
     const std::lock_guard lock(mutex_);
-    pending_ = true;
     ++notified_;
+    if (std::exchange(pending_, true)) return;
   }
   changed_.notify_one();
 }

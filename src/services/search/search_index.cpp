@@ -2,24 +2,25 @@
 #include "services/search/search_index.hpp"
 
 #include <algorithm>
-#include <atomic>
 #include <mutex>
+#include <optional>
+#include <type_traits>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "core/base32.hpp"
 #include "core/check.hpp"
-#include "services/catalogue/cursor.hpp"
 #include "services/search/finder.hpp"
 #include "services/search/index_store.hpp"
+#include "services/search/paging.hpp"
 #include "services/search/seen_rows.hpp"
+#include "services/search/shard_writer.hpp"
 
 namespace kadenza::services::search {
 namespace {
 
 using catalogue::Catalogue;
-using catalogue::Cursor;
 using catalogue::Position;
 using core::Errc;
 using core::Result;
@@ -31,24 +32,15 @@ constexpr int kVersion = 5;
 
 /// What a search found in the index, before the rows are loaded. One song more than asked for tells whether
 /// there are further ones.
-struct Hits {
+struct Positions {
   QueryPlan plan;
   std::vector<Found> songs, albums, artists;
 };
 
-Result<void> check(const SearchRequest& request) {
-  if (request.query.size() > core::kQueryBytesMax) {
-    return core::fail(Errc::kInvalidArgument,
-                      core::message("search_query_too_long", "the query is longer than {} bytes; shorten it",
-                                    core::kQueryBytesMax));
-  }
-  if (std::max({request.songs, request.albums, request.artists}) > core::kPageLimitMax) {
-    return core::fail(Errc::kInvalidArgument,
-                      core::message("search_limit_exceeded",
-                                    "at most {} results of each type can be requested", core::kPageLimitMax));
-  }
-  return {};
-}
+struct Matches {
+  SearchResults results;
+  std::optional<Hit> next;
+};
 
 std::vector<Position> positions(const std::vector<Found>& found) {
   std::vector<Position> positions;
@@ -76,17 +68,6 @@ bool in_better_relaxed_tier(const QueryPlan& plan, const Tier& tier, const Searc
   });
 }
 
-template <class T>
-void append_documents(RowKind kind, const std::vector<catalogue::Row<T>>& rows,
-                      IndexStore::Documents& documents, Vocabulary::NewWords& words) {
-  for (const auto& row : rows)
-    documents.emplace_back(document_id(kind, row.position), document(kind, searched(row), words));
-}
-
-void append_ids(RowKind kind, const std::vector<Position>& positions, std::vector<Xapian::docid>& ids) {
-  for (const auto position : positions) ids.push_back(document_id(kind, position));
-}
-
 /// Albums and artists grow newer after they were indexed, so their order is made here.
 template <class T>
 void sort_by_score(std::vector<core::Match<T>>& matches) {
@@ -95,120 +76,123 @@ void sort_by_score(std::vector<core::Match<T>>& matches) {
   });
 }
 
-/// Where the songs of a page begin.
-struct Start {
-  std::optional<Found> from;
-  std::optional<core::SongId> after;  ///< the last song of the page before, which stands at `from`
-};
-
-std::string describe(const Query& query) {
-  std::string name = "search";
-  for (const auto& word : query.words) name += " " + word.text;
-  return name;
+template <class T>
+std::vector<Hit> hits_of(const std::vector<core::Match<T>>& matches) {
+  std::vector<Hit> hits;
+  hits.reserve(matches.size());
+  for (const auto& one : matches) hits.push_back({one.score, core::Digest{one.item.id.bytes}});
+  return hits;
 }
 
-Result<Start> find_start(const Catalogue& catalogue, const SearchRequest& request, const Query& query) {
-  if (request.cursor.empty()) return Start{};
-  KADENZA_TRY(const auto cursor, Cursor::parse(request.cursor, describe(query)));
-  const auto* tier = tier_in(cursor.value);
-  if (tier == nullptr)
-    return core::fail(Errc::kInvalidArgument, "the cursor is invalid; start again without one");
-  const core::SongId id{cursor.id};
-  KADENZA_TRY(const auto position, catalogue.position_of(newest_in(cursor.value), id));
-  return Start{Found{tier, position}, id};
+template <class Id>
+std::vector<Id> ids_of(const std::vector<Hit>& hits) {
+  std::vector<Id> ids;
+  ids.reserve(hits.size());
+  for (const auto& hit : hits) ids.push_back(Id{hit.id.bytes});
+  return ids;
+}
+
+/// Appends the rows that match in the tiers of their hits, which may come from another index.
+template <class T>
+void append_verified(RowKind kind, const ShardQuery& query, const QueryPlan& plan,
+                     const std::vector<Hit>& hits, std::vector<std::optional<T>>& rows,
+                     std::vector<core::Match<T>>& matches) {
+  for (std::size_t i = 0; i < hits.size(); ++i) {
+    const Tier* const tier = tier_in(hits[i].score);
+    if (!rows[i] || tier == nullptr) continue;
+    SearchedRow row;
+    if constexpr (std::is_same_v<T, core::Artist>) {
+      row = searched(*rows[i], newest_in(hits[i].score));
+    } else {
+      row = searched(*rows[i]);
+    }
+    auto marks = match(plan.queries(*tier), row, *tier);
+    if (!marks && tier->relaxed()) {
+      // The other node may have joined or split the query into words that only the row has here.
+      Vocabulary::NewWords words;
+      document(kind, row, words);
+      Vocabulary own;
+      own.add(words);
+      marks = match(QueryPlan(query.text, query.pass, own.snapshot()).queries(*tier), row, *tier);
+    }
+    if (marks) matches.push_back({std::move(*rows[i]), hits[i].score, std::move(*marks)});
+  }
 }
 
 }  // namespace
 
 struct SearchIndex::State {
-  State(const std::filesystem::path& directory, const Catalogue& rows, Options given)
+  State(const std::filesystem::path& directory, const Catalogue& rows, Options options)
       : catalogue(rows),
-        options(given),
         store(directory, fmt::format("{} {}", kVersion, core::base32_encode(rows.database().identity())),
-              given.readers) {}
+              options.readers),
+        writer(store, rows, options.batch_songs) {}
 
   const Catalogue& catalogue;
-  const Options options;
   IndexStore store;
+  ShardWriter writer;
   mutable SeenRows seen{catalogue};
   std::mutex update_mutex;  // makes updates take turns
-  std::atomic<bool> complete{false};
-  mutable std::atomic<bool> damaged{false};
 
-  Result<void> open();
-  Result<bool> fits(std::uint64_t songs) const;
-  Result<Hits> find(const SearchRequest& request, const Start& start) const;
-  Result<SearchResults> load(const SearchRequest& request, const Query& query, const Start& start,
-                             const Hits& hits) const;
+  /// Runs the passes before `end_pass` until one finds a song. `names_alone`: albums and artists are looked
+  /// up without one, since other nodes may have their songs.
+  Result<Positions> find(const ShardQuery& query, unsigned end_pass, bool names_alone);
+  Result<Matches> load(const ShardQuery& query, const Positions& found) const;
 };
 
-Result<void> SearchIndex::State::open() {
-  KADENZA_TRY(bool usable, store.open());
-  KADENZA_TRY(const auto totals, catalogue.totals());
-  KADENZA_TRY(const auto last_change, catalogue.last_change());
-  // An index that is ahead belongs to a later state of the catalogue than this one, such as before a restored
-  // backup.
-  if (usable && store.last() > last_change) usable = false;
-  if (usable && store.last() == last_change)
-    usable = store.documents() == totals.songs + totals.albums + totals.artists;
-  if (!usable) KADENZA_TRY_VOID(store.reset());
-  complete = store.last() == last_change;
-  return {};
-}
-
-Result<Hits> SearchIndex::State::find(const SearchRequest& request, const Start& start) const {
-  Hits hits;
+Result<Positions> SearchIndex::State::find(const ShardQuery& query, unsigned end_pass, bool names_alone) {
+  Positions found;
   const auto done = store.read([&](PostingLists& lists, const VocabularySnapshot& words) {
-    hits = {};
-    for (unsigned pass = start.from ? start.from->tier->pass : 0; pass < kPasses; ++pass) {
-      hits.plan = QueryPlan(request.query, pass, words);
-      Finder finder(lists, hits.plan, words);
-      // The song that the cursor names may come once more, and one further tells whether there is a next
-      // page.
-      hits.songs = finder.find(RowKind::kSong, request.songs + 2, start.from);
-      if (start.after) break;
-      if (hits.songs.empty()) continue;  // the words of albums and artists are words of their songs
-      hits.albums = finder.find(RowKind::kAlbum, request.albums);
-      hits.artists = finder.find(RowKind::kArtist, request.artists);
-      break;
+    found = {};
+    const auto order = writer.contents().order;
+    for (unsigned pass = query.pass; pass < end_pass && found.songs.empty(); ++pass) {
+      found.plan = QueryPlan(query.text, pass, words);
+      Finder finder(lists, found.plan, words);
+      found.songs = finder.find_songs(*order, query.shards, query.songs + 1, query.after);
+      // The words of albums and artists are words of their songs.
+      if (!query.shards[kNamesShard] || (found.songs.empty() && !names_alone)) continue;
+      found.albums = finder.find(RowKind::kAlbum, query.albums);
+      found.artists = finder.find(RowKind::kArtist, query.artists);
     }
-    if (request.songs == 0) hits.songs.clear();
+    if (query.songs == 0) found.songs.clear();
   });
-  if (done) return hits;
+  if (done) return found;
   if (done.error().code != Errc::kCorrupted) return std::unexpected(done.error());
-  damaged = true;
+  writer.note_damage();
   return core::fail(Errc::kUnavailable,
                     "the search index is corrupt and will be rebuilt: " + done.error().detail);
 }
 
-Result<SearchResults> SearchIndex::State::load(const SearchRequest& request, const Query& query,
-                                               const Start& start, const Hits& hits) const {
+Result<Matches> SearchIndex::State::load(const ShardQuery& query, const Positions& found) const {
   KADENZA_TRY(const auto rows,
-              seen.at(positions(hits.songs), positions(hits.albums), positions(hits.artists)));
-  SearchResults results;
-  results.partial = !complete;
-  Cursor last;
-  std::size_t at = 0, taken = 0;
+              seen.at(positions(found.songs), positions(found.albums), positions(found.artists)));
+  std::vector<std::pair<Hit, const SeenRow<core::Song>*>> songs;
+  std::size_t at = 0;
   for (const auto& song : rows.songs) {
-    const auto& row = song->row;
-    while (hits.songs[at].position != row.position) ++at;
-    if (start.after && row.item.id == *start.after) continue;
-    if (taken++ == request.songs) {
-      results.next = last.text(describe(query));
-      break;
-    }
-    const auto& tier = *hits.songs[at].tier;
-    last = {.value = score(tier, row.newest), .id = row.item.id.bytes};
-    if (start.after && in_better_relaxed_tier(hits.plan, tier, song->words)) continue;
-    append_match(hits.plan, tier, *song, results.songs);
+    while (found.songs[at].position != song->row.position) ++at;
+    const Hit hit{score(*found.songs[at].tier, song->row.newest), core::Digest{song->row.item.id.bytes}};
+    if (!query.after || (*query.after < hit && query.after->id != hit.id))
+      songs.emplace_back(hit, song.get());
+  }
+  std::ranges::sort(songs, [](const auto& a, const auto& b) { return a.first < b.first; });
+  Matches matches;
+  if (songs.size() > query.songs) {
+    songs.resize(query.songs);
+    matches.next = songs.back().first;
+  }
+  auto& results = matches.results;
+  for (const auto& [hit, song] : songs) {
+    const auto& tier = *tier_in(hit.score);
+    if (query.after && in_better_relaxed_tier(found.plan, tier, song->words)) continue;
+    append_match(found.plan, tier, *song, results.songs);
   }
   for (const auto& album : rows.albums)
-    append_match(hits.plan, tier_at(hits.albums, album->row.position), *album, results.albums);
+    append_match(found.plan, tier_at(found.albums, album->row.position), *album, results.albums);
   for (const auto& artist : rows.artists)
-    append_match(hits.plan, tier_at(hits.artists, artist->row.position), *artist, results.artists);
+    append_match(found.plan, tier_at(found.artists, artist->row.position), *artist, results.artists);
   sort_by_score(results.albums);
   sort_by_score(results.artists);
-  return results;
+  return matches;
 }
 
 SearchIndex::SearchIndex(std::unique_ptr<State> state) : state_(std::move(state)) {}
@@ -219,65 +203,81 @@ Result<std::unique_ptr<SearchIndex>> SearchIndex::open(const std::filesystem::pa
                                                        const Catalogue& catalogue, Options options) {
   KADENZA_CHECK(options.readers > 0 && options.batch_songs > 0);
   auto state = std::make_unique<State>(directory, catalogue, options);
-  KADENZA_TRY_VOID(state->open());
+  KADENZA_TRY_VOID(state->writer.open(options.budget));
   return std::unique_ptr<SearchIndex>(new SearchIndex(std::move(state)));
 }
 
 Result<bool> SearchIndex::update() {
   const std::lock_guard lock(state_->update_mutex);
-  return update_locked();
+  return state_->writer.update();
 }
 
 bool SearchIndex::complete() const noexcept {
-  return state_->complete;
+  return state_->writer.is_current();
 }
 
 Result<void> SearchIndex::flush() {
   KADENZA_TRY(const auto last, state_->catalogue.last_change());
   const std::lock_guard lock(state_->update_mutex);
-  while (state_->damaged || state_->store.last() < last) {
-    KADENZA_TRY_VOID(update_locked());
+  while (status().building || state_->store.last() < last) {
+    KADENZA_TRY_VOID(state_->writer.update());
   }
   return {};
 }
 
-Result<bool> SearchIndex::update_locked() {
-  if (state_->damaged) {
-    KADENZA_TRY_VOID(state_->store.reset());
-    state_->complete = false;
-    state_->damaged = false;
-  }
-  KADENZA_TRY(const auto changes,
-              state_->catalogue.changes(state_->store.last(), state_->options.batch_songs));
-  if (changes.last == state_->store.last()) {
-    state_->complete = true;
-    return false;
-  }
-  std::vector<Xapian::docid> removed;
-  append_ids(RowKind::kSong, changes.removed.songs, removed);
-  append_ids(RowKind::kAlbum, changes.removed.albums, removed);
-  append_ids(RowKind::kArtist, changes.removed.artists, removed);
-  IndexStore::Documents documents;
-  Vocabulary::NewWords words;
-  append_documents(RowKind::kSong, changes.songs, documents, words);
-  append_documents(RowKind::kAlbum, changes.albums, documents, words);
-  append_documents(RowKind::kArtist, changes.artists, documents, words);
-  const auto written = state_->store.write(removed, documents, changes.last, words);
-  if (written) {
-    state_->complete = changes.songs.size() < state_->options.batch_songs;
-    return true;
-  }
-  state_->damaged = written.error().code == Errc::kCorrupted;
-  return std::unexpected(written.error());
+ShardSet SearchIndex::indexed() const {
+  return complete() ? state_->writer.contents().held : ShardSet();
+}
+
+ShardStatus SearchIndex::status() const {
+  return state_->writer.status();
+}
+
+bool SearchIndex::assign(const ShardSet& shards) {
+  return state_->writer.assign(shards);
 }
 
 Result<SearchResults> SearchIndex::search(const SearchRequest& request) const {
-  KADENZA_TRY_VOID(check(request));
-  const auto query = parse_query(request.query);
-  if (query.words.empty()) return SearchResults{};
-  KADENZA_TRY(const auto start, find_start(state_->catalogue, request, query));
-  KADENZA_TRY(const auto hits, state_->find(request, start));
-  return state_->load(request, query, start, hits);
+  KADENZA_TRY(const auto page, page_query(request));
+  if (page.end_pass == 0) return SearchResults{};
+  const auto before = indexed();
+  KADENZA_TRY(const auto found, state_->find(page.first, page.end_pass, /*names_alone=*/false));
+  KADENZA_TRY(auto matches, state_->load(page.first, found));
+  if (matches.next) matches.results.next = page.cursor_after(*matches.next);
+  matches.results.partial = !(before & indexed()).all();
+  return std::move(matches.results);
+}
+
+Result<ShardHits> SearchIndex::find(const ShardQuery& query) const {
+  KADENZA_TRY_VOID(check_limits(query));
+  // A shard counts if it was complete both before the reader was taken and after it was used.
+  const auto before = indexed();
+  KADENZA_TRY(const auto found, state_->find(query, query.pass + 1, /*names_alone=*/true));
+  KADENZA_TRY(const auto matches, state_->load(query, found));
+  return ShardHits{.songs = hits_of(matches.results.songs),
+                   .albums = hits_of(matches.results.albums),
+                   .artists = hits_of(matches.results.artists),
+                   .next = matches.next,
+                   .searched = query.shards & before & indexed()};
+}
+
+Result<LoadedHits> SearchIndex::load(const ShardQuery& query, const ShardHits& hits) const {
+  const core::LookupRequest ids{.songs = ids_of<core::SongId>(hits.songs),
+                                .albums = ids_of<core::AlbumId>(hits.albums),
+                                .artists = ids_of<core::ArtistId>(hits.artists)};
+  KADENZA_TRY(auto rows, state_->catalogue.lookup(ids));
+  LoadedHits loaded;
+  for (std::size_t i = 0; i < ids.songs.size(); ++i) {
+    if (!rows.songs[i] && !state_->catalogue.row(ids.songs[i])) loaded.unknown_songs.push_back(ids.songs[i]);
+  }
+  const auto is_unknown = [](const auto& row) { return !row; };
+  loaded.unknown_names =
+      std::ranges::any_of(rows.albums, is_unknown) || std::ranges::any_of(rows.artists, is_unknown);
+  const QueryPlan plan(query.text, query.pass, state_->store.vocabulary());
+  append_verified(RowKind::kSong, query, plan, hits.songs, rows.songs, loaded.results.songs);
+  append_verified(RowKind::kAlbum, query, plan, hits.albums, rows.albums, loaded.results.albums);
+  append_verified(RowKind::kArtist, query, plan, hits.artists, rows.artists, loaded.results.artists);
+  return loaded;
 }
 
 }  // namespace kadenza::services::search

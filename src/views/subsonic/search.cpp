@@ -4,9 +4,11 @@
 #include <functional>
 #include <limits>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 
+#include "views/partial_reason.hpp"
 #include "views/subsonic/catalogue.hpp"
 #include "views/subsonic/endpoints.hpp"
 #include "views/subsonic/entities.hpp"
@@ -25,6 +27,7 @@ struct Hits {
   std::vector<core::Artist> artists;
   std::vector<core::Album> albums;
   std::vector<core::Song> songs;
+  std::optional<core::PartialReason> partial;
 };
 
 core::Result<Window> search_window(const Call& call, std::string_view count, std::string_view offset) {
@@ -71,6 +74,7 @@ core::Task<core::Result<Hits>> find_hits(const Call& call, std::string query, Se
   for (std::uint32_t read = 0;;) {
     request.songs = std::min(songs_end - read, core::kPageLimitMax);
     KADENZA_CO_TRY(auto results, co_await call.library().search(request, call.deadline()));
+    if (results.partial) hits.partial = results.reason;
     take_matches(results.artists, 0, windows.artists, hits.artists);
     take_matches(results.albums, 0, windows.albums, hits.albums);
     take_matches(results.songs, read, windows.songs, hits.songs);
@@ -109,6 +113,7 @@ Outcome search(Call& call) {
       query.has_fields() ? find_by_fields(call, query, windows) : find_hits(call, query.words, windows);
   KADENZA_CO_TRY(const auto hits, co_await std::move(finding));
   call.out.object(view == View::kTags ? "searchResult3" : "searchResult2");
+  if (hits.partial && call.extended) call.out.set("partialReason", partial_reason_name(*hits.partial));
   write_artists(call, "artist", hits.artists, view);
   write_albums(call, "album", hits.albums, view);
   write_songs(call, "song", hits.songs);

@@ -11,6 +11,7 @@ add_subdirectory(placement)
 add_subdirectory(repair)
 add_subdirectory(replication)
 add_subdirectory(rpc)
+add_subdirectory(search)
 add_subdirectory(streaming)
 
 kadenza_test(distributed_test

@@ -16,6 +16,7 @@
 #include "distributed/rpc/peer_connections.hpp"
 #include "distributed/rpc/rpc_server.hpp"
 #include "distributed/rpc/secure_random.hpp"
+#include "distributed/search/cluster_search.hpp"
 #include "distributed/streaming/song_cache.hpp"
 #include "services/library/local_library.hpp"
 #include "support/certificates.hpp"
@@ -87,7 +88,21 @@ class Node {
                         .on_round = {}};
     member_ = std::make_unique<Member>(std::move(parts));
     member_->serve(handlers_);
-    library_ = std::make_unique<DistributedLibrary>(*local_, member_->replicator(), member_->remote_songs());
+    search_ = std::make_unique<search::ClusterSearch>(
+        search::SearchParts{.index = local_->search_shards(),
+                            .catalogue = member_->shared_catalogue(),
+                            .directory = member_->directory(),
+                            .peers = member_->peers(),
+                            .clock = machine_.clock,
+                            .timers = machine_.timers,
+                            .executor = machine_.io.get_executor(),
+                            .settings = [] { return kSettings; },
+                            .enrolled = [] { return kNodes; },
+                            .is_enabled = [] { return true; },
+                            .name_of = [](const core::NodeId& id) { return id.text(); }});
+    search_->serve(handlers_);
+    library_ = std::make_unique<DistributedLibrary>(*local_, member_->replicator(), member_->remote_songs(),
+                                                    *search_);
     member_->start();
   }
 
@@ -122,6 +137,7 @@ class Node {
   std::unique_ptr<rpc::RpcServer> server_;
   kademlia::Contact self_;
   std::unique_ptr<Member> member_;
+  std::unique_ptr<search::ClusterSearch> search_;
   std::unique_ptr<DistributedLibrary> library_;
 };
 

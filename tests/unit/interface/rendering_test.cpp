@@ -99,6 +99,10 @@ TEST_F(Rendering, NothingFoundAndPartialAreSaid) {
   answer.partial = true;
   print_search(console_, answer);
   EXPECT_EQ(out_.str(), "Nothing was found.\n");
+  EXPECT_NE(err_.str().find("still being built"), std::string::npos);
+  EXPECT_EQ(err_.str().find("Some nodes"), std::string::npos);
+  answer.partial_reason = "nodes_unavailable";
+  print_search(console_, answer);
   EXPECT_NE(err_.str().find("Some nodes"), std::string::npos);
 }
 

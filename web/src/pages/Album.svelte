@@ -40,7 +40,7 @@
       <EditItems item={album} />
     </SongsActions>
   </Hero>
-  <States partial={album.partial} />
+  <States partial={album.partial} reason="row_limit" />
   {#each discs as disc (disc)}
     {@const subtitle = songs.find((song) => (song.disc ?? 1) === disc)?.disc_subtitle}
     {#if discs.length > 1 || subtitle}<h2>{joined(t('album.disc', { n: disc }), subtitle)}</h2>{/if}

@@ -52,7 +52,7 @@
       <Favorite kind="artists" id={artist.id} />
     </div>
   </Hero>
-  <States partial={artist.partial} />
+  <States partial={artist.partial} reason="row_limit" />
   {@render shelf(t('nav.albums'), artist.albums)}
   {@render shelf(t('artist.appears_on'), artist.appears_on)}
   {#if mine.length > 0}

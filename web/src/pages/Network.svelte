@@ -27,6 +27,8 @@
   const entry = $derived(middleware.source?.node && middleware.source.node !== 'kept' ? new URL(middleware.source.node).host : location.host);
 
   const share = (node: Member) => (node.capacity_bytes ? Math.min(1, (node.stored_bytes ?? 0) / node.capacity_bytes) : 0);
+  const shards = $derived(network.value?.search?.shards);
+  const searchShare = (node: Member) => (shards && typeof node.search_shards === 'number' ? `${Math.round((100 * node.search_shards) / shards)} %` : '–');
   const roundTrip = (node: Member) =>
     node.id === network.value?.self ? t('network.this') : node.round_trip_ms === null ? '–' : `${decimal(node.round_trip_ms, 2)} ms`;
 </script>
@@ -57,7 +59,7 @@
   </div>
   <table>
     <caption class="hidden">{t('nav.network')}</caption>
-    <thead><tr><th scope="col">{t('network.node')}</th><th scope="col">{t('network.health')}</th><th scope="col">{t('network.round_trip')}</th><th scope="col">{t('network.stored')}</th></tr></thead>
+    <thead><tr><th scope="col">{t('network.node')}</th><th scope="col">{t('network.health')}</th><th scope="col">{t('network.round_trip')}</th><th scope="col">{t('network.stored')}</th><th scope="col">{t('network.search')}</th></tr></thead>
     <tbody>
       {#each nodes as node (node.id)}
         <tr>
@@ -70,6 +72,7 @@
               <span class="bar" style:--share={share(node)}></span>
             {:else if node.stored_bytes}{bytes(node.stored_bytes)}{:else}–{/if}
           </td>
+          <td class="figures">{searchShare(node)}</td>
         </tr>
       {/each}
     </tbody>

@@ -6,6 +6,7 @@
   import { Pager } from '../api/pager.svelte';
   import type { Match, SearchResults, Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
+  import { shownName } from '../network/members';
   import { player } from '../player/player.svelte';
   import { current } from '../router.svelte';
   import AlbumCard from '../ui/AlbumCard.svelte';
@@ -43,7 +44,7 @@
     return () => controller.abort();
   });
 
-  // The index may lag behind an import. The results stay as they are until a complete answer replaces them.
+  // The index may lag behind an import, or a node be offline. The results stay as they are until a complete answer replaces them.
   $effect(() => {
     if (!results?.partial || searched !== words) return;
     const controller = new AbortController();
@@ -80,7 +81,7 @@
 {:else if error}
   <States {error} retry={() => (attempt += 1)} />
 {:else if results}
-  <States partial={results.partial} {empty} nothing={t('search.nothing', { words })} />
+  <States partial={results.partial || more?.partial} reason={results.partial_reason} {empty} nothing={t('search.nothing', { words })} />
   <p class="hidden" role="status">{t('search.found', { n: results.songs.length + results.albums.length + results.artists.length })}</p>
   {#if results.artists.length > 0}
     <section>
@@ -107,6 +108,9 @@
         <More pager={more} />
       {/if}
     </section>
+  {/if}
+  {#if results.nodes?.length}
+    <p class="muted">{t('search.nodes', { nodes: results.nodes.map(shownName).join(', ') })}</p>
   {/if}
 {:else}
   <States loading {skeleton} />

@@ -6,6 +6,7 @@
   import TriangleAlert from '@lucide/svelte/icons/triangle-alert';
   import type { Snippet } from 'svelte';
   import { access, type ApiError } from '../api/client';
+  import type { SearchResults } from '../api/types';
   import { t } from '../i18n/index.svelte';
   import { problemText } from '../i18n/problem';
   import { unreachableAdvice } from '../library/connection.svelte';
@@ -15,6 +16,8 @@
     error?: ApiError | null;
     empty?: boolean;
     partial?: boolean;
+    /** Why; older nodes do not say. */
+    reason?: SearchResults['partial_reason'];
     retry?: () => void;
     /** What to show while the first answer is awaited. */
     skeleton?: Snippet;
@@ -23,11 +26,11 @@
     /** What could be done about it. */
     remedy?: Snippet;
   }
-  let { loading = false, error = null, empty = false, partial = false, retry, skeleton, nothing, remedy }: Props = $props();
+  let { loading = false, error = null, empty = false, partial = false, reason, retry, skeleton, nothing, remedy }: Props = $props();
 </script>
 
 {#if partial}
-  <p class="partial" role="status"><TriangleAlert size={18} /> {t('state.partial')}</p>
+  <p class="partial" role="status"><TriangleAlert size={18} /> {t(reason ? `state.partial.${reason}` : 'state.partial')}</p>
 {/if}
 {#if error}
   <div class="state" role="alert">

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "distributed/search/cluster_search.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include <boost/asio/strand.hpp>
+#include <boost/asio/this_coro.hpp>
+
+#include "core/await_on.hpp"
+#include "distributed/search/hit_messages.hpp"
+#include "distributed/search/merge.hpp"
+#include "distributed/search/shard_keeper.hpp"
+
+namespace kadenza::distributed::search {
+namespace {
+
+using services::search::count_song_shards;
+using services::search::ShardHits;
+
+/// For the other nodes' answers to one pass.
+constexpr core::Duration kPassTimeout = std::chrono::seconds(2);
+
+core::Task<core::Result<v1::FindHitsReply>> find_for_peer(const SearchParts& parts,
+                                                          v1::FindHitsRequest request,
+                                                          core::Deadline deadline) {
+  KADENZA_CO_TRY(auto query, query_from(request));
+  const bool trusted = parts.has_all_rows();
+  ShardHits hits;
+  if (query.shards.any()) {
+    KADENZA_CO_TRY(hits, co_await parts.index.find(std::move(query), deadline));
+  }
+  if (!trusted) hits.searched.reset();
+  auto reply = to_message(hits);
+  reply.set_indexed(pack_shards(trusted ? parts.index.indexed() : ShardSet()));
+  co_return reply;
+}
+
+}  // namespace
+
+ClusterSearch::ClusterSearch(SearchParts parts)
+    : parts_(std::move(parts)),
+      map_(parts_.directory, parts_.clock),
+      background_(boost::asio::make_strand(parts_.executor)) {}
+
+void ClusterSearch::serve(peers::Handlers& handlers) {
+  handlers.add<v1::FindHitsRequest>([this](peers::Caller caller, v1::FindHitsRequest request) {
+    if (!request.shards().empty()) ++counters_.served;
+    return find_for_peer(parts_, std::move(request), caller.deadline);
+  });
+}
+
+void ClusterSearch::start() {
+  background_.spawn([this] { return keep_shards(parts_, map_); });
+}
+
+bool ClusterSearch::needs_other_nodes() const {
+  if (parts_.index.indexed().all() && parts_.has_all_rows()) return false;
+  if (!parts_.is_enabled()) return false;
+  return !parts_.index.status().assigned.all() || !parts_.directory.members().empty();
+}
+
+core::Task<core::Result<core::SearchResults>> ClusterSearch::search(core::SearchRequest request,
+                                                                    core::Deadline deadline) {
+  core::Result<core::SearchResults> results;
+  if (needs_other_nodes()) {
+    KADENZA_CO_TRY(const auto page, services::search::page_query(request));
+    ++counters_.distributed;
+    auto passes = [this, &page, deadline] { return run_passes(page, deadline); };
+    const boost::asio::any_io_executor strand = boost::asio::make_strand(parts_.executor);
+    results = co_await core::await_on(strand, passes);
+  } else {
+    ++counters_.local;
+    results = co_await parts_.index.search(std::move(request), deadline);
+  }
+  if (results && results->partial) ++counters_.partial;
+  co_return results;
+}
+
+/// Leaves time for the steps that follow.
+core::Deadline ClusterSearch::step_deadline(core::Deadline deadline) const {
+  const auto now = parts_.clock.now();
+  return now + std::min(kPassTimeout, (std::max(deadline, now) - now) / 2);
+}
+
+core::Task<core::Result<core::SearchResults>> ClusterSearch::run_passes(services::search::PageQuery page,
+                                                                        core::Deadline deadline) {
+  const auto strand = co_await boost::asio::this_coro::executor;
+  auto query = page.first;
+  query.songs = std::max(query.songs, 1U);  // songs decide which pass counts
+  core::SearchResults results;
+  ShardSet missing;
+  ShardSet unavailable;
+  for (; query.pass < page.end_pass; ++query.pass) {
+    const auto fan_out = std::make_shared<FanOut>(parts_, map_, counters_, strand);
+    const auto gathered = co_await fan_out->run(query, missing, step_deadline(deadline));
+    missing |= gathered.missing;
+    unavailable |= gathered.missing & ~gathered.building;
+    const auto hits = merge_hits(gathered.answers, query.songs);
+    KADENZA_CO_TRY(auto loaded, co_await load(query, gathered, hits, deadline));
+
+    results = std::move(loaded.results);
+    if (hits.next) results.next = page.cursor_after(*hits.next);
+    results.partial =
+        missing.any() || !loaded.unknown_songs.empty() || (loaded.unknown_names && !parts_.has_all_rows());
+    if (unavailable.any()) results.reason = core::PartialReason::kNodesUnavailable;
+    for (std::size_t i = 0; i < gathered.answers.size(); ++i) {
+      const auto& id = gathered.nodes[i].id;
+      const auto shards = count_song_shards(gathered.answers[i].searched);
+      if (const auto same = std::ranges::find(results.nodes, id, &core::SearchedNode::id);
+          same != results.nodes.end()) {
+        same->shards += shards;
+      } else if (shards > 0) {
+        results.nodes.push_back({id, parts_.name_of(id), shards});
+      }
+    }
+    if (!results.songs.empty() || hits.next || !loaded.unknown_songs.empty()) break;
+    // An album's or artist's songs may be in the missing shards.
+    if (missing.any() && (!results.albums.empty() || !results.artists.empty())) break;
+    results.albums.clear();
+    results.artists.clear();
+  }
+  if (page.first.songs == 0) {
+    results.songs.clear();
+    results.next.clear();
+  }
+  co_return results;
+}
+
+core::Task<core::Result<services::search::LoadedHits>> ClusterSearch::load(
+    const services::search::ShardQuery& query, const FanOut::Gathered& gathered, const ShardHits& hits,
+    core::Deadline deadline) {
+  KADENZA_CO_TRY(auto loaded, co_await parts_.index.load(query, hits, deadline));
+  if (loaded.unknown_songs.empty()) co_return loaded;
+  const auto fetched_by = step_deadline(deadline);
+  for (std::size_t i = 1; i < gathered.answers.size(); ++i) {
+    std::vector<core::SongId> ids;
+    for (const auto& hit : gathered.answers[i].songs) {
+      if (std::erase(loaded.unknown_songs, core::SongId{hit.id.bytes}) > 0) ids.push_back({hit.id.bytes});
+    }
+    // A row that does not come is unknown again below.
+    (void)co_await parts_.catalogue.fetch(gathered.nodes[i], std::move(ids), fetched_by);
+  }
+  co_return co_await parts_.index.load(query, hits, deadline);
+}
+
+core::SearchState ClusterSearch::state() const {
+  const auto status = parts_.index.status();
+  return {.shards = services::search::kSongShards,
+          .indexed = count_song_shards(parts_.index.indexed()),
+          .assigned = count_song_shards(status.assigned),
+          .building = status.building,
+          .songs = status.indexed_songs,
+          .bytes = status.bytes,
+          .budget = parts_.budget,
+          .local = counters_.local,
+          .distributed = counters_.distributed,
+          .partial = counters_.partial,
+          .requests = counters_.requests,
+          .hedged = counters_.hedged,
+          .served = counters_.served};
+}
+
+}  // namespace kadenza::distributed::search

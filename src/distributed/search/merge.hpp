@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstddef>
+#include <span>
+
+#include "services/search/shard_index.hpp"
+
+namespace kadenza::distributed::search {
+
+/// The page of at most `songs` songs (1 or more) that one index of all their shards would have answered.
+/// Albums and artists come from an answer that searched them completely, or else from the first. Pure.
+services::search::ShardHits merge_hits(std::span<const services::search::ShardHits> answers,
+                                       std::size_t songs);
+
+}  // namespace kadenza::distributed::search
