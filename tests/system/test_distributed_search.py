@@ -25,7 +25,7 @@ def index_of(node):
 def wait_sharded(nodes, replicas):
     def settled():
         indexes = [index_of(node) for node in nodes]
-        return (not any(index["building"] for index in indexes)
+        return (all(0 < index["indexed"] < SHARDS and not index["building"] for index in indexes)
                 and sum(index["indexed"] for index in indexes) == replicas * SHARDS)
 
     wait_until(settled, "each shard is indexed by its own nodes alone", 180)
@@ -102,13 +102,13 @@ def labelled_library():
     for entry in re.findall(r"\{(.*?)\},", table, re.DOTALL):
         title, artist, album, genre, composer, year, typed = json.loads("[" + re.sub(r'"\s+"', "", entry) + "]")
         songs.append({"title": title, "artist": artist, "album": album, "genre": genre, "year": year,
-                      "composers": composer})
+                      "composers": [composer] if composer else []})
         queries += typed.split("|")
     chance = random.Random(1)
     words = "Night Paper River Road Love The Copper Tin Prelude Seven Summer Part 2 3 Wake Live Bridge Песня".split()
     for song in list(songs):
         for _ in range(3):
-            songs.append(song | {"title": " ".join(chance.sample(words, 3)), "composers": ""})
+            songs.append(song | {"title": " ".join(chance.sample(words, 3)), "composers": []})
     return songs, [*queries, "night", "r", "rivr", "the", "love road zzqx"]
 
 
@@ -143,11 +143,10 @@ def test_ten_partial_indexes_answer_like_one_while_two_nodes_die_and_one_joins(n
     nodes = [cluster.add(*PARTIAL) for _ in range(10)]
     whole = cluster.add("--no-replicas")  # nobody asks a node that stores nothing
     wait_sharded(nodes, replicas=3)
-    assert all(index_of(node)["indexed"] < SHARDS for node in nodes)
     songs, queries = labelled_library()
     for tags in songs:
         song = nodes[0].stored(next_tune(title=tags["title"], artist=tags["artist"], album=tags["album"]))
-        credits = {"year": tags["year"], "genres": [tags["genre"]], "composers": [tags["composers"]]}
+        credits = {"year": tags["year"], "genres": [tags["genre"]], "composers": tags["composers"]}
         assert nodes[0].request("PATCH", f"/songs/{song['id']}", json=credits).ok
 
     def rows(node):

@@ -28,8 +28,8 @@ class Shards : public SearchTest {
   /// A burst of uploads, several in each millisecond, whose rows arrive in random order.
   void add_burst(int count) {
     for (int i = 0; i < count; ++i) {
-      burst.push_back(sample_song({.title = fmt::format("Burst {}", i), .artist = "Quartet", .album = "Live"},
-                                  1'800'000'000'000 + i / 4));
+      burst.push_back(
+          sample_song({.title = fmt::format("Burst {}", i), .artist = "Quartet", .album = "Live"}, i / 4));
     }
     std::ranges::shuffle(burst, std::mt19937(1));
     add(burst);
