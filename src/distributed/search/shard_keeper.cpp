@@ -17,6 +17,8 @@ using services::search::kNamesShard;
 using services::search::kSongShards;
 
 constexpr core::Duration kReviewInterval = std::chrono::seconds(1);
+/// A review costs more in a large cluster, so the interval grows by a second for so many members.
+constexpr std::size_t kMembersPerInterval = 16;
 constexpr core::Duration kDiscoveryInterval = std::chrono::milliseconds(250);
 constexpr core::Duration kQuickDiscovery = std::chrono::seconds(3);
 /// How long a starting node looks for the other members before it takes over their shards.
@@ -87,7 +89,9 @@ core::Task<void> keep_shards(const SearchParts& parts, ShardMap& map) {
   while (true) {
     const auto uptime = parts.clock.now() - started;
     co_await review_shards(parts, map, uptime < std::min(parts.grace, kDiscoveryTimeout));
-    const auto pause = uptime < kQuickDiscovery ? kDiscoveryInterval : kReviewInterval;
+    const auto intervals = static_cast<core::Duration::rep>(1 + parts.enrolled() / kMembersPerInterval);
+    const auto pause =
+        uptime < kQuickDiscovery && intervals == 1 ? kDiscoveryInterval : intervals * kReviewInterval;
     co_await parts.timers.sleep_until(parts.clock.now() + pause);
   }
 }

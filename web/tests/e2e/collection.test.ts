@@ -230,7 +230,7 @@ it('searches again while the index is behind', async () => {
   await page.goto(`${node.url}/search`);
   await page.evaluate(() => {
     const { fetch: real } = window;
-    const behind = { songs: [], albums: [], artists: [], next: null, partial: true };
+    const behind = { songs: [], albums: [], artists: [], next: null, partial: true, partial_reason: 'indexing' };
     let answers = 0;
     window.fetch = async (url, init) =>
       String(url).includes('/search?') && (answers += 1) <= 2 ? Response.json(behind) : real(url, init);
