@@ -364,23 +364,4 @@ Result<Catalogue::Rows> Catalogue::rows(std::span<const Position> songs, std::sp
   });
 }
 
-Result<Position> Catalogue::position_of(core::WallTime first_stored, core::SongId id) const {
-  const std::int64_t time = first_stored.time_since_epoch().count();
-  return database_.read([&](Connection& connection) -> Result<Position> {
-    Position position = 0;
-    Query same(connection,
-               "SELECT position FROM songs WHERE first_stored = ?1 AND id >= ?2 ORDER BY id LIMIT 1", time,
-               id);
-    Query older(connection,
-                "SELECT position FROM songs WHERE first_stored < ?1 ORDER BY first_stored DESC, id LIMIT 1",
-                time);
-    if (same.step()) {
-      position = static_cast<Position>(same.integer(0));
-    } else if (older.step()) {
-      position = static_cast<Position>(older.integer(0));
-    }
-    return position;
-  });
-}
-
 }  // namespace kadenza::services::catalogue

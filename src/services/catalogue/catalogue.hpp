@@ -95,8 +95,6 @@ class Catalogue {
   /// The rows at these positions, in this order; positions without a row are left out.
   core::Result<Rows> rows(std::span<const Position> songs, std::span<const Position> albums,
                           std::span<const Position> artists) const;
-  /// The position of the newest song that is not newer than (first_stored, id); 0 when there is none.
-  core::Result<Position> position_of(core::WallTime first_stored, core::SongId id) const;
 
   const Database& database() const noexcept { return database_; }
 

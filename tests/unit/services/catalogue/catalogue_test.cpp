@@ -168,8 +168,6 @@ TEST_F(CatalogueTest, PositionsFollowTheTimeOfStoring) {
   auto changes = rows.changes(0, 1000).value();
   std::ranges::sort(changes.songs, {}, &Row<core::Song>::position);
   EXPECT_TRUE(std::ranges::is_sorted(changes.songs, {}, &Row<core::Song>::newest));
-  for (const auto& row : changes.songs) EXPECT_EQ(rows.position_of(row.newest, row.item.id), row.position);
-  EXPECT_EQ(rows.position_of(at_ms(-1), core::SongId{}), Position{0});
 }
 
 TEST_F(CatalogueTest, LoadsRowsInTheOrderAskedFor) {
