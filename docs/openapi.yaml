@@ -1122,14 +1122,37 @@ paths:
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/me/import:
     post:
-      summary: Import an export of personal data
+      summary: Import personal data from Kadenza, iTunes, Spotify or Exportify
+      parameters:
+        - { name: dry_run, in: query, description: "Change nothing. Nodes before version 0.5 ignore it, but refuse a body that is compressed with gzip.", schema: { type: boolean, default: false } }
+        - { name: name, in: query, description: "The file's name, which names the playlist of a CSV file.", schema: { type: string } }
       requestBody:
         required: true
+        description: At most 64 MiB, recognised by content. See docs/importing.md.
         content:
           application/json:
             schema: { type: object }
+          application/octet-stream:
+            schema: { type: string, format: binary }
       responses:
-        "200": { description: "What was added, and the names that the library lacks.", content: { "application/json": { schema: { type: object, required: [playlists, stars, ratings, plays, bookmarks, radio_stations, unmatched], properties: { playlists: { type: integer, minimum: 0 }, stars: { type: integer, minimum: 0 }, ratings: { type: integer, minimum: 0 }, plays: { type: integer, minimum: 0 }, bookmarks: { type: integer, minimum: 0 }, radio_stations: { type: integer, minimum: 0 }, unmatched: { type: array, items: { type: string } } } } } } }
+        "200": { description: "What was added, and what was not found.", content: { "application/json": { schema: { $ref: "#/components/schemas/ImportReport" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/users/{name}/import:
+    post:
+      summary: Import personal data for a user (administrators)
+      parameters:
+        - { name: name, in: path, required: true, schema: { type: string } }
+        - { name: dry_run, in: query, description: "Change nothing. Nodes before version 0.5 ignore it, but refuse a body that is compressed with gzip.", schema: { type: boolean, default: false } }
+      requestBody:
+        required: true
+        description: At most 64 MiB, recognised by content. See docs/importing.md.
+        content:
+          application/json:
+            schema: { type: object }
+          application/octet-stream:
+            schema: { type: string, format: binary }
+      responses:
+        "200": { description: "What was added, and what was not found.", content: { "application/json": { schema: { $ref: "#/components/schemas/ImportReport" } } } }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/shares:
     get:
@@ -2161,6 +2184,28 @@ components:
         approval_url: { type: string, maxLength: 256 }
         api_key: { type: string, maxLength: 128 }
         api_secret: { type: string, maxLength: 128 }
+    ImportReport:
+      type: object
+      description: The numbers from `playlists` on count what was added, or would be. Each list has at most 50,000 items.
+      required: [playlists, stars, ratings, plays, bookmarks, radio_stations, unmatched]
+      properties:
+        source: { type: string, enum: [kadenza, navidrome, subsonic, itunes, spotify, exportify] }
+        dry_run: { type: boolean }
+        tracks: { type: integer, minimum: 0 }
+        matched: { type: integer, minimum: 0 }
+        playlists: { type: integer, minimum: 0 }
+        smart_playlists: { type: integer, minimum: 0 }
+        stars: { type: integer, minimum: 0 }
+        ratings: { type: integer, minimum: 0 }
+        plays: { type: integer, minimum: 0 }
+        play_counts: { type: integer, minimum: 0 }
+        dates_added: { type: integer, minimum: 0 }
+        bookmarks: { type: integer, minimum: 0 }
+        radio_stations: { type: integer, minimum: 0 }
+        unmatched: { type: array, items: { type: string } }
+        ambiguous: { type: array, items: { type: object, required: [name, candidates], properties: { name: { type: string }, candidates: { type: array, items: { type: string } } } } }
+        skipped: { type: array, description: "Parts that a limit, a rule or the feature level refused.", items: { type: object, required: [name, reason], properties: { name: { type: string }, name_id: { type: string }, reason: { type: string }, detail: { type: string }, message_id: { type: string }, message_args: { type: array, items: {} } } } }
+        hash_wanted: { type: array, description: "Only in a dry run, and not limited. Positions of the songs whose file hash could decide their match.", items: { type: integer, minimum: 0 } }
     RadioStation:
       type: object
       required: [id, name, stream_url, homepage_url]

@@ -3,6 +3,8 @@ find_package(CLI11 REQUIRED)
 find_package(fmt REQUIRED)
 find_package(tomlplusplus REQUIRED)
 find_package(Gettext REQUIRED)
+find_package(SQLiteCpp REQUIRED)
+pkg_check_modules(SQLITE3 REQUIRED IMPORTED_TARGET sqlite3)
 
 kadenza_library(kadenza_interface
   SOURCES account_command.cpp account_options.cpp client_command.cpp cluster_command.cpp command_line.cpp completion.cpp console.cpp doctor_command.cpp get_command.cpp i18n.cpp
@@ -10,7 +12,9 @@ kadenza_library(kadenza_interface
           replication_command.cpp settings.cpp song_file.cpp suggestion.cpp table.cpp usage_error.cpp
           export/destination.cpp export/export_command.cpp export/file_names.cpp export/selection.cpp
           folder/folder_command.cpp folder/folder_view.cpp folder/restore_command.cpp folder/restore_target.cpp
-          listening/import_command.cpp listening/personal_export.cpp listening/playlist_command.cpp listening/requests.cpp
+          importing/history_sender.cpp importing/import_command.cpp importing/import_files.cpp importing/import_view.cpp
+          importing/navidrome_database.cpp importing/navidrome_import.cpp importing/subsonic_server.cpp
+          listening/personal_export.cpp listening/playlist_command.cpp listening/requests.cpp
           upload/batch.cpp upload/change_tracker.cpp upload/folder_scan.cpp upload/report.cpp
           health_command.cpp stopped_node.cpp
           domain_command.cpp link_scope.cpp scrobble_command.cpp
@@ -18,6 +22,7 @@ kadenza_library(kadenza_interface
           upload/upload_command.cpp upload/upload_options.cpp upload/watch.cpp
           edit/edit_commands.cpp edit/tag_options.cpp export/sidecars.cpp
   LINK kadenza_middleware kadenza_core_ingest_library kadenza_core Boost::json CLI11::CLI11 fmt::fmt tomlplusplus::tomlplusplus
+    kadenza_core_import_readers SQLiteCpp PkgConfig::SQLITE3
   PRECOMPILED_ASIO)
 
 # Translations lie where the program looks for them: share/locale beside its bin, built or installed.

@@ -199,6 +199,8 @@ ROUTES = {
     "POST /users": (admins(201), lambda w, u: call(json={"user": w.new_name(), "password": PASSWORD})),
     "PATCH /users/{name}": (admins(200), lambda w, u: call(w.listener.name, json={"role": "listener"})),
     "DELETE /users/{name}": (admins(204), lambda w, u: call(w.new_user() if u is w.admin else w.listener.name)),
+    "POST /users/{name}/import": (
+        admins(200), lambda w, u: call(w.listener.name, json={"format": "kadenza-personal-data", "version": 1})),
     "GET /invitations": (admins(200), plain),
     "POST /invitations": (admins(201), lambda w, u: call(json={})),
     "DELETE /invitations/{id}": (admins(204), lambda w, u: call(w.new_invitation()["id"])),

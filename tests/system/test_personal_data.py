@@ -6,6 +6,7 @@ from datetime import datetime, timedelta
 
 import pytest
 from fixtures import formats, mp3
+from importing import added
 from kadenza import assert_problem
 from listening import User, ids, operate, titles
 
@@ -292,9 +293,10 @@ def test_an_export_is_imported_into_another_library(home, ana, songs, new_node, 
     result = moved.cli("import", backup)
     assert result.returncode == 0 and "Cleo - E" in result.stdout, result.stderr
     assert other.cli("upload", backup).returncode == 0
-    assert moved.cli_json("import", backup) == {
-        "playlists": 1, "stars": 1, "ratings": 0, "plays": 0, "bookmarks": 0, "radio_stations": 0, "unmatched": []}
-    assert not any(moved.cli_json("import", folder / "personal-data.json").values())
+    assert added(moved.cli_json("import", backup, "--dry-run")) == {"playlists": 1, "stars": 1}
+    assert added(moved.cli_json("import", backup)) == {"playlists": 1, "stars": 1}
+    again = moved.cli_json("import", folder / "personal-data.json")
+    assert (added(again), again["unmatched"]) == ({}, [])
     assert moved.get("/me/export") | {"user": ana.name} == json.loads((folder / "personal-data.json").read_text())
     other.kill()
     other.start()

@@ -38,15 +38,14 @@ core::Task<core::Result<std::string>> fetch_text(middleware::Client& client, std
   co_return co_await body_of(client, request);
 }
 
-core::Task<core::Result<boost::json::value>> post_file(middleware::Client& client, std::string target,
-                                                       std::filesystem::path file) {
-  KADENZA_CO_TRY(const auto body, middleware::FileBody::open(file, {}));
-  co_return co_await post_body(client, std::move(target), *body);
-}
-
 core::Task<core::Result<boost::json::value>> post_body(middleware::Client& client, std::string target,
-                                                       middleware::RequestBody& body) {
+                                                       middleware::RequestBody& body,
+                                                       std::chrono::milliseconds timeout) {
   middleware::Request request(boost::beast::http::verb::post, target);
+  if (timeout.count() > 0) {
+    request.timeouts = client.nodes().http()->timeouts();
+    request.timeouts->answer = timeout;
+  }
   request.body = &body;
   KADENZA_CO_TRY(const auto text, co_await body_of(client, request));
   co_return parse_response_json(text);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <chrono>
 #include <cstdint>
-#include <filesystem>
 #include <span>
 #include <string>
 #include <string_view>
@@ -18,10 +18,10 @@ namespace kadenza::interface {
 
 /// The body of a GET. Errors carry the server's sentence.
 core::Task<core::Result<std::string>> fetch_text(middleware::Client& client, std::string target);
-core::Task<core::Result<boost::json::value>> post_file(middleware::Client& client, std::string target,
-                                                       std::filesystem::path file);
-core::Task<core::Result<boost::json::value>> post_body(middleware::Client& client, std::string target,
-                                                       middleware::RequestBody& body);
+/// `timeout` is for the answer to begin; 0: the client's.
+core::Task<core::Result<boost::json::value>> post_body(
+    middleware::Client& client, std::string target, middleware::RequestBody& body,
+    std::chrono::milliseconds timeout = std::chrono::milliseconds(0));
 core::Result<boost::json::value> parse_response_json(std::string_view text);
 
 /// Empty or 0 if the member is missing or has another type.

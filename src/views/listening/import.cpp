@@ -99,11 +99,7 @@ importing::Matcher song_matcher(Environment& environment) {
 std::vector<Route> import_routes() {
   return {
       {http::verb::post, "/api/v1/me/import", Access::kLogIn, handle<import_own>, {"dry_run", "name"}},
-      {http::verb::post,
-       "/api/v1/users/{name}/import",
-       Access::kAdmin,
-       handle<import_for_user>,
-       {"dry_run", "name"}},
+      {http::verb::post, "/api/v1/users/{name}/import", Access::kAdmin, handle<import_for_user>, {"dry_run"}},
   };
 }
 

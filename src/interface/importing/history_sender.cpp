@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "interface/importing/history_sender.hpp"
+
+#include <chrono>
+#include <utility>
+
+#include "core/importing/own_formats.hpp"
+#include "interface/i18n.hpp"
+#include "interface/listening/requests.hpp"
+
+namespace kadenza::interface {
+namespace {
+
+/// The node answers when it has written everything.
+constexpr auto kImportTimeout = std::chrono::minutes(30);
+
+bool is_local_file(const core::importing::Entry& song) {
+  const auto stamp = song.path.starts_with('/') && song.size > 0 ? file_stamp(song.path) : std::nullopt;
+  return stamp && stamp->size == song.size;
+}
+
+}  // namespace
+
+core::Task<core::Result<boost::json::value>> HistorySender::post(std::string bytes, std::string user,
+                                                                 bool dry_run) {
+  auto target =
+      user.empty() ? "/api/v1/me/import" : "/api/v1/users/" + middleware::percent_encoded(user) + "/import";
+  if (dry_run) target += "?dry_run=true";
+  middleware::TextBody body(std::move(bytes));
+  co_return co_await post_body(client_, std::move(target), body, kImportTimeout);
+}
+
+core::Task<core::Result<boost::json::value>> HistorySender::send_backup(std::string bytes) {
+  co_return co_await post(std::move(bytes), "", false);
+}
+
+bool HistorySender::identify(core::importing::History& history) {
+  // A server's paths say nothing about this machine.
+  if (history.source == core::importing::Source::kSubsonic) return false;
+  bool any_local = false;
+  for (core::importing::EntryIndex index = 0; index < history.entries().size(); ++index) {
+    auto& song = history[index];
+    if (!song.path.starts_with('/')) continue;
+    if (!memory_) memory_.emplace();
+    const auto* known = memory_->find(song.path);
+    if (known != nullptr && known->songs.size() == 1) song.id = core::Digest{known->songs[0].song.bytes};
+    if (const auto hash = hashes_.find(song.path); hash != hashes_.end()) song.sha256 = hash->second;
+    any_local = any_local || (!song.id && is_local_file(song));
+  }
+  return any_local;
+}
+
+core::Task<core::Result<void>> HistorySender::hash_wanted(core::importing::History& history) {
+  KADENZA_CO_TRY(const auto report, co_await post(core::importing::write_lines(history), "", true));
+  for (const auto& wanted : list_in(report, "hash_wanted")) {
+    boost::system::error_code other;
+    const auto index = wanted.to_number<core::importing::EntryIndex>(other);
+    if (other || index >= history.entries().size() || !is_local_file(history[index])) continue;
+    const auto file = middleware::FileBody::open(history[index].path, {});
+    if (!file) continue;
+    const auto hash = co_await (*file)->hash();
+    if (!hash) continue;
+    history[index].sha256 = *hash;
+    hashes_.emplace(history[index].path, *hash);
+  }
+  co_return core::Result<void>();
+}
+
+core::Task<core::Result<boost::json::value>> HistorySender::send(core::importing::History history,
+                                                                 std::string user, bool hash_files) {
+  if (identify(history) && hash_files) KADENZA_CO_TRY_VOID(co_await hash_wanted(history));
+  auto lines = core::importing::write_lines(history);
+  history = core::importing::History();
+  auto report = co_await post(std::move(lines), std::move(user), dry_run_);
+  if (!report && report.error().detail.id() == "incomplete_personal_export") {
+    co_return core::fail(core::Errc::kConflict, tr("This node has no dry run and imports only Kadenza's own "
+                                                   "exports. Upgrade it to version 0.5 or later."));
+  }
+  co_return report;
+}
+
+}  // namespace kadenza::interface

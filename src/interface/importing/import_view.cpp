@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "interface/importing/import_view.hpp"
+
+#include <span>
+#include <string_view>
+
+#include "core/message_json.hpp"
+#include "interface/i18n.hpp"
+#include "interface/listening/requests.hpp"
+
+namespace kadenza::interface {
+namespace {
+
+void print_import_names(std::span<const boost::json::value> names, std::string_view indent,
+                        Console& console) {
+  for (const auto& name : names) {
+    if (name.is_string()) console.out << indent << printable(name.get_string()) << '\n';
+  }
+}
+
+void print_import_lists(const boost::json::value& report, Console& console) {
+  if (const auto unmatched = list_in(report, "unmatched"); !unmatched.empty()) {
+    console.out << trf("Not in the library: {}. Upload them, then run this command again.", unmatched.size())
+                << '\n';
+    print_import_names(unmatched, "  ", console);
+  }
+  if (const auto ambiguous = list_in(report, "ambiguous"); !ambiguous.empty()) {
+    console.out
+        << trf("Left out because the match is uncertain: {}. Correct the tags, then run this command again.",
+               ambiguous.size())
+        << '\n';
+    for (const auto& one : ambiguous) {
+      console.out << "  " << printable(text_in(one, "name")) << '\n';
+      print_import_names(list_in(one, "candidates"), "    ? ", console);
+    }
+  }
+  for (const auto& one : list_in(report, "skipped")) {
+    const core::Message name(text_in(one, "name"), text_in(one, "name_id"), {});
+    console.out << printable(trf("Skipped “{}”: {}", translated(name), translated(core::message_in(one))))
+                << '\n';
+  }
+}
+
+void print_import_matches(const boost::json::value& report, Console& console) {
+  if (number_in(report, "tracks") == 0) return;
+  console.out << trf("Found {} of {} songs.", number_in(report, "matched"), number_in(report, "tracks"))
+              << '\n';
+}
+
+void print_import_report(const boost::json::value& report, Console& console) {
+  print_import_matches(report, console);
+  const auto count = [&report](std::string_view name) { return number_in(report, name); };
+  console.out
+      << trf("Added playlists: {}. Stars: {}. Ratings: {}. Plays: {}. Bookmarks: {}. Radio stations: {}.",
+             count("playlists"), count("stars"), count("ratings"), count("plays"), count("bookmarks"),
+             count("radio_stations"))
+      << '\n';
+  if (count("smart_playlists") + count("play_counts") + count("dates_added") > 0) {
+    console.out << trf("Smart playlists: {}. Songs with a play count: {}. Songs with a date added: {}.",
+                       count("smart_playlists"), count("play_counts"), count("dates_added"))
+                << '\n';
+  }
+  print_import_lists(report, console);
+}
+
+void print_navidrome_import(const boost::json::value& result, const boost::json::value& library,
+                            Console& console) {
+  print_import_matches(library, console);
+  console.out << trf("Songs with a date added: {}. Radio stations: {}.", number_in(library, "dates_added"),
+                     number_in(library, "radio_stations"))
+              << '\n';
+  print_import_lists(library, console);
+  for (const auto& user : list_in(result, "users")) {
+    console.out << '\n'
+                << printable(
+                       trf("User {}, into the account {}:", text_in(user, "name"), text_in(user, "user")))
+                << '\n';
+    print_import_report(user, console);
+  }
+  const auto skipped = list_in(result, "skipped_users");
+  if (skipped.empty()) return;
+  console.out << '\n'
+              << tr("These users were not imported. Invite them or give --map OLD=NEW, then run this command "
+                    "again as "
+                    "an admin:")
+              << '\n';
+  print_import_names(skipped, "  ", console);
+}
+
+}  // namespace
+
+void print_import(const boost::json::value& result, bool dry_run, Console& console) {
+  if (const auto* library = result.get_object().if_contains("library")) {
+    print_navidrome_import(result, *library, console);
+  } else {
+    print_import_report(result, console);
+  }
+  if (dry_run) console.out << tr("This was a dry run: nothing was changed.") << '\n';
+}
+
+}  // namespace kadenza::interface

@@ -1,0 +1,176 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "interface/importing/subsonic_server.hpp"
+
+#include <algorithm>
+#include <array>
+#include <random>
+#include <utility>
+#include <vector>
+
+#include <boost/json/parse.hpp>
+#include <boost/url/parse.hpp>
+#include <fmt/format.h>
+#include <openssl/evp.h>
+
+#include "core/check.hpp"
+#include "core/importing/reader.hpp"
+#include "core/importing/subsonic.hpp"
+#include "interface/console.hpp"
+#include "interface/i18n.hpp"
+#include "interface/listening/requests.hpp"
+#include "middleware/client.hpp"
+
+namespace kadenza::interface {
+namespace {
+
+constexpr std::size_t kSubsonicPage = 500;
+constexpr auto kSubsonicTimeout = std::chrono::minutes(2);
+// Error codes of the Subsonic API.
+constexpr std::uint64_t kMissingParameterCode = 10, kNoTokensCode = 41, kOtherMechanismCode = 42;
+
+std::string token_parameters(const std::string& password) {
+  std::random_device random;
+  const auto salt = fmt::format("{:08x}{:08x}", random(), random());
+  const auto salted = password + salt;
+  std::array<unsigned char, 16> digest{};
+  KADENZA_CHECK(EVP_Digest(salted.data(), salted.size(), digest.data(), nullptr, EVP_md5(), nullptr) == 1);
+  return fmt::format("t={:02x}&s={}", fmt::join(digest, ""), salt);
+}
+
+/// People copy the address of the web interface. Without a port, it is HTTP's and not Kadenza's.
+core::Result<middleware::Endpoint> subsonic_endpoint(std::string url) {
+  url.erase(std::min(url.find('#'), url.size()));
+  while (url.ends_with('/')) url.pop_back();
+  KADENZA_TRY(auto endpoint, middleware::parse_endpoint(url));
+  for (const std::string_view page : {"/app", "/rest"}) {
+    if (endpoint.prefix.ends_with(page)) endpoint.prefix.resize(endpoint.prefix.size() - page.size());
+  }
+  if (!endpoint.tls && !boost::urls::parse_uri(url)->has_port()) endpoint.port = 80;
+  return endpoint;
+}
+
+class SubsonicFetch {
+ public:
+  SubsonicFetch(middleware::Endpoint endpoint, SubsonicLogin login)
+      : endpoint_(std::move(endpoint)), login_(std::move(login)), http_(http_config()) {}
+
+  core::Task<core::Result<core::importing::History>> run() {
+    history_.source = core::importing::Source::kSubsonic;
+    KADENZA_CO_TRY_VOID(co_await log_in());
+    KADENZA_CO_TRY_VOID(co_await read_songs());
+    KADENZA_CO_TRY_VOID(co_await read("getStarred2", ""));
+    KADENZA_CO_TRY(const auto playlists, co_await call("getPlaylists", ""));
+    const auto ids = core::importing::SubsonicReader::playlist_ids(playlists, login_.user);
+    for (const auto& id : ids) KADENZA_CO_TRY_VOID(co_await read("getPlaylist", id_parameter(id)));
+    KADENZA_CO_TRY_VOID(if_supported(co_await read("getBookmarks", "")));
+    KADENZA_CO_TRY_VOID(if_supported(co_await read("getInternetRadioStations", "")));
+    co_return std::move(history_);
+  }
+
+ private:
+  static middleware::HttpClient::Config http_config() {
+    middleware::HttpClient::Config config;
+    config.timeouts.answer = kSubsonicTimeout;
+    return config;
+  }
+
+  static std::string id_parameter(const std::string& id) { return "&id=" + middleware::percent_encoded(id); }
+
+  /// 0 items if the server refuses the method.
+  static core::Result<std::size_t> if_supported(core::Result<std::size_t> count) {
+    if (!count && count.error().code == core::Errc::kForbidden) return 0;
+    return count;
+  }
+
+  /// As a form, so that no credentials end up in access logs. kForbidden for any refusal.
+  core::Task<core::Result<boost::json::object>> call(std::string method, std::string parameters) {
+    middleware::TextBody body(fmt::format("u={}&{}&v=1.8.0&c=Kadenza&f=json{}",
+                                          middleware::percent_encoded(login_.user), credentials_,
+                                          parameters));
+    middleware::Request request(boost::beast::http::verb::post, "/rest/" + method + ".view");
+    request.head.set(boost::beast::http::field::content_type, "application/x-www-form-urlencoded");
+    request.body = &body;
+    request.repeatable = true;
+    KADENZA_CO_TRY(auto response, co_await http_.send(endpoint_, request));
+    KADENZA_CO_TRY(const auto text, co_await response.read_all(core::importing::kImportBytesMax));
+    boost::system::error_code malformed;
+    auto parsed = boost::json::parse(text, malformed);
+    auto* content = parsed.is_object() ? parsed.get_object().if_contains("subsonic-response") : nullptr;
+    if (content == nullptr || !content->is_object()) {
+      const bool refused = response.status() == 404 || response.status() == 410 || response.status() == 501;
+      co_return core::fail(refused ? core::Errc::kForbidden : core::Errc::kUnavailable,
+                           trf("{} did not answer {} as a Subsonic server (HTTP {}). Give the URL that your "
+                               "Subsonic apps use.",
+                               endpoint_.url(), method, response.status()));
+    }
+    const auto* error = content->get_object().if_contains("error");
+    if (error == nullptr) co_return std::move(content->get_object());
+    last_code_ = number_in(*error, "code");
+    co_return core::fail(core::Errc::kForbidden, trf("{} refused {}: {}", endpoint_.url(), method,
+                                                     printable(text_in(*error, "message").substr(0, 500))));
+  }
+
+  /// The password itself is sent only to a server that takes no tokens.
+  core::Task<core::Result<void>> log_in() {
+    credentials_ = token_parameters(login_.password);
+    auto pong = co_await call("ping", "");
+    if (last_code_ == kMissingParameterCode || last_code_ == kNoTokensCode ||
+        last_code_ == kOtherMechanismCode) {
+      const std::vector<unsigned char> bytes(login_.password.begin(), login_.password.end());
+      credentials_ = fmt::format("p=enc:{:02x}", fmt::join(bytes, ""));
+      pong = co_await call("ping", "");
+    }
+    if (!pong) co_return std::unexpected(pong.error());
+    co_return core::Result<void>();
+  }
+
+  core::Task<core::Result<std::size_t>> read(std::string method, std::string parameters) {
+    KADENZA_CO_TRY(const auto response, co_await call(std::move(method), std::move(parameters)));
+    co_return reader_.read(response);
+  }
+
+  /// Until a page brings nothing new, since servers differ in the page sizes that they allow.
+  core::Task<core::Result<std::size_t>> read_pages(std::string method, std::string parameters) {
+    for (std::size_t offset = 0;;) {
+      KADENZA_CO_TRY(const auto count, co_await read(method, parameters + std::to_string(offset)));
+      if (count == 0) co_return offset;
+      offset += count;
+    }
+  }
+
+  core::Task<core::Result<void>> read_songs() {
+    const auto all_songs =
+        fmt::format("&query=&artistCount=0&albumCount=0&songCount={}&songOffset=", kSubsonicPage);
+    const auto all_albums = fmt::format("&type=alphabeticalByName&size={}&offset=", kSubsonicPage);
+    KADENZA_CO_TRY_VOID(co_await read_pages("getAlbumList2", all_albums));
+    const auto albums = reader_.album_ids();
+    const auto songs = co_await read_pages("search3", all_songs);
+    if (songs.value_or(0) > 0) co_return core::Result<void>();
+    // Not every server answers an empty search with all songs.
+    KADENZA_CO_TRY_VOID(if_supported(songs));
+    for (const auto& id : albums) KADENZA_CO_TRY_VOID(co_await read("getAlbum", id_parameter(id)));
+    co_return core::Result<void>();
+  }
+
+  const middleware::Endpoint endpoint_;
+  const SubsonicLogin login_;
+  middleware::HttpClient http_;
+  std::string credentials_;
+  std::uint64_t last_code_ = 0;  ///< of the last refusal
+  core::importing::History history_;
+  core::importing::SubsonicReader reader_{history_};
+};
+
+}  // namespace
+
+core::Task<core::Result<core::importing::History>> fetch_subsonic(SubsonicLogin login) {
+  KADENZA_CO_TRY(auto endpoint, subsonic_endpoint(login.url));
+  SubsonicFetch fetch(std::move(endpoint), std::move(login));
+  auto history = co_await fetch.run();
+  // "Forbidden" would be taken for a missing login to Kadenza.
+  if (!history && history.error().code == core::Errc::kForbidden)
+    history.error().code = core::Errc::kInvalidArgument;
+  co_return history;
+}
+
+}  // namespace kadenza::interface
