@@ -47,6 +47,22 @@ def documents():
     yield message("kadenza.v1.Document", "document.proto", "version: 1 removed_time: 65536 removed_writer: 5")
 
 
+def imports():
+    song = "a" * 51 + "q"
+    yield (b'<plist><dict><key>Tracks</key><dict><key>1</key><dict><key>Name</key><string>A (feat. B)</string>'
+           b'<key>Location</key><string>file:///a/b%20c/d.mp3</string><key>Date Added</key><date>2020-01-02T03:04:05Z</date>'
+           b'</dict></dict><key>Playlists</key><array><dict><key>Playlist Items</key><array><dict><key>Track ID</key>'
+           b'<integer>1</integer></dict></array></dict></array></dict></plist>')
+    yield b'spotify:track:1;T - Remastered;spotify:artist:2;"A\\, B, C";spotify:album:3;Al;;;;;1;2;215.000\r\n'
+    yield b'Track Name,Artist Name(s),Added At\nT,A,2020-01-02 03:04\n'
+    yield b'[{"endTime":"2022-06-26 00:34","artistName":"A","trackName":"T","msPlayed":40000}]'
+    yield b'{"playlists":[{"name":"P","items":[{"localTrack":{"uri":"spotify:local:A:B:T+U:9"}}]}],"artists":[{"name":"A"}]}'
+    yield (f'{{"format":"kadenza-personal-data","songs":[{{"id":"{song}","plays":[1],"base_count":{{"plays":2}}}}],'
+           f'"playlists":[{{"songs":["{song}"],"rules":{{"all":[{{"inPlaylist":{{"id":"x"}}}}]}}}}]}}').encode()
+    yield b'{"format":"kadenza-history"}\n{"type":"song","title":"T","starred":true}\n{"type":"bookmark","song":0}\n'
+    yield b'{"starred2":{"song":{"id":1,"title":1979}},"playlist":{"entry":[{"id":1}]},"bookmarks":{"bookmark":[{"entry":{}}]}}'
+
+
 def forms():
     title = 'Content-Disposition: form-data; name="title"\r\n\r\nCorazón\r\n'
     file = 'Content-Disposition: form-data; name="file"; filename="a.mp3"\r\nContent-Type: audio/mpeg\r\n\r\nsound\r\n'
@@ -121,8 +137,8 @@ def domain_texts():
 
 
 SEEDS = {"documents_fuzz": documents, "kademlia_datagram_fuzz": datagrams, "rpc_http2_fuzz": http2, "views_multipart_fuzz": forms,
-         "domain_parsers_fuzz": domain_texts,
          "smart_nsp_fuzz": smart_playlists,
+         "domain_parsers_fuzz": domain_texts, "import_readers_fuzz": imports,
          "views_range_fuzz": ranges, "views_request_fuzz": requests, "views_subsonic_fuzz": subsonic_requests}
 
 

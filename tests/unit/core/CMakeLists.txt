@@ -4,6 +4,10 @@ kadenza_test(core_test
   THREADED await_on_test.cpp background_test.cpp spawn_test.cpp
   LINK kadenza_core fmt)
 
+kadenza_test(importing_test
+  SOURCES importing/library_index_test.cpp importing/readers_test.cpp
+  LINK kadenza_core_import_readers)
+
 kadenza_test(ingest_test
   SOURCES ingest/cue_sheet_test.cpp ingest/encoding_test.cpp ingest/ignore_rules_test.cpp ingest/recordings_test.cpp
   LINK kadenza_core_ingest fmt)

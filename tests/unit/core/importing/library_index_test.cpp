@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "core/importing/library_index.hpp"
+
+#include <map>
+#include <string>
+
+#include <gtest/gtest.h>
+
+#include "core/sha256.hpp"
+
+namespace kadenza::core::importing {
+namespace {
+
+Track wanted(const char* title, const char* artist, const char* album = "", int seconds = 0,
+             std::uint16_t number = 0) {
+  Track track;
+  track.title = title;
+  track.artist = artist;
+  track.album = album;
+  track.duration = std::chrono::seconds(seconds);
+  track.track = number;
+  return track;
+}
+
+class ImportMatching : public testing::Test {
+ protected:
+  ImportMatching() {
+    add("studio", wanted("Harbour", "The Gulls", "Studio", 200, 3), "mbid-1");
+    add("best", wanted("Harbour", "The Gulls", "Best Of", 201, 9), "mbid-1");
+    add("live", wanted("Harbour", "The Gulls", "On Stage", 260, 7));
+    add("duet", wanted("Canción (feat. Ben)", "José & Ana feat. Ben", "Añoranza", 100, 1));
+    add("first", wanted("Allegro", "Quartet", "Sonatas", 300, 1));
+    add("fifth", wanted("Allegro", "Quartet", "Sonatas", 400, 5));
+    add("marks", wanted("???", "!!!", "", 50));
+    index_.seal();
+    index_.add_path("Gulls/Stage/07.mp3", SongId{sha256("live").bytes});
+    index_.add_path("CD1/01.mp3", SongId{sha256("first").bytes});
+    index_.seal();
+  }
+
+  void add(const std::string& key, const Track& track, const std::string& recording = {}) {
+    Song song;
+    song.id = {sha256(key).bytes};
+    song.audio = sha256("file " + key);
+    song.size = 1000 + keys_.size();
+    song.tags.title = track.title;
+    song.tags.artist = track.artist;
+    song.tags.album = track.album;
+    song.tags.track = track.track;
+    song.tags.musicbrainz_recording = recording;
+    song.properties.duration = track.duration;
+    index_.add(song);
+    keys_.emplace(sha256(key), key);
+  }
+
+  /// The key of the song; "?" if it is ambiguous; empty if it is missing.
+  std::string find(const Track& track) const {
+    const auto found = index_.find(track, ItemKind::kSong);
+    return found.id ? keys_.at(*found.id) : std::string(found.candidates.empty() ? "" : "?");
+  }
+
+  LibraryIndex index_;
+  std::map<Digest, std::string> keys_;
+};
+
+TEST_F(ImportMatching, IgnoresSpellingAndNeutralAdditions) {
+  EXPECT_EQ(find(wanted("HARBOUR - Remastered 2009", "Gulls, The", "Studio (Deluxe Edition)")), "studio");
+  EXPECT_EQ(find(wanted("Cancion", "Jose and Ana; Ben")), "duet");
+  EXPECT_EQ(find(wanted("???", "!!!")), "marks");
+  EXPECT_EQ(find(wanted("...", "!!!")), "");
+}
+
+TEST_F(ImportMatching, KeepsOtherRecordingsApart) {
+  EXPECT_EQ(find(wanted("Harbour - Live", "The Gulls", "Studio")), "");
+  EXPECT_EQ(find(wanted("Harbour (2009 Remix)", "The Gulls", "Studio", 200)), "");
+  EXPECT_EQ(find(wanted("Harbour", "Other Band", "Studio", 200)), "");
+  EXPECT_EQ(find(wanted("Harbour", "The Gulls", "Demos", 150)), "?");
+  EXPECT_EQ(find(wanted("Cancion", "José & Ana", "Unplugged")), "?");
+  EXPECT_EQ(find(wanted("Cancion", "José & Ana", "Añoranza", 130)), "?");
+  EXPECT_EQ(find(wanted("Allegro", "Quartet", "Sonatas", 0, 9)), "?");
+}
+
+TEST_F(ImportMatching, DecidesByAlbumTrackAndDurationOrNotAtAll) {
+  EXPECT_EQ(find(wanted("Harbour", "The Gulls")), "?");
+  EXPECT_EQ(find(wanted("Harbour", "The Gulls", "Hits", 200)), "?");
+  EXPECT_EQ(find(wanted("Harbour", "The Gulls", "Hits", 261)), "live");
+  EXPECT_EQ(find(wanted("Harbour", "The Gulls", "Best Of", 206)), "best");
+  EXPECT_EQ(find(wanted("Allegro", "Quartet", "Sonatas")), "?");
+  EXPECT_EQ(find(wanted("Allegro", "Quartet", "Sonatas", 0, 5)), "fifth");
+  EXPECT_EQ(find(wanted("Allegro", "Haydn", "Sonatas", 300, 1)), "first");
+}
+
+TEST_F(ImportMatching, PrefersHashPathAndRecordingIdToNames) {
+  auto track = wanted("Cancion", "José & Ana", "Best Of");
+  track.musicbrainz_recording = "MBID-1";
+  EXPECT_EQ(find(track), "best");
+  track.path = "D:\\Music\\gulls\\stage\\07.mp3";
+  EXPECT_EQ(find(track), "live");
+  track.sha256 = sha256("file fifth");
+  EXPECT_EQ(find(track), "fifth");
+}
+
+TEST_F(ImportMatching, DistrustsAPathThatTheRestContradicts) {
+  auto track = wanted("Other", "Other", "Other", 300);
+  for (const char* path : {"/music/Other/CD1/01.mp3", "/music/Gulls/Stage/07.mp3"}) {
+    track.path = path;
+    EXPECT_EQ(find(track), "") << path;
+  }
+}
+
+TEST_F(ImportMatching, WantsAHashOnlyIfItCouldChangeTheResult) {
+  auto track = wanted("Harbour", "The Gulls", "Studio");
+  for (const auto& [size, wants] : std::map<std::uint64_t, bool>{{7, false}, {1000, false}, {1004, true}}) {
+    track.size = size;
+    EXPECT_EQ(index_.find(track, ItemKind::kSong).wants_hash, wants) << size;
+  }
+}
+
+}  // namespace
+}  // namespace kadenza::core::importing

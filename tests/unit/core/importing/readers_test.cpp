@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include <archive.h>
+#include <archive_entry.h>
+#include <gtest/gtest.h>
+
+#include "core/importing/own_formats.hpp"
+#include "core/importing/reader.hpp"
+#include "core/json_input.hpp"
+
+namespace kadenza::core::importing {
+namespace {
+
+using Labels = std::vector<std::string>;
+
+/// Of its entries, or the id of the error.
+Labels labels_in(const std::string& file) {
+  const auto history = read_history(file, "list.csv");
+  if (!history) return {std::string(history.error().detail.id())};
+  Labels labels;
+  for (const Entry& entry : history->entries())
+    labels.push_back(entry.label() + " " + std::to_string(entry.duration.count()));
+  return labels;
+}
+
+std::string plist(const std::string& content) {
+  return R"(<?xml version="1.0" encoding="UTF-8"?>
+<!DOCTYPE plist PUBLIC "-//Apple Computer//DTD PLIST 1.0//EN" "PropertyList-1.0.dtd">
+<plist version="1.0"><dict>)" +
+         content + "</dict></plist>";
+}
+
+TEST(ImportTimes, HaveManyForms) {
+  for (const char* text : {"2020-01-02T03:04:00Z", "2020-01-02 03:04", "2020-01-02 04:04:00.000000123+01:00",
+                           "2020-01-01 22:04:00 -0500 EST", "2020-01-02 03:04:00 UTC"})
+    EXPECT_EQ(parse_time(text), parse_rfc3339("2020-01-02T03:04:00Z")) << text;
+  for (const char* text : {"", "0001-01-01 00:00:00+00:00", "01/02/2020 03:04", "2020-02-30T00:00:00Z"})
+    EXPECT_FALSE(parse_time(text)) << text;
+}
+
+TEST(ImportReaders, TakeOnlyMusicAndTheUsersOwnPlaylistsFromItunes) {
+  const auto read = read_history(plist(R"(<key>Tracks</key><dict>
+    <key>7</key><dict><key>Track ID</key><integer>7</integer><key>Name</key><string>R&#38;B)"
+                                       "\x01"
+                                       R"(</string>
+      <key>Album Artist</key><string>Ana</string><key>Album</key><string>One</string><key>Favorited</key><true/>
+      <key>Rating</key><integer>60</integer><key>Rating Computed</key><true/>
+      <key>Album Rating</key><integer>60</integer><key>Play Count</key><integer>12</integer>
+      <key>Date Added</key><date>2010-01-01T00:00:00Z</date>
+      <key>Location</key><string>file://localhost/Music/a%20b.mp3</string></dict>
+    <key>8</key><dict><key>Name</key><string>News</string><key>Podcast</key><true/></dict></dict>
+    <key>Playlists</key><array>
+      <dict><key>Master</key><true/><key>Playlist Items</key><array><dict><key>Track ID</key><integer>7</integer></dict></array></dict>
+      <dict><key>Playlist Items</key><array><dict><key>Track ID</key><integer>8</integer></dict>
+        <dict><key>Track ID</key><integer>7</integer></dict></array><key>Name</key><string>Mix</string></dict>
+    </array>)"),
+                                 "");
+  ASSERT_TRUE(read) << read.error().detail;
+  const auto history = read_history(write_lines(*read), "");
+  ASSERT_TRUE(history) << history.error().detail;
+  EXPECT_EQ(history->source, Source::kItunes);
+  ASSERT_EQ(history->entries().size(), 2U);
+  const Entry& album = history->entries()[0];
+  EXPECT_EQ(std::tuple(album.kind, album.label(), album.rating),
+            std::tuple(ItemKind::kAlbum, "Ana - One", 3));
+  const Entry& song = history->entries()[1];
+  EXPECT_EQ(std::tuple(song.label(), song.path, song.starred, song.rating, song.play_count),
+            std::tuple("Ana - R&B ", "/Music/a b.mp3", true, 0, 12U));
+  EXPECT_EQ(song.added, parse_time("2010-01-01 00:00"));
+  ASSERT_EQ(history->playlists().size(), 1U);
+  EXPECT_EQ(history->playlists()[0].name, "Mix");
+  EXPECT_EQ(history->playlists()[0].songs, std::vector<EntryIndex>{1});
+}
+
+TEST(ImportReaders, RefuseEntitiesAndUnboundedXml) {
+  const Labels refused{"import_file_damaged"};
+  EXPECT_EQ(labels_in(R"(<!DOCTYPE plist [<!ENTITY a "b">]><plist><dict><key>Tracks</key></dict></plist>)"),
+            refused);
+  std::string deep;
+  for (int i = 0; i < 40; ++i) deep = "<dict>" + deep + "</dict>";
+  EXPECT_EQ(labels_in(plist("<key>Tracks</key>" + deep)), refused);
+  EXPECT_EQ(labels_in(plist("<key>Tracks</key><!--" + std::string(2U << 20U, 'x') + "-->")), refused);
+  EXPECT_EQ(labels_in(plist("<key>Other</key><true/>")), Labels{"import_unknown_format"});
+}
+
+TEST(ImportReaders, TakeExportifyAsSpreadsheetsSaveIt) {
+  const Labels song{"Crosby, Stills; Ana - Canción 215000"};
+  for (
+      const char* file :
+      {R"("spotify:track:1","Canción","spotify:artist:2","Crosby\, Stills, Ana","spotify:album:3","A",,,,,1,2,215000)",
+       "\xEF\xBB\xBFsep=;\r\nMy list\r\n\r\n;URI;Titel\r\n"
+       "1;spotify:track:1;Canción;spotify:artist:2;Crosby\\, Stills, "
+       "Ana;spotify:album:3;A;;;;;1;2;215.000\r\n;;;\r\n",
+       "Artist Name(s)\tDuration (ms)\tTrack Name\nCrosby\\, Stills, Ana\t215000,00\tCanci\xF3n\n",
+       "Track URI,Track Name,Artist Name(s),Duration (ms)\n"
+       "spotify:track:1,CanciÃ³n,\"Crosby\\, Stills, Ana\",\"215,000\"\nspotify:episode:2,News,Radio,1\n"})
+    EXPECT_EQ(labels_in(file), song) << file;
+  const Labels refused{"import_file_damaged"};
+  EXPECT_EQ(labels_in("spotify:track:1,Title,Album,Artist,2020,215000,1\n"), refused);
+  EXPECT_EQ(labels_in("Track Name,Artist Name(s)\nTitle,\"Cut"), refused);
+}
+
+TEST(ImportReaders, TakeLocalTracksButNoEpisodesFromSpotify) {
+  EXPECT_EQ(labels_in(R"({"playlists":[{"name":"Mix","items":[
+    {"track":null,"episode":{"episodeName":"News"}},
+    {"track":null,"localTrack":{"uri":"spotify:local:Ana+Ruiz:One:Ma%C3%B1ana%3A+2:61"}},
+    {"track":{"trackName":"Noon","artistName":"Ana"}}, {"track":{"trackName":"Noon","artistName":"Ana"}}]}]})"),
+            (Labels{"Ana Ruiz - Mañana: 2 61000", "Ana - Noon 0"}));
+}
+
+TEST(ImportReaders, RefuseAFileByItsDeclaredSize) {
+  std::string bytes(1U << 20U, '\0');
+  std::size_t used = 0;
+  archive* writer = archive_write_new();
+  archive_write_set_format_ustar(writer);
+  archive_write_open_memory(writer, bytes.data(), bytes.size(), &used);
+  archive_entry* entry = archive_entry_new();
+  archive_entry_set_pathname(entry, "Library.xml");
+  archive_entry_set_filetype(entry, AE_IFREG);
+  archive_entry_set_size(entry, kUnpackedBytesMax + 1);
+  archive_write_header(writer, entry);
+  const auto start = plist("") + std::string(100'000, ' ');
+  archive_write_data(writer, start.data(), start.size());
+  const auto written = bytes.substr(0, used);
+  archive_write_fail(writer);
+  archive_write_free(writer);
+  archive_entry_free(entry);
+  EXPECT_EQ(labels_in(written), Labels{"import_file_too_large"});
+}
+
+TEST(ImportReaders, RefuseAnIndexThatIsNoSong) {
+  EXPECT_EQ(
+      labels_in(
+          "{\"format\":\"kadenza-history\"}\n{\"type\":\"album\"}\n{\"type\":\"playlist\",\"songs\":[0]}"),
+      Labels{"import_unknown_song"});
+}
+
+}  // namespace
+}  // namespace kadenza::core::importing
