@@ -175,7 +175,8 @@ def test_a_listener_imports_only_their_own_data_from_an_old_database(home, user,
     old = Navidrome(tmp_path / "old #1?.db", {
         "user": "id, user_name, password", "media_file": "id, path, title, artist, album, created_at",
         "annotation": "user_id, item_id, item_type, starred"})
-    old.add("media_file", id="x", path="/music/a.mp3", title="Noon", artist="Ana Ruiz", created_at="2001-01-01T00:00:00Z")
+    old.add("media_file", id="x", path="/music/a.mp3", title="Noon", artist="Ana Ruiz",
+            created_at="2001-01-01T00:00:00Z")
     for name in (user.name, "admin"):
         old.add("user", id=name, user_name=name)
         old.annotate(name, "x", starred=True)
@@ -202,7 +203,8 @@ def test_paths_and_file_hashes_find_songs_whatever_their_names(new_node, tmp_pat
     assert node.cli("upload", files["noon"]).returncode == 0
     files["noon"].unlink()
     node.stored(audio_of("river"))
-    locations = ["file://localhost/C:/Users/me/ANA/Cancio%CC%81n/01.mp3", files["noon"].as_uri(), files["river"].as_uri()]
+    locations = ["file://localhost/C:/Users/me/ANA/Cancio%CC%81n/01.mp3",
+                 files["noon"].as_uri(), files["river"].as_uri()]
     tracks = {str(number): {"Name": "Renamed", "Artist": "Other", "Location": location, "Rating": 20 * number}
               for number, location in enumerate(locations, 1)}
     tracks["3"]["Size"] = files["river"].stat().st_size
@@ -240,8 +242,9 @@ def test_spotify_and_exportify_files_are_taken_as_they_come(user, tmp_path):
         "Userdata": {"username": "ana"},
         "StreamingHistory_music_0": [stream, stream | {"endTime": "2022-06-27 10:00", "msPlayed": 900}],
         "Streaming_History_Audio_2022": [extended, extended | {"ts": "2099-01-01T00:00:00Z"}],
-        "YourLibrary": {"tracks": [{"artist": "The Anvils", "album": "Iron (Deluxe Edition)", "track": "Hammer - Remastered 2009"},
-                                   {"artist": "Other Band", "album": "Iron", "track": "Hammer"}]},
+        "YourLibrary": {"tracks": [
+            {"artist": "The Anvils", "album": "Iron (Deluxe Edition)", "track": "Hammer - Remastered 2009"},
+            {"artist": "Other Band", "album": "Iron", "track": "Hammer"}]},
     }.items()}))
     result = user.cli("import", download)
     assert "Found 3 of 4 songs." in result.stdout and "  Other Band - Hammer\n" in result.stdout, result.stderr
