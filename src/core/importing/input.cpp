@@ -2,6 +2,7 @@
 #include "core/importing/input.hpp"
 
 #include <algorithm>
+#include <fstream>
 #include <memory>
 #include <utility>
 
@@ -39,14 +40,17 @@ std::string plain_name(std::string path) {
   return std::string(ingest::name_of(path));
 }
 
-Result<void> visit_archive(const std::function<int(archive*)>& open, const std::string& given_name,
-                           const Visitor& visit) {
+/// `start` is the first bytes of the `total`.
+Result<void> visit_archive(const std::function<int(archive*)>& open, std::string_view start,
+                           std::uint64_t total, const std::string& given_name, const Visitor& visit) {
   const Utf8Locale locale;
   auto name = plain_name(given_name);
   const std::unique_ptr<archive, int (*)(archive*)> reader(archive_read_new(), archive_read_free);
-  archive_read_support_filter_gzip(reader.get());
-  archive_read_support_format_zip(reader.get());
-  archive_read_support_format_tar(reader.get());
+  // One layer of gzip, and ZIP only by its directory: otherwise libarchive unpacks without limit what it
+  // skips.
+  const bool gzip = start.starts_with("\x1F\x8B");
+  if (gzip) archive_read_append_filter(reader.get(), ARCHIVE_FILTER_GZIP);
+  archive_read_support_format_zip_seekable(reader.get());
   archive_read_support_format_raw(reader.get());
   if (open(reader.get()) != ARCHIVE_OK) return unreadable(name, archive_problem(*reader));
   if (name.ends_with(".gz")) name.resize(name.size() - 3);
@@ -59,7 +63,10 @@ Result<void> visit_archive(const std::function<int(archive*)>& open, const std::
     if (archive_entry_filetype(entry) != AE_IFREG) continue;
     const bool raw = archive_format(reader.get()) == ARCHIVE_FORMAT_RAW;
     const char* path = archive_entry_pathname(entry);
-    const auto size = static_cast<std::uint64_t>(std::max<la_int64_t>(archive_entry_size(entry), 0));
+    if (raw && start.starts_with("PK\3\4"))
+      return unreadable(name, core::message("import_zip_incomplete", "the ZIP file is incomplete"));
+    auto size = static_cast<std::uint64_t>(std::max<la_int64_t>(archive_entry_size(entry), 0));
+    if (raw && !gzip) size = total;
     Input file(*reader, raw || path == nullptr ? name : plain_name(path), size, bytes_left);
     KADENZA_TRY_VOID(visit(file));
   }
@@ -123,16 +130,20 @@ Result<std::string> Input::all(std::size_t bytes_max) {
 Result<void> visit_files(std::string_view bytes, const std::string& name, const Visitor& visit) {
   if (bytes.empty()) return {};
   const auto open = [bytes](archive* to) { return archive_read_open_memory(to, bytes.data(), bytes.size()); };
-  return visit_archive(open, name, visit);
+  return visit_archive(open, bytes, bytes.size(), name, visit);
 }
 
 Result<void> visit_files(const std::filesystem::path& file, const Visitor& visit) {
   std::error_code error;
-  if (is_regular_file(file, error) && file_size(file, error) == 0) return {};
+  const auto size = file_size(file, error);
+  if (error) return unreadable(plain_name(file.native()), error.message());
+  if (size == 0) return {};
+  std::string start(4, '\0');
+  std::ifstream(file, std::ios::binary).read(start.data(), std::ssize(start));
   const auto open = [&file](archive* to) {
     return archive_read_open_filename(to, file.c_str(), kBlockBytes);
   };
-  return visit_archive(open, file.native(), visit);
+  return visit_archive(open, start, size, file.native(), visit);
 }
 
 }  // namespace kadenza::core::importing

@@ -48,7 +48,7 @@ class Input {
 
 using Visitor = std::function<Result<void>(Input& file)>;
 
-/// Visits each file of a ZIP or tar archive, or else the file itself; gzip is undone. Nothing is written to
+/// Visits each file of a ZIP archive, or else the file itself; gzip is undone. Nothing is written to
 /// disk. Stops at the first error.
 Result<void> visit_files(std::string_view bytes, const std::string& name, const Visitor& visit);
 Result<void> visit_files(const std::filesystem::path& file, const Visitor& visit);

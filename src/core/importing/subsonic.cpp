@@ -71,6 +71,7 @@ Result<EntryIndex> SubsonicReader::add(ItemKind kind, const boost::json::object&
     return found->second;
   }
   KADENZA_TRY(const auto index, history_.add(std::move(entry)));
+  ++counts_[kind];
   if (!key.second.empty()) known_.emplace(std::move(key), index);
   return index;
 }
@@ -86,9 +87,8 @@ Result<void> SubsonicReader::read_playlist(const boost::json::object& saved) {
   return history_.add(std::move(playlist));
 }
 
-Result<std::size_t> SubsonicReader::read(const boost::json::object& response) {
+Result<void> SubsonicReader::read(const boost::json::object& response) {
   using List = std::pair<std::string_view, ItemKind>;
-  const auto before = history_.entries().size();
   for (const std::string_view parent : {"searchResult3", "albumList2", "album", "starred2"}) {
     for (const auto& [name, kind] : {List{"song", ItemKind::kSong}, List{"album", ItemKind::kAlbum},
                                      List{"artist", ItemKind::kArtist}}) {
@@ -109,7 +109,7 @@ Result<std::size_t> SubsonicReader::read(const boost::json::object& response) {
     KADENZA_TRY_VOID(history_.add(RadioStation{
         {}, attribute(*saved, "name"), attribute(*saved, "streamUrl"), attribute(*saved, "homePageUrl")}));
   }
-  return history_.entries().size() - before;
+  return {};
 }
 
 std::vector<std::string> SubsonicReader::album_ids() const {

@@ -20,8 +20,10 @@ class SubsonicReader {
   explicit SubsonicReader(History& history) : history_(history) {}
 
   /// `response` is the content of "subsonic-response" for search3, getAlbumList2, getAlbum, getStarred2,
-  /// getPlaylist, getBookmarks or getInternetRadioStations. Returns the number of items that were new.
-  Result<std::size_t> read(const boost::json::object& response);
+  /// getPlaylist, getBookmarks or getInternetRadioStations.
+  Result<void> read(const boost::json::object& response);
+  /// Of the different items so far.
+  std::size_t count(ItemKind kind) { return counts_[kind]; }
   std::vector<std::string> album_ids() const;
   /// Of the response to getPlaylists, without those of other users.
   static std::vector<std::string> playlist_ids(const boost::json::object& response, std::string_view user);
@@ -32,6 +34,7 @@ class SubsonicReader {
 
   History& history_;
   std::map<std::pair<ItemKind, std::string>, EntryIndex> known_;  ///< by the server's id
+  std::map<ItemKind, std::size_t> counts_;
 };
 
 }  // namespace kadenza::core::importing

@@ -76,10 +76,10 @@ class SubsonicFetch {
 
   static std::string id_parameter(const std::string& id) { return "&id=" + middleware::percent_encoded(id); }
 
-  /// 0 items if the server refuses the method.
-  static core::Result<std::size_t> if_supported(core::Result<std::size_t> count) {
-    if (!count && count.error().code == core::Errc::kForbidden) return 0;
-    return count;
+  /// Success if the server refuses the method.
+  static core::Result<void> if_supported(core::Result<void> result) {
+    if (!result && result.error().code == core::Errc::kForbidden) return {};
+    return result;
   }
 
   /// As a form, so that no credentials end up in access logs. kForbidden for any refusal.
@@ -124,30 +124,31 @@ class SubsonicFetch {
     co_return core::Result<void>();
   }
 
-  core::Task<core::Result<std::size_t>> read(std::string method, std::string parameters) {
+  core::Task<core::Result<void>> read(std::string method, std::string parameters) {
     KADENZA_CO_TRY(const auto response, co_await call(std::move(method), std::move(parameters)));
     co_return reader_.read(response);
   }
 
   /// Until a page brings nothing new, since servers differ in the page sizes that they allow.
-  core::Task<core::Result<std::size_t>> read_pages(std::string method, std::string parameters) {
-    for (std::size_t offset = 0;;) {
-      KADENZA_CO_TRY(const auto count, co_await read(method, parameters + std::to_string(offset)));
-      if (count == 0) co_return offset;
-      offset += count;
-    }
+  core::Task<core::Result<void>> read_pages(std::string method, std::string parameters, core::ItemKind kind) {
+    std::size_t offset = 0;
+    do {
+      offset = reader_.count(kind);
+      KADENZA_CO_TRY_VOID(co_await read(method, parameters + std::to_string(offset)));
+    } while (reader_.count(kind) > offset);
+    co_return core::Result<void>();
   }
 
   core::Task<core::Result<void>> read_songs() {
     const auto all_songs =
         fmt::format("&query=&artistCount=0&albumCount=0&songCount={}&songOffset=", kSubsonicPage);
     const auto all_albums = fmt::format("&type=alphabeticalByName&size={}&offset=", kSubsonicPage);
-    KADENZA_CO_TRY_VOID(co_await read_pages("getAlbumList2", all_albums));
+    KADENZA_CO_TRY_VOID(co_await read_pages("getAlbumList2", all_albums, core::ItemKind::kAlbum));
     const auto albums = reader_.album_ids();
-    const auto songs = co_await read_pages("search3", all_songs);
-    if (songs.value_or(0) > 0) co_return core::Result<void>();
+    const auto searched = co_await read_pages("search3", all_songs, core::ItemKind::kSong);
+    if (searched && reader_.count(core::ItemKind::kSong) > 0) co_return core::Result<void>();
     // Not every server answers an empty search with all songs.
-    KADENZA_CO_TRY_VOID(if_supported(songs));
+    KADENZA_CO_TRY_VOID(if_supported(searched));
     for (const auto& id : albums) KADENZA_CO_TRY_VOID(co_await read("getAlbum", id_parameter(id)));
     co_return core::Result<void>();
   }

@@ -3,8 +3,6 @@
 #include <tuple>
 #include <vector>
 
-#include <archive.h>
-#include <archive_entry.h>
 #include <gtest/gtest.h>
 
 #include "core/importing/own_formats.hpp"
@@ -111,24 +109,9 @@ TEST(ImportReaders, TakeLocalTracksButNoEpisodesFromSpotify) {
             (Labels{"Ana Ruiz - Mañana: 2 61000", "Ana - Noon 0"}));
 }
 
-TEST(ImportReaders, RefuseAFileByItsDeclaredSize) {
-  std::string bytes(1U << 20U, '\0');
-  std::size_t used = 0;
-  archive* writer = archive_write_new();
-  archive_write_set_format_ustar(writer);
-  archive_write_open_memory(writer, bytes.data(), bytes.size(), &used);
-  archive_entry* entry = archive_entry_new();
-  archive_entry_set_pathname(entry, "Library.xml");
-  archive_entry_set_filetype(entry, AE_IFREG);
-  archive_entry_set_size(entry, kUnpackedBytesMax + 1);
-  archive_write_header(writer, entry);
-  const auto start = plist("") + std::string(100'000, ' ');
-  archive_write_data(writer, start.data(), start.size());
-  const auto written = bytes.substr(0, used);
-  archive_write_fail(writer);
-  archive_write_free(writer);
-  archive_entry_free(entry);
-  EXPECT_EQ(labels_in(written), Labels{"import_file_too_large"});
+TEST(ImportReaders, RefuseALargeFileAndAnIncompleteArchive) {
+  EXPECT_EQ(labels_in("Track URI\n" + std::string(kImportBytesMax, '\n')), Labels{"import_file_too_large"});
+  EXPECT_EQ(labels_in("PK\3\4 and no directory"), Labels{"import_file_damaged"});
 }
 
 TEST(ImportReaders, RefuseAnIndexThatIsNoSong) {
