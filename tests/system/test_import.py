@@ -265,7 +265,7 @@ def test_other_files_are_refused_and_change_nothing(user):
         assert_problem(user.request("POST", "/me/import", data=content), 400, "invalid_argument")
     assert_problem(user.request("POST", "/me/import?dry_run=yes", data=library), 400, "invalid_argument")
     with user.node.connect() as link:
-        link.sendall(user.node.head("POST", "/api/v1/me/import", f"Content-Length: {(64 << 20) + 1}"))
+        link.sendall(user.node.head("POST", "/me/import", f"Content-Length: {(64 << 20) + 1}"))
         assert link.recv(12) == b"HTTP/1.1 413"
     assert user.get("/me/export") == before
 
