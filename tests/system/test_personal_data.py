@@ -269,6 +269,12 @@ def test_radio_stations(home, ben):
     assert ben.items("/radio-stations") == []
 
 
+def portable(export):
+    """Without the user, the ids of playlists, and the dates added, which a listener's import does not set."""
+    return export | {"user": None, "playlists": [one | {"id": None} for one in export["playlists"]],
+                     "songs": [one | {"added": None} for one in export["songs"]]}
+
+
 def test_an_export_is_imported_into_another_library(home, ana, songs, new_node, tmp_path):
     ana.new_playlist("Mix/1", some(songs, "EAEB"), comment="c", visibility="shared")
     ana.new_playlist("Mix/1", some(songs, "A"))
@@ -297,7 +303,7 @@ def test_an_export_is_imported_into_another_library(home, ana, songs, new_node, 
     assert added(moved.cli_json("import", backup)) == {"playlists": 1, "stars": 1}
     again = moved.cli_json("import", folder / "personal-data.json")
     assert (added(again), again["unmatched"]) == ({}, [])
-    assert moved.get("/me/export") | {"user": ana.name} == json.loads((folder / "personal-data.json").read_text())
+    assert portable(moved.get("/me/export")) == portable(json.loads((folder / "personal-data.json").read_text()))
     other.kill()
     other.start()
     assert moved.at(other).get("/me/annotations") == ana.get("/me/annotations")

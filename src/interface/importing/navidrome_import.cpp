@@ -35,7 +35,7 @@ core::Task<core::Result<ImportAccounts>> import_accounts(middleware::Client& cli
                  co_await client.call(boost::beast::http::verb::get, "/api/v1/users"));
   for (const auto& user : list_in(users, "items")) {
     const auto* disabled = user.is_object() ? user.get_object().if_contains("disabled") : nullptr;
-    if (disabled == nullptr || *disabled != true) accounts.names.push_back(text_in(user, "name"));
+    if (disabled == nullptr || *disabled != true) accounts.names.push_back(text_in(user, "user"));
   }
   co_return accounts;
 }
