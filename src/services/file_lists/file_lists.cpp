@@ -42,6 +42,20 @@ std::string index_name(std::string_view folder_id) {
   return fmt::format("folder-files/{}", folder_id);
 }
 
+std::string shard_name(std::string_view folder_id, std::uint32_t shard) {
+  return fmt::format("{}/{}", index_name(folder_id), shard);
+}
+
+std::uint32_t shard_count(const Document& index) {
+  std::uint32_t count = 0;
+  for (const auto& [key, entry] : index.fields.entries()) {
+    std::uint32_t shard = 0;
+    std::from_chars(key.data(), key.data() + key.size(), shard);
+    count = std::max(count, shard);
+  }
+  return count;
+}
+
 std::size_t entry_bytes(std::string_view path, std::string_view value) {
   return path.size() + value.size() + kEntryOverheadBytes;
 }
@@ -79,21 +93,29 @@ Task<Result<void>> unlist_folder(Store& store, std::string id, core::Deadline de
   return write_fields(store, std::string(kFoldersDocument), std::move(fields), deadline);
 }
 
-std::string FileList::shard_name(std::uint32_t shard) const {
-  return fmt::format("{}/{}", index_name(id_), shard);
+Task<Result<bool>> visit_files(Store& store, std::string folder_id, FileVisitor visit,
+                               core::Deadline deadline) {
+  KADENZA_CO_TRY(const auto index, co_await store.read(index_name(folder_id), deadline));
+  bool complete = index.complete;
+  const std::uint32_t shards = shard_count(index.document);
+  for (std::uint32_t shard = 1; shard <= shards; ++shard) {
+    KADENZA_CO_TRY(const auto read, co_await store.read(shard_name(folder_id, shard), deadline));
+    complete = complete && read.complete;
+    for (const auto& field : read.document.fields.entries()) {
+      if (!field.second.value) continue;
+      if (const auto file = core::ingest::decode_known_file(*field.second.value)) visit(field.first, *file);
+    }
+  }
+  co_return complete;
 }
 
 Task<Result<bool>> FileList::load(core::Deadline deadline) {
   KADENZA_CO_TRY(const auto index, co_await store_.read(index_name(id_), deadline));
   bool complete = index.complete;
-  for (const auto& [key, entry] : index.document.fields.entries()) {
-    std::uint32_t shard = 0;
-    std::from_chars(key.data(), key.data() + key.size(), shard);
-    announced_shards_ = std::max(announced_shards_, shard);
-  }
+  announced_shards_ = std::max(announced_shards_, shard_count(index.document));
   shards_ = std::max(shards_, announced_shards_);
   for (std::uint32_t shard = 1; shard <= announced_shards_; ++shard) {
-    KADENZA_CO_TRY(const auto read, co_await store_.read(shard_name(shard), deadline));
+    KADENZA_CO_TRY(const auto read, co_await store_.read(shard_name(id_, shard), deadline));
     complete = complete && read.complete;
     take_shard(shard, read.document);
   }
@@ -156,7 +178,7 @@ Task<Result<void>> FileList::save(core::Deadline deadline) {
       auto& value = fields[std::move(path)];
       if (file != nullptr && file->shard == shard) value = core::ingest::encode_known_file(*file);
     }
-    auto written = co_await write_fields(store_, shard_name(shard), fields, deadline);
+    auto written = co_await write_fields(store_, shard_name(id_, shard), fields, deadline);
     if (written) continue;
     for (const auto& field : fields) unsaved_.emplace(shard, field.first);
     co_return written;

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -22,8 +23,8 @@ struct ListedFolder {
   std::string node;   ///< the name of its node
   std::string root;   ///< its path there; any bytes
   std::string owner;  ///< a core::owner_key()
-  std::uint64_t epoch =
-      0;  ///< grows when a node takes the folder over; nodes with a lower one stop reading it
+  /// Grows when a node takes the folder over; nodes with a lower one stop reading it.
+  std::uint64_t epoch = 0;
 
   friend bool operator==(const ListedFolder&, const ListedFolder&) = default;
 };
@@ -36,6 +37,12 @@ core::Task<core::Result<void>> list_folder(listeners::Store& store, ListedFolder
 /// Leaves its files alone.
 core::Task<core::Result<void>> unlist_folder(listeners::Store& store, std::string id,
                                              core::Deadline deadline);
+
+using FileVisitor = std::function<void(const std::string& path, const core::ingest::KnownFile& file)>;
+/// Passes the saved files of a folder to `visit`, with one shard in memory at a time. If a path comes twice,
+/// the later entry counts. False if too few nodes answered, so that files may be missing.
+core::Task<core::Result<bool>> visit_files(listeners::Store& store, std::string folder_id, FileVisitor visit,
+                                           core::Deadline deadline);
 
 /// The files of one folder by relative path, in memory, with the changes that are not saved yet. A new file
 /// goes to the last shard, so saving an album writes one document. One strand; one load() or save() at a
@@ -57,7 +64,6 @@ class FileList {
   core::Task<core::Result<void>> save(core::Deadline deadline);
 
  private:
-  std::string shard_name(std::uint32_t shard) const;
   void take_shard(std::uint32_t shard, const listeners::Document& document);
 
   listeners::Store& store_;

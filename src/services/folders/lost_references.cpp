@@ -3,10 +3,14 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <map>
+#include <set>
+#include <string>
 #include <utility>
 #include <vector>
 
 #include "core/blocking.hpp"
+#include "core/ingest/text.hpp"
 #include "core/log.hpp"
 #include "services/folders/coverage.hpp"
 
@@ -15,20 +19,36 @@ namespace kadenza::services::folders {
 core::Task<core::Result<bool>> queue_unreferenced_files(FolderState& folder) {
   constexpr std::size_t kSongsPerLookup = 500;
   const Context& context = folder.context;
-  auto read = [&folder] { return folder.cache.files_with(SeenFile::Result::kSong); };
-  KADENZA_CO_TRY(auto seen, co_await core::run_on(context.blocking, std::move(read)));
-  if (seen.empty()) co_return true;
-  // Not the folder's own list, which an unchanged folder need not keep in memory.
-  SharedFileList list(context, folder.settings.id);
-  KADENZA_CO_TRY_VOID(co_await list.load());
-  std::erase_if(seen, [&](const SeenFile& file) {
-    const auto* known = list->known().find(file.path);
-    return known == nullptr || known->deleted || known->songs.empty() || is_cue_image(*known) ||
-           context.in_place.is_referenced(known->songs.front().file);
-  });
-  const auto identity = [&](std::size_t index) {
-    return list->known().find(seen[index].path)->songs.front();
+  auto scanned = [&folder] { return folder.cache.directories(); };
+  KADENZA_CO_TRY(const auto directories, co_await core::run_on(context.blocking, std::move(scanned)));
+  if (directories.empty()) co_return true;
+  // Not through the folder's own list, which an unchanged folder need not have in memory.
+  std::map<std::string, core::FileIdentity> unreferenced;
+  file_lists::FileVisitor note = [&](const std::string& path, const core::ingest::KnownFile& known) {
+    unreferenced.erase(path);
+    if (!known.deleted && !known.songs.empty() && !is_cue_image(known) &&
+        !context.in_place.is_referenced(known.songs.front().file))
+      unreferenced.emplace(path, known.songs.front());
   };
+  KADENZA_CO_TRY(const bool complete, co_await file_lists::visit_files(context.documents, folder.settings.id,
+                                                                       std::move(note), context.deadline()));
+  if (unreferenced.empty()) co_return complete;
+  auto read = [&]() -> core::Result<std::vector<SeenFile>> {
+    std::set<std::string> parents;
+    for (const auto& entry : unreferenced) parents.emplace(core::ingest::folder_of(entry.first));
+    std::vector<SeenFile> found;
+    for (const std::string& parent : parents) {
+      auto files = folder.cache.files_in(parent);
+      if (!files) return std::unexpected(files.error());
+      for (SeenFile& file : *files) {
+        if (file.result == SeenFile::Result::kSong && unreferenced.contains(file.path))
+          found.push_back(std::move(file));
+      }
+    }
+    return found;
+  };
+  KADENZA_CO_TRY(const auto seen, co_await core::run_on(context.blocking, std::move(read)));
+  const auto identity = [&](std::size_t index) { return unreferenced.at(seen[index].path); };
   ScanCache::Changes changes;
   for (std::size_t first = 0; first < seen.size(); first += kSongsPerLookup) {
     const auto end = std::min(seen.size(), first + kSongsPerLookup);
@@ -42,12 +62,12 @@ core::Task<core::Result<bool>> queue_unreferenced_files(FolderState& folder) {
                                core::message("folder_file_queued", "it will be read again")});
     }
   }
-  if (changes.files.empty()) co_return list.is_complete();
+  if (changes.files.empty()) co_return complete;
   core::log::warn("{}: references.log lacks {} files, which are read again", folder.settings.path,
                   changes.files.size());
   auto write = [&] { return folder.cache.apply(changes); };
   KADENZA_CO_TRY_VOID(co_await core::run_on(context.blocking, std::move(write)));
-  co_return list.is_complete();
+  co_return complete;
 }
 
 }  // namespace kadenza::services::folders

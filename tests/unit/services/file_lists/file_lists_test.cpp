@@ -88,6 +88,26 @@ TEST(FileList, AnotherNodeReadsAllShardsAndAChangeWritesOne) {
   EXPECT_TRUE(other.known().files() == list.known().files());
 }
 
+TEST(FileList, CanBeVisitedWithoutBeingLoaded) {
+  MemoryStore store;
+  FileList list(store, "f");
+  for (int i = 0; i < 300; ++i) list.put(long_path(i), file_of(std::to_string(i)));
+  ASSERT_TRUE(finished(list.save(kNoDeadline)));
+  list.erase(long_path(2));
+  ASSERT_TRUE(finished(list.save(kNoDeadline)));
+
+  std::size_t visited = 0;
+  const FileVisitor compare = [&](const std::string& path, const KnownFile& file) {
+    const KnownFile* known = list.known().find(path);
+    EXPECT_TRUE(known != nullptr && known->songs == file.songs);
+    ++visited;
+  };
+  EXPECT_TRUE(finished(visit_files(store, "f", compare, kNoDeadline)).value());
+  EXPECT_EQ(visited, 299U);
+  store.hidden = "folder-files/f/1";
+  EXPECT_FALSE(finished(visit_files(store, "f", compare, kNoDeadline)).value());
+}
+
 TEST(FileList, AFailedSaveIsRepeated) {
   MemoryStore store;
   FileList list(store, "f");
