@@ -62,6 +62,7 @@ class Scan : public std::enable_shared_from_this<Scan> {
 
   Task<Result<ScanOutcome>> run(ScanRequest request) {
     ScanOutcome outcome;
+    const bool everything = request.scope.contains("");
     auto walk = [this, &request] { return look(request); };
     auto walked = co_await core::run_on(context_.disk, std::move(walk));
     if (!walked && walked.error().code != core::Errc::kUnavailable) co_return std::unexpected(walked.error());
@@ -77,7 +78,7 @@ class Scan : public std::enable_shared_from_this<Scan> {
       co_return outcome;
     }
     context_.in_place.set_offline(folder_.settings.path, false);
-    KADENZA_CO_TRY_VOID(co_await announce());
+    KADENZA_CO_TRY_VOID(co_await announce(everything));
     if (!walk_.is_empty()) KADENZA_CO_TRY_VOID(co_await apply());
     if (!walk_.is_empty() || !walk_.structure.directories.empty()) KADENZA_CO_TRY_VOID(co_await finish());
     outcome.warnings = walk_.warnings;
@@ -106,17 +107,20 @@ class Scan : public std::enable_shared_from_this<Scan> {
 
   /// Not while the folder is offline: it may have been restored on another node, which reads it now. Fails if
   /// another node has taken it over, because two would undo each other's changes to the file list.
-  Task<Result<void>> announce() {
-    if (folder_.listed && walk_.is_empty() && folder_.settings.epoch == 0) co_return Result<void>();
+  Task<Result<void>> announce(bool everything) {
+    const bool has_no_news = folder_.listed && walk_.is_empty() && folder_.settings.epoch == 0;
+    // Status and prune rely on a scan of everything to notice a takeover.
+    if (has_no_news && !everything) co_return Result<void>();
     file_lists::ListedFolder own{folder_.settings.id, context_.node, folder_.settings.path,
                                  core::owner_key(progress_.owner), folder_.settings.epoch};
     const auto all =
         co_await file_lists::listed_folders(context_.documents, context_.clock.now() + kListingTimeout);
     if (all) {
       const auto entry = std::ranges::find(*all, own.id, &file_lists::ListedFolder::id);
-      folder_.listed = entry != all->end() && *entry == own;
+      if (!has_no_news) folder_.listed = entry != all->end() && *entry == own;
       folder_.taken_over.reset();
       if (entry != all->end() && entry->epoch > own.epoch) {
+        folder_.listed = false;
         folder_.taken_over = {core::Errc::kConflict,
                               core::message("folder_read_elsewhere",
                                             "The node {} has taken this folder over. Run “kadenza folder "
