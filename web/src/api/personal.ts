@@ -27,6 +27,27 @@ export const importNsp = (file: File) =>
 export const previewPlaylist = (rules: SmartRules, signal: AbortSignal) =>
   request<SmartPreview>('POST', '/playlists/preview?limit=25', { rules }, signal);
 
+/** Older nodes leave out some members. */
+export interface ImportReport {
+  tracks?: number;
+  matched?: number;
+  playlists?: number;
+  smart_playlists?: number;
+  stars?: number;
+  ratings?: number;
+  plays?: number;
+  play_counts?: number;
+  dates_added?: number;
+  bookmarks?: number;
+  radio_stations?: number;
+  unmatched?: string[];
+  ambiguous?: { name: string; candidates: string[] }[];
+  skipped?: { name: string; reason: string; message_id?: string }[];
+}
+/** A node that has no dry runs refuses the parameter. */
+export const importData = (name: string, file: Blob, dryRun: boolean, signal?: AbortSignal) =>
+  request<ImportReport>('POST', withQuery('/me/import', { name, dry_run: dryRun ? 'true' : null }), file, signal);
+
 export interface Kinds {
   songs: Song;
   albums: Album;

@@ -38,7 +38,7 @@ const coverSong = (songs: Song[]) => songs.find((song) => song.cover_hash)?.id ?
 
 export function albumsOf(all: readonly Song[]): (Album & { songs: Song[] })[] {
   return grouped(inAlbumOrder(all), (song) => (song.album_id ? [song.album_id] : [])).map(([id, songs]) => {
-    const { album: title, album_artist, artist, artist_id, year, genres, first_stored: newest } = songs[0];
+    const { album: title, album_artist, artist, artist_id, year, genres, first_stored, date_added } = songs[0];
     return {
       id,
       title,
@@ -46,7 +46,7 @@ export function albumsOf(all: readonly Song[]): (Album & { songs: Song[] })[] {
       artist_id,
       year,
       genres,
-      newest,
+      newest: date_added ?? first_stored,
       songs,
       song_count: songs.length,
       duration_ms: songs.reduce((sum, song) => sum + song.duration_ms, 0),

@@ -13,3 +13,14 @@ export async function saveFile(path: string, query: Query = {}): Promise<void> {
   else link.target = '_blank';
   link.click();
 }
+
+const revokeAfterMs = 60_000;
+
+/** Has the browser save what the player has made itself. */
+export function saveBlob(name: string, content: Blob): void {
+  const link = document.createElement('a');
+  link.href = URL.createObjectURL(content);
+  link.download = name;
+  link.click();
+  setTimeout(() => URL.revokeObjectURL(link.href), revokeAfterMs);
+}

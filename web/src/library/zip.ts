@@ -8,11 +8,11 @@ import { t } from '../i18n/index.svelte';
 import { middleware } from '../middleware.svelte';
 import { Explained } from '../ui/attempt';
 import { toast } from '../ui/toasts.svelte';
+import { saveBlob } from './save_file';
 import { transfer } from './transfer';
 
 /** The archive is assembled in the browser before it is saved. */
 const bytesMax = 4e9;
-const revokeAfterMs = 60_000;
 const extensions: Record<string, string> = {
   vorbis: 'ogg',
   alac: 'm4a',
@@ -59,9 +59,5 @@ export async function saveZip(name: string, songs: Song[], asAlbum: boolean): Pr
     if (!input) throw new Explained(t('kept.failed', { title: song.title }));
     files.push({ name: `${safe(name)}/${names[index]}`, input });
   }
-  const link = document.createElement('a');
-  link.href = URL.createObjectURL(await downloadZip(files).blob());
-  link.download = `${safe(name)}.zip`;
-  link.click();
-  setTimeout(() => URL.revokeObjectURL(link.href), revokeAfterMs);
+  saveBlob(`${safe(name)}.zip`, await downloadZip(files).blob());
 }

@@ -115,6 +115,11 @@
     </Records>
   </Panel>
   <Panel title={t('account.data')} about={t('account.data.about')}>
-    <button class="button" onclick={() => saveFile('/me/export')}>{t('account.export')}</button>
+    <div class="toolbar">
+      <button class="button" onclick={() => saveFile('/me/export')}>{t('account.export')}</button>
+      <button class="button" onclick={() => openDialog(import('../importing/ImportDialog.svelte'), {})}
+        >{t('account.import')}</button
+      >
+    </div>
   </Panel>
 </div>

@@ -18,6 +18,8 @@ export interface Ask {
   signal?: AbortSignal;
   /** Sent to one node only: a node that is slow, fails or drops the connection may still have done the work. */
   once?: boolean;
+  /** For work that takes longer than `lastAnswerMs`. */
+  timeoutMs?: number;
 }
 
 export interface Answered {
@@ -115,7 +117,7 @@ async function askInTurn(
     }
     const asked = performance.now();
     try {
-      const answered = await askOne(fetcher, node, ask, hasNext && !ask.once ? firstAnswerMs : lastAnswerMs);
+      const answered = await askOne(fetcher, node, ask, hasNext && !ask.once ? firstAnswerMs : (ask.timeoutMs ?? lastAnswerMs));
       book.succeeded(node, performance.now() - asked);
       if (ask.once || (!worthAnother(answered.response.status) && good(answered.response))) {
         second?.abort();

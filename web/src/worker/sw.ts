@@ -92,6 +92,9 @@ function authorised(headers: Record<string, string>): Record<string, string> {
   return token ? { Authorization: `Bearer ${token}`, ...headers } : headers;
 }
 
+/** Covers sending the file. Chromium ends a worker's request after five minutes. */
+const importTimeoutMs = 280_000;
+
 const forwardedFields = ['Authorization', 'Content-Type', 'Accept', 'Range', 'If-Range', 'If-None-Match', 'Prefer'];
 
 async function askOf(request: Request): Promise<Ask> {
@@ -106,6 +109,7 @@ async function askOf(request: Request): Promise<Ask> {
   return {
     path: path + search,
     once: (hasBody && !path.startsWith('/api/v1/session')) || path === '/api/v1/doctor' || path === '/api/v1/health',
+    timeoutMs: path === '/api/v1/me/import' ? importTimeoutMs : undefined,
     method: request.method,
     headers: authorised(headers),
     body: hasBody ? await request.arrayBuffer() : undefined,

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// What an import adds, and what it leaves out.
+import type { ImportReport } from '../api/personal';
+import { t } from '../i18n/index.svelte';
+import { serverText } from '../i18n/server';
+
+const counted = [
+  'playlists',
+  'smart_playlists',
+  'stars',
+  'ratings',
+  'play_counts',
+  'plays',
+  'dates_added',
+  'bookmarks',
+  'radio_stations',
+] as const;
+
+export function additions(report: ImportReport): string[] {
+  return counted.flatMap((name) => (report[name] ? [t(`import.count.${name}`, { n: report[name] })] : []));
+}
+
+export interface Omitted {
+  title: string;
+  items: { name: string; details: string[] }[];
+}
+
+export function omissions({ unmatched = [], ambiguous = [], skipped = [] }: ImportReport): Omitted[] {
+  const groups = {
+    unmatched: unmatched.map((name) => ({ name, details: [] })),
+    ambiguous: ambiguous.map(({ name, candidates }) => ({ name, details: candidates })),
+    skipped: skipped.map((one) => ({ name: one.name, details: [serverText({ ...one, detail: one.reason })] })),
+  };
+  return (['unmatched', 'ambiguous', 'skipped'] as const)
+    .filter((name) => groups[name].length > 0)
+    .map((name) => ({ title: t(`import.${name}`, { n: groups[name].length }), items: groups[name] }));
+}
+
+export function omissionsText(groups: Omitted[]): string {
+  const lines = ({ name, details }: Omitted['items'][number]) => [name, ...details.map((detail) => `    ${detail}`)];
+  return groups.map(({ title, items }) => [title, '', ...items.flatMap(lines), ''].join('\n')).join('\n');
+}
