@@ -97,7 +97,6 @@ Task<Result<void>> export_links(Environment& environment, const core::Principal&
 void write_names(JsonWriter& json, const core::Song& song) {
   json.member("title", song.tags.title).member("artist", song.tags.artist).member("album", song.tags.album);
   json.member("duration_ms", song.properties.duration.count());
-  write_time(json, "added", core::date_added(song));
 }
 
 void write_names(JsonWriter& json, const core::Album& album) {
@@ -188,7 +187,7 @@ struct Export {
     co_return true;
   }
 
-  /// The songs whose dates added the user may set are listed even if nothing else refers to them.
+  /// The songs that the user may correct are listed with their dates added, even if nothing refers to them.
   Task<Result<void>> export_own_songs() {
     core::SongListRequest request;
     request.order = core::SongListRequest::Order::kStable;
@@ -196,10 +195,11 @@ struct Export {
     KADENZA_CO_TRY(auto page,
                    co_await environment.library.songs(std::move(request), step_deadline(environment)));
     for (const auto& song : page.items) {
-      const auto mentioned = mentions.extract(ItemRef::of(song.id));
-      if (!mentioned && who.role != core::Role::kAdmin && song.owner != core::owner_key(who)) continue;
+      if (who.role != core::Role::kAdmin && song.owner != core::owner_key(who)) continue;
       write_names(json.begin_object().member("id", song.id.text()), song);
-      if (mentioned) write_mentioned(json, mentioned.mapped());
+      write_time(json, "added", core::date_added(song));
+      if (const auto mentioned = mentions.extract(ItemRef::of(song.id)))
+        write_mentioned(json, mentioned.mapped());
       json.end_object();
     }
     songs->cursor = std::move(page.next);

@@ -1,0 +1,127 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""Base play counts and dates added: through every node and API, in backups, and beside older nodes."""
+import functools
+import json
+
+import pytest
+from cluster import Cluster
+from fixtures import mp3
+from kadenza import BINARY, wait_until
+from listening import User
+from subsonic import ACCOUNT_PASSWORD, new_app, wait_signed_in
+
+PLAYED = 1_600_000_000_000
+LAST_PLAYED = "2020-09-13T12:26:40.000Z"
+ADDED = {"A": "2015-01-01T00:00:00.000Z", "B": "2011-01-01T00:00:00.000Z", "C": "2013-01-01T00:00:00.000Z"}
+
+
+@pytest.fixture
+def cluster(new_node):
+    made = Cluster(new_node)
+    yield made
+    made.close()
+
+
+def fill(node):
+    """One album for each song."""
+    return {title: node.stored(mp3.tune(number, title=title, artist="Ana", album=title))
+            for number, title in enumerate(ADDED, 1)}
+
+
+def history_of(songs):
+    """B was played 40 times, of which one play is known, and C 7 times."""
+    more = {"B": {"plays": [PLAYED], "base_count": {"plays": 40, "included": 1, "last_played": LAST_PLAYED}},
+            "C": {"base_count": {"plays": 7, "included": 0, "last_played": None}}}
+    return {"format": "kadenza-personal-data", "version": 1, "songs": [
+        {"id": song["id"], "title": title, "artist": "Ana", "album": title, "added": ADDED[title]} | more.get(title, {})
+        for title, song in songs.items()]}
+
+
+def admin_of(node):
+    return User(node, node.token)
+
+
+def dates(node):
+    return [(song["title"], song.get("date_added")) for song in node.json("/songs", order="newest")["items"]]
+
+
+def counts(user, kind="songs"):
+    return [(item["title"], item["annotation"]["plays"]) for item in user.items(f"/me/{kind}", order="frequent")]
+
+
+IMPORTED_DATES = [(title, ADDED[title]) for title in "ACB"]
+
+
+def test_an_import_shows_through_every_node_and_can_be_repeated_there(cluster):
+    home, other = cluster.grow(2)
+    songs = fill(home)
+    history = history_of(songs)
+    app = new_app(home, "ben")
+    wait_signed_in(app, cluster.nodes)
+    ben = User(home, User(home).do("POST", "/session", {"user": "ben", "password": ACCOUNT_PASSWORD})["token"], "ben")
+
+    report = ben.do("POST", "/me/import", history)
+    assert (report["play_counts"], report["plays"], report["dates_added"]) == (2, 1, 0)
+    assert dates(home) == [(title, None) for title in "CBA"]
+    assert admin_of(home).do("POST", "/me/import", history)["dates_added"] == 3
+    wait_until(lambda: dates(other) == IMPORTED_DATES, "the other node has the dates")
+    assert [album["title"] for album in other.json("/albums", order="newest")["items"]] == list("ACB")
+    assert other.json(f"/songs/{songs['B']['id']}")["first_stored"] == songs["B"]["first_stored"]
+
+    far = ben.at(other)
+    for user in (far, admin_of(other)):
+        report = user.do("POST", "/me/import", history)
+        assert (report["play_counts"], report["plays"], report["dates_added"]) == (0, 0, 0)
+    assert far.get("/me/plays")["total"] == 1
+    far.play(songs["B"], PLAYED + 1000)
+    assert counts(far) == counts(ben, "albums") == [("B", 41), ("C", 7)]
+
+    app = app.at(other.url)
+    assert [(album["name"], album["created"], album.get("playCount", 0))
+            for album in app.getAlbumList2(type="newest")["albumList2"]["album"]] == [
+                ("A", ADDED["A"], 0), ("C", ADDED["C"], 7), ("B", ADDED["B"], 41)]
+    song = app.getAlbum(id=app.getAlbumList2(type="frequent")["albumList2"]["album"][0]["id"])["album"]["song"][0]
+    assert (song["title"], song["created"], song["playCount"]) == ("B", ADDED["B"], 41)
+
+
+def test_a_backup_and_a_rebuilt_database_keep_both(new_node):
+    home, other = new_node(), new_node()
+    admin_of(home).do("POST", "/me/import", history_of(fill(home)))
+    fill(other)
+    exported = admin_of(home).get("/me/export")
+    admin_of(other).do("POST", "/me/import", exported)
+    assert admin_of(other).get("/me/export") == exported
+
+    assert other.stop() == 0
+    for file in other.data.glob("library.db*"):
+        file.unlink()
+    other.start()
+    wait_until(lambda: dates(other) == IMPORTED_DATES, "the dates are restored")
+    wait_until(lambda: counts(admin_of(other)) == [("B", 40), ("C", 7)], "the counts are restored")
+
+
+@pytest.mark.full
+def test_both_wait_for_the_last_upgrade(new_node, released_binary):
+    cluster = Cluster(functools.partial(new_node, binary=released_binary))
+    try:
+        home, old = cluster.grow(2)
+        history = history_of(fill(home))
+
+        def upgrade(node):
+            assert node.stop() == 0
+            node.binary = BINARY
+            node.start()
+            cluster.wait_complete()
+
+        upgrade(home)
+        report = admin_of(home).do("POST", "/me/import", history)
+        assert (report["play_counts"], report["plays"], report["dates_added"]) == (0, 1, 0)
+        assert "feature level 7" in json.dumps(report["skipped"])
+        assert counts(admin_of(old)) == [("B", 1)]
+
+        upgrade(old)
+        wait_until(lambda: not admin_of(home).do("POST", "/me/import", history)["skipped"], "level 7 is reached")
+        assert counts(admin_of(old)) == [("B", 40), ("C", 7)]
+        wait_until(lambda: dates(old) == IMPORTED_DATES, "the upgraded node has the dates")
+    finally:
+        cluster.close()
