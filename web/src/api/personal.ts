@@ -42,7 +42,7 @@ export interface ImportReport {
   radio_stations?: number;
   unmatched?: string[];
   ambiguous?: { name: string; candidates: string[] }[];
-  skipped?: { name: string; reason: string; message_id?: string }[];
+  skipped?: ({ name: string; name_id?: string; reason: string } & Partial<Schemas['Message']>)[];
 }
 /** A node that has no dry runs refuses the parameter. */
 export const importData = (name: string, file: Blob, dryRun: boolean, signal?: AbortSignal) =>

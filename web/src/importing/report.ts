@@ -29,7 +29,10 @@ export function omissions({ unmatched = [], ambiguous = [], skipped = [] }: Impo
   const groups = {
     unmatched: unmatched.map((name) => ({ name, details: [] })),
     ambiguous: ambiguous.map(({ name, candidates }) => ({ name, details: candidates })),
-    skipped: skipped.map((one) => ({ name: one.name, details: [serverText({ ...one, detail: one.reason })] })),
+    skipped: skipped.map((one) => ({
+      name: serverText({ detail: one.name, message_id: one.name_id }),
+      details: [serverText({ ...one, detail: one.reason })],
+    })),
   };
   return (['unmatched', 'ambiguous', 'skipped'] as const)
     .filter((name) => groups[name].length > 0)
