@@ -1024,6 +1024,8 @@ paths:
   /api/v1/me/annotations:
     get:
       summary: All own stars, ratings and play counts
+      parameters:
+        - { name: played, in: query, schema: { type: integer, minimum: 0 }, description: "Leaves out items without a star or rating, except this many most played and this many last played of each kind." }
       responses:
         "200": { description: "By id.", content: { "application/json": { schema: { type: object, required: [songs, albums, artists], properties: { songs: { type: object, additionalProperties: { $ref: "#/components/schemas/Annotation" } }, albums: { type: object, additionalProperties: { $ref: "#/components/schemas/Annotation" } }, artists: { type: object, additionalProperties: { $ref: "#/components/schemas/Annotation" } } } } } } }
         default: { $ref: "#/components/responses/Problem" }

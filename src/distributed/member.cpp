@@ -8,6 +8,7 @@
 
 #include <boost/asio/strand.hpp>
 
+#include "core/date_added.hpp"
 #include "distributed/replication/lost_winners.hpp"
 
 namespace kadenza::distributed {
@@ -123,6 +124,7 @@ Member::Member(Parts parts)
       acquaintance_(boost::asio::make_strand(parts_.executor)) {}
 
 void Member::give_way(const core::Song& loser, const core::Song& winner) {
+  if (core::differ_only_in_date_added(loser, winner)) return;
   if (loser.audio != winner.audio) remote_songs_->forget(loser);
   replicator_->take_winner(winner);
 }

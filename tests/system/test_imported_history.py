@@ -76,12 +76,35 @@ def test_an_import_shows_through_every_node_and_can_be_repeated_there(cluster):
     far.play(songs["B"], PLAYED + 1000)
     assert counts(far) == counts(ben, "albums") == [("B", 41), ("C", 7)]
 
+    far.do("PUT", f"/songs/{songs['A']['id']}/star")
+    assert set(far.get("/me/annotations", played=1)["songs"]) == {songs["A"]["id"], songs["B"]["id"]}
+
     app = app.at(other.url)
     assert [(album["name"], album["created"], album.get("playCount", 0))
             for album in app.getAlbumList2(type="newest")["albumList2"]["album"]] == [
                 ("A", ADDED["A"], 0), ("C", ADDED["C"], 7), ("B", ADDED["B"], 41)]
     song = app.getAlbum(id=app.getAlbumList2(type="frequent")["albumList2"]["album"][0]["id"])["album"]["song"][0]
     assert (song["title"], song["created"], song["playCount"]) == ("B", ADDED["B"], 41)
+
+
+def lose_database(node):
+    assert node.stop() == 0
+    for file in node.data.glob("library.db*"):
+        file.unlink()
+    node.start()
+
+
+def test_many_dates_share_a_sidecar_from_which_they_are_restored(new_node):
+    node = new_node()
+    songs = [node.stored(mp3.tune(number, title=str(number), artist="Ana", album="X")) for number in range(1, 41)]
+    dated = [{"id": song["id"], "added": f"{1991 + index % 30}-01-{index // 30 + 1:02}T00:00:00Z"}
+             for index, song in enumerate(songs)]
+    report = admin_of(node).do("POST", "/me/import", {"format": "kadenza-personal-data", "version": 1, "songs": dated})
+    assert report["dates_added"] == len(songs)
+    assert len([*node.data.glob("blobs/dates/*/*"), *node.data.glob("blobs/amendments/*/*")]) == 1
+    before = dates(node)
+    lose_database(node)
+    wait_until(lambda: dates(node) == before, "the dates are restored")
 
 
 def test_a_backup_and_a_rebuilt_database_keep_both(new_node):
@@ -92,10 +115,7 @@ def test_a_backup_and_a_rebuilt_database_keep_both(new_node):
     admin_of(other).do("POST", "/me/import", exported)
     assert admin_of(other).get("/me/export") == exported
 
-    assert other.stop() == 0
-    for file in other.data.glob("library.db*"):
-        file.unlink()
-    other.start()
+    lose_database(other)
     wait_until(lambda: dates(other) == IMPORTED_DATES, "the dates are restored")
     wait_until(lambda: counts(admin_of(other)) == [("B", 40), ("C", 7)], "the counts are restored")
 

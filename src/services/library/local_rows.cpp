@@ -83,13 +83,9 @@ core::Task<Result<RowStore::Changes>> LocalRows::changes(std::uint64_t after,
 
 Result<RowStore::Merged> LocalRows::merge_now(const std::vector<core::Song>& rows) {
   KADENZA_TRY(auto merged, catalogue_.merge(rows));
-  for (const auto& row : rows) {
-    forget(row.id);
-    if (const auto written = sidecars_.merge(row); !written) {
-      core::log::warn("the corrections of song {} have no sidecar: {}", row.id.text(),
-                      written.error().detail);
-    }
-  }
+  for (const auto& row : rows) forget(row.id);
+  if (const auto written = sidecars_.merge(rows, merged); !written)
+    core::log::warn("the corrections of some songs have no sidecar: {}", written.error().detail);
   return merged;
 }
 

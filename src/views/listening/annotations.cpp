@@ -2,7 +2,10 @@
 // Stars, ratings, plays, and the lists that follow from them.
 #include <algorithm>
 #include <array>
+#include <functional>
+#include <span>
 #include <utility>
+#include <vector>
 
 #include "views/batches.hpp"
 #include "views/handlers.hpp"
@@ -82,10 +85,36 @@ Reply put_rating(Environment& environment, Request& request) {
                                 static_cast<std::uint8_t>(rating.value_or(0)));
 }
 
+/// Keeps what has a star or rating, and of each kind the `count` most and most recently played.
+void keep_top_played(std::vector<core::AnnotatedItem>& items, std::size_t count) {
+  std::vector<bool> kept(items.size());
+  const auto keep_greatest = [&](ItemKind kind, auto member) {
+    std::vector<std::size_t> indexes;
+    for (std::size_t i = 0; i < items.size(); ++i) {
+      if (items[i].item.kind == kind) indexes.push_back(i);
+    }
+    const auto top = std::span(indexes).first(std::min(count, indexes.size()));
+    std::ranges::nth_element(indexes, indexes.begin() + std::ssize(top), std::greater<>(),
+                             [&](std::size_t index) { return items[index].annotation.*member; });
+    for (const auto index : top) kept[index] = true;
+  };
+  for (const auto kind : {ItemKind::kSong, ItemKind::kAlbum, ItemKind::kArtist}) {
+    keep_greatest(kind, &core::Annotation::plays);
+    keep_greatest(kind, &core::Annotation::last_played);
+  }
+  std::vector<core::AnnotatedItem> rest;
+  for (std::size_t i = 0; i < items.size(); ++i) {
+    if (kept[i] || items[i].annotation.starred || items[i].annotation.rating > 0) rest.push_back(items[i]);
+  }
+  items = std::move(rest);
+}
+
 Reply get_annotations(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto mine, co_await environment.listeners->current_annotations(caller(request), false,
                                                                                       request.deadline));
-  const auto all = mine->all();
+  KADENZA_CO_TRY(const auto played, request.number("played", 0, UINT32_MAX, UINT32_MAX));
+  auto all = mine->all();
+  if (played < all.size()) keep_top_played(all, played);
   JsonWriter json;
   json.begin_object();
   for (const std::string_view name : {"songs", "albums", "artists"}) {
@@ -199,7 +228,7 @@ std::vector<Route> annotation_routes() {
       {verb::put, "/api/v1/songs/{id}/rating", kLogIn, handle<put_rating>, {}},
       {verb::put, "/api/v1/albums/{id}/rating", kLogIn, handle<put_rating>, {}},
       {verb::put, "/api/v1/artists/{id}/rating", kLogIn, handle<put_rating>, {}},
-      {verb::get, "/api/v1/me/annotations", kLogIn, handle<get_annotations>, {}},
+      {verb::get, "/api/v1/me/annotations", kLogIn, handle<get_annotations>, {"played"}},
       {verb::get, "/api/v1/me/songs", kLogIn, handle<get_selection>, paged},
       {verb::get, "/api/v1/me/albums", kLogIn, handle<get_selection>, paged},
       {verb::get, "/api/v1/me/artists", kLogIn, handle<get_selection>, paged},

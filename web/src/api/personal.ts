@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // A listener's own data: playlists, favourites, ratings, plays, queue and share links.
-import { get, request, withQuery } from './client';
+import { ApiError, get, request, withQuery, type Query } from './client';
 import type { Album, Artist, Page, ResponseOf, Schemas, Song } from './types';
 
 export type Visibility = Schemas['Visibility'];
@@ -57,7 +57,15 @@ export type Kind = keyof Kinds;
 export type Ranking = 'starred' | 'rated' | 'frequent' | 'recent';
 export type Annotation = Schemas['Annotation'];
 
-export const annotations = () => get<Record<Kind, Record<string, Annotation>>>('/me/annotations');
+/** The player reads these often, and an import may give every song a play count. */
+const playedMax = 2_000;
+const annotationsWith = (query: Query) => get<Record<Kind, Record<string, Annotation>>>('/me/annotations', query);
+/** Older nodes refuse `played`. */
+export const annotations = () =>
+  annotationsWith({ played: playedMax }).catch((error: unknown) => {
+    if (error instanceof ApiError && error.status === 400) return annotationsWith({});
+    throw error;
+  });
 export const star = (kind: Kind, id: string, on: boolean) =>
   request<void>(on ? 'PUT' : 'DELETE', `/${kind}/${id}/star`);
 export const rate = (kind: Kind, id: string, rating: number) =>
