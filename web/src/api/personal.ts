@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // A listener's own data: playlists, favourites, ratings, plays, queue and share links.
-import { ApiError, get, request, withQuery, type Query } from './client';
+import { get, request, withQuery } from './client';
 import type { Album, Artist, Page, ResponseOf, Schemas, Song } from './types';
 
 export type Visibility = Schemas['Visibility'];
@@ -44,7 +44,7 @@ export interface ImportReport {
   ambiguous?: { name: string; candidates: string[] }[];
   skipped?: ({ name: string; name_id?: string; reason: string } & Partial<Schemas['Message']>)[];
 }
-/** A node that has no dry runs refuses the parameter. */
+/** Compress the file of a dry run: an older node ignores `dry_run`, but refuses a compressed file. */
 export const importData = (name: string, file: Blob, dryRun: boolean, signal?: AbortSignal) =>
   request<ImportReport>('POST', withQuery('/me/import', { name, dry_run: dryRun ? 'true' : null }), file, signal);
 
@@ -59,13 +59,8 @@ export type Annotation = Schemas['Annotation'];
 
 /** The player reads these often, and an import may give every song a play count. */
 const playedMax = 2_000;
-const annotationsWith = (query: Query) => get<Record<Kind, Record<string, Annotation>>>('/me/annotations', query);
-/** Older nodes refuse `played`. */
 export const annotations = () =>
-  annotationsWith({ played: playedMax }).catch((error: unknown) => {
-    if (error instanceof ApiError && error.status === 400) return annotationsWith({});
-    throw error;
-  });
+  get<Record<Kind, Record<string, Annotation>>>('/me/annotations', { played: playedMax });
 export const star = (kind: Kind, id: string, on: boolean) =>
   request<void>(on ? 'PUT' : 'DELETE', `/${kind}/${id}/star`);
 export const rate = (kind: Kind, id: string, rating: number) =>

@@ -8,7 +8,6 @@ import { Explained } from '../ui/attempt';
 const sentBytesMax = 64 << 20;
 /** Text shrinks to about a tenth, so a larger file is not worth compressing. */
 const compressedBytesMax = 1 << 30;
-const compressAbove = 1 << 20;
 
 export interface Source {
   /** A playlist has no preview. */
@@ -32,7 +31,7 @@ export async function sourceOf(file: File): Promise<Source> {
   const start = String.fromCharCode(...new Uint8Array(await file.slice(0, 15).arrayBuffer()));
   if (start === 'SQLite format 3') throw new Explained(t('import.database'));
   const packed = start.startsWith('PK') || start.startsWith('\x1f\x8b');
-  const compress = !packed && file.size > compressAbove && file.size <= compressedBytesMax;
+  const compress = !packed && file.size <= compressedBytesMax;
   const body = compress ? await new Response(file.stream().pipeThrough(new CompressionStream('gzip'))).blob() : file;
   if (body.size > sentBytesMax) throw new Explained(t('import.too_large', { size: bytes(sentBytesMax) }));
   return {

@@ -17,9 +17,8 @@ const track = (id: number, name: string) =>
   `<key>${id}</key><dict><key>Track ID</key><integer>${id}</integer><key>Name</key><string>${name}</string>
   <key>Artist</key><string>Ida</string><key>Album</key><string>Pair</string><key>Loved</key><true/>
   <key>Play Count</key><integer>42</integer><key>Date Added</key><date>2011-05-06T07:08:09Z</date></dict>`;
-/** Large enough to be compressed before it is sent. */
 const library = `<?xml version="1.0" encoding="UTF-8"?><plist version="1.0"><dict><key>Tracks</key><dict>
-  ${track(1, 'Dusk')}${track(2, missing.replaceAll('<', '&lt;'))}</dict>${' '.repeat(1 << 20)}</dict></plist>`;
+  ${track(1, 'Dusk')}${track(2, missing.replaceAll('<', '&lt;'))}</dict></dict></plist>`;
 
 beforeAll(async () => {
   [browser, node] = await Promise.all([launch(), KadenzaNode.start()]);

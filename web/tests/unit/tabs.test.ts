@@ -88,8 +88,6 @@ describe('favorites and ratings', () => {
   function goOnline() {
     writes = [];
     vi.stubGlobal('fetch', async (url: string, { method }: { method: string }) => {
-      // As an older node does.
-      if (url.includes('played=')) return new Response(null, { status: 400 });
       if (method === 'GET') return Response.json({ songs: { a: starred }, albums: {}, artists: {} });
       writes.push(`${method} ${url.replace('api/v1/songs/', '')}`);
       return new Response(null, { status: url.includes('removed') ? 404 : 204 });

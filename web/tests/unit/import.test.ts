@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+import { gunzipSync } from 'node:zlib';
+import { afterEach, expect, it, vi } from 'vitest';
+
+import { sourceOf } from '../../src/importing/source';
+
+afterEach(() => vi.unstubAllGlobals());
+
+async function previewed(content: string): Promise<Buffer> {
+  let sent = new Blob();
+  vi.stubGlobal('fetch', async (_url: string, { body }: { body: Blob }) => {
+    sent = body;
+    return Response.json({});
+  });
+  await (
+    await sourceOf(new File([content], 'data'))
+  ).preview!(new AbortController().signal);
+  return Buffer.from(await sent.arrayBuffer());
+}
+
+it('compresses the file of a preview, which an older node would otherwise import', async () => {
+  expect(gunzipSync(await previewed('{}')).toString()).toBe('{}');
+});
+
+it('sends a ZIP file as it is', async () => {
+  expect((await previewed('PK\x03\x04')).toString()).toBe('PK\x03\x04');
+});
