@@ -30,9 +30,11 @@ class DatesAdded : public CatalogueTest {
     add(songs);
   }
   void date_all_but_the_first() {
-    add({core::with_date_added(songs[1], start_of(2001)), core::with_date_added(songs[2], start_of(2005)),
-         core::with_date_added(songs[3], start_of(2003)), core::with_date_added(songs[4], start_of(2004)),
-         core::with_date_added(songs[5], start_of(2002))});
+    const std::vector dated{
+        core::with_date_added(songs[1], start_of(2001)), core::with_date_added(songs[2], start_of(2005)),
+        core::with_date_added(songs[3], start_of(2003)), core::with_date_added(songs[4], start_of(2004)),
+        core::with_date_added(songs[5], start_of(2002))};
+    ASSERT_TRUE(rows.merge(dated));
   }
   /// Read one at a time, so that every cursor is used.
   template <class Request, class List>
