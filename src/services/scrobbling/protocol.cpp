@@ -36,6 +36,14 @@ core::Message rate_limited(Service service) {
 }
 
 core::Message unreachable(Service service, const core::Error& cause) {
+  // The HTTP client's remedy is an option of the command line, which a node lacks.
+  const auto arguments = cause.detail.arguments();
+  if (cause.detail.id() == "server_certificate_untrusted" && arguments.size() == 2) {
+    return core::message("scrobble_certificate_untrusted",
+                         "The server does not trust the certificate of {}: {}. If a private authority issued "
+                         "it, ask an admin to add that to the system's authorities and restart the node.",
+                         arguments[0], arguments[1]);
+  }
   return core::message("scrobble_unreachable", "The server cannot reach {}. {}", core::display_name(service),
                        cause.detail);
 }

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <optional>
 #include <set>
+#include <string>
+#include <string_view>
 #include <utility>
 
 #include "core/blocking.hpp"
@@ -43,6 +45,13 @@ core::Result<void> normalise_url(const Web& web, std::optional<std::string>& url
   KADENZA_TRY_VOID(web.check_url(*url));
   while (url->ends_with('/')) url->pop_back();
   return {};
+}
+
+/// A copied token often comes with a space or a line ending.
+void trim_credential(std::string& text) {
+  constexpr std::string_view kBlanks = " \t\r\n";
+  text.erase(0, text.find_first_not_of(kBlanks));
+  text.erase(text.find_last_not_of(kBlanks) + 1);
 }
 
 core::Result<void> check_api_pair(const core::ScrobbleSettingsChange& change) {
@@ -257,6 +266,7 @@ Scrobbler::Async<core::ScrobbleApproval> Scrobbler::begin_approval(core::Princip
 
 Scrobbler::Async<> Scrobbler::connect(core::Principal who, Service service, std::string token,
                                       std::string expected_url) {
+  trim_credential(token);
   if (!is_credential(token)) {
     co_return core::fail(
         core::Errc::kInvalidArgument,
@@ -296,6 +306,8 @@ core::Result<core::ScrobbleSettings> Scrobbler::settings(Service service) const 
 
 Scrobbler::Async<> Scrobbler::configure(core::Principal who, Service service,
                                         core::ScrobbleSettingsChange change) {
+  if (!change.url && !change.approval_url && !change.api_key && !change.api_secret)
+    co_return core::Result<void>();
   if (service != Service::kLastFm && (change.approval_url || change.api_key || change.api_secret)) {
     co_return core::fail(
         core::Errc::kInvalidArgument,
@@ -303,6 +315,13 @@ Scrobbler::Async<> Scrobbler::configure(core::Principal who, Service service,
   }
   KADENZA_CO_TRY_VOID(normalise_url(parts_.web, change.url));
   KADENZA_CO_TRY_VOID(normalise_url(parts_.web, change.approval_url));
+  // Navidrome's setting includes the API's version, which the requests add.
+  if (service == Service::kListenBrainz && change.url && change.url->ends_with("/1") &&
+      !change.url->ends_with("//1")) {
+    change.url->resize(change.url->size() - 2);
+  }
+  if (change.api_key) trim_credential(*change.api_key);
+  if (change.api_secret) trim_credential(*change.api_secret);
   KADENZA_CO_TRY_VOID(check_api_pair(change));
   const std::function<core::Result<void>()> write = [&] { return connections_.configure(service, change); };
   co_return co_await store(who, write);

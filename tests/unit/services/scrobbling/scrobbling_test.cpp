@@ -283,6 +283,16 @@ TEST_F(Scrobbling, AChangedUrlGetsNoOldToken) {
   EXPECT_EQ(web.calls[0].authorization, "Token other-token");
 }
 
+TEST_F(Scrobbling, TakesTokensAndUrlsAsPeopleCopyThem) {
+  ASSERT_TRUE(run(node->configure(bo, kBrainz, {.url = "https://other.invalid/apis/listenbrainz/1/"})));
+  EXPECT_EQ(status().url, "https://other.invalid/apis/listenbrainz");
+  EXPECT_FALSE(run(node->connect(ana, kBrainz, " \r\n", "")));
+  ASSERT_TRUE(run(node->connect(ana, kBrainz, " copied\r\n", "")));
+  ASSERT_EQ(web.calls.size(), 1U);
+  EXPECT_EQ(web.calls[0].authorization, "Token copied");
+  EXPECT_TRUE(run(node->configure(bo, Service::kLastFm, {.api_key = "key ", .api_secret = "secret\r"})));
+}
+
 TEST_F(Scrobbling, PlaysFromBeforeADisconnectionDoNotReachTheNextAccount) {
   play(ana, {"a"});
   ASSERT_TRUE(run(node->disconnect(ana, kBrainz)));
@@ -353,6 +363,7 @@ TEST_F(Scrobbling, NothingIsStoredOrSentBelowTheFeatureLevel) {
   EXPECT_EQ(node->status(bo, kBrainz).state, State::kUnavailable);
   EXPECT_FALSE(run(node->connect(bo, kBrainz, "bo-token", "")));
   EXPECT_FALSE(run(node->configure(bo, kBrainz, {.url = "https://other.invalid"})));
+  EXPECT_TRUE(run(node->configure(bo, kBrainz, {}))) << "the command shows the settings in this way";
   EXPECT_TRUE(web.calls.empty());
 }
 
@@ -373,6 +384,14 @@ TEST_F(Scrobbling, LastFmKeepsWhatIsOverTheDailyLimitAndSkipsShortSongs) {
   EXPECT_TRUE(web.calls[2].body.contains("track%5B0%5D=tomorrow"));
   EXPECT_EQ(node->counts(Service::kLastFm).sent, 2U);
   EXPECT_EQ(node->counts(Service::kLastFm).refused, 1U);
+}
+
+TEST(ScrobbleProblem, AnUntrustedCertificateHasARemedyForNodes) {
+  const core::Error cause{core::Errc::kUnavailable, core::Message("pass --ca", "server_certificate_untrusted",
+                                                                  {"https://a.invalid", "expired"})};
+  const core::Message problem = unreachable(kBrainz, cause);
+  EXPECT_TRUE(problem.contains("https://a.invalid: expired")) << problem;
+  EXPECT_FALSE(problem.contains("--ca"));
 }
 
 TEST(ScrobbleTrack, StaysWithinWhatTheServicesAccept) {
