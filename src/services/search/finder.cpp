@@ -15,13 +15,13 @@ bool is_found(const std::vector<Found>& found, catalogue::Position position) {
 
 /// The songs with the greatest keys so far, in descending order: `wanted` of them, and any that tie.
 struct NewestSongs {
-  /// Whether a song with this key could be among them.
-  bool admits(SongOrder::Key key) const { return songs.size() < wanted || key >= songs[wanted - 1].first; }
+  /// A song with a smaller key cannot be among them.
+  SongOrder::Key least() const { return songs.size() < wanted ? 0 : songs[wanted - 1].first; }
 
   void add(SongOrder::Key key, catalogue::Position position) {
     const std::pair song(key, position);
     songs.insert(std::ranges::upper_bound(songs, song, std::greater<>()), song);
-    while (!admits(songs.back().first)) songs.pop_back();
+    while (songs.back().first < least()) songs.pop_back();
   }
 
   std::size_t wanted = 0;
@@ -62,14 +62,15 @@ std::vector<Found> Finder::find_songs(const SongOrder& order, const ShardSet& sh
                           ? SongOrder::key_of(newest_in(after->score), core::SongId{after->id.bytes})
                           : UINT64_MAX;
     NewestSongs newest{.wanted = limit - found.size()};
-    for (auto end = order.end_of(from); end > 0 && newest.admits(order.greatest_up_to(end - 1));) {
+    for (auto end = order.size(); (end = order.end_of(newest.least(), from, end)) > 0;) {
       const auto document = stream->seek(document_id(RowKind::kSong, order.position(end - 1)));
       if (document == Stream::kEnd) break;
       const auto position = position_of(RowKind::kSong, static_cast<Xapian::docid>(document));
       end = order.count_up_to(position, end);
       if (end == 0 || order.position(end - 1) != position) continue;  // removed since this commit
       const auto key = order.key(--end);
-      if (key > from || !shards[SongOrder::shard_in(key)] || !newest.admits(key) || is_found(found, position))
+      if (key > from || key < newest.least() || !shards[SongOrder::shard_in(key)] ||
+          is_found(found, position))
         continue;
       if (key == from) {
         ++newest.wanted;

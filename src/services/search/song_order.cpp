@@ -56,13 +56,18 @@ SongOrder SongOrder::with(const catalogue::Changes& changes) const {
 void SongOrder::reserve(std::size_t songs) {
   positions_.reserve(songs);
   keys_.reserve(songs);
-  greatest_.reserve(songs);
+  blocks_.reserve(songs / kBlockSongs + 1);
 }
 
 void SongOrder::append(const Entry& entry) {
+  if (size() % kBlockSongs == 0)
+    blocks_.push_back({.greatest_so_far = blocks_.empty() ? 0 : blocks_.back().greatest_so_far});
+  auto& block = blocks_.back();
+  block.least = std::min(block.least, entry.second);
+  block.greatest = std::max(block.greatest, entry.second);
+  block.greatest_so_far = std::max(block.greatest_so_far, entry.second);
   positions_.push_back(entry.first);
   keys_.push_back(entry.second);
-  greatest_.push_back(greatest_.empty() ? entry.second : std::max(greatest_.back(), entry.second));
   ++shard_sizes_[shard_in(entry.second)];
 }
 
@@ -80,10 +85,20 @@ std::size_t SongOrder::count_up_to(catalogue::Position last, std::size_t end) co
   return end - static_cast<std::size_t>(candidates.end() - std::ranges::upper_bound(candidates, last));
 }
 
-std::size_t SongOrder::end_of(Key greatest) const {
-  auto end = size();
-  while (end > 0 && keys_[end - 1] > greatest) --end;
-  return end;
+std::size_t SongOrder::end_of(Key least, Key greatest, std::size_t end) const {
+  while (end > 0) {
+    const auto number = (end - 1) / kBlockSongs;
+    const auto& block = blocks_[number];
+    if (block.greatest_so_far < least) break;
+    const auto begin = number * kBlockSongs;
+    if (block.greatest >= least && block.least <= greatest) {
+      for (; end > begin; --end) {
+        if (keys_[end - 1] >= least && keys_[end - 1] <= greatest) return end;
+      }
+    }
+    end = begin;
+  }
+  return 0;
 }
 
 }  // namespace kadenza::services::search

@@ -15,11 +15,11 @@
 
 namespace kadenza::services::search {
 
-/// The time and shard of every song in the catalogue, by ascending position: 20 bytes a song. Immutable.
+/// The time and shard of every song in the catalogue, by ascending position: 12 bytes a song. Immutable.
 ///
 /// Posting lists are in the order of positions, which follows time only roughly and differs between nodes: a
-/// row that arrives late in a burst of uploads takes the next free position. With this, a search reads a list
-/// just as far as a newer song could still come, and so returns the same songs on every node.
+/// row that arrives late in a burst of uploads takes the next free position. With this, a search seeks in a
+/// list only to the songs that could still enter its page, and so returns the same songs on every node.
 class SongOrder {
  public:
   /// Greater for a song that comes first among those of one rank. Holds the time and 20 bits of the id, so
@@ -35,24 +35,29 @@ class SongOrder {
   std::uint64_t songs_in(const ShardSet& shards) const;
   catalogue::Position position(std::size_t index) const { return positions_[index]; }
   Key key(std::size_t index) const { return keys_[index]; }
-  /// The greatest key among the songs up to and including this one.
-  Key greatest_up_to(std::size_t index) const { return greatest_[index]; }
 
   /// How many of the first `end` songs lie at or below `last`. Fastest if that is nearly all of them.
   std::size_t count_up_to(catalogue::Position last, std::size_t end) const;
-  /// The smallest number of songs that includes all whose key is at most `greatest`.
-  std::size_t end_of(Key greatest) const;
+  /// The index after the last of the first `end` songs whose key lies in [least, greatest]; 0 if none does.
+  std::size_t end_of(Key least, Key greatest, std::size_t end) const;
 
  private:
   static constexpr unsigned kIdBits = 20;
+  static constexpr std::size_t kBlockSongs = 64;
   using Entry = std::pair<catalogue::Position, Key>;
+  /// Bounds of the keys of kBlockSongs consecutive songs.
+  struct Block {
+    Key least = UINT64_MAX;
+    Key greatest = 0;
+    Key greatest_so_far = 0;  ///< in this block and all before it
+  };
 
   void reserve(std::size_t songs);
   void append(const Entry& entry);
 
   std::vector<catalogue::Position> positions_;
   std::vector<Key> keys_;
-  std::vector<Key> greatest_;
+  std::vector<Block> blocks_;
   std::array<std::uint32_t, kSongShards> shard_sizes_{};
 };
 

@@ -12,6 +12,7 @@
 #include "services/catalogue/cursor.hpp"
 #include "services/search/paging.hpp"
 #include "services/search/scoring.hpp"
+#include "services/search/song_order.hpp"
 #include "unit/services/search/search_fixture.hpp"
 
 namespace kadenza::services::search {
@@ -157,6 +158,28 @@ TEST_F(Shards, QueriesOfOtherNodesHaveTheLimitsOfASearch) {
   for (const auto& query : {ShardQuery{.text = std::string(257, 'a')}, ShardQuery{.pass = kPasses},
                             ShardQuery{.songs = 501}, ShardQuery{.after = Hit{}}})
     EXPECT_EQ(index->find(query).error().code, core::Errc::kInvalidArgument);
+}
+
+TEST(SongOrder, SkipsToTheLastSongWhoseKeyIsInRange) {
+  for (const bool shuffled : {false, true}) {
+    catalogue::Changes changes;
+    for (int i = 0; i < 300; ++i) changes.songs.emplace_back().newest = at_ms(i);
+    if (shuffled) std::ranges::shuffle(changes.songs, std::mt19937(1));
+    catalogue::Position position = 0;
+    for (auto& row : changes.songs) row.position = ++position;
+    const auto order = SongOrder().with(changes);
+
+    for (int oldest = 0; oldest < 320; oldest += 9) {
+      const auto least = SongOrder::key_of(at_ms(oldest), core::SongId{});
+      const auto greatest = SongOrder::key_of(at_ms(oldest + 3), core::SongId{});
+      std::size_t expected = 0;
+      for (std::size_t end = 1; end <= order.size(); ++end) {
+        if (order.key(end - 1) >= least && order.key(end - 1) <= greatest) expected = end;
+        ASSERT_EQ(order.end_of(least, greatest, end), expected) << oldest << " " << end;
+      }
+      EXPECT_EQ(expected > 0, oldest < 300);
+    }
+  }
 }
 
 TEST(ShardBudget, HoldsWholeShardsOfTheLibrary) {
