@@ -36,15 +36,16 @@ core::Task<FanOut::Gathered> FanOut::run(services::search::ShardQuery query, Sha
   // While this node's catalogue may lack rows, its own shards count only if no live node has them.
   const bool trusted = parts_.has_all_rows();
   const auto own = parts_.index.indexed();
+  gathered_.building = parts_.index.status().assigned;
+  // Waiting for a silent node would delay every search while this index lags or is being built.
   for (auto& node : nodes_) {
-    if (node.silent) node.asked = own;
+    if (node.silent) node.asked = own | gathered_.building;
   }
   request(trusted ? pending_ & ~own : pending_, false);
 
   auto local = co_await parts_.index.find(query_, deadline_);
   gathered_.answers.push_back(std::move(local).value_or(services::search::ShardHits{}));
   gathered_.nodes.push_back(parts_.directory.self());
-  gathered_.building = parts_.index.status().assigned;
   const auto searched_here = gathered_.answers.front().searched;
   if (trusted) pending_ &= ~searched_here;
 
