@@ -446,6 +446,17 @@ TEST(SharedCatalogue, TheStoreHearsWhenEveryShardWasComparedWithAnotherNode) {
   }
 }
 
+TEST(SharedCatalogue, SynchronizationAwaitsANeighbourOnlyUntilItIsOffline) {
+  const peers::Handlers refusing;
+  World world(3);
+  world.peers.start(world.nodes[2]->host, refusing);
+  world.engine.run_for(5s);
+  EXPECT_FALSE(world.nodes[0]->rows.synchronized());
+  world.network.set_up(world.nodes[2]->host, false);
+  world.engine.run_for(35s);  // before the next comparison with the other neighbour
+  EXPECT_TRUE(world.nodes[0]->rows.synchronized());
+}
+
 TEST(SharedCatalogue, RowsThatCannotBeAreRefusedAndCounted) {
   World world(2);
   world.engine.run_for(5s);
