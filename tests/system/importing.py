@@ -11,8 +11,8 @@ NAVIDROME_TABLES = {
     "user": "id primary key, user_name, name, password, is_admin",
     "library": "id integer primary key, path",
     "media_file": "id primary key, library_id, path, title, artist, album, album_artist, track_number, disc_number, "
-                  "year, duration real, size, mbz_recording_id, missing default false, created_at",
-    "album": "id primary key, name, album_artist",
+                  "year, duration real, size, mbz_recording_id, missing default false, created_at, album_id",
+    "album": "id primary key, name, album_artist, created_at",
     "artist": "id primary key, name",
     "annotation": "user_id, item_id, item_type, play_count default 0, play_date, rating default 0, "
                   "starred default false, starred_at",

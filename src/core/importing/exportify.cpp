@@ -128,11 +128,15 @@ std::optional<Columns> positional_columns(const Row& row, std::size_t uri) {
   return columns;
 }
 
-/// "215000", "215,000", "215.000" or "215000.00"; 0 for anything else.
+/// "215000", "215,000", "215.000", "215 000 ms" or "215000.00"; 0 for anything else.
 std::uint64_t whole_cell(std::string cell) {
+  for (const std::string_view noise : {"\u00A0", "\u202F", "\u2019", " ", "ms"}) {
+    for (auto at = cell.find(noise); at != std::string::npos; at = cell.find(noise, at))
+      cell.erase(at, noise.size());
+  }
   const auto mark = cell.find_last_of(".,");
   if (mark != std::string::npos && cell.size() - mark <= 3) cell.erase(mark);
-  std::erase_if(cell, [](char c) { return c == ',' || c == '.' || c == ' ' || c == '\''; });
+  std::erase_if(cell, [](char c) { return c == ',' || c == '.' || c == '\''; });
   return cell.find_first_not_of("0123456789") == std::string::npos ? parse_count(cell, UINT32_MAX) : 0;
 }
 

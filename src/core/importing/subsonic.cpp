@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "core/importing/subsonic.hpp"
 
+#include <algorithm>
+
 #include <boost/json/serialize.hpp>
 
 #include "core/identity.hpp"
@@ -41,6 +43,7 @@ Entry subsonic_entry(ItemKind kind, const boost::json::object& item) {
   entry.starred = entry.starred_at.has_value();
   entry.rating = static_cast<std::uint8_t>(number("userRating", 5));
   entry.year = static_cast<std::uint16_t>(number("year", UINT16_MAX));
+  entry.added = parse_time(attribute(item, "created"));
   if (kind == ItemKind::kAlbum) entry.title = attribute(item, "name");
   if (kind != ItemKind::kSong) return entry;
   entry.title = attribute(item, "title");
@@ -53,7 +56,6 @@ Entry subsonic_entry(ItemKind kind, const boost::json::object& item) {
   entry.size = number("size", INT64_MAX);
   entry.play_count = static_cast<std::uint32_t>(number("playCount", INT32_MAX));
   entry.last_played = parse_time(attribute(item, "played"));
-  entry.added = parse_time(attribute(item, "created"));
   return entry;
 }
 
@@ -69,6 +71,12 @@ Result<EntryIndex> SubsonicReader::add(ItemKind kind, const boost::json::object&
     if (!known.starred_at) known.starred_at = entry.starred_at;
     if (known.rating == 0) known.rating = entry.rating;
     return found->second;
+  }
+  // The server orders "recently added" by the album's own date, and Kadenza by that of its latest song.
+  const auto album = known_.find(std::pair(ItemKind::kAlbum, attribute(item, "albumId")));
+  if (kind == ItemKind::kSong && album != known_.end()) {
+    const auto added = history_[album->second].added;
+    if (added && *added > WallTime()) entry.added = std::min(*added, entry.added.value_or(*added));
   }
   KADENZA_TRY(const auto index, history_.add(std::move(entry)));
   ++counts_[kind];

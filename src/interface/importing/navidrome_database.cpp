@@ -116,12 +116,25 @@ class NavidromeDatabase::Tables {
   }
 
   SQLite::Statement select_songs(std::string_view where = {}) {
+    const bool renamed = columns_of("media_file").contains("mbz_recording_id");  // in June 2023
+    const std::string_view recording = renamed ? "mbz_recording_id" : "mbz_track_id";
     return select("media_file",
-                  {"title", "artist", "album", "path", "library_id", "mbz_recording_id", "track_number",
-                   "disc_number", "year", "duration", "size", "created_at", "missing"},
+                  {"title", "artist", "album", "path", "library_id", recording, "track_number", "disc_number",
+                   "year", "duration", "size", "created_at", "missing", "album_id"},
                   where);
   }
-  static constexpr int kCreatedColumn = 11, kMissingColumn = 12;
+  static constexpr int kCreatedColumn = 11, kMissingColumn = 12, kAlbumColumn = 13;
+
+  /// By id. They give Navidrome's "recently added", and are often years before a song's `created_at`, which
+  /// is the time of its first scan.
+  std::unordered_map<std::string, core::WallTime> album_dates() {
+    std::unordered_map<std::string, core::WallTime> dates;
+    for (auto row = select("album", {"id", "created_at"}); row.executeStep();) {
+      const auto time = time_in_column(row.getColumn(1));
+      if (time && *time > core::WallTime()) dates.emplace(row.getColumn(0).getString(), *time);
+    }
+    return dates;
+  }
 
   /// Of the current row of select_songs().
   core::importing::Entry song_of(const SQLite::Statement& row) const {
@@ -164,9 +177,10 @@ class NavidromeDatabase::Tables {
 /// Collects one user's data, with only the songs that it refers to.
 class NavidromeDatabase::UserReader {
  public:
-  UserReader(Tables& tables, std::string user)
+  UserReader(Tables& tables, const User& user)
       : tables_(tables),
-        user_(std::move(user)),
+        user_(user.id),
+        user_name_(user.name),
         songs_(tables.select_songs("rowid")),
         albums_(tables.select("album", {"name", "album_artist", "max_year"}, "rowid")),
         artists_(tables.select("artist", {"name"}, "rowid")) {}
@@ -243,9 +257,11 @@ class NavidromeDatabase::UserReader {
   }
 
   core::Result<void> read_playlists() {
-    auto row = tables_.select("playlist", {"id", "name", "comment", "public", "rules"}, "owner_id", "rowid");
+    const bool by_id = tables_.columns_of("playlist").contains("owner_id");  // since October 2021
+    auto row = tables_.select("playlist", {"id", "name", "comment", "public", "rules"},
+                              by_id ? "owner_id" : "owner", "rowid");
     auto track = tables_.select("playlist_tracks", {"media_file_id"}, "playlist_id", "id");
-    for (row.bind(1, user_); row.executeStep();) {
+    for (row.bind(1, by_id ? user_ : user_name_); row.executeStep();) {
       core::importing::SavedPlaylist playlist;
       playlist.key = row.getColumn(0).getString();
       playlist.name = row.getColumn(1).getString();
@@ -276,7 +292,7 @@ class NavidromeDatabase::UserReader {
   }
 
   Tables& tables_;
-  const std::string user_;
+  const std::string user_, user_name_;
   SQLite::Statement songs_, albums_, artists_;
   std::map<std::pair<SQLite::Statement*, std::int64_t>, core::importing::EntryIndex> known_;
   core::importing::History history_;
@@ -311,10 +327,13 @@ core::Result<core::importing::History> NavidromeDatabase::library() {
   return reading_database([this]() -> core::Result<core::importing::History> {
     core::importing::History history;
     history.source = core::importing::Source::kNavidrome;
+    const auto album_dates = tables_->album_dates();
     for (auto row = tables_->select_songs(); row.executeStep();) {
       if (flag_in_column(row.getColumn(Tables::kMissingColumn))) continue;
       auto song = tables_->song_of(row);
       song.added = time_in_column(row.getColumn(Tables::kCreatedColumn));
+      const auto album = album_dates.find(row.getColumn(Tables::kAlbumColumn).getString());
+      if (album != album_dates.end() && !song.album.empty()) song.added = album->second;
       KADENZA_TRY_VOID(history.add(std::move(song)));
     }
     for (auto row = tables_->select("radio", {"name", "stream_url", "home_page_url"}); row.executeStep();) {
@@ -326,7 +345,7 @@ core::Result<core::importing::History> NavidromeDatabase::library() {
 }
 
 core::Result<core::importing::History> NavidromeDatabase::history_of(const User& user) {
-  return reading_database([&] { return UserReader(*tables_, user.id).read(); });
+  return reading_database([&] { return UserReader(*tables_, user).read(); });
 }
 
 }  // namespace kadenza::interface

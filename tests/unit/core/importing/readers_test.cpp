@@ -3,10 +3,12 @@
 #include <tuple>
 #include <vector>
 
+#include <boost/json/parse.hpp>
 #include <gtest/gtest.h>
 
 #include "core/importing/own_formats.hpp"
 #include "core/importing/reader.hpp"
+#include "core/importing/subsonic.hpp"
 #include "core/json_input.hpp"
 
 namespace kadenza::core::importing {
@@ -29,6 +31,30 @@ std::string plist(const std::string& content) {
 <!DOCTYPE plist PUBLIC "-//Apple Computer//DTD PLIST 1.0//EN" "PropertyList-1.0.dtd">
 <plist version="1.0"><dict>)" +
          content + "</dict></plist>";
+}
+
+TEST(ImportDurations, MayHaveASpreadsheetsSpacesAndUnit) {
+  for (const std::string duration : {"215\u00A0000", "215\u202F000,00", "215000 ms"}) {
+    EXPECT_EQ(labels_in("Track Name;Artist Name;Duration (ms)\nNoon;Ana;" + duration + "\n"),
+              Labels{"Ana - Noon 215000"});
+  }
+}
+
+TEST(ImportSubsonicDates, ASongIsNotNewerThanItsAlbum) {
+  const auto response = boost::json::parse(R"({
+    "albumList2": {"album": [{"id": "a", "name": "A", "created": "2015-01-01T00:00:00Z"}]},
+    "searchResult3": {"song": [{"id": "1", "albumId": "a", "created": "2024-01-01T00:00:00Z"},
+                               {"id": "2", "albumId": "a", "created": "2011-01-01T00:00:00Z"}]}})");
+  History history;
+  SubsonicReader reader(history);
+  for (const char* list : {"albumList2", "searchResult3"}) {
+    boost::json::object page;
+    page[list] = response.at(list);
+    ASSERT_TRUE(reader.read(page).has_value());
+  }
+  ASSERT_EQ(history.entries().size(), 3U);
+  EXPECT_TRUE(history.entries()[1].added == parse_time("2015-01-01T00:00:00Z"));
+  EXPECT_TRUE(history.entries()[2].added == parse_time("2011-01-01T00:00:00Z"));
 }
 
 TEST(ImportTimes, HaveManyForms) {
