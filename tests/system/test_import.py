@@ -72,10 +72,13 @@ def family_database(path):
     for name in ("Anna", "ben", "carl"):
         old.add("user", id=name, user_name=name, password="reversibly encrypted")
     created = {"dawn": "2019-05-01 10:00:00.123456789+02:00", "noon": "2019-05-01T10:00:05Z",
-               "hammer": "2023-01-01 00:00:00+00:00", "live": "2011-01-01 00:00:00", "river": "2015-06-01T00:00:00Z"}
+               "hammer": "2023-01-01 00:00:00+00:00", "live": "2025-01-01 00:00:00", "river": "2015-06-01T00:00:00Z"}
     for key, (title, artist, album, track) in TUNES.items():
         old.add("media_file", id=key, library_id=1, path=f"{artist}/{album}/{title}.flac", title=title, artist=artist,
-                album=album, track_number=track, duration=1.0, size=1, created_at=created[key])
+                album=album, track_number=track, duration=1.0, size=1, created_at=created[key], album_id=album)
+    # Navidrome's order is that of the albums' own dates; a song's is the time of a scan.
+    old.add("album", id="On Stage", name="On Stage", created_at="2011-01-01 00:00:00")
+    old.add("album", id="Sources", name="Sources", created_at="0001-01-01 00:00:00+00:00")
     old.add("media_file", id="gone", title="Gone", artist="Nobody", album="Lost", missing=True)
     old.add("album", id="iron", name="Iron", album_artist="The Anvils")
     old.add("artist", id="elodie", name="Élodie")
@@ -174,17 +177,21 @@ def test_one_import_of_a_navidrome_database_gives_each_user_their_data(new_node,
 def test_a_listener_imports_only_their_own_data_from_an_old_database(home, user, tmp_path):
     old = Navidrome(tmp_path / "old #1?.db", {
         "user": "id, user_name, password", "media_file": "id, path, title, artist, album, created_at",
-        "annotation": "user_id, item_id, item_type, starred"})
+        "annotation": "user_id, item_id, item_type, starred", "playlist": "id, name, owner",
+        "playlist_tracks": "id, playlist_id, media_file_id"})
     old.add("media_file", id="x", path="/music/a.mp3", title="Noon", artist="Ana Ruiz",
             created_at="2001-01-01T00:00:00Z")
     for name in (user.name, "admin"):
-        old.add("user", id=name, user_name=name)
-        old.annotate(name, "x", starred=True)
+        old.add("user", id=f"id-{name}", user_name=name)
+        old.annotate(f"id-{name}", "x", starred=True)
+        old.add("playlist", id=name, name=name, owner=name)
+        old.add("playlist_tracks", id=1, playlist_id=name, media_file_id="x")
     old.close()
     result = user.cli("import", old.path)
     assert result.returncode == 0 and "Songs with a date added: 0." in result.stdout, result.stderr
     assert result.stdout.endswith("as an admin:\n  admin\n")
     assert annotations(user) == {"noon": (True, 0, 0)} and annotations(User(home, home.token)) == {}
+    assert playlists(user) == {user.name: ["Noon"]}
     for content in (old.path.read_bytes(), zipped({"a.db": old.path.read_bytes()})):
         answer = user.request("POST", "/me/import", data=content)
         assert answer.json()["message_id"] == "import_database_needs_command"
@@ -256,6 +263,25 @@ def test_spotify_and_exportify_files_are_taken_as_they_come(user, tmp_path):
     post(user, exportify(rows, ";").encode("cp1252"), name="Excel.csv")
     assert playlists(user) == {"días de sol": ["Rivière", "Mañana"], "Excel": ["Rivière", "Mañana"]}
     assert annotations(user)["river"] == (True, 0, 0)
+
+
+def test_completing_a_playlist_keeps_the_order_that_the_user_gave_it(user):
+    songs = user.node.songs
+    user.new_playlist("Mix", [songs[key] for key in ("live", "river", "dawn")])
+    rows = [(*TUNES[key][:3], 1000) for key in ("hammer", "dawn", "noon", "river")]
+    assert added(post(user, exportify(rows).encode(), name="Mix.csv")) == {"playlists": 1}
+    [mix] = [one for one in user.items("/playlists") if one["owned"]]
+    assert [entry["song"]["id"] for entry in user.playlist(mix)["entries"]] == [
+        songs[key]["id"] for key in ("live", "river", "hammer", "dawn", "noon")]
+    assert added(post(user, exportify(rows).encode(), name="Mix.csv")) == {}
+
+
+def test_an_exported_song_is_not_taken_for_a_namesake_of_another_length(user):
+    song = {"id": user.node.songs["noon"]["album_id"], "title": "Noon", "artist": "Ana Ruiz", "album": "First Light",
+            "rating": 3}
+    for duration, matched in ((300_000, 0), (1000, 1)):
+        backup = {"format": "kadenza-personal-data", "version": 1, "songs": [song | {"duration_ms": duration}]}
+        assert post(user, json.dumps(backup))["matched"] == matched
 
 
 def test_other_files_are_refused_and_change_nothing(user):

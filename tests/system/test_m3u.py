@@ -13,6 +13,8 @@ LIBRARY = {
     "why": ("Why? / Because: Yes", "AC/DC", "Live", 2),
     "studio": ("Harbour", "The Gulls", "Studio", 3),
     "live": ("Harbour", "The Gulls", "On Stage", 7),
+    "tide": ("Tide", "Nina", "Kites", 6),
+    "concert": ("Tide", "Nina", "Live at Leeds", 1),
     "title": ("Studio", "The Gulls", "Studio", 1),
     "dash": ("Night - Reprise", "The Gulls", "Studio", 9),
     "number": ("99 Kites", "Nina", "Kites", 4),
@@ -64,6 +66,10 @@ def imported(user, content, **params):
     ("#EXTINF:200,Other Band - 99 Kites\n99 Kites.mp3", None),
     ("The Gulls/Studio/05 Harbour Lights.mp3", None),
     ("The Gulls - Studio - 06 - Missing.mp3", None),
+    ("#EXTINF:200,José Núñez - Canción del mar\nx.mp3", None),
+    ("José Núñez/Demos/02 Canción del mar.mp3", None),
+    ("Nina/Hits/02 Tide.mp3", "tide"),
+    ("Nina - Tide.mp3", None),
     ("#EXTINF:-1,Radio\nhttp://radio.example/live", None),
 ])
 def test_an_entry_finds_its_song_or_none(user, text, key):
@@ -118,7 +124,7 @@ def test_the_commands_export_and_import(user, tmp_path):
 
     result = user.cli("playlist", "import", tmp_path / "Copy.m3u8", tmp_path / "absent.m3u", tmp_path / "Paths.m3u")
     assert result.returncode != 0 and "absent.m3u" in result.stderr
-    assert "line 33: gone" in result.stdout and "\x1b" not in result.stdout
+    assert "line 39: gone" in result.stdout and "\x1b" not in result.stdout
     for name in ("Copy", "Paths"):
         assert ids(entry["song"] for entry in user.cli_json("playlist", "export", name)["entries"]) == ids(everything)
     assert "Paths" in user.cli("playlist", "list").stdout

@@ -68,6 +68,7 @@ struct LibraryIndex::Fit {
   bool position = false, duration = false, year = false;
   // Both sides say, and disagree:
   bool other_album = false, other_position = false, other_duration = false, other_recording = false;
+  bool other_version = false;  ///< only one of them is called live, a demo or the like
 
   auto rank() const {
     return std::tuple(size, plain_title, plain_album, position, album, duration, title, year);
@@ -87,6 +88,7 @@ LibraryIndex::Facts LibraryIndex::facts_of(const Track& track) {
   facts.track = track.track;
   facts.disc = track.disc;
   facts.year = track.year;
+  facts.versions = versions_in(words_of(track.title + ' ' + track.album));
   return facts;
 }
 
@@ -170,7 +172,6 @@ LibraryIndex::Fit LibraryIndex::fit(const Facts& wanted, std::uint32_t row) cons
   const auto apart = std::abs(wanted.duration_ms - song.duration_ms);
   Fit result;
   result.size = same(wanted.size, song.size);
-  result.title = same(wanted.title, song.title);
   result.plain_title = same(wanted.plain_title, song.plain_title);
   result.album = same(wanted.album, song.album);
   result.plain_album = same(wanted.plain_album, song.plain_album);
@@ -180,6 +181,10 @@ LibraryIndex::Fit LibraryIndex::fit(const Facts& wanted, std::uint32_t row) cons
   result.duration = timed && apart <= kSameDurationMs;
   result.other_duration = timed && !result.duration;
   result.other_recording = timed && apart > kSimilarDurationMs;
+  result.other_version = wanted.versions != song.versions && !result.plain_album;
+  // A bare title says nothing by itself: a live album has it too, while a remaster of the original does not.
+  result.title = same(wanted.title, song.title) &&
+                 (wanted.title != wanted.plain_title || result.plain_album || result.duration);
   result.year = same(wanted.year, song.year);
   return result;
 }
@@ -247,7 +252,16 @@ Found LibraryIndex::by_names(const Track& track, const Facts& wanted) const {
   for (const auto row : rows_of(index_key(KeyKind::kSize, wanted.size))) {
     if (const auto one = fit(wanted, row); one.plain_title && one.duration) likely.push_back(row);
   }
-  return likely.empty() ? doubtful(by_artist) : best_of(wanted, std::move(likely));
+  if (likely.empty()) return doubtful(by_artist);
+  auto found = best_of(wanted, likely);
+  // An equal duration may be chance.
+  const bool unsure = std::ranges::any_of(likely, [&](std::uint32_t row) {
+    const auto one = fit(wanted, row);
+    return rows_[row].id == found.id && !one.size &&
+           (one.other_version || (one.other_album && is_generic_title(words_of(plain_title(track.title)))));
+  });
+  if (unsure) return doubtful(likely);
+  return found;
 }
 
 Found LibraryIndex::find_song(const Track& track, const Facts& wanted) const {

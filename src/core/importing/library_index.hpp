@@ -44,6 +44,7 @@ class LibraryIndex {
     std::uint64_t size = 0;
     std::int64_t duration_ms = 0;
     std::uint16_t track = 0, disc = 0, year = 0;
+    std::uint8_t versions = 0;  ///< versions_in() its title and album
   };
   struct Fit;
 

@@ -107,9 +107,10 @@ Task<Result<void>> Matcher::find_ids(const History& history, bool by_name, std::
     KADENZA_CO_TRY(const auto known, co_await look_up(items));
     for (std::size_t i = 0; i < indexes.size(); ++i) {
       if (!known[i]) continue;
-      // An id that a client remembers for a path may be from another library.
+      // An id that a client remembers for a path may be from another library, and an album may repeat a
+      // title.
       const Entry& entry = history.entries()[indexes[i]];
-      if (!entry.path.empty() && entry.duration.count() > 0 &&
+      if ((by_name || !entry.path.empty()) && entry.duration.count() > 0 &&
           std::chrono::abs(entry.duration - known[i]->duration) > kOtherRecording)
         continue;
       found[indexes[i]] = {.id = known[i]->id};

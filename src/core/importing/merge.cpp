@@ -36,6 +36,31 @@ std::string short_label(std::string label) {
   return label;
 }
 
+/// `have` in its own order. Each song that it lacks follows the one that it follows in `source`.
+std::vector<SongId> with_missing_songs(const std::vector<SongId>& have, const std::vector<SongId>& source) {
+  std::multimap<SongId, std::size_t> unused;
+  for (std::size_t i = 0; i < have.size(); ++i) unused.emplace(have[i], i);
+  std::vector<std::vector<SongId>> gaps(have.size() + 1);  // before each song, and at the end
+  std::size_t gap = have.size();
+  for (const SongId& song : source) {
+    const auto same = unused.lower_bound(song);
+    if (same == unused.end() || same->first != song) {
+      gaps[gap].push_back(song);
+      continue;
+    }
+    // The first common song takes those before it along.
+    if (unused.size() == have.size()) gaps[same->second].swap(gaps.back());
+    gap = same->second + 1;
+    unused.erase(same);
+  }
+  std::vector<SongId> songs;
+  for (std::size_t i = 0; i < gaps.size(); ++i) {
+    songs.insert(songs.end(), gaps[i].begin(), gaps[i].end());
+    if (i < have.size()) songs.push_back(have[i]);
+  }
+  return songs;
+}
+
 class Merger {
  public:
   Merger(const History& history, Matcher& matcher, Listeners& listeners, MergeRequest request)
@@ -339,15 +364,14 @@ class Merger {
     co_return Result<void>();
   }
 
-  /// If the playlist lacks some of `songs`, it gets them in their order, followed by its other songs.
   Task<Result<void>> complete_playlist(PlaylistId id, std::vector<SongId> songs) {
     KADENZA_CO_TRY(const auto playlist, co_await listeners_.playlist(who_, id, deadline()));
     KADENZA_CO_TRY_VOID(require_complete());
-    std::multiset<SongId> missing(songs.begin(), songs.end());
-    for (const auto& entry : playlist.entries) {
-      if (missing.extract(entry.song.id).empty()) songs.push_back(entry.song.id);
-    }
-    if (missing.empty()) co_return Result<void>();
+    std::vector<SongId> have;
+    have.reserve(playlist.entries.size());
+    for (const auto& entry : playlist.entries) have.push_back(entry.song.id);
+    songs = with_missing_songs(have, songs);
+    if (songs.size() == have.size()) co_return Result<void>();
     PlaylistEdit edit;
     edit.replace = std::move(songs);
     Result<Playlist> edited;

@@ -5,6 +5,7 @@
 #include <array>
 #include <numeric>
 #include <span>
+#include <utility>
 
 #include <unicode/normalizer2.h>
 #include <unicode/uchar.h>
@@ -25,6 +26,38 @@ constexpr std::array<std::string_view, 9> kAlbumMarkers{
 constexpr std::array<std::string_view, 8> kFillers{"version", "digital", "digitally", "track",
                                                    "tracks",  "super",   "limited",   "in"};
 constexpr std::array<std::string_view, 3> kGuestWords{"feat", "ft", "featuring"};
+
+enum VersionBit : std::uint8_t {
+  kLiveBit = 1,
+  kDemoBit = 2,
+  kAcousticBit = 4,
+  kRemixBit = 8,
+  kNoVoiceBit = 16
+};
+constexpr std::array<std::pair<std::string_view, VersionBit>, 18> kVersionWords{{
+    {"live", kLiveBit},
+    {"alive", kLiveBit},
+    {"unplugged", kLiveBit},
+    {"concert", kLiveBit},
+    {"vivo", kLiveBit},
+    {"directo", kLiveBit},
+    {"demo", kDemoBit},
+    {"demos", kDemoBit},
+    {"outtakes", kDemoBit},
+    {"sessions", kDemoBit},
+    {"acoustic", kAcousticBit},
+    {"acustico", kAcousticBit},
+    {"remix", kRemixBit},
+    {"remixes", kRemixBit},
+    {"remixed", kRemixBit},
+    {"instrumental", kNoVoiceBit},
+    {"instrumentals", kNoVoiceBit},
+    {"karaoke", kNoVoiceBit},
+}};
+constexpr std::array<std::string_view, 24> kGenericTitleWords{
+    "intro",   "introduction", "outro",      "interlude", "skit",     "untitled", "track", "pista",
+    "prelude", "overture",     "finale",     "allegro",   "andante",  "adagio",   "largo", "presto",
+    "vivace",  "moderato",     "allegretto", "scherzo",   "menuetto", "rondo",    "molto", "aria"};
 
 bool has_word(Vocabulary words, std::string_view word) {
   return std::ranges::find(words, word) != words.end();
@@ -106,6 +139,23 @@ std::string_view plain_title(std::string_view title) {
 
 std::string_view plain_album(std::string_view album) {
   return without_additions(album, kAlbumMarkers);
+}
+
+std::uint8_t versions_in(const Words& words) {
+  unsigned versions = 0;
+  for (const std::string& word : words) {
+    for (const auto& [name, bit] : kVersionWords) {
+      if (word == name) versions |= bit;
+    }
+  }
+  return static_cast<std::uint8_t>(versions);
+}
+
+bool is_generic_title(const Words& title) {
+  const auto is_generic = [](const std::string& word) { return has_word(kGenericTitleWords, word); };
+  return std::ranges::any_of(title, is_generic) && std::ranges::all_of(title, [&](const std::string& word) {
+           return is_generic(word) || word.find_first_not_of("0123456789ivx") == std::string::npos;
+         });
 }
 
 std::string_view first_artist(std::string_view artists) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,6 +22,10 @@ std::string key_of(std::string_view text);
 std::string_view plain_title(std::string_view title);
 /// Also without " (Deluxe Edition)" and the like.
 std::string_view plain_album(std::string_view album);
+/// A bit for each kind of version that the words name: live, demo, acoustic, remix, instrumental.
+std::uint8_t versions_in(const Words& words);
+/// "Intro", "Track 3", "II. Allegro": one artist has many of them.
+bool is_generic_title(const Words& title);
 /// "Ana" of "Ana feat. Ben" and of "Ana; Ben".
 std::string_view first_artist(std::string_view artists);
 /// Equal for "The Gulls" and "Gulls, The", and for "Ana & Ben" and "Ana and Ben".

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdint>
 #include <tuple>
 #include <utility>
 
@@ -19,6 +20,7 @@ constexpr std::size_t kSegmentsMax = 8;
 constexpr std::size_t kQueriesMax = 5;
 constexpr std::size_t kQueryWords = 12;
 constexpr auto kSameDuration = std::chrono::seconds(2);
+constexpr auto kOtherDuration = std::chrono::seconds(10);
 
 constexpr std::array<std::string_view, 11> kGenericFolders{
     "", "music", "mymusic", "musica", "musik", "musique", "mp3", "songs", "audio", "downloads", "desktop"};
@@ -46,6 +48,16 @@ bool names_artist(const Song& song, const Words& words) {
     if (parts.size() > 1 && parts.front() == "the") parts.erase(parts.begin());
     return spells(words, joined(parts));
   });
+}
+
+std::uint8_t versions_on(const Song& song, const std::string& album) {
+  return versions_in(words_of(song.tags.title + ' ' + album));
+}
+
+bool may_be_other_recordings(const Song& a, const Song& b) {
+  const auto apart = std::chrono::abs(a.properties.duration - b.properties.duration);
+  if (key_of(plain_album(a.tags.album)) == key_of(plain_album(b.tags.album))) return apart > kOtherDuration;
+  return apart > kSameDuration || versions_on(a, a.tags.album) != versions_on(b, b.tags.album);
 }
 
 bool is_number(std::string_view word) {
@@ -185,6 +197,13 @@ int SongClues::evidence(const Song& song, bool only_with_title) const {
   const bool unnamed = !artist_given_ && only_with_title && (duration_ ? duration : bare_ || album);
   const bool placed = album && (artist_given_ || untitled_ ? track && duration : track || duration);
   if (!artist && !placed && !unnamed) return 0;
+  if (!album && !duration) {
+    // On another album, it may be another recording.
+    const bool timed = duration_ && duration_->count() > 0;
+    if (timed && std::chrono::abs(song.properties.duration - *duration_) > kOtherDuration) return 0;
+    const std::string wanted = album_.empty() && guess_.track != 0 ? guess_.album : album_;
+    if (!wanted.empty() && versions_on(song, wanted) != versions_on(song, song.tags.album)) return 0;
+  }
   // The rest being equal, these tell editions apart.
   const bool edition = (guess_.year != 0 && guess_.year == song.tags.year) ||
                        spells(folder_words_, key_of(song.tags.album_version));
@@ -199,11 +218,17 @@ const Song* SongClues::choose(std::span<const Song> candidates) const {
   }
   const Song* best = nullptr;
   std::pair<int, std::size_t> best_score{0, SIZE_MAX};
+  bool tied = false;  // with another recording
   for (const auto& [song, fit] : titled) {
     const std::pair score(evidence(*song, titled.size() == 1), fit);
-    if (score > best_score) std::tie(best, best_score) = std::pair(song, score);
+    if (score > best_score) {
+      std::tie(best, best_score) = std::pair(song, score);
+      tied = false;
+    } else if (best != nullptr && score == best_score) {
+      tied = tied || may_be_other_recordings(*song, *best);
+    }
   }
-  return best;
+  return tied ? nullptr : best;
 }
 
 }  // namespace kadenza::core::importing

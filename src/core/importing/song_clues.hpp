@@ -30,7 +30,7 @@ class SongClues {
   bool agrees_with_track(const Song& song) const;
   /// Searches that may find it, the most specific first.
   std::vector<std::string> queries() const;
-  /// The candidate that fits best; null if none fits well enough.
+  /// The candidate that fits best; null if none fits well enough, or two recordings fit equally.
   const Song* choose(std::span<const Song> candidates) const;
 
  private:

@@ -31,6 +31,10 @@ class ImportMatching : public testing::Test {
     add("duet", wanted("Canción (feat. Ben)", "José & Ana feat. Ben", "Añoranza", 100, 1));
     add("first", wanted("Allegro", "Quartet", "Sonatas", 300, 1));
     add("fifth", wanted("Allegro", "Quartet", "Sonatas", 400, 5));
+    add("concert", wanted("Rust", "The Gulls", "Live at Leeds", 180, 2));
+    add("remaster", wanted("Tide (2009 Remaster)", "The Gulls", "Studio", 150, 4));
+    add("tour", wanted("Tide", "The Gulls", "On Stage", 190, 8));
+    add("intro", wanted("Intro", "The Gulls", "Studio", 60, 1));
     add("marks", wanted("???", "!!!", "", 50));
     index_.seal();
     index_.add_path("Gulls/Stage/07.mp3", SongId{sha256("live").bytes});
@@ -78,6 +82,26 @@ TEST_F(ImportMatching, KeepsOtherRecordingsApart) {
   EXPECT_EQ(find(wanted("Cancion", "José & Ana", "Unplugged")), "?");
   EXPECT_EQ(find(wanted("Cancion", "José & Ana", "Añoranza", 130)), "?");
   EXPECT_EQ(find(wanted("Allegro", "Quartet", "Sonatas", 0, 9)), "?");
+}
+
+TEST_F(ImportMatching, DoesNotTakeALiveAlbumsSongForTheOriginal) {
+  EXPECT_EQ(find(wanted("Rust - Remastered 2009", "The Gulls")), "?");
+  EXPECT_EQ(find(wanted("Rust", "The Gulls", "Studio", 180)), "?");
+  EXPECT_EQ(find(wanted("Rust", "The Gulls", "Live at Leeds")), "concert");
+  EXPECT_EQ(find(wanted("Rust", "The Gulls", "The Live Box", 180)), "concert");
+  EXPECT_EQ(find(wanted("Tide", "The Gulls", "Unplugged", 150)), "?");
+}
+
+TEST_F(ImportMatching, ABareTitleDoesNotDecideAgainstARemaster) {
+  EXPECT_EQ(find(wanted("Tide", "The Gulls")), "?");
+  EXPECT_EQ(find(wanted("Tide - 2009 Remaster", "The Gulls")), "remaster");
+  EXPECT_EQ(find(wanted("Tide", "The Gulls", "Studio")), "remaster");
+}
+
+TEST_F(ImportMatching, AGenericTitleMatchesOnlyOnItsAlbum) {
+  EXPECT_EQ(find(wanted("Intro", "The Gulls", "Second", 60, 1)), "?");
+  EXPECT_EQ(find(wanted("Allegro", "Quartet", "Symphonies", 300)), "?");
+  EXPECT_EQ(find(wanted("Intro", "The Gulls", "Studio", 60, 1)), "intro");
 }
 
 TEST_F(ImportMatching, DecidesByAlbumTrackAndDurationOrNotAtAll) {
