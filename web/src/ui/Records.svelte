@@ -25,7 +25,8 @@
   <ul>
     {#each answer.value as item (item)}
       <li>
-        <span class="names"><strong dir="auto">{name(item)}</strong><span class="muted">{detail(item)}</span></span
+        <span class="names" class:long={detail(item).length > 100}
+          ><strong dir="auto">{name(item)}</strong><span class="muted">{detail(item)}</span></span
         >{@render actions(item)}
       </li>
     {/each}
@@ -46,6 +47,10 @@
     display: grid;
     flex: 1 1 8em;
     min-width: 0;
+  }
+  /* On a phone the buttons go below it. */
+  .long {
+    flex-basis: 16em;
   }
   strong {
     font-weight: 600;
