@@ -113,6 +113,25 @@ def test_nsp_files_among_the_music(new_node, tmp_path, how):
     assert synced(JAZZ, "scan") == ["B", "A"]
 
 
+@pytest.mark.parametrize("how", ["upload", "folder"])
+def test_an_nsp_file_refers_to_a_later_one_and_is_copied(new_node, tmp_path, how):
+    node, music = new_node(), tmp_path / "Music"
+    user = User(node, node.token)
+    music.mkdir()
+    for title, tune in tunes().items():
+        (music / f"{title}.mp3").write_bytes(tune)
+    (music / "a.nsp").write_text(json.dumps({"all": [{"notInPlaylist": {"path": "z.nsp"}}]}))
+    (music / "z.nsp").write_text(json.dumps(JAZZ | {"name": "My jazz"}), encoding="utf-16")
+    result = node.cli(*(["upload", music] if how == "upload" else ["folder", "add", music, "--data", node.data]))
+    assert result.returncode == 0, result.stdout + result.stderr
+    made = {playlist["name"]: playlist for playlist in user.items("/playlists")}
+    assert {name: titles(user.playlist(one)) for name, one in made.items()} == {"a": ["C"], "My jazz": ["B", "A"]}
+
+    exported = user.get(f"/playlists/{made['My jazz']['id']}/nsp")
+    copy = user.do("POST", "/playlists/nsp", exported, name="Copy")["playlist"]
+    assert copy["comment"] == "", "with the comment of the original, it would follow that one's file"
+
+
 @pytest.mark.full
 def test_waits_for_the_upgrade_and_is_the_same_through_every_node(new_node, released_binary, next_tune):
     cluster = Cluster(lambda *arguments, **options: new_node(*arguments, binary=released_binary, **options))

@@ -31,6 +31,13 @@ std::string source_mark(const std::string& source) {
   return text + " #";
 }
 
+bool is_nsp_mark(std::string_view comment) {
+  constexpr std::size_t kHashMarkBytes = 10;
+  const auto at = comment.rfind(" #");
+  return at != std::string_view::npos && comment.size() - at == kHashMarkBytes &&
+         is_nsp_name(comment.substr(0, at));
+}
+
 std::string songs_mark(const std::vector<SongId>& songs, const std::optional<std::string>& rules) {
   Sha256 hash;
   if (rules) hash.update(*rules);
@@ -123,7 +130,7 @@ Task<Result<SyncedPlaylist>> sync_playlist(Listeners& listeners, Principal who, 
   std::optional<std::string> rules;
   bool is_public = false;
   if (file.nsp) {
-    KADENZA_CO_TRY(const auto parsed, smart::parse_nsp(*file.nsp, playlists));
+    KADENZA_CO_TRY(const auto parsed, smart::parse_nsp(unify_text_file(*file.nsp), playlists));
     rules = smart::to_json(parsed.rules);
     is_public = parsed.is_public;
     file.name = parsed.name;
@@ -173,10 +180,11 @@ Task<Result<SyncedPlaylist>> sync_playlist(Listeners& listeners, Principal who, 
 Task<Result<SyncedPlaylist>> import_nsp(Listeners& listeners, Principal who, NspImport file,
                                         Deadline deadline) {
   KADENZA_CO_TRY(const auto playlists, co_await listeners.playlists(who, deadline));
-  KADENZA_CO_TRY(const auto parsed, smart::parse_nsp(file.text, playlists));
+  KADENZA_CO_TRY(const auto parsed, smart::parse_nsp(unify_text_file(file.text), playlists));
   PlaylistEdit edit;
   edit.name = file.name.value_or(parsed.name.empty() ? std::string(stem_of(file.source)) : parsed.name);
-  if (!parsed.comment.empty()) edit.comment = parsed.comment;
+  // With the mark of the playlist that it was exported from, a copy would follow that one's file.
+  if (!parsed.comment.empty() && !is_nsp_mark(parsed.comment)) edit.comment = parsed.comment;
   edit.visibility = file.visibility;
   if (!edit.visibility && parsed.is_public) edit.visibility = Visibility::kShared;
   edit.rules = smart::to_json(parsed.rules);

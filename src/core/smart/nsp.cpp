@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include <boost/json/parse.hpp>
+#include <boost/json/parser.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
@@ -235,8 +235,7 @@ class RuleReader {
       return bad_value(op, R"({"name":"Party"})");
     std::string text(member->value().get_string());
     if (key == "path") std::ranges::replace(text, '\\', '/');
-    const auto found =
-        key == "id" ? PlaylistId::parse(text) : named(key == "path" ? ingest::stem_of(text) : text);
+    const auto found = key == "id" ? PlaylistId::parse(text) : key == "path" ? from_file(text) : named(text);
     if (found) return *found;
     return fail(
         Errc::kInvalidArgument,
@@ -244,6 +243,16 @@ class RuleReader {
                       "A rule refers to the playlist “{}”, which is unknown or ambiguous here. Import that "
                       "playlist first, and refer to it by its name or its id in Kadenza.",
                       excerpt(text)));
+  }
+
+  /// A file may give its playlist another name, but the comment of a synced playlist is "PATH #HASH".
+  std::optional<PlaylistId> from_file(std::string_view path) const {
+    const auto mark = normalise(fmt::format("/{} #", ingest::name_of(path)));
+    std::vector<PlaylistId> found;
+    for (const auto& info : playlists_) {
+      if (info.owned && ('/' + normalise(info.comment)).contains(mark)) found.push_back(info.id);
+    }
+    return found.size() == 1 ? std::optional(found.front()) : named(ingest::stem_of(path));
   }
 
   /// The caller's own playlists come first.
@@ -309,14 +318,19 @@ Result<json::object> nsp_object(std::string_view text) {
   options.allow_comments = true;
   options.allow_trailing_commas = true;
   json::error_code error;
-  // The line feed ends a comment on the last line.
-  auto value = json::parse(std::string(text) + '\n', error, {}, options);
+  json::parser parser(json::storage_ptr(), options);
+  const std::string ended = std::string(text) + '\n';  // ends a comment on the last line
+  const std::size_t parsed = parser.write(ended.data(), ended.size(), error);
   if (error == json::error::too_deep) return too_complex();
-  if (!error && value.is_object()) return std::move(value.get_object());
+  auto value = error ? json::value() : parser.release();
+  if (value.is_object()) return std::move(value.get_object());
+  const auto line = 1 + std::ranges::count(text.substr(0, error ? parsed : 0), '\n');
   return fail(
       Errc::kInvalidArgument,
-      core::message("smart_rules_not_json",
-                    "The rules are not a JSON object in UTF-8. Check the brackets, quotes and commas."));
+      core::message(
+          "smart_rules_not_json",
+          "The rules are not a JSON object in UTF-8. Check the brackets, quotes and commas near line {}.",
+          line));
 }
 
 // ---- writing

@@ -2,9 +2,11 @@
 #include "interface/upload/playlists.hpp"
 
 #include <algorithm>
+#include <cstddef>
 #include <filesystem>
 #include <map>
 #include <optional>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -15,6 +17,7 @@
 #include "core/ingest/name_rules.hpp"
 #include "core/ingest/playlist_files.hpp"
 #include "core/ingest/text.hpp"
+#include "core/smart/rules.hpp"
 #include "interface/i18n.hpp"
 #include "middleware/file_body.hpp"
 #include "middleware/json_answers.hpp"
@@ -122,12 +125,17 @@ core::Task<void> sync_playlists(middleware::Client& client, std::span<const Uplo
   std::vector<UploadFile> ordered(playlists.begin(), playlists.end());
   std::ranges::stable_partition(ordered,
                                 [](const UploadFile& file) { return !core::ingest::is_nsp_name(file.path); });
-  for (const UploadFile& playlist : ordered) {
+  std::map<std::string, std::size_t> retries;
+  for (std::size_t next = 0; next < ordered.size(); ++next) {
+    const UploadFile playlist = std::move(ordered[next]);
     const auto answer = co_await sync_playlist(client, memory, playlist.path);
     if (answer) {
       report.add_playlist(playlist.path, *answer);
     } else if (answer.error().code == core::Errc::kCancelled) {
       co_return;
+    } else if (answer.error().detail.id() == "smart_playlist_reference_unknown" &&
+               ++retries[playlist.path] <= core::smart::kPlaylistDepthMax) {
+      ordered.push_back(playlist);  // it may refer to a smart playlist that comes later
     } else {
       report.warn(playlist.path,
                   trf("it was not imported; try “kadenza playlist import”: {}", describe(answer.error())));

@@ -23,6 +23,7 @@
 #include "core/ingest/name_rules.hpp"
 #include "core/ingest/playlist_files.hpp"
 #include "core/ingest/text.hpp"
+#include "core/smart/rules.hpp"
 #include "core/song_editor.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/group_import.hpp"
@@ -409,9 +410,16 @@ class Scan : public std::enable_shared_from_this<Scan> {
     std::vector<std::pair<std::string, SeenFile>> ordered(playlists.begin(), playlists.end());
     std::ranges::stable_partition(ordered,
                                   [](const auto& one) { return !core::ingest::is_nsp_name(one.first); });
-    for (auto& entry : ordered) {
-      SeenFile& file = entry.second;
+    std::map<std::string, std::size_t> retries;
+    for (std::size_t next = 0; next < ordered.size(); ++next) {
+      SeenFile file = std::move(ordered[next].second);
       const auto complete = co_await import_playlist(file.path);
+      // It may refer to a smart playlist that comes later.
+      if (!complete && complete.error().detail.id() == "smart_playlist_reference_unknown" &&
+          ++retries[file.path] <= core::smart::kPlaylistDepthMax) {
+        ordered.emplace_back(file.path, file);
+        continue;
+      }
       file.result = complete && !*complete ? SeenFile::Result::kOpenPlaylist : SeenFile::Result::kOther;
       if (complete) {
         progress_.results.files.push_back(std::move(file));

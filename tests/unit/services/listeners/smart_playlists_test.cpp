@@ -340,6 +340,7 @@ TEST(Nsp, RefusesWhatItCannotKeepByName) {
       {R"({"any":[]})", "“any” has an invalid value"},
       {R"({"name":"x"})", "exactly one list"},
       {"#EXTM3U", "not a JSON object"},
+      {"{\n\"all\":[]\n\"limit\":1\n}\n", "near line 3."},
       {deep, "limits"},
       {many + "]}", "limits"},
       {std::string(50'000, '['), "limits"},
