@@ -28,7 +28,7 @@
 
   const share = (node: Member) => (node.capacity_bytes ? Math.min(1, (node.stored_bytes ?? 0) / node.capacity_bytes) : 0);
   const shards = $derived(network.value?.search?.shards);
-  const searchShare = (node: Member) => (shards && typeof node.search_shards === 'number' ? `${Math.round((100 * node.search_shards) / shards)} %` : '–');
+  const searchShare = (node: Member) => (shards && typeof node.search_shards === 'number' ? `${Math.round((100 * node.search_shards) / shards)}\u00a0%` : '–');
   const roundTrip = (node: Member) =>
     node.id === network.value?.self ? t('network.this') : node.round_trip_ms === null ? '–' : `${decimal(node.round_trip_ms, 2)} ms`;
 </script>
@@ -59,12 +59,15 @@
   </div>
   <table>
     <caption class="hidden">{t('nav.network')}</caption>
-    <thead><tr><th scope="col">{t('network.node')}</th><th scope="col">{t('network.health')}</th><th scope="col">{t('network.round_trip')}</th><th scope="col">{t('network.stored')}</th><th scope="col">{t('network.search')}</th></tr></thead>
+    <thead><tr><th scope="col">{t('network.node')}</th><th scope="col">{t('network.health')}</th><th scope="col">{t('network.round_trip')}</th><th scope="col">{t('network.stored')}</th><th scope="col" class="wide">{t('network.search')}</th></tr></thead>
     <tbody>
       {#each nodes as node (node.id)}
         <tr>
           <th scope="row"><span class="name">{shownName(node)}</span><span class="id muted">{node.id.slice(0, 16)}…</span></th>
-          <td><span class="state {standing(node)}">{t(`network.state.${standing(node)}`)}</span></td>
+          <td>
+            <span class="state {standing(node)}">{t(`network.state.${standing(node)}`)}</span>
+            <span class="narrow muted">{t('network.search')}: {searchShare(node)}</span>
+          </td>
           <td class="figures">{roundTrip(node)}</td>
           <td class="figures">
             {#if node.capacity_bytes}
@@ -72,7 +75,7 @@
               <span class="bar" style:--share={share(node)}></span>
             {:else if node.stored_bytes}{bytes(node.stored_bytes)}{:else}–{/if}
           </td>
-          <td class="figures">{searchShare(node)}</td>
+          <td class="figures wide">{searchShare(node)}</td>
         </tr>
       {/each}
     </tbody>
@@ -160,12 +163,21 @@
     border-radius: 3px;
     background: linear-gradient(90deg, var(--accent) calc(var(--share) * 100%), var(--line) 0);
   }
+  .narrow {
+    display: none;
+  }
   @media (max-width: 760px) {
     .picture {
       grid-template-columns: minmax(0, 1fr);
     }
-    .id {
+    .id,
+    .wide {
       display: none;
+    }
+    .narrow {
+      display: block;
+      contain: inline-size;
+      font-size: 12px;
     }
     th,
     td {
