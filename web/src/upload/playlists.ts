@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // The M3U and .nsp files of an uploaded folder.
-import { request } from '../api/client';
+import { ApiError, request } from '../api/client';
 import { fullPath, type Located } from './files';
 import { comparable, decodeText } from './ignore';
 
@@ -57,4 +57,21 @@ export async function syncPlaylist(playlist: Located, songs: Map<string, string>
   const resolved = isNsp(playlist) ? '' : resolvedLines(text, playlist.folders, songs);
   const body = new Blob([bytes[0] >= 0xfe ? text : bytes, resolved]);
   await request('PUT', `/playlists/import?source=${encodeURIComponent(fullPath(playlist))}`, body);
+}
+
+/** Returns the errors. Rules may refer to a later file, so refused ones are retried while others succeed. */
+export async function syncPlaylists(playlists: Located[], songs: Map<string, string>): Promise<Map<Located, unknown>> {
+  const errors = new Map<Located, unknown>();
+  for (let waiting = playlists; ;) {
+    const refused: Located[] = [];
+    for (const playlist of waiting) {
+      errors.delete(playlist);
+      await syncPlaylist(playlist, songs).catch((error: unknown) => {
+        errors.set(playlist, error);
+        if (isNsp(playlist) && error instanceof ApiError && error.status === 400) refused.push(playlist);
+      });
+    }
+    if (refused.length === waiting.length) return errors;
+    waiting = refused;
+  }
 }

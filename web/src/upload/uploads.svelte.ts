@@ -12,7 +12,7 @@ import { comparable } from './ignore';
 import { Images } from './images';
 import { isPicture, isSidecarText } from './names';
 import { groupByFolder, planFolder, type Plan, type PlanOptions } from './plan';
-import { playlistsAmong, syncPlaylist } from './playlists';
+import { playlistsAmong, syncPlaylists } from './playlists';
 import { Refused, send, sentBefore, worthRetry } from './send';
 import { rememberSource, saveSources } from './sources';
 import { Speed } from './speed';
@@ -134,10 +134,10 @@ class Uploads {
   async #importPlaylists(playlists: Located[]): Promise<void> {
     const songs = new SvelteMap<string, string>();
     for (const { found, song, planned } of this.all) if (song && !planned?.cut) songs.set(comparable(fullPath(found)), song.id);
+    const errors = await syncPlaylists(playlists, songs);
     for (const playlist of playlists) {
-      const failure = await syncPlaylist(playlist, songs).then(() => null, errorText);
-      if (failure === null) this.ignored.delete(fullPath(playlist));
-      else this.ignored.set(fullPath(playlist), failure);
+      if (errors.has(playlist)) this.ignored.set(fullPath(playlist), errorText(errors.get(playlist)));
+      else this.ignored.delete(fullPath(playlist));
     }
   }
 
