@@ -28,6 +28,7 @@
   let suggestedName = '';
   let busy = $state(false);
   let problem = $state('');
+  let summary = $state('');
 
   function startFrom(template: Template) {
     draft = toDraft(templates[template]);
@@ -65,6 +66,8 @@
     <label class="field"
       >{t('playlist.name')}<input class="input" dir="auto" required maxlength="200" bind:value={details.name} /></label
     >
+    <!-- On a narrow screen the preview itself is far below the rules. -->
+    <p class="summary cut" aria-hidden="true">{t('smart.preview')}: {summary}</p>
     <h2>{t('smart.rules')}</h2>
     <RuleGroup bind:group={draft.root} {playlists} />
     <h2>{t('smart.order')}</h2>
@@ -86,7 +89,7 @@
       <a class="button" href={stored ? `playlist/${stored.id}` : 'playlists'}>{t('action.cancel')}</a>
     </div>
   </form>
-  <SmartPreview {rules} />
+  <SmartPreview {rules} bind:summary />
 </div>
 
 <style>
@@ -100,7 +103,24 @@
   .editor {
     gap: 24px;
   }
+  .summary {
+    position: sticky;
+    z-index: 7;
+    top: var(--top-bar);
+    padding: 8px 12px;
+    border-radius: var(--radius);
+    border: 1px solid var(--accent);
+    background: var(--surface);
+    font-size: 14px;
+    font-weight: 600;
+  }
+  form :global(:is(input, select, button)) {
+    scroll-margin-top: calc(var(--top-bar) + 48px);
+  }
   @media (min-width: 1100px) {
+    .summary {
+      display: none;
+    }
     .editor {
       grid-template-columns: minmax(0, 2fr) minmax(0, 1fr);
     }

@@ -6,12 +6,18 @@
   import { t } from '../i18n/index.svelte';
   import { errorText } from '../ui/attempt';
 
-  let { rules }: { rules: SmartRules } = $props();
+  /** `summary` receives the line above the songs. */
+  let { rules, summary = $bindable() }: { rules: SmartRules; summary: string } = $props();
 
   const typingPauseMs = 200;
   const text = $derived(JSON.stringify(rules));
   let preview = $state.raw<SmartPreview | null>(null);
   let problem = $state('');
+
+  function describe({ song_count, duration_ms, matched }: SmartPreview): string {
+    if (song_count === 0) return t('smart.empty');
+    return joined(songCount(song_count), span(duration_ms), matched > song_count && t('smart.matched', { n: matched }));
+  }
 
   $effect(() => {
     const wanted = JSON.parse(text) as SmartRules;
@@ -19,8 +25,11 @@
     const timer = setTimeout(async () => {
       try {
         [preview, problem] = [await previewPlaylist(wanted, request.signal), ''];
+        summary = describe(preview);
       } catch (error) {
-        if (!request.signal.aborted) [preview, problem] = [null, errorText(error)];
+        if (request.signal.aborted) return;
+        preview = null;
+        summary = problem = errorText(error);
       }
     }, typingPauseMs);
     return () => {
@@ -32,17 +41,7 @@
 
 <section class="panel" aria-label={t('smart.preview')}>
   <h2>{t('smart.preview')}</h2>
-  <p role="status" class={problem ? 'problem' : 'muted'}>
-    {#if preview?.song_count}
-      {joined(
-        songCount(preview.song_count),
-        span(preview.duration_ms),
-        preview.matched > preview.song_count && t('smart.matched', { n: preview.matched }),
-      )}
-    {:else}
-      {preview ? t('smart.empty') : problem || t('state.loading')}
-    {/if}
-  </p>
+  <p role="status" class={problem ? 'problem' : 'muted'}>{summary || t('state.loading')}</p>
   {#if preview?.song_count}
     <ol>
       {#each preview.entries as { id, song } (id)}

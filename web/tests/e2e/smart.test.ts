@@ -37,7 +37,7 @@ async function storedRules() {
 it('the preview follows the rules, which are saved', async () => {
   await page.getByRole('link', { name: 'New smart playlist' }).click();
   await button('New from friends').click();
-  await page.getByText('No songs match the rules.').waitFor();
+  await page.getByText('No songs match the rules.', { exact: true }).waitFor();
   await button('Not played this year').click();
   await expect.poll(previewed).toHaveLength(3);
   expect(await field('Name').inputValue()).toBe('Not played this year');
@@ -50,6 +50,9 @@ it('the preview follows the rules, which are saved', async () => {
   await page.keyboard.press('Tab');
   await page.keyboard.type('har');
   await expect.poll(previewed).toEqual(['Harbour', 'Harvest']);
+  const summary = await page.getByText('Preview: 2 songs').boundingBox();
+  expect(summary!.y).toBeGreaterThanOrEqual(0);
+  expect(summary!.y).toBeLessThan(phone.viewport!.height);
   await inspect(page, 'smart_editor');
   await page.keyboard.press('Enter');
   expect(await storedRules()).toEqual({
