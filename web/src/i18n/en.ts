@@ -98,7 +98,7 @@ export const messages = {
   'import.count.bookmarks': { one: '{n} bookmark', other: '{n} bookmarks' },
   'import.count.radio_stations': { one: '{n} radio station', other: '{n} radio stations' },
   'import.unmatched': { one: '{n} item not found', other: '{n} items not found' },
-  'import.ambiguous': { one: '{n} item left out because it has several matches', other: '{n} items left out because they have several matches' },
+  'import.ambiguous': { one: '{n} item left out because its match is uncertain', other: '{n} items left out because their matches are uncertain' },
   'import.skipped': { one: '{n} item skipped', other: '{n} items skipped' },
   'import.more': 'And {n} more. Save the list to see all.',
   'import.repeat': 'After adding missing songs, import the file again. Nothing is counted twice.',

@@ -95,7 +95,7 @@ export const messages: Messages = {
   'import.count.bookmarks': { one: '{n} marcador', other: '{n} marcadores' },
   'import.count.radio_stations': { one: '{n} emisora de radio', other: '{n} emisoras de radio' },
   'import.unmatched': { one: '{n} elemento no encontrado', other: '{n} elementos no encontrados' },
-  'import.ambiguous': { one: '{n} elemento omitido por tener varias coincidencias', other: '{n} elementos omitidos por tener varias coincidencias' },
+  'import.ambiguous': { one: '{n} elemento omitido por coincidencia dudosa', other: '{n} elementos omitidos por coincidencia dudosa' },
   'import.skipped': { one: '{n} elemento omitido', other: '{n} elementos omitidos' },
   'import.more': 'Y {n} más. Guarda la lista para verlos todos.',
   'import.repeat': 'Cuando añadas las canciones que faltan, importa el archivo otra vez. Nada se cuenta dos veces.',

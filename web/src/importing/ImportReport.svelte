@@ -12,11 +12,18 @@
   const added = $derived(additions(report));
   const omitted = $derived(omissions(report));
 
+  let heading: HTMLElement;
+  $effect(() => {
+    if (done) heading.scrollIntoView({ block: 'center' });
+  });
+
   const save = () => saveBlob(t('import.list_file'), new Blob([omissionsText(omitted)], { type: 'text/plain' }));
 </script>
 
 <div role="status">
-  <h3>{t(added.length === 0 ? 'import.nothing_new' : done ? 'import.added' : 'import.will_add')}</h3>
+  <h3 bind:this={heading}>
+    {t(added.length === 0 ? 'import.nothing_new' : done ? 'import.added' : 'import.will_add')}
+  </h3>
   {#if added.length > 0}
     <ul>
       {#each added as text (text)}<li>{text}</li>{/each}

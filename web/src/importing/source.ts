@@ -31,7 +31,7 @@ export async function sourceOf(file: File): Promise<Source> {
   const start = String.fromCharCode(...new Uint8Array(await file.slice(0, 15).arrayBuffer()));
   if (start === 'SQLite format 3') throw new Explained(t('import.database'));
   const packed = start.startsWith('PK') || start.startsWith('\x1f\x8b');
-  const compress = !packed && file.size <= compressedBytesMax;
+  const compress = !packed && file.size > 0 && file.size <= compressedBytesMax;
   const body = compress ? await new Response(file.stream().pipeThrough(new CompressionStream('gzip'))).blob() : file;
   if (body.size > sentBytesMax) throw new Explained(t('import.too_large', { size: bytes(sentBytesMax) }));
   return {

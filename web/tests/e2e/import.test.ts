@@ -44,6 +44,8 @@ it('explains a file that it cannot import', async () => {
   await choose('navidrome.db', 'SQLite format 3\0');
   await dialog().getByRole('alert').getByText('kadenza import').waitFor();
   expect(await button('Import').count()).toBe(0);
+  await choose('empty.csv', '');
+  await dialog().getByRole('alert').getByText('Found nothing to import').waitFor();
 });
 
 it('previews a library, imports it, and saves what was not found', async () => {
