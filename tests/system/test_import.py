@@ -265,6 +265,17 @@ def test_spotify_and_exportify_files_are_taken_as_they_come(user, tmp_path):
     assert annotations(user)["river"] == (True, 0, 0)
 
 
+def test_files_that_come_together_count_no_play_twice(user):
+    library = plistlib.dumps({"Tracks": {"1": {"Name": "Noon", "Artist": "Ana Ruiz", "Play Count": 5}}})
+    answer = user.request("POST", "/me/import", data=zipped({"Library.xml": library, "old/Library.xml": library}))
+    assert (answer.status_code, answer.json().get("message_id")) == (400, "import_several_libraries")
+    stream = {"artistName": "Ana Ruiz", "trackName": "Noon", "msPlayed": 100_000}
+    post(user, zipped({"Mix.csv": exportify([("Noon", "Ana Ruiz", "First Light", 1000)]),
+                       "account.json": json.dumps([stream | {"endTime": "2022-06-26 00:34"}]),
+                       "extended.json": json.dumps([stream | {"ts": "2022-06-26T00:34:41Z"}])}))
+    assert annotations(user) == {"noon": (False, 0, 1)}
+
+
 def test_completing_a_playlist_keeps_the_order_that_the_user_gave_it(user):
     songs = user.node.songs
     user.new_playlist("Mix", [songs[key] for key in ("live", "river", "dawn")])

@@ -207,7 +207,9 @@ class Merger {
     std::set<Play> known(stored.begin(), stored.end());
     std::map<std::chrono::year_month, std::size_t> per_month;
     for (const Play& play : stored) ++per_month[month_of(play.time)];
-    const auto tolerance = history_.source == Source::kSpotify ? kSameStream : std::chrono::milliseconds(0);
+    // Spotify's files may come with others, of which the first names the source.
+    const bool exact = history_.source == Source::kKadenza || history_.source == Source::kNavidrome;
+    const auto tolerance = exact ? std::chrono::milliseconds(0) : kSameStream;
     std::vector<Play> plays;
     std::size_t over_limit = 0;
     for (std::size_t i = 0; i < found_.size(); ++i) {

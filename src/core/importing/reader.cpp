@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "core/importing/reader.hpp"
 
+#include <algorithm>
 #include <new>
 #include <utility>
 
@@ -121,12 +122,21 @@ Result<void> Reader::read(Input& file) {
                               "navidrome.db” where the file is."));
   }
   const bool had_own_file = std::exchange(has_own_file_, false);
+  const auto is_counted = [](const Entry& entry) { return entry.play_count > 0; };
+  const bool had_counts = format == Format::kPlist && std::ranges::any_of(history_.entries(), is_counted);
   KADENZA_TRY(const bool known, read_as(file, format));
   if (known && found_ && (had_own_file || has_own_file_)) {
     return fail(Errc::kInvalidArgument,
                 core::message("import_several_exports",
                               "These files hold an export of Kadenza and other personal data. Import one "
                               "user's personal-data.json by itself."));
+  }
+  // Two copies of a library would double its play counts, which no later import lowers.
+  if (known && had_counts) {
+    return fail(
+        Errc::kInvalidArgument,
+        core::message("import_several_libraries",
+                      "These files hold several iTunes libraries. Import one Library.xml at a time."));
   }
   if (known && !found_ && !has_own_file_) history_.source = source_of(format);
   has_own_file_ = has_own_file_ || had_own_file;
