@@ -218,7 +218,8 @@ class SongSelector {
     }
     const auto& column = columns_.numbers(field);
     if (field.source == kSong) return each(rows, [&](SongColumns::Row row) { return column[row]; });
-    std::vector<double> totals(columns_.albums().size(), field.source == kAlbumSum ? 0 : kInfinity);
+    std::vector<double> totals(columns_.albums().size(), kInfinity);
+    if (field.source == kAlbumSum) std::ranges::fill(totals, 0.0);
     for (std::size_t row = 0; row < songs_.size(); ++row) {
       if (songs_[row].state == SongColumns::State::kDead || songs_[row].album == SongColumns::kNoAlbum)
         continue;

@@ -104,7 +104,7 @@ TEST(ImportReaders, RefuseEntitiesAndUnboundedXml) {
   EXPECT_EQ(labels_in(R"(<!DOCTYPE plist [<!ENTITY a "b">]><plist><dict><key>Tracks</key></dict></plist>)"),
             refused);
   std::string deep;
-  for (int i = 0; i < 40; ++i) deep = "<dict>" + deep + "</dict>";
+  for (int i = 0; i < 40; ++i) deep.insert(0, "<dict>").append("</dict>");
   EXPECT_EQ(labels_in(plist("<key>Tracks</key>" + deep)), refused);
   EXPECT_EQ(labels_in(plist("<key>Tracks</key><!--" + std::string(2U << 20U, 'x') + "-->")), refused);
   EXPECT_EQ(labels_in(plist("<key>Other</key><true/>")), Labels{"import_unknown_format"});

@@ -322,7 +322,7 @@ TEST(Nsp, IsReadAsPeopleWriteItAndWrittenInOneForm) {
 
 TEST(Nsp, RefusesWhatItCannotKeepByName) {
   std::string deep = R"({"is":{"year":1}})";
-  for (std::size_t i = 0; i <= core::smart::kGroupDepthMax; ++i) deep = R"({"all":[)" + deep + "]}";
+  for (std::size_t i = 0; i <= core::smart::kGroupDepthMax; ++i) deep.insert(0, R"({"all":[)").append("]}");
   std::string many = R"({"any":[)";
   for (std::size_t i = 0; i <= core::smart::kRulesMax; ++i) many += R"({"is":{"year":1}},)";
   const std::vector<std::pair<std::string, std::string>> cases{
