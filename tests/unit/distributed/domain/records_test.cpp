@@ -90,6 +90,8 @@ TEST_F(DomainRecords, LedgersOutlastTheDomainAndTheirNode) {
   ASSERT_TRUE(document->write(change_ledger(node(2), [](Ledger& ledger) { ledger.add_orders(); })));
   ASSERT_TRUE(document->write(cluster::remove_member(node(2))));
   ASSERT_TRUE(document->write(remove_domain(keys, state())));
+  ASSERT_EQ(state().certificates.size(), 1U) << "the removed node's, until it is revoked";
+  ASSERT_TRUE(document->write(remove_certificate(state().certificates.begin()->first)));
   ASSERT_TRUE(document->write(put_certificate(keys, certificate_from(kStart))));
   EXPECT_EQ(state().ledger_of(node(2)).orders_size(), 1);
   EXPECT_TRUE(state().certificates.empty());
