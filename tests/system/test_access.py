@@ -354,6 +354,11 @@ def test_a_route_admits_whom_it_should(world, route):
         secrets += [world.favourite[key] for key in ("id", "album_id", "artist_id")]
         if route.startswith("GET"):
             assert any(secret in answers["listener"].text for secret in secrets)
+    if route == "GET /me/export":  # an admin's lists every song, for its date added
+        favourite = world.favourite["id"]
+        (listed,) = [song for song in answers["admin"].json()["songs"] if song["id"] == favourite]
+        assert listed.keys().isdisjoint({"starred", "rating", "plays", "base_count"})
+        secrets.remove(favourite)
     for role in set(ROLES) - {"listener"}:
         assert [secret for secret in secrets if secret.encode() in answers[role].content] == [], role
 

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """kadenza export"""
 import fcntl
+import json
 import os
 from concurrent.futures import ThreadPoolExecutor
 
@@ -18,10 +19,12 @@ LAYOUT = {
     f"Long/Names/{'音' * 66}.mp3": dict(artist="Long", album="Names", title="音" * 300),
 }
 SOL = "Ana/Debut/01 Sol.mp3"
+PERSONAL_DATA = "kadenza-admin/personal-data.json"
 
 
 def contents(folder):
-    return {str(path.relative_to(folder)): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+    files = {str(path.relative_to(folder)): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+    return {name: content for name, content in files.items() if name != PERSONAL_DATA}
 
 
 @pytest.fixture(scope="module")
@@ -60,6 +63,15 @@ def test_filters_by_id(library, tmp_path):
 def test_a_filter_without_a_match_is_an_error(library, tmp_path, options):
     assert library.cli_json("export", tmp_path / "new", *options, expect=1)["error"]["code"] == "not_found"
     assert not (tmp_path / "new").exists()
+
+
+def test_dates_alone_are_exported_but_replace_no_backup(library, tmp_path):
+    library.cli_json("export", tmp_path)
+    songs = json.loads((tmp_path / PERSONAL_DATA).read_text())["songs"]
+    assert len([song for song in songs if song["added"]]) == len(LAYOUT)
+    (tmp_path / PERSONAL_DATA).write_text("ten years of stars")
+    library.cli_json("export", tmp_path)
+    assert (tmp_path / PERSONAL_DATA).read_text() == "ten years of stars"
 
 
 def test_foreign_files_stay(library, tmp_path):

@@ -21,9 +21,16 @@ namespace {
 
 using SavedSongs = std::map<std::string, const boost::json::value*>;
 
+/// Beyond the dates added, which an admin or uploader has for songs that they never touched.
 bool has_personal_data(const boost::json::value& data) {
-  constexpr std::array kLists{"songs", "albums", "artists", "playlists", "shares", "radio_stations"};
-  return std::ranges::any_of(kLists, [&](const char* name) { return !list_in(data, name).empty(); });
+  constexpr std::array kLists{"albums", "artists", "playlists", "bookmarks", "shares", "radio_stations"};
+  const auto is_annotated = [](const boost::json::value& song) {
+    constexpr std::array kFields{"starred", "rating", "plays", "base_count"};
+    return song.is_object() &&
+           std::ranges::any_of(kFields, [&](const char* field) { return song.get_object().contains(field); });
+  };
+  return std::ranges::any_of(kLists, [&](const char* name) { return !list_in(data, name).empty(); }) ||
+         std::ranges::any_of(list_in(data, "songs"), is_annotated);
 }
 
 /// With paths that other players can open from `folder`.
@@ -80,9 +87,12 @@ core::Task<core::Result<std::filesystem::path>> export_personal_data(middleware:
   if (!text && text.error().code == core::Errc::kNotFound) co_return std::filesystem::path();
   if (!text) co_return std::unexpected(text.error());
   KADENZA_CO_TRY(const auto data, parse_response_json(*text));
-  if (!has_personal_data(data)) co_return std::filesystem::path();
   auto folder = root / portable_name("kadenza-" + text_in(data, "user"));
   std::error_code reported_by_the_write;
+  // An account without a history, as in a new library, must not replace the backup of one.
+  if (!has_personal_data(data) &&
+      (list_in(data, "songs").empty() || exists(folder / kPersonalDataFile, reported_by_the_write)))
+    co_return std::filesystem::path();
   create_directory(folder, reported_by_the_write);
   KADENZA_CO_TRY_VOID(core::replace_file(folder / kPersonalDataFile, *text, 0600));
   KADENZA_CO_TRY_VOID(write_playlists(data, files, folder));
