@@ -8,6 +8,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 RELEASED = ROOT / "tests/lint/released_files.txt"
+GENERATED_TYPES = ROOT / "web/src/api/schema.d.ts"
 SUFFIXES = {"c++": {".cpp", ".hpp"}, "python": {".py"}, "shell": {".sh"}, "web": {".ts", ".js", ".mjs", ".svelte"}}
 INTERPRETERS = {b"python3": "python", b"bash": "shell", b"sh": "shell"}
 
@@ -29,7 +30,7 @@ def is_in(language: str, file: Path) -> bool:
 def walk() -> Iterator[Path]:
     for folder, folders, names in os.walk(ROOT):
         folders[:] = [name for name in folders if not is_ignored(Path(folder, name))]
-        yield from (Path(folder, name) for name in names)
+        yield from {Path(folder, name) for name in names} - {GENERATED_TYPES}
 
 
 def source_files(language: str, only_new: bool) -> list[Path]:

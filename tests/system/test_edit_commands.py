@@ -122,7 +122,7 @@ def test_export_then_upload_reproduces_the_library(new_node, tmp_path, next_tune
     assert written == {path: path.stat().st_mtime_ns for path in exported.rglob("*") if path.is_file()}
 
     copy = new_node()
-    assert copy.cli_json("upload", exported)["left_out"] == {}
+    assert copy.cli_json("upload", exported)["left_out"] == {".json": 1}  # the personal data, with the dates added
     assert library(copy) == library(source)
     again = source.cli_json("upload", exported)
     assert (again["already_there"], again["tags_differ"]) == (9, 0)
