@@ -61,7 +61,7 @@ def test_a_killed_analysis_does_not_mark_the_song(new_node, next_tune):
     def kill_analysis():
         for pid in node.processes():
             with contextlib.suppress(ProcessLookupError):
-                if os.sched_getscheduler(pid) == os.SCHED_IDLE:
+                if os.sched_getscheduler(pid) == os.SCHED_BATCH:
                     os.kill(pid, signal.SIGKILL)
         return "was killed (signal 9)" in node.log()
 

@@ -224,19 +224,21 @@ def test_a_song_that_is_broken_in_its_middle_is_marked_and_named(node, tmp_path)
     wait_until(lambda: "(Scratched by System Test) is damaged" in node.log(), "the node's log names it")
 
 
-def test_an_analysis_takes_only_time_that_nobody_wants(node, next_tune):
+def test_an_analysis_yields_to_other_work_but_cannot_starve(node, next_tune):
     """Also of the scheduler's view: in a session of its own, its low priority would count against nobody."""
     song = node.stored(next_tune(seconds=600))
-    idle_of_its_session = wait_until(lambda: [pid for pid in node.processes() if is_idle_priority(pid)],
-                                     "the analysis runs in the node's session")
-    assert node.process.pid not in idle_of_its_session
+    levels = wait_until(lambda: [level for level in map(batch_nice_level, node.processes()) if level is not None],
+                        "the analysis runs in the node's session")
+    assert set(levels) == {min(19, os.getpriority(os.PRIO_PROCESS, node.process.pid) + 10)}
+    assert batch_nice_level(node.process.pid) is None
     wait_until(lambda: node.get(f"/songs/{song['id']}/waveform").status_code == 200, "the analysis ends", 60)
 
 
-def is_idle_priority(pid):
+def batch_nice_level(pid):
     with contextlib.suppress(ProcessLookupError):
-        return os.sched_getscheduler(pid) == os.SCHED_IDLE
-    return False
+        if os.sched_getscheduler(pid) == os.SCHED_BATCH:
+            return os.getpriority(os.PRIO_PROCESS, pid)
+    return None
 
 
 def test_audio_hash_names_the_bytes(node, next_tune):

@@ -41,7 +41,7 @@ struct MediaOptions {
   std::chrono::seconds idle_exit{60};
   std::uint32_t foreground_jobs = 4;        ///< probes and resizes that run at once
   std::uint32_t early_jobs = 2;             ///< early probes that run at once, beside the others
-  std::uint32_t background_jobs = 1;        ///< analyses that run at once, at the lowest priority
+  std::uint32_t background_jobs = 1;        ///< analyses that run at once, at low priority
   std::uint32_t cut_jobs = 2;               ///< CUE tracks that are encoded at once
   std::uint32_t waiting_jobs = 4096;        ///< of each kind; further ones are refused with kTooManyRequests
   std::uint64_t memory_bytes = 512u << 20;  ///< what one job may allocate
@@ -85,7 +85,7 @@ class MediaService {
   /// caller limits how many run. Blocks for milliseconds at most.
   core::Result<core::UniqueFd> start_transcode(const TranscodeJob& job, std::uint64_t file_bytes);
 
-  /// Decodes a stored file whole, at the lowest priority: loudness, waveform, and whether it is damaged
+  /// Decodes a stored file whole, at low priority: loudness, waveform, and whether it is damaged
   /// (which is a fact, not an error).
   core::Task<core::Result<core::DerivedFacts>> analyse(int file, core::Deadline deadline);
 

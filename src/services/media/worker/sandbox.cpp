@@ -85,10 +85,11 @@ bool survives(void (*call)()) {
 
 }  // namespace
 
+// A tenth of a contended core. At idle priority, a machine that is always busy would analyse nothing.
 void Sandbox::lower_priority() const {
-  if (may_set_nice_) ::setpriority(PRIO_PROCESS, 0, 19);
+  if (may_set_nice_) ::setpriority(PRIO_PROCESS, 0, ::getpriority(PRIO_PROCESS, 0) + 10);
   const sched_param none{};
-  if (may_set_policy_) ::sched_setscheduler(0, SCHED_IDLE, &none);
+  if (may_set_policy_) ::sched_setscheduler(0, SCHED_BATCH, &none);
 }
 
 core::Result<Sandbox> Sandbox::prepare() {
@@ -101,12 +102,13 @@ core::Result<Sandbox> Sandbox::prepare() {
     return core::fail(core::Errc::kUnavailable, "cannot build the seccomp filter");
   }
   Sandbox sandbox;
-  // Both calls name no process, so they change nothing: a child at idle priority could take long to exit.
+  // Both calls name no process, so they change nothing: a child at low priority could take long to exit.
   sandbox.may_set_policy_ = survives([] {
     const sched_param none{};
-    ::sched_setscheduler(-1, SCHED_IDLE, &none);
+    ::sched_setscheduler(-1, SCHED_BATCH, &none);
   });
-  sandbox.may_set_nice_ = survives([] { ::setpriority(PRIO_PROCESS, static_cast<id_t>(-1), 19); });
+  sandbox.may_set_nice_ =
+      survives([] { ::setpriority(PRIO_PROCESS, static_cast<id_t>(-1), ::getpriority(PRIO_PROCESS, 0)); });
   const auto bytes = ::lseek(exported.get(), 0, SEEK_END);
   sandbox.program_.resize(static_cast<std::size_t>(bytes) / sizeof(sock_filter));
   if (::pread(exported.get(), sandbox.program_.data(), static_cast<std::size_t>(bytes), 0) != bytes)

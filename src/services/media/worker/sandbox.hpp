@@ -32,7 +32,7 @@ class Sandbox {
   /// this machine cannot filter system calls; everything else is in force then.
   core::Result<void> enter(const SandboxLimits& limits) const;
 
-  /// Gives the calling process the lowest priority that the host permits. Call it before enter().
+  /// Lowers the priority of the calling process, if the host permits. Call it before enter().
   void lower_priority() const;
 
  private:
