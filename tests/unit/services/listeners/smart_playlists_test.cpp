@@ -17,6 +17,7 @@
 #include "services/listeners/stored_listeners.hpp"
 #include "sim/memory_document_store.hpp"
 #include "support/fake_library.hpp"
+#include "support/manual_clock.hpp"
 
 namespace kadenza::services::listeners {
 namespace {
@@ -26,14 +27,6 @@ using namespace std::chrono_literals;
 class SmartPlaylistsTest : public ::testing::Test {
  protected:
   static constexpr auto kNoDeadline = core::Deadline::max();
-
-  struct Calendar final : core::Clock {
-    std::chrono::milliseconds elapsed{0};
-    core::Instant now() const noexcept override { return core::Instant(elapsed); }
-    core::WallTime wall_now() const noexcept override {
-      return std::chrono::sys_days(std::chrono::year(2027) / 1 / 15) + 8h + elapsed;
-    }
-  };
 
   /// Has a catalogue of its own.
   struct Node {
@@ -125,7 +118,7 @@ class SmartPlaylistsTest : public ::testing::Test {
   }
 
   const core::Principal ana{"ana", core::Role::kListener, "id1"}, ben{"ben"};
-  Calendar clock;
+  testing::ManualClock clock;
   core::FeatureLevel level = core::kFeatureLevel;
   sim::MemoryDocumentStore disk;
   Node one{*this, 1}, other{*this, 2};

@@ -25,6 +25,7 @@
 #include "services/scrobbling/scrobbler.hpp"
 #include "sim/memory_document_store.hpp"
 #include "support/fake_library.hpp"
+#include "support/manual_clock.hpp"
 #include "support/temporary_folder.hpp"
 
 namespace kadenza::services::scrobbling {
@@ -37,14 +38,6 @@ using Titles = std::vector<std::string>;
 
 constexpr auto kNever = core::Deadline::max();
 constexpr Service kBrainz = Service::kListenBrainz;
-
-struct ManualClock final : core::Clock {
-  core::Duration elapsed = 1s;
-  core::Instant now() const noexcept override { return core::Instant(elapsed); }
-  core::WallTime wall_now() const noexcept override {
-    return core::WallTime(1'800'000'000'000ms + std::chrono::floor<std::chrono::milliseconds>(elapsed));
-  }
-};
 
 /// A ListenBrainz in memory, unless a reply is scripted.
 struct FakeWeb final : Web {
@@ -153,7 +146,7 @@ class Scrobbling : public ::testing::Test {
   const core::Principal ana{"ana"}, bo{"bo"};
   boost::asio::io_context io;
   testing::TemporaryFolder folder;
-  ManualClock clock;
+  testing::ManualClock clock;
   FakeWeb web{clock};
   testing::FakeLibrary library;
   sim::MemoryDocumentStore documents;
