@@ -195,7 +195,15 @@ core::Result<bool> load_secrets_key(const std::filesystem::path& file, AccountKe
   AccountKeys::Key key{};
   std::error_code error;
   const auto size = std::filesystem::file_size(path, error);
-  if (error == std::errc::no_such_file_or_directory || (!error && size != key.size())) return false;
+  if (error == std::errc::no_such_file_or_directory) return false;
+  if (!error && size != key.size()) {
+    return core::fail(
+        core::Errc::kCorrupted,
+        core::message("accounts_key_corrupt",
+                      "{} is corrupt: it has {} bytes instead of {}. Restore it from a backup, or move it "
+                      "away and enter the scrobbling settings and tokens again.",
+                      path.string(), size, key.size()));
+  }
   std::ifstream in(path, std::ios::binary);
   if (!in.read(reinterpret_cast<char*>(key.data()), static_cast<std::streamsize>(key.size())))
     return core::fail(core::Errc::kInternal, fmt::format("Cannot read {}.", path.string()));

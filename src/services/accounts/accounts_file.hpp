@@ -43,7 +43,7 @@ core::Result<void> save_accounts(const std::filesystem::path& file, const Accoun
 /// What a secret in the file is bound to when it is sealed.
 std::string secret_context(std::string_view user, std::string_view name);
 /// Blocking. Gives `keys` the key that seals the secrets of the accounts file `file`, which is stored beside
-/// it. False if there is none or it is damaged.
+/// it. False if there is none; kCorrupted if it has the wrong size.
 core::Result<bool> load_secrets_key(const std::filesystem::path& file, AccountKeys& keys);
 /// Likewise, with a new key.
 core::Result<void> create_secrets_key(const std::filesystem::path& file, AccountKeys& keys);

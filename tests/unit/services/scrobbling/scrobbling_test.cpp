@@ -319,6 +319,24 @@ TEST_F(Scrobbling, WithoutTheKeyPlaysWaitForANewToken) {
   EXPECT_EQ(web.listens, Titles{"a"});
 }
 
+TEST_F(Scrobbling, AKeyOfTheWrongSizeIsKeptAndReported) {
+  node.reset();
+  const auto file = folder.path() / "accounts.key";
+  const std::string key = content_of("accounts.key");
+  for (const std::string& damaged : {std::string(), key.substr(1), key + '\n'}) {
+    std::ofstream(file, std::ios::binary) << damaged;
+    const auto opened = accounts::FileBook::open(folder.path() / "accounts", clock);
+    ASSERT_FALSE(opened);
+    EXPECT_EQ(opened.error().detail.id(), "accounts_key_corrupt");
+    EXPECT_TRUE(opened.error().detail.contains(file.string())) << opened.error().detail;
+    EXPECT_EQ(content_of("accounts.key"), damaged);
+  }
+  std::ofstream(file, std::ios::binary) << key;
+  book = accounts::FileBook::open(folder.path() / "accounts", clock).value().book;
+  node = start("one.db");
+  EXPECT_EQ(status().state, State::kConnected);
+}
+
 TEST_F(Scrobbling, AFullQueueDropsTheOldestPlaysOfTheLongest) {
   node = start("one.db", {.per_user = 3, .total = 4});
   connect(bo, "bo-token");
