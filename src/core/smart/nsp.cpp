@@ -163,6 +163,13 @@ Result<void> read_argument(const json::value& value, Rule& rule) {
     }
     KADENZA_TRY(rule.number, argument_in((*ends)[0], field));
     KADENZA_TRY(rule.upper, argument_in((*ends)[1], field));
+    if (rule.number > rule.upper) {
+      return fail(Errc::kInvalidArgument,
+                  core::message("smart_range_reversed",
+                                "The range of “{}” ends before it starts. Put the lower value or the earlier "
+                                "date first.",
+                                field.name));
+    }
   } else if (field.type != Field::Type::kText) {
     KADENZA_TRY(rule.number, argument_in(value, field));
   } else if (const auto number = value.is_number() ? number_in(value) : std::nullopt) {
