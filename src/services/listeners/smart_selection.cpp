@@ -6,10 +6,12 @@
 #include <cstdint>
 #include <iterator>
 #include <limits>
+#include <map>
 #include <numeric>
 #include <optional>
 #include <string_view>
 #include <tuple>
+#include <unordered_map>
 #include <utility>
 
 #include <fmt/format.h>
@@ -231,23 +233,26 @@ class SongSelector {
     });
   }
 
-  /// Looks up each song, album and artist at most once.
-  template <class Id>
-  core::Annotation remembered(std::vector<std::optional<core::Annotation>>& known, std::size_t count,
-                              std::size_t index, const Id& id) const {
-    known.resize(count);
-    if (!known[index]) known[index] = input_.annotations->of(core::ItemRef::of(id));
-    return *known[index];
+  /// Hashed, because a binary search in the snapshot for every song would take most of an evaluation.
+  core::Annotation annotation_of(const core::ItemRef& item) {
+    const auto [entry, added] = annotations_.try_emplace(item.kind);
+    auto& table = entry->second;
+    if (added) {
+      for (const auto& one : input_.annotations->all()) {
+        if (one.item.kind == item.kind) table.emplace(one.item.id, one.annotation);
+      }
+    }
+    const auto found = table.find(item.id);
+    return found != table.end() ? found->second : core::Annotation();
   }
 
   core::Annotation annotation(SmartField::Source source, SongColumns::Row row) {
     const auto& song = songs_[row];
-    if (source == SmartField::Source::kSongAnnotation)
-      return remembered(of_songs_, songs_.size(), row, song.id);
+    if (source == SmartField::Source::kSongAnnotation) return annotation_of(core::ItemRef::of(song.id));
     if (source == SmartField::Source::kArtistAnnotation)
-      return remembered(of_artists_, columns_.artists().size(), song.artist, columns_.artists()[song.artist]);
+      return annotation_of(core::ItemRef::of(columns_.artists()[song.artist]));
     if (song.album == SongColumns::kNoAlbum) return {};
-    return remembered(of_albums_, columns_.albums().size(), song.album, columns_.albums()[song.album]);
+    return annotation_of(core::ItemRef::of(columns_.albums()[song.album]));
   }
 
   /// The same for a preview and the saved playlist, on every node.
@@ -315,7 +320,8 @@ class SongSelector {
   const std::vector<SongColumns::Basics>& songs_;
   const smart::Rules& rules_;
   const SmartInput& input_;
-  std::vector<std::optional<core::Annotation>> of_songs_, of_albums_, of_artists_;
+  std::map<core::ItemKind, std::unordered_map<core::Digest, core::Annotation>>
+      annotations_;  ///< made on demand
 };
 
 }  // namespace
