@@ -97,7 +97,7 @@ def test_plays_of_apps_and_the_player_survive_an_outage_and_a_crash(hosts, lan, 
     assert [secret for secret in SECRETS if any(secret.encode() in content for content in shown)] == []
 
 
-def test_imported_plays_and_a_changed_url_get_nothing(hosts, lan, services, next_tune):
+def test_imported_plays_and_a_changed_url_get_nothing(hosts, lan, services, next_tune, tmp_path):
     node = hosts.host(lan).node(*ALONE).start()
     song = node.stored(next_tune(title=TITLE))
     now = int(time.time())
@@ -107,9 +107,13 @@ def test_imported_plays_and_a_changed_url_get_nothing(hosts, lan, services, next
     fresh.stored(node.audio(song["id"]).content)
     connect_listenbrainz(fresh, services)
     assert fresh.request("POST", "/me/import", data=backup).ok
-    assert fresh.json("/me/plays")["total"] == 1
+    history = tmp_path / "StreamingHistory0.json"
+    ended = time.strftime("%Y-%m-%d %H:%M", time.gmtime(now - 1800))
+    history.write_text(json.dumps([{"endTime": ended, "artistName": song["artist"], "trackName": TITLE, "msPlayed": 60_000}]))
+    fresh.cli_json("import", history)
+    assert fresh.json("/me/plays")["total"] == 2
     play(fresh, song, now - 300)
-    wait_until(lambda: status(fresh)["last_sent"], "the play is sent")
+    wait_until(lambda: status(fresh)["last_sent"] and status(fresh)["waiting"] == 0, "the play is sent")
     assert services.listens == [(TITLE, now - 300)]
 
     for url in ("ftp://host", "http://user:password@host", "http://" + "a" * 300):
