@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include <google/protobuf/arena.h>
+
 #include "crdt.pb.h"
 #include "services/crdt/position.hpp"
 
@@ -18,12 +20,17 @@ std::unexpected<core::Error> corrupted(std::string what) {
   return core::fail(core::Errc::kCorrupted, "malformed replicated state: " + std::move(what));
 }
 
-template <class Message>
-Result<Message> parse(std::string_view bytes) {
-  Message message;
+Result<void> parse_into(auto& message, std::string_view bytes) {
   if (bytes.size() > kStateBytesMax) return corrupted("it is too large");
   if (!message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return corrupted("broken bytes");
   if (message.version() != kVersion) return corrupted("its version is unknown");
+  return {};
+}
+
+template <class Message>
+Result<Message> parse(std::string_view bytes) {
+  Message message;
+  KADENZA_TRY_VOID(parse_into(message, bytes));
   return message;
 }
 
@@ -80,7 +87,8 @@ Result<CausalContext> context_of(const auto& message) {
 }  // namespace
 
 std::string encode(const LwwMap& map) {
-  proto::LwwMap message;
+  google::protobuf::Arena arena;  // saves up to three allocations per entry
+  auto& message = *google::protobuf::Arena::CreateMessage<proto::LwwMap>(&arena);
   message.set_version(kVersion);
   put_entries(message, map.entries());
   return message.SerializeAsString();
@@ -88,7 +96,9 @@ std::string encode(const LwwMap& map) {
 
 template <>
 Result<LwwMap> decode(std::string_view bytes) {
-  KADENZA_TRY(auto message, parse<proto::LwwMap>(bytes));
+  google::protobuf::Arena arena;
+  auto& message = *google::protobuf::Arena::CreateMessage<proto::LwwMap>(&arena);
+  KADENZA_TRY_VOID(parse_into(message, bytes));
   KADENZA_TRY(auto entries, entries_of(message));
   return LwwMap(std::move(entries));
 }
