@@ -44,8 +44,8 @@ def fill_month(node: Node, songs: Sequence[Song]) -> None:
     chance = random.Random(1)
     times = chance.sample(range(int(first.timestamp() * 1000), int(now.timestamp() * 1000)), PLAYS)
     plays = [{"song": chance.choice(songs)["id"], "time": at} for at in sorted(times)]
-    # A month continues in a new document after 1,000 plays. The last request leaves a nearly full one, the worst case.
-    last = max(0, PLAYS - 900)
+    # A month continues in a new document after 500 plays. The last request leaves a nearly full one, the worst case.
+    last = max(0, PLAYS - 425)
     for start, end in itertools.pairwise([*range(0, last, 5000), last, PLAYS]):
         accepted(node, "POST", "/me/plays", {"plays": plays[start:end]})
     assert node.json("/me/plays", limit=1)["total"] == PLAYS

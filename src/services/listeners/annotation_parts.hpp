@@ -29,7 +29,7 @@ bool is_tally_part(std::string_view name);
 /// Songs per library lookup, which bounds the memory that a large import takes.
 inline constexpr std::size_t kLookupBatch = 1'000;
 /// A segment with this many plays takes no new ones.
-inline constexpr std::size_t kSegmentPlays = 1'000;
+inline constexpr std::size_t kSegmentPlays = 500;
 inline constexpr std::size_t kSegmentsMax = core::kPlaysPerMonthMax / kSegmentPlays;
 
 std::string star_field(const core::ItemRef& item);
