@@ -72,7 +72,8 @@ class SongColumns {
   bool add_column(const Field* field, bool for_sorting);
   void clear_rows();
   void empty_slot(std::uint32_t slot);
-  void append(std::uint32_t slot, const core::Song& song);
+  /// `previous` is the song of the last row, or null.
+  void append(std::uint32_t slot, const core::Song& song, const core::Song* previous);
 
   std::uint64_t last_change_ = 0;
   std::vector<Basics> rows_;
