@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "app/serve.hpp"
 
+#include <chrono>
 #include <csignal>
 #include <cstdio>
 #include <cstdlib>
+#include <ctime>
 #include <functional>
 
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/signal_set.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
 #include <boost/json/value_from.hpp>
@@ -88,6 +91,16 @@ void report_start(Node& node, const interface::ServeOptions& options, const core
   std::fflush(stdout);
 }
 
+/// glibc keeps the freed memory in the middle of its heaps. Returning it under load would cost page faults.
+void trim_heap_when_idle(boost::asio::steady_timer& timer) {
+  timer.expires_after(std::chrono::seconds(20));
+  timer.async_wait([&timer, before = std::clock()](const boost::system::error_code& error) {
+    if (error) return;
+    if (std::clock() - before < CLOCKS_PER_SEC) ::malloc_trim(0);
+    trim_heap_when_idle(timer);
+  });
+}
+
 /// Waits for the end: SIGTERM or SIGINT stops the node in order, a second one at once; SIGHUP reads the
 /// certificate again. No signal is missed from the call of `when_watching` on.
 void wait_for_signals(Node& node, const std::function<void()>& when_watching) {
@@ -96,7 +109,7 @@ void wait_for_signals(Node& node, const std::function<void()>& when_watching) {
   std::function<void()> next = [&] {
     signals.async_wait([&](const boost::system::error_code& error, int signal) {
       if (error) return;
-      if (signal != SIGHUP) return;
+      if (signal != SIGHUP) return loop.stop();
       if (auto reloaded = node.reload_certificate(); reloaded) {
         core::log::info("the certificate was reloaded");
       } else {
@@ -106,6 +119,8 @@ void wait_for_signals(Node& node, const std::function<void()>& when_watching) {
     });
   };
   next();
+  boost::asio::steady_timer idle(loop);
+  trim_heap_when_idle(idle);
   when_watching();
   loop.run();
 }
