@@ -28,7 +28,7 @@ std::string collapse_white_space(const icu::UnicodeString& text) {
   bool pending_space = false;
   for (int32_t i = 0; i < text.length(); i = text.moveIndex32(i, 1)) {
     const UChar32 c = text.char32At(i);
-    if (u_isUWhiteSpace(c)) {
+    if ((c <= ' ' || c > '~') && u_isUWhiteSpace(c)) {
       pending_space = !collapsed.isEmpty();
       continue;
     }
@@ -101,6 +101,7 @@ SongId song_id(std::string_view title, std::string_view artist, std::string_view
 }
 
 std::string fold_apostrophes(std::string_view name) {
+  if (is_ascii(name)) return with_replaced(name, {"`"}, '\'');
   return with_replaced(name, {"’", "‘", "ʼ", "′", "´", "`"}, '\'');
 }
 

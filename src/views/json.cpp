@@ -62,9 +62,17 @@ void write_tags(JsonWriter& json, const core::Song& song) {
   for (const auto& field : core::tag_fields()) {
     if (field.name != "artists") field.visit(song.tags, JsonTagWriter{json, field});
   }
-  artist_links(json, "artists", song.tags.credited_artists());
+  const auto artist_id = song.artist_id().text();
+  json.key("artists").begin_array();
+  for (const auto& name : song.tags.credited_artists()) {
+    // An id takes a normalisation and a hash.
+    json.begin_object().member("id",
+                               name == song.tags.main_artist() ? artist_id : core::artist_id(name).text());
+    json.member("name", name).end_object();
+  }
+  json.end_array();
   id_or_null(json, "album_id", song.album_id());
-  json.member("artist_id", song.artist_id().text());
+  json.member("artist_id", artist_id);
 }
 
 void write_corrections(JsonWriter& json, const core::Song& song) {
@@ -287,7 +295,7 @@ std::string to_json(const core::UploadOutcome& outcome, bool guessed) {
 
 std::string to_json(const core::SearchResults& results) {
   JsonWriter json;
-  json.reserve(256 + results.songs.size() * 1024);
+  json.reserve(256 + results.songs.size() * 1536 + (results.albums.size() + results.artists.size()) * 768);
   json.begin_object();
   write_matches(json, "songs", results.songs);
   write_matches(json, "albums", results.albums);

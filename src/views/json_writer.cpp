@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "views/json_writer.hpp"
 
-#include <algorithm>
 #include <cmath>
 #include <cstring>
 #include <iterator>
@@ -33,7 +32,8 @@ const char* skip_plain(const char* at, const char* end) {
     std::memcpy(&eight, at, 8);
     if (!are_plain(eight)) break;
   }
-  return std::find_if_not(at, end, is_plain);
+  while (at != end && is_plain(*at)) ++at;
+  return at;
 }
 
 }  // namespace
@@ -64,12 +64,19 @@ JsonWriter& JsonWriter::value(double number) {
 }
 
 void JsonWriter::quote(std::string_view text) {
-  out_ += '"';
   const char* at = text.data();
   const char* const end = at + text.size();
+  // Keys and most values are short and need no escapes: one append is faster than three.
+  if (char quoted[64]; !text.empty() && text.size() + 2 <= sizeof quoted && skip_plain(at, end) == end) {
+    quoted[0] = quoted[text.size() + 1] = '"';
+    std::memcpy(quoted + 1, at, text.size());
+    out_.append(quoted, text.size() + 2);
+    return;
+  }
+  out_ += '"';
   while (true) {
     const char* const special = skip_plain(at, end);
-    out_.append(at, special);
+    out_.append(at, static_cast<std::size_t>(special - at));
     if (special == end) break;
     if (*special == '"' || *special == '\\') {
       out_ += '\\';
