@@ -70,6 +70,11 @@ struct LibraryIndex::Fit {
   bool other_album = false, other_position = false, other_duration = false, other_recording = false;
   bool other_version = false;  ///< only one of them is called live, a demo or the like
 
+  /// An equal duration may be chance.
+  bool is_unsure(const Track& track) const {
+    if (size) return false;
+    return other_version || (other_album && is_generic_title(words_of(importing::plain_title(track.title))));
+  }
   auto rank() const {
     return std::tuple(size, plain_title, plain_album, position, album, duration, title, year);
   }
@@ -210,7 +215,8 @@ Found LibraryIndex::best_of(const Facts& wanted, Rows rows) const {
     if (auto tied = doubtful(rows); tied.candidates.size() > 1) return tied;
   }
   return {.id = rows_[rows.front()].id,
-          .other_release = !best.size && (best.other_album || best.other_position)};
+          .other_release = !best.size && (best.other_album || best.other_position),
+          .position = rows.front()};
 }
 
 /// The source's path may have any prefix, as in a container. Another file may have taken the path since, and
@@ -232,14 +238,18 @@ LibraryIndex::Rows LibraryIndex::by_path(const Track& track, const Facts& wanted
   return {};
 }
 
-Found LibraryIndex::by_names(const Track& track, const Facts& wanted) const {
-  auto by_artist = rows_of(index_key(KeyKind::kByArtist, wanted.plain_title, artist_hash(track.artist)));
+LibraryIndex::Rows LibraryIndex::by_artist(const Track& track, const Facts& wanted) const {
+  auto rows = rows_of(index_key(KeyKind::kByArtist, wanted.plain_title, artist_hash(track.artist)));
   if (const auto first = first_artist(track.artist); first != track.artist) {
     const auto more = rows_of(index_key(KeyKind::kByArtist, wanted.plain_title, artist_hash(first)));
-    by_artist.insert(by_artist.end(), more.begin(), more.end());
+    rows.insert(rows.end(), more.begin(), more.end());
   }
+  return rows;
+}
+
+LibraryIndex::Rows LibraryIndex::likely_rows(const Facts& wanted, const Rows& of_artist) const {
   Rows likely;
-  for (const auto row : by_artist) {
+  for (const auto row : of_artist) {
     const auto one = fit(wanted, row);
     // A live album repeats the titles of others, and a classical one its own.
     const bool elsewhere = one.other_album || one.other_position || (one.other_duration && !one.plain_album);
@@ -252,16 +262,65 @@ Found LibraryIndex::by_names(const Track& track, const Facts& wanted) const {
   for (const auto row : rows_of(index_key(KeyKind::kSize, wanted.size))) {
     if (const auto one = fit(wanted, row); one.plain_title && one.duration) likely.push_back(row);
   }
-  if (likely.empty()) return doubtful(by_artist);
+  return likely;
+}
+
+Found LibraryIndex::by_names(const Track& track, const Facts& wanted) const {
+  const auto of_artist = by_artist(track, wanted);
+  const auto likely = likely_rows(wanted, of_artist);
+  if (likely.empty()) return doubtful(of_artist);
   auto found = best_of(wanted, likely);
-  // An equal duration may be chance.
-  const bool unsure = std::ranges::any_of(likely, [&](std::uint32_t row) {
-    const auto one = fit(wanted, row);
-    return rows_[row].id == found.id && !one.size &&
-           (one.other_version || (one.other_album && is_generic_title(words_of(plain_title(track.title)))));
-  });
-  if (unsure) return doubtful(likely);
+  if (found.id && fit(wanted, found.position).is_unsure(track)) return doubtful(likely);
   return found;
+}
+
+/// The songs that tags would match, and those that only the guessed album or number speaks against.
+LibraryIndex::Rows LibraryIndex::by_guess(const Guess& guess, const Facts& wanted) const {
+  const auto of_artist = by_artist(guess.track, wanted);
+  auto rows = likely_rows(wanted, of_artist);
+  rows.insert(rows.end(), of_artist.begin(), of_artist.end());
+  if (guess.names_no_artist) {
+    const auto namesakes = std::ranges::count(rows_, wanted.plain_title, &Facts::plain_title);
+    for (std::uint32_t row = 0; row < rows_.size(); ++row) {
+      const auto one = fit(wanted, row);
+      const bool placed = one.plain_album && (one.position || one.duration);
+      const bool agrees = wanted.duration_ms > 0 ? one.duration : guess.bare || one.plain_album;
+      if (one.plain_title && (placed || (namesakes == 1 && agrees))) rows.push_back(row);
+    }
+  }
+  std::erase_if(rows, [&](std::uint32_t row) {
+    const auto one = fit(wanted, row);
+    return one.other_recording || (!guess.track.album.empty() && one.is_unsure(guess.track));
+  });
+  return rows;
+}
+
+Found LibraryIndex::find(std::span<const Guess> guesses) const {
+  Rows best;
+  Found found;
+  std::optional<std::tuple<bool, decltype(Fit().rank()), std::size_t>> best_rank;
+  for (const Guess& guess : guesses) {
+    const auto wanted = facts_of(guess.track);
+    for (const auto row : by_guess(guess, wanted)) {
+      const auto one = fit(wanted, row);
+      const std::tuple rank(!guess.track.artist.empty(), one.rank(), guess.track.title.size());
+      if (!best_rank || rank > *best_rank) {
+        best_rank = rank;
+        best.clear();
+        const bool other_year = wanted.year != 0 && !one.year;
+        found = {.id = rows_[row].id,
+                 .other_release = one.other_album || one.other_position || one.other_duration || other_year,
+                 .position = row};
+      }
+      if (rank == *best_rank) best.push_back(row);
+    }
+  }
+  // Any copy of the recording will do for a playlist.
+  const bool one_recording = std::ranges::all_of(best, [&](std::uint32_t row) {
+    const auto one = fit(rows_[best.front()], row);
+    return one.plain_album ? !one.other_recording : !one.other_duration && !one.other_version;
+  });
+  return one_recording ? found : doubtful(best);
 }
 
 Found LibraryIndex::find_song(const Track& track, const Facts& wanted) const {

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -19,6 +20,15 @@ struct Found {
   std::vector<Digest> candidates = {};
   bool other_release = false;  ///< the same recording, as far as one can tell, but not in the same place
   bool wants_hash = false;     ///< another song has the size of its file, so the file's hash could decide
+  std::uint32_t position = 0;  ///< of `id`, in the order in which it was added to the index
+};
+
+/// One reading of a path and a label, which have no tags: a folder need not be the album, nor a number the
+/// track number. `track.artist` is empty unless it is one that the library knows.
+struct Guess {
+  Track track;
+  bool names_no_artist = false;  ///< rather than an unknown one
+  bool bare = false;             ///< no folder could be an artist or album
 };
 
 /// Hashes of what identifies the songs, albums and artists of a library: about 300 bytes a song. The rules
@@ -34,6 +44,8 @@ class LibraryIndex {
   void seal();
 
   Found find(const Track& track, ItemKind kind) const;
+  /// The song that fits any of the readings best. For an index of a few songs, since it may visit them all.
+  Found find(std::span<const Guess> guesses) const;
 
  private:
   using Hash = std::uint64_t;  ///< 0: not given
@@ -55,6 +67,9 @@ class LibraryIndex {
   Found best_of(const Facts& wanted, Rows rows) const;
   Found doubtful(const Rows& rows) const;
   Rows by_path(const Track& track, const Facts& wanted) const;
+  Rows by_artist(const Track& track, const Facts& wanted) const;
+  Rows likely_rows(const Facts& wanted, const Rows& of_artist) const;
+  Rows by_guess(const Guess& guess, const Facts& wanted) const;
   Found by_names(const Track& track, const Facts& wanted) const;
   Found find_song(const Track& track, const Facts& wanted) const;
 

@@ -32,6 +32,20 @@ SongClues clues_of(M3uEntry entry) {
   return SongClues(entry);
 }
 
+/// Among `candidates`, of which the first wins if several are copies of one recording.
+Found find_among(const std::vector<Song>& candidates, const SongClues& clues) {
+  LibraryIndex index;
+  std::vector<Guess> guesses;
+  for (const Song& song : candidates) {
+    auto guess = clues.read_as(song);
+    if (!guess) continue;
+    index.add(song);
+    guesses.push_back(std::move(*guess));
+  }
+  index.seal();
+  return index.find(guesses);
+}
+
 /// Its id in a library that got it under its corrected names.
 Digest id_by_name(const Entry& entry) {
   if (entry.kind == ItemKind::kAlbum) return {album_id(entry.artist, entry.title).bytes};
@@ -192,10 +206,11 @@ Task<Result<std::optional<SongId>>> Matcher::find(ingest::M3uEntry entry) {
   std::vector<Song> candidates;
   for (const auto& song : exact.songs) {
     if (song && song->id == entry.id) co_return song->id;
-    if (song) candidates.push_back(*song);
+    if (song && std::ranges::count(candidates, song->id, &Song::id) == 0) candidates.push_back(*song);
   }
   // A repeated title has the plain id on only one of its tracks.
-  if (!candidates.empty() && clues.agrees_with_track(candidates.front())) co_return candidates.front().id;
+  if (const auto match = find_among(candidates, clues); match.id && !match.other_release)
+    co_return SongId{match.id->bytes};
 
   SearchRequest search;
   search.songs = kSearchedSongs;
@@ -211,7 +226,7 @@ Task<Result<std::optional<SongId>>> Matcher::find(ingest::M3uEntry entry) {
       if (std::ranges::find(candidates, match.item.id, &Song::id) == candidates.end())
         candidates.push_back(std::move(match.item));
     }
-    if (const auto* song = clues.choose(candidates)) co_return song->id;
+    if (const auto id = find_among(candidates, clues).id) co_return SongId{id->bytes};
   }
   co_return std::optional<SongId>();
 }

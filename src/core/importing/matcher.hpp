@@ -33,8 +33,8 @@ class Matcher {
   /// One result for each entry: by Kadenza's id, or else through an index of the whole library, which is
   /// cheaper than thousands of searches. `history` outlives the call.
   Task<Result<std::vector<Found>>> find_all(const History& history);
-  /// For an entry without tags, in UTF-8: by its id, or else by searching for what its path and label
-  /// suggest.
+  /// For an entry without tags, in UTF-8: by its id, or else through an index of the songs that a search
+  /// for its path and label finds.
   Task<Result<std::optional<SongId>>> find(ingest::M3uEntry entry);
 
   /// "Artist - Title (Album)" for each; empty for one that is gone.

@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
-#include <tuple>
 #include <utility>
 
 #include <fmt/format.h>
@@ -19,8 +18,6 @@ namespace {
 constexpr std::size_t kSegmentsMax = 8;
 constexpr std::size_t kQueriesMax = 5;
 constexpr std::size_t kQueryWords = 12;
-constexpr auto kSameDuration = std::chrono::seconds(2);
-constexpr auto kOtherDuration = std::chrono::seconds(10);
 
 constexpr std::array<std::string_view, 11> kGenericFolders{
     "", "music", "mymusic", "musica", "musik", "musique", "mp3", "songs", "audio", "downloads", "desktop"};
@@ -39,25 +36,18 @@ bool spells(const Words& words, std::string_view key) {
   return false;
 }
 
-bool names_artist(const Song& song, const Words& words) {
+/// The longest of the song's artists that `words` spell; empty if none.
+std::string spelt_artist(const Song& song, const Words& words) {
   auto names = song.tags.credited_artists();
   names.push_back(song.tags.artist);
   if (song.tags.listed_artist() != kVariousArtists) names.emplace_back(song.tags.listed_artist());
-  return std::ranges::any_of(names, [&](const std::string& name) {
+  std::string longest;
+  for (const auto& name : names) {
     auto parts = words_of(name);
     if (parts.size() > 1 && parts.front() == "the") parts.erase(parts.begin());
-    return spells(words, joined(parts));
-  });
-}
-
-std::uint8_t versions_on(const Song& song, const std::string& album) {
-  return versions_in(words_of(song.tags.title + ' ' + album));
-}
-
-bool may_be_other_recordings(const Song& a, const Song& b) {
-  const auto apart = std::chrono::abs(a.properties.duration - b.properties.duration);
-  if (key_of(plain_album(a.tags.album)) == key_of(plain_album(b.tags.album))) return apart > kOtherDuration;
-  return apart > kSameDuration || versions_on(a, a.tags.album) != versions_on(b, b.tags.album);
+    if (name.size() > longest.size() && spells(words, joined(parts))) longest = name;
+  }
+  return longest;
 }
 
 bool is_number(std::string_view word) {
@@ -100,9 +90,11 @@ SongClues::SongClues(const M3uEntry& entry)
   auto stem = path.substr(slash + 1);
   if (const auto dot = stem.rfind('.'); dot != std::string::npos && stem.size() - dot <= 5) stem.erase(dot);
 
-  add_readings(label_);
-  add_readings(stem);
-  add_readings(guess_.title);
+  const std::array<std::string_view, 3> names{label_, stem, guess_.title};
+  for (const auto name : names) add_readings(name);
+  for (const auto name : names) {
+    if (const auto plain = plain_title(name); plain != name) add_readings(plain);
+  }
   all_words_ = words_of(fmt::format("{} {} {} {}", label_, entry.artist, folders, stem));
   folder_words_ = words_of(fmt::format("{} {} {}", album_, folders, stem));
   artist_given_ = !entry.artist.empty() || std::ranges::any_of(readings_, [](const Reading& reading) {
@@ -149,20 +141,12 @@ std::vector<SongId> SongClues::exact_ids() const {
   return ids;
 }
 
-bool SongClues::agrees_with_track(const Song& song) const {
-  const auto agrees = [](std::uint16_t guessed, std::uint16_t tagged) {
-    return guessed == 0 || guessed == tagged;
-  };
-  return agrees(guess_.track, song.tags.track) && agrees(guess_.disc, song.tags.disc) &&
-         agrees(guess_.year, song.tags.year) &&
-         (!duration_ || std::chrono::abs(song.properties.duration - *duration_) <= kSameDuration);
-}
-
 std::vector<std::string> SongClues::queries() const {
+  const std::string title(plain_title(guess_.title));
   std::vector<std::string> texts;
   if (untitled_) texts = {guess_.artist + " " + guess_.album, guess_.album};
-  texts.insert(texts.end(),
-               {label_, guess_.title + " " + guess_.artist, guess_.title + " " + guess_.album, guess_.title});
+  texts.insert(texts.end(), {std::string(plain_title(label_)), title + " " + guess_.artist,
+                             title + " " + guess_.album, title});
   if (const auto dash = label_.rfind(" - "); dash != std::string::npos) texts.push_back(label_.substr(dash));
   for (const auto& reading : readings_) texts.push_back(fmt::format("{}", fmt::join(reading.title, " ")));
   std::vector<std::string> queries;
@@ -174,61 +158,40 @@ std::vector<std::string> SongClues::queries() const {
   return queries;
 }
 
-std::size_t SongClues::title_fit(const Song& song) const {
+std::string SongClues::spelt_title(const Song& song) const {
+  const auto& title = song.tags.title;
   if (untitled_ && song.tags.track == guess_.track && spells(folder_words_, key_of(song.tags.album)))
-    return 1;
-  const auto key = key_of(song.tags.title);
-  if (key.empty())
-    return song.tags.title == guess_.title || label_.ends_with(" - " + song.tags.title) ? 1 : 0;
-  const bool fits = std::ranges::any_of(readings_, [&](const Reading& reading) {
-    return joined(reading.title) == key && (!reading.reversed || names_artist(song, reading.rest));
-  });
-  return fits ? key.size() : 0;
+    return title;
+  if (key_of(title).empty()) return title == guess_.title || label_.ends_with(" - " + title) ? title : "";
+  for (const auto form : {std::string_view(title), plain_title(title)}) {
+    const auto is_title = [&, key = key_of(form)](const Reading& reading) {
+      return joined(reading.title) == key && (!reading.reversed || !spelt_artist(song, reading.rest).empty());
+    };
+    if (std::ranges::any_of(readings_, is_title)) return std::string(form);
+  }
+  return {};
 }
 
-int SongClues::evidence(const Song& song, bool only_with_title) const {
-  const bool artist = names_artist(song, all_words_);
-  const auto album_key = key_of(song.tags.album);
-  const bool album = spells(folder_words_, album_key) &&
-                     (album_key != key_of(song.tags.title) || album_key == key_of(guess_.album));
-  const bool track = guess_.track != 0 && guess_.track == song.tags.track;
-  const bool disc = guess_.disc != 0 && guess_.disc == song.tags.disc;
-  const bool duration = duration_ && std::chrono::abs(song.properties.duration - *duration_) <= kSameDuration;
-  const bool unnamed = !artist_given_ && only_with_title && (duration_ ? duration : bare_ || album);
-  const bool placed = album && (artist_given_ || untitled_ ? track && duration : track || duration);
-  if (!artist && !placed && !unnamed) return 0;
-  if (!album && !duration) {
-    // On another album, it may be another recording.
-    const bool timed = duration_ && duration_->count() > 0;
-    if (timed && std::chrono::abs(song.properties.duration - *duration_) > kOtherDuration) return 0;
-    const std::string wanted = album_.empty() && guess_.track != 0 ? guess_.album : album_;
-    if (!wanted.empty() && versions_on(song, wanted) != versions_on(song, song.tags.album)) return 0;
+std::optional<Guess> SongClues::read_as(const Song& song) const {
+  Track track;
+  track.title = spelt_title(song);
+  if (track.title.empty()) return std::nullopt;
+  track.artist = spelt_artist(song, all_words_);
+  // The file's name spells the title, which may be that of the album too.
+  const auto album = key_of(plain_album(song.tags.album));
+  if (spells(folder_words_, album) &&
+      (album != key_of(plain_title(song.tags.title)) || album == key_of(plain_album(guess_.album)))) {
+    const bool in_full = spells(folder_words_, key_of(song.tags.album));
+    track.album = in_full ? std::string_view(song.tags.album) : plain_album(song.tags.album);
+  } else {
+    track.album = album_.empty() && guess_.track != 0 ? guess_.album : album_;
   }
-  // The rest being equal, these tell editions apart.
-  const bool edition = (guess_.year != 0 && guess_.year == song.tags.year) ||
-                       spells(folder_words_, key_of(song.tags.album_version));
-  return 1 + (artist ? 16 : 0) + (album ? 8 : 0) + (track ? 4 : 0) + (disc ? 2 : 0) + (duration ? 2 : 0) +
-         (edition ? 1 : 0);
-}
-
-const Song* SongClues::choose(std::span<const Song> candidates) const {
-  std::vector<std::pair<const Song*, std::size_t>> titled;
-  for (const auto& song : candidates) {
-    if (const auto fit = title_fit(song); fit > 0) titled.emplace_back(&song, fit);
-  }
-  const Song* best = nullptr;
-  std::pair<int, std::size_t> best_score{0, SIZE_MAX};
-  bool tied = false;  // with another recording
-  for (const auto& [song, fit] : titled) {
-    const std::pair score(evidence(*song, titled.size() == 1), fit);
-    if (score > best_score) {
-      std::tie(best, best_score) = std::pair(song, score);
-      tied = false;
-    } else if (best != nullptr && score == best_score) {
-      tied = tied || may_be_other_recordings(*song, *best);
-    }
-  }
-  return tied ? nullptr : best;
+  track.track = guess_.track;
+  track.disc = guess_.disc;
+  track.year = spells(folder_words_, key_of(song.tags.album_version)) ? song.tags.year : guess_.year;
+  track.duration = duration_.value_or(std::chrono::seconds(0));
+  const bool names_no_artist = track.artist.empty() && !artist_given_ && !untitled_;
+  return Guess{std::move(track), names_no_artist, bare_};
 }
 
 }  // namespace kadenza::core::importing

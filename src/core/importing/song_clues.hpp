@@ -3,11 +3,11 @@
 
 #include <chrono>
 #include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "core/importing/library_index.hpp"
 #include "core/importing/names.hpp"
 #include "core/ingest/m3u.hpp"
 #include "core/song.hpp"
@@ -16,9 +16,8 @@ namespace kadenza::core::importing {
 
 using ingest::M3uEntry;
 
-/// What a playlist entry from another program says about its song. Names are compared without case, accents
-/// and punctuation, which file systems replace. A missing song must stay unmatched, so an equal title alone
-/// is rarely enough. Pure.
+/// Reads what a playlist entry from another program says about its song; LibraryIndex decides which song that
+/// is. A path does not say where its names begin and end, so it is read with the names of a candidate. Pure.
 class SongClues {
  public:
   /// `entry` is in UTF-8.
@@ -26,12 +25,10 @@ class SongClues {
 
   /// Ids that the song has if its tags are exactly what the entry says.
   std::vector<SongId> exact_ids() const;
-  /// Whether its position, year and length are the entry's, as far as that gives them.
-  bool agrees_with_track(const Song& song) const;
   /// Searches that may find it, the most specific first.
   std::vector<std::string> queries() const;
-  /// The candidate that fits best; null if none fits well enough, or two recordings fit equally.
-  const Song* choose(std::span<const Song> candidates) const;
+  /// The entry as a track, with those names of `song` that it spells. None unless it spells the title.
+  std::optional<Guess> read_as(const Song& song) const;
 
  private:
   /// One way to read a name: "Artist - Title", "Title - Artist", "Title".
@@ -42,10 +39,8 @@ class SongClues {
   };
 
   void add_readings(std::string_view name);
-  /// The length of the title if it fits; else 0.
-  std::size_t title_fit(const Song& song) const;
-  /// 0: not this song.
-  int evidence(const Song& song, bool only_with_title) const;
+  /// The song's title, in full or without neutral additions; empty if the entry has neither.
+  std::string spelt_title(const Song& song) const;
 
   Tags guess_;  ///< from the path
   std::string label_;
