@@ -2,6 +2,7 @@
 #include "core/importing/input.hpp"
 
 #include <algorithm>
+#include <array>
 #include <fstream>
 #include <memory>
 #include <utility>
@@ -40,6 +41,33 @@ std::string plain_name(std::string path) {
   return std::string(ingest::name_of(path));
 }
 
+/// Unpacking these has no useful limit or needs more parsers.
+Result<void> refuse_other_archive(Input& file, const std::string& name) {
+  struct Signature {
+    std::string_view format;
+    std::size_t offset;
+    std::string_view bytes;
+  };
+  using std::string_view_literals::operator""sv;
+  constexpr std::array<Signature, 7> kSignatures{{{"tar", 257, "ustar\0"sv},
+                                                  {"tar", 257, "ustar  \0"sv},
+                                                  {"xz", 0, "\3757zXZ"},
+                                                  {"bzip2", 4, "1AY&SY"},
+                                                  {"Zstandard", 0, "\x28\xB5\x2F\xFD"},
+                                                  {"7z", 0, "7z\xBC\xAF"},
+                                                  {"RAR", 0, "Rar!\x1A"}}};
+  KADENZA_TRY(const auto head, file.head());
+  for (const auto& [format, offset, bytes] : kSignatures) {
+    if (!head.substr(std::min(offset, head.size())).starts_with(bytes)) continue;
+    return fail(Errc::kInvalidArgument,
+                core::message("import_archive_unsupported",
+                              "{} is packed with {}, which Kadenza does not read. Unpack it and import the "
+                              "files, or pack them as a ZIP file.",
+                              shown_name(name), std::string(format)));
+  }
+  return {};
+}
+
 /// `start` is the first bytes of the `total`.
 Result<void> visit_archive(const std::function<int(archive*)>& open, std::string_view start,
                            std::uint64_t total, const std::string& given_name, const Visitor& visit) {
@@ -68,6 +96,7 @@ Result<void> visit_archive(const std::function<int(archive*)>& open, std::string
     auto size = static_cast<std::uint64_t>(std::max<la_int64_t>(archive_entry_size(entry), 0));
     if (raw && !gzip) size = total;
     Input file(*reader, raw || path == nullptr ? name : plain_name(path), size, bytes_left);
+    if (raw) KADENZA_TRY_VOID(refuse_other_archive(file, plain_name(given_name)));
     KADENZA_TRY_VOID(visit(file));
   }
   return fail(Errc::kTooLarge, core::message("import_too_many_files",
