@@ -1127,6 +1127,7 @@ paths:
       summary: Import personal data from Kadenza, iTunes, Spotify or Exportify
       parameters:
         - { name: dry_run, in: query, description: "Change nothing. Nodes before version 0.5 ignore it, but refuse a body that is compressed with gzip.", schema: { type: boolean, default: false } }
+        - { name: restore, in: query, description: "Also add what the user removed after an earlier import.", schema: { type: boolean, default: false } }
         - { name: name, in: query, description: "The file's name, which names the playlist of a CSV file.", schema: { type: string } }
       requestBody:
         required: true
@@ -1145,6 +1146,7 @@ paths:
       parameters:
         - { name: name, in: path, required: true, schema: { type: string } }
         - { name: dry_run, in: query, description: "Change nothing. Nodes before version 0.5 ignore it, but refuse a body that is compressed with gzip.", schema: { type: boolean, default: false } }
+        - { name: restore, in: query, description: "Also add what the user removed after an earlier import.", schema: { type: boolean, default: false } }
       requestBody:
         required: true
         description: At most 64 MiB, recognised by content. See docs/importing.md.

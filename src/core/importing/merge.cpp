@@ -3,7 +3,10 @@
 
 #include <algorithm>
 #include <map>
+#include <numeric>
 #include <set>
+#include <span>
+#include <string_view>
 #include <unordered_map>
 #include <unordered_set>
 #include <utility>
@@ -11,6 +14,7 @@
 #include <fmt/format.h>
 
 #include "core/importing/rule_references.hpp"
+#include "core/sha256.hpp"
 #include "core/smart/nsp.hpp"
 #include "core/song_editor.hpp"
 
@@ -34,6 +38,14 @@ std::chrono::year_month month_of(WallTime time) {
 std::string short_label(std::string label) {
   shorten(label, kLabelBytesMax);
   return label;
+}
+
+/// Of a description such as "star ID". Stored, so descriptions never change.
+Journal::Key journal_key(std::string_view description) {
+  const auto hash = sha256(description);
+  Journal::Key key = 0;
+  for (const auto byte : std::span(hash.bytes).first<sizeof key>()) key = key << 8U | byte;
+  return key;
 }
 
 /// `have` in its own order. Each song that it lacks follows the one that it follows in `source`.
@@ -63,26 +75,40 @@ std::vector<SongId> with_missing_songs(const std::vector<SongId>& have, const st
 
 class Merger {
  public:
-  Merger(const History& history, Matcher& matcher, Listeners& listeners, MergeRequest request)
-      : history_(history),
+  Merger(History history, Matcher& matcher, Listeners& listeners, Journal& journal, MergeRequest request)
+      : history_(std::move(history)),
         matcher_(matcher),
         listeners_(listeners),
+        journal_(journal),
+        source_(history_.source),
         who_(std::move(request.who)),
         now_(request.now),
-        dry_run_(request.dry_run) {}
+        dry_run_(request.dry_run),
+        restore_(request.restore) {}
 
   Task<Result<Report>> run() {
     KADENZA_CO_TRY(mine_, co_await listeners_.current_annotations(who_, true, deadline()));
+    if (source_ != Source::kKadenza) {
+      KADENZA_CO_TRY(earlier_, co_await journal_.read_journal(who_, deadline()));
+    }
     KADENZA_CO_TRY(found_, co_await matcher_.find_all(history_));
     KADENZA_CO_TRY_VOID(co_await report_matches());
-    KADENZA_CO_TRY_VOID(co_await merge_marks());
+    KADENZA_CO_TRY_VOID(co_await merge_marks(true));
+    KADENZA_CO_TRY_VOID(co_await merge_marks(false));
     KADENZA_CO_TRY_VOID(co_await merge_plays());
-    KADENZA_CO_TRY_VOID(co_await merge_counts());
-    KADENZA_CO_TRY_VOID(co_await merge_dates());
     KADENZA_CO_TRY_VOID(co_await merge_playlists());
     KADENZA_CO_TRY_VOID(co_await merge_bookmarks());
     KADENZA_CO_TRY_VOID(co_await merge_queue());
     if (who_.role == Role::kAdmin) KADENZA_CO_TRY_VOID(co_await merge_stations());
+    // Counts and dates may cover the whole library, so the entries make room for writing them.
+    auto counts = new_counts();
+    auto dates = dates_added();
+    history_ = History();
+    found_ = std::vector<Found>();
+    KADENZA_CO_TRY_VOID(co_await merge_counts(std::move(counts)));
+    KADENZA_CO_TRY_VOID(co_await merge_dates(std::move(dates)));
+    KADENZA_CO_TRY_VOID(co_await merge_smart_playlists());
+    KADENZA_CO_TRY_VOID(co_await write_journal());
     co_return std::move(report_);
   }
 
@@ -109,10 +135,41 @@ class Merger {
                               "Too few nodes are online to read all of your data. Try again later."));
   }
 
+  /// Whether to add an item of the source. The next settle() decides whether the journal gets it.
+  bool offer(std::string_view description, bool user_has_it) {
+    const auto key = journal_key(description);
+    if (!earlier_.items.contains(key)) {
+      unsettled_.push_back(key);
+    } else if (!user_has_it && !restore_) {
+      ++left_removed_;
+      return false;
+    }
+    return !user_has_it;
+  }
+
+  /// Last, because the journal must not list what a failed import never added.
+  Task<Result<void>> write_journal() {
+    const auto name = core::message("import_part_removed", "Items that you removed");
+    if (left_removed_ > 0) {
+      report_.skipped.push_back(
+          {name,
+           core::message("import_left_removed",
+                         "An earlier import added them ({}). “kadenza import --restore” adds them again.",
+                         left_removed_)});
+    }
+    if (dry_run_ || source_ == Source::kKadenza) co_return Result<void>();
+    const auto by = deadline_for(noted_.items.size());
+    const auto written = co_await journal_.extend_journal(who_, std::move(noted_), by);
+    std::size_t unreported = 0;
+    co_return settle(written, core::message("import_part_journal", "Import journal"), unreported);
+  }
+
   /// What only this part fails for is reported, and the import goes on. Otherwise `counter` grows by `count`.
   template <class T>
   Result<void> settle(const Result<T>& written, Message name, std::size_t& counter, std::size_t count = 1) {
+    const auto offered = std::exchange(unsettled_, {});
     if (written) {
+      noted_.items.insert(offered.begin(), offered.end());
       counter += count;
       return {};
     }
@@ -130,8 +187,7 @@ class Merger {
     std::vector<bool> wanted;
     for (const Entry& entry : history_.entries()) {
       // Kadenza's export lists the whole library for its dates.
-      const bool song =
-          entry.kind == ItemKind::kSong && (history_.source != Source::kKadenza || !entry.added);
+      const bool song = entry.kind == ItemKind::kSong && (source_ != Source::kKadenza || !entry.added);
       wanted.push_back(song || entry.is_annotated() || (entry.id && queued.contains({entry.id->bytes})));
     }
     for (const auto& playlist : history_.playlists()) {
@@ -171,32 +227,27 @@ class Merger {
     co_return Result<void>();
   }
 
-  /// Apart, so that a limit of one does not refuse the other.
-  Task<Result<void>> merge_marks() {
-    std::vector<Mark> stars, ratings;
-    std::unordered_set<Digest> starred, rated;
+  /// Stars or else ratings: apart, so that a limit of one does not refuse the other.
+  Task<Result<void>> merge_marks(bool stars) {
+    std::vector<Mark> marks;
+    std::unordered_set<Digest> seen;
     for (std::size_t i = 0; i < found_.size(); ++i) {
       const Entry& entry = history_.entries()[i];
-      if (!found_[i].id || (!entry.starred && entry.rating == 0)) continue;
-      const ItemRef item{entry.kind, *found_[i].id};
+      const auto& id = found_[i].id;
+      if (!id || !(stars ? entry.starred : entry.rating > 0) || !seen.insert(*id).second) continue;
+      const ItemRef item{entry.kind, *id};
       const auto own = mine_->of(item);
-      if (entry.starred && !own.starred && starred.insert(item.id).second)
-        stars.push_back({item, true, std::nullopt, entry.starred_at});
-      if (entry.rating > 0 && own.rating == 0 && rated.insert(item.id).second)
-        ratings.push_back({item, std::nullopt, entry.rating, std::nullopt});
+      if (stars && offer("star " + id->text(), own.starred.has_value()))
+        marks.push_back({item, true, std::nullopt, entry.starred_at});
+      if (!stars && offer("rating " + id->text(), own.rating > 0))
+        marks.push_back({item, std::nullopt, entry.rating, std::nullopt});
     }
-    const auto of_stars = core::message("import_part_stars", "Stars");
-    const auto of_ratings = core::message("import_part_ratings", "Ratings");
-    KADENZA_CO_TRY_VOID(co_await write_marks(std::move(stars), of_stars, report_.stars));
-    co_return co_await write_marks(std::move(ratings), of_ratings, report_.ratings);
-  }
-
-  Task<Result<void>> write_marks(std::vector<Mark> marks, Message name, std::size_t& counter) {
     const auto count = marks.size();
     Result<void> written;
     if (!dry_run_ && count > 0)
       written = co_await listeners_.mark(who_, std::move(marks), deadline_for(count));
-    co_return settle(written, std::move(name), counter, count);
+    if (stars) co_return settle(written, core::message("import_part_stars", "Stars"), report_.stars, count);
+    co_return settle(written, core::message("import_part_ratings", "Ratings"), report_.ratings, count);
   }
 
   /// The plays that the user lacks, as far as their months have room.
@@ -208,7 +259,7 @@ class Merger {
     std::map<std::chrono::year_month, std::size_t> per_month;
     for (const Play& play : stored) ++per_month[month_of(play.time)];
     // Spotify's files may come with others, of which the first names the source.
-    const bool exact = history_.source == Source::kKadenza || history_.source == Source::kNavidrome;
+    const bool exact = source_ == Source::kKadenza || source_ == Source::kNavidrome;
     const auto tolerance = exact ? std::chrono::milliseconds(0) : kSameStream;
     std::vector<Play> plays;
     std::size_t over_limit = 0;
@@ -272,8 +323,7 @@ class Merger {
     return counts;
   }
 
-  Task<Result<void>> merge_counts() {
-    auto counts = new_counts();
+  Task<Result<void>> merge_counts(std::vector<BaseCount> counts) {
     const auto count = counts.size();
     if (count == 0) co_return Result<void>();
     if (dry_run_) counts.clear();  // an empty list still checks the feature level
@@ -281,17 +331,21 @@ class Merger {
     co_return settle(written, core::message("import_part_counts", "Play counts"), report_.play_counts, count);
   }
 
-  Task<Result<void>> merge_dates() {
+  /// In the library's order. In any other, each transaction would rewrite pages all over the database.
+  std::vector<DateAdded> dates_added() const {
+    std::vector<std::size_t> order(found_.size());
+    std::iota(order.begin(), order.end(), std::size_t{0});
+    std::ranges::stable_sort(order, {}, [this](std::size_t i) { return found_[i].position; });
     std::vector<DateAdded> dates;
-    std::unordered_map<SongId, std::size_t> positions;
-    for (std::size_t i = 0; i < found_.size(); ++i) {
+    for (const std::size_t i : order) {
       const auto song = song_of(i);
       const auto date = plausible(history_.entries()[i].added);
-      if (!song || !date || found_[i].other_release) continue;
-      const auto [position, is_new] = positions.emplace(*song, dates.size());
-      if (is_new) dates.push_back({*song, *date});
-      dates[position->second].date = std::min(dates[position->second].date, *date);
+      if (song && date && !found_[i].other_release) dates.push_back({*song, *date});
     }
+    return dates;
+  }
+
+  Task<Result<void>> merge_dates(std::vector<DateAdded> dates) {
     SongEditor* editor = matcher_.library().editor();
     if (dates.empty() || editor == nullptr || who_.role == Role::kListener) co_return Result<void>();
     const auto by = deadline_for(dates.size());
@@ -300,6 +354,7 @@ class Merger {
                      changed.value_or(0));
   }
 
+  /// Smart playlists wait until all that their rules may refer to is imported.
   Task<Result<void>> merge_playlists() {
     if (history_.playlists().empty()) co_return Result<void>();
     KADENZA_CO_TRY(unclaimed_, co_await listeners_.playlists(who_, deadline()));
@@ -307,25 +362,73 @@ class Merger {
     std::erase_if(unclaimed_, [](const auto& info) { return !info.owned; });
     // Playlists of one name were created in the order of the file.
     std::ranges::stable_sort(unclaimed_, {}, &PlaylistInfo::created);
-    std::vector<const SavedPlaylist*> with_rules;
+    for (const auto& info : unclaimed_) owned_.insert(info.id);
     for (const auto& saved : history_.playlists()) {
       if (saved.rules.empty()) {
         KADENZA_CO_TRY_VOID(co_await merge_in_parts(saved));
       } else {
-        with_rules.push_back(&saved);
+        with_rules_.push_back(saved);
       }
     }
-    co_return co_await merge_smart_playlists(std::move(with_rules));
+    co_return Result<void>();
   }
 
-  /// The user's playlist of that name and kind. Each stands for one playlist of the source.
-  std::optional<PlaylistId> claim(const std::string& name, bool has_rules) {
-    const auto same = std::ranges::find_if(
-        unclaimed_, [&](const PlaylistInfo& info) { return info.name == name && info.smart == has_rules; });
-    if (same == unclaimed_.end()) return std::nullopt;
-    const PlaylistId id = same->id;
+  /// Where a playlist of the source goes.
+  struct Target {
+    Journal::Key key = 0;
+    std::optional<PlaylistId> id = {};  ///< none: into a new playlist
+    bool removed = false;
+  };
+
+  /// Where it went before, whatever its name is now; or else the user's playlist of that name and kind. Each
+  /// playlist stands for one playlist of the source.
+  Target claim(const SavedPlaylist& saved, const std::string& name) {
+    const bool has_rules = !saved.rules.empty();
+    const auto label = fmt::format("{} {} {}", has_rules ? "smart" : "playlist", to_string(source_), name);
+    Target target{journal_key(fmt::format("{} {}", label, namesakes_[label]++))};
+    const auto known = earlier_.playlists.find(target.key);
+    if (known != earlier_.playlists.end() && (owned_.contains(known->second) || !restore_)) {
+      target.id = known->second;
+      target.removed = !owned_.contains(known->second);
+      left_removed_ += target.removed ? 1U : 0U;
+      playlist_ids_.emplace(saved.key, known->second);
+      return target;
+    }
+    const bool keep_private = source_ != Source::kKadenza && saved.visibility == Visibility::kPrivate;
+    const auto same = std::ranges::find_if(unclaimed_, [&](const PlaylistInfo& info) {
+      if (keep_private && info.visibility != Visibility::kPrivate) return false;
+      return info.name == name && info.smart == has_rules && !earlier_.items.contains(claim_key(info.id));
+    });
+    if (same == unclaimed_.end()) return target;
+    target.id = same->id;
+    note_playlist(saved, target.key, same->id);
     unclaimed_.erase(same);
-    return id;
+    return target;
+  }
+
+  Journal::Key claim_key(const PlaylistId& id) const {
+    return journal_key(fmt::format("claim {} {}", to_string(source_), id.text()));
+  }
+
+  void note_playlist(const SavedPlaylist& saved, Journal::Key key, const PlaylistId& id) {
+    playlist_ids_.emplace(saved.key, id);
+    noted_.playlists.emplace(key, id);
+    noted_.items.insert(claim_key(id));
+  }
+
+  /// `songs` without those that the user removed from the playlist, which has `have`.
+  std::vector<SongId> offer_songs(const PlaylistId& id, const std::vector<SongId>& have,
+                                  const std::vector<SongId>& songs) {
+    std::unordered_map<SongId, std::size_t> present, seen;
+    for (const SongId& song : have) ++present[song];
+    std::vector<SongId> kept;
+    for (const SongId& song : songs) {
+      const auto repeat = seen[song]++;
+      const bool there = repeat < present[song];
+      if (offer(fmt::format("entry {} {} {}", id.text(), song.text(), repeat), there) || there)
+        kept.push_back(song);
+    }
+    return kept;
   }
 
   static PlaylistEdit content_of(const SavedPlaylist& saved) {
@@ -336,12 +439,15 @@ class Merger {
     return content;
   }
 
-  Task<Result<void>> create(std::string key, PlaylistEdit content, std::size_t& counter) {
-    const std::string name = *content.name;
+  Task<Result<void>> create(const SavedPlaylist& saved, Journal::Key key, PlaylistEdit content,
+                            std::size_t& counter) {
     Result<Playlist> created;
-    if (!dry_run_) created = co_await listeners_.create_playlist(who_, std::move(content), deadline());
-    if (created) playlist_ids_.emplace(std::move(key), created->info.id);
-    co_return settle(created, name, counter);
+    if (!dry_run_) created = co_await listeners_.create_playlist(who_, content, deadline());
+    if (created) {
+      note_playlist(saved, key, created->info.id);
+      offer_songs(created->info.id, content.add, content.add);
+    }
+    co_return settle(created, *content.name, counter);
   }
 
   /// One with too many songs becomes several. They are cut before matching, so that songs which are found
@@ -356,11 +462,11 @@ class Merger {
       for (std::size_t i = first; i < std::min(saved.songs.size(), first + kPlaylistSongsMax); ++i) {
         if (const auto song = song_of(saved.songs[i])) content.add.push_back(*song);
       }
-      if (const auto same = claim(*content.name, false)) {
-        playlist_ids_.emplace(saved.key, *same);
-        KADENZA_CO_TRY_VOID(co_await complete_playlist(*same, std::move(content.add)));
-      } else {
-        KADENZA_CO_TRY_VOID(co_await create(saved.key, std::move(content), report_.playlists));
+      const auto target = claim(saved, *content.name);
+      if (!target.id) {
+        KADENZA_CO_TRY_VOID(co_await create(saved, target.key, std::move(content), report_.playlists));
+      } else if (!target.removed) {
+        KADENZA_CO_TRY_VOID(co_await complete_playlist(*target.id, std::move(content.add)));
       }
     }
     co_return Result<void>();
@@ -372,17 +478,20 @@ class Merger {
     std::vector<SongId> have;
     have.reserve(playlist.entries.size());
     for (const auto& entry : playlist.entries) have.push_back(entry.song.id);
-    songs = with_missing_songs(have, songs);
-    if (songs.size() == have.size()) co_return Result<void>();
+    songs = with_missing_songs(have, offer_songs(id, have, songs));
+    const bool grows = songs.size() > have.size();
     PlaylistEdit edit;
     edit.replace = std::move(songs);
     Result<Playlist> edited;
-    if (!dry_run_) edited = co_await listeners_.edit_playlist(who_, id, std::move(edit), deadline());
-    co_return settle(edited, playlist.info.name, report_.playlists);
+    if (!dry_run_ && grows) edited = co_await listeners_.edit_playlist(who_, id, std::move(edit), deadline());
+    co_return settle(edited, playlist.info.name, report_.playlists, grows ? 1 : 0);
   }
 
   /// In rounds, because rules may refer to another smart playlist. The last round takes those in a cycle.
-  Task<Result<void>> merge_smart_playlists(std::vector<const SavedPlaylist*> waiting) {
+  Task<Result<void>> merge_smart_playlists() {
+    std::vector<const SavedPlaylist*> waiting;
+    waiting.reserve(with_rules_.size());
+    for (const auto& saved : with_rules_) waiting.push_back(&saved);
     for (int round = 1; !waiting.empty(); ++round) {
       std::set<std::string> pending;
       for (const auto* saved : waiting) pending.insert(saved->key);
@@ -406,27 +515,25 @@ class Merger {
   }
 
   Task<Result<void>> merge_smart_playlist(const SavedPlaylist& saved, std::string rules) {
-    if (const auto same = claim(saved.name, true)) {
-      playlist_ids_.emplace(saved.key, *same);
-      co_return Result<void>();
-    }
+    const auto target = claim(saved, saved.name);
+    if (target.id) co_return Result<void>();
     auto checked = smart::canonical_rules(rules);
     if (!checked) co_return settle(checked, saved.name, report_.smart_playlists);
     auto content = content_of(saved);
     content.rules = std::move(*checked);
-    co_return co_await create(saved.key, std::move(content), report_.smart_playlists);
+    co_return co_await create(saved, target.key, std::move(content), report_.smart_playlists);
   }
 
   Task<Result<void>> merge_bookmarks() {
     if (history_.bookmarks().empty()) co_return Result<void>();
     KADENZA_CO_TRY(const auto existing, co_await listeners_.bookmarks(who_, deadline()));
     KADENZA_CO_TRY_VOID(require_complete());
-    std::unordered_set<SongId> marked;
+    std::unordered_set<SongId> marked, seen;
     for (const Bookmark& bookmark : existing) marked.insert(bookmark.song);
     std::vector<Bookmark> bookmarks;
     for (const auto& saved : history_.bookmarks()) {
       const auto song = song_of(saved.song);
-      if (song && marked.insert(*song).second)
+      if (song && seen.insert(*song).second && offer("bookmark " + song->text(), marked.contains(*song)))
         bookmarks.push_back({*song, saved.position, saved.comment, {}, {}});
     }
     const auto count = bookmarks.size();
@@ -456,35 +563,44 @@ class Merger {
   Task<Result<void>> merge_stations() {
     if (history_.stations().empty()) co_return Result<void>();
     KADENZA_CO_TRY(const auto existing, co_await listeners_.radio_stations(deadline()));
-    std::set<std::string> urls;
+    std::set<std::string> urls, seen;
     for (const auto& station : existing) urls.insert(station.stream_url);
     for (const auto& station : history_.stations()) {
-      if (!urls.insert(station.stream_url).second) continue;
+      if (!seen.insert(station.stream_url).second) continue;
+      const bool wanted = offer("station " + station.stream_url, urls.contains(station.stream_url));
       Result<RadioStation> saved;
-      if (!dry_run_) saved = co_await listeners_.save_radio_station(who_, station, deadline());
-      KADENZA_CO_TRY_VOID(settle(saved, station.name, report_.radio_stations));
+      if (!dry_run_ && wanted) saved = co_await listeners_.save_radio_station(who_, station, deadline());
+      KADENZA_CO_TRY_VOID(settle(saved, station.name, report_.radio_stations, wanted ? 1 : 0));
     }
     co_return Result<void>();
   }
 
-  const History& history_;
+  History history_;
   Matcher& matcher_;
   Listeners& listeners_;
+  Journal& journal_;
+  const Source source_;
   const Principal who_;
   const WallTime now_;
-  const bool dry_run_;
+  const bool dry_run_, restore_;
   std::shared_ptr<const Annotations> mine_;  ///< before the import
   std::vector<Found> found_;                 ///< for each entry
+  Journal::Records earlier_, noted_;
+  std::vector<Journal::Key> unsettled_;
+  std::size_t left_removed_ = 0;
+  std::set<PlaylistId> owned_;
   std::vector<PlaylistInfo> unclaimed_;
+  std::map<std::string, std::size_t> namesakes_;
+  std::vector<SavedPlaylist> with_rules_;
   std::map<std::string, PlaylistId> playlist_ids_;  ///< by SavedPlaylist::key
   Report report_;
 };
 
 }  // namespace
 
-Task<Result<Report>> merge(const History& history, Matcher& matcher, Listeners& listeners,
+Task<Result<Report>> merge(History history, Matcher& matcher, Listeners& listeners, Journal& journal,
                            MergeRequest request) {
-  Merger merger(history, matcher, listeners, std::move(request));
+  Merger merger(std::move(history), matcher, listeners, journal, std::move(request));
   co_return co_await merger.run();
 }
 

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/importing/history.hpp"
+#include "core/importing/journal.hpp"
 #include "core/importing/matcher.hpp"
 #include "core/listeners.hpp"
 
@@ -36,12 +37,14 @@ struct MergeRequest {
   Principal who;
   WallTime now{};
   bool dry_run = false;
+  bool restore = false;  ///< also add what the user removed after an earlier import
 };
 
 /// Adds what the user lacks and removes nothing: their own data wins, and a second run changes nothing. So an
-/// import that failed half way can be repeated. Plays are stored, never forwarded to scrobbling services.
-/// kUnavailable unless the user's data can be read whole. The references outlive the call.
-Task<Result<Report>> merge(const History& history, Matcher& matcher, Listeners& listeners,
+/// import that failed half way can be repeated. What they removed after an earlier import stays removed,
+/// unless the source is Kadenza's export, which is a backup. Plays are stored, never forwarded to scrobbling
+/// services. kUnavailable unless the user's data can be read whole. The references outlive the call.
+Task<Result<Report>> merge(History history, Matcher& matcher, Listeners& listeners, Journal& journal,
                            MergeRequest request);
 
 }  // namespace kadenza::core::importing

@@ -26,6 +26,7 @@ core::Task<core::Result<boost::json::value>> HistorySender::post(std::string byt
   auto target =
       user.empty() ? "/api/v1/me/import" : "/api/v1/users/" + middleware::percent_encoded(user) + "/import";
   if (dry_run) target += "?dry_run=true";
+  if (restore_) target += dry_run ? "&restore=true" : "?restore=true";
   middleware::TextBody body(std::move(bytes));
   co_return co_await post_body(client_, std::move(target), body, kImportTimeout);
 }

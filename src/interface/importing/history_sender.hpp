@@ -18,7 +18,8 @@ namespace kadenza::interface {
 /// thread.
 class HistorySender {
  public:
-  HistorySender(middleware::Client& client, bool dry_run) : client_(client), dry_run_(dry_run) {}
+  HistorySender(middleware::Client& client, bool dry_run, bool restore)
+      : client_(client), dry_run_(dry_run), restore_(restore) {}
 
   /// Not for a dry run.
   core::Task<core::Result<boost::json::value>> send_backup(std::string bytes);
@@ -35,7 +36,7 @@ class HistorySender {
   core::Task<core::Result<void>> hash_wanted(core::importing::History& history);
 
   middleware::Client& client_;
-  const bool dry_run_;
+  const bool dry_run_, restore_;
   std::optional<FileMemory> memory_;            ///< loaded on first use
   std::map<std::string, core::Digest> hashes_;  ///< by path
 };

@@ -22,7 +22,7 @@ namespace {
 struct ImportOptions {
   std::vector<std::string> sources, mappings;
   std::string user;
-  bool password_from_stdin = false, dry_run = false;
+  bool password_from_stdin = false, dry_run = false, restore = false;
 };
 
 bool is_server_url(const std::string& source) {
@@ -51,7 +51,7 @@ core::Task<core::Result<boost::json::value>> import_source(middleware::Client& c
                                                            const ImportOptions& options,
                                                            const std::optional<SubsonicLogin>& login,
                                                            ImportFiles& files) {
-  HistorySender sender(client, options.dry_run);
+  HistorySender sender(client, options.dry_run, options.restore);
   if (files.backup) co_return co_await sender.send_backup(std::move(*files.backup));
   if (files.navidrome)
     co_return co_await import_navidrome(client, sender, *files.navidrome, options.mappings);
@@ -111,6 +111,7 @@ void add_import_command(CommandLine& line) {
                       "Subsonic server"))
       ->required();
   command->add_flag("--dry-run", options->dry_run, tr("Show what would be added and what is not found"));
+  command->add_flag("--restore", options->restore, tr("Also add what was removed after an earlier import"));
   command
       ->add_option("--map", options->mappings,
                    tr("Import Navidrome's user OLD into the account NEW; OLD= skips the user"))

@@ -9,6 +9,7 @@
 #include "listeners.pb.h"
 #include "services/listeners/annotation_parts.hpp"
 #include "services/listeners/fields.hpp"
+#include "services/listeners/import_journal.hpp"
 
 namespace kadenza::services::listeners {
 namespace {
@@ -36,6 +37,7 @@ std::set<std::string> fixed_subjects() {
     subjects.insert(mark_part(item));
     subjects.insert(count_part({item.id.bytes}));
   }
+  for (std::size_t part = 0; part < kJournalParts; ++part) subjects.insert(journal_part(part));
   return subjects;
 }
 

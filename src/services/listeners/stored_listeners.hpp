@@ -11,6 +11,7 @@
 #include <boost/asio/any_io_executor.hpp>
 
 #include "core/feature_level.hpp"
+#include "core/importing/journal.hpp"
 #include "core/listeners.hpp"
 #include "core/lru_cache.hpp"
 #include "core/music_library.hpp"
@@ -26,7 +27,7 @@ namespace kadenza::services::listeners {
 
 /// Personal data on a document store (docs/formats/personal-data.md). Each subject is implemented in its own
 /// file. It runs on its callers' strands and has no background work.
-class StoredListeners final : public core::Listeners {
+class StoredListeners final : public core::Listeners, public core::importing::Journal {
  public:
   template <class T = void>
   using Async = core::Task<core::Result<T>>;
@@ -102,6 +103,10 @@ class StoredListeners final : public core::Listeners {
   Async<core::RadioStation> save_radio_station(Principal who, core::RadioStation station,
                                                Deadline deadline) override;
   Async<> remove_radio_station(Principal who, std::string id, Deadline deadline) override;
+
+  // import_journal.cpp
+  Async<Records> read_journal(Principal who, Deadline deadline) override;
+  Async<> extend_journal(Principal who, Records records, Deadline deadline) override;
 
   // recommendations.cpp
   Async<std::vector<core::Song>> similar_songs(Principal who, core::ItemRef seed, std::size_t limit,

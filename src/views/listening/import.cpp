@@ -4,6 +4,7 @@
 #include <utility>
 
 #include <boost/asio/thread_pool.hpp>
+#include <fmt/format.h>
 
 #include "core/blocking.hpp"
 #include "core/importing/merge.hpp"
@@ -60,20 +61,29 @@ core::Task<core::Result<importing::History>> read_upload(Body body, std::string 
   co_return co_await core::run_on(executor, read);
 }
 
+core::Result<bool> import_flag(Request& request, std::string_view name) {
+  const auto value = request.parameter(name).value_or("false");
+  if (value == "true" || value == "false") return value == "true";
+  return core::fail(core::Errc::kInvalidArgument,
+                    fmt::format("The parameter {} must be true or false.", name));
+}
+
 Reply import_for(Environment& environment, Request& request, core::Principal who) {
-  const auto dry_run = request.parameter("dry_run").value_or("false");
-  if (dry_run != "true" && dry_run != "false")
-    co_return core::fail(core::Errc::kInvalidArgument, "The parameter dry_run must be true or false.");
+  KADENZA_CO_TRY(const bool dry_run, import_flag(request, "dry_run"));
+  KADENZA_CO_TRY(const bool restore, import_flag(request, "restore"));
   KADENZA_CO_TRY(auto body, co_await read_body(environment, request, importing::kImportBytesMax));
   const auto turn = co_await environment.budgets.imports.acquire(environment.options.timeouts.call);
   if (!turn) co_return std::unexpected(overloaded());
   std::string name(request.parameter("name").value_or(""));
-  KADENZA_CO_TRY(const auto history, co_await read_upload(std::move(body), std::move(name)));
+  KADENZA_CO_TRY(auto history, co_await read_upload(std::move(body), std::move(name)));
   auto matcher = song_matcher(environment);
-  const importing::MergeRequest merging{std::move(who), environment.clock.wall_now(), dry_run == "true"};
+  const auto source = history.source;
+  auto& listeners = *environment.listeners;
+  auto& journal = dynamic_cast<importing::Journal&>(listeners);  // it is stored with the other personal data
+  const importing::MergeRequest merging{std::move(who), environment.clock.wall_now(), dry_run, restore};
   KADENZA_CO_TRY(const auto report,
-                 co_await importing::merge(history, matcher, *environment.listeners, merging));
-  co_return json_response(report_json(report, history.source, merging.dry_run));
+                 co_await importing::merge(std::move(history), matcher, listeners, journal, merging));
+  co_return json_response(report_json(report, source, dry_run));
 }
 
 Reply import_own(Environment& environment, Request& request) {
@@ -98,8 +108,16 @@ importing::Matcher song_matcher(Environment& environment) {
 
 std::vector<Route> import_routes() {
   return {
-      {http::verb::post, "/api/v1/me/import", Access::kLogIn, handle<import_own>, {"dry_run", "name"}},
-      {http::verb::post, "/api/v1/users/{name}/import", Access::kAdmin, handle<import_for_user>, {"dry_run"}},
+      {http::verb::post,
+       "/api/v1/me/import",
+       Access::kLogIn,
+       handle<import_own>,
+       {"dry_run", "name", "restore"}},
+      {http::verb::post,
+       "/api/v1/users/{name}/import",
+       Access::kAdmin,
+       handle<import_for_user>,
+       {"dry_run", "restore"}},
   };
 }
 

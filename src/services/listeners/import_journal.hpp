@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstddef>
+#include <string>
+
+/// The documents of a user's core::importing::Journal (docs/formats/personal-data.md).
+namespace kadenza::services::listeners {
+
+inline constexpr std::size_t kJournalParts = 32;
+
+inline std::string journal_part(std::size_t index) {
+  return "imported/" + std::to_string(index);
+}
+
+}  // namespace kadenza::services::listeners
