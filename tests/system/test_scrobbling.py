@@ -109,7 +109,8 @@ def test_imported_plays_and_a_changed_url_get_nothing(hosts, lan, services, next
     assert fresh.request("POST", "/me/import", data=backup).ok
     history = tmp_path / "StreamingHistory0.json"
     ended = time.strftime("%Y-%m-%d %H:%M", time.gmtime(now - 1800))
-    history.write_text(json.dumps([{"endTime": ended, "artistName": song["artist"], "trackName": TITLE, "msPlayed": 60_000}]))
+    stream = {"endTime": ended, "artistName": song["artist"], "trackName": TITLE, "msPlayed": 60_000}
+    history.write_text(json.dumps([stream]))
     fresh.cli_json("import", history)
     assert fresh.json("/me/plays")["total"] == 2
     play(fresh, song, now - 300)
