@@ -1,0 +1,51 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""What kadenza-setup and kadenza-add-folder do to the service, with stand-ins for the programs that they run."""
+import os
+import subprocess
+
+import pytest
+from kadenza import REPOSITORY
+
+WITH_SYSTEMD = ["unshare", "--mount", "sh", "-c",
+                'mount -t tmpfs tmpfs /run && mkdir -p /run/systemd/system && exec "$@"', "sh"]
+
+pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="the scripts need root")
+
+
+def run_script(folder, command, **programs):
+    """`programs` are shell scripts that run in `folder`. Returns the result and their calls."""
+    for name, script in programs.items():
+        (folder / name).write_text(f'#!/bin/sh\ncd "{folder}"\necho "{name} $*" >>calls\n{script}\n')
+        (folder / name).chmod(0o755)
+    environment = os.environ | {"PATH": f"{folder}:{os.environ['PATH']}", "KADENZA_UNIT_FOLDER": str(folder)}
+    result = subprocess.run(command, env=environment, capture_output=True, text=True)
+    return result, (folder / "calls").read_text().splitlines()
+
+
+@pytest.mark.parametrize("running", [True, False])
+def test_a_failed_setup_leaves_the_service_as_it_was(tmp_path, running):
+    if subprocess.run([*WITH_SYSTEMD, "true"], capture_output=True).returncode != 0:
+        pytest.skip("needs a mount namespace")
+    result, calls = run_script(tmp_path, [*WITH_SYSTEMD, REPOSITORY / "packaging/kadenza-setup", "--nmae", "attic"],
+                               setpriv="exit 2", systemctl="" if running else '[ "$1" != is-active ]')
+    assert result.returncode == 1 and "the node did not start" in result.stderr
+    assert "systemctl stop kadenza" in calls
+    assert (calls[-1] == "systemctl start kadenza") == running
+
+
+def test_adding_a_folder_before_setup_names_the_remedy(tmp_path):
+    result, _ = run_script(tmp_path, [REPOSITORY / "packaging/kadenza-add-folder", tmp_path],
+                           kadenza="exit 3", systemctl='[ "$1" != is-active ]')
+    assert result.returncode == 1 and "kadenza-setup" in result.stderr
+
+
+def test_adding_a_folder_waits_until_links_use_the_domain_again(tmp_path):
+    # The second of three replies is the first after the restart.
+    node = """[ "$1" = cluster ] || exit 0
+        [ "$(grep -c domain calls)" = 2 ] && reachable=false || reachable=true
+        echo '{"domain":{"reachable":'$reachable',"certificate":null,"nodes":[{"reachable":true,"urls":[]}]}}'"""
+    result, calls = run_script(tmp_path, [REPOSITORY / "packaging/kadenza-add-folder", tmp_path],
+                               kadenza=node, systemctl="")
+    assert result.returncode == 0, result.stderr
+    assert calls.count("kadenza cluster domain show --json") == 3
+    assert calls[-1] == f"kadenza folder add {tmp_path.resolve()}"
