@@ -75,10 +75,9 @@ void SongColumns::clear_rows() {
 
 void SongColumns::apply(const core::SongChanges& changes) {
   for (const auto slot : changes.emptied) empty_slot(slot);
-  const core::Song* previous = nullptr;
   for (const auto& written : changes.written) {
     empty_slot(written.slot);
-    append(written.slot, written.song, std::exchange(previous, &written.song));
+    append(written.slot, written.song);
   }
   last_change_ = changes.last;
 }
@@ -87,7 +86,7 @@ void SongColumns::empty_slot(std::uint32_t slot) {
   if (const auto entry = row_of_slot_.extract(slot)) rows_[entry.mapped()].state = State::kDead;
 }
 
-void SongColumns::append(std::uint32_t slot, const core::Song& song, const core::Song* previous) {
+void SongColumns::append(std::uint32_t slot, const core::Song& song) {
   row_of_slot_.emplace(slot, static_cast<Row>(rows_.size()));
   Basics& row = rows_.emplace_back();
   row.id = song.id;
@@ -99,14 +98,8 @@ void SongColumns::append(std::uint32_t slot, const core::Song& song, const core:
 
   for (auto& [field, column] : numbers_) column.push_back(field->number(song));
   for (auto& [field, column] : texts_) {
-    const auto values = field->texts(song);
-    // The songs of an album follow each other and share most texts, which are slow to normalise.
-    if (previous != nullptr && values == field->texts(*previous)) {
-      column.push_back(std::string(column[static_cast<Row>(rows_.size() - 2)]));
-      continue;
-    }
     std::string joined = "\n";
-    for (const auto& value : values) joined.append(comparable(value)).push_back('\n');
+    for (const auto& value : field->texts(song)) joined.append(comparable(value)).push_back('\n');
     column.push_back(joined.size() == 1 ? std::string_view("\n\n") : joined);
   }
   for (auto& [field, column] : sort_keys_) {

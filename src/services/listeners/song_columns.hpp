@@ -72,8 +72,7 @@ class SongColumns {
   bool add_column(const Field* field, bool for_sorting);
   void clear_rows();
   void empty_slot(std::uint32_t slot);
-  /// `previous` is the song of the last row, or null.
-  void append(std::uint32_t slot, const core::Song& song, const core::Song* previous);
+  void append(std::uint32_t slot, const core::Song& song);
 
   std::uint64_t last_change_ = 0;
   std::vector<Basics> rows_;
