@@ -2,16 +2,15 @@
 #include "services/listeners/smart_selection.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <cmath>
 #include <cstdint>
 #include <iterator>
 #include <limits>
-#include <map>
 #include <numeric>
 #include <optional>
 #include <string_view>
 #include <tuple>
-#include <unordered_map>
 #include <utility>
 
 #include <fmt/format.h>
@@ -103,6 +102,35 @@ double random_rank(std::uint64_t word) {
   word = (word ^ (word >> 27U)) * 0x94d049bb133111ebU;
   return static_cast<double>((word ^ (word >> 31U)) >> 11U);
 }
+
+/// A hash table with linear probing. Rules look up every song, most of them in vain, which takes several
+/// times as long with the snapshot's binary searches or with std::unordered_map.
+class AnnotationTable {
+ public:
+  explicit AnnotationTable(std::vector<core::AnnotatedItem> items)
+      : items_(std::move(items)), slots_(std::bit_ceil(4 * items_.size() + 1), kEmpty) {
+    for (std::uint32_t i = 0; i < items_.size(); ++i) slots_[slot_of(items_[i].item)] = i;
+  }
+
+  core::Annotation of(const core::ItemRef& item) const {
+    const auto index = slots_[slot_of(item)];
+    return index != kEmpty ? items_[index].annotation : core::Annotation();
+  }
+
+ private:
+  static constexpr std::uint32_t kEmpty = UINT32_MAX;
+
+  /// The slot that has the item, or else an empty one.
+  std::size_t slot_of(const core::ItemRef& item) const {
+    const std::size_t mask = slots_.size() - 1;
+    std::size_t slot = last_word(item.id) & mask;
+    while (slots_[slot] != kEmpty && items_[slots_[slot]].item != item) slot = (slot + 1) & mask;
+    return slot;
+  }
+
+  std::vector<core::AnnotatedItem> items_;
+  std::vector<std::uint32_t> slots_;  ///< indexes of `items_`
+};
 
 class SongSelector {
  public:
@@ -233,17 +261,9 @@ class SongSelector {
     });
   }
 
-  /// Hashed, because a binary search in the snapshot for every song would take most of an evaluation.
   core::Annotation annotation_of(const core::ItemRef& item) {
-    const auto [entry, added] = annotations_.try_emplace(item.kind);
-    auto& table = entry->second;
-    if (added) {
-      for (const auto& one : input_.annotations->all()) {
-        if (one.item.kind == item.kind) table.emplace(one.item.id, one.annotation);
-      }
-    }
-    const auto found = table.find(item.id);
-    return found != table.end() ? found->second : core::Annotation();
+    if (!annotations_) annotations_.emplace(input_.annotations->all());
+    return annotations_->of(item);
   }
 
   core::Annotation annotation(SmartField::Source source, SongColumns::Row row) {
@@ -320,8 +340,7 @@ class SongSelector {
   const std::vector<SongColumns::Basics>& songs_;
   const smart::Rules& rules_;
   const SmartInput& input_;
-  std::map<core::ItemKind, std::unordered_map<core::Digest, core::Annotation>>
-      annotations_;  ///< made on demand
+  std::optional<AnnotationTable> annotations_;
 };
 
 }  // namespace

@@ -2,6 +2,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -178,6 +179,22 @@ TEST_F(SmartPlaylistsTest, RulesOnStarsRatingsAndPlays) {
   EXPECT_EQ(preview(R"({"inTheLast":{"artistlastplayed":7}})"), "C");
   EXPECT_EQ(preview("", R"(,"sort":"-playcount,title")"), "BCAD");
   EXPECT_EQ(preview("", R"(,"sort":"lastplayed,title")"), "ADBC");
+}
+
+TEST_F(SmartPlaylistsTest, EachOfManySongsHasItsOwnRating) {
+  EXPECT_EQ(preview(R"({"gt":{"rating":0}})"), "");
+  std::vector<core::Mark> marks;
+  std::vector<std::string> titles(6);
+  for (std::size_t i = 100; i < 400; ++i) {
+    const auto title = std::to_string(i);
+    const auto rating = static_cast<std::uint8_t>(i % titles.size());
+    marks.push_back({core::ItemRef::of(one.library.add(title, {})), std::nullopt, rating, {}});
+    titles[rating] += title;
+  }
+  ASSERT_TRUE(await(one.listeners.mark(ana, marks, kNoDeadline)));
+  titles[0] += "ABCD";
+  for (std::size_t rating = 0; rating < titles.size(); ++rating)
+    EXPECT_EQ(preview(R"({"is":{"rating":)" + std::to_string(rating) + "}}"), titles[rating]);
 }
 
 TEST_F(SmartPlaylistsTest, SortLimitAndOffset) {
