@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Importing from Navidrome, Subsonic servers, iTunes, Spotify and Exportify."""
 import gzip
+import io
 import itertools
 import json
 import plistlib
 import subprocess
 import sys
+import tarfile
 from datetime import datetime
 
 import pytest
@@ -285,6 +287,98 @@ def test_completing_a_playlist_keeps_the_order_that_the_user_gave_it(user):
     assert [entry["song"]["id"] for entry in user.playlist(mix)["entries"]] == [
         songs[key]["id"] for key in ("live", "river", "hammer", "dawn", "noon")]
     assert added(post(user, exportify(rows).encode(), name="Mix.csv")) == {}
+
+
+def lines_of(source, *items):
+    """As the command sends them. A key of TUNES under "song" gives the item its names."""
+    def line(item):
+        if item.get("type"):
+            return item
+        return {"type": "song"} | dict(zip(("title", "artist", "album"), TUNES[item["song"]])) | item
+
+    header = {"format": "kadenza-history", "version": 1, "source": source}
+    return "\n".join(map(json.dumps, [header, *map(line, items)]))
+
+
+def test_what_the_user_removed_stays_removed_unless_they_restore_it(user, tmp_path):
+    songs, file = user.node.songs, tmp_path / "old.jsonl"
+    items = [{"song": "dawn", "starred": True, "rating": 4}, {"song": "noon", "starred": True}, {"song": "river"},
+             {"type": "bookmark", "song": 0, "position_ms": 7},
+             {"type": "playlist", "name": "Deleted", "songs": [0]},
+             {"type": "playlist", "name": "Smart", "rules": {"all": [{"is": {"title": "Noon"}}]}},
+             {"type": "playlist", "name": "Edited", "songs": [0, 1, 0]}]
+    user.do("PUT", f"/songs/{songs['noon']['id']}/star")
+    post(user, lines_of("navidrome", *items), dry_run="true")
+    assert added(post(user, lines_of("navidrome", *items))) == {
+        "playlists": 2, "smart_playlists": 1, "stars": 1, "ratings": 1, "bookmarks": 1}
+
+    own = {one["name"]: one for one in user.items("/playlists") if one["owned"]}
+    for path in (*(f"/songs/{songs[key]['id']}/star" for key in ("dawn", "noon")),
+                 f"/me/bookmarks/{songs['dawn']['id']}",
+                 *(f"/playlists/{own[name]['id']}" for name in ("Deleted", "Smart"))):
+        user.do("DELETE", path)
+    user.do("PUT", f"/songs/{songs['dawn']['id']}/rating", {"rating": 0})
+    user.edit(own["Edited"], name="Renamed", songs=[songs["dawn"]["id"]])
+    # What is new in the source still arrives.
+    items[2]["starred"] = True
+    items[-1]["songs"].append(2)
+    file.write_text(lines_of("navidrome", *items))
+    report = user.cli_json("import", file)
+    assert added(report) == {"playlists": 1, "stars": 1}
+    [skipped] = report["skipped"]
+    assert "(8)" in skipped["reason"] and "--restore" in skipped["reason"]
+    assert annotations(user) == {"river": (True, 0, 0)} and user.items("/me/bookmarks") == []
+    assert playlists(user) == {"Renamed": ["Mañana", "Rivière"]}
+
+    assert added(user.cli_json("import", file, "--restore")) == {
+        "playlists": 2, "smart_playlists": 1, "stars": 2, "ratings": 1, "bookmarks": 1}
+    assert playlists(user) == {
+        "Deleted": ["Mañana"], "Smart": ["Noon"], "Renamed": ["Mañana", "Noon", "Mañana", "Rivière"]}
+    report = user.cli_json("import", file)
+    assert (added(report), report["skipped"]) == ({}, [])
+
+
+def test_a_backup_restores_what_was_removed_every_time(user):
+    user.new_playlist("Mix", [user.node.songs["noon"]])
+    backup = json.dumps(user.get("/me/export"))
+    for _ in range(2):
+        [mix] = [one for one in user.items("/playlists") if one["owned"]]
+        user.do("DELETE", f"/playlists/{mix['id']}")
+        post(user, backup)
+        assert playlists(user) == {"Mix": ["Noon"]}
+
+
+def test_a_private_playlist_is_not_merged_into_a_shared_namesake(user):
+    shared = user.new_playlist("Mix", [user.node.songs["noon"]], visibility="shared")
+    post(user, lines_of("itunes", {"song": "dawn"}, {"type": "playlist", "name": "Mix", "songs": [0]}))
+    assert titles(user.playlist(shared)) == ["Noon"]
+    assert sorted(one["visibility"] for one in user.items("/playlists") if one["owned"]) == ["private", "shared"]
+    user.do("DELETE", f"/playlists/{shared['id']}")
+
+
+@pytest.mark.parametrize("order", [1, -1])
+def test_navidromes_database_and_its_server_count_each_play_once(user, order):
+    song = {"song": "noon", "base_count": {"plays": 5}}
+    sources = [lines_of("navidrome", song | {"plays": [1_704_100_000_000, 1_709_300_000_000]}),
+               lines_of("subsonic", song)]
+    for content in sources[::order]:
+        post(user, content)
+    assert annotations(user) == {"noon": (False, 0, 5)}
+
+
+@pytest.mark.parametrize("compression, name", [("", "tar"), ("gz", "tar"), ("xz", "xz"), ("bz2", "bzip2")])
+def test_a_tar_file_is_refused_with_a_remedy(user, tmp_path, compression, name):
+    file = tmp_path / f"data.tar.{compression}".rstrip(".")
+    content = exportify([("Noon", "Ana Ruiz", "", 1000)]).encode()
+    with tarfile.open(file, f"w:{compression}") as archive:
+        member = tarfile.TarInfo("Mix.csv")
+        member.size = len(content)
+        archive.addfile(member, io.BytesIO(content))
+    result = user.cli("import", file)
+    assert result.returncode == 1 and f"{file.name} is packed with {name}," in result.stderr
+    assert "Unpack it" in result.stderr
+    answer = user.request("POST", "/me/import", data=file.read_bytes())
+    assert (answer.status_code, answer.json()["message_id"]) == (400, "import_archive_unsupported")
 
 
 def test_an_exported_song_is_not_taken_for_a_namesake_of_another_length(user):

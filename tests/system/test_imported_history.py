@@ -97,14 +97,20 @@ def lose_database(node):
 def test_many_dates_share_a_sidecar_from_which_they_are_restored(new_node):
     node = new_node()
     songs = [node.stored(mp3.tune(number, title=str(number), artist="Ana", album="X")) for number in range(1, 41)]
-    dated = [{"id": song["id"], "added": f"{1991 + index % 30}-01-{index // 30 + 1:02}T00:00:00Z"}
-             for index, song in enumerate(songs)]
-    report = admin_of(node).do("POST", "/me/import", {"format": "kadenza-personal-data", "version": 1, "songs": dated})
-    assert report["dates_added"] == len(songs)
-    assert len([*node.data.glob("blobs/dates/*/*"), *node.data.glob("blobs/amendments/*/*")]) == 1
+    for month in (3, 2, 1):
+        dated = [{"id": song["id"], "added": f"{1991 + index % 30}-{month:02}-{index // 30 + 1:02}T00:00:00Z"}
+                 for index, song in enumerate(songs)]
+        backup = {"format": "kadenza-personal-data", "version": 1, "songs": dated}
+        assert admin_of(node).do("POST", "/me/import", backup)["dates_added"] == len(songs)
+        if month == 3:
+            [corrupt] = [*node.data.glob("blobs/dates/*/*"), *node.data.glob("blobs/amendments/*/*")]
+    corrupt.write_bytes(corrupt.read_bytes()[:-1])
     before = dates(node)
-    lose_database(node)
-    wait_until(lambda: dates(node) == before, "the dates are restored")
+    # The first recovery merges the two readable files, and the second has only the result.
+    for _ in range(2):
+        lose_database(node)
+        wait_until(lambda: dates(node) == before, "the dates are restored")
+        assert corrupt.exists() and len(list(node.data.glob("blobs/dates/*/*"))) == 2
 
 
 def test_a_backup_and_a_rebuilt_database_keep_both(new_node):

@@ -70,6 +70,8 @@ def imported(user, content, **params):
     ("José Núñez/Demos/02 Canción del mar.mp3", None),
     ("Nina/Hits/02 Tide.mp3", "tide"),
     ("Nina - Tide.mp3", None),
+    ("Nina/Kites (Deluxe Edition)/06 Tide (2009 Remaster).mp3", "tide"),
+    ("#EXTINF:200,Nina - Tide\nNina/Kites/06 Tide.mp3", None),
     ("#EXTINF:-1,Radio\nhttp://radio.example/live", None),
 ])
 def test_an_entry_finds_its_song_or_none(user, text, key):
