@@ -79,7 +79,9 @@ ExitCode run_invite(const CommandLine& line, Console& console) {
   if (command.empty())  // the running node is of an older release
     command = "kadenza serve --rpc 0.0.0.0:4748 --join " + text_of(*answer, "token");
   console.err << trf("Valid for one node, until {}. On its machine, run:", text_of(*answer, "expires"))
-              << "\n  " << command << '\n';
+              << "\n  " << command << '\n'
+              << tr("If it has the Debian package, run this instead:") << "\n  sudo kadenza-setup --join "
+              << text_of(*answer, "token") << '\n';
   if (std::ranges::all_of(list_of(*answer, "addresses"), names_loopback)) {
     console.err << tr("Only nodes on this machine can use it: others cannot reach this one. Start it with "
                       "--rpc 0.0.0.0:4748 (for IPv6, [::]:4748) and invite again.")

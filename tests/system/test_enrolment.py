@@ -128,6 +128,11 @@ def test_later_starts_need_no_token(cluster):
     know_each_other(first, second)
 
 
+def test_an_invitation_has_the_command_for_the_package(cluster):
+    result = run_cli("cluster", "invite", "--data", cluster.begin().data)
+    assert f"sudo kadenza-setup --join {result.stdout.strip()}\n" in result.stderr
+
+
 def test_a_token_is_good_once(cluster):
     first = cluster.begin()
     token = invite(first)
