@@ -41,7 +41,7 @@ def small_rows(bench):
     goal = min(500, 0.8 * possible)
     yield Row("upload of 2,000 small files, command line", "songs/s", rates, p99=min(rates),
               peer=f"disk: {number(possible)} durable files/s", target=f"≥ {number(goal)}", reached=rate >= goal,
-              note="the lesser of 500 and 80 % of what 16 threads of write, fsync, rename, fsync of the folder reach")
+              note="the disk figure is of 16 threads that each write, fsync and rename a file, then fsync its folder")
 
 
 def large_rows(bench):

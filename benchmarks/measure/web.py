@@ -30,9 +30,9 @@ def rows(bench):
     yield Row("player: one-time link opened, nothing cached, until the albums are drawn", "ms", first, peer=beside,
               target="< 1 s", reached=max(first) < FIRST_VIEW_MAX)
     yield Row("player: opened again, from its service worker", "ms", samples["secondView"], peer=beside)
-    yield Row("player: last letter typed until what was found is drawn", "ms", samples["search"],
-              note="drawn with the next frame: 16.7 ms at most are the screen's")
-    yield Row("player: click on a song until it sounds (10 MB, MP3, local)", "ms", samples["play"])
+    yield Row("player: last letter typed until the results are shown", "ms", samples["search"],
+              note="includes up to 16.7 ms of waiting for the next frame")
+    yield Row("player: click on a song until playback starts (10 MB, MP3, local)", "ms", samples["play"])
     yield Row("player: longest silence between the songs of an album", "ms", samples["silence"], target="< 60 ms",
               reached=max(samples["silence"]) < 60)
     yield Row("player: click on a playlist of 10,000 songs until it is drawn", "ms", samples["playlist"],
