@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <mutex>
 #include <optional>
-#include <type_traits>
 #include <utility>
 
 #include <fmt/format.h>
@@ -92,20 +91,20 @@ std::vector<Id> ids_of(const std::vector<Hit>& hits) {
   return ids;
 }
 
-/// Appends the rows that match in the tiers of their hits, which may come from another index.
+/// Appends the rows that match in the tiers of their hits, which may come from another index. Returns the ids
+/// that have no row.
 template <class T>
-void append_verified(RowKind kind, const ShardQuery& query, const QueryPlan& plan,
-                     const std::vector<Hit>& hits, std::vector<std::optional<T>>& rows,
-                     std::vector<core::Match<T>>& matches) {
-  for (std::size_t i = 0; i < hits.size(); ++i) {
-    const Tier* const tier = tier_in(hits[i].score);
-    if (!rows[i] || tier == nullptr) continue;
-    SearchedRow row;
-    if constexpr (std::is_same_v<T, core::Artist>) {
-      row = searched(*rows[i], newest_in(hits[i].score));
-    } else {
-      row = searched(*rows[i]);
-    }
+std::vector<core::Digest> append_verified(RowKind kind, const ShardQuery& query, const QueryPlan& plan,
+                                          const std::vector<Hit>& hits, const SeenList<T>& rows,
+                                          std::vector<core::Match<T>>& matches) {
+  std::vector<core::Digest> unknown;
+  for (const auto& hit : hits) {
+    const auto seen =
+        std::ranges::find(rows, hit.id.bytes, [](const auto& one) { return one->row.item.id.bytes; });
+    if (seen == rows.end()) unknown.push_back(hit.id);
+    const Tier* const tier = tier_in(hit.score);
+    if (seen == rows.end() || tier == nullptr) continue;
+    const auto& row = (*seen)->words;
     auto marks = match(plan.queries(*tier), row, *tier);
     if (!marks && tier->relaxed()) {
       // The other node may have joined or split the query into words that only the row has here.
@@ -115,8 +114,9 @@ void append_verified(RowKind kind, const ShardQuery& query, const QueryPlan& pla
       own.add(words);
       marks = match(QueryPlan(query.text, query.pass, own.snapshot()).queries(*tier), row, *tier);
     }
-    if (marks) matches.push_back({std::move(*rows[i]), hits[i].score, std::move(*marks)});
+    if (marks) matches.push_back({(*seen)->row.item, hit.score, std::move(*marks)});
   }
+  return unknown;
 }
 
 }  // namespace
@@ -265,18 +265,17 @@ Result<LoadedHits> SearchIndex::load(const ShardQuery& query, const ShardHits& h
   const core::LookupRequest ids{.songs = ids_of<core::SongId>(hits.songs),
                                 .albums = ids_of<core::AlbumId>(hits.albums),
                                 .artists = ids_of<core::ArtistId>(hits.artists)};
-  KADENZA_TRY(auto rows, state_->catalogue.lookup(ids));
-  LoadedHits loaded;
-  for (std::size_t i = 0; i < ids.songs.size(); ++i) {
-    if (!rows.songs[i] && !state_->catalogue.row(ids.songs[i])) loaded.unknown_songs.push_back(ids.songs[i]);
-  }
-  const auto is_unknown = [](const auto& row) { return !row; };
-  loaded.unknown_names =
-      std::ranges::any_of(rows.albums, is_unknown) || std::ranges::any_of(rows.artists, is_unknown);
+  KADENZA_TRY(const auto rows, state_->seen.with_ids(ids));
   const QueryPlan plan(query.text, query.pass, state_->store.vocabulary());
-  append_verified(RowKind::kSong, query, plan, hits.songs, rows.songs, loaded.results.songs);
-  append_verified(RowKind::kAlbum, query, plan, hits.albums, rows.albums, loaded.results.albums);
-  append_verified(RowKind::kArtist, query, plan, hits.artists, rows.artists, loaded.results.artists);
+  LoadedHits loaded;
+  auto& results = loaded.results;
+  for (const auto& id : append_verified(RowKind::kSong, query, plan, hits.songs, rows.songs, results.songs)) {
+    if (!state_->catalogue.row(core::SongId{id.bytes})) loaded.unknown_songs.push_back({id.bytes});
+  }
+  const auto albums = append_verified(RowKind::kAlbum, query, plan, hits.albums, rows.albums, results.albums);
+  const auto artists =
+      append_verified(RowKind::kArtist, query, plan, hits.artists, rows.artists, results.artists);
+  loaded.unknown_names = !albums.empty() || !artists.empty();
   return loaded;
 }
 

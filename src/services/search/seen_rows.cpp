@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/search/seen_rows.hpp"
 
+#include <array>
+#include <string_view>
+
+#include "services/catalogue/connection.hpp"
+
 namespace kadenza::services::search {
 namespace {
 
@@ -51,7 +56,29 @@ class Wanted {
   std::vector<Position> missing_;
 };
 
+template <class Id>
+std::vector<Position> positions_of(catalogue::Connection& connection, std::string_view sql,
+                                   const std::vector<Id>& ids) {
+  std::vector<Position> positions;
+  for (const auto& id : ids) {
+    catalogue::Query query(connection, sql, id);
+    if (query.step()) positions.push_back(static_cast<Position>(query.integer(0)));
+  }
+  return positions;
+}
+
 }  // namespace
+
+core::Result<SeenRows::Rows> SeenRows::with_ids(const core::LookupRequest& ids) {
+  using Positions = std::array<std::vector<Position>, 3>;
+  const auto read = [&](catalogue::Connection& connection) -> core::Result<Positions> {
+    return Positions{positions_of(connection, "SELECT position FROM songs WHERE id = ?1", ids.songs),
+                     positions_of(connection, "SELECT position FROM albums WHERE id = ?1", ids.albums),
+                     positions_of(connection, "SELECT position FROM artists WHERE id = ?1", ids.artists)};
+  };
+  KADENZA_TRY(const auto positions, catalogue_.database().read(read));
+  return at(positions[0], positions[1], positions[2]);
+}
 
 core::Result<SeenRows::Rows> SeenRows::at(std::span<const Position> songs, std::span<const Position> albums,
                                           std::span<const Position> artists) {

@@ -52,6 +52,8 @@ class SeenRows {
   core::Result<Rows> at(std::span<const catalogue::Position> songs,
                         std::span<const catalogue::Position> albums,
                         std::span<const catalogue::Position> artists);
+  /// The same by id.
+  core::Result<Rows> with_ids(const core::LookupRequest& ids);
 
  private:
   /// Rows by the number of writes before they were read, and their position. The capacities count ordinary

@@ -66,17 +66,21 @@ class SimilarWords {
       auto end = bytes;
       const auto c = next_character(word, end);
       walk_.push(c);
-      const auto next = high_of(low, high, word.substr(0, end));
+      const auto next = high_of(low, high, bytes, word.substr(bytes, end - bytes));
       if (walk_.alive()) descend(low, next, end);
       walk_.pop();
       low = next;
     }
   }
 
-  /// The first word from `low` on that does not begin with `beginning`, by galloping: branches are mostly
-  /// short.
-  std::size_t high_of(std::size_t low, std::size_t high, std::string_view beginning) const {
-    const auto inside = [&](std::size_t i) { return words_.word(i).starts_with(beginning); };
+  /// The first word from `low` on that does not have `character` after the shared `bytes`, by galloping:
+  /// branches are mostly short.
+  std::size_t high_of(std::size_t low, std::size_t high, std::size_t bytes,
+                      std::string_view character) const {
+    const auto inside = [&](std::size_t i) {
+      const auto rest = words_.word(i).substr(bytes);
+      return rest.starts_with(character.front()) && (character.size() == 1 || rest.starts_with(character));
+    };
     std::size_t step = 1, known = low;
     while (low + step < high && inside(low + step)) {
       known = low + step;
@@ -130,7 +134,7 @@ void WordList::shrink_to_fit() {
 
 std::string_view WordList::word(std::size_t index) const noexcept {
   const auto begin = index == 0 ? 0 : ends_[index - 1];
-  return std::string_view(bytes_).substr(begin, ends_[index] - begin);
+  return {bytes_.data() + begin, ends_[index] - begin};
 }
 
 std::size_t WordList::lower_bound(std::string_view text, std::size_t low) const noexcept {
