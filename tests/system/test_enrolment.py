@@ -129,7 +129,8 @@ def test_later_starts_need_no_token(cluster):
 
 
 def test_an_invitation_has_the_command_for_the_package(cluster):
-    result = run_cli("cluster", "invite", "--data", cluster.begin().data)
+    first = cluster.begin()
+    result = run_cli("cluster", "invite", "--data", first.data, env=first.environment())
     assert f"sudo kadenza-setup --join {result.stdout.strip()}\n" in result.stderr
 
 

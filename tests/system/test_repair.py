@@ -27,7 +27,7 @@ def cluster(new_node):
 
 def grow(cluster, count, *options):
     for _ in range(count - len(cluster.nodes)):
-        cluster.add("--grace", f"{GRACE}s", *options)
+        cluster.add(*(() if "--grace" in options else ("--grace", f"{GRACE}s")), *options)
     cluster.wait_complete()
     return cluster.nodes
 
@@ -393,13 +393,14 @@ def test_a_drain_is_shown_and_taken_back(cluster, next_tune):
 
 
 def test_nothing_is_placed_on_a_node_that_leaves_and_a_restart_takes_it_back(cluster, next_tune):
-    nodes = grow(cluster, 3)
+    patient = ("--grace", "10m")  # after an absence beyond the grace period, the others would retain their extra copies
+    nodes = grow(cluster, 3, *patient)
     nodes[2].stop()
     wait_until(lambda: not all(node["healthy"] for node in nodes[1].json("/network")["nodes"]), "one is offline")
     refused = drain(nodes[1])
     assert refused.returncode == 1 and "only 1 other nodes" in refused.stderr, refused.stderr
     nodes[2].start()
-    grow(cluster, 4)
+    grow(cluster, 4, *patient)
     text = run_cli("node", "drain", "--data", nodes[1].data, env=nodes[1].environment(LC_ALL="", LANG="es_ES.UTF-8"))
     assert text.returncode == 0 and "0 canciones" in text.stdout, text.stdout + text.stderr
     nodes[1].process.wait(30)
