@@ -8,6 +8,9 @@ import plistlib
 import subprocess
 import sys
 import tarfile
+import threading
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime
 
 import pytest
@@ -289,6 +292,14 @@ def test_completing_a_playlist_keeps_the_order_that_the_user_gave_it(user):
     assert added(post(user, exportify(rows).encode(), name="Mix.csv")) == {}
 
 
+def test_missing_songs_fill_several_gaps_of_a_playlist(user):
+    songs, order = user.node.songs, ("dawn", "noon", "hammer", "dawn", "river", "live", "dawn")
+    mix = user.new_playlist("Mix", [songs["noon"], songs["live"]])
+    items = [{"song": key} for key in order] + [{"type": "playlist", "name": "Mix", "songs": list(range(len(order)))}]
+    post(user, lines_of("navidrome", *items))
+    assert [entry["song"]["id"] for entry in user.playlist(mix)["entries"]] == [songs[key]["id"] for key in order]
+
+
 def lines_of(source, *items):
     """As the command sends them. A key of TUNES under "song" gives the item its names."""
     def line(item):
@@ -298,6 +309,33 @@ def lines_of(source, *items):
 
     header = {"format": "kadenza-history", "version": 1, "source": source}
     return "\n".join(map(json.dumps, [header, *map(line, items)]))
+
+
+def test_completing_a_playlist_keeps_what_is_added_at_the_same_time(user):
+    river, done = user.node.songs["river"]["id"], threading.Event()
+
+    def complete(size):
+        items = [{"song": "dawn"}, {"song": "noon"}, {"type": "playlist", "name": "Busy", "songs": [0, 1] * size}]
+        post(user, lines_of("navidrome", *items))
+
+    def add_until_done():
+        count = 0
+        while not done.is_set():
+            user.do("PATCH", f"/playlists/{busy['id']}", {"add": [river]})
+            count += 1
+        return count
+
+    complete(1)
+    [busy] = [one for one in user.items("/playlists") if one["owned"]]
+    with ThreadPoolExecutor(2) as pool:
+        adding = [pool.submit(add_until_done) for _ in range(2)]
+        try:
+            for size in range(2, 21):
+                complete(size)
+        finally:
+            done.set()
+    songs = Counter(entry["song"]["title"] for entry in user.playlist(busy)["entries"])
+    assert songs == Counter({"Mañana": 20, "Noon": 20, "Rivière": sum(one.result() for one in adding)})
 
 
 def test_what_the_user_removed_stays_removed_unless_they_restore_it(user, tmp_path):

@@ -48,8 +48,13 @@ Journal::Key journal_key(std::string_view description) {
   return key;
 }
 
-/// `have` in its own order. Each song that it lacks follows the one that it follows in `source`.
-std::vector<SongId> with_missing_songs(const std::vector<SongId>& have, const std::vector<SongId>& source) {
+struct Insertion {
+  std::size_t index = 0;  ///< in the completed playlist
+  SongId song;
+};
+
+/// The songs of `source` that `have` lacks, by index. Each follows the one that it follows in `source`.
+std::vector<Insertion> missing_songs(const std::vector<SongId>& have, const std::vector<SongId>& source) {
   std::multimap<SongId, std::size_t> unused;
   for (std::size_t i = 0; i < have.size(); ++i) unused.emplace(have[i], i);
   std::vector<std::vector<SongId>> gaps(have.size() + 1);  // before each song, and at the end
@@ -65,12 +70,27 @@ std::vector<SongId> with_missing_songs(const std::vector<SongId>& have, const st
     gap = same->second + 1;
     unused.erase(same);
   }
-  std::vector<SongId> songs;
+  std::vector<Insertion> missing;
   for (std::size_t i = 0; i < gaps.size(); ++i) {
-    songs.insert(songs.end(), gaps[i].begin(), gaps[i].end());
-    if (i < have.size()) songs.push_back(have[i]);
+    for (const SongId& song : gaps[i]) missing.push_back({i + missing.size(), song});
   }
-  return songs;
+  return missing;
+}
+
+/// Takes the entries that were added in one block, at the first one's index, to their own indexes.
+std::vector<PlaylistEdit::Move> spread(const std::vector<Insertion>& missing, const Playlist& before,
+                                       const Playlist& after) {
+  std::set<std::string_view> old;
+  for (const auto& entry : before.entries) old.insert(entry.id);
+  std::vector<PlaylistEdit::Move> moves;
+  std::size_t next = 0;
+  for (const auto& entry : after.entries) {
+    if (next == missing.size() || old.contains(entry.id) || entry.song.id != missing[next].song) continue;
+    if (missing[next].index != missing.front().index + next) moves.push_back({entry.id, missing[next].index});
+    ++next;
+  }
+  std::ranges::reverse(moves);
+  return moves;
 }
 
 class Merger {
@@ -478,13 +498,23 @@ class Merger {
     std::vector<SongId> have;
     have.reserve(playlist.entries.size());
     for (const auto& entry : playlist.entries) have.push_back(entry.song.id);
-    songs = with_missing_songs(have, offer_songs(id, have, songs));
-    const bool grows = songs.size() > have.size();
-    PlaylistEdit edit;
-    edit.replace = std::move(songs);
+    const auto missing = missing_songs(have, offer_songs(id, have, songs));
     Result<Playlist> edited;
-    if (!dry_run_ && grows) edited = co_await listeners_.edit_playlist(who_, id, std::move(edit), deadline());
-    co_return settle(edited, playlist.info.name, report_.playlists, grows ? 1 : 0);
+    if (!dry_run_ && !missing.empty()) edited = co_await insert_songs(playlist, missing);
+    co_return settle(edited, playlist.info.name, report_.playlists, missing.empty() ? 0 : 1);
+  }
+
+  /// Adds and moves, since replacing the list would undo what others have changed since it was read.
+  Task<Result<Playlist>> insert_songs(const Playlist& playlist, const std::vector<Insertion>& missing) {
+    PlaylistEdit adding;
+    adding.add_at = missing.front().index;
+    for (const auto& one : missing) adding.add.push_back(one.song);
+    KADENZA_CO_TRY(auto grown,
+                   co_await listeners_.edit_playlist(who_, playlist.info.id, std::move(adding), deadline()));
+    PlaylistEdit moving;
+    moving.moves = spread(missing, playlist, grown);
+    if (moving.moves.empty()) co_return grown;
+    co_return co_await listeners_.edit_playlist(who_, playlist.info.id, std::move(moving), deadline());
   }
 
   /// In rounds, because rules may refer to another smart playlist. The last round takes those in a cycle.
