@@ -81,7 +81,7 @@ core::Task<bool> Analyser::State::analyse(core::SongId id) {
   std::string name = id.text();
   auto blob = co_await core::run_on(parts.blocking, [this, id, &name]() -> core::Result<blobs::DiskFile> {
     KADENZA_TRY(const auto record, parts.records.get(id));
-    if (!record) return core::fail(Errc::kInternal, "the record no longer exists");
+    if (!record) return core::fail(Errc::kUnavailable, "the record no longer exists");
     name = fmt::format("{} ({} by {})", id.text(), record->song.tags.title, record->song.tags.artist);
     return parts.open_audio(record->song.audio);
   });
