@@ -20,7 +20,7 @@ void print_import_names(std::span<const boost::json::value> names, std::string_v
 
 void print_import_lists(const boost::json::value& report, Console& console) {
   if (const auto unmatched = list_in(report, "unmatched"); !unmatched.empty()) {
-    console.out << trf("Not in the library: {}. Upload them, then run this command again.", unmatched.size())
+    console.out << trf("Not in the library: {}. Add them, then run this command again.", unmatched.size())
                 << '\n';
     print_import_names(unmatched, "  ", console);
   }
