@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <utility>
 #include <vector>
@@ -11,6 +12,9 @@
 #include <boost/asio/this_coro.hpp>
 
 #include "core/await_on.hpp"
+#include "distributed/kademlia/message.hpp"
+#include "distributed/placement/partition.hpp"
+#include "distributed/repair/lanes.hpp"
 #include "distributed/search/hit_messages.hpp"
 #include "distributed/search/merge.hpp"
 #include "distributed/search/shard_keeper.hpp"
@@ -23,6 +27,9 @@ using services::search::ShardHits;
 
 /// For the other nodes' answers to one pass.
 constexpr core::Duration kPassTimeout = std::chrono::seconds(2);
+/// Limits of the lookups for missing shards, which are in vain while their nodes are offline.
+constexpr unsigned kShardLookupsMax = 8;
+constexpr core::Duration kShardLookupInterval = std::chrono::seconds(30);
 
 core::Task<core::Result<v1::FindHitsReply>> find_for_peer(const SearchParts& parts,
                                                           v1::FindHitsRequest request,
@@ -88,15 +95,15 @@ core::Deadline ClusterSearch::step_deadline(core::Deadline deadline) const {
 
 core::Task<core::Result<core::SearchResults>> ClusterSearch::run_passes(services::search::PageQuery page,
                                                                         core::Deadline deadline) {
-  const auto strand = co_await boost::asio::this_coro::executor;
   auto query = page.first;
   query.songs = std::max(query.songs, 1U);  // songs decide which pass counts
   core::SearchResults results;
   ShardSet missing;
   ShardSet unavailable;
   for (; query.pass < page.end_pass; ++query.pass) {
-    const auto fan_out = std::make_shared<FanOut>(parts_, map_, counters_, strand);
-    const auto gathered = co_await fan_out->run(query, missing, step_deadline(deadline));
+    auto gathered = co_await gather(query, missing, deadline);
+    const bool located = co_await locate(gathered.missing & ~missing, deadline);
+    if (located) gathered = co_await gather(query, missing, deadline);
     missing |= gathered.missing;
     unavailable |= gathered.missing & ~gathered.building;
     const auto hits = merge_hits(gathered.answers, query.songs);
@@ -128,6 +135,39 @@ core::Task<core::Result<core::SearchResults>> ClusterSearch::run_passes(services
     results.next.clear();
   }
   co_return results;
+}
+
+core::Task<FanOut::Gathered> ClusterSearch::gather(services::search::ShardQuery query, ShardSet given_up,
+                                                   core::Deadline deadline) {
+  const auto strand = co_await boost::asio::this_coro::executor;
+  const auto fan_out = std::make_shared<FanOut>(parts_, map_, counters_, strand);
+  co_return co_await fan_out->run(std::move(query), given_up, step_deadline(deadline));
+}
+
+/// A lookup is sure to find only the 20 nearest nodes, so in a larger cluster the directory may lack some.
+core::Task<bool> ClusterSearch::locate(ShardSet shards, core::Deadline deadline) {
+  if (shards.none() || parts_.enrolled() <= kademlia::kAnswerContactsMax || parts_.knows_all_members())
+    co_return false;
+  const auto now = parts_.clock.now();
+  auto next = next_lookups_.load();
+  if (now < next || !next_lookups_.compare_exchange_strong(next, now + kShardLookupInterval)) co_return false;
+
+  std::vector<placement::Partition> wanted;
+  for (std::uint32_t shard = 0; shard < services::search::kSongShards; ++shard) {
+    if (shards[shard] && wanted.size() < kShardLookupsMax)
+      wanted.push_back(placement::partition_of_shard(shard));
+  }
+  const auto known = parts_.directory.members().size();
+  const auto until = step_deadline(deadline);
+  const std::function<core::Task<bool>()> step = [this, &wanted, until]() -> core::Task<bool> {
+    if (wanted.empty() || parts_.clock.now() >= until || parts_.knows_all_members()) co_return false;
+    const auto partition = wanted.back();
+    wanted.pop_back();
+    co_await parts_.directory.renew(partition, until);
+    co_return true;
+  };
+  co_await repair::in_lanes(step);
+  co_return parts_.directory.members().size() > known;
 }
 
 core::Task<core::Result<services::search::LoadedHits>> ClusterSearch::load(

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <atomic>
+
 #include "core/background.hpp"
 #include "core/clock.hpp"
 #include "core/error.hpp"
@@ -39,6 +41,10 @@ class ClusterSearch {
   /// On a strand of its own.
   core::Task<core::Result<core::SearchResults>> run_passes(services::search::PageQuery page,
                                                            core::Deadline deadline);
+  core::Task<FanOut::Gathered> gather(services::search::ShardQuery query, ShardSet given_up,
+                                      core::Deadline deadline);
+  /// Looks up the nodes of shards that nobody answered for. True if it found members that were unknown.
+  core::Task<bool> locate(ShardSet shards, core::Deadline deadline);
   /// Fetches the rows that this node lacks from the nodes that found them.
   core::Task<core::Result<services::search::LoadedHits>> load(const services::search::ShardQuery& query,
                                                               const FanOut::Gathered& gathered,
@@ -49,6 +55,7 @@ class ClusterSearch {
   const SearchParts parts_;
   ShardMap map_;
   SearchCounters counters_;
+  std::atomic<core::Instant> next_lookups_{core::Instant::min()};
   core::Background background_;
 };
 

@@ -40,6 +40,10 @@ struct SearchParts {
 
   /// Until then the index may have all of this node's rows and still lack songs.
   bool has_all_rows() const { return catalogue.is_synchronized() || enrolled() <= 1; }
+
+  bool knows_all_members() const {
+    return directory.members().size() + (directory.self().capacity_class == 0 ? 0 : 1) >= enrolled();
+  }
 };
 
 /// As in core::SearchState.

@@ -45,11 +45,6 @@ core::Task<ShardSet> handed_over(const SearchParts& parts, const std::vector<Sha
   co_return placed& surplus;
 }
 
-bool knows_all_members(const SearchParts& parts) {
-  const std::size_t own = parts.directory.self().capacity_class == 0 ? 0 : 1;
-  return parts.directory.members().size() + own >= parts.enrolled();
-}
-
 core::Task<void> review_shards(const SearchParts& parts, ShardMap& map, bool starting) {
   const auto affordable = services::search::shards_within(parts.budget, parts.index.status().library_songs);
   const bool enabled = parts.is_enabled();
@@ -57,12 +52,12 @@ core::Task<void> review_shards(const SearchParts& parts, ShardMap& map, bool sta
   if (whole) parts.index.assign(services::search::all_shards());
   if (!enabled || (whole && parts.index.indexed().all())) co_return;
 
-  if (starting && !knows_all_members(parts)) {
+  if (starting && !parts.knows_all_members()) {
     const placement::Partition own{parts.directory.self().id};
     co_await parts.directory.renew(own, parts.clock.now() + kProbeTimeout);
   }
   co_await parts.directory.survey(parts.clock.now() + kSurveyTimeout);
-  if (whole || (starting && !knows_all_members(parts))) co_return;
+  if (whole || (starting && !parts.knows_all_members())) co_return;
 
   const auto settings = parts.settings();
   const auto view = map.view(settings);
