@@ -386,6 +386,51 @@ def test_a_backup_restores_what_was_removed_every_time(user):
         assert playlists(user) == {"Mix": ["Noon"]}
 
 
+def test_a_backup_knows_its_playlists_by_id(user):
+    songs = user.node.songs
+    renamed, deleted = user.new_playlist("Old name", [songs["noon"]]), user.new_playlist("Deleted", [songs["river"]])
+    user.do("POST", "/playlists", {"name": "Smart", "rules": {"all": [{"inPlaylist": {"id": deleted["id"]}}]}})
+    backup = json.dumps(user.get("/me/export"))
+    user.edit(renamed, name="New name")
+    user.do("DELETE", f"/playlists/{deleted['id']}")
+    assert added(post(user, backup)) == {"playlists": 1}
+    wanted = {"New name": ["Noon"], "Deleted": ["Rivière"], "Smart": ["Rivière"]}
+    wait_until(lambda: playlists(user) == wanted, "the smart playlist follows the restored one")
+
+
+def test_a_playlist_of_the_source_is_known_by_its_id(user):
+    songs = [{"song": "dawn"}, {"song": "noon"}, {"song": "river"}]
+    public = {"type": "playlist", "id": "a", "name": "Mix", "visibility": "shared", "songs": [0]}
+    private = {"type": "playlist", "id": "b", "name": "Mix", "songs": [1]}
+    assert added(post(user, lines_of("navidrome", *songs, public, private))) == {"playlists": 2}
+    post(user, lines_of("navidrome", *songs, private | {"name": "Renamed there", "songs": [1, 2]}))
+    owned = [one for one in user.items("/playlists") if one["owned"]]
+    assert sorted((one["visibility"], titles(user.playlist(one))) for one in owned) == [
+        ("private", ["Noon", "Rivière"]), ("shared", ["Mañana"])]
+
+
+def test_another_itunes_library_does_not_complete_a_namesake(user):
+    for library, key in enumerate(("dawn", "noon")):
+        track = dict(zip(("Name", "Artist", "Album"), TUNES[key])) | {"Track ID": 1}
+        favourites = {"Name": "Favs", "Playlist Persistent ID": f"{library:016}", "Playlist Items": [{"Track ID": 1}]}
+        post(user, plistlib.dumps({"Tracks": {"1": track}, "Playlists": [favourites]}))
+    assert sorted(titles(user.playlist(one)) for one in user.items("/playlists") if one["owned"]) == [
+        ["Mañana"], ["Noon"]]
+
+
+def test_a_better_match_does_not_count_the_history_twice(new_node):
+    node = new_node()
+    admin = User(node, node.token)
+    hit = node.stored(mp3.tune(1, title="Hammer", artist="The Anvils", album="Greatest Hits"))
+    track = {"song": "hammer", "duration_ms": hit["duration_ms"], "starred": True,
+             "base_count": {"plays": 40, "included": 0, "last_played": None}, "added": "2015-01-01T00:00:00Z"}
+    lines = lines_of("navidrome", track, {"type": "playlist", "name": "Mix", "songs": [0]})
+    assert added(post(admin, lines)) == {"stars": 1, "play_counts": 1, "playlists": 1}
+    node.stored(audio_of("hammer"))
+    assert added(post(admin, lines)) == {"dates_added": 1}
+    assert list(admin.get("/me/annotations")["songs"]) == [hit["id"]]
+
+
 def test_a_private_playlist_is_not_merged_into_a_shared_namesake(user):
     shared = user.new_playlist("Mix", [user.node.songs["noon"]], visibility="shared")
     post(user, lines_of("itunes", {"song": "dawn"}, {"type": "playlist", "name": "Mix", "songs": [0]}))

@@ -2,6 +2,7 @@
 """Base play counts and dates added: through every node and API, in backups, and beside older nodes."""
 import functools
 import json
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from cluster import Cluster
@@ -85,6 +86,19 @@ def test_an_import_shows_through_every_node_and_can_be_repeated_there(cluster):
                 ("A", ADDED["A"], 0), ("C", ADDED["C"], 7), ("B", ADDED["B"], 41)]
     song = app.getAlbum(id=app.getAlbumList2(type="frequent")["albumList2"]["album"][0]["id"])["album"]["song"][0]
     assert (song["title"], song["created"], song["playCount"]) == ("B", ADDED["B"], 41)
+
+
+def test_imports_through_two_nodes_at_once_take_turns(cluster):
+    nodes = cluster.grow(2)
+    ids = [song["id"] for song in fill(nodes[0]).values()]
+    wait_until(lambda: len(dates(nodes[1])) == len(ids), "both nodes have the songs")
+    for size in (1, 3):  # the first imports create the playlists, the next ones complete them
+        backup = {"format": "kadenza-personal-data", "version": 1,
+                  "playlists": [{"name": f"List {number}", "songs": ids[:size]} for number in range(10)]}
+        with ThreadPoolExecutor(2) as pool:
+            imports = [pool.submit(admin_of(node).do, "POST", "/me/import", backup) for node in nodes]
+        assert sorted(one.result()["playlists"] for one in imports) == [0, 10]
+        assert [one["song_count"] for one in admin_of(nodes[0]).items("/playlists")] == [size] * 10
 
 
 def lose_database(node):

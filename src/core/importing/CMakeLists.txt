@@ -10,5 +10,5 @@ kadenza_library(kadenza_core_import_readers
   LINK kadenza_core_ingest_library kadenza_core_json PkgConfig::EXPAT PkgConfig::LIBARCHIVE ${CSV_LIBRARY} ZLIB::ZLIB)
 
 kadenza_library(kadenza_core_importing
-  SOURCES m3u_import.cpp matcher.cpp merge.cpp
+  SOURCES lease.cpp m3u_import.cpp matcher.cpp merge.cpp
   LINK kadenza_core_import_readers kadenza_core_smart)

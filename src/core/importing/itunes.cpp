@@ -29,7 +29,7 @@ constexpr std::array<std::string_view, 7> kNoMusicFlags{"Podcast",     "Movie", 
 struct PlistRecord {
   Entry song;
   std::uint64_t id = 0;
-  std::string description, album_artist;
+  std::string description, album_artist, playlist_id;
   std::vector<std::uint64_t> items;
   std::uint8_t album_rating = 0;
   bool skip = false, rating_computed = false, album_rating_computed = false, album_loved = false;
@@ -58,6 +58,7 @@ struct PlistRecord {
     if (key == "Album Rating") album_rating = stars();
     if (key == "Album Rating Computed") album_rating_computed = yes;
     if (key == "Compilation") compilation = yes;
+    if (key == "Playlist Persistent ID") playlist_id = value;
     if (key == "Description") description = value;
     if (yes && (key == "Loved" || key == "Favorited")) song.starred = true;
     if (yes && (key == "Album Loved" || key == "Album Favorited")) album_loved = true;
@@ -139,6 +140,7 @@ class PlistLibrary {
     SavedPlaylist playlist;
     playlist.name = record_.song.title.substr(0, kCommentBytesMax);
     playlist.comment = record_.description.substr(0, kCommentBytesMax + 4);
+    playlist.key = record_.playlist_id.substr(0, kNameBytesMax);
     playlists_.emplace_back(std::move(playlist), std::move(record_.items));
   }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <unordered_set>
@@ -16,8 +17,13 @@ class Journal {
   using Key = std::uint64_t;  ///< a hash: docs/formats/personal-data.md
   struct Records {
     std::unordered_set<Key> items;
-    std::map<Key, PlaylistId> playlists;  ///< the playlist that each one of a source went into
+    std::map<Key, Digest> targets;  ///< the playlist or song that one of a source went into
   };
+  struct LeaseAttempt {
+    Key holder = 0;
+    bool granted = false;
+  };
+  static constexpr std::chrono::seconds kLeaseTime{30};
 
   virtual ~Journal() = default;
 
@@ -25,6 +31,10 @@ class Journal {
   virtual Task<Result<Records>> read_journal(Principal who, Deadline deadline) = 0;
   /// After an error, some of the records may be stored.
   virtual Task<Result<void>> extend_journal(Principal who, Records records, Deadline deadline) = 0;
+
+  /// Acquires or renews the user's import lease, unless another holder has it. Holder 0 draws a new one.
+  virtual Task<Result<LeaseAttempt>> try_lease(Principal who, Key holder, Deadline deadline) = 0;
+  virtual Task<Result<void>> release_lease(Principal who, Key holder, Deadline deadline) = 0;
 };
 
 }  // namespace kadenza::core::importing

@@ -13,6 +13,7 @@
 
 #include <fmt/format.h>
 
+#include "core/importing/lease.hpp"
 #include "core/importing/rule_references.hpp"
 #include "core/sha256.hpp"
 #include "core/smart/nsp.hpp"
@@ -102,37 +103,63 @@ class Merger {
         journal_(journal),
         source_(history_.source),
         who_(std::move(request.who)),
-        now_(request.now),
+        now_(request.clock.wall_now()),
         dry_run_(request.dry_run),
-        restore_(request.restore) {}
+        restore_(request.restore),
+        lease_(journal, who_, request.clock, request.timers) {}
 
   Task<Result<Report>> run() {
+    const auto merged = co_await merge_all();
+    co_await lease_.release();
+    KADENZA_CO_TRY_VOID(merged);
+    if (left_removed_ > 0) {
+      report_.skipped.push_back(
+          {core::message("import_part_removed", "Items that you removed"),
+           core::message("import_left_removed",
+                         "An earlier import added them ({}). “kadenza import --restore” adds them again.",
+                         left_removed_)});
+    }
+    co_return std::move(report_);
+  }
+
+ private:
+  Task<Result<void>> merge_all() {
+    KADENZA_CO_TRY_VOID(co_await hold_lease());
     KADENZA_CO_TRY(mine_, co_await listeners_.current_annotations(who_, true, deadline()));
     if (source_ != Source::kKadenza) {
       KADENZA_CO_TRY(earlier_, co_await journal_.read_journal(who_, deadline()));
     }
     KADENZA_CO_TRY(found_, co_await matcher_.find_all(history_));
+    KADENZA_CO_TRY(const auto better, co_await keep_earlier_matches());
     KADENZA_CO_TRY_VOID(co_await report_matches());
     KADENZA_CO_TRY_VOID(co_await merge_marks(true));
     KADENZA_CO_TRY_VOID(co_await merge_marks(false));
+    KADENZA_CO_TRY_VOID(co_await write_journal());
     KADENZA_CO_TRY_VOID(co_await merge_plays());
     KADENZA_CO_TRY_VOID(co_await merge_playlists());
     KADENZA_CO_TRY_VOID(co_await merge_bookmarks());
     KADENZA_CO_TRY_VOID(co_await merge_queue());
     if (who_.role == Role::kAdmin) KADENZA_CO_TRY_VOID(co_await merge_stations());
+    KADENZA_CO_TRY_VOID(co_await write_journal());
     // Counts and dates may cover the whole library, so the entries make room for writing them.
     auto counts = new_counts();
+    for (const auto& [index, found] : better) found_[index] = found;
     auto dates = dates_added();
     history_ = History();
     found_ = std::vector<Found>();
     KADENZA_CO_TRY_VOID(co_await merge_counts(std::move(counts)));
     KADENZA_CO_TRY_VOID(co_await merge_dates(std::move(dates)));
     KADENZA_CO_TRY_VOID(co_await merge_smart_playlists());
-    KADENZA_CO_TRY_VOID(co_await write_journal());
-    co_return std::move(report_);
+    KADENZA_CO_TRY_VOID(co_await follow_recreated_playlists());
+    co_return co_await write_journal();
   }
 
- private:
+  /// Before each step that is not idempotent. The lease may expire during the others.
+  Task<Result<void>> hold_lease() {
+    if (dry_run_) co_return Result<void>();
+    co_return co_await lease_.hold();
+  }
+
   Deadline deadline() const { return matcher_.deadline(); }
   /// For one call that writes so many items.
   Deadline deadline_for(std::size_t items) const {
@@ -167,19 +194,12 @@ class Merger {
     return !user_has_it;
   }
 
-  /// Last, because the journal must not list what a failed import never added.
+  /// After the writes, because the journal must not list what a failed import never added.
   Task<Result<void>> write_journal() {
-    const auto name = core::message("import_part_removed", "Items that you removed");
-    if (left_removed_ > 0) {
-      report_.skipped.push_back(
-          {name,
-           core::message("import_left_removed",
-                         "An earlier import added them ({}). “kadenza import --restore” adds them again.",
-                         left_removed_)});
-    }
+    auto records = std::exchange(noted_, {});
     if (dry_run_ || source_ == Source::kKadenza) co_return Result<void>();
-    const auto by = deadline_for(noted_.items.size());
-    const auto written = co_await journal_.extend_journal(who_, std::move(noted_), by);
+    const auto by = deadline_for(records.items.size());
+    const auto written = co_await journal_.extend_journal(who_, std::move(records), by);
     std::size_t unreported = 0;
     co_return settle(written, core::message("import_part_journal", "Import journal"), unreported);
   }
@@ -201,30 +221,54 @@ class Merger {
     return {};
   }
 
-  /// The entries that the user would miss.
-  std::vector<bool> wanted_entries() const {
+  /// The entries that have personal data.
+  std::vector<bool> used_entries() const {
     const std::unordered_set<SongId> queued(history_.queue.songs.begin(), history_.queue.songs.end());
-    std::vector<bool> wanted;
-    for (const Entry& entry : history_.entries()) {
-      // Kadenza's export lists the whole library for its dates.
-      const bool song = entry.kind == ItemKind::kSong && (source_ != Source::kKadenza || !entry.added);
-      wanted.push_back(song || entry.is_annotated() || (entry.id && queued.contains({entry.id->bytes})));
-    }
+    std::vector<bool> used;
+    for (const Entry& entry : history_.entries())
+      used.push_back(entry.is_annotated() || (entry.id && queued.contains({entry.id->bytes})));
     for (const auto& playlist : history_.playlists()) {
-      for (const EntryIndex song : playlist.songs) wanted[song] = true;
+      for (const EntryIndex song : playlist.songs) used[song] = true;
     }
-    for (const auto& bookmark : history_.bookmarks()) wanted[bookmark.song] = true;
-    return wanted;
+    for (const auto& bookmark : history_.bookmarks()) used[bookmark.song] = true;
+    return used;
+  }
+
+  /// A track whose data went to another release of the recording stays with that song while it exists, or
+  /// its plays would count twice. Returns the matches that this overrides.
+  Task<Result<std::map<std::size_t, Found>>> keep_earlier_matches() {
+    std::map<std::size_t, Found> overridden;
+    const auto used = used_entries();
+    for (std::size_t i = 0; i < found_.size(); ++i) {
+      const Entry& entry = history_.entries()[i];
+      if (!used[i] || entry.kind != ItemKind::kSong || source_ == Source::kKadenza) continue;
+      const auto key = journal_key(fmt::format("match {} {} {}\n{}\n{}\n{}", to_string(source_), entry.disc,
+                                               entry.track, entry.title, entry.artist, entry.album));
+      if (const auto known = earlier_.targets.find(key); known != earlier_.targets.end()) {
+        if (found_[i].id == known->second) continue;
+        const SongId earlier{known->second.bytes};
+        const auto song = co_await matcher_.library().song(earlier, deadline());
+        if (!song && song.error().code != Errc::kNotFound) co_return std::unexpected(song.error());
+        if (song) {
+          overridden.emplace(i, std::exchange(found_[i], {.id = Digest{song->id.bytes}}));
+          continue;
+        }
+      }
+      if (found_[i].id && found_[i].other_release) noted_.targets.emplace(key, *found_[i].id);
+    }
+    co_return overridden;
   }
 
   Task<Result<void>> report_matches() {
-    const auto wanted = wanted_entries();
+    const auto used = used_entries();
     std::vector<ItemRef> candidates;
     for (std::size_t i = 0; i < found_.size(); ++i) {
       const Entry& entry = history_.entries()[i];
       const Found& found = found_[i];
       if (found.wants_hash) report_.hash_wanted.push_back(static_cast<EntryIndex>(i));
-      if (!found.id && !wanted[i]) continue;
+      // Kadenza's export lists the whole library for its dates.
+      const bool missed = entry.kind == ItemKind::kSong && (source_ != Source::kKadenza || !entry.added);
+      if (!found.id && !used[i] && !missed) continue;
       if (entry.kind == ItemKind::kSong) {
         ++report_.tracks;
         report_.matched += found.id ? 1U : 0U;
@@ -374,15 +418,25 @@ class Merger {
                      changed.value_or(0));
   }
 
-  /// Smart playlists wait until all that their rules may refer to is imported.
-  Task<Result<void>> merge_playlists() {
-    if (history_.playlists().empty()) co_return Result<void>();
+  Task<Result<void>> list_own_playlists() {
+    KADENZA_CO_TRY_VOID(co_await hold_lease());
     KADENZA_CO_TRY(unclaimed_, co_await listeners_.playlists(who_, deadline()));
     KADENZA_CO_TRY_VOID(require_complete());
     std::erase_if(unclaimed_, [](const auto& info) { return !info.owned; });
     // Playlists of one name were created in the order of the file.
     std::ranges::stable_sort(unclaimed_, {}, &PlaylistInfo::created);
-    for (const auto& info : unclaimed_) owned_.insert(info.id);
+    for (const auto& info : unclaimed_) owned_.emplace(info.id, info.smart);
+    std::erase_if(unclaimed_, [this](const auto& info) { return exported_.contains(info.id); });
+    co_return Result<void>();
+  }
+
+  /// Smart playlists wait until all that their rules may refer to is imported.
+  Task<Result<void>> merge_playlists() {
+    if (history_.playlists().empty()) co_return Result<void>();
+    for (const auto& saved : history_.playlists()) {
+      if (const auto id = exported_id(saved)) exported_.insert(*id);
+    }
+    KADENZA_CO_TRY_VOID(co_await list_own_playlists());
     for (const auto& saved : history_.playlists()) {
       if (saved.rules.empty()) {
         KADENZA_CO_TRY_VOID(co_await merge_in_parts(saved));
@@ -393,25 +447,36 @@ class Merger {
     co_return Result<void>();
   }
 
+  std::optional<PlaylistId> exported_id(const SavedPlaylist& saved) const {
+    return source_ == Source::kKadenza ? PlaylistId::parse(saved.key) : std::nullopt;
+  }
+
   /// Where a playlist of the source goes.
   struct Target {
     Journal::Key key = 0;
-    std::optional<PlaylistId> id = {};  ///< none: into a new playlist
+    std::optional<PlaylistId> id = {};      ///< none: into a new playlist
+    std::optional<PlaylistId> former = {};  ///< the one that it stood for before
     bool removed = false;
   };
 
   /// Where it went before, whatever its name is now; or else the user's playlist of that name and kind. Each
-  /// playlist stands for one playlist of the source.
+  /// playlist stands for one playlist of the source, which is known by its id if the source has ids.
   Target claim(const SavedPlaylist& saved, const std::string& name) {
     const bool has_rules = !saved.rules.empty();
-    const auto label = fmt::format("{} {} {}", has_rules ? "smart" : "playlist", to_string(source_), name);
-    Target target{journal_key(fmt::format("{} {}", label, namesakes_[label]++))};
-    const auto known = earlier_.playlists.find(target.key);
-    if (known != earlier_.playlists.end() && (owned_.contains(known->second) || !restore_)) {
-      target.id = known->second;
-      target.removed = !owned_.contains(known->second);
+    const auto label = fmt::format("{} {} {}", has_rules ? "smart" : "playlist", to_string(source_),
+                                   saved.key.empty() ? "name " + name : "id " + saved.key);
+    const auto ordinal = namesakes_[label]++;
+    Target target{journal_key(fmt::format("{} {}", label, ordinal))};
+    if (ordinal == 0) target.former = exported_id(saved);
+    if (const auto known = earlier_.targets.find(target.key); known != earlier_.targets.end())
+      target.former = PlaylistId{known->second.bytes};
+    const auto own = target.former ? owned_.find(*target.former) : owned_.end();
+    const bool exists = own != owned_.end() && own->second == has_rules;
+    if (target.former && (exists || (!restore_ && source_ != Source::kKadenza))) {
+      target.id = target.former;
+      target.removed = !exists;
       left_removed_ += target.removed ? 1U : 0U;
-      playlist_ids_.emplace(saved.key, known->second);
+      playlist_ids_.emplace(saved.key, *target.id);
       return target;
     }
     const bool keep_private = source_ != Source::kKadenza && saved.visibility == Visibility::kPrivate;
@@ -421,7 +486,7 @@ class Merger {
     });
     if (same == unclaimed_.end()) return target;
     target.id = same->id;
-    note_playlist(saved, target.key, same->id);
+    note_playlist(saved, target, same->id);
     unclaimed_.erase(same);
     return target;
   }
@@ -430,9 +495,10 @@ class Merger {
     return journal_key(fmt::format("claim {} {}", to_string(source_), id.text()));
   }
 
-  void note_playlist(const SavedPlaylist& saved, Journal::Key key, const PlaylistId& id) {
+  void note_playlist(const SavedPlaylist& saved, const Target& target, const PlaylistId& id) {
     playlist_ids_.emplace(saved.key, id);
-    noted_.playlists.emplace(key, id);
+    if (target.former && !owned_.contains(*target.former)) recreated_.emplace(target.former->text(), id);
+    noted_.targets.emplace(target.key, Digest{id.bytes});
     noted_.items.insert(claim_key(id));
   }
 
@@ -459,12 +525,12 @@ class Merger {
     return content;
   }
 
-  Task<Result<void>> create(const SavedPlaylist& saved, Journal::Key key, PlaylistEdit content,
+  Task<Result<void>> create(const SavedPlaylist& saved, Target target, PlaylistEdit content,
                             std::size_t& counter) {
     Result<Playlist> created;
     if (!dry_run_) created = co_await listeners_.create_playlist(who_, content, deadline());
     if (created) {
-      note_playlist(saved, key, created->info.id);
+      note_playlist(saved, target, created->info.id);
       offer_songs(created->info.id, content.add, content.add);
     }
     co_return settle(created, *content.name, counter);
@@ -482,9 +548,10 @@ class Merger {
       for (std::size_t i = first; i < std::min(saved.songs.size(), first + kPlaylistSongsMax); ++i) {
         if (const auto song = song_of(saved.songs[i])) content.add.push_back(*song);
       }
+      KADENZA_CO_TRY_VOID(co_await hold_lease());
       const auto target = claim(saved, *content.name);
       if (!target.id) {
-        KADENZA_CO_TRY_VOID(co_await create(saved, target.key, std::move(content), report_.playlists));
+        KADENZA_CO_TRY_VOID(co_await create(saved, target, std::move(content), report_.playlists));
       } else if (!target.removed) {
         KADENZA_CO_TRY_VOID(co_await complete_playlist(*target.id, std::move(content.add)));
       }
@@ -519,6 +586,8 @@ class Merger {
 
   /// In rounds, because rules may refer to another smart playlist. The last round takes those in a cycle.
   Task<Result<void>> merge_smart_playlists() {
+    if (with_rules_.empty()) co_return Result<void>();
+    KADENZA_CO_TRY_VOID(co_await list_own_playlists());  // the lease may have expired since
     std::vector<const SavedPlaylist*> waiting;
     waiting.reserve(with_rules_.size());
     for (const auto& saved : with_rules_) waiting.push_back(&saved);
@@ -545,13 +614,36 @@ class Merger {
   }
 
   Task<Result<void>> merge_smart_playlist(const SavedPlaylist& saved, std::string rules) {
+    KADENZA_CO_TRY_VOID(co_await hold_lease());
     const auto target = claim(saved, saved.name);
     if (target.id) co_return Result<void>();
     auto checked = smart::canonical_rules(rules);
     if (!checked) co_return settle(checked, saved.name, report_.smart_playlists);
     auto content = content_of(saved);
     content.rules = std::move(*checked);
-    co_return co_await create(saved, target.key, std::move(content), report_.smart_playlists);
+    co_return co_await create(saved, target, std::move(content), report_.smart_playlists);
+  }
+
+  /// A playlist that was deleted and imported again has a new id, which the user's rules must follow.
+  Task<Result<void>> follow_recreated_playlists() {
+    if (recreated_.empty() || dry_run_) co_return Result<void>();
+    for (const auto& [id, smart] : owned_) {
+      if (!smart) continue;
+      const auto playlist = co_await listeners_.playlist(who_, id, deadline());
+      if (!playlist) continue;  // deleted meanwhile, or its rules cannot be evaluated
+      bool changed = false;
+      PlaylistEdit edit;
+      edit.rules = replace_playlist_ids(playlist->rules, [&](const std::string& old_id) {
+        const auto found = recreated_.find(old_id);
+        changed = changed || found != recreated_.end();
+        return found == recreated_.end() ? old_id : found->second.text();
+      });
+      if (!changed) continue;
+      const auto edited = co_await listeners_.edit_playlist(who_, id, std::move(edit), deadline());
+      std::size_t unreported = 0;
+      KADENZA_CO_TRY_VOID(settle(edited, playlist->info.name, unreported));
+    }
+    co_return Result<void>();
   }
 
   Task<Result<void>> merge_bookmarks() {
@@ -613,16 +705,19 @@ class Merger {
   const Principal who_;
   const WallTime now_;
   const bool dry_run_, restore_;
+  Lease lease_;
   std::shared_ptr<const Annotations> mine_;  ///< before the import
   std::vector<Found> found_;                 ///< for each entry
   Journal::Records earlier_, noted_;
   std::vector<Journal::Key> unsettled_;
   std::size_t left_removed_ = 0;
-  std::set<PlaylistId> owned_;
+  std::map<PlaylistId, bool> owned_;  ///< true for a smart one
+  std::set<PlaylistId> exported_;     ///< those in Kadenza's export, which are not matched by name
   std::vector<PlaylistInfo> unclaimed_;
   std::map<std::string, std::size_t> namesakes_;
   std::vector<SavedPlaylist> with_rules_;
   std::map<std::string, PlaylistId> playlist_ids_;  ///< by SavedPlaylist::key
+  std::map<std::string, PlaylistId> recreated_;     ///< by former id
   Report report_;
 };
 

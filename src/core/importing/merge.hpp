@@ -9,6 +9,7 @@
 #include "core/importing/journal.hpp"
 #include "core/importing/matcher.hpp"
 #include "core/listeners.hpp"
+#include "core/timers.hpp"
 
 namespace kadenza::core::importing {
 
@@ -35,7 +36,8 @@ struct Report {
 
 struct MergeRequest {
   Principal who;
-  WallTime now{};
+  const Clock& clock;
+  Timers& timers;
   bool dry_run = false;
   bool restore = false;  ///< also add what the user removed after an earlier import
 };
@@ -43,7 +45,8 @@ struct MergeRequest {
 /// Adds what the user lacks and removes nothing: their own data wins, and a second run changes nothing. So an
 /// import that failed half way can be repeated. What they removed after an earlier import stays removed,
 /// unless the source is Kadenza's export, which is a backup. Plays are stored, never forwarded to scrobbling
-/// services. kUnavailable unless the user's data can be read whole. The references outlive the call.
+/// services. kUnavailable unless the user's data can be read whole. It waits for another import of the user
+/// to end, as Lease::hold() does. The references outlive the call.
 Task<Result<Report>> merge(History history, Matcher& matcher, Listeners& listeners, Journal& journal,
                            MergeRequest request);
 

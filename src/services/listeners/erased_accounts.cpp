@@ -30,7 +30,7 @@ std::string user_suffix(std::string_view user, std::string_view account_id) {
 }
 
 std::set<std::string> fixed_subjects() {
-  std::set<std::string> subjects{"annotations", "bookmarks", "playlists", "queue", "shares"};
+  std::set<std::string> subjects{"annotations", "bookmarks", "playlists", "queue", "shares", kImportLease};
   core::ItemRef item;
   for (unsigned last = 0; last <= UINT8_MAX; ++last) {
     item.id.bytes.back() = static_cast<std::uint8_t>(last);

@@ -8,6 +8,7 @@
 namespace kadenza::services::listeners {
 
 inline constexpr std::size_t kJournalParts = 32;
+inline constexpr const char* kImportLease = "imported/lease";
 
 inline std::string journal_part(std::size_t index) {
   return "imported/" + std::to_string(index);

@@ -107,6 +107,8 @@ class StoredListeners final : public core::Listeners, public core::importing::Jo
   // import_journal.cpp
   Async<Records> read_journal(Principal who, Deadline deadline) override;
   Async<> extend_journal(Principal who, Records records, Deadline deadline) override;
+  Async<LeaseAttempt> try_lease(Principal who, Key holder, Deadline deadline) override;
+  Async<> release_lease(Principal who, Key holder, Deadline deadline) override;
 
   // recommendations.cpp
   Async<std::vector<core::Song>> similar_songs(Principal who, core::ItemRef seed, std::size_t limit,

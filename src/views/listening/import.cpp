@@ -9,6 +9,7 @@
 #include "core/blocking.hpp"
 #include "core/importing/merge.hpp"
 #include "core/importing/reader.hpp"
+#include "core/system_timers.hpp"
 #include "views/folder_source.hpp"
 #include "views/listening/routes.hpp"
 #include "views/message_writer.hpp"
@@ -80,7 +81,8 @@ Reply import_for(Environment& environment, Request& request, core::Principal who
   const auto source = history.source;
   auto& listeners = *environment.listeners;
   auto& journal = dynamic_cast<importing::Journal&>(listeners);  // it is stored with the other personal data
-  const importing::MergeRequest merging{std::move(who), environment.clock.wall_now(), dry_run, restore};
+  core::SystemTimers timers;
+  const importing::MergeRequest merging{std::move(who), environment.clock, timers, dry_run, restore};
   KADENZA_CO_TRY(const auto report,
                  co_await importing::merge(std::move(history), matcher, listeners, journal, merging));
   co_return json_response(report_json(report, source, dry_run));
