@@ -24,6 +24,8 @@ constexpr const char* kLastKey = "last";
 constexpr const char* kHeldKey = "held";
 constexpr const char* kStoredKey = "stored";
 constexpr int kFlags = Xapian::DB_BACKEND_GLASS;
+constexpr const char* kVersionFile = "iamglass";
+constexpr const char* kTableExtension = ".glass";
 
 template <class Work>
 Result<void> guarded(const Work& work) {
@@ -48,6 +50,25 @@ bool has_room(const std::filesystem::path& folder) {
   constexpr off_t kCommitBytes = 32 << 20;
   const core::UniqueFd probe(::open(folder.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600));
   return !probe || ::posix_fallocate(probe.get(), 0, kCommitBytes) == 0;
+}
+
+// The folder itself stays, since it may be a mount point or a link. Without its version file an index counts
+// as corrupt, so that file goes first and comes last.
+
+void remove_index(const std::filesystem::path& folder) {
+  std::filesystem::remove_all(folder / kVersionFile);
+  for (const auto& file : std::filesystem::directory_iterator(folder)) {
+    if (file.path().extension() == kTableExtension) std::filesystem::remove_all(file.path());
+  }
+}
+
+void replace_index(const std::filesystem::path& folder, const std::filesystem::path& source) {
+  remove_index(folder);
+  for (const auto& file : std::filesystem::directory_iterator(source)) {
+    if (file.path().extension() == kTableExtension)
+      std::filesystem::rename(file.path(), folder / file.path().filename());
+  }
+  std::filesystem::rename(source / kVersionFile, folder / kVersionFile);
 }
 
 ShardSet parse_shards(const std::string& bits) {
@@ -109,7 +130,8 @@ void IndexStore::measure() {
 Result<bool> IndexStore::open() {
   bool usable = false;
   const auto opened = guarded([&]() -> Result<void> {
-    std::filesystem::remove_all(compacted_directory());
+    std::error_code ignored;
+    std::filesystem::remove_all(compacted_directory(), ignored);
     KADENZA_TRY_VOID(attach(Xapian::DB_OPEN));
     shards_ = {parse_shards(writer_.get_metadata(kHeldKey)), parse_shards(writer_.get_metadata(kStoredKey))};
     const auto last = writer_.get_metadata(kLastKey);
@@ -124,8 +146,9 @@ Result<bool> IndexStore::open() {
 Result<void> IndexStore::reset(const Shards& shards) {
   return guarded([&]() -> Result<void> {
     writer_.close();
-    std::filesystem::remove_all(directory_);
+    if (!std::filesystem::is_directory(directory_)) std::filesystem::remove(directory_);
     std::filesystem::create_directories(directory_);
+    remove_index(directory_);
     last_ = 0;
     KADENZA_TRY_VOID(attach(Xapian::DB_CREATE_OR_OVERWRITE));
     writer_.set_metadata(kOwnerKey, owner_);
@@ -165,8 +188,7 @@ Result<void> IndexStore::compact() {
     {
       const std::lock_guard lock(files_mutex_);
       ++generation_;
-      std::filesystem::remove_all(directory_);
-      std::filesystem::rename(compacted_directory(), directory_);
+      replace_index(directory_, compacted_directory());
     }
     {
       const std::lock_guard lock(readers_mutex_);

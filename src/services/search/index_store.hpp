@@ -71,7 +71,7 @@ class IndexStore {
   core::Result<void> attach(int flags);
   void save(std::uint64_t last, const Shards& shards);
   void measure();
-  std::filesystem::path compacted_directory() const { return directory_.string() + ".compact"; }
+  std::filesystem::path compacted_directory() const { return directory_ / "compacted"; }
   void read_once(const Read& work) const;
   /// Opening or reopening may itself be overtaken by the writer: DatabaseModifiedError.
   std::unique_ptr<Reader> take_reader() const;

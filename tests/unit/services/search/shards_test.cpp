@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <filesystem>
 #include <random>
 #include <string>
 #include <vector>
@@ -113,6 +114,22 @@ TEST_F(Shards, AnIndexGainsAndDropsShardsAndShrinks) {
   ASSERT_TRUE(index->flush());
   EXPECT_EQ(found_in(all_shards()), burst_in(all_shards()));
   EXPECT_FALSE(search("burst").partial);
+}
+
+TEST_F(Shards, AnIndexOnAnotherDiskStaysThere) {
+  const kadenza::testing::TemporaryFolder disk;
+  index.reset();
+  std::filesystem::remove_all(index_folder());
+  std::filesystem::create_directory_symlink(disk.path(), index_folder());
+  reopen();
+  add_burst(600);
+  ASSERT_TRUE(index->flush());
+  const auto whole_bytes = index->status().bytes;
+  reshard(shards_between(0, 32));
+  EXPECT_LT(index->status().bytes, whole_bytes);
+  EXPECT_TRUE(std::filesystem::is_symlink(index_folder()));
+  open_partial();
+  EXPECT_EQ(found_in(all_shards()), burst_in(shards_between(0, 32)));
 }
 
 TEST_F(Shards, AHalfBuiltShardIsNotClaimedEvenAfterARestart) {
