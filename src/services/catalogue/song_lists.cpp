@@ -38,6 +38,10 @@ constexpr std::string_view kSongsByTitleSql =
     " FROM song_lists CROSS JOIN songs ON songs.position = song_lists.position "
     "WHERE song_lists.list = ?1 AND (song_lists.title_key, song_lists.position) > (?2, ?3) "
     "ORDER BY song_lists.title_key, song_lists.position";
+constexpr std::string_view kOldestSongsSql =
+    "SELECT " KADENZA_SONG_COLUMNS
+    " FROM songs INDEXED BY songs_by_time WHERE first_stored >= ?1 AND (first_stored > ?1 OR id < ?2) "
+    "ORDER BY first_stored, id DESC LIMIT -1 OFFSET ?3";
 constexpr std::string_view kSongByOrdinalSql =
     "SELECT " KADENZA_SONG_COLUMNS
     " FROM song_lists CROSS JOIN songs ON songs.position = song_lists.position "
@@ -164,6 +168,25 @@ Result<Page<Song>> ordered(Connection& connection, const SongList& list, const S
   return fill(query, std::move(filler), filter);
 }
 
+/// Positions and ordinals differ between nodes; this order does not, so an app may change nodes while it
+/// pages.
+Result<Page<Song>> oldest_first(Connection& connection, const SongListRequest& request,
+                                const std::string& name) {
+  std::int64_t stored = INT64_MIN;
+  core::SongId id;
+  std::uint64_t offset = request.page.offset;
+  if (!request.page.cursor.empty()) {
+    KADENZA_TRY(const auto cursor, Cursor::parse(request.page.cursor, name));
+    id = {cursor.id};
+    KADENZA_TRY(const auto last, find_row(connection, id));
+    if (!last) return core::fail(Errc::kInvalidArgument, "the cursor refers to an unknown song");
+    stored = milliseconds(last->first_stored);
+    offset = 0;
+  }
+  Query query(connection, kOldestSongsSql, stored, id, offset);
+  return fill(query, PageFiller<Song>(name, request.page.limit), Filter(request));
+}
+
 Result<Page<Song>> by_ordinal(Connection& connection, const SongList& list, const SongListRequest& request,
                               const std::string& name) {
   KADENZA_TRY(auto next, RandomPlace::of(request.page, name, list.size));
@@ -198,6 +221,8 @@ Result<Page<Song>> Catalogue::songs(const SongListRequest& request) const {
     Page<Song> page;
     KADENZA_TRY(const auto list, find_list(connection, request));
     if (!list) return {};
+    if (request.order == SongListRequest::Order::kStable && list->number == kAllSongs)
+      return oldest_first(connection, request, name);
     const bool random = request.order == SongListRequest::Order::kRandom;
     KADENZA_TRY(page, random || request.order == SongListRequest::Order::kStable
                           ? by_ordinal(connection, *list, request, name)

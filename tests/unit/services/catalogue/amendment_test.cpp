@@ -68,6 +68,29 @@ TEST_F(Amendments, GiveTheSameCatalogueInAnyOrder) {
   }
 }
 
+TEST_F(CatalogueTest, TheStableOrderDoesNotDependOnTheArrivalOfRows) {
+  std::vector<core::Song> songs;
+  songs.reserve(30);
+  for (int i = 0; i < 30; ++i)
+    songs.push_back(sample_song({.title = std::to_string(i), .artist = "A"}, i / 4));
+  std::ranges::shuffle(songs, std::mt19937(1));
+  for (const auto& song : songs) add({song});
+  std::ranges::sort(songs, [](const core::Song& a, const core::Song& b) {
+    return a.first_stored != b.first_stored ? a.first_stored < b.first_stored : a.id > b.id;
+  });
+  core::SongListRequest by_offset{.order = core::SongListRequest::Order::kStable};
+  by_offset.page.limit = 1;
+  auto by_cursor = by_offset;
+  for (const auto& song : songs) {
+    EXPECT_EQ(rows.songs(by_offset).value().items.at(0).id, song.id);
+    ++by_offset.page.offset;
+    const auto page = rows.songs(by_cursor).value();
+    EXPECT_EQ(page.items.at(0).id, song.id);
+    by_cursor.page.cursor = page.next;
+  }
+  EXPECT_EQ(by_cursor.page.cursor, "");
+}
+
 TEST_F(Amendments, ChangeTheVersionButNeitherShardNorPlace) {
   const auto songs = many_songs(20, 3);
   add(songs);
