@@ -232,6 +232,7 @@ core::Task<Failover::Outcome> Failover::ask_each(Request& request, const Wanted&
 
 core::Task<Failover::Outcome> Failover::ask_hedged(const Request& request, const Wanted& wanted) {
   constexpr std::size_t kAtOnce = 3;
+  constexpr core::Duration kBeyondAtOnce = std::chrono::seconds(2);  // all of them may hang
   Outcome outcome;
   const auto ask = std::make_shared<HedgedAsk>(co_await boost::asio::this_coro::executor, http_);
   const std::unique_ptr<HedgedAsk, void (*)(HedgedAsk*)> at_the_end(ask.get(),
@@ -240,7 +241,7 @@ core::Task<Failover::Outcome> Failover::ask_hedged(const Request& request, const
   std::size_t asked = 0;
   bool overdue = true;
   while (asked < nodes.size() || ask->open() > 0) {
-    const bool more = asked < nodes.size() && ask->open() < kAtOnce;
+    const bool more = asked < nodes.size();
     if (more && (overdue || ask->open() == 0)) {
       const std::size_t node = nodes[asked++];
       ask->start(node, book_[node].endpoint, prepared(request, node));
@@ -249,6 +250,7 @@ core::Task<Failover::Outcome> Failover::ask_hedged(const Request& request, const
     }
     std::optional<core::Duration> patience;
     if (more) patience = hedge_after(book_[nodes[asked - 1]].round_trip, ask->open());
+    if (more && ask->open() >= kAtOnce) patience = std::max(*patience, kBeyondAtOnce);
     std::optional<HedgedAsk::Finished> finished = co_await ask->next(patience);
     overdue = !finished;
     if (finished && take(std::move(finished->answer), finished->node, request, wanted, outcome)) break;

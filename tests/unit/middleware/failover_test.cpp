@@ -61,6 +61,15 @@ TEST(FailoverTest, AnotherNodeIsAskedBesideOneThatSaysNothing) {
   EXPECT_EQ(get(nodes), "200 b");
 }
 
+TEST(FailoverTest, ThreeSilentNodesDoNotHideAFourth) {
+  ScriptedServer first(says_nothing), second(says_nothing), third(says_nothing);
+  ScriptedServer server(always("200 OK", "d"));
+  auto config = patient();
+  config.timeouts.idle = std::chrono::hours(24);
+  Failover nodes(servers(first.url() + "," + second.url() + "," + third.url() + "," + server.url()), config);
+  EXPECT_EQ(get(nodes), "200 d");
+}
+
 TEST(FailoverTest, AQuickNodeIsNotDoubted) {
   ScriptedServer first(always("200 OK", "a"));
   ScriptedServer second(always("200 OK", "b"));
