@@ -43,8 +43,8 @@ core::Task<core::Result<void>> ClientConnection::open(TimePoint deadline) {
     refusal_ = agreed.error();
     const auto where =
         link_.kind == Link::Kind::kDialled ? "at " + link_.endpoint.text() : "through the relay";
-    co_return fail(Errc::kUnavailable,
-                   fmt::format("the peer {} is not trusted: {}", where, tls::describe(*refusal_)));
+    co_return fail(Errc::kUnavailable, fmt::format("the TLS handshake with the peer {} failed: {}", where,
+                                                   tls::describe(*refusal_)));
   }
   http2::ClientSession::Listener& listener = *this;
   session_ = std::make_unique<http2::ClientSession>(client_limits(), check_.id.text(), listener);

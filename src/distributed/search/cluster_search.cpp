@@ -153,9 +153,10 @@ core::Task<bool> ClusterSearch::locate(ShardSet shards, core::Deadline deadline)
   if (now < next || !next_lookups_.compare_exchange_strong(next, now + kShardLookupInterval)) co_return false;
 
   std::vector<placement::Partition> wanted;
-  for (std::uint32_t shard = 0; shard < services::search::kSongShards; ++shard) {
-    if (shards[shard] && wanted.size() < kShardLookupsMax)
-      wanted.push_back(placement::partition_of_shard(shard));
+  const std::uint64_t first = counters_.distributed;  // or shards that stay missing would hide the others
+  for (std::uint32_t i = 0; i < services::search::kSongShards && wanted.size() < kShardLookupsMax; ++i) {
+    const auto shard = static_cast<std::uint32_t>((first + i) % services::search::kSongShards);
+    if (shards[shard]) wanted.push_back(placement::partition_of_shard(shard));
   }
   const auto known = parts_.directory.members().size();
   const auto until = step_deadline(deadline);
