@@ -93,7 +93,7 @@ def test_imports_through_two_nodes_at_once_take_turns(cluster):
     ids = [song["id"] for song in fill(nodes[0]).values()]
     wait_until(lambda: len(dates(nodes[1])) == len(ids), "both nodes have the songs")
     for size in (1, 3):  # the first imports create the playlists, the next ones complete them
-        backup = {"format": "kadenza-personal-data", "version": 1,
+        backup = {"format": "kadenza-personal-data", "version": 1, "songs": [{"id": song} for song in ids],
                   "playlists": [{"name": f"List {number}", "songs": ids[:size]} for number in range(10)]}
         with ThreadPoolExecutor(2) as pool:
             imports = [pool.submit(admin_of(node).do, "POST", "/me/import", backup) for node in nodes]
