@@ -51,7 +51,8 @@ class Erasure : public ::testing::TestWithParam<core::FeatureLevel> {
     ASSERT_TRUE(finish(listeners.add_plays(who, plays, kNoDeadline)));
     ASSERT_TRUE(finish(listeners.save_queue(who, {.songs = {song}, .client = text}, kNoDeadline)));
     ASSERT_TRUE(finish(listeners.save_bookmarks(who, {{.song = song, .comment = text}}, kNoDeadline)));
-    ASSERT_TRUE(finish(listeners.extend_journal(who, {{0, 31}, {{7, core::PlaylistId()}}}, kNoDeadline)));
+    ASSERT_TRUE(finish(listeners.extend_journal(who, {{0, 31}, {{7, core::Digest()}}}, kNoDeadline)));
+    ASSERT_TRUE(finish(listeners.try_lease(who, 0, kNoDeadline)));
     ASSERT_TRUE(finish(listeners.create_share(who, {item}, {text, {}}, kNoDeadline)));
     ASSERT_TRUE(
         finish(listeners.report_playing(who, {.user = {}, .client = text, .song = song}, kNoDeadline)));
