@@ -70,11 +70,26 @@ for (const { locale, colorScheme } of [{ locale: 'en-GB', colorScheme: 'dark' },
     await listen(page);
     await signIn(page, node);
     await play(page, 'far+lights');
-    const go = (path: string) => page.evaluate((to) => { history.pushState(null, '', to); dispatchEvent(new PopStateEvent('popstate')); }, path);
+    // Through a link, so that the song plays on.
+    const go = async (path: string) => {
+      await page.evaluate((href) => {
+        const link = document.body.appendChild(Object.assign(document.createElement('a'), { href }));
+        link.click();
+        link.remove();
+      }, path);
+      await page.waitForURL(node.url + path);
+    };
     for (const [name, path] of [['home', '/'], ['search', '/search?q=singularty'], ['network', '/network'], ['albums', '/albums']]) {
       await go(path);
       await page.locator('main').getByRole('heading').first().waitFor({ state: 'attached' });
       await picture(page, `${name}_${language}`);
+    }
+    if (language === 'en') {
+      await go('/playlists');
+      await page.getByRole('link', { name: 'New smart playlist' }).click();
+      await page.getByRole('button', { name: 'Not played this year', exact: true }).click();
+      await page.getByRole('region', { name: 'Preview' }).locator('li').first().waitFor();
+      await picture(page, 'smart_playlist_en');
     }
     await page.locator('.dock button.cover').click();
     await page.getByRole('dialog').waitFor();
