@@ -397,6 +397,13 @@ def test_a_backup_knows_its_playlists_by_id(user):
     wanted = {"New name": ["Noon"], "Deleted": ["Rivière"], "Smart": ["Rivière"]}
     wait_until(lambda: playlists(user) == wanted, "the smart playlist follows the restored one")
 
+    [restored] = [one for one in user.items("/playlists") if one["owned"] and one["name"] == "Deleted"]
+    user.edit(restored, name="Renamed too")
+    assert added(post(user, backup)) == {}
+    user.do("DELETE", f"/playlists/{restored['id']}")
+    assert added(post(user, backup)) == {"playlists": 1}
+    wait_until(lambda: playlists(user) == wanted, "it follows a second time")
+
 
 def test_a_playlist_of_the_source_is_known_by_its_id(user):
     songs = [{"song": "dawn"}, {"song": "noon"}, {"song": "river"}]
@@ -409,13 +416,33 @@ def test_a_playlist_of_the_source_is_known_by_its_id(user):
         ("private", ["Noon", "Rivière"]), ("shared", ["Mañana"])]
 
 
-def test_another_itunes_library_does_not_complete_a_namesake(user):
+def test_a_playlist_that_the_source_made_anew_is_known_by_its_name(user):
+    songs = [{"song": "dawn"}, {"song": "noon"}]
+    post(user, lines_of("navidrome", *songs, {"type": "playlist", "id": "old", "name": "Mix", "songs": [0]}))
+    post(user, lines_of("navidrome", *songs, {"type": "playlist", "id": "new", "name": "Mix", "songs": [0, 1]}))
+    assert [titles(user.playlist(one)) for one in user.items("/playlists") if one["owned"]] == [["Mañana", "Noon"]]
+
+
+def test_another_itunes_library_does_not_complete_a_renamed_playlist(user):
     for library, key in enumerate(("dawn", "noon")):
+        for earlier in [one for one in user.items("/playlists") if one["owned"]]:
+            user.edit(earlier, name="Party")
         track = dict(zip(("Name", "Artist", "Album"), TUNES[key])) | {"Track ID": 1}
         favourites = {"Name": "Favs", "Playlist Persistent ID": f"{library:016}", "Playlist Items": [{"Track ID": 1}]}
         post(user, plistlib.dumps({"Tracks": {"1": track}, "Playlists": [favourites]}))
-    assert sorted(titles(user.playlist(one)) for one in user.items("/playlists") if one["owned"]) == [
-        ["Mañana"], ["Noon"]]
+    assert playlists(user) == {"Party": ["Mañana"], "Favs": ["Noon"]}
+
+
+def test_tracks_that_differ_only_in_length_keep_their_own_matches(new_node):
+    node = new_node()
+    admin = User(node, node.token)
+    songs = [node.stored(mp3.tune(number, seconds=seconds, title="Hammer", artist="The Anvils", album=album))
+             for number, (seconds, album) in enumerate([(1, "Hits"), (20, "Rare")])]
+    lines = lines_of("navidrome", *({"song": "hammer", "duration_ms": song["duration_ms"], "rating": rating}
+                                    for rating, song in enumerate(songs, 1)),
+                     {"type": "playlist", "name": "Mix", "songs": [0, 1]})
+    assert added(post(admin, lines)) == {"ratings": 2, "playlists": 1}
+    assert added(post(admin, lines)) == {}
 
 
 def test_a_better_match_does_not_count_the_history_twice(new_node):
@@ -529,6 +556,8 @@ def test_a_subsonic_server_is_read_by_the_command(new_node, supysonic):
     assert (report["source"], report["matched"], report["stars"]) == ("subsonic", 5, 2)
     assert annotations(admin) == {"live": (True, 0, 0), "river": (False, 4, 0)}
     assert playlists(admin) == {"Old mix": ["Rivière", "Hammer"]}
+    [mix] = call("getPlaylists")["playlists"]["playlist"]
+    assert call("updatePlaylist", playlistId=mix["id"], name="Renamed there")["status"] == "ok"
     assert added(json.loads(import_server(node, supysonic, "old", "sésamo").stdout)) == {}
 
 

@@ -126,9 +126,7 @@ class Merger {
   Task<Result<void>> merge_all() {
     KADENZA_CO_TRY_VOID(co_await hold_lease());
     KADENZA_CO_TRY(mine_, co_await listeners_.current_annotations(who_, true, deadline()));
-    if (source_ != Source::kKadenza) {
-      KADENZA_CO_TRY(earlier_, co_await journal_.read_journal(who_, deadline()));
-    }
+    KADENZA_CO_TRY(earlier_, co_await journal_.read_journal(who_, deadline()));
     KADENZA_CO_TRY(found_, co_await matcher_.find_all(history_));
     KADENZA_CO_TRY(const auto better, co_await keep_earlier_matches());
     KADENZA_CO_TRY_VOID(co_await report_matches());
@@ -150,7 +148,6 @@ class Merger {
     KADENZA_CO_TRY_VOID(co_await merge_counts(std::move(counts)));
     KADENZA_CO_TRY_VOID(co_await merge_dates(std::move(dates)));
     KADENZA_CO_TRY_VOID(co_await merge_smart_playlists());
-    KADENZA_CO_TRY_VOID(co_await follow_recreated_playlists());
     co_return co_await write_journal();
   }
 
@@ -184,6 +181,7 @@ class Merger {
 
   /// Whether to add an item of the source. The next settle() decides whether the journal gets it.
   bool offer(std::string_view description, bool user_has_it) {
+    if (source_ == Source::kKadenza) return !user_has_it;
     const auto key = journal_key(description);
     if (!earlier_.items.contains(key)) {
       unsettled_.push_back(key);
@@ -197,7 +195,8 @@ class Merger {
   /// After the writes, because the journal must not list what a failed import never added.
   Task<Result<void>> write_journal() {
     auto records = std::exchange(noted_, {});
-    if (dry_run_ || source_ == Source::kKadenza) co_return Result<void>();
+    if (dry_run_) co_return Result<void>();
+    KADENZA_CO_TRY_VOID(co_await follow_recreated_playlists());  // before the journal forgets their old ids
     const auto by = deadline_for(records.items.size());
     const auto written = co_await journal_.extend_journal(who_, std::move(records), by);
     std::size_t unreported = 0;
@@ -242,8 +241,9 @@ class Merger {
     for (std::size_t i = 0; i < found_.size(); ++i) {
       const Entry& entry = history_.entries()[i];
       if (!used[i] || entry.kind != ItemKind::kSong || source_ == Source::kKadenza) continue;
-      const auto key = journal_key(fmt::format("match {} {} {}\n{}\n{}\n{}", to_string(source_), entry.disc,
-                                               entry.track, entry.title, entry.artist, entry.album));
+      const auto key = journal_key(fmt::format("match {} {} {} {}\n{}\n{}\n{}\n{}", to_string(source_),
+                                               entry.disc, entry.track, entry.duration.count(), entry.title,
+                                               entry.artist, entry.album, entry.path));
       if (const auto known = earlier_.targets.find(key); known != earlier_.targets.end()) {
         if (found_[i].id == known->second) continue;
         const SongId earlier{known->second.bytes};
@@ -426,15 +426,21 @@ class Merger {
     // Playlists of one name were created in the order of the file.
     std::ranges::stable_sort(unclaimed_, {}, &PlaylistInfo::created);
     for (const auto& info : unclaimed_) owned_.emplace(info.id, info.smart);
-    std::erase_if(unclaimed_, [this](const auto& info) { return exported_.contains(info.id); });
+    std::erase_if(unclaimed_, [this](const auto& info) { return reserved_.contains(info.id); });
     co_return Result<void>();
   }
 
   /// Smart playlists wait until all that their rules may refer to is imported.
   Task<Result<void>> merge_playlists() {
     if (history_.playlists().empty()) co_return Result<void>();
+    std::set<std::string> labels;
     for (const auto& saved : history_.playlists()) {
-      if (const auto id = exported_id(saved)) exported_.insert(*id);
+      if (const auto id = exported_id(saved)) reserved_.insert(*id);
+      labels.insert(label_of(saved, saved.name));
+    }
+    for (const auto& label : labels) {
+      for (std::size_t ordinal = 0; const auto id = earlier_target(label, ordinal); ++ordinal)
+        reserved_.insert(*id);
     }
     KADENZA_CO_TRY_VOID(co_await list_own_playlists());
     for (const auto& saved : history_.playlists()) {
@@ -451,6 +457,22 @@ class Merger {
     return source_ == Source::kKadenza ? PlaylistId::parse(saved.key) : std::nullopt;
   }
 
+  /// A playlist of the source is known by its id if the source has ids.
+  std::string label_of(const SavedPlaylist& saved, const std::string& name) const {
+    return fmt::format("{} {} {}", saved.rules.empty() ? "playlist" : "smart", to_string(source_),
+                       saved.key.empty() ? "name " + name : "id " + saved.key);
+  }
+
+  static Journal::Key target_key(const std::string& label, std::size_t ordinal) {
+    return journal_key(fmt::format("{} {}", label, ordinal));
+  }
+
+  std::optional<PlaylistId> earlier_target(const std::string& label, std::size_t ordinal) const {
+    const auto known = earlier_.targets.find(target_key(label, ordinal));
+    if (known == earlier_.targets.end()) return std::nullopt;
+    return PlaylistId{known->second.bytes};
+  }
+
   /// Where a playlist of the source goes.
   struct Target {
     Journal::Key key = 0;
@@ -460,16 +482,14 @@ class Merger {
   };
 
   /// Where it went before, whatever its name is now; or else the user's playlist of that name and kind. Each
-  /// playlist stands for one playlist of the source, which is known by its id if the source has ids.
+  /// playlist stands for one playlist of the source.
   Target claim(const SavedPlaylist& saved, const std::string& name) {
     const bool has_rules = !saved.rules.empty();
-    const auto label = fmt::format("{} {} {}", has_rules ? "smart" : "playlist", to_string(source_),
-                                   saved.key.empty() ? "name " + name : "id " + saved.key);
+    const auto label = label_of(saved, name);
     const auto ordinal = namesakes_[label]++;
-    Target target{journal_key(fmt::format("{} {}", label, ordinal))};
-    if (ordinal == 0) target.former = exported_id(saved);
-    if (const auto known = earlier_.targets.find(target.key); known != earlier_.targets.end())
-      target.former = PlaylistId{known->second.bytes};
+    Target target{.key = target_key(label, ordinal), .former = earlier_target(label, ordinal)};
+    if (const auto id = exported_id(saved); id && ordinal == 0 && (!target.former || owned_.contains(*id)))
+      target.former = id;
     const auto own = target.former ? owned_.find(*target.former) : owned_.end();
     const bool exists = own != owned_.end() && own->second == has_rules;
     if (target.former && (exists || (!restore_ && source_ != Source::kKadenza))) {
@@ -482,7 +502,9 @@ class Merger {
     const bool keep_private = source_ != Source::kKadenza && saved.visibility == Visibility::kPrivate;
     const auto same = std::ranges::find_if(unclaimed_, [&](const PlaylistInfo& info) {
       if (keep_private && info.visibility != Visibility::kPrivate) return false;
-      return info.name == name && info.smart == has_rules && !earlier_.items.contains(claim_key(info.id));
+      // Sources without ids come a file at a time, so the playlist that has the claim may be in another.
+      if (saved.key.empty() && earlier_.items.contains(claim_key(info.id))) return false;
+      return info.name == name && info.smart == has_rules;
     });
     if (same == unclaimed_.end()) return target;
     target.id = same->id;
@@ -499,7 +521,7 @@ class Merger {
     playlist_ids_.emplace(saved.key, id);
     if (target.former && !owned_.contains(*target.former)) recreated_.emplace(target.former->text(), id);
     noted_.targets.emplace(target.key, Digest{id.bytes});
-    noted_.items.insert(claim_key(id));
+    if (saved.key.empty()) noted_.items.insert(claim_key(id));
   }
 
   /// `songs` without those that the user removed from the playlist, which has `have`.
@@ -626,7 +648,8 @@ class Merger {
 
   /// A playlist that was deleted and imported again has a new id, which the user's rules must follow.
   Task<Result<void>> follow_recreated_playlists() {
-    if (recreated_.empty() || dry_run_) co_return Result<void>();
+    const auto recreated = std::exchange(recreated_, {});
+    if (recreated.empty()) co_return Result<void>();
     for (const auto& [id, smart] : owned_) {
       if (!smart) continue;
       const auto playlist = co_await listeners_.playlist(who_, id, deadline());
@@ -634,9 +657,9 @@ class Merger {
       bool changed = false;
       PlaylistEdit edit;
       edit.rules = replace_playlist_ids(playlist->rules, [&](const std::string& old_id) {
-        const auto found = recreated_.find(old_id);
-        changed = changed || found != recreated_.end();
-        return found == recreated_.end() ? old_id : found->second.text();
+        const auto found = recreated.find(old_id);
+        changed = changed || found != recreated.end();
+        return found == recreated.end() ? old_id : found->second.text();
       });
       if (!changed) continue;
       const auto edited = co_await listeners_.edit_playlist(who_, id, std::move(edit), deadline());
@@ -712,7 +735,7 @@ class Merger {
   std::vector<Journal::Key> unsettled_;
   std::size_t left_removed_ = 0;
   std::map<PlaylistId, bool> owned_;  ///< true for a smart one
-  std::set<PlaylistId> exported_;     ///< those in Kadenza's export, which are not matched by name
+  std::set<PlaylistId> reserved_;     ///< those that stand for a playlist of this import already
   std::vector<PlaylistInfo> unclaimed_;
   std::map<std::string, std::size_t> namesakes_;
   std::vector<SavedPlaylist> with_rules_;

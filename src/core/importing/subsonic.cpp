@@ -87,8 +87,7 @@ Result<EntryIndex> SubsonicReader::add(ItemKind kind, const boost::json::object&
 Result<void> SubsonicReader::read_playlist(const boost::json::object& saved) {
   SavedPlaylist playlist;
   playlist.name = attribute(saved, "name");
-  // Some servers count ids from 1, so those of two servers collide.
-  playlist.key = attribute(saved, "id") + ' ' + playlist.name;
+  playlist.key = attribute(saved, "id") + ' ' + server_;
   playlist.comment = attribute(saved, "comment");
   if (attribute(saved, "public") == "true") playlist.visibility = Visibility::kShared;
   for (const auto* song : children(saved, "entry")) {

@@ -17,7 +17,9 @@ namespace kadenza::core::importing {
 /// Adds the JSON responses of a Subsonic server. It makes no requests. `history` outlives it.
 class SubsonicReader {
  public:
-  explicit SubsonicReader(History& history) : history_(history) {}
+  /// `server` tells its playlists from those of another server, which may have the same ids.
+  explicit SubsonicReader(History& history, std::string server = {})
+      : history_(history), server_(std::move(server)) {}
 
   /// `response` is the content of "subsonic-response" for search3, getAlbumList2, getAlbum, getStarred2,
   /// getPlaylist, getBookmarks or getInternetRadioStations.
@@ -33,6 +35,7 @@ class SubsonicReader {
   Result<void> read_playlist(const boost::json::object& saved);
 
   History& history_;
+  const std::string server_;
   std::map<std::pair<ItemKind, std::string>, EntryIndex> known_;  ///< by the server's id
   std::map<ItemKind, std::size_t> counts_;
 };

@@ -159,7 +159,8 @@ class SubsonicFetch {
   std::string credentials_;
   std::uint64_t last_code_ = 0;  ///< of the last refusal
   core::importing::History history_;
-  core::importing::SubsonicReader reader_{history_};
+  core::importing::SubsonicReader reader_{
+      history_, fmt::format("{}:{}{}", endpoint_.host, endpoint_.port, endpoint_.prefix)};
 };
 
 }  // namespace
