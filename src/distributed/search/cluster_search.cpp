@@ -51,6 +51,7 @@ core::Task<core::Result<v1::FindHitsReply>> find_for_peer(const SearchParts& par
 ClusterSearch::ClusterSearch(SearchParts parts)
     : parts_(std::move(parts)),
       map_(parts_.directory, parts_.clock),
+      shard_lookups_(1, kShardLookupInterval),
       background_(boost::asio::make_strand(parts_.executor)) {}
 
 void ClusterSearch::serve(peers::Handlers& handlers) {
@@ -148,9 +149,7 @@ core::Task<FanOut::Gathered> ClusterSearch::gather(services::search::ShardQuery 
 core::Task<bool> ClusterSearch::locate(ShardSet shards, core::Deadline deadline) {
   if (shards.none() || parts_.enrolled() <= kademlia::kAnswerContactsMax || parts_.knows_all_members())
     co_return false;
-  const auto now = parts_.clock.now();
-  auto next = next_lookups_.load();
-  if (now < next || !next_lookups_.compare_exchange_strong(next, now + kShardLookupInterval)) co_return false;
+  if (!shard_lookups_.take({}, parts_.clock.now())) co_return false;
 
   std::vector<placement::Partition> wanted;
   const std::uint64_t first = counters_.distributed;  // or shards that stay missing would hide the others

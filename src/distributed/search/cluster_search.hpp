@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
-#include <atomic>
-
 #include "core/background.hpp"
 #include "core/clock.hpp"
 #include "core/error.hpp"
 #include "core/music_library.hpp"
 #include "core/network.hpp"
+#include "core/rate_limiter.hpp"
 #include "core/task.hpp"
 #include "distributed/peers/handlers.hpp"
 #include "distributed/search/fan_out.hpp"
@@ -55,7 +54,7 @@ class ClusterSearch {
   const SearchParts parts_;
   ShardMap map_;
   SearchCounters counters_;
-  std::atomic<core::Instant> next_lookups_{core::Instant::min()};
+  core::RateLimiter shard_lookups_;
   core::Background background_;
 };
 

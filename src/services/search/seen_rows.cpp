@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "services/catalogue/connection.hpp"
+#include "services/catalogue/writing.hpp"
 
 namespace kadenza::services::search {
 namespace {
@@ -61,8 +62,8 @@ std::vector<Position> positions_of(catalogue::Connection& connection, std::strin
                                    const std::vector<Id>& ids) {
   std::vector<Position> positions;
   for (const auto& id : ids) {
-    catalogue::Query query(connection, sql, id);
-    if (query.step()) positions.push_back(static_cast<Position>(query.integer(0)));
+    if (const auto found = catalogue::find_integer(connection, sql, id))
+      positions.push_back(static_cast<Position>(*found));
   }
   return positions;
 }
