@@ -23,7 +23,15 @@ def script(name, *arguments, root=REPOSITORY):
 def test_reports_are_counted(tmp_path, cases, status, counts):
     if cases is not None:
         (tmp_path / "report.xml").write_text(f"<testsuite>{cases}</testsuite>")
-    assert script("count_tests.py", tmp_path, status).stdout.strip() == counts
+    assert script("count_tests.py", tmp_path, status).stdout.splitlines()[0] == counts
+
+
+def test_failed_tests_are_named(tmp_path):
+    (tmp_path / "report.xml").write_text("""<testsuite><testcase classname='a' name='passes'/>
+        <testcase classname='a' name='fails'><failure message='1 is&#10;  not 2'/></testcase>
+        <testcase classname='b' name='breaks'><error message='no fixture'/></testcase></testsuite>""")
+    assert script("count_tests.py", tmp_path, 1).stdout.splitlines() == [
+        "1 2 0", "FAILED a::fails - 1 is not 2", "FAILED b::breaks - no fixture"]
 
 
 @pytest.mark.parametrize("name, start", [
