@@ -393,22 +393,26 @@ def test_a_drain_is_shown_and_taken_back(cluster, next_tune):
 
 
 def test_nothing_is_placed_on_a_node_that_leaves_and_a_restart_takes_it_back(cluster, next_tune):
-    patient = ("--grace", "10m")  # after an absence beyond the grace period, the others would retain their extra copies
-    nodes = grow(cluster, 3, *patient)
+    nodes = grow(cluster, 3)
     nodes[2].stop()
     wait_until(lambda: not all(node["healthy"] for node in nodes[1].json("/network")["nodes"]), "one is offline")
     refused = drain(nodes[1])
     assert refused.returncode == 1 and "only 1 other nodes" in refused.stderr, refused.stderr
     nodes[2].start()
-    grow(cluster, 4, *patient)
+    grow(cluster, 4)
+    own_tune = next_tune(**cluster.tags_placed_on(nodes[1]))
     text = run_cli("node", "drain", "--data", nodes[1].data, env=nodes[1].environment(LC_ALL="", LANG="es_ES.UTF-8"))
     assert text.returncode == 0 and "0 canciones" in text.stdout, text.stdout + text.stderr
     nodes[1].process.wait(30)
-    uploaded = cluster.upload(nodes[0], [next_tune() for _ in range(4)])
-    assert not set(nodes[1].blobs()) & {song["audio_hash"] for song, _ in uploaded}
+    uploaded = cluster.upload(nodes[0], [own_tune])
+    [song] = only_songs(uploaded)
+    assert not nodes[1].holds(song)
     nodes[1].start()
     cluster.wait_complete()
-    wait_in_place(cluster, only_songs(uploaded))
+    # The copy that was made in its place may stay: it can be leased, or retained after a long absence.
+    wait_until(lambda: nodes[1].holds(song), "the node is a replica again", REPAIR_SECONDS)
+    wait_until(lambda: not any(member["leaving"] for node in nodes for member in node.json("/network")["nodes"]),
+               "every node knows that it stays", REPAIR_SECONDS)
     check_plays(nodes, uploaded)
 
 
