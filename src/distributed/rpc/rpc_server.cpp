@@ -128,6 +128,8 @@ core::Task<void> RpcServer::State::accept(tcp::acceptor& acceptor) {
       co_await timer.async_wait(core::kAwaitTuple);
     }
   }
+  error_code ignored;
+  acceptor.close(ignored);  // stop() can return before the close that it posted has run
   const std::lock_guard lock(mutex);
   --accepting;
 }

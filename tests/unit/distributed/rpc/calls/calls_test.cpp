@@ -245,7 +245,8 @@ TEST_F(Calls, EndWhenTheServerStopsAndGoOnWhenItIsBack) {
   options.listen = {{asio::ip::make_address("127.0.0.1"), contact.endpoint.port}};
   there_.server = std::make_unique<RpcServer>(there_.threads.io.get_executor(), there_.clock, there_.who,
                                               there_.handlers, options);
-  ASSERT_TRUE(there_.server->start());
+  // The port is ephemeral, so a test in another process can hold it for a moment.
+  ASSERT_TRUE(eventually([&] { return there_.server->start().has_value(); }));
   EXPECT_TRUE(eventually([&] { return here_.call(contact, "/test/Echo", "x").has_value(); }));
 }
 
