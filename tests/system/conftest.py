@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
+import contextlib
 import fcntl
 import os
 import subprocess
@@ -86,6 +87,8 @@ def nodes_of(keeper, tmp_path_factory):
 def end(nodes):
     for node in nodes:
         node.destroy()
+        with contextlib.suppress(OSError):  # pytest keeps the folders of three runs, and a run has 700 nodes
+            (node.home / "data" / "ballast").unlink()
     complaints = [node.complaint() for node in nodes]
     assert not any(complaints), "\n".join(complaints)
 
