@@ -49,9 +49,9 @@ class ControlServerTest : public ::testing::Test {
     asio::local::stream_protocol::socket socket(client_);
     socket.connect(asio::local::stream_protocol::endpoint("control.sock"));
     std::filesystem::current_path(before);
-    asio::write(socket, asio::buffer(sent));
-    std::string answer;
     boost::system::error_code end;
+    asio::write(socket, asio::buffer(sent), end);  // the server closes before the end of an oversized request
+    std::string answer;
     asio::read(socket, asio::dynamic_buffer(answer), end);
     return answer;
   }
