@@ -222,7 +222,7 @@ void Channel::flush() {
     if (!fill()) {
       if (closed_) return;
       if (closing_) return close(*closing_);
-      if (session_->finished()) close({Errc::kUnavailable, "the connection is closed"});
+      if (session_->finished()) on_session_finished();
       return;
     }
     if (send_now() != Sent::kAll) return;

@@ -62,6 +62,8 @@ class Channel : public std::enable_shared_from_this<Channel> {
 
   /// Once, whatever the reason; never from within handshake().
   virtual void on_closed(const core::Error& why) = 0;
+  /// The session has nothing more to send or receive. Called again until the channel is closed.
+  virtual void on_session_finished() { close({core::Errc::kUnavailable, "the connection is closed"}); }
   /// The other side broke the rules of HTTP/2.
   virtual void on_protocol_error() {}
   /// After the handshake, the other side refused our certificate as revoked. on_closed() follows.

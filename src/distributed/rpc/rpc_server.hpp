@@ -42,6 +42,7 @@ struct RpcTimes {
   std::chrono::milliseconds stalled{30'000};  ///< without the other side taking a byte
   std::chrono::milliseconds joining{30'000};  ///< whole life of a stranger's connection
   std::chrono::milliseconds call{600'000};    ///< for calls without a time-out of their own
+  std::chrono::milliseconds linger{500};      ///< at shutdown, for the client to read the last replies
   std::chrono::milliseconds tick{500};        ///< how exactly these are kept
 };
 

@@ -200,11 +200,20 @@ void ServerConnection::on_closed(const core::Error&) {
   ended_.cancel();
 }
 
+/// At shutdown the client closes first. If a frame of its own met a closed socket, the TCP reset would
+/// discard the replies that it has not read yet.
+void ServerConnection::on_session_finished() {
+  if (!finishing_) return Channel::on_session_finished();
+  if (!linger_until_) linger_until_ = std::chrono::steady_clock::now() + shared_.times.linger;
+  update_ticks();
+}
+
 void ServerConnection::on_protocol_error() {
   owner_->on_refused(*this, Refusal::kProtocol);
 }
 
 bool ServerConnection::needs_quick_ticks() const {
+  if (linger_until_) return true;
   const auto next_slow_tick = shared_.clock.now() + kSlowTicks * shared_.times.tick;
   return std::ranges::any_of(running_,
                              [&](const auto& call) { return call.second->deadline < next_slow_tick; });
@@ -219,7 +228,9 @@ void ServerConnection::on_tick(TimePoint now) {
   const bool half_request = session_->calls() > running_.size() && now - last_received() > times.stalled;
   const bool stalled = half_request || (stalled_since() && now - *stalled_since() > times.stalled);
   const bool over = joining_ && now - accepted_at_ > times.joining;
-  if (idle || stalled || over) close({Errc::kUnavailable, "the connection timed out due to inactivity"});
+  const bool lingered = linger_until_ && now >= *linger_until_;
+  if (idle || stalled || over || lingered)
+    close({Errc::kUnavailable, "the connection timed out due to inactivity"});
 }
 
 void ServerConnection::finish() {

@@ -74,6 +74,7 @@ class ServerConnection final : public Channel, private http2::ServerSession::Lis
   void on_call(http2::ServerSession::Call call) override;
   void on_cancelled(http2::Session::Stream stream) override;
   void on_closed(const core::Error& why) override;
+  void on_session_finished() override;
   void on_protocol_error() override;
   void on_tick(TimePoint now) override;
   bool needs_quick_ticks() const override;
@@ -94,6 +95,7 @@ class ServerConnection final : public Channel, private http2::ServerSession::Lis
   boost::asio::steady_timer ended_;  ///< cancelled when there is nothing left to wait for
   TimePoint accepted_at_;
   TimePoint last_call_;
+  std::optional<TimePoint> linger_until_;
   bool finishing_ = false;
 };
 

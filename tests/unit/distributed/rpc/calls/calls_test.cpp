@@ -284,15 +284,46 @@ TEST_F(Calls, UnderWayFinishWhenTheServerStops) {
   std::vector<std::future<peers::Answer>> calls;
   for (int i = 0; i < 32; ++i) calls.push_back(here_.begin(there_.contact(), "/test/Big", "1000000"));
   ASSERT_TRUE(eventually([&] { return there_.server->snapshot().calls >= 2; }));
+  const auto accepted = there_.server->snapshot().calls - 1;
   there_.stop(20s);
-  int answered = 0;
+  std::uint64_t answered = 0;
   for (auto& call : calls) {
     const auto reply = call.get();
     if (!reply) continue;
     EXPECT_EQ(reply->size(), 1'000'000u);
     ++answered;
   }
-  EXPECT_GE(answered, 1);
+  EXPECT_GE(answered, accepted);
+}
+
+/// Whether a server stops within `wait` while its client does not read.
+bool stops_before_the_client_reads(std::chrono::milliseconds linger, std::chrono::milliseconds wait) {
+  const TestAuthority authority;
+  auto times = ServingNode::quick_times();
+  times.linger = linger;
+  ServingNode there(authority, {}, times);
+  CallingNode here(authority);
+  EXPECT_TRUE(here.call(there.contact(), "/test/Echo", "x"));
+  std::promise<void> wake;
+  const auto woken = wake.get_future().share();
+  const auto blocked = std::make_shared<std::atomic<int>>(0);
+  for (int i = 0; i < 2; ++i) {
+    asio::post(here.threads.io, [woken, blocked] {
+      ++*blocked;
+      woken.wait();
+    });
+  }
+  EXPECT_TRUE(eventually([&] { return *blocked == 2; }));
+  auto stopped = core::spawn_future(there.threads.io.get_executor(), there.server->stop(1h));
+  const bool early = stopped.wait_for(wait) == std::future_status::ready;
+  wake.set_value();
+  stopped.get();
+  return early;
+}
+
+TEST(CallTimes, AStoppingServerWaitsForItsClientToCloseButNotForEver) {
+  EXPECT_FALSE(stops_before_the_client_reads(1h, 200ms));
+  EXPECT_TRUE(stops_before_the_client_reads(20ms, 20s));
 }
 
 TEST(CallTimes, CloseConnectionsThatNobodyUses) {

@@ -134,6 +134,7 @@ class ServingNode {
   static RpcTimes quick_times() {
     RpcTimes times;
     times.handshake = 20s;  // this machine may be busy
+    times.linger = 20s;
     times.tick = 10ms;
     return times;
   }
