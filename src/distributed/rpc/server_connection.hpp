@@ -54,7 +54,7 @@ class ServerConnection final : public Channel, private http2::ServerSession::Lis
   core::Task<void> run();
 
   // On the strand:
-  /// No more calls; closes when those under way have been answered.
+  /// No more calls. Once those under way have been answered, the client has `times.linger` to close first.
   void finish();
 
  private:

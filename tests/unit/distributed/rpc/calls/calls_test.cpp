@@ -296,6 +296,21 @@ TEST_F(Calls, UnderWayFinishWhenTheServerStops) {
   EXPECT_GE(answered, accepted);
 }
 
+/// Blocks both threads until the promise is set or destroyed.
+std::promise<void> block(Threads& threads) {
+  std::promise<void> wake;
+  const auto woken = wake.get_future().share();
+  const auto blocked = std::make_shared<std::atomic<int>>(0);
+  for (int i = 0; i < 2; ++i) {
+    asio::post(threads.io, [woken, blocked] {
+      ++*blocked;
+      woken.wait();
+    });
+  }
+  EXPECT_TRUE(eventually([&] { return *blocked == 2; }));
+  return wake;
+}
+
 /// Whether a server stops within `wait` while its client does not read.
 bool stops_before_the_client_reads(std::chrono::milliseconds linger, std::chrono::milliseconds wait) {
   const TestAuthority authority;
@@ -304,16 +319,7 @@ bool stops_before_the_client_reads(std::chrono::milliseconds linger, std::chrono
   ServingNode there(authority, {}, times);
   CallingNode here(authority);
   EXPECT_TRUE(here.call(there.contact(), "/test/Echo", "x"));
-  std::promise<void> wake;
-  const auto woken = wake.get_future().share();
-  const auto blocked = std::make_shared<std::atomic<int>>(0);
-  for (int i = 0; i < 2; ++i) {
-    asio::post(here.threads.io, [woken, blocked] {
-      ++*blocked;
-      woken.wait();
-    });
-  }
-  EXPECT_TRUE(eventually([&] { return *blocked == 2; }));
+  auto wake = block(here.threads);
   auto stopped = core::spawn_future(there.threads.io.get_executor(), there.server->stop(1h));
   const bool early = stopped.wait_for(wait) == std::future_status::ready;
   wake.set_value();
@@ -351,9 +357,7 @@ TEST(CallTimes, NoticeANodeThatHangs) {
   CallingNode here(authority, times);
   ASSERT_TRUE(here.call(there.contact(), "/test/Echo", "x"));
   const auto contact = there.contact();
-  std::promise<void> wake;
-  const auto woken = wake.get_future().share();
-  for (int i = 0; i < 2; ++i) asio::post(there.threads.io, [woken] { woken.wait(); });
+  auto wake = block(there.threads);
   const auto hung = here.call(contact, "/test/Echo", "x");
   ASSERT_FALSE(hung);
   EXPECT_EQ(hung.error().code, Errc::kUnavailable);
@@ -375,16 +379,7 @@ TEST(CallTimes, DoNotPingQuicklyForALongPoll) {
   CallingNode here(authority, times);
   ASSERT_TRUE(eventually([&] { return here.call(there.contact(), "/test/Echo", "x").has_value(); }));
   const auto contact = there.contact();
-  std::promise<void> wake;
-  const auto woken = wake.get_future().share();
-  std::atomic<int> paused = 0;
-  for (int i = 0; i < 2; ++i) {
-    asio::post(there.threads.io, [woken, &paused] {
-      ++paused;
-      woken.wait();
-    });
-  }
-  EXPECT_TRUE(eventually([&] { return paused == 2; }));
+  auto wake = block(there.threads);
   const auto poll = here.call(contact, "/kadenza.v1.Catalogue/Changes", "x", 500ms);
   const auto request = here.call(contact, "/test/Echo", "x");
   wake.set_value();
