@@ -180,20 +180,15 @@ Result<std::vector<core::Digest>> RecordStore::remove(Transaction& transaction, 
   return named;
 }
 
-Result<std::vector<core::Digest>> RecordStore::release_superseded(Transaction& transaction,
-                                                                  core::WallTime before) {
+std::optional<core::Digest> RecordStore::release_superseded(Transaction& transaction, core::SongId id,
+                                                            core::Digest audio) {
   auto& connection = transaction.connection();
-  std::vector<core::Digest> named;
-  {
-    Query query(connection, "SELECT audio, cover FROM superseded WHERE kept AND since < ?1",
-                milliseconds(before));
-    while (query.step()) {
-      named.push_back(query.id<core::Digest>(0));
-      if (!query.is_null(1)) named.push_back(query.id<core::Digest>(1));
-    }
-  }
-  Query(connection, "DELETE FROM superseded WHERE kept AND since < ?1", milliseconds(before)).run();
-  return named;
+  std::optional<core::Digest> cover;
+  if (Query row(connection, "SELECT cover FROM superseded WHERE id = ?1 AND audio = ?2", id, audio);
+      row.step() && !row.is_null(0))
+    cover = row.id<core::Digest>(0);
+  Query(connection, "DELETE FROM superseded WHERE id = ?1 AND audio = ?2", id, audio).run();
+  return cover;
 }
 
 Result<std::vector<core::SongId>> RecordStore::list(core::SongId prefix, unsigned prefix_bits,

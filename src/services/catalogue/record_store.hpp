@@ -33,7 +33,7 @@ class RecordStore {
   core::Result<bool> names_cover(core::Digest cover) const;
 
   /// Takes the record out, if its audio is `loser`, which gave way to `winner`. The loser's blobs stay named
-  /// until release_superseded().
+  /// until release_superseded(), however long that takes: they may be the last copy of good audio.
   core::Result<void> supersede(Transaction& transaction, core::SongId id, core::Digest loser,
                                core::Digest winner, core::WallTime now);
 
@@ -42,8 +42,9 @@ class RecordStore {
   core::Result<std::vector<core::Digest>> remove(Transaction& transaction, core::SongId id,
                                                  core::Digest audio);
 
-  /// Stops naming the blobs of records superseded before `before`; returns the digests of what was named.
-  core::Result<std::vector<core::Digest>> release_superseded(Transaction& transaction, core::WallTime before);
+  /// Stops naming the blobs of the song's superseded record with this audio; returns its cover.
+  static std::optional<core::Digest> release_superseded(Transaction& transaction, core::SongId id,
+                                                        core::Digest audio);
 
   /// Ids in ascending order from the partition whose first `prefix_bits` (0 … 256) are those of `prefix`;
   /// only ids above `after` when given. Fewer than `limit`: the end.

@@ -85,8 +85,7 @@ LocalLibrary::Parts::Parts(Options given, blobs::BlobStore store,
       in_place(make_in_place_songs(editing)),
       maintenance(boost::asio::make_strand(options.io)),
       recovery({options.data, *file, records, sidecars, blobs, *reference_store, references, writer, orphans,
-                documents, [this](const std::stop_token& stop) { return rows.reconcile_sidecars(stop); },
-                [this] { expire_superseded(); }}) {}
+                documents, [this](const std::stop_token& stop) { return rows.reconcile_sidecars(stop); }}) {}
 
 /// The two threads call each other's owners, so both end before any member does.
 LocalLibrary::Parts::~Parts() {
@@ -129,11 +128,6 @@ void LocalLibrary::Parts::note_stored(const core::Song& song) {
   song_store.note_stored(song);
   rows.changed();
   analyser.notify();
-}
-
-void LocalLibrary::Parts::expire_superseded() {
-  if (const auto done = song_store.remove_superseded(); !done)
-    core::log::warn("cannot remove superseded files: {}", done.error().detail);
 }
 
 Result<std::shared_ptr<const core::SongRecord>> LocalLibrary::Parts::record(core::SongId id) {

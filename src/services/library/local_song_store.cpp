@@ -24,8 +24,6 @@ using core::Result;
 namespace {
 
 constexpr std::uint64_t kCoverBytesMax = 32 << 20;
-/// How long the bytes of a superseded record stay for streams under way.
-constexpr auto kSupersededKept = std::chrono::hours(24);
 
 }  // namespace
 
@@ -243,17 +241,6 @@ Result<Inventory> LocalSongStore::inventory_now() {
   return found;
 }
 
-Result<std::size_t> LocalSongStore::remove_superseded() {
-  if (!core::is_writable(disk().state)) return 0;
-  std::vector<core::Digest> released;
-  KADENZA_TRY_VOID(library_.database->write([&](catalogue::Transaction& transaction) -> Result<void> {
-    KADENZA_TRY(released, library_.records.release_superseded(
-                              transaction, library_.options.clock->wall_now() - kSupersededKept));
-    return {};
-  }));
-  return remove_unused(released);
-}
-
 core::Task<Result<void>> LocalSongStore::remove(core::SongId id, core::Digest audio) {
   auto work = [this, id, audio] { return remove_now(id, audio); };
   co_return co_await core::run_on(library_.options.audio, std::move(work));
@@ -338,16 +325,6 @@ Result<void> LocalSongStore::check_imported_history() const {
 
 void LocalSongStore::note_alone() {
   library_.recovery.note_catalogue_complete();
-}
-
-Result<std::size_t> LocalSongStore::remove_unused(const std::vector<core::Digest>& blobs) {
-  std::size_t removed = 0;
-  for (const auto& digest : blobs) {
-    const auto gone = library_.references.remove_if_unused(digest);
-    if (!gone && gone.error().code != Errc::kNotFound) return std::unexpected(gone.error());
-    removed += gone.value_or(false) ? 1 : 0;
-  }
-  return removed;
 }
 
 std::uint64_t LocalSongStore::used_bytes() const {

@@ -48,9 +48,6 @@ class LocalSongStore final : public SongStore {
   std::uint64_t used_bytes() const override;
   std::uint64_t capacity_bytes() const override;
 
-  /// Removes the bytes of records that were superseded long enough ago. Blocking; returns how many files.
-  core::Result<std::size_t> remove_superseded();
-
   void note_stored(const core::Song& song);
   void note_rotten(const core::SongId& id);
   /// Takes the song out of inventory(), which a bad cover must not.
@@ -64,7 +61,6 @@ class LocalSongStore final : public SongStore {
   core::Result<Inventory> inventory_now();
   core::Result<void> remove_now(const core::SongId& id, const core::Digest& audio,
                                 const core::Song* version = nullptr);
-  core::Result<std::size_t> remove_unused(const std::vector<core::Digest>& blobs);
   core::Result<void> verify_now(const core::SongId& id, std::uint64_t first, std::uint64_t count);
 
   LocalLibrary::Parts& library_;

@@ -43,7 +43,6 @@ struct LocalLibrary::Parts {
   core::Result<void> start();
   ~Parts();
   void note_stored(const core::Song& song);
-  void expire_superseded();
 
   /// A stored song's record, from memory when it was asked for lately: records never change. kNotFound.
   core::Result<std::shared_ptr<const core::SongRecord>> record(core::SongId id);

@@ -75,12 +75,15 @@ Result<void> RecordWriter::remove(const core::SongId& id, const core::Digest& au
   const std::lock_guard lock(sidecar_mutex_);
   std::vector<core::Digest> released;
   KADENZA_TRY_VOID(parts_.database.write([&](catalogue::Transaction& transaction) -> Result<void> {
-    if (version != nullptr) {
-      KADENZA_TRY(const auto there, parts_.records.get(transaction, id));
-      if (there && there->song != *version)
-        return core::fail(core::Errc::kNotFound, "the record has been replaced");
-    }
+    KADENZA_TRY(const auto there, parts_.records.get(transaction, id));
+    if (version != nullptr && there && there->song != *version)
+      return core::fail(core::Errc::kNotFound, "the record has been replaced");
     KADENZA_TRY(released, parts_.records.remove(transaction, id, audio));
+    // Replaced audio has a record of its own, whose retention decides how long the file stays.
+    if (const auto song = core::replaced_audio_of(there->song)) {
+      if (const auto cover = catalogue::RecordStore::release_superseded(transaction, *song, audio))
+        released.push_back(*cover);
+    }
     return parts_.sidecars.remove(id);
   }));
   // After a failure or a crash here, the file is adopted and handed off again.

@@ -95,7 +95,7 @@ class IncomingSong {
 
   /// Makes this node a holder: checks that the bytes are the record's (kCorrupted), stores audio, cover and
   /// record durably (fsync), and adds the catalogue row. Of a record that loses against one with other audio,
-  /// the bytes stay for 24 h for streams under way, and as an attachment if core::retains_audio(). One that
+  /// the bytes stay: as an attachment until that expires if core::retains_audio(), else for good. One that
   /// the catalogue knows to have lost is not stored. No write() afterwards.
   virtual core::Task<core::Result<HeldSong>> commit(core::SongRecord record, std::optional<core::Image> cover,
                                                     OnConflict on_conflict, core::Deadline deadline) = 0;

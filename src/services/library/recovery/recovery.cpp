@@ -176,10 +176,7 @@ void Recovery::run(const std::stop_token& stop) {
       const std::lock_guard flags(mutex_);
       corruption_ = false;
     }
-    if (parts_.file.trusted()) {
-      pending_ = parts_.orphans.settle(pending_, complete, stop);
-      if (!stop.stop_requested()) parts_.expire();
-    }
+    if (parts_.file.trusted()) pending_ = parts_.orphans.settle(pending_, complete, stop);
     lock.lock();
     const bool corrupt = corruption_;
     wake_.wait_until(lock, stop, corrupt ? earliest_check : Steady::now() + kMaintenanceInterval,

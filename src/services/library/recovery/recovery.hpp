@@ -33,7 +33,6 @@ class Recovery {
     Orphans& orphans;
     documents::LocalDocuments& documents;
     std::function<core::Result<void>(const std::stop_token&)> reconcile_amendments;
-    std::function<void()> expire;  ///< deletes superseded audio; called only while the database is trusted
   };
   explicit Recovery(Parts parts);
 

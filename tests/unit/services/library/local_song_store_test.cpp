@@ -473,7 +473,7 @@ TEST_F(LocalSongStoreTest, OfTheSameMillisecondTheSmallerAudioHashWins) {
   EXPECT_EQ(held->song.audio, first_wins ? one.song.audio : two.song.audio);
 }
 
-TEST_F(LocalSongStoreTest, SupersededBytesStayForADayForStreamsUnderWay) {
+TEST_F(LocalSongStoreTest, SupersededBytesStayBecauseTheyMayBeTheLastCopy) {
   const auto late = record_of(late_, at_second(2));
   const auto early = record_of(early_, at_second(1));
   ASSERT_TRUE(replicate(late_, late));
@@ -481,9 +481,6 @@ TEST_F(LocalSongStoreTest, SupersededBytesStayForADayForStreamsUnderWay) {
   ASSERT_TRUE(stream);
   ASSERT_TRUE(replicate(early_, early, OnConflict::kMerge));
 
-  EXPECT_EQ(store().remove_superseded(), 0u);
-  clock_.hours = 23;
-  EXPECT_EQ(store().remove_superseded(), 0u);
   Bytes played(late_.size());
   EXPECT_EQ(await((*stream)->read(played, kNever)), late_.size());
   EXPECT_EQ(played, late_);
@@ -491,18 +488,14 @@ TEST_F(LocalSongStoreTest, SupersededBytesStayForADayForStreamsUnderWay) {
   EXPECT_EQ(removable(), 0u) << "what gave way is no left-over";
   EXPECT_TRUE(has_blob(late.song.audio));
 
+  clock_.hours = 24 * 40;
   open();
-  clock_.hours = 25;
-  ASSERT_TRUE(store().remove_superseded());
-  // The library does the same after its start, beside us.
-  const auto deadline = std::chrono::steady_clock::now() + 10s;
-  while (has_blob(late.song.audio) && std::chrono::steady_clock::now() < deadline) io_.run_for(5ms);
-  EXPECT_FALSE(has_blob(late.song.audio));
+  EXPECT_TRUE(has_blob(late.song.audio));
   EXPECT_TRUE(has_blob(early.song.audio));
   const auto again = replicate(late_, late, OnConflict::kMerge);
   ASSERT_TRUE(again);
   EXPECT_EQ(again->song, early.song) << "it does not come back";
-  EXPECT_FALSE(has_blob(late.song.audio));
+  EXPECT_TRUE(has_blob(late.song.audio));
 }
 
 TEST_F(LocalSongStoreTest, WhatGaveWayIsStoredAgainWhenItTurnsOutToBeTheFirst) {
@@ -513,8 +506,6 @@ TEST_F(LocalSongStoreTest, WhatGaveWayIsStoredAgainWhenItTurnsOutToBeTheFirst) {
   ASSERT_TRUE(held) << held.error().detail;
   EXPECT_TRUE(held->added);
   EXPECT_EQ(**await(store().record(first.song.id)), first);
-  clock_.hours = 25;
-  ASSERT_TRUE(store().remove_superseded());
   EXPECT_TRUE(has_blob(first.song.audio));
 }
 
@@ -550,7 +541,6 @@ TEST_F(LocalSongStoreTest, ReplacedAudioOutlastsAWrongClockAndOnlyItsOwnVersionE
   ASSERT_TRUE(replicate(early_, first));
   ASSERT_TRUE(replicate(late_, second));
   clock_.hours = 24 * 40;
-  ASSERT_TRUE(store().remove_superseded());
   EXPECT_TRUE(has_blob(kept.audio));
 
   first.song.generation = 2;
@@ -558,7 +548,6 @@ TEST_F(LocalSongStoreTest, ReplacedAudioOutlastsAWrongClockAndOnlyItsOwnVersionE
   ASSERT_TRUE(replicate(early_, first));
   ASSERT_TRUE(replicate(late_, second));
   clock_.hours = 24 * 80;
-  ASSERT_TRUE(store().remove_superseded());
   EXPECT_EQ(failure(await(store().expire(kept))), Errc::kNotFound);
   EXPECT_TRUE(has_blob(kept.audio));
   EXPECT_TRUE(await(store().expire(core::as_replaced_audio(first).song)));
