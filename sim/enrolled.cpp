@@ -6,6 +6,7 @@
 #include <boost/asio/strand.hpp>
 
 #include "core/check.hpp"
+#include "core/features.hpp"
 #include "core/sha256.hpp"
 #include "distributed/cluster/state.hpp"
 #include "sim/mortal_peers.hpp"

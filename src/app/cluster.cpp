@@ -13,6 +13,7 @@
 #include "app/standing.hpp"
 #include "core/await_on.hpp"
 #include "core/blocking.hpp"
+#include "core/features.hpp"
 #include "core/log.hpp"
 #include "core/spawn.hpp"
 #include "distributed/cluster/account_entries.hpp"

@@ -10,6 +10,7 @@
 
 #include "app/cluster.hpp"
 #include "core/blocking.hpp"
+#include "core/features.hpp"
 #include "core/log.hpp"
 #include "core/system_timers.hpp"
 #include "distributed/cluster/cluster_accounts.hpp"

@@ -40,6 +40,7 @@
 #include "app/standing.hpp"
 #include "core/background.hpp"
 #include "core/clock.hpp"
+#include "core/features.hpp"
 #include "core/log.hpp"
 #include "core/loopback.hpp"
 #include "core/plausible_time.hpp"

@@ -5,23 +5,9 @@
 
 namespace kadenza::core {
 
-/// Names a set of stored and sent formats (docs/upgrading.md). A node that announces none is at level 1.
+/// Names a set of stored and sent formats (core/features.hpp). A node that announces none is at level 1.
 using FeatureLevel = std::uint32_t;
 
 inline constexpr FeatureLevel kFirstFeatureLevel = 1;
-/// Unknown fields survive, and HTTPS certificates may have an intermediate.
-inline constexpr FeatureLevel kExtensibleFormats = 2;
-/// Writes made during a partition or a long absence merge without loss.
-inline constexpr FeatureLevel kPartitionTolerance = 3;
-/// The cluster document may hold a domain and its sealed secrets.
-inline constexpr FeatureLevel kClusterDomain = 4;
-/// A song may have its only copy in a library folder, and carries further credits.
-inline constexpr FeatureLevel kLibraryFolders = 5;
-/// Nodes answer searches for each other, so a node may index only some songs.
-inline constexpr FeatureLevel kDistributedSearch = 6;
-/// Base play counts, dates added, smart playlists and scrobbling connections.
-inline constexpr FeatureLevel kImportedHistory = 7;
-/// The highest level that this program supports.
-inline constexpr FeatureLevel kFeatureLevel = kImportedHistory;
 
 }  // namespace kadenza::core

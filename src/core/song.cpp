@@ -12,6 +12,7 @@
 #include <unicode/uchar.h>
 #include <unicode/unistr.h>
 
+#include "core/features.hpp"
 #include "core/identity.hpp"
 #include "core/tag_fields.hpp"
 

@@ -10,7 +10,7 @@
 #include <boost/asio/strand.hpp>
 
 #include "core/await_on.hpp"
-#include "core/feature_level.hpp"
+#include "core/features.hpp"
 #include "distributed/repair/lanes.hpp"
 
 namespace kadenza::distributed {

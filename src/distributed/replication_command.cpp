@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "core/blocking.hpp"
+#include "core/features.hpp"
 #include "distributed/cluster/quorum_change.hpp"
 
 namespace kadenza::distributed {

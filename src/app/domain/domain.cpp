@@ -18,6 +18,7 @@
 #include "app/domain/publisher.hpp"
 #include "core/await_on.hpp"
 #include "core/background.hpp"
+#include "core/features.hpp"
 #include "core/log.hpp"
 #include "core/loopback.hpp"
 #include "core/message_json.hpp"

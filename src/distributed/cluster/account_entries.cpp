@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "cluster.pb.h"
+#include "core/features.hpp"
 
 namespace kadenza::distributed::cluster {
 namespace {

@@ -12,6 +12,7 @@
 
 #include <fmt/format.h>
 
+#include "core/features.hpp"
 #include "core/replace_file.hpp"
 #include "core/sha256.hpp"
 #include "distributed/cluster/account_entries.hpp"

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include "cluster.pb.h"
+#include "core/features.hpp"
 #include "core/planted_bugs.hpp"
 #include "core/sha256.hpp"
 #include "distributed/cluster/account_entries.hpp"

@@ -12,6 +12,7 @@
 
 #include "core/await_tuple.hpp"
 #include "core/blocking.hpp"
+#include "core/features.hpp"
 #include "core/planted_bugs.hpp"
 #include "core/spawn.hpp"
 #include "distributed/cluster/cluster_methods.hpp"

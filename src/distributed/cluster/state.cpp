@@ -13,6 +13,7 @@
 #include <google/protobuf/unknown_field_set.h>
 
 #include "cluster.pb.h"
+#include "core/features.hpp"
 #include "core/sha256.hpp"
 #include "distributed/cluster/account_entries.hpp"
 #include "distributed/kademlia/distance.hpp"

@@ -5,6 +5,8 @@
 
 #include <fmt/format.h>
 
+#include "core/features.hpp"
+
 namespace kadenza::distributed::cluster {
 
 std::vector<Warning> member_warnings(const View& view, const core::NodeId& self, const PeerMonitor& monitor) {

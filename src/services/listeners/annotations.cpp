@@ -9,6 +9,7 @@
 
 #include <fmt/format.h>
 
+#include "core/features.hpp"
 #include "services/listeners/fields.hpp"
 #include "services/listeners/song_table.hpp"
 #include "services/listeners/stored_listeners.hpp"
@@ -321,6 +322,10 @@ Task<Result<void>> StoredListeners::follow_successors(Principal who, std::vector
   if (added.empty()) co_return Result<void>();
   KADENZA_CO_TRY_VOID(co_await mark(who, std::move(added), deadline));
   co_return co_await mark(std::move(who), std::move(removed), deadline);
+}
+
+core::FeatureLevel StoredListeners::feature_level() const {
+  return feature_level_ ? feature_level_() : core::kFeatureLevel;
 }
 
 }  // namespace kadenza::services::listeners

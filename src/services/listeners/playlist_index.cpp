@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "core/features.hpp"
 #include "services/listeners/fields.hpp"
 #include "services/listeners/parallel.hpp"
 
@@ -135,6 +136,13 @@ std::vector<PlaylistId> listed_playlists(const Document& index) {
   }
   return ids;
 }
+
+PlaylistIndex::PlaylistIndex(LastKnownStore& documents, core::FeatureLevel level, core::Receipt receipt,
+                             core::Deadline deadline)
+    : documents_(documents),
+      mirrors_(level >= core::kPartitionTolerance),
+      receipt_(std::move(receipt)),
+      deadline_(deadline) {}
 
 Task<Result<PlaylistIndex::Shards>> PlaylistIndex::shards(core::Principal who) {
   Shards found;

@@ -29,11 +29,7 @@ class PlaylistIndex {
   using Async = core::Task<core::Result<T>>;
 
   PlaylistIndex(LastKnownStore& documents, core::FeatureLevel level, core::Receipt receipt,
-                core::Deadline deadline)
-      : documents_(documents),
-        mirrors_(level >= core::kPartitionTolerance),
-        receipt_(std::move(receipt)),
-        deadline_(deadline) {}
+                core::Deadline deadline);
 
   /// The user's own playlists and the shared ones of others, by id. Shards that cannot be read are skipped,
   /// but an empty list needs proof.

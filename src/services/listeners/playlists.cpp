@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "core/features.hpp"
 #include "core/identity.hpp"
 #include "core/smart/nsp.hpp"
 #include "services/listeners/fields.hpp"

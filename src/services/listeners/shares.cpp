@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "core/features.hpp"
 #include "core/sha256.hpp"
 #include "listeners.pb.h"
 #include "services/listeners/fields.hpp"

@@ -132,7 +132,7 @@ class StoredListeners final : public core::Listeners, public core::importing::Jo
   /// kNotFound only with proof. Repairs the index if it lists a playlist that is gone or private.
   Async<LastKnownStore::Known> readable_playlist(Principal who, core::PlaylistId id, Deadline deadline);
 
-  core::FeatureLevel feature_level() const { return feature_level_ ? feature_level_() : core::kFeatureLevel; }
+  core::FeatureLevel feature_level() const;
   core::Digest random_id() {
     const std::lock_guard lock(random_mutex_);
     core::Digest id;

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "core/features.hpp"
 #include "core/ingest/text.hpp"
 #include "core/tag_fields.hpp"
 

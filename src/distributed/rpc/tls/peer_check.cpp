@@ -5,6 +5,7 @@
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
 
+#include "core/features.hpp"
 #include "distributed/rpc/tls/tls_engine.hpp"
 
 namespace kadenza::distributed::rpc::tls {

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "core/attachments.hpp"
+#include "core/features.hpp"
 #include "core/log.hpp"
 
 namespace kadenza::services::library {

@@ -10,6 +10,7 @@
 #include <boost/asio/cancellation_signal.hpp>
 #include <gtest/gtest.h>
 
+#include "core/features.hpp"
 #include "core/sha256.hpp"
 #include "core/spawn.hpp"
 #include "distributed/cluster/account_entries.hpp"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include <gtest/gtest.h>
 
+#include "core/features.hpp"
 #include "core/tag_fields.hpp"
 #include "distributed/messages/song_message.hpp"
 #include "services/catalogue/record_store.hpp"

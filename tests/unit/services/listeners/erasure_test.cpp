@@ -10,6 +10,7 @@
 #include <boost/asio/io_context.hpp>
 #include <gtest/gtest.h>
 
+#include "core/features.hpp"
 #include "core/spawn.hpp"
 #include "core/system_timers.hpp"
 #include "services/documents/codec.hpp"

@@ -12,6 +12,7 @@
 #include <boost/asio/io_context.hpp>
 #include <gtest/gtest.h>
 
+#include "core/features.hpp"
 #include "core/identity.hpp"
 #include "core/spawn.hpp"
 #include "services/documents/edit.hpp"

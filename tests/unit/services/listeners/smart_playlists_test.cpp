@@ -11,6 +11,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "core/features.hpp"
 #include "core/smart/nsp.hpp"
 #include "core/spawn.hpp"
 #include "services/listeners/local_store.hpp"

@@ -9,6 +9,7 @@
 #include <boost/asio/io_context.hpp>
 #include <gtest/gtest.h>
 
+#include "core/features.hpp"
 #include "core/spawn.hpp"
 #include "services/documents/codec.hpp"
 #include "services/listeners/fields.hpp"

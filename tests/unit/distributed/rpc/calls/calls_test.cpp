@@ -3,6 +3,7 @@
 #include <boost/asio/cancellation_signal.hpp>
 #include <boost/asio/write.hpp>
 
+#include "core/features.hpp"
 #include "core/spawn.hpp"
 #include "distributed/rpc/json_call.hpp"
 #include "distributed/rpc/tls/tls_engine.hpp"
