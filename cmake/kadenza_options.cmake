@@ -1,12 +1,9 @@
 # How everything is compiled: language, warnings, sanitizers, linker, compiler cache.
 
-option(KADENZA_TESTS "Build the tests" ON)
-option(KADENZA_WERROR "Treat warnings as errors" OFF)
-option(KADENZA_BENCH "Build the benchmarks" OFF)
+option(KADENZA_TESTS "Add the tests, if GoogleTest is installed" ON)
 option(KADENZA_PLANTED_BUGS "Faults that kadenza-sim can switch on (docs/simulation.md)" OFF)
 option(KADENZA_FUZZ "Build the fuzzers (clang only)" OFF)
 set(KADENZA_SANITIZE "" CACHE STRING "Sanitizers, as for -fsanitize: 'address,undefined' or 'thread'")
-set(KADENZA_UNITY_BATCH 8 CACHE STRING "Files per translation unit in a unity build; 0: all of a target")
 
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
@@ -37,7 +34,8 @@ if(MOLD AND NOT CMAKE_CROSSCOMPILING)
 endif()
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wnon-virtual-dtor -Woverloaded-virtual -Wimplicit-fallthrough -Wno-missing-field-initializers)
-if(KADENZA_WERROR)
+# Only with the compilers that CI uses: a warning of another one must not stop somebody's installation.
+if(CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64 AND "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12\\.2|Clang 16)\\.")
   add_compile_options(-Werror)
 endif()
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)

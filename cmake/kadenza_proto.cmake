@@ -2,11 +2,11 @@
 
 find_package(Protobuf REQUIRED)
 
-# kadenza_proto(NAME PROTO ... [LINK ...])
+# kadenza_proto(NAME [HOT] PROTO ... [LINK ...])
 # A library of the messages in proto/PROTO: `#include "node.pb.h"` for node.proto. LINK: the libraries of the
 # files that these import.
 function(kadenza_proto name)
-  cmake_parse_arguments(ARG "" "" "LINK" ${ARGN})
+  cmake_parse_arguments(ARG "HOT" "" "LINK" ${ARGN})
   set(generated ${CMAKE_CURRENT_BINARY_DIR}/${name})
   file(MAKE_DIRECTORY ${generated})
   set(sources)
@@ -19,10 +19,12 @@ function(kadenza_proto name)
       DEPENDS ${file} protobuf::protoc)
     list(APPEND sources ${generated}/${stem}.pb.cc ${generated}/${stem}.pb.h)
   endforeach()
-  add_library(${name} STATIC ${sources})
+  if(ARG_HOT)
+    set(hot HOT)
+  endif()
+  # Never beside libprotobuf-lite: the two define the same objects, which would be destroyed twice.
+  kadenza_library(${name} ${hot} SOURCES ${sources} LINK protobuf::libprotobuf ${ARG_LINK})
   target_include_directories(${name} SYSTEM PUBLIC ${generated})
   target_compile_options(${name} PRIVATE -w)
-  # Never beside libprotobuf-lite: the two define the same objects, which would be destroyed twice.
-  target_link_libraries(${name} PUBLIC protobuf::libprotobuf ${ARG_LINK})
   set_property(GLOBAL APPEND PROPERTY KADENZA_PROTO_LIBRARIES ${name})
 endfunction()

@@ -3,27 +3,24 @@
 find_package(Threads REQUIRED)
 find_package(PkgConfig REQUIRED)
 
-# Compiles a target with the precompiled header of Asio.
-function(kadenza_precompile_asio name)
-  target_precompile_headers(${name} REUSE_FROM kadenza_boost)
-endfunction()
-
-# kadenza_library(NAME SOURCES ... LINK ... [PRECOMPILED_ASIO])
-# A static library of a folder of src/, or of the part of it that others need by itself.
+# kadenza_library(NAME [HOT] SOURCES ... LINK ...)
+# A static library of a folder of src/, or of the part of it that others need by itself. HOT: see kadenza_tiers.cmake.
 function(kadenza_library name)
-  cmake_parse_arguments(ARG "PRECOMPILED_ASIO" "" "SOURCES;LINK" ${ARGN})
+  cmake_parse_arguments(ARG "HOT" "" "SOURCES;LINK" ${ARGN})
   add_library(${name} STATIC ${ARG_SOURCES})
   target_link_libraries(${name} PUBLIC ${ARG_LINK})
-  if(ARG_PRECOMPILED_ASIO)
-    kadenza_precompile_asio(${name})
+  if(ARG_HOT)
+    kadenza_use_tier(${name} hot)
+  else()
+    kadenza_use_tier(${name} default)
   endif()
 endfunction()
 
-# kadenza_test(NAME [SOURCES ...] [THREADED ...] LINK ... [TIMEOUT SECONDS] [PRECOMPILED_ASIO])
+# kadenza_test(NAME [SOURCES ...] [THREADED ...] LINK ... [TIMEOUT SECONDS] [SANITIZED])
 # One GoogleTest executable, run by CTest as one test. THREADED: the files that test what several threads do; the thread
-# sanitizer's build has these alone.
+# sanitizer's build has these alone. SANITIZED: CI also runs it under the address and undefined-behaviour sanitizers.
 function(kadenza_test name)
-  cmake_parse_arguments(ARG "PRECOMPILED_ASIO" "TIMEOUT" "SOURCES;THREADED;LINK" ${ARGN})
+  cmake_parse_arguments(ARG "SANITIZED" "TIMEOUT" "SOURCES;THREADED;LINK" ${ARGN})
   if(NOT ARG_TIMEOUT)
     set(ARG_TIMEOUT 300)
   endif()
@@ -36,9 +33,11 @@ function(kadenza_test name)
   add_executable(${name} ${ARG_SOURCES} ${ARG_THREADED})
   add_dependencies(kadenza_unit_tests ${name})
   target_link_libraries(${name} PRIVATE ${ARG_LINK} GTest::gtest GTest::gmock GTest::gtest_main)
-  if(ARG_PRECOMPILED_ASIO)
-    kadenza_precompile_asio(${name})
+  kadenza_use_tier(${name} test)
+  if(ARG_SANITIZED)
+    add_dependencies(kadenza_sanitized_tests ${name})
+    list(APPEND label sanitized)
   endif()
   add_test(NAME ${name} COMMAND ${name} --gtest_brief=1)
-  set_tests_properties(${name} PROPERTIES TIMEOUT ${ARG_TIMEOUT} LABELS ${label})
+  set_tests_properties(${name} PROPERTIES TIMEOUT ${ARG_TIMEOUT} LABELS "${label}")
 endfunction()

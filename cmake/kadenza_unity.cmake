@@ -1,7 +1,7 @@
 # Unity builds that the compiler cache can share between checkouts. CMake's own name their sources by absolute path.
 
-# Compiles the .cpp files of a target in batches of KADENZA_UNITY_BATCH (0: all at once). Honours the target's UNITY_BUILD
-# and a source's SKIP_UNITY_BUILD_INCLUSION.
+# Compiles the .cpp files of a target as one unit. Honours the target's UNITY_BUILD and
+# a source's SKIP_UNITY_BUILD_INCLUSION.
 function(kadenza_unify target)
   get_target_property(wanted ${target} UNITY_BUILD)
   get_target_property(type ${target} TYPE)
@@ -23,20 +23,12 @@ function(kadenza_unify target)
       list(APPEND includes "#include \"${relative}\"\n")
     endif()
   endforeach()
-  list(LENGTH includes count)
-  set(size ${KADENZA_UNITY_BATCH})
-  if(size EQUAL 0)
-    set(size ${count})
-  endif()
-  set(first 0)
-  while(first LESS count)
-    list(SUBLIST includes ${first} ${size} batch)
-    string(JOIN "" text ${batch})
-    set(unit ${binary_dir}/${target}_unity_${first}.cpp)
+  if(includes)
+    string(JOIN "" text ${includes})
+    set(unit ${binary_dir}/${target}_unity.cpp)
     file(CONFIGURE OUTPUT ${unit} CONTENT "${text}")
     list(APPEND kept ${unit})
-    math(EXPR first "${first} + ${size}")
-  endwhile()
+  endif()
   set_target_properties(${target} PROPERTIES SOURCES "${kept}" UNITY_BUILD OFF)
 endfunction()
 

@@ -56,8 +56,8 @@ def output(*command: str | Path) -> str:
 
 def configure() -> None:
     """Writes the compile commands of all targets and generates the protobuf headers. Compiles nothing."""
-    output("cmake", "-B", BUILD, "-G", "Ninja", "-DCMAKE_CXX_COMPILER=clang++-16", "-DKADENZA_BENCH=ON",
-           "-DKADENZA_FUZZ=ON", "-DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON")
+    output("cmake", "-B", BUILD, "-G", "Ninja", "-DCMAKE_CXX_COMPILER=clang++-16", "-DKADENZA_FUZZ=ON",
+           "-DCMAKE_DISABLE_PRECOMPILE_HEADERS=ON")
     targets = output("ninja", "-C", BUILD, "-t", "targets", "all")
     output("ninja", "-C", BUILD, *re.findall(r"^(\w\S*\.pb\.h):", targets, re.MULTILINE))
 

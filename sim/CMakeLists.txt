@@ -4,25 +4,25 @@ find_package(fmt REQUIRED)
 
 kadenza_library(kadenza_sim_engine
   SOURCES connections.cpp coroutines.cpp engine.cpp latency.cpp network.cpp
-  LINK kadenza_core PRECOMPILED_ASIO)
+  LINK kadenza_core)
 target_include_directories(kadenza_sim_engine PUBLIC ${CMAKE_SOURCE_DIR})
 
 kadenza_library(kadenza_sim_stores
   SOURCES memory_references.cpp memory_song_store.cpp
-  LINK kadenza_services_catalogue kadenza_sim_engine PRECOMPILED_ASIO)
+  LINK kadenza_services_catalogue kadenza_sim_engine)
 
 kadenza_library(kadenza_sim
   SOURCES balance.cpp kademlia_swarm.cpp measure.cpp population.cpp probes.cpp swarm_options.cpp swarm_run.cpp
   LINK kadenza_sim_engine kadenza_distributed_cluster kadenza_distributed_kademlia kadenza_distributed_placement
     fmt::fmt)
 
-kadenza_library(kadenza_sim_lookups SOURCES swarm_lookups.cpp LINK kadenza_sim PRECOMPILED_ASIO)
+kadenza_library(kadenza_sim_lookups SOURCES swarm_lookups.cpp LINK kadenza_sim)
 
 kadenza_library(kadenza_sim_library
   SOURCES enrolled.cpp idle.cpp lease_ledger.cpp library_checks.cpp library_documents.cpp library_faults.cpp library_options.cpp library_run.cpp library_work.cpp library_world.cpp
           member_process.cpp
   LINK kadenza_sim_lookups kadenza_sim_stores kadenza_distributed_member kadenza_distributed_membership
-       kadenza_services_listeners PRECOMPILED_ASIO)
+       kadenza_services_listeners)
 
 target_sources(kadenza_sim_library PRIVATE
   library_accounts.cpp library_annotations.cpp library_clients.cpp library_corrections.cpp library_folders.cpp
@@ -30,7 +30,8 @@ target_sources(kadenza_sim_library PRIVATE
 
 kadenza_library(kadenza_sim_listening
   SOURCES listening.cpp listening_world.cpp player.cpp streaming_process.cpp
-  LINK kadenza_sim_lookups kadenza_sim_stores kadenza_distributed_member PRECOMPILED_ASIO)
+  LINK kadenza_sim_lookups kadenza_sim_stores kadenza_distributed_member)
 
 add_executable(kadenza-sim library_command.cpp main.cpp)
 target_link_libraries(kadenza-sim PRIVATE kadenza_sim kadenza_sim_library kadenza_sim_listening CLI11::CLI11)
+kadenza_use_tier(kadenza-sim default)

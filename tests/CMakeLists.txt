@@ -1,6 +1,9 @@
-find_package(GTest REQUIRED)
+kadenza_tier(test "${KADENZA_TEST_FLAGS}" <gmock/gmock.h> <gtest/gtest.h>)
+target_link_libraries(kadenza_tier_test PRIVATE GTest::gtest GTest::gmock)
 
 add_custom_target(kadenza_unit_tests)
+# What CI builds with the address and undefined-behaviour sanitizers.
+add_custom_target(kadenza_sanitized_tests)
 # What the thread sanitizer builds.
 add_custom_target(kadenza_thread_tests)
 

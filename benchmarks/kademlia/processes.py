@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Lookups among real nodes in separate processes: healthy, right after a quarter died, and what they cost at rest.
 
-Usage: benchmarks/kademlia/processes.py [--nodes 16] [--lookups 2000] [--idle-seconds 30] [--build build/bench]
+Usage: benchmarks/kademlia/processes.py [--nodes 16] [--lookups 2000] [--idle-seconds 30] [--build build/release]
 """
 import argparse
 import contextlib
@@ -110,7 +110,7 @@ def main():
     parser.add_argument("--nodes", type=int, default=16)
     parser.add_argument("--lookups", type=int, default=2000)
     parser.add_argument("--idle-seconds", type=int, default=30)
-    parser.add_argument("--build", type=lambda text: Path(text).resolve(), default=Path("build/bench").resolve())
+    parser.add_argument("--build", type=lambda text: Path(text).resolve(), default=Path("build/release").resolve())
     options = parser.parse_args()
     after = "p50 ≤ 5 ms, p99 ≤ 250 ms, none failing"
 

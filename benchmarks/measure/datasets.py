@@ -13,7 +13,7 @@ from kadenza import REPOSITORY, Node, wait_until
 from measure import memory
 from measure.cluster import Measured
 
-SEARCH_BENCH = REPOSITORY / "build/bench/bin/search_bench"
+SEARCH_BENCH = REPOSITORY / "build/release/bin/search_bench"
 QUIET = ("--log-level", "warning")
 INDEX = "search"
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from measure.table import Row
 
-PROGRAM = Path(__file__).resolve().parents[2] / "build/bench/bin/kadenza-load"
+PROGRAM = Path(__file__).resolve().parents[2] / "build/release/bin/kadenza-load"
 
 
 def load(url, paths, *, connections=1, seconds=2.0, headers=(), fresh=False, slow=0):

@@ -12,7 +12,7 @@ import traceback
 from pathlib import Path
 
 REPOSITORY = Path(__file__).resolve().parents[2]
-os.environ.setdefault("KADENZA_BIN", str(REPOSITORY / "build/bench/bin/kadenza"))
+os.environ.setdefault("KADENZA_BIN", str(REPOSITORY / "build/release/bin/kadenza"))
 sys.path[:0] = [str(REPOSITORY / "benchmarks"), str(REPOSITORY / "tests"), str(REPOSITORY / "tests/system")]
 
 import urllib3  # noqa: E402

@@ -3,11 +3,9 @@ find_package(fmt REQUIRED)
 find_package(spdlog REQUIRED)
 pkg_check_modules(ICU REQUIRED IMPORTED_TARGET icu-uc)
 
-add_library(kadenza_boost STATIC boost_impl.cpp)
-target_precompile_headers(kadenza_boost PRIVATE <core/boost_pch.hpp>)
-target_link_libraries(kadenza_boost PUBLIC OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
+kadenza_library(kadenza_boost HOT SOURCES boost_impl.cpp LINK OpenSSL::SSL OpenSSL::Crypto Threads::Threads)
 
-kadenza_library(kadenza_core
+kadenza_library(kadenza_core HOT
   SOURCES await_on.cpp background.cpp base32.cpp blocking.cpp check.cpp clock.cpp error.cpp file_system.cpp identity.cpp log.cpp loopback.cpp
     music_library.cpp path_tags.cpp quota.cpp replace_file.cpp sha256.cpp song.cpp source.cpp spawn.cpp system_timers.cpp
     amendments.cpp artist_picture.cpp attachments.cpp date_added.cpp file_identity.cpp lyrics.cpp message.cpp tag_fields.cpp

@@ -20,11 +20,9 @@ add_subdirectory(streaming)
 kadenza_library(kadenza_distributed_member
   SOURCES member.cpp member_book.cpp member_upkeep.cpp song_holders.cpp
   LINK kadenza_distributed_catalogue kadenza_distributed_cluster kadenza_distributed_documents kadenza_distributed_repair
-       kadenza_distributed_replication kadenza_distributed_search kadenza_distributed_streaming kadenza_proto_node kadenza_core
-  PRECOMPILED_ASIO)
+       kadenza_distributed_replication kadenza_distributed_search kadenza_distributed_streaming kadenza_proto_node kadenza_core)
 
 kadenza_library(kadenza_distributed
   SOURCES cluster_health.cpp
           distributed_library.cpp drain_command.cpp kademlia_routing.cpp network_view.cpp replication_command.cpp
-  LINK kadenza_distributed_member kadenza_distributed_control kadenza_distributed_rpc kadenza_services_library kadenza_core
-  PRECOMPILED_ASIO)
+  LINK kadenza_distributed_member kadenza_distributed_control kadenza_distributed_rpc kadenza_services_library kadenza_core)

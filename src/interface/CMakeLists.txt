@@ -22,8 +22,7 @@ kadenza_library(kadenza_interface
           upload/upload_command.cpp upload/upload_options.cpp upload/watch.cpp
           edit/edit_commands.cpp edit/tag_options.cpp export/sidecars.cpp
   LINK kadenza_middleware kadenza_core_ingest_library kadenza_core Boost::json CLI11::CLI11 fmt::fmt tomlplusplus::tomlplusplus
-    kadenza_core_import_readers SQLiteCpp PkgConfig::SQLITE3
-  PRECOMPILED_ASIO)
+    kadenza_core_import_readers SQLiteCpp PkgConfig::SQLITE3)
 
 # Translations lie where the program looks for them: share/locale beside its bin, built or installed.
 include(GNUInstallDirs)

@@ -7,8 +7,7 @@ kadenza_library(kadenza_middleware
           user_folders.cpp
           proxy/app_body.cpp proxy/app_connection.cpp proxy/forwarding.cpp proxy/frame_clock.cpp
           proxy/proxy.cpp proxy/resumable_body.cpp proxy/spool.cpp proxy/subsonic_error.cpp
-  LINK kadenza_core Boost::json Boost::url fmt::fmt
-  PRECOMPILED_ASIO)
+  LINK kadenza_core Boost::json Boost::url fmt::fmt)
 # Boost.Asio includes the C library's struct tcp_info, this file the kernel's.
 set_source_files_properties(acknowledged.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 # Its <linux/tcp.h> does not go with the <netinet/tcp.h> of Asio.

@@ -5,12 +5,11 @@ find_package(spdlog REQUIRED)
 pkg_check_modules(PROMETHEUS REQUIRED IMPORTED_TARGET prometheus-cpp-core)
 
 # What strangers send, taken apart: pure, and a library so that its fuzzers need no server to be built.
-kadenza_library(kadenza_views_requests
+kadenza_library(kadenza_views_requests HOT
   SOURCES http_date.cpp multipart.cpp range.cpp redaction.cpp request.cpp router.cpp url.cpp
-  LINK kadenza_core Boost::json Boost::url fmt::fmt
-  PRECOMPILED_ASIO)
+  LINK kadenza_core Boost::json Boost::url fmt::fmt)
 
-kadenza_library(kadenza_views PRECOMPILED_ASIO
+kadenza_library(kadenza_views HOT
   SOURCES
     accounts/common.cpp accounts/invitations.cpp accounts/users.cpp
     domain.cpp

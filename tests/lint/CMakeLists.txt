@@ -17,4 +17,4 @@ target_compile_definitions(kadenza_headers_alone PRIVATE KADENZA_MEDIA="" KADENZ
 target_include_directories(kadenza_headers_alone PRIVATE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/tests)
 get_property(protos GLOBAL PROPERTY KADENZA_PROTO_LIBRARIES)
 target_link_libraries(kadenza_headers_alone PRIVATE ${protos})
-kadenza_precompile_asio(kadenza_headers_alone)
+kadenza_use_tier(kadenza_headers_alone default)

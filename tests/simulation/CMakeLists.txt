@@ -27,5 +27,5 @@ simulation_test(simulation balance ${CMAKE_CURRENT_SOURCE_DIR}/balance.py $<TARG
 simulation_test(simulation large_search kadenza-sim search --nodes 200 --json)
 set_tests_properties(simulation_large_search PROPERTIES PASS_REGULAR_EXPRESSION "\"partial\":0}")
 if(KADENZA_PLANTED_BUGS)
-  simulation_test(simulation planted_bugs ${CMAKE_CURRENT_SOURCE_DIR}/planted_bugs.py $<TARGET_FILE:kadenza-sim>)
+  simulation_test(planted planted_bugs ${CMAKE_CURRENT_SOURCE_DIR}/planted_bugs.py $<TARGET_FILE:kadenza-sim>)
 endif()

@@ -3,5 +3,4 @@ find_package(fmt REQUIRED)
 
 kadenza_library(kadenza_distributed_control
   SOURCES account_commands.cpp control_server.cpp
-  LINK kadenza_services_accounts kadenza_core Boost::json fmt::fmt
-  PRECOMPILED_ASIO)
+  LINK kadenza_services_accounts kadenza_core Boost::json fmt::fmt)

@@ -8,5 +8,4 @@ kadenza_library(kadenza_distributed_document
 kadenza_library(kadenza_distributed_documents
   SOURCES copies.cpp document_handoff.cpp document_repair.cpp documents.cpp read_proof.cpp
   LINK kadenza_distributed_document kadenza_distributed_messages kadenza_distributed_placement kadenza_distributed_repair
-       kadenza_services_documents kadenza_core
-  PRECOMPILED_ASIO)
+       kadenza_services_documents kadenza_core)

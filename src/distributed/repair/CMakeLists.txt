@@ -5,5 +5,4 @@ kadenza_library(kadenza_distributed_repair
           mender.cpp occasions.cpp pace.cpp promises.cpp referenced_copies.cpp repair_messages.cpp
           retention.cpp scrubber.cpp song_handoff.cpp song_repair.cpp
   LINK kadenza_distributed_messages kadenza_distributed_placement kadenza_distributed_replication
-       kadenza_proto_repair kadenza_services_catalogue kadenza_core
-  PRECOMPILED_ASIO)
+       kadenza_proto_repair kadenza_services_catalogue kadenza_core)

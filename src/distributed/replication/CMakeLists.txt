@@ -5,5 +5,4 @@ kadenza_library(kadenza_distributed_replication
           read_window.cpp remote_replicas.cpp remote_store.cpp replica_writer.cpp replica_access.cpp replicator.cpp transfers.cpp
           upload_claim.cpp
   LINK kadenza_distributed_catalogue kadenza_distributed_messages kadenza_distributed_placement kadenza_distributed_streaming
-       kadenza_proto_replication kadenza_services_catalogue kadenza_services_copies kadenza_services_editing kadenza_proto_catalogue kadenza_core
-  PRECOMPILED_ASIO)
+       kadenza_proto_replication kadenza_services_catalogue kadenza_services_copies kadenza_services_editing kadenza_proto_catalogue kadenza_core)

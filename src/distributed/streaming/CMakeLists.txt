@@ -1,4 +1,3 @@
 kadenza_library(kadenza_distributed_streaming
   SOURCES demand.cpp failover_stream.cpp known_copies.cpp remote_audio_stream.cpp remote_songs.cpp shared_fetches.cpp song_cache.cpp source_book.cpp verify_chunks.cpp
-  LINK kadenza_distributed_placement kadenza_distributed_cluster kadenza_services_copies kadenza_services_blobs kadenza_core
-  PRECOMPILED_ASIO)
+  LINK kadenza_distributed_placement kadenza_distributed_cluster kadenza_services_copies kadenza_services_blobs kadenza_core)

@@ -3,7 +3,7 @@ find_package(ZLIB REQUIRED)
 pkg_check_modules(SQLITE3 REQUIRED IMPORTED_TARGET sqlite3)
 pkg_check_modules(ICU_COLLATION REQUIRED IMPORTED_TARGET icu-i18n)
 
-kadenza_library(kadenza_services_catalogue
+kadenza_library(kadenza_services_catalogue HOT
   SOURCES album_lists.cpp album_rows.cpp artist_rows.cpp catalogue.cpp connection.cpp cursor.cpp database.cpp
           former_ids.cpp genre_rows.cpp integrity.cpp legacy_song.cpp
           page_filler.cpp permutation.cpp record_store.cpp regroup.cpp row_version.cpp row_writer.cpp rows.cpp

@@ -7,5 +7,4 @@ kadenza_library(kadenza_services_document
 
 kadenza_library(kadenza_services_documents
   SOURCES document_snapshots.cpp local_documents.cpp
-  LINK kadenza_core kadenza_proto_sidecar kadenza_services_blobs kadenza_services_catalogue
-  PRECOMPILED_ASIO)
+  LINK kadenza_core kadenza_proto_sidecar kadenza_services_blobs kadenza_services_catalogue)

@@ -4,5 +4,4 @@ kadenza_library(kadenza_services_folders
   SOURCES coverage.cpp file_reader.cpp folder.cpp folder_backup.cpp folder_service.cpp group_import.cpp registry.cpp scan.cpp
           lost_references.cpp scan_cache.cpp walk.cpp watcher.cpp
   LINK kadenza_core kadenza_core_ingest kadenza_core_ingest_library kadenza_services_catalogue kadenza_services_file_lists
-       kadenza_services_listeners Boost::json fmt
-  PRECOMPILED_ASIO)
+       kadenza_services_listeners Boost::json fmt)

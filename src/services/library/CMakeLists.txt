@@ -1,16 +1,14 @@
 find_package(fmt REQUIRED)
 
 # How a copy of a song is read and checked: all that replication needs of this folder.
-kadenza_library(kadenza_services_copies
+kadenza_library(kadenza_services_copies HOT
   SOURCES image_type.cpp local_audio_stream.cpp verified_chunks.cpp whole_copy.cpp
-  LINK kadenza_core kadenza_services_blobs
-  PRECOMPILED_ASIO)
+  LINK kadenza_core kadenza_services_blobs)
 
 kadenza_library(kadenza_services_editing
   SOURCES editing/artist_picture.cpp editing/editing.cpp editing/editor.cpp editing/filed_upload.cpp editing/in_place_songs.cpp
           editing/maintenance.cpp editing/matching.cpp
-  LINK kadenza_core kadenza_core_ingest kadenza_services_catalogue kadenza_services_formats
-  PRECOMPILED_ASIO)
+  LINK kadenza_core kadenza_core_ingest kadenza_services_catalogue kadenza_services_formats)
 
 kadenza_library(kadenza_services_library
   SOURCES amendment_sidecars.cpp analyser.cpp blob_references.cpp commit_gate.cpp health_check.cpp
@@ -18,5 +16,4 @@ kadenza_library(kadenza_services_library
           local_song_store.cpp local_upload.cpp record_sidecars.cpp record_writer.cpp short_calls.cpp
           recovery/database_file.cpp recovery/orphans.cpp recovery/recovery.cpp
   LINK kadenza_core kadenza_services_blobs kadenza_services_catalogue kadenza_services_copies kadenza_services_documents kadenza_services_media
-       kadenza_services_editing kadenza_services_search kadenza_proto_sidecar
-  PRECOMPILED_ASIO)
+       kadenza_services_editing kadenza_services_search kadenza_proto_sidecar)

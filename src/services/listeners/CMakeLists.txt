@@ -6,5 +6,4 @@ kadenza_library(kadenza_services_listeners
     last_known_store.cpp local_store.cpp now_playing.cpp parallel.cpp play_writer.cpp playlist_document.cpp playlist_index.cpp
     playlists.cpp radio.cpp recommendations.cpp resume.cpp shares.cpp song_table.cpp
     import_journal.cpp smart_playlists.cpp smart_selection.cpp song_columns.cpp
-  LINK kadenza_services_document kadenza_proto_listeners kadenza_core kadenza_core_smart fmt
-  PRECOMPILED_ASIO)
+  LINK kadenza_services_document kadenza_proto_listeners kadenza_core kadenza_core_smart fmt)

@@ -2,5 +2,4 @@ find_package(Boost 1.81 REQUIRED COMPONENTS json)
 
 kadenza_library(kadenza_services_scrobbling
   SOURCES connections.cpp lastfm.cpp listenbrainz.cpp protocol.cpp queue.cpp scrobbler.cpp sender.cpp track.cpp
-  LINK kadenza_core kadenza_services_accounts kadenza_services_catalogue Boost::json fmt
-  PRECOMPILED_ASIO)
+  LINK kadenza_core kadenza_services_accounts kadenza_services_catalogue Boost::json fmt)

@@ -1,4 +1,3 @@
 kadenza_library(kadenza_services_transcoding
   SOURCES sandbox_transcoder.cpp song_reader.cpp transcode_cache.cpp transcode_stream.cpp
-  LINK kadenza_services_media kadenza_core fmt
-  PRECOMPILED_ASIO)
+  LINK kadenza_services_media kadenza_core fmt)

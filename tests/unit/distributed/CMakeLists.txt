@@ -16,12 +16,10 @@ add_subdirectory(streaming)
 
 kadenza_test(distributed_test
   SOURCES member_book_test.cpp network_view_test.cpp
-  LINK kadenza_distributed
-  PRECOMPILED_ASIO)
+  LINK kadenza_distributed)
 
 kadenza_test(distributed_library_test
   SOURCES distributed_library_test.cpp
-  LINK kadenza_distributed kadenza_services_library kadenza_contract
-  PRECOMPILED_ASIO)
+  LINK kadenza_distributed kadenza_services_library kadenza_contract)
 target_compile_definitions(distributed_library_test PRIVATE KADENZA_MEDIA="$<TARGET_FILE:kadenza-media>")
 add_dependencies(distributed_library_test kadenza-media)

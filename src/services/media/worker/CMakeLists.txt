@@ -20,5 +20,7 @@ kadenza_library(kadenza_services_media_transcode
 add_executable(kadenza-media main.cpp supervisor.cpp worker.cpp)
 target_link_libraries(kadenza-media PRIVATE
   kadenza_services_media_messages kadenza_services_media_jobs kadenza_services_media_sandbox kadenza_services_media_transcode)
+kadenza_use_tier(kadenza-media default)
 # Whatever is linked without need would be mapped and copied with every fork.
 target_link_options(kadenza-media PRIVATE -Wl,--as-needed)
+install(TARGETS kadenza-media DESTINATION bin)

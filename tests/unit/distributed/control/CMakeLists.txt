@@ -1,5 +1,4 @@
 kadenza_test(distributed_control_test
   SOURCES control_server_test.cpp
-  LINK kadenza_distributed_control
-  PRECOMPILED_ASIO)
+  LINK kadenza_distributed_control)
 target_include_directories(distributed_control_test PRIVATE ${CMAKE_SOURCE_DIR}/tests)

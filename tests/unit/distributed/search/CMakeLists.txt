@@ -1,4 +1,3 @@
 kadenza_test(cluster_search_test
   SOURCES cover_test.cpp
-  LINK kadenza_distributed_search
-  PRECOMPILED_ASIO)
+  LINK kadenza_distributed_search)

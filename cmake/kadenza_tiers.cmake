@@ -1,0 +1,38 @@
+# Every target is compiled in one of three tiers (docs/decisions/compiled-together.md):
+#
+#   hot      search, the catalogue and the HTTP path, with KADENZA_HOT_FLAGS
+#   default  the rest of the program, and the simulator
+#   test     the unit tests, with KADENZA_TEST_FLAGS
+#
+# GCC forces the -O level of a precompiled header on every unit that uses it, without a warning. So each tier has its own.
+
+set(KADENZA_HOT_FLAGS "" CACHE STRING "Compiler flags of the libraries marked HOT; empty: like the others")
+set(KADENZA_TEST_FLAGS "" CACHE STRING "Compiler flags of the unit tests")
+
+find_package(Boost 1.81 REQUIRED COMPONENTS json)
+find_package(fmt REQUIRED)
+
+# kadenza_tier(TIER FLAGS HEADER...)
+function(kadenza_tier tier flags)
+  set(empty ${CMAKE_BINARY_DIR}/empty.cpp)
+  file(CONFIGURE OUTPUT ${empty} CONTENT "")
+  add_library(kadenza_tier_${tier} STATIC EXCLUDE_FROM_ALL ${empty})
+  target_precompile_headers(kadenza_tier_${tier} PRIVATE <core/boost_pch.hpp> ${ARGN})
+  target_compile_options(kadenza_tier_${tier} PRIVATE ${flags})
+  target_link_libraries(kadenza_tier_${tier} PRIVATE Boost::json fmt::fmt protobuf::libprotobuf)
+endfunction()
+
+function(kadenza_use_tier name tier)
+  if(NOT TARGET kadenza_tier_${tier})
+    set(tier default)
+  endif()
+  target_precompile_headers(${name} REUSE_FROM kadenza_tier_${tier})
+  # A precompiled header is valid only with the options and macros that it was made with.
+  target_compile_options(${name} PRIVATE $<TARGET_PROPERTY:kadenza_tier_${tier},COMPILE_OPTIONS>)
+  target_compile_definitions(${name} PRIVATE $<TARGET_PROPERTY:kadenza_tier_${tier},COMPILE_DEFINITIONS>)
+endfunction()
+
+kadenza_tier(default "")
+if(KADENZA_HOT_FLAGS)
+  kadenza_tier(hot "${KADENZA_HOT_FLAGS}")
+endif()
