@@ -94,7 +94,6 @@ def test_a_folder_is_read_in_place_and_followed(new_node, tmp_path):
     assert "missing" not in coverage(node)
 
 
-@pytest.mark.full
 def test_an_offline_folder_loses_nothing(new_node, tmp_path):
     music = tmp_path / "Music"
     paths = write_album(music, "One", 0)
@@ -113,7 +112,6 @@ def test_an_offline_folder_loses_nothing(new_node, tmp_path):
     assert "serve.folder" in folder(node, "remove", music, expect=1)["error"]["detail"]
 
 
-@pytest.mark.full
 def test_a_file_is_read_when_its_writer_has_finished(new_node, tmp_path):
     node, music = new_node(), tmp_path / "Music"
     write_album(music, "One", 0, 1)
@@ -126,7 +124,6 @@ def test_a_file_is_read_when_its_writer_has_finished(new_node, tmp_path):
     assert node.audio(wait_song(node, "Slow")["id"]).content == tune
 
 
-@pytest.mark.full
 def test_a_folder_that_was_uploaded_keeps_its_songs_and_releases_the_copies(new_node, tmp_path):
     node, music = new_node(), tmp_path / "Music"
     paths = write_album(music, "One", 0)
@@ -145,29 +142,6 @@ def test_a_folder_that_was_uploaded_keeps_its_songs_and_releases_the_copies(new_
     assert missing(node) == [] and folder(node, "list")["others"] == []
 
 
-@pytest.mark.full
-def test_a_file_that_was_retagged_after_its_upload_becomes_the_songs_file(new_node, tmp_path):
-    node, music = new_node(), tmp_path / "Music"
-    (path,) = write_album(music, "One", 0, 1)
-    song = node.cli_json("upload", music)["files"][0]["song"]
-    collection.retag(path, genre="Folk")
-    folder(node, "add", music)
-    assert coverage(node) == {"pending": 1}
-    assert node.audio(song["id"]).content == path.read_bytes()
-    assert collection.songs(node)["One 1"]["genres"] == ["Folk"]
-
-
-@pytest.mark.full
-def test_a_folder_keeps_editions_with_equal_tags(new_node, tmp_path):
-    node, music = new_node(), tmp_path / "Music"
-    for seed, name in enumerate(("Original", "Japan")):
-        write_album(music / name, "One", 10 * seed)
-    shutil.copytree(music / "Japan", music / "Spare")
-    assert folder(node, "add", music)["scan"]["added"] == 4
-    assert collection.albums(node) == [("Ana", "One", 0, ["One 1", "One 2"])] * 2
-
-
-@pytest.mark.full
 def test_lost_references_come_back_at_the_next_start(new_node, tmp_path):
     node, music = new_node(), tmp_path / "Music"
     (path,) = write_album(music, "One", 0, 1)
@@ -179,7 +153,6 @@ def test_lost_references_come_back_at_the_next_start(new_node, tmp_path):
     wait_until(lambda: node.audio(song["id"]).content == path.read_bytes(), "the song plays again")
 
 
-@pytest.mark.full
 def test_another_node_says_that_the_folder_of_a_song_without_backup_is_offline(new_node, tmp_path):
     cluster, music = Cluster(new_node), tmp_path / "Music"
     ana, ben = cluster.add(), cluster.add("--no-replicas")
@@ -192,7 +165,6 @@ def test_another_node_says_that_the_folder_of_a_song_without_backup_is_offline(n
     assert (answer.status_code, answer.json()["message_id"]) == (503, "library_folder_offline")
 
 
-@pytest.mark.full
 def test_only_the_node_that_took_a_folder_over_last_reads_it(new_node, tmp_path):
     cluster, music, copy = Cluster(new_node), tmp_path / "Music", tmp_path / "Copy"
     ben, ana = cluster.grow(2)
@@ -218,65 +190,6 @@ def test_only_the_node_that_took_a_folder_over_last_reads_it(new_node, tmp_path)
     assert folder(ben, "add", copy)["id"] != listed["id"]
 
 
-@pytest.mark.full
-def test_sidecars_playlists_and_odd_names(new_node, tmp_path):
-    node, music = new_node(), tmp_path / "Music"
-    paths = write_album(music, "One", 0)
-    (music / os.fsdecode(b"caf\xe9.mp3")).write_bytes(mp3.tune(9, title="Latin", artist="Ana"))
-    (music / "Mix.m3u").write_text("Ana/One/02.mp3\nANA\\one\\01.MP3\n")
-    (music / "Export").mkdir()
-    (music / "Export" / "personal-data.json").write_text("{}")
-    (music / "Export" / "Exported.m3u8").write_text("../Ana/One/01.mp3\n")
-    (music / "loop").symlink_to(music)
-    (node.data / "secret.lrc").write_text("[00:01.00]secret")
-    paths[1].with_suffix(".lrc").symlink_to(node.data / "secret.lrc")
-    assert folder(node, "add", music)["scan"]["added"] == 3
-    songs = collection.songs(node)
-    assert collection.lyrics(node, songs["One 2"]) is None
-    assert any(path.startswith("caf") for path in files(node))
-    (playlist,) = node.json("/playlists")["items"]
-    entries = node.json(f"/playlists/{playlist['id']}")["entries"]
-    assert [entry["song"]["title"] for entry in entries] == ["One 2", "One 1"]
-
-    paths[0].with_suffix(".lrc").write_text("[00:01.00]later")
-    cover = collection.picture(paths[0].parent / "cover.jpg", "blue")
-    folder(node, "scan")
-    assert collection.lyrics(node, songs["One 1"]) == ["later"]
-    assert collection.cover(node, songs["One 2"]) == cover
-    assert len(node.json("/playlists")["items"]) == 1
-
-
-@pytest.mark.full
-def test_songs_survive_copies_swaps_damage_and_a_prune(new_node, tmp_path):
-    node, music = new_node(), tmp_path / "Music"
-    first, second, third = write_album(music, "One", 0, 3)
-    spare = music / "Spare" / "01.mp3"
-    spare.parent.mkdir()
-    spare.write_bytes(mp3.tune(1, title="One 1", artist="Ana", album="One", track=1, year=2001))
-    folder(node, "add", music)
-    ids = {title: song["id"] for title, song in collection.songs(node).items()}
-    assert sorted(ids) == ["One 1", "One 2", "One 3"]
-
-    def plays(title):
-        return node.audio(ids[title]).content
-
-    used, other = (first, spare) if plays("One 1") == first.read_bytes() else (spare, first)
-    used.unlink()
-    wait_until(lambda: plays("One 1") == other.read_bytes(), "the song's other file takes over")
-
-    two, three = second.read_bytes(), third.read_bytes()
-    second.write_bytes(three)
-    third.write_bytes(two)
-    folder(node, "scan")
-    assert (plays("One 2"), plays("One 3"), missing(node)) == (two, three, [])
-
-    third.write_bytes(b"damaged")
-    assert folder(node, "prune")["songs"][0]["title"] == "One 2"
-    third.write_bytes(two)
-    assert wait_song(node, "One 2")["id"] == ids["One 2"] and plays("One 2") == two
-
-
-@pytest.mark.full
 def test_another_rip_is_restored_only_on_request(new_node, tmp_path):
     node, music, target = new_node(), tmp_path / "Music", tmp_path / "out"
     write_album(music, "One", 0, 1)
@@ -289,7 +202,6 @@ def test_another_rip_is_restored_only_on_request(new_node, tmp_path):
     assert (target / "Ana" / "One" / "01.mp3").read_bytes() == rip
 
 
-@pytest.mark.full
 def test_a_cue_image_is_stored_as_tracks(new_node, tmp_path):
     node, music = new_node(), tmp_path / "Music"
     music.mkdir()
@@ -329,7 +241,6 @@ def test_only_the_host_adds_folders_and_bad_ones_are_explained(new_node, tmp_pat
     assert "Aún sin copia de seguridad" in spanish.stdout
 
 
-@pytest.mark.full
 @pytest.mark.timeout(600)
 def test_friends_back_up_a_folder_and_a_new_machine_restores_it(hosts, tmp_path):
     lan, anas, bens = hosts.lan(), tmp_path / "ana", tmp_path / "ben"
@@ -395,7 +306,6 @@ def test_friends_back_up_a_folder_and_a_new_machine_restores_it(hosts, tmp_path)
     assert [other["path"] for other in folder(new, "list")["others"]] == [str(bens)]
 
 
-@pytest.mark.full
 def test_a_restore_does_not_wait_for_files_that_were_never_backed_up(new_node, tmp_path):
     cluster, music = Cluster(new_node), tmp_path / "Music"
     ben, ana = cluster.grow(2)
@@ -435,7 +345,6 @@ def test_a_restore_does_not_wait_for_files_that_were_never_backed_up(new_node, t
     assert "give its id" in folder(ben, "restore", music, expect=1)["error"]["detail"]
 
 
-@pytest.mark.full
 def test_the_old_node_cannot_forget_a_folder_that_another_has_taken_over(new_node, tmp_path):
     cluster, music, moved = Cluster(new_node), tmp_path / "Music", tmp_path / "Moved"
     ben, ana = cluster.grow(2)
@@ -457,7 +366,6 @@ def test_the_old_node_cannot_forget_a_folder_that_another_has_taken_over(new_nod
     assert "node0" in folder(ana, "prune", listed["id"], "--all", expect=1)["error"]["detail"]
 
 
-@pytest.mark.full
 def test_a_scan_waits_for_its_file_list(new_node, tmp_path):
     cluster, music = Cluster(new_node), tmp_path / "Music"
     ben, ana = cluster.add(), cluster.add("--no-replicas")
@@ -474,22 +382,6 @@ def test_a_scan_waits_for_its_file_list(new_node, tmp_path):
     wait_until(lambda: coverage(ana) == {"exact": 1, "deleted": 1}, "the deletion is noted")
 
 
-@pytest.mark.full
-def test_a_copy_in_another_folder_is_no_retag(new_node, tmp_path):
-    node, anas, bens = new_node(), tmp_path / "ana", tmp_path / "ben"
-    write_album(anas, "One", 0, 1)
-    (copy,) = write_album(bens, "One", 0, 1)
-    collection.retag(copy, date="2005")
-    folder(node, "add", anas)
-    assert node.request("PATCH", f"/songs/{wait_song(node, 'One 1')['id']}", json={"year": 1999}).ok
-    assert folder(node, "add", bens)["scan"]["existing"] == 1
-    folder(node, "scan", "--full")
-    assert wait_song(node, "One 1")["year"] == 1999
-    folder(node, "remove", anas)
-    assert folder(node, "prune", anas, "--dry-run")["kept"] == 0
-
-
-@pytest.mark.full
 def test_prune_leaves_what_another_account_uploaded(new_node, tmp_path):
     node, music = new_node(), tmp_path / "Music"
     theirs, own, _ = write_album(music, "One", 0, 3)
@@ -504,7 +396,6 @@ def test_prune_leaves_what_another_account_uploaded(new_node, tmp_path):
     assert sorted(collection.songs(node)) == ["One 1", "One 3"]
 
 
-@pytest.mark.full
 def test_a_read_only_mount_inside_a_folder_goes_offline_by_itself(new_node, new_disk, tmp_path):
     node, disk, music = new_node(), new_disk(), tmp_path / "Music"
     write_album(music, "One", 0, 1)

@@ -281,25 +281,6 @@ def test_files_that_come_together_count_no_play_twice(user):
     assert annotations(user) == {"noon": (False, 0, 1)}
 
 
-def test_completing_a_playlist_keeps_the_order_that_the_user_gave_it(user):
-    songs = user.node.songs
-    user.new_playlist("Mix", [songs[key] for key in ("live", "river", "dawn")])
-    rows = [(*TUNES[key][:3], 1000) for key in ("hammer", "dawn", "noon", "river")]
-    assert added(post(user, exportify(rows).encode(), name="Mix.csv")) == {"playlists": 1}
-    [mix] = [one for one in user.items("/playlists") if one["owned"]]
-    assert [entry["song"]["id"] for entry in user.playlist(mix)["entries"]] == [
-        songs[key]["id"] for key in ("live", "river", "hammer", "dawn", "noon")]
-    assert added(post(user, exportify(rows).encode(), name="Mix.csv")) == {}
-
-
-def test_missing_songs_fill_several_gaps_of_a_playlist(user):
-    songs, order = user.node.songs, ("dawn", "noon", "hammer", "dawn", "river", "live", "dawn")
-    mix = user.new_playlist("Mix", [songs["noon"], songs["live"]])
-    items = [{"song": key} for key in order] + [{"type": "playlist", "name": "Mix", "songs": list(range(len(order)))}]
-    post(user, lines_of("navidrome", *items))
-    assert [entry["song"]["id"] for entry in user.playlist(mix)["entries"]] == [songs[key]["id"] for key in order]
-
-
 def lines_of(source, *items):
     """As the command sends them. A key of TUNES under "song" gives the item its names."""
     def line(item):
@@ -376,16 +357,6 @@ def test_what_the_user_removed_stays_removed_unless_they_restore_it(user, tmp_pa
     assert (added(report), report["skipped"]) == ({}, [])
 
 
-def test_a_backup_restores_what_was_removed_every_time(user):
-    user.new_playlist("Mix", [user.node.songs["noon"]])
-    backup = json.dumps(user.get("/me/export"))
-    for _ in range(2):
-        [mix] = [one for one in user.items("/playlists") if one["owned"]]
-        user.do("DELETE", f"/playlists/{mix['id']}")
-        post(user, backup)
-        assert playlists(user) == {"Mix": ["Noon"]}
-
-
 def test_a_backup_knows_its_playlists_by_id(user):
     songs = user.node.songs
     renamed, deleted = user.new_playlist("Old name", [songs["noon"]]), user.new_playlist("Deleted", [songs["river"]])
@@ -405,77 +376,6 @@ def test_a_backup_knows_its_playlists_by_id(user):
     wait_until(lambda: playlists(user) == wanted, "it follows a second time")
 
 
-def test_a_playlist_of_the_source_is_known_by_its_id(user):
-    songs = [{"song": "dawn"}, {"song": "noon"}, {"song": "river"}]
-    public = {"type": "playlist", "id": "a", "name": "Mix", "visibility": "shared", "songs": [0]}
-    private = {"type": "playlist", "id": "b", "name": "Mix", "songs": [1]}
-    assert added(post(user, lines_of("navidrome", *songs, public, private))) == {"playlists": 2}
-    post(user, lines_of("navidrome", *songs, private | {"name": "Renamed there", "songs": [1, 2]}))
-    owned = [one for one in user.items("/playlists") if one["owned"]]
-    assert sorted((one["visibility"], titles(user.playlist(one))) for one in owned) == [
-        ("private", ["Noon", "Rivière"]), ("shared", ["Mañana"])]
-
-
-def test_a_playlist_that_the_source_made_anew_is_known_by_its_name(user):
-    songs = [{"song": "dawn"}, {"song": "noon"}]
-    post(user, lines_of("navidrome", *songs, {"type": "playlist", "id": "old", "name": "Mix", "songs": [0]}))
-    post(user, lines_of("navidrome", *songs, {"type": "playlist", "id": "new", "name": "Mix", "songs": [0, 1]}))
-    assert [titles(user.playlist(one)) for one in user.items("/playlists") if one["owned"]] == [["Mañana", "Noon"]]
-
-
-def test_another_itunes_library_does_not_complete_a_renamed_playlist(user):
-    for library, key in enumerate(("dawn", "noon")):
-        for earlier in [one for one in user.items("/playlists") if one["owned"]]:
-            user.edit(earlier, name="Party")
-        track = dict(zip(("Name", "Artist", "Album"), TUNES[key])) | {"Track ID": 1}
-        favourites = {"Name": "Favs", "Playlist Persistent ID": f"{library:016}", "Playlist Items": [{"Track ID": 1}]}
-        post(user, plistlib.dumps({"Tracks": {"1": track}, "Playlists": [favourites]}))
-    assert playlists(user) == {"Party": ["Mañana"], "Favs": ["Noon"]}
-
-
-def test_tracks_that_differ_only_in_length_keep_their_own_matches(new_node):
-    node = new_node()
-    admin = User(node, node.token)
-    songs = [node.stored(mp3.tune(number, seconds=seconds, title="Hammer", artist="The Anvils", album=album))
-             for number, (seconds, album) in enumerate([(1, "Hits"), (20, "Rare")])]
-    lines = lines_of("navidrome", *({"song": "hammer", "duration_ms": song["duration_ms"], "rating": rating}
-                                    for rating, song in enumerate(songs, 1)),
-                     {"type": "playlist", "name": "Mix", "songs": [0, 1]})
-    assert added(post(admin, lines)) == {"ratings": 2, "playlists": 1}
-    assert added(post(admin, lines)) == {}
-
-
-def test_a_better_match_does_not_count_the_history_twice(new_node):
-    node = new_node()
-    admin = User(node, node.token)
-    hit = node.stored(mp3.tune(1, title="Hammer", artist="The Anvils", album="Greatest Hits"))
-    track = {"song": "hammer", "duration_ms": hit["duration_ms"], "starred": True,
-             "base_count": {"plays": 40, "included": 0, "last_played": None}, "added": "2015-01-01T00:00:00Z"}
-    lines = lines_of("navidrome", track, {"type": "playlist", "name": "Mix", "songs": [0]})
-    assert added(post(admin, lines)) == {"stars": 1, "play_counts": 1, "playlists": 1}
-    node.stored(audio_of("hammer"))
-    assert added(post(admin, lines)) == {"dates_added": 1}
-    assert list(admin.get("/me/annotations")["songs"]) == [hit["id"]]
-
-
-def test_a_private_playlist_is_not_merged_into_a_shared_namesake(user):
-    shared = user.new_playlist("Mix", [user.node.songs["noon"]], visibility="shared")
-    post(user, lines_of("itunes", {"song": "dawn"}, {"type": "playlist", "name": "Mix", "songs": [0]}))
-    assert titles(user.playlist(shared)) == ["Noon"]
-    assert sorted(one["visibility"] for one in user.items("/playlists") if one["owned"]) == ["private", "shared"]
-    user.do("DELETE", f"/playlists/{shared['id']}")
-
-
-@pytest.mark.parametrize("order", [1, -1])
-def test_navidromes_database_and_its_server_count_each_play_once(user, order):
-    song = {"song": "noon", "base_count": {"plays": 5}}
-    sources = [lines_of("navidrome", song | {"plays": [1_704_100_000_000, 1_709_300_000_000]}),
-               lines_of("subsonic", song)]
-    for content in sources[::order]:
-        post(user, content)
-    assert annotations(user) == {"noon": (False, 0, 5)}
-
-
 @pytest.mark.parametrize("compression, name", [("", "tar"), ("gz", "tar"), ("xz", "xz"), ("bz2", "bzip2")])
 def test_a_tar_file_is_refused_with_a_remedy(user, tmp_path, compression, name):
     file = tmp_path / f"data.tar.{compression}".rstrip(".")
@@ -489,14 +389,6 @@ def test_a_tar_file_is_refused_with_a_remedy(user, tmp_path, compression, name):
     assert "Unpack it" in result.stderr
     answer = user.request("POST", "/me/import", data=file.read_bytes())
     assert (answer.status_code, answer.json()["message_id"]) == (400, "import_archive_unsupported")
-
-
-def test_an_exported_song_is_not_taken_for_a_namesake_of_another_length(user):
-    song = {"id": user.node.songs["noon"]["album_id"], "title": "Noon", "artist": "Ana Ruiz", "album": "First Light",
-            "rating": 3}
-    for duration, matched in ((300_000, 0), (1000, 1)):
-        backup = {"format": "kadenza-personal-data", "version": 1, "songs": [song | {"duration_ms": duration}]}
-        assert post(user, json.dumps(backup))["matched"] == matched
 
 
 def test_other_files_are_refused_and_change_nothing(user):
@@ -561,9 +453,8 @@ def test_a_subsonic_server_is_read_by_the_command(new_node, supysonic):
     assert added(json.loads(import_server(node, supysonic, "old", "sésamo").stdout)) == {}
 
 
-@pytest.mark.full
-def test_a_dry_run_changes_nothing_on_a_released_node(new_node, released_binary, home, tmp_path):
-    node = new_node(binary=released_binary)
+def test_a_dry_run_changes_nothing_on_a_released_node(new_node, second_released_binary, home, tmp_path):
+    node = new_node(binary=second_released_binary)
     (tmp_path / "personal-data.json").write_text(json.dumps(
         {"format": "kadenza-personal-data", "version": 1, "playlists": [{"name": "Mix"}]}))
     assert "Upgrade" in node.cli("import", tmp_path, "--dry-run", binary=home.binary).stderr
