@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/crdt/codec.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <google/protobuf/arena.h>
@@ -53,11 +54,11 @@ void put_entries(auto& message, const LwwMap::Entries& entries) {
   }
 }
 
-Result<LwwMap::Entries> entries_of(auto& message) {
+Result<LwwMap::Entries> entries_of(auto& message, std::size_t key_bytes_max, std::size_t value_bytes_max) {
   if (message.entries_size() > static_cast<int>(kEntriesMax)) return corrupted("too many entries");
   LwwMap::Entries entries;
   for (auto& in : *message.mutable_entries()) {
-    if (in.key().size() > kKeyBytesMax || in.value().size() > kValueBytesMax)
+    if (in.key().size() > key_bytes_max || in.value().size() > value_bytes_max)
       return corrupted("an entry is too long");
     if (in.removed() && !in.value().empty()) return corrupted("a tombstone with a value");
     LwwMap::Entry entry{{in.time(), in.writer()}, std::nullopt};
@@ -86,6 +87,25 @@ Result<CausalContext> context_of(const auto& message) {
 
 }  // namespace
 
+bool fits(const LwwMap& map) {
+  return map.entries().size() <= kEntriesMax && std::ranges::all_of(map.entries(), [](const auto& field) {
+           const auto& value = field.second.value;
+           return field.first.size() <= kFieldKeyBytesMax && (!value || value->size() <= kFieldValueBytesMax);
+         });
+}
+
+bool fits(const AddWinsSet& set) {
+  return set.elements().size() <= kEntriesMax && std::ranges::all_of(set.elements(), [](const auto& element) {
+           return element.first.size() <= kKeyBytesMax;
+         });
+}
+
+bool fits(const OrderedList& list) {
+  return list.items().size() <= kEntriesMax && std::ranges::all_of(list.items(), [](const auto& item) {
+           return item.second.value.size() <= kValueBytesMax;
+         });
+}
+
 std::string encode(const LwwMap& map) {
   google::protobuf::Arena arena;  // saves up to three allocations per entry
   auto& message = *google::protobuf::Arena::CreateMessage<proto::LwwMap>(&arena);
@@ -99,7 +119,7 @@ Result<LwwMap> decode(std::string_view bytes) {
   google::protobuf::Arena arena;
   auto& message = *google::protobuf::Arena::CreateMessage<proto::LwwMap>(&arena);
   KADENZA_TRY_VOID(parse_into(message, bytes));
-  KADENZA_TRY(auto entries, entries_of(message));
+  KADENZA_TRY(auto entries, entries_of(message, kFieldKeyBytesMax, kFieldValueBytesMax));
   return LwwMap(std::move(entries));
 }
 
@@ -119,7 +139,7 @@ std::string encode(const FinalMap& map) {
 template <>
 Result<FinalMap> decode(std::string_view bytes) {
   KADENZA_TRY(auto message, parse<proto::FinalMap>(bytes));
-  KADENZA_TRY(auto entries, entries_of(message));
+  KADENZA_TRY(auto entries, entries_of(message, kKeyBytesMax, kValueBytesMax));
   for (const auto& [key, entry] : entries) {
     if (!entry.value) return corrupted("a tombstone among final removals");
   }

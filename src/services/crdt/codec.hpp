@@ -19,6 +19,10 @@ namespace kadenza::services::crdt {
 /// What decode() accepts; whoever writes keeps within these.
 inline constexpr std::size_t kKeyBytesMax = 256;
 inline constexpr std::size_t kValueBytesMax = 16u << 10;
+/// Of an LwwMap, which holds the file list of a library folder: a path of 4,096 bytes with a song id, and the
+/// entry of a CUE image. Nodes of 0.5.0 accept only the two limits above (docs/decisions/long-paths.md).
+inline constexpr std::size_t kFieldKeyBytesMax = 4096 + 128;
+inline constexpr std::size_t kFieldValueBytesMax = 512U << 10U;
 inline constexpr std::size_t kEntriesMax = 65'536;
 inline constexpr std::size_t kWritersMax = 65'536;
 inline constexpr std::size_t kStateBytesMax = 4u << 20;
@@ -28,6 +32,11 @@ std::string encode(const FinalMap& map);
 std::string encode(const AddWinsSet& set);
 std::string encode(const Counter& counter);
 std::string encode(const OrderedList& list);
+
+/// Whether the entries of the state are within the limits of decode().
+bool fits(const LwwMap& map);
+bool fits(const AddWinsSet& set);
+bool fits(const OrderedList& list);
 
 /// kCorrupted with what is wrong.
 template <class State>

@@ -8,6 +8,7 @@
 
 #include "core/message.hpp"
 #include "core/planted_bugs.hpp"
+#include "services/crdt/codec.hpp"
 
 namespace kadenza::services::documents {
 namespace {
@@ -32,6 +33,13 @@ void restamp_fields(crdt::LwwMap& fields, const crdt::LwwMap& before, crdt::Stam
   fields = crdt::LwwMap(std::move(entries));
 }
 
+/// A state that decode() refuses would reach no other node, and be lost here at the next read.
+bool is_readable(const Document& document) {
+  const auto name_fits = [](const auto& counter) { return counter.first.size() <= crdt::kKeyBytesMax; };
+  return crdt::fits(document.fields) && crdt::fits(document.members) && crdt::fits(document.items) &&
+         std::ranges::all_of(document.counters, name_fits);
+}
+
 }  // namespace
 
 core::Result<crdt::Stamp> apply_edit(
@@ -50,6 +58,12 @@ core::Result<crdt::Stamp> apply_edit(
   document.writes.add(next());
   document.bound_history();
 
+  if (!is_readable(document)) {
+    return core::fail(
+        core::Errc::kTooLarge,
+        core::message("document_entry_too_large",
+                      "a name or value is too long for a document, or it has too many entries"));
+  }
   // A document that merging has made too large may still shrink.
   if (document.live_bytes() <= std::max(bytes_before, kDocumentBytesMax)) return last;
   return core::fail(core::Errc::kTooLarge,

@@ -13,7 +13,7 @@ namespace kadenza::services::documents {
 /// Applies `change` as `writer`, whose earlier writes `document` must include, and returns the stamp that
 /// `Document::writes` now has for it. What the change writes beats everything in `document`, whatever `now`
 /// is, and Document::newest() grows. Errors: those of `change`, and kTooLarge if live data grows past
-/// kDocumentBytesMax; `document` must then be thrown away. Pure.
+/// kDocumentBytesMax or decode() would refuse an entry; `document` must then be thrown away. Pure.
 core::Result<crdt::Stamp> apply_edit(
     Document& document, const std::function<core::Result<void>(Document&, const NextStamp&)>& change,
     crdt::Writer writer, core::WallTime now);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/documents/edit.hpp"
 
+#include <array>
 #include <chrono>
 #include <cstddef>
 #include <functional>
@@ -9,6 +10,8 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "core/random.hpp"
+#include "services/crdt/codec.hpp"
 #include "services/documents/codec.hpp"
 
 namespace kadenza::services::documents {
@@ -115,6 +118,54 @@ TEST(ApplyEdit, RestartsFillNothing) {
   EXPECT_EQ(document.writes.times().size(), kRecentWritersMax);
   EXPECT_EQ(document.items.context().times().size(), kPastWritersMax + 1);
   EXPECT_EQ(decode(encode(document)).value().items.items(), oldest);
+}
+
+TEST(ApplyEdit, AcceptsOnlyWhatAnotherNodeReads) {
+  constexpr std::array kLimits{crdt::kKeyBytesMax, crdt::kFieldKeyBytesMax, crdt::kValueBytesMax,
+                               crdt::kFieldValueBytesMax};
+  std::size_t accepted = 0, refused = 0;
+  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+    core::SeededRandom random(seed);
+    const auto text = [&] {
+      return std::string(kLimits.at(random.next() % kLimits.size()) - 1 + random.next() % 3, 'x');
+    };
+    const Change change = [&](Document& document, const NextStamp& next) {
+      switch (random.next() % 6) {
+        case 0:
+          document.fields.put(text(), "value", next());
+          break;
+        case 1:
+          document.fields.put("name", text(), next());
+          break;
+        case 2:
+          document.fields.remove(text(), next());
+          break;
+        case 3:
+          document.members.add(text(), next());
+          break;
+        case 4:
+          document.counters[text()].add(1, 1);
+          break;
+        default:
+          document.items.insert(0, text(), next());
+      }
+      return core::Result<void>();
+    };
+    Document stored;
+    for (int step = 0; step < 10; ++step) {
+      Document edited = stored;
+      if (!apply_edit(edited, change, 1, kToday)) {
+        ++refused;
+        continue;
+      }
+      ++accepted;
+      const auto read = decode(encode(edited));
+      ASSERT_TRUE(read && *read == edited) << "seed " << seed << ", step " << step;
+      stored = edited;
+    }
+  }
+  EXPECT_GT(accepted, 100U);
+  EXPECT_GT(refused, 100U);
 }
 
 }  // namespace

@@ -227,13 +227,13 @@ TEST(Codec, Limits) {
   kadenza::crdt::v1::LwwMap message;
   message.set_version(1);
   auto& entry = *message.add_entries();
-  entry.set_key(std::string(kKeyBytesMax, 'k'));
-  entry.set_value(std::string(kValueBytesMax, 'v'));
+  entry.set_key(std::string(kFieldKeyBytesMax, 'k'));
+  entry.set_value(std::string(kFieldValueBytesMax, 'v'));
   EXPECT_TRUE(decode<LwwMap>(message.SerializeAsString()));
-  entry.set_key(std::string(kKeyBytesMax + 1, 'k'));
+  entry.set_key(std::string(kFieldKeyBytesMax + 1, 'k'));
   EXPECT_FALSE(decode<LwwMap>(message.SerializeAsString()));
   entry.set_key("k");
-  entry.set_value(std::string(kValueBytesMax + 1, 'v'));
+  entry.set_value(std::string(kFieldValueBytesMax + 1, 'v'));
   EXPECT_FALSE(decode<LwwMap>(message.SerializeAsString()));
   EXPECT_FALSE(decode<LwwMap>(std::string(kStateBytesMax + 1, '\0')));
 }

@@ -9,7 +9,10 @@
 #include <boost/asio/io_context.hpp>
 #include <gtest/gtest.h>
 
+#include "core/ingest/cue_sheet.hpp"
 #include "core/sha256.hpp"
+#include "core/tag_fields.hpp"
+#include "services/documents/codec.hpp"
 #include "services/documents/edit.hpp"
 
 namespace kadenza::services::file_lists {
@@ -24,7 +27,9 @@ struct MemoryStore final : listeners::Store {
   core::Task<core::Result<Read>> read(std::string name, core::Deadline) override {
     Read found;
     found.complete = name != hidden;
-    if (found.complete) found.document = stored[name];
+    if (found.complete) {
+      KADENZA_CO_TRY(found.document, documents::decode(documents::encode(stored[name])));
+    }
     co_return found;
   }
   core::Task<core::Result<listeners::Document>> edit(std::string name, Change change,
@@ -85,6 +90,28 @@ TEST(FileList, AnotherNodeReadsAllShardsAndAChangeWritesOne) {
   FileList other(store, "f");
   EXPECT_EQ(finished(other.load(kNoDeadline)).value(), true);
   EXPECT_EQ(other.known().files().size(), 599U);
+  EXPECT_TRUE(other.known().files() == list.known().files());
+}
+
+TEST(FileList, HoldsTheLongestPathAndTheLongestCueSheet) {
+  core::Tags tags;
+  for (const auto& field : core::tag_fields())
+    ASSERT_TRUE(field.set(tags, field.is(core::TagField::kDate) ? "1999" : "1")) << field.name;
+  KnownFile image = file_of("image");
+  image.songs.front().tags = core::TagPrint::of(tags);
+  image.songs.resize(core::ingest::kCueTracksMax, core::FileIdentity(image.songs.front()));
+  const std::string path(4096, 'p');
+
+  MemoryStore store;
+  FileList list(store, "f");
+  list.put(path, image);
+  list.put(path + '\0' + image.songs.front().song.text(), file_of("displaced"));
+  list.put("short", file_of("short"));
+  ASSERT_TRUE(finished(list.save(kNoDeadline)));
+
+  FileList other(store, "f");
+  ASSERT_TRUE(finished(other.load(kNoDeadline)));
+  EXPECT_EQ(other.known().files().size(), 3U);
   EXPECT_TRUE(other.known().files() == list.known().files());
 }
 
