@@ -345,6 +345,23 @@ def test_a_restore_does_not_wait_for_files_that_were_never_backed_up(new_node, t
     assert "give its id" in folder(ben, "restore", music, expect=1)["error"]["detail"]
 
 
+def test_a_friend_backs_up_long_paths_and_songs_over_its_upload_limit(new_node, tmp_path):
+    cluster, music = Cluster(new_node), tmp_path / "Music"
+    ben, ana = cluster.add("--upload-limit", "100kB"), cluster.add()
+    write_album(music.joinpath(*["Пластинка" * 12] * 17), "Deep", 0, 1)
+    write_album(music, "Long", 10, 1, seconds=60)
+    assert all(len(bytes(path)) > 3500 or len(audio) > 100_000 for path, audio in tree(music).items())
+    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    wait_until(lambda: coverage(ana) == {"exact": 2}, "the folder is backed up")
+    ana.stop()
+    ana.start()
+    cluster.wait_complete()
+    assert folder(ana, "scan", "--full")["folders"][0]["scan"]["files"] == 2
+    ana.kill()
+    assert folder(ben, "restore", music, "--to", tmp_path / "out")["restored"] == 2
+    assert tree(tmp_path / "out") == tree(music)
+
+
 def test_the_old_node_cannot_forget_a_folder_that_another_has_taken_over(new_node, tmp_path):
     cluster, music, moved = Cluster(new_node), tmp_path / "Music", tmp_path / "Moved"
     ben, ana = cluster.grow(2)

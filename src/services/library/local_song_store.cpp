@@ -32,7 +32,9 @@ core::Task<Result<std::unique_ptr<LocalUpload>>> LocalSongStore::start(
   auto work = [this, expected_size, purpose = std::move(purpose),
                deadline]() -> Result<std::unique_ptr<LocalUpload>> {
     KADENZA_TRY_VOID(library_.in_time(deadline));
-    const auto limit = library_.options.upload_limit;
+    // The limit is for what people upload. A copy of a song that the cluster has accepted needs only space.
+    const auto limit =
+        std::max(library_.options.upload_limit, purpose.uploader ? 0 : expected_size.value_or(0));
     if (expected_size.value_or(0) > limit) {
       return core::fail(Errc::kTooLarge, core::message("upload_limit_exceeded",
                                                        "the file is {} bytes; this node's upload limit is {}",
@@ -40,7 +42,7 @@ core::Task<Result<std::unique_ptr<LocalUpload>>> LocalSongStore::start(
     }
     KADENZA_TRY(auto staging, library_.blobs.stage(expected_size));
     const auto to_examine = purpose.uploader ? expected_size : std::nullopt;
-    return std::make_unique<LocalUpload>(library_, std::move(staging), to_examine,
+    return std::make_unique<LocalUpload>(library_, std::move(staging), limit, to_examine,
                                          purpose.uploader.value_or(""));
   };
   co_return co_await core::run_on(library_.options.audio, std::move(work));

@@ -49,10 +49,10 @@ core::Task<Result<void>> LocalUpload::write_verified(std::span<const std::uint8_
 
 Result<void> LocalUpload::check_room(std::size_t added, core::Deadline deadline) const {
   KADENZA_TRY_VOID(library_.in_time(deadline));
-  if (staging_.size() + added > library_.options.upload_limit) {
-    return core::fail(Errc::kTooLarge,
-                      core::message("file_too_large", "the file exceeds this node's size limit of {} bytes",
-                                    library_.options.upload_limit));
+  if (staging_.size() + added > size_limit_) {
+    return core::fail(
+        Errc::kTooLarge,
+        core::message("file_too_large", "the file exceeds this node's size limit of {} bytes", size_limit_));
   }
   return {};
 }

@@ -19,10 +19,11 @@ core::Message empty_file_message();
 class LocalUpload final : public IncomingSong {
  public:
   /// `to_examine`: the size of what will be examined, to begin with that before all of it is there.
-  LocalUpload(LocalLibrary::Parts& library, blobs::Staging staging, std::optional<std::uint64_t> to_examine,
-              std::string uploader)
+  LocalUpload(LocalLibrary::Parts& library, blobs::Staging staging, std::uint64_t size_limit,
+              std::optional<std::uint64_t> to_examine, std::string uploader)
       : library_(library),
         staging_(std::move(staging)),
+        size_limit_(size_limit),
         expected_size_(to_examine.value_or(0)),
         uploader_(std::move(uploader)),
         began_(library.options.clock->now()) {}
@@ -59,6 +60,7 @@ class LocalUpload final : public IncomingSong {
 
   LocalLibrary::Parts& library_;
   blobs::Staging staging_;
+  const std::uint64_t size_limit_;
   const std::uint64_t expected_size_;  ///< 0: not known, or nothing to examine
   const std::string uploader_;
   const core::Instant began_;

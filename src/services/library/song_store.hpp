@@ -118,7 +118,8 @@ class SongStore {
     std::optional<std::string> uploader;
   };
 
-  /// `expected_size` is set aside: kNoSpace when it does not fit, kTooLarge above the upload limit.
+  /// `expected_size` is set aside: kNoSpace when it does not fit, kTooLarge for an upload above the upload
+  /// limit.
   virtual core::Task<core::Result<std::unique_ptr<IncomingSong>>> receive(
       std::optional<std::uint64_t> expected_size, Purpose purpose, core::Deadline deadline) = 0;
 

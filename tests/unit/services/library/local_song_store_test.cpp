@@ -194,6 +194,15 @@ TEST_F(LocalSongStoreTest, WhatIsNotCommittedLeavesNothing) {
   EXPECT_TRUE(std::filesystem::is_empty(folder_.path() / "blobs" / "staging"));
 }
 
+TEST_F(LocalSongStoreTest, TheUploadLimitDoesNotApplyToReplicas) {
+  close();
+  LocalLibraryTest::open({.upload_limit = early_.size() / 2});
+  EXPECT_EQ(failure(await(store().receive(early_.size(), Purpose::upload("ana"), kNever))), Errc::kTooLarge);
+  const auto record = record_of(early_, at_second(1));
+  ASSERT_TRUE(replicate(early_, record));
+  EXPECT_TRUE(has_blob(record.song.audio));
+}
+
 TEST_F(LocalSongStoreTest, BytesThatAreNotTheRecordsAreRefused) {
   const auto record = record_of(early_, at_second(1));
   auto flipped = early_;
