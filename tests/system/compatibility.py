@@ -30,6 +30,10 @@ class Release:
         return RELEASED / str(self) / "library.tar.xz"
 
     @property
+    def member(self):
+        return RELEASED / str(self) / "member.tar.xz"
+
+    @property
     def record(self):
         return RELEASED / str(self) / "record.json"
 

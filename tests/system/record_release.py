@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""Writes library.tar.xz and record.json of the last commit in released/commits, with the binary of that commit.
+"""Writes library.tar.xz, member.tar.xz and record.json of the last commit in released/commits, with the binary of that commit.
 
 Usage: tests/system/record_release.py "$(scripts/build_released)"
 """
@@ -16,9 +16,12 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 import compatibility  # noqa: E402
+import released_member  # noqa: E402
 import test_access  # noqa: E402
 from fixtures import formats, mp3  # noqa: E402
+from hosts import Hosts  # noqa: E402
 from kadenza import REPOSITORY, Node, wait_until  # noqa: E402
+from routers import Internet  # noqa: E402
 
 # Named one by one, so that no key can get into the repository.
 ARCHIVED = ("accounts", "blobs", "library.db", "search")
@@ -98,6 +101,9 @@ def main(binary):
                   "routes": compatibility.table_routes(new_node, test_access.ROUTES),
                   "subsonic": {name: compatibility.has_endpoint(node, name) for name in subsonic_endpoints()},
                   **write_library(node)}
+        hosts = Hosts(stack.enter_context(tempfile.TemporaryDirectory()), [])
+        stack.callback(hosts.close)
+        record["member"] = released_member.record(Internet(hosts), binary, RELEASE.member)
     assert all(record["settings"].values()), record["settings"]
     assert record["subsonic"] and all(record["subsonic"].values()), record["subsonic"]
     missing = {route.replace("/api/v1", "") for route in documented_routes()} - set(record["routes"])

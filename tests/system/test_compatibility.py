@@ -6,8 +6,10 @@ import tarfile
 
 import compatibility
 import pytest
+import released_member
 from cluster import Cluster
 from compatibility import differences
+from importing import added
 
 RECORDS = {release: json.loads(release.record.read_text()) for release in compatibility.RELEASES}
 LAST = RECORDS[compatibility.RELEASES[-1]]
@@ -66,6 +68,16 @@ def test_a_library_of_the_release_recognises_its_songs_and_takes_new_ones(releas
         assert (again["added"], again["same_audio"], again["song"]["id"]) == (False, True, song["id"])
     added = node.stored(next_tune(title="Part 4", artist="The Fixtures", album="Released", track=4, year=1999))
     assert [song["track"] for song in node.json(f"/albums/{added['album_id']}")["songs"]] == [1, 2, 3, 4]
+
+
+@pytest.mark.parametrize("release", [one for one in RECORDS if "member" in RECORDS[one]], ids=str)
+def test_a_folder_a_smart_playlist_an_import_and_a_domain_of_the_release_open_whole(internet, release, record):
+    node = released_member.restored(internet, release.member, record["member"])
+    for _ in ("after the migrations", "after a restart"):
+        assert list(differences(record["member"]["served"], released_member.observe(node))) == []
+        assert added(released_member.import_itunes(node)) == {}
+        assert node.stop() == 0
+        node.start()
 
 
 def test_routes_and_commands_keep_their_status_and_fields(new_node):
