@@ -34,13 +34,14 @@ def count(reports: list[Path], status: int) -> tuple[Counter[str], list[str]]:
     for report in reports:
         try:
             cases = list(ElementTree.parse(report).iter("testcase"))
+            # Vitest reports the tests that its filter leaves out as skipped.
+            cases = [case for case in cases if report.name != "vitest.xml" or outcome(case) != "skipped"]
             counts.update(map(outcome, cases))
             failures += [describe_failure(case) for case in cases if outcome(case) == "failed"]
         except ElementTree.ParseError as error:
             print(f"test: {report.name} is unreadable: {error}", file=sys.stderr)
             counts["failed"] += 1
-    # Vitest reports the tests that its filter leaves out as skipped.
-    nothing_ran = not counts or (set(counts) == {"skipped"} and reports[0].name == "vitest.xml")
+    nothing_ran = not counts
     if nothing_ran:
         print("test: no test ran. Check the name.", file=sys.stderr)
     if status or nothing_ran:

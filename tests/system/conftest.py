@@ -2,6 +2,7 @@
 import contextlib
 import fcntl
 import os
+import shlex
 import subprocess
 import sys
 from pathlib import Path
@@ -18,6 +19,9 @@ from kadenza import BINARY, REPOSITORY, Node  # noqa: E402
 from routers import Internet  # noqa: E402
 
 urllib3.disable_warnings()
+
+JOURNEYS = {line for line in (REPOSITORY / "tests/journeys.txt").read_text().splitlines() if line.startswith("test_")}
+RELEASES = [commit[:7] for commit in (REPOSITORY / "tests/system/released/commits").read_text().split()]
 
 
 def pytest_configure(config):
@@ -52,6 +56,15 @@ def pytest_collection_modifyitems(items):
 def pytest_itemcollected(item):
     if any(name.endswith("released_binary") for name in item.fixturenames):
         item.add_marker(pytest.mark.full)
+    if f"{item.path.name}::{item.name}" in JOURNEYS:
+        item.add_marker(pytest.mark.journey)
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_xdist_setupnodes(specs):
+    """Each worker has its own network namespace."""
+    for spec in specs:
+        spec.python = shlex.join([str(REPOSITORY / "scripts/isolate"), sys.executable])
 
 
 @pytest.hookimpl(hookwrapper=True)
@@ -173,24 +186,26 @@ def pytest_collection_finish(session):
     """Builds the releases that the selected tests use, which takes longer than a test's timeout.
     The fixtures report a failure."""
     used = {name for item in session.items for name in item.fixturenames}
-    for which, fixture in ("first", "first_released_binary"), ("last", "released_binary"):
-        if used & {fixture, "each_released_binary"} and not session.config.option.collectonly:
-            subprocess.run([REPOSITORY / "scripts" / "build_released", which], stdout=subprocess.DEVNULL, check=False)
-
-
-@pytest.fixture(scope="session")
-def released_binary():
-    """The `kadenza` of the last release: KADENZA_RELEASED_BIN, or else built once and cached."""
-    return build_released("last")
+    wanted = {commit for commit, which in zip(RELEASES, ("first", "second")) if f"{which}_released_binary" in used}
+    wanted |= {item.callspec.params["each_released_binary"] for item in session.items
+               if "each_released_binary" in item.fixturenames}
+    for commit in () if session.config.option.collectonly else wanted:
+        subprocess.run([REPOSITORY / "scripts" / "build_released", commit], stdout=subprocess.DEVNULL, check=False)
 
 
 @pytest.fixture(scope="session")
 def first_released_binary():
-    """The same for the release at feature level 1, with KADENZA_FIRST_RELEASED_BIN."""
-    return build_released("first")
+    """The `kadenza` of the release at feature level 1, built once and cached."""
+    return build_released(RELEASES[0])
 
 
-@pytest.fixture(scope="session", params=["first", "last"])
+@pytest.fixture(scope="session")
+def second_released_binary():
+    """The same for the release at feature level 2."""
+    return build_released(RELEASES[1])
+
+
+@pytest.fixture(scope="session", params=RELEASES)
 def each_released_binary(request):
     return build_released(request.param)
 

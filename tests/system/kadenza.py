@@ -15,7 +15,7 @@ from pathlib import Path
 import requests
 
 REPOSITORY = Path(__file__).resolve().parents[2]
-BINARY = Path(os.environ.get("KADENZA_BIN", REPOSITORY / "build/test/bin/kadenza"))
+BINARY = Path(os.environ.get("KADENZA_BIN", REPOSITORY / "build/release/bin/kadenza"))
 # AddressSanitizer keeps what was freed for a while and pads what is not.
 MEMORY_FACTOR = 4 if BINARY.exists() and b"__asan_init" in BINARY.read_bytes() else 1
 START_SECONDS = 30

@@ -272,7 +272,6 @@ def test_malformed_requests_are_refused(node):
     assert_problem(node.request("POST", "/uploads/songs?image=gone&title=A&artist=B", data=b""), 404, "not_found")
 
 
-@pytest.mark.full
 def test_a_second_run_asks_the_replicas_of_songs_that_are_elsewhere(new_node, tmp_path, next_tune):
     cluster = Cluster(new_node)
     cluster.grow(5)

@@ -271,10 +271,9 @@ def test_replaced_audio_and_retired_ids_survive_the_loss_of_the_database(new_nod
     assert node.json(f"/artists/{second['artist_id']}")["name"] == "Three"
 
 
-@pytest.mark.full
 @pytest.mark.parametrize("rebuilt", [False, True])
-def test_what_the_last_release_replaced_stays_revertible(new_node, released_binary, tune, rebuilt):
-    node = new_node(binary=released_binary)
+def test_what_the_second_release_replaced_stays_revertible(new_node, second_released_binary, tune, rebuilt):
+    node = new_node(binary=second_released_binary)
     kept, old = replace_two_and_remove_one(node, tune)
     node.binary = BINARY
     if rebuilt:
@@ -285,7 +284,6 @@ def test_what_the_last_release_replaced_stays_revertible(new_node, released_bina
     assert_revertible(node, kept, old)
 
 
-@pytest.mark.full
 @pytest.mark.timeout(300)
 def test_a_node_that_missed_two_renames_serves_the_shared_album(new_node, tune):
     nodes = Cluster(new_node).grow(3)
@@ -301,7 +299,6 @@ def test_a_node_that_missed_two_renames_serves_the_shared_album(new_node, tune):
     everywhere(nodes, lambda each: len(each.get("/shared", params=token).json().get("songs", [])) == 1)
 
 
-@pytest.mark.full
 @pytest.mark.timeout(300)
 def test_a_lone_member_reports_unreplicated_corrections_and_refuses_a_restore(new_node, tune):
     nodes = Cluster(new_node).grow(2)
@@ -315,7 +312,6 @@ def test_a_lone_member_reports_unreplicated_corrections_and_refuses_a_restore(ne
     everywhere(nodes, lambda each: [song["year"] for song in each.json("/removed")["items"]] == [1991])
 
 
-@pytest.mark.full
 @pytest.mark.timeout(300)
 def test_the_track_that_loses_its_id_in_a_partition_is_filed_again(new_node, tune):
     cluster = Cluster(new_node)

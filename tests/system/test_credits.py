@@ -223,9 +223,8 @@ def test_albums_by_who_added_them(node, tmp_path):
     assert "collector" in node.json("/totals")["contributors"]
 
 
-@pytest.mark.full
-def test_songs_of_the_last_release_gain_credits_and_keep_ids_and_stars(new_node, released_binary, tmp_path):
-    node = new_node(binary=released_binary)
+def test_songs_of_the_second_release_gain_credits_and_keep_ids_and_stars(new_node, second_released_binary, tmp_path):
+    node = new_node(binary=second_released_binary)
     both = ["Ida Berg", "Max Roth"]
     duet = node.stored(vorbis(tmp_path / "a.flac", title="A", album="Pair", artist=both, albumartist=both,
                               conductor="Runa Eklund", genre="Soca, Zouk", date="1990", lyrics="Embedded"), year=1991)
@@ -245,10 +244,9 @@ def test_songs_of_the_last_release_gain_credits_and_keep_ids_and_stars(new_node,
     assert [album["id"] for album in user.items("/me/albums", order="starred")] == [pair["id"]]
 
 
-@pytest.mark.full
 @pytest.mark.timeout(300)
-def test_a_node_of_the_last_release_keeps_credits_that_it_does_not_know(new_node, released_binary, tmp_path):
-    cluster = Cluster(lambda *options, **more: new_node(*options, binary=released_binary, **more))
+def test_a_node_of_the_second_release_keeps_credits_that_it_does_not_know(new_node, second_released_binary, tmp_path):
+    cluster = Cluster(lambda *options, **more: new_node(*options, binary=second_released_binary, **more))
     old, new = cluster.grow(2)
     new.stop()
     new.binary = BINARY

@@ -129,7 +129,6 @@ def test_a_command_that_cannot_be_retried_avoids_a_node_that_is_cut_off(cluster,
         assert [playlist["name"] for playlist in ana.at(others[0]).items("/playlists")] == ["Mix"]
 
 
-@pytest.mark.full
 def test_the_proxy_leaves_its_only_given_node_when_that_is_cut_off(cluster, next_tune, tmp_path):
     home, *others = cluster.grow(3, through_a_way=True)
     [song] = upload(cluster, next_tune, "A")
@@ -149,9 +148,8 @@ def test_the_proxy_leaves_its_only_given_node_when_that_is_cut_off(cluster, next
         assert app.at(others[0].url).getSong(id=song["id"])["song"]["userRating"] == 3
 
 
-@pytest.mark.full
-def test_shared_playlists_are_listed_on_both_releases(new_node, released_binary, next_tune):
-    cluster = Cluster(functools.partial(new_node, binary=released_binary))
+def test_shared_playlists_are_listed_on_both_releases(new_node, second_released_binary, next_tune):
+    cluster = Cluster(functools.partial(new_node, binary=second_released_binary))
     new, old = cluster.grow(2)
     ana, ben = User.create(old, "ana"), User.create(old, "ben")
     before = ana.new_playlist("Before", visibility="shared")

@@ -7,7 +7,7 @@ from cluster import Cluster
 from kadenza import wait_until
 
 
-@pytest.mark.parametrize("limit", [256, pytest.param(1024, marks=pytest.mark.full)])
+@pytest.mark.parametrize("limit", [256, 1024])
 def test_more_partly_played_remote_songs_than_descriptors(new_node, next_tune, limit):
     cluster = Cluster(new_node)
     store = cluster.add("--replicas", "1")

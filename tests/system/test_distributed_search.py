@@ -136,7 +136,6 @@ def assert_like_one_index(nodes, whole, queries, app):
     assert len(differing) <= len(queries) // 20, differing
 
 
-@pytest.mark.full
 @pytest.mark.timeout(900)
 def test_ten_partial_indexes_answer_like_one_while_two_nodes_die_and_one_joins(new_node, next_tune):
     cluster = Cluster(new_node)
@@ -166,7 +165,6 @@ def test_ten_partial_indexes_answer_like_one_while_two_nodes_die_and_one_joins(n
     assert_like_one_index(nodes, whole, queries, app)
 
 
-@pytest.mark.full
 def test_a_node_without_its_index_searches_through_the_others(new_node, next_tune):
     cluster = Cluster(new_node)
     first = cluster.add("--replicas", "1", "--write-quorum", "1")
@@ -179,11 +177,10 @@ def test_a_node_without_its_index_searches_through_the_others(new_node, next_tun
     wait_until(lambda: first.search("heron")["nodes"] == [], "the whole index needs no other node")
 
 
-@pytest.mark.full
-def test_indexes_stay_whole_until_every_node_can_answer_for_others(new_node, next_tune, released_binary):
+def test_indexes_stay_whole_until_every_node_can_answer_for_others(new_node, next_tune, second_released_binary):
     cluster = Cluster(new_node)
     old = cluster.add("--replicas", "1", "--write-quorum", "1", start=False)
-    old.binary = released_binary
+    old.binary = second_released_binary
     old.start()
     new = cluster.add(*PARTIAL)
     songs = [old.stored(next_tune(title=f"Heron {number}")) for number in range(12)]

@@ -5,7 +5,6 @@ import functools
 import json
 import sqlite3
 
-import pytest
 from cluster import Cluster
 from kadenza import BINARY, wait_until
 from machines import form_cluster, operate
@@ -37,9 +36,8 @@ def test_edits_work_everywhere_after_a_clock_was_weeks_ahead(hosts):
         assert [call(reader, "Get") for reader in nodes] == [node.name] * 3
 
 
-@pytest.mark.full
-def test_an_old_node_keeps_its_documents_when_it_returns_to_upgraded_ones(new_node, released_binary):
-    with contextlib.closing(Cluster(functools.partial(new_node, binary=released_binary))) as cluster:
+def test_an_old_node_keeps_its_documents_when_it_returns_to_upgraded_ones(new_node, second_released_binary):
+    with contextlib.closing(Cluster(functools.partial(new_node, binary=second_released_binary))) as cluster:
         *upgraded, old = nodes = list(cluster.grow(3))
         wait_until(lambda: edit(old, {"addMember": "song"}), "the playlist is written")
         wait_until(lambda: len(holders(nodes)) == 3, "every node has it")

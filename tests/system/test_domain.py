@@ -71,7 +71,6 @@ def test_bad_input_changes_nothing(internet, new_services):
     assert TOKEN not in node.log()
 
 
-@pytest.mark.full
 def test_the_providers_retry_after_outlasts_a_restart(internet, new_services):
     services = new_services()
     node = found(services.client(internet.host()), *SERVE)
@@ -87,7 +86,6 @@ def test_the_providers_retry_after_outlasts_a_restart(internet, new_services):
     assert Phone(internet, services).serial(DUCKDNS_NAME, node.host.addresses[0])
 
 
-@pytest.mark.full
 @pytest.mark.timeout(600)
 def test_a_domain_that_is_the_public_url_and_is_removed_before_a_revocation(internet, new_services):
     services = new_services()
@@ -103,7 +101,6 @@ def test_a_domain_that_is_the_public_url_and_is_removed_before_a_revocation(inte
     wait_until(lambda: "domain_revocation_pending" not in problems(first), "nothing is pending")
 
 
-@pytest.mark.full
 def test_a_pause_of_the_provider_and_a_resolver_that_lacks_the_new_name(internet, new_services):
     services = new_services()
     services.pauses.append(12)
@@ -117,7 +114,6 @@ def test_a_pause_of_the_provider_and_a_resolver_that_lacks_the_new_name(internet
                "links use the name", 120)
 
 
-@pytest.mark.full
 def test_a_forwarded_port_that_nobody_can_test_is_not_called_closed(internet, new_services):
     services, router = new_services(), home(internet, mapping=False)
     node = found(services.client(router.host()), "--http", f"0.0.0.0:{HTTP_PORT}", "--https")
@@ -127,7 +123,6 @@ def test_a_forwarded_port_that_nobody_can_test_is_not_called_closed(internet, ne
     assert Phone(internet, services).curl(f"https://{DUCKDNS_NAME}:{HTTP_PORT}/healthz") == b"ok\n"
 
 
-@pytest.mark.full
 @pytest.mark.timeout(900)
 def test_three_homes_have_one_address_that_outlives_a_node(internet, new_services):
     services = new_services()
@@ -206,7 +201,6 @@ def test_three_homes_have_one_address_that_outlives_a_node(internet, new_service
     assert nodes[1].stop() == 0
 
 
-@pytest.mark.full
 @pytest.mark.timeout(900)
 def test_the_cluster_heals_through_the_name_and_a_single_address_fails_over(internet, new_services):
     services = new_services()
@@ -237,7 +231,6 @@ def test_the_cluster_heals_through_the_name_and_a_single_address_fails_over(inte
     assert Phone(internet, services).curl(f"https://{DUCKDNS_NAME}:{HTTP_PORT}/healthz") == b"ok\n"
 
 
-@pytest.mark.full
 @pytest.mark.timeout(600)
 def test_renewal_after_expiry_without_the_founder_and_a_failed_renewal(internet, new_services):
     services = new_services(certificate_seconds=90)

@@ -67,7 +67,7 @@ EDITIONS = {
 }
 
 
-@pytest.mark.parametrize("together", [True, pytest.param(False, marks=pytest.mark.full)])
+@pytest.mark.parametrize("together", [True, False])
 @pytest.mark.parametrize("kind", EDITIONS)
 def test_editions_stay_apart(empty, tmp_path, kind, together):
     for number, edition in enumerate(EDITIONS[kind]):
@@ -78,7 +78,6 @@ def test_editions_stay_apart(empty, tmp_path, kind, together):
     assert upload_as_predicted(empty, tmp_path)["added"] == 0
 
 
-@pytest.mark.full
 def test_folder_names_tell_editions_with_equal_tags(empty, tmp_path):
     for name in ("Tides (Mono) [320]", "Tides/Stereo", "Marea - Tides [2011 Remaster]"):
         release(tmp_path / name, ["Ebb"])
@@ -87,8 +86,8 @@ def test_folder_names_tell_editions_with_equal_tags(empty, tmp_path):
 
 
 @pytest.mark.parametrize("kind, together", [
-    ("flac", True), ("mp3", False), pytest.param("flac", False, marks=pytest.mark.full),
-    pytest.param("mp3", True, marks=pytest.mark.full)])
+    ("flac", True), ("mp3", False), ("flac", False),
+    ("mp3", True)])
 def test_other_audio_with_equal_tags_and_lengths_is_never_skipped(empty, fixed_tunes, tmp_path, kind, together):
     for name, titles in (("Tides", TIDES), ("Tides [Japan]", [*TIDES, "Bonus"]), ("Tides [MFSL]", TIDES)):
         release(tmp_path / name, titles, kind)
@@ -130,7 +129,6 @@ def test_a_retagged_copy_with_one_more_track_adds_that_track(empty, tmp_path):
     assert track_lists(empty) == [TIDES]
 
 
-@pytest.mark.full
 def test_another_format_is_a_copy_only_at_the_same_length(empty, tmp_path):
     release(tmp_path / "friday", TIDES[:2], "flac", seconds=2)
     release(tmp_path / "saturday", TIDES[:2], seconds=4)
@@ -169,11 +167,11 @@ def test_a_copy_in_a_folder_that_is_named_like_an_edition_adds_nothing(empty, tm
     assert empty.cli_json("upload", tmp_path)["added"] == 1
 
 
-def test_the_folders_that_the_last_release_uploaded_keep_their_songs(new_node, released_binary, tmp_path):
+def test_the_folders_that_the_second_release_uploaded_keep_their_songs(new_node, second_released_binary, tmp_path):
     release(tmp_path / "Tides/Vol. 1", TIDES[:2], "flac", genre="Rock, Pop")
     release(tmp_path / "Tides/Vol. 2", ["Ebb", "Slack"], "flac", seconds=6)
     release(tmp_path / "Sands (Remastered)", ["Dune"], album="Sands")
-    node = new_node(binary=released_binary)
+    node = new_node(binary=second_released_binary)
     node.cli_json("upload", tmp_path)
     before = songs(node)
     assert node.request("PATCH", f"/songs/{before['Flood']['id']}", json={"genres": ["Jazz"]}).ok
@@ -187,7 +185,6 @@ def test_the_folders_that_the_last_release_uploaded_keep_their_songs(new_node, r
     assert songs(node)["Flood"]["genres"] == ["Jazz"]
 
 
-@pytest.mark.full
 def test_a_copy_adds_nothing_but_a_longer_edition_has_all_its_tracks(empty, tmp_path):
     release(tmp_path / "first", date=1990)
     upload_as_predicted(empty, tmp_path / "first")

@@ -84,7 +84,6 @@ def test_album_gain_covers_all_songs(node):
     assert album["album_peak"] == max(track["true_peak"] for track in tracks)
 
 
-@pytest.mark.full
 @pytest.mark.parametrize("standalone", [True, False])
 def test_songs_of_the_first_release_are_read_again_and_keep_their_ids(new_node, first_released_binary, standalone):
     node = new_node(start=False) if standalone else Cluster(new_node).add(start=False)

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """`kadenza health`, and what the doctor, the metrics and playback say about songs without a copy."""
-import pytest
 from cluster import Cluster, at_node
 from disks import health, problems
 from fixtures import formats
@@ -66,11 +65,10 @@ def test_songs_of_a_dead_node_are_unavailable_until_its_removal_and_then_lost(ne
     assert assert_problem(first.audio(songs[0]["id"]), 404, "not_found")["message_id"] == "song_lost"
 
 
-@pytest.mark.full
-def test_a_node_of_the_last_release_makes_no_song_lost(new_node, next_tune, released_binary):
+def test_a_node_of_the_second_release_makes_no_song_lost(new_node, next_tune, second_released_binary):
     cluster = Cluster(new_node)
     old = cluster.add("--replicas", "1", "--write-quorum", "1", start=False)
-    old.binary = released_binary
+    old.binary = second_released_binary
     old.start()
     current = cluster.add()
     cluster.wait_complete()

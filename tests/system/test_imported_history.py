@@ -140,9 +140,8 @@ def test_a_backup_and_a_rebuilt_database_keep_both(new_node):
     wait_until(lambda: counts(admin_of(other)) == [("B", 40), ("C", 7)], "the counts are restored")
 
 
-@pytest.mark.full
-def test_both_wait_for_the_last_upgrade(new_node, released_binary):
-    cluster = Cluster(functools.partial(new_node, binary=released_binary))
+def test_both_wait_for_the_last_upgrade(new_node, second_released_binary):
+    cluster = Cluster(functools.partial(new_node, binary=second_released_binary))
     try:
         home, old = cluster.grow(2)
         history = history_of(fill(home))

@@ -65,7 +65,6 @@ def test_a_minority_needs_confirmation(new_node):
     wait_until(lambda: at_node(first, "cluster", "remove", second.name).returncode == 0, "two of three suffice")
 
 
-@pytest.mark.full
 @pytest.mark.timeout(600)
 def test_a_node_that_knows_no_living_member_returns_with_a_token(new_node, next_tune):
     cluster = Cluster(new_node)
@@ -81,15 +80,14 @@ def test_a_node_that_knows_no_living_member_returns_with_a_token(new_node, next_
     check_shared([sleeper, heir], next_tune)
 
 
-@pytest.mark.full
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize("days", [0, 400])
-def test_a_released_cluster_whose_only_issuer_died_recovers(hosts, released_binary, next_tune, days):
+def test_a_released_cluster_whose_only_issuer_died_recovers(hosts, second_released_binary, next_tune, days):
     lan = hosts.lan()
     machines = [hosts.host(lan) for _ in range(4)]
     for host in machines:
         host.set_clock(0)
-    founder, *survivors = nodes = form_cluster(machines[:3], released_binary)
+    founder, *survivors = nodes = form_cluster(machines[:3], second_released_binary)
     tune = next_tune()
     song = founder.stored(tune)
     wait_until(lambda: all(node.holds(song) for node in nodes), "all have the song")

@@ -16,7 +16,7 @@ def drop(host, match):
 
 
 @pytest.mark.timeout(600)
-@pytest.mark.parametrize("new_address", [False, pytest.param(True, marks=pytest.mark.full)])
+@pytest.mark.parametrize("new_address", [False, True])
 def test_a_forwarded_port_replaces_the_only_reachable_node(internet, next_tune, new_address):
     public = found(internet.host())
     home = internet.router()
@@ -38,7 +38,6 @@ def test_a_forwarded_port_replaces_the_only_reachable_node(internet, next_tune, 
     check_shared([ana, ben], next_tune)
 
 
-@pytest.mark.full
 @pytest.mark.timeout(600)
 def test_reachable_members_that_cannot_dial_each_other_use_a_relay(internet, next_tune):
     first = found(internet.host())
@@ -69,7 +68,6 @@ def test_a_path_that_drops_large_packets(internet, next_tune):
     check_shared(nodes, next_tune)
 
 
-@pytest.mark.full
 @pytest.mark.timeout(600)
 def test_doctor_names_an_mtu_black_hole(internet, next_tune):
     here, there = without_offload(internet.host(), internet.host())

@@ -13,7 +13,7 @@ def wait_mapped(node):
 
 
 @pytest.mark.timeout(600)
-@pytest.mark.parametrize("protocol", [pytest.param("NAT-PMP", marks=pytest.mark.full), "UPnP"])
+@pytest.mark.parametrize("protocol", ["NAT-PMP", "UPnP"])
 def test_homes_without_a_public_node(internet, next_tune, protocol):
     home = internet.router()
     home.offer_port_mapping(upnp=protocol == "UPnP", nat_pmp=protocol == "NAT-PMP")

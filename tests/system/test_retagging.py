@@ -12,7 +12,7 @@ def empty(new_node):
     return new_node()
 
 
-@pytest.fixture(params=[True, pytest.param(False, marks=pytest.mark.full)], ids=["remembered", "forgotten"])
+@pytest.fixture(params=[True, False], ids=["remembered", "forgotten"])
 def update(request, empty):
     """Runs `upload --update`, also as on another machine."""
     def run(folder):
@@ -77,7 +77,7 @@ def test_a_retag_waits_for_update_and_follows_a_move(empty, tmp_path):
 
 
 @pytest.mark.usefixtures("fixed_tunes")
-@pytest.mark.parametrize("kind", ["mp3", pytest.param("flac", marks=pytest.mark.full)])
+@pytest.mark.parametrize("kind", ["mp3", "flac"])
 def test_a_dry_run_knows_a_file_that_was_moved_and_completely_retagged(empty, tmp_path, kind):
     first, second, deleted = release(tmp_path / "old", kind=kind)
     empty.cli_json("upload", tmp_path)
@@ -104,7 +104,6 @@ def test_renumbered_files_take_each_others_paths(empty, tmp_path, numbers):
     assert [ids(empty)[number] for number in numbers] == [before[1], before[2]]
 
 
-@pytest.mark.full
 def test_two_copies_with_other_tags_do_not_take_turns(empty, tmp_path):
     release(tmp_path / "a", ["Ebb"])
     empty.cli_json("upload", tmp_path)
@@ -113,7 +112,6 @@ def test_two_copies_with_other_tags_do_not_take_turns(empty, tmp_path):
     assert songs(empty)["Ebb"]["genres"] == ["Folk"]
 
 
-@pytest.mark.full
 def test_a_second_library_gets_the_retag_too(empty, new_node, tmp_path):
     (path,) = release(tmp_path, ["Ebb"], date=1990)
     nodes, state = [empty, new_node()], {"XDG_STATE_HOME": str(empty.home / "state")}
@@ -160,7 +158,6 @@ def test_playlists_of_a_folder_are_imported_by_path_and_once(empty, tmp_path):
     assert entries(empty) == [("Drive", [second])]
 
 
-@pytest.mark.full
 def test_without_its_files_a_playlist_tells_editions_by_length(empty, tmp_path):
     release(tmp_path / "a", TIDES[:2], date=1990)
     release(tmp_path / "b", TIDES[:2], date=2015, seconds=7)

@@ -54,7 +54,6 @@ def test_friends_behind_routers_upload_store_and_serve(internet, next_tune):
     assert [line for line in shown.splitlines() if ben.name in line and f"relayed through {public.name}" in line]
 
 
-@pytest.mark.full
 @pytest.mark.timeout(600)
 def test_double_nat_and_blocked_udp(internet, next_tune):
     public = found(internet.host())
@@ -82,9 +81,9 @@ def test_a_song_keeps_playing_when_its_relay_dies(internet):
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("fault", [
     lambda holders, listeners: holders.change_address(),
-    pytest.param(lambda holders, listeners: listeners.change_address(), marks=pytest.mark.full),
-    pytest.param(lambda holders, listeners: holders.reboot(), marks=pytest.mark.full),
-    pytest.param(lambda holders, listeners: listeners.reboot(), marks=pytest.mark.full),
+    lambda holders, listeners: listeners.change_address(),
+    lambda holders, listeners: holders.reboot(),
+    lambda holders, listeners: listeners.reboot(),
 ], ids=["holder_address", "listener_address", "holder_reboot", "listener_reboot"])
 def test_a_song_keeps_playing_through_a_router_fault(internet, next_tune, fault):
     public = found(internet.host(), "--replicas", 1)
@@ -96,7 +95,6 @@ def test_a_song_keeps_playing_through_a_router_fault(internet, next_tune, fault)
     check_shared([public, holder, listener], next_tune)
 
 
-@pytest.mark.full
 @pytest.mark.timeout(600)
 def test_routers_that_forget_after_30_seconds(internet, next_tune):
     public = found(internet.host())
@@ -107,7 +105,6 @@ def test_routers_that_forget_after_30_seconds(internet, next_tune):
     check_shared(nodes, next_tune)
 
 
-@pytest.mark.full
 @pytest.mark.timeout(600)
 def test_two_nodes_in_a_home_without_hairpin(internet, next_tune):
     home = internet.router()
@@ -137,7 +134,6 @@ def test_joining_an_issuer_behind_nat(internet, next_tune):
     assert "the issuer is not connected" in refusal(late)
 
 
-@pytest.mark.full
 @pytest.mark.timeout(600)
 def test_without_a_reachable_member_the_errors_say_so(internet, next_tune):
     alone = found(internet.router().host())

@@ -108,8 +108,8 @@ def files_of(node):
     return {path: path.stat().st_mtime_ns for path in node.data.rglob("*") if path.is_file()}
 
 
-@pytest.mark.full
 @pytest.mark.timeout(600)
+@pytest.mark.full
 def test_idle_nodes_do_not_write_to_their_disks(cluster, next_tune):
     nodes = cluster.grow(3)
     cluster.upload(nodes[0], [next_tune()])
@@ -119,7 +119,6 @@ def test_idle_nodes_do_not_write_to_their_disks(cluster, next_tune):
     assert [files_of(node) for node in nodes] == before
 
 
-@pytest.mark.full
 @pytest.mark.timeout(600)
 def test_a_mixed_cluster_spreads_songs_and_refuses_a_change(cluster, first_released_binary, next_tune):
     for number in range(9):

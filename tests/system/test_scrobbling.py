@@ -127,7 +127,6 @@ def test_imported_plays_and_a_changed_url_get_nothing(hosts, lan, services, next
     assert [path for path in services.paths if "moved" in path] == []
 
 
-@pytest.mark.full
 def test_one_connection_serves_every_node_also_after_keys_rotate(hosts, lan, services, next_tune):
     first, second, *leaving = form_cluster([hosts.host(lan) for _ in range(4)])
     song = first.stored(next_tune(seconds=32, title=TITLE))
@@ -151,7 +150,6 @@ def test_one_connection_serves_every_node_also_after_keys_rotate(hosts, lan, ser
     assert not any(secret.encode() in (second.data / "cluster-document").read_bytes() for secret in SECRETS)
 
 
-@pytest.mark.full
 def test_a_standalone_node_keeps_its_connections_when_it_starts_a_cluster(hosts, lan, services):
     host = hosts.host(lan)
     alone = host.node(*ALONE).start()

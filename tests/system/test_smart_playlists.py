@@ -132,9 +132,8 @@ def test_an_nsp_file_refers_to_a_later_one_and_is_copied(new_node, tmp_path, how
     assert copy["comment"] == "", "with the comment of the original, it would follow that one's file"
 
 
-@pytest.mark.full
-def test_waits_for_the_upgrade_and_is_the_same_through_every_node(new_node, released_binary, next_tune):
-    cluster = Cluster(lambda *arguments, **options: new_node(*arguments, binary=released_binary, **options))
+def test_waits_for_the_upgrade_and_is_the_same_through_every_node(new_node, second_released_binary, next_tune):
+    cluster = Cluster(lambda *arguments, **options: new_node(*arguments, binary=second_released_binary, **options))
     first, second = cluster.grow(2)
     for _ in range(8):
         first.stored(next_tune())

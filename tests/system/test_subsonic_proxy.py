@@ -62,7 +62,6 @@ def test_a_posted_stream_survives_the_only_node_that_the_proxy_was_given(new_nod
     assert app.password not in proxy.log()
 
 
-@pytest.mark.full
 @pytest.mark.timeout(600)
 def test_a_real_transcode_survives_its_node(new_node, new_proxy):
     cluster = Cluster(new_node)

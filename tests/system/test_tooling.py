@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """The scripts behind ./test must not report a failure as a success, or overlook a file."""
 import shutil
+import socket
 import subprocess
+import sys
 
 import pytest
 from kadenza import REPOSITORY
@@ -61,6 +63,26 @@ def test_a_source_archive_knows_its_new_files_and_that_it_lacks_the_release(tmp_
     assert script("source_files.py", "--new", "shell", root=tmp_path).stdout.split() == ["scripts/build_released"]
     monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     monkeypatch.setenv("GIT_CEILING_DIRECTORIES", str(tmp_path.parent))
-    monkeypatch.delenv("KADENZA_RELEASED_BIN", raising=False)
-    result = script("build_released", root=tmp_path)
+    monkeypatch.delenv("KADENZA_RELEASED_BIN_0a10bda", raising=False)
+    result = script("build_released", "0a10bda", root=tmp_path)
     assert result.returncode == 69 and "KADENZA_RELEASED_BIN" in result.stderr
+
+
+@pytest.mark.parametrize("lines, complaint", [
+    (["test_search.py::test_no_hits", "smart.test.ts::the rules open again for editing"], ""),
+    (["test_search.py::test_no_hits"] * 61, "the limit is 60"),
+    (["test_search.py::test_renamed"], "no such test: test_search.py::test_renamed"),
+    (["test_search.py::test_no_hits", "smart.test.ts::renamed"], "no such test: smart.test.ts::renamed"),
+], ids=["valid", "too_long", "unknown_function", "unknown_browser_test"])
+def test_the_list_of_journeys_is_checked(tmp_path, lines, complaint):
+    (tmp_path / "list").write_text("\n".join(lines))
+    result = script("journeys.py", "check", tmp_path / "list")
+    assert (result.returncode, complaint in result.stderr) == (1 if complaint else 0, True), result.stderr
+
+
+def test_an_isolated_command_has_its_own_ports(hosts):
+    with socket.create_server(("127.0.0.1", 0)) as taken:
+        bind = f"import socket; socket.create_server({taken.getsockname()})"
+        assert subprocess.run([sys.executable, "-c", bind], capture_output=True).returncode != 0
+        assert script("isolate", sys.executable, "-c", bind).returncode == 0
+    assert script("isolate", "ip", "route", "show", "default").stdout == ""

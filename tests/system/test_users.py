@@ -261,7 +261,6 @@ def test_a_login_does_not_rewrite_the_cluster_document(new_node):
     assert len(account(two.start(), "session", "list", "ana")["sessions"]) == len(tokens)
 
 
-@pytest.mark.full
 @pytest.mark.timeout(600)
 def test_app_passwords_outlive_key_rotations(new_node):
     cluster = Cluster(new_node)
@@ -276,7 +275,6 @@ def test_app_passwords_outlive_key_rotations(new_node):
     assert app_works(first, secret)
 
 
-@pytest.mark.full
 @pytest.mark.timeout(300)
 def test_a_node_of_the_first_release_follows_account_changes(new_node, first_released_binary):
     cluster = Cluster(functools.partial(new_node, binary=first_released_binary))

@@ -1,4 +1,4 @@
-kadenza_test(views_pure_test
+kadenza_test(views_pure_test SANITIZED
   SOURCES multipart_test.cpp openapi_test.cpp range_test.cpp subsonic_parser_test.cpp text_test.cpp
           ../../fuzz/views/views_subsonic_fuzz.cpp
   LINK kadenza_views kadenza_views_subsonic_requests)

@@ -2,6 +2,7 @@
 // Real nodes, driven from outside.
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { createHash } from 'node:crypto';
+import { createSocket } from 'node:dgram';
 import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -9,7 +10,7 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const repository = resolve(fileURLToPath(new URL('.', import.meta.url)), '../../..');
-export const program = process.env.KADENZA_BIN ?? join(repository, 'build/test/bin/kadenza');
+export const program = process.env.KADENZA_BIN ?? join(repository, 'build/release/bin/kadenza');
 const startMs = 40_000;
 
 export const sleep = (ms: number) => new Promise((done) => setTimeout(done, ms));
@@ -25,15 +26,30 @@ export async function until<T>(what: string, condition: () => T | Promise<T>, ms
   }
 }
 
-/** A free loopback port below the range that the system hands to outgoing connections. Test files that run at once get disjoint ranges. */
-export async function freePort(): Promise<number> {
+async function isFree(port: number): Promise<boolean> {
+  const tcp = await new Promise<boolean>((done) => {
+    const probe = createServer().once('error', () => done(false));
+    probe.listen(port, '127.0.0.1', () => probe.close(() => done(true)));
+  });
+  const probe = createSocket('udp4');
+  const udp = await new Promise<boolean>((done) => probe.once('error', () => done(false)).bind(port, '127.0.0.1', () => done(true)));
+  await new Promise<void>((done) => probe.close(done));
+  return tcp && udp;
+}
+
+const given = new Set<number>();
+
+/**
+ * A free loopback port below the range that the system hands to outgoing connections; the ports at `offsets` from it are free too.
+ * None is given twice. Test files that run at once get disjoint ranges, for systems without network namespaces.
+ */
+export async function freePort(offsets = [0]): Promise<number> {
   for (;;) {
     const port = 20_000 + (Number(process.env.VITEST_POOL_ID ?? 0) % 2) * 6_000 + Math.floor(Math.random() * 4_900);
-    const free = await new Promise<boolean>((done) => {
-      const probe = createServer().once('error', () => done(false));
-      probe.listen(port, '127.0.0.1', () => probe.close(() => done(true)));
-    });
-    if (free) return port;
+    const ports = offsets.map((offset) => port + offset);
+    if (!(await Promise.all(ports.map(isFree))).every(Boolean) || ports.some((one) => given.has(one))) continue;
+    for (const one of ports) given.add(one);
+    return port;
   }
 }
 

@@ -31,7 +31,7 @@ afterEach(async () => {
 
 /** `./run` takes consecutive ports, and those 1,000 above for the nodes among themselves. */
 async function start(): Promise<string> {
-  const port = Math.min(await freePort(), 31_000);
+  const port = await freePort(Array.from({ length: nodes }, (_, node) => [node, node + 1_000]).flat());
   started = spawn(join(repository, 'run'), ['--nodes', String(nodes), '--data', join(home, 'data'), '--http', `127.0.0.1:${port}`], {
     cwd: home,
     env: { ...process.env, KADENZA_BIN: program, HOME: home, XDG_CONFIG_HOME: join(home, 'config'), LC_ALL: 'C.UTF-8' },

@@ -1,4 +1,4 @@
-kadenza_test(shared_catalogue_test
+kadenza_test(shared_catalogue_test SANITIZED
   SOURCES shared_catalogue_test.cpp
   LINK kadenza_distributed_catalogue kadenza_sim_engine
   TIMEOUT 300)

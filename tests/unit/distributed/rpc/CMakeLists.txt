@@ -3,7 +3,7 @@ kadenza_test(distributed_rpc_test
   LINK kadenza_distributed_rpc)
 target_include_directories(distributed_rpc_test PRIVATE ${CMAKE_SOURCE_DIR}/tests)
 
-kadenza_test(rpc_calls_test
+kadenza_test(rpc_calls_test SANITIZED
   SOURCES calls/calls_test.cpp calls/grpc_client_test.cpp calls/grpc_form_test.cpp calls/refusals_test.cpp
   LINK kadenza_distributed_rpc)
 target_include_directories(rpc_calls_test PRIVATE ${CMAKE_SOURCE_DIR}/tests)

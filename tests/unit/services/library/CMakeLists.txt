@@ -1,4 +1,4 @@
-kadenza_test(library_test
+kadenza_test(library_test SANITIZED
   THREADED burst_reads_test.cpp commit_gate_test.cpp
            early_probe_test.cpp in_place_test.cpp local_library_test.cpp local_song_store_test.cpp
            short_calls_test.cpp verified_chunks_test.cpp

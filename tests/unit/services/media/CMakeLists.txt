@@ -21,12 +21,12 @@ function(media_test name)
   add_dependencies(${name} kadenza-media fake_media media_fixtures)
 endfunction()
 
-media_test(media_test
+media_test(media_test SANITIZED
   SOURCES
     probe_test.cpp early_probe_test.cpp bad_input_test.cpp analyse_test.cpp resize_test.cpp service_test.cpp)
-media_test(media_mutation_test SOURCES mutation_test.cpp TIMEOUT 600)
+media_test(media_mutation_test SANITIZED SOURCES mutation_test.cpp TIMEOUT 600)
 
-kadenza_test(media_messages_test
+kadenza_test(media_messages_test SANITIZED
   SOURCES messages_test.cpp
   LINK kadenza_services_media_messages fmt)
 
