@@ -34,7 +34,7 @@ GROUPS = {"import": lambda bench: bench.import_rows(), "audio": audio.rows, "log
           "folders": folders.rows, "folders-200k": folders.many_files_rows}
 OF_A_CLUSTER = {"cluster", "cluster-upload", "million-cluster", "lost-index", "documents", "scrobble", "repair", "failover",
                 "slow-links", "relay", "idle-cluster", "subsonic"}
-DOCUMENTS = {"docs/benchmarks.md": set(GROUPS) - OF_A_CLUSTER, "docs/benchmarks-cluster.md": OF_A_CLUSTER}
+PAGE = "docs/benchmarks.md"
 NEEDS_LIBRARY = {"search", "lists", "peers", "idle", "listeners", "web"}
 
 
@@ -114,7 +114,7 @@ class Bench:
         yield table.Row(f"import of {files:,} files, command line", "files/s", [files / (time.perf_counter() - started)])
         started = time.perf_counter()
         datasets.wait_analysed(node)
-        yield table.Row("analysis after it (loudness, waveform)", "s", [time.perf_counter() - started])
+        yield table.Row(f"loudness and waveforms after an upload of {files:,} files", "s", [time.perf_counter() - started])
         datasets.imported(self, node)
 
     def restart(self):
@@ -144,12 +144,6 @@ def measure_group(bench, name, rows, timeout):
     return True
 
 
-def write_section(name, rows):
-    for path, groups in DOCUMENTS.items():
-        if name in groups:
-            manual.update(REPOSITORY / path, [group for group in GROUPS if group in groups], {name: rows})
-
-
 def measure(chosen, scratch, arguments):
     """Returns all rows, and the names of the groups that failed."""
     say("preparing the library (made once, then kept)")
@@ -164,7 +158,7 @@ def measure(chosen, scratch, arguments):
             if not measure_group(bench, name, rows[name], arguments.timeout):
                 failed.append(name)
             elif arguments.write_docs:
-                write_section(name, rows[name])
+                manual.update(REPOSITORY / PAGE, sorted(GROUPS, key=lambda group: group in OF_A_CLUSTER), {name: rows[name]})
     return [row for group in rows.values() for row in group], failed
 
 
@@ -177,7 +171,7 @@ def parse_arguments():
     parser.add_argument("--timeout", metavar="SECONDS", type=int, default=0, help="give up a group after this time")
     output = parser.add_mutually_exclusive_group()
     output.add_argument("--write-docs", action="store_true",
-                        help=f"after each group, replace its section of {' or '.join(DOCUMENTS)}")
+                        help=f"after each group, replace its section of {PAGE}")
     output.add_argument("--smoke", action="store_true", help="use tiny sizes, to test the benchmarks; the figures mean nothing")
     parser.add_argument("--cache", metavar="DIR", type=Path,
                         default=Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "kadenza-bench",
