@@ -35,7 +35,6 @@ def draw(name, title, label, value, floor=None, log=False):
 
 (DOCS / "images").mkdir(exist_ok=True)
 draw("hops", "Hops of a nearest-20 lookup", "mean", lambda r: r["nearest"]["hops_mean"], 0)
-draw("read", "Enough for a read", "ms, p99", lambda r: r["read"]["ms_p99"], 0)
 draw("nearest", "Nearest 20", "ms, p99", lambda r: r["nearest"]["ms_p99"], 0)
 draw("recall", "Recall of the true nearest 20", "share", lambda r: r["nearest"]["recall"])
 draw("idle", "Maintenance traffic of one node", "bytes sent per second", lambda r: r["idle_bytes_per_second"], 0)
