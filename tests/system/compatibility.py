@@ -128,7 +128,12 @@ def personal_differences(node, served, app_password):
     user = log_in(node)
     now = {path: content(user, path) for path in served}
     # Links are issued as /share/TOKEN now; test_share_page.py checks that the earlier form still opens.
-    found = list(differences(*json.loads(json.dumps([served, now]).replace("/share?token=", "/share/"))))
+    recorded, now = json.loads(json.dumps([served, now]).replace("/share?token=", "/share/"))
+    # A recorded link has the port of the node that was recorded.
+    for share in recorded["/shares"]["items"]:
+        if "url" in share:
+            share["url"] = re.sub(r"^http://127\.0\.0\.1:\d+", node.url, share["url"])
+    found = list(differences(recorded, now))
     for share in served["/shares"]["items"]:
         opened = User(node).request("HEAD", "/shared", params={"token": share["token"]})  # counts no visit
         found += [] if opened.ok else [f"the link to {share['description']}: {opened.status_code}"]

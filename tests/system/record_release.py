@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""Writes library.tar.xz, member.tar.xz and record.json of the last commit in released/commits, with the binary of that commit.
+"""Writes library.tar.xz, member.tar.xz and record.json of the last commit in released/commits, with its binary.
 
 Usage: tests/system/record_release.py "$(scripts/build_released)"
 """

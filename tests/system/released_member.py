@@ -109,8 +109,8 @@ def record(internet, binary, archive_path):
         assert import_itunes(node)["matched"] == 2
         (node.home / "token").write_text(TOKEN)
         private = served_certificate(node)
-        operate(node, "cluster", "domain", "set", DESEC_NAME, "--provider", "desec", "--token-file", node.home / "token",
-                *services.options(), "--yes")
+        operate(node, "cluster", "domain", "set", DESEC_NAME, "--provider", "desec",
+                "--token-file", node.home / "token", *services.options(), "--yes")
         wait_until(lambda: served_certificate(node) != private, "the domain's certificate is served")
         section = {"time": int(time.time()), "served": observe(node)}
         assert node.stop() == 0
