@@ -11,6 +11,7 @@
 #include <span>
 #include <string_view>
 
+#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
 #include "core/await_on.hpp"
@@ -19,6 +20,7 @@
 #include "core/message_json.hpp"
 #include "core/song_editor.hpp"
 #include "services/folders/file_reader.hpp"
+#include "views/trash.hpp"
 
 namespace kadenza::app {
 namespace {
@@ -83,13 +85,12 @@ void add_coverage(boost::json::object& folder, const folders::FolderCoverage& co
 }
 
 boost::json::object backup_file_json(const folders::BackupFile& entry) {
-  const core::FileIdentity& identity = entry.file.songs.front();
   boost::json::object file{{"path_base32", path_in_base32(entry.path)},
                            {"size", entry.file.stamp.size},
                            {"modified_ns", entry.file.stamp.modified_ns},
                            {"deleted", entry.file.deleted},
-                           {"song", identity.song.text()},
-                           {"hash", identity.file.text()}};
+                           {"song", entry.stored.id.text()},
+                           {"hash", entry.stored.audio.text()}};
   if (entry.unavailable) file["unavailable"] = core::with_message({}, *entry.unavailable);
   if (const auto& rip = entry.other_rip) {
     file["other_rip"] = boost::json::object{{"hash", rip->audio.text()},
@@ -119,6 +120,8 @@ void LibraryFolders::add_commands(distributed::control::ControlServer& control) 
                   return call(method, std::move(params));
                 });
   }
+  control.add("trash.list",
+              [this](boost::json::object params) { return call(&LibraryFolders::trash, std::move(params)); });
 }
 
 LibraryFolders::Answer LibraryFolders::call(Method method, boost::json::object params) {
@@ -344,7 +347,10 @@ LibraryFolders::Answer LibraryFolders::prune(boost::json::object params) {
     songs.emplace_back(boost::json::object{
         {"id", song.id.text()}, {"title", song.tags.title}, {"artist", song.tags.artist}});
   }
-  boost::json::object answer{{"removed", pruned.removed}, {"kept", pruned.kept}, {"dry_run", dry_run}};
+  boost::json::object answer{{"removed", pruned.removed},
+                             {"kept", pruned.kept},
+                             {"released", pruned.released},
+                             {"dry_run", dry_run}};
   answer["songs"] = std::move(songs);
   answer["warnings"] = messages_json(pruned.warnings);
   co_return answer;
@@ -389,6 +395,15 @@ LibraryFolders::Answer LibraryFolders::read(boost::json::object params) {
   boost::json::object answer;
   answer["bytes"] = text;
   co_return answer;
+}
+
+LibraryFolders::Answer LibraryFolders::trash(boost::json::object params) {
+  const folders::Context& context = service_->context();
+  const core::Principal on_host{"", core::Role::kAdmin};
+  const core::PageRequest page{core::kPageLimitMax, folder_text(params, "cursor").value_or("")};
+  KADENZA_CO_TRY(const auto text, co_await views::trash_page_json(context.library.editor()->trash(), on_host,
+                                                                  page, context.deadline()));
+  co_return boost::json::parse(text);
 }
 
 }  // namespace kadenza::app

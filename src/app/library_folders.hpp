@@ -50,6 +50,7 @@ class LibraryFolders final : public views::FolderSource {
   Answer find(boost::json::object params);
   Answer backup(boost::json::object params);
   Answer read(boost::json::object params);
+  Answer trash(boost::json::object params);
 
   std::string login_of(const std::string& owner) const;
   /// With the counts of the `awaited` scan, if that has ended.

@@ -109,11 +109,14 @@ Result<void> Music::Parts::open() {
     });
   };
   auto can_read_audio = [this] { return core::is_readable(options.local.songs().disk().state); };
-  add_drain_commands(options.cluster.control(), {.member = *member,
-                                                 .clock = clock,
-                                                 .timers = timers,
-                                                 .others_can_invite = std::move(others_can_invite),
-                                                 .can_read_audio = std::move(can_read_audio)});
+  add_drain_commands(options.cluster.control(),
+                     {.member = *member,
+                      .clock = clock,
+                      .timers = timers,
+                      .others_can_invite = std::move(others_can_invite),
+                      .can_read_audio = std::move(can_read_audio),
+                      .superseded = [this] { return options.local.songs().superseded(); },
+                      .check_health = [this] { return health->check(); }});
   add_replication_command(options.cluster.control(), {*member, options.cluster.document(),
                                                       options.cluster.exchange(), options.blocking});
   return {};
@@ -168,6 +171,11 @@ Result<void> Music::Parts::open_member() {
             return quorum_advice(std::move(refusal), *document.view(), member->directory());
           },
       .is_removed = [&document](const core::NodeId& id) { return document.view()->removed.contains(id); },
+      .is_admin =
+          [this](const std::string& owner) {
+            const auto principal = accounts->principal_of(owner);
+            return principal && principal->role == core::Role::kAdmin;
+          },
       .on_round = [this](unsigned) { return keep_books(); }});
   upkeep = std::make_unique<MemberUpkeep>(
       MemberUpkeep::Parts{*member, document, options.cluster.exchange(), clock, options.blocking});

@@ -52,6 +52,7 @@
 #include "services/accounts/local_accounts.hpp"
 #include "services/accounts/user_manager.hpp"
 #include "services/blobs/blob_store.hpp"
+#include "services/formats/song_limits.hpp"
 #include "services/library/local_library.hpp"
 #include "services/listeners/eraser.hpp"
 #include "services/transcoding/sandbox_transcoder.hpp"
@@ -94,7 +95,7 @@ views::HttpOptions http_options(const interface::ServeOptions& options, std::opt
     http.listen.push_back({address.host, address.port, tls.has_value()});
   }
   http.tls = std::move(tls);
-  http.limits.upload_bytes = options.upload_limit;
+  http.limits.upload_bytes = std::min(options.upload_limit, services::formats::kSongBytesMax);
   if (options.public_url) http.public_url = options.public_url->url;
   http.version = KADENZA_VERSION;
   return http;
@@ -184,6 +185,7 @@ struct Node::Parts {
   std::vector<Loop> http_loops;
   distributed::control::ControlServer control;
 
+  std::atomic<bool> cluster_open = false, folders_held = false;  ///< for the threads of `library`
   std::unique_ptr<services::library::LocalLibrary> library;
   std::unique_ptr<services::accounts::LocalAccounts> own_accounts;  ///< none: the cluster's
   std::unique_ptr<NodeNetwork> network;                             ///< none: --standalone
@@ -224,7 +226,7 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
   services::library::LocalLibrary::Options library_options;
   library_options.data = options.data;
   library_options.capacity = options.capacity.value_or(UINT64_MAX);
-  library_options.upload_limit = options.upload_limit;
+  library_options.upload_limit = std::min(options.upload_limit, services::formats::kSongBytesMax);
   library_options.media_program = media_program();
   library_options.io = io.get_executor();
   library_options.blocking = blocking.get_executor();
@@ -245,6 +247,12 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
   library_options.check_in_place = [this] {
     return cluster ? cluster->document().view()->require_level(core::kLibraryFolders) : Result<void>();
   };
+  library_options.check_holds = [this, clustered = library_options.clustered]() -> Result<void> {
+    if (!clustered) return {};
+    if (!cluster_open) return core::fail(core::Errc::kUnavailable);
+    return cluster->document().view()->require_level(core::kHolds);
+  };
+  library_options.are_folders_held = [this] { return folders_held.load(); };
   KADENZA_TRY(library, services::library::LocalLibrary::open(std::move(library_options)));
 
   if (options.network) {
@@ -271,12 +279,13 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
 }
 
 void Node::Parts::announce_urls(const interface::ServeOptions& options) {
-  constexpr std::size_t kUrlsMax = 8;  // of a member's record
+  using distributed::cluster::MemberRecord;
   const std::lock_guard lock(announcing);
   auto all = app::public_urls(options, http->addresses());
   const auto named = cluster_domain->node_urls();
   all.insert(options.public_url ? all.end() : all.begin(), named.begin(), named.end());
-  all.resize(std::min(all.size(), kUrlsMax));
+  std::erase_if(all, [](const auto& url) { return url.size() > MemberRecord::kUrlBytesMax; });
+  all.resize(std::min(all.size(), MemberRecord::kUrlsMax));
   music->announce_http(std::move(all));
 }
 
@@ -311,6 +320,7 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
                                       .kademlia = network->kademlia(),
                                       .control = &control,
                                       .web_domains = std::move(domains)}));
+  cluster_open = true;
   const auto agreed = cluster->document().view();
   auto expected = choice;
   // The founder's configuration file may still have the numbers from before `kadenza cluster replication`.
@@ -406,7 +416,8 @@ Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
                                      .private_directories = std::move(own),
                                      .node = cluster ? cluster->name() : asio::ip::host_name(),
                                      .scan_every = options.scan_every,
-                                     .first_admin = first_admin};
+                                     .first_admin = first_admin,
+                                     .on_held = [this] { folders_held = true; }};
   KADENZA_TRY(auto service, services::folders::FolderService::open(std::move(context), options.folders));
   folders = std::make_unique<LibraryFolders>(std::move(service));
   folders->add_commands(control);

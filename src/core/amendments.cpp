@@ -2,10 +2,11 @@
 #include "core/amendments.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
+#include <sstream>
 #include <tuple>
 
+#include "core/holds.hpp"
 #include "core/identity.hpp"
 #include "core/planted_bugs.hpp"
 #include "core/sha256.hpp"
@@ -25,10 +26,16 @@ std::uint64_t first_word(const Digest& hash) {
 }
 
 /// Earlier releases wrote "1", which leaves only the stamp.
-WallTime removal_date(const Amendment& removal) {
+Removal parse_removal(const Amendment& amendment) {
+  std::istringstream words(amendment.value);
   std::int64_t date = 0;
-  std::from_chars(removal.value.data(), removal.value.data() + removal.value.size(), date);
-  return WallTime(std::chrono::milliseconds(date > 1 ? date : static_cast<std::int64_t>(removal.stamp)));
+  std::string hash;
+  Removal removal;
+  std::getline(words >> date >> hash >> removal.stamp >> std::ws, removal.by);
+  removal.date =
+      WallTime(std::chrono::milliseconds(date > 1 ? date : static_cast<std::int64_t>(amendment.stamp)));
+  removal.file = Digest::parse(hash);
+  return removal;
 }
 
 void apply_amendment(const Amendment& amendment, Song& song) {
@@ -45,7 +52,7 @@ void apply_amendment(const Amendment& amendment, Song& song) {
   } else if (field == kStreamField && song.generation == 0) {
     song.stream = Digest::parse(value);
   } else if (field == kRemovedField && !value.empty()) {
-    song.removed = removal_date(amendment);
+    song.removed = parse_removal(amendment).date;
   } else if (field == kSourceField && value.starts_with(song.audio.text() + ' ')) {
     song.source = NodeId::parse(std::string_view(value).substr(value.find(' ') + 1));
   } else if (field == kMissingField) {
@@ -94,6 +101,25 @@ bool Origin::differs_from(const Origin& other) const {
   return release != other.release || (first_stored != other.first_stored && gap > kTolerance);
 }
 
+std::optional<Removal> Removal::of(const Song& song) {
+  const auto* amendment = song.removed ? find_amendment(song, kRemovedField) : nullptr;
+  if (amendment == nullptr) return std::nullopt;
+  auto removal = parse_removal(*amendment);
+  const auto& origin = song.overlay->origin;
+  // Below feature level 3 a removal says nothing of the audio, except that it was there by then.
+  const bool matches = amendment->origin.known()
+                           ? amendment->origin.audio == origin.audio
+                           : amendment->stamp >= std::max(origin.first_stored, song.stamp);
+  if (!removal.file && !matches) return std::nullopt;
+  return removal;
+}
+
+std::string Removal::text() const {
+  auto value = std::to_string(std::max<std::int64_t>(date.time_since_epoch().count(), 1));
+  if (file) value += ' ' + file->text() + ' ' + std::to_string(stamp) + ' ' + by;
+  return value;
+}
+
 const Song& as_stored(const Song& song) {
   return song.overlay ? song.overlay->record : song;
 }
@@ -104,6 +130,10 @@ std::span<const Amendment> amendments_of(const Song& song) {
 }
 
 bool applies_to(const Amendment& amendment, const Song& song) {
+  if (amendment.field == kRemovedField && !amendment.value.empty()) {
+    const auto removal = parse_removal(amendment);
+    if (removal.file && (removal.file != song.audio || removal.stamp < song.stamp)) return false;
+  }
   const auto origin = song.overlay ? song.overlay->origin : Origin::of(song);
   return !amendment.recording.differs_from(TrackPosition::of(as_stored(song).tags)) &&
          !amendment.origin.differs_from(origin);
@@ -149,9 +179,13 @@ std::uint64_t next_stamp(WallTime now, std::uint64_t replaced) {
 }
 
 Amendment next_amendment(const Song& song, std::string_view field, std::string value, WallTime now) {
-  const auto* current = find_amendment(song, field);
-  return {std::string(field), TrackPosition::of(as_stored(song).tags),
-          next_stamp(now, current != nullptr ? current->stamp : 0), std::move(value)};
+  // Also above those that do not apply: the removal of other audio shares its entry with the next one.
+  std::uint64_t replaced = 0;
+  for (const auto& amendment : amendments_of(song)) {
+    if (amendment.field == field) replaced = std::max(replaced, amendment.stamp);
+  }
+  return {std::string(field), TrackPosition::of(as_stored(song).tags), next_stamp(now, replaced),
+          std::move(value)};
 }
 
 Song with_source(const Song& row, const std::optional<NodeId>& source) {
@@ -187,14 +221,17 @@ bool are_distinct_recordings(const Song& a, const Song& b) {
 }
 
 std::string retention_of(const Song& song) {
-  if (song.attachment) return std::to_string(song.stamp) + ' ' + std::to_string(song.generation);
-  const auto* removal = song.removed ? find_amendment(song, kRemovedField) : nullptr;
-  return removal != nullptr ? std::to_string(removal->stamp) : std::string();
+  if (!song.attachment)
+    return Removal::of(song) ? std::to_string(find_amendment(song, kRemovedField)->stamp) : std::string();
+  if (is_active_hold(song)) return {};
+  const auto* release = find_amendment(song, kReleasedField);
+  return std::to_string(song.stamp) + ' ' + std::to_string(song.generation) +
+         (release != nullptr ? ' ' + std::to_string(release->stamp) : "");
 }
 
 bool is_expired(const Song& song) {
   const auto* expired = song.hidden() ? find_amendment(song, kExpiredField) : nullptr;
-  return expired != nullptr && expired->value == retention_of(song);
+  return expired != nullptr && !expired->value.empty() && expired->value == retention_of(song);
 }
 
 }  // namespace kadenza::core

@@ -60,7 +60,7 @@ inline constexpr std::string_view kCoverField = "cover";                   ///< 
 inline constexpr std::string_view kLyricsField = "lyrics";                 ///< likewise
 inline constexpr std::string_view kArtistPictureField = "artist_picture";  ///< likewise
 inline constexpr std::string_view kStreamField = "stream";                 ///< likewise, for generation 0
-inline constexpr std::string_view kRemovedField = "removed";  ///< the date in ms, or "1"; empty = restored
+inline constexpr std::string_view kRemovedField = "removed";               ///< a Removal; empty = restored
 inline constexpr std::string_view kExpiredField = "expired";  ///< the retention_of() that has ended
 inline constexpr std::string_view kAsReadField = "as_read";   ///< TagPrint of the last retag, in base32
 inline constexpr std::string_view kParserField = "parser";  ///< its stamp is the version of the last re-read
@@ -68,6 +68,19 @@ inline constexpr std::string_view kSourceField = "source";  ///< "AUDIO NODE", o
 inline constexpr std::string_view kMissingField = "missing";  ///< the audio that has no copy; empty = found
 inline constexpr std::string_view kPreviousAudioField =
     "previous_audio";  ///< "DIGEST SIZE [STAMP]" before a replacement
+
+/// The value of kRemovedField. One that names a file applies to no other, nor to a later version of the
+/// record. One from below feature level 8 has only a date, and hides any audio of its recording.
+struct Removal {
+  WallTime date{};
+  std::optional<Digest> file = {};
+  std::uint64_t stamp = 0;  ///< of the record
+  std::string by = {};      ///< as Song::owner
+
+  /// The removal that hides the song, if it was made for the song's present audio.
+  static std::optional<Removal> of(const Song& song);
+  std::string text() const;
+};
 
 struct Overlay {
   Song record;                        ///< as stored; it has no overlay itself
@@ -111,8 +124,8 @@ bool are_distinct_tracks(const Song& a, const Song& b);
 /// The same, or tracks of different releases or lengths: neither may take the other's place.
 bool are_distinct_recordings(const Song& a, const Song& b);
 
-/// Names the period for which a hidden row's bytes are retained: one removal of a song, or one version of an
-/// attachment. Empty for a visible song.
+/// Names the period for which a hidden row's bytes are retained: one removal of a song, one release of a
+/// hold, or one version of a cover or lyrics. Empty if they are kept without a time limit.
 std::string retention_of(const Song& song);
 /// Whether that period has ended, so that the replicas may free the bytes.
 bool is_expired(const Song& song);

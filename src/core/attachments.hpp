@@ -8,8 +8,8 @@
 
 #include "core/song.hpp"
 
-/// Attachments are files that are stored, repaired and handed off as hidden songs: covers, lyrics and
-/// replaced audio (docs/corrections.md). Pure functions.
+/// Attachments are files that are stored, repaired and handed off as hidden songs: covers, lyrics
+/// (docs/corrections.md) and holds (core/holds.hpp). Pure functions.
 namespace kadenza::core {
 
 /// The id under which the cover or lyrics with this hash are stored.
@@ -17,14 +17,6 @@ SongId attachment_id(const Digest& content);
 
 /// The ids of the covers and lyrics that the row uses, or would use after a restore or under another id.
 std::set<SongId> attachments_of(const Song& row);
-
-/// Whether the audio of `loser` is retained when `winner` takes its place.
-bool retains_audio(const Song& loser, const Song& winner);
-/// The attachment that retains the audio of `record`. Every replica derives the same one, and its id lies in
-/// the song's partition, so the file stays where it is.
-SongRecord as_replaced_audio(SongRecord record);
-/// The song whose replaced audio this row is.
-std::optional<SongId> replaced_audio_of(const Song& row);
 
 /// The file that a song had before a replacement.
 struct PreviousAudio {

@@ -19,7 +19,9 @@ inline constexpr FeatureLevel kLibraryFolders = 5;
 inline constexpr FeatureLevel kDistributedSearch = 6;
 /// Base play counts, dates added, smart playlists and scrobbling connections.
 inline constexpr FeatureLevel kImportedHistory = 7;
+/// Holds keep alternates and the files of library folders, and a removal names its file.
+inline constexpr FeatureLevel kHolds = 8;
 /// The highest level that this program supports.
-inline constexpr FeatureLevel kFeatureLevel = kImportedHistory;
+inline constexpr FeatureLevel kFeatureLevel = kHolds;
 
 }  // namespace kadenza::core

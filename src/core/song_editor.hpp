@@ -38,7 +38,9 @@ struct Correction {
   struct SetLyrics {
     std::string text;  ///< empty = no lyrics
   };
-  struct Remove {};
+  struct Remove {
+    bool with_alternates = true;
+  };
   struct Restore {};
   /// Goes back to the audio from before the last replacement.
   struct RevertAudio {};
@@ -52,6 +54,8 @@ struct DateAdded {
   SongId song;
   WallTime date{};
 };
+
+class Trash;  // core/trash.hpp
 
 /// Corrects, removes and restores songs (docs/corrections.md). Threading as for MusicLibrary.
 class SongEditor {
@@ -74,6 +78,9 @@ class SongEditor {
 
   /// The removed songs that `by` may restore, the latest removal first.
   virtual Task<Result<Page<Song>>> removed(Principal by, PageRequest page, Deadline deadline) = 0;
+
+  /// Lives as long as the editor.
+  virtual Trash& trash() = 0;
 };
 
 }  // namespace kadenza::core

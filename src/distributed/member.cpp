@@ -72,7 +72,8 @@ Member::Member(Parts parts)
                                                return catalogue_->announce(std::move(song), deadline);
                                              },
                                          .quorum_advice = parts_.quorum_advice,
-                                         .is_removed = parts_.is_removed})),
+                                         .is_removed = parts_.is_removed,
+                                         .is_admin = parts_.is_admin})),
       remote_songs_(std::make_shared<streaming::RemoteSongs>(
           streaming::RemoteSongs::Parts{*directory_, replicas_, parts_.clock, parts_.timers, parts_.cache,
                                         parts_.blocking, settings_, &parts_.rows, parts_.is_removed})),
@@ -167,6 +168,7 @@ void Member::update_repair_settings(bool leaving) {
 core::RepairState Member::repair_state() const {
   auto state = repair_.state();
   state.documents = document_repair_.state();
+  state.refused_rows = catalogue_->refusals();
   if (state.departure) {
     state.departure->documents_left = state.documents.unsafe;
     state.departure->done &= state.documents.unsafe == 0;

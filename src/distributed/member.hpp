@@ -71,6 +71,8 @@ class Member {
     std::function<core::Message(core::Message refusal)> quorum_advice = {};
     /// Whether a node has been removed from the cluster. May be empty.
     std::function<bool(const core::NodeId&)> is_removed = {};
+    /// Whether the account with this key is an admin. May be empty.
+    std::function<bool(const std::string&)> is_admin = {};
     /// Runs after each look at the members, about once a second, counted from 0; none: nothing more is done.
     std::function<core::Task<void>(unsigned round)> on_round;
   };

@@ -67,7 +67,7 @@ def test_a_folder_is_read_in_place_and_followed(new_node, tmp_path):
     assert not any(node.holds(song) for song in songs.values())
     assert node.audio(songs["One 1"]["id"]).content == retagged[0].read_bytes()
     assert collection.cover(node, songs["One 1"]) == cover
-    assert coverage(node) == {"pending": 6, "not_covered": 3}
+    assert coverage(node) == {"pending": 7, "not_covered": 2}
     assert files(node)["broken.mp3"]["reason"]["detail"]
 
     assert node.request("PATCH", f"/songs/{songs['One 1']['id']}", json={"year": 1999}).ok
@@ -82,7 +82,7 @@ def test_a_folder_is_read_in_place_and_followed(new_node, tmp_path):
     folder(node, "scan")
     assert node.audio(renamed["id"]).content == retagged[0].read_bytes()
     assert node.audio(songs["Two 1"]["id"]).content == (music / "Elsewhere" / "01.mp3").read_bytes()
-    assert coverage(node) == {"pending": 5, "not_covered": 3, "missing": 2}
+    assert coverage(node) == {"pending": 6, "not_covered": 2, "missing": 2}
 
     node.kill()
     node.start()
@@ -192,27 +192,32 @@ def test_only_the_node_that_took_a_folder_over_last_reads_it(new_node, tmp_path)
 
 def test_another_rip_is_restored_only_on_request(new_node, tmp_path):
     node, music, target = new_node(), tmp_path / "Music", tmp_path / "out"
-    write_album(music, "One", 0, 1)
+    deleted, _ = write_album(music, "One", 0)
     rip = mp3.tune(1, kbps=128, title="One 1", artist="Ana", album="One", track=1)
     node.stored(rip)
     folder(node, "add", music)
-    assert coverage(node) == {"other_rip": 1}
-    assert folder(node, "restore", "--to", target, expect=1)["failed"] == 1 and tree(target) == {}
+    deleted.unlink()
+    folder(node, "scan")
+    assert coverage(node) == {"other_rip": 1, "pending": 1}
+    assert folder(node, "restore", "--to", target, expect=1)["failed"] == 1 and tree(target) == tree(music)
     assert folder(node, "restore", "--to", target, "--other-rips")["other_rips"] == 1
     assert (target / "Ana" / "One" / "01.mp3").read_bytes() == rip
 
 
-def test_a_cue_image_is_stored_as_tracks(new_node, tmp_path):
-    node, music = new_node(), tmp_path / "Music"
+def test_a_cue_image_is_stored_as_tracks_and_backed_up_whole(new_node, tmp_path):
+    (friend, node), music = Cluster(new_node).grow(2), tmp_path / "Music"
     music.mkdir()
     collection.wav(tmp_path / "image.wav", 4)
     collection.convert(tmp_path / "image.wav", music / "image.flac")
     tracks = "".join(f'TRACK 0{n} AUDIO\nTITLE "Part {n}"\nINDEX 01 00:0{2 * n - 2}:00\n' for n in (1, 2))
     (music / "image.cue").write_text(f'PERFORMER "Ana"\nTITLE "Live"\nFILE "image.flac" WAVE\n{tracks}')
-    assert folder(node, "add", music)["scan"]["added"] == 2
+    (music / "encore.tta").write_bytes(b"a format that Kadenza refuses")
+    wait_until(lambda: "problem" not in folder(node, "add", music), "the cluster has its feature level")
+    wait_until(lambda: coverage(node) == {"exact": 2, "not_covered": 1}, "both audio files are backed up")
     assert collection.albums(node) == [("Ana", "Live", 0, ["Part 1", "Part 2"])]
-    report = folder(node, "restore", "--to", tmp_path / "out", expect=1)
-    assert report["restored"] == 0 and "CUE" in report["problems"][0]["detail"]
+    audio = {path: content for path, content in tree(music).items() if path.suffix != ".cue"}
+    shutil.rmtree(music)
+    assert folder(friend, "restore", music)["restored"] == 2 and tree(music) == audio
 
 
 def test_only_the_host_adds_folders_and_bad_ones_are_explained(new_node, tmp_path):

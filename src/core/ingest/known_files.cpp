@@ -97,6 +97,7 @@ std::string encode_known_file(const KnownFile& file) {
            static_cast<std::uint64_t>(file.duration.count()), file.deleted ? 1U : 0U, file.songs.size()})
     put_number(out, number);
   for (const FileIdentity& identity : file.songs) put_identity(out, identity);
+  if (file.hash != Digest{}) put_id(out, file.hash);
   return out;
 }
 
@@ -108,6 +109,8 @@ std::optional<KnownFile> decode_known_file(std::string_view bytes) {
   file.duration = std::chrono::milliseconds(in.number());
   file.deleted = (in.number() & 1U) != 0;
   for (auto count = in.number(); count > 0 && in.valid; --count) file.songs.push_back(in.identity());
+  if (auto appended = in; !in.rest.empty())
+    std::ranges::copy(appended.bytes(Digest::kBytes), file.hash.bytes.begin());
   return in.valid ? std::optional(std::move(file)) : std::nullopt;
 }
 
@@ -146,6 +149,7 @@ void KnownFiles::index(Entry entry, bool add) {
     update(by_song_, index_key(identity.song));
     if (identity.stream != Digest{}) update(by_stream_, index_key(identity.stream));
   }
+  if (entry->second.hash != Digest{}) update(by_song_, index_key(entry->second.hash));
   if (entry->second.songs.size() == 1)
     update(by_duration_, static_cast<std::uint64_t>(entry->second.duration.count()));
 }
@@ -216,7 +220,9 @@ std::vector<std::string> KnownFiles::paths_of(const SongId& song) const {
   const auto key = index_key(song);
   for (auto at = by_song_.lower_bound({key, nullptr}); at != by_song_.end() && at->first == key; ++at) {
     const auto& [path, file] = *at->second;
-    if (std::ranges::find(file.songs, song, &FileIdentity::song) != file.songs.end()) paths.push_back(path);
+    if (file.hash.bytes == song.bytes ||
+        std::ranges::find(file.songs, song, &FileIdentity::song) != file.songs.end())
+      paths.push_back(path);
   }
   return paths;
 }

@@ -31,6 +31,7 @@ struct KnownFile {
   std::chrono::milliseconds duration{0};
   bool deleted = false;     ///< it has vanished, and is remembered for a move or a restore
   std::uint32_t shard = 0;  ///< of a replicated list, from 1; not encoded
+  Digest hash = {};         ///< of a CUE image or a file without songs in a library folder; otherwise zero
 
   friend bool operator==(const KnownFile&, const KnownFile&) = default;
 };
@@ -69,6 +70,7 @@ class KnownFiles {
   std::vector<PreviousFile> previous(std::string_view path, std::chrono::milliseconds duration,
                                      const TagPrint& tags, const IsGone& is_gone) const;
   /// The paths that became this song. Those that are gone have moved if another path has just become it.
+  /// Given a KnownFile::hash, the paths that have it.
   std::vector<std::string> paths_of(const SongId& song) const;
 
  private:

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/holds.hpp"
 #include "distributed/placement/partition.hpp"
 
 namespace kadenza::distributed::repair {
@@ -33,16 +34,27 @@ core::Task<Result<std::uint64_t>> Fetcher::fetch(HeldCopy wanted, kademlia::Cont
   }
   const auto ours = co_await parts_.songs.record(id);
   if (ours && !services::library::wins_over(record.song, (*ours)->song)) co_return std::uint64_t{0};
-  // A stamp in the future is left for the holder to judge.
-  if (record.song.first_stored <= parts_.clock.wall_now()) {
-    const bool adopted = co_await parts_.songs.adopt(record);
-    if (adopted) co_return std::uint64_t{0};
-  }
+  KADENZA_CO_TRY(const auto with_song, co_await fetch_song_of(record.song, source));
+  const bool adopted = co_await parts_.holder.adopt(record);
+  if (adopted) co_return with_song;
   auto sources = co_await sources_of(record.song, source);
   const auto stored = co_await parts_.holder.store(record, std::move(sources), OnConflict::kMerge,
                                                    parts_.clock.now() + kStartTimeout, parts_.replicas);
   if (!stored) co_return std::unexpected(stored.error());
   co_return stored->added ? record.song.size : 0;
+}
+
+core::Task<Result<std::uint64_t>> Fetcher::fetch_song_of(core::Song hold, kademlia::Contact source) {
+  const auto of = core::Hold::of(hold);
+  if (!of) co_return std::uint64_t{0};
+  const auto ours = co_await parts_.songs.record(of->song);
+  if (ours && (*ours)->song.audio == hold.audio) co_return std::uint64_t{0};
+  hold.id = of->song;
+  const auto song = held_song(hold);
+  auto fetched = co_await fetch(song, source);
+  // Only a copy that is under way is worth waiting for.
+  if (!fetched && fetched.error().code != Errc::kDeadlineExceeded) co_return std::uint64_t{0};
+  co_return fetched;
 }
 
 core::Task<Result<std::uint64_t>> Fetcher::fetch_beside_reference(HeldCopy wanted, kademlia::Contact source) {

@@ -44,6 +44,8 @@ class Fetcher {
   core::Task<core::Result<void>> mend(core::SongId id);
 
  private:
+  /// Fetches the song that plays the hold's file, if `source` has one, so that the file is sent only once.
+  core::Task<core::Result<std::uint64_t>> fetch_song_of(core::Song hold, kademlia::Contact source);
   /// `source`, after the other replicas if it has the song in a library folder.
   core::Task<std::vector<kademlia::Contact>> sources_of(core::Song song, kademlia::Contact source);
 

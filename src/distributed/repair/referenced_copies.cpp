@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/amendments.hpp"
+#include "core/holds.hpp"
 #include "core/log.hpp"
 
 namespace kadenza::distributed::repair {
@@ -41,6 +42,7 @@ void ReferencedCopies::note(const core::Song& song) {
   if (entry.audio != song.audio) entry.unavailable_since.reset();
   entry.audio = song.audio;
   entry.bytes = song.size;
+  entry.of_folder = !core::Hold::of(song).value_or(core::Hold()).folder.empty();
   entry.kind = Kind::kPending;
   entry.resolved = false;
   stale_.insert(song.id);
@@ -175,7 +177,7 @@ std::vector<core::SongId> ReferencedCopies::classify() {
     const auto state = parts_.references->state(entry.audio);
     if (!entry.resolved) continue;
     const bool available = state == ReferenceState::kAvailable;
-    if (available && !entry.stored &&
+    if (available && !entry.stored && !entry.of_folder &&
         (!entry.source || (knows_members && !present.contains(*entry.source)))) {
       unclaimed.push_back(id);
       entry.source = self.id;

@@ -69,6 +69,7 @@ class ReferencedCopies {
     Kind kind = Kind::kPending;
     bool resolved = false;  ///< `source` and `stored` are current
     bool stored = false;
+    bool of_folder = false;  ///< a folder's hold, whose source is that folder's node and no other
   };
 
   core::Task<void> follow_rows();

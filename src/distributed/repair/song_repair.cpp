@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <utility>
 
 #include <boost/asio/strand.hpp>
@@ -275,15 +276,21 @@ core::Task<void> SongRepair::fetch_one(kademlia::Contact source, HeldCopy wanted
   round.bytes -= std::min(round.bytes, wanted.bytes);
 }
 
-/// How many bytes were copied.
+/// How many bytes this node no longer lacks.
 core::Task<std::uint64_t> SongRepair::copy(kademlia::Contact source, HeldCopy wanted) {
   if (core::planted(core::PlantedBug::kNoRepair)) co_return 0;
   const auto& id = wanted.version.id;
+  if (parts_.songs.used_bytes() > parts_.songs.capacity_bytes() && !held_.find(id)) co_return 0;
   const bool beside = referenced_.kind(id) == ReferencedCopies::Kind::kUncounted;
-  if (beside && !copying_beside_.insert(id).second) co_return 0;
+  // By partition, because a song and its holds share one file.
+  const core::SongId partition{placement::partition_of(id, parts_.settings.partition_bits).key.bytes};
+  if (beside && !copying_beside_.insert(partition).second) co_return 0;
   auto fetching = beside ? fetcher_.fetch_beside_reference(wanted, source) : fetcher_.fetch(wanted, source);
   const auto copied = co_await std::move(fetching);
-  if (beside) copying_beside_.erase(id);
+  if (beside) copying_beside_.erase(partition);
+  // A hold whose file was here already needs no copy.
+  if (const auto ours = held_.find(id); copied && *copied == 0 && ours && ours->version == wanted.version)
+    co_return wanted.bytes;
   if (!copied || *copied == 0) {
     if (postponed_.size() >= kPostponedMax) postponed_.clear();
     postponed_[wanted.version.id] = parts_.clock.now() + kPostponed;
@@ -420,15 +427,16 @@ std::vector<Offer> SongRepair::surplus() const {
   for (const auto& [key, duty] : *duties) {
     const bool holder = duty.keeps(parts_.directory.self().id);
     if (holder && too_many == 0 && !single) continue;
+    std::set<std::uint64_t> files;  // one is freed only with its song and all of its holds
     for (const auto& song : held_.songs(placement::Partition{key})) {
       // A reference takes no space. With one replica it does not count, and the next node stores the song.
       if (referenced_.is_in_place(song.version.id)) {
         if (!holder || single) found.push_back({song, {}, holder});
         continue;
       }
-      if (holder && too_many == 0) continue;
+      if (holder && too_many == 0 && !files.contains(song.version.version)) continue;
       found.push_back({song, {}, holder});
-      too_many -= std::min(too_many, song.bytes);
+      if (files.insert(song.version.version).second) too_many -= std::min(too_many, song.bytes);
     }
   }
   return found;

@@ -227,6 +227,13 @@ core::Task<Result<HeldSong>> Holder::store(const Offer& offer, core::SongRecord 
   co_return stored;
 }
 
+core::Task<bool> Holder::adopt(core::SongRecord record) {
+  auto admitted = check_date(record.song, OnConflict::kMerge);
+  if (admitted && admit_) admitted = co_await admit_(record.song, OnConflict::kMerge);
+  if (!admitted) co_return false;
+  co_return co_await parts_.store.adopt(std::move(record));
+}
+
 /// For a moment, if there is time for it.
 core::Task<Result<void>> Holder::wait_for_another(core::Deadline deadline) {
   if (parts_.clock.now() + kStoringPause >= deadline) {
@@ -249,7 +256,7 @@ core::Task<Result<HeldSong>> Holder::copy(const core::SongRecord& record,
   const auto executor = co_await boost::asio::this_coro::executor;
   const auto transfer = transfers_.begin(record.song.audio);
   if (!transfer->file) {
-    KADENZA_CO_TRY(transfer->file, co_await allocate(record.song.size, deadline));
+    KADENZA_CO_TRY(transfer->file, co_await allocate(record.song, deadline));
   }
   Puller puller(through, parts_.clock, parts_.timers, record, *transfer);
   try {
@@ -266,10 +273,10 @@ core::Task<Result<HeldSong>> Holder::copy(const core::SongRecord& record,
 }
 
 core::Task<Result<std::unique_ptr<services::library::IncomingSong>>> Holder::allocate(
-    std::uint64_t size, core::Deadline deadline) {
+    const core::Song& song, core::Deadline deadline) {
   using Purpose = services::library::SongStore::Purpose;
   while (true) {
-    auto file = co_await parts_.store.receive(size, Purpose::replica(), deadline);
+    auto file = co_await parts_.store.receive(song.size, Purpose::replica(song.audio), deadline);
     if (file || file.error().code != Errc::kNoSpace || !transfers_.discard_suspended()) co_return file;
   }
 }

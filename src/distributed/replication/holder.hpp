@@ -113,6 +113,9 @@ class Holder {
   core::Task<core::Result<services::library::HeldSong>> store(const Offer& offer, core::SongRecord record,
                                                               core::Deadline deadline);
 
+  /// As SongStore::adopt(), if the record is admitted.
+  core::Task<bool> adopt(core::SongRecord record);
+
   /// Copies a song that this node holds once more, because the disk lost bytes of it; what is right stays.
   core::Task<core::Result<void>> mend(core::SongRecord record, std::vector<kademlia::Contact> sources,
                                       core::Deadline deadline, RemoteReplicas& through);
@@ -131,7 +134,7 @@ class Holder {
                                                              core::Deadline deadline,
                                                              RemoteReplicas& through);
   core::Task<core::Result<std::unique_ptr<services::library::IncomingSong>>> allocate(
-      std::uint64_t size, core::Deadline deadline);
+      const core::Song& song, core::Deadline deadline);
   core::Task<core::Result<void>> make_whole(core::SongRecord record, std::vector<kademlia::Contact> sources,
                                             core::Deadline deadline);
   core::Task<core::Result<v1::ClaimReply>> serve_claim(v1::ClaimRequest request);

@@ -8,6 +8,7 @@
 
 #include <boost/asio/strand.hpp>
 
+#include "core/holds.hpp"
 #include "core/log.hpp"
 #include "core/spawn.hpp"
 #include "distributed/replication/replicator.hpp"
@@ -108,6 +109,11 @@ Task<void> Replicator::note_copy_lost(core::Song row, core::Deadline deadline) {
 Task<void> Replicator::unmark_if_held(core::SongId id) {
   const auto held = co_await parts_.songs.record(id);
   const auto row = co_await row_of(id);
+  if (!held && row && row->missing && core::Hold::of(*row)) {
+    // This node may have the file as a song's audio. Storing the record takes the mark away.
+    core::SongRecord hold{.song = core::as_stored(*row)};
+    (void)co_await parts_.holder.adopt(std::move(hold));
+  }
   if (!held || !row || !row->missing || row->audio != (*held)->song.audio) co_return;
   std::vector rows{core::with_missing(*row, false, parts_.clock.wall_now())};
   const auto merged = co_await parts_.rows.merge(rows);
@@ -170,7 +176,7 @@ Task<Result<void>> Replicator::reinstate(core::SongRecord held, core::Song row) 
   services::library::RangeReader reader = [this, id = row.id](core::ByteRange range) {
     return parts_.songs.read(id, range);
   };
-  auto purpose = services::library::SongStore::Purpose::replica();
+  auto purpose = services::library::SongStore::Purpose::replica(song.audio);
   KADENZA_CO_TRY(auto bytes,
                  co_await receive_copy(editing_, std::move(purpose), song.size, std::move(reader), deadline));
   KADENZA_CO_TRY_VOID(co_await store(std::move(bytes), std::move(copy), deadline));

@@ -150,6 +150,17 @@ Task<bool> Replicator::confirm(core::Song row, core::Deadline deadline) {
   co_return false;
 }
 
+Task<bool> Replicator::is_backed_up(core::Song row, core::Deadline deadline) {
+  if (parts_.enrolled() <= 1 && row.source == self()) co_return true;
+  const auto order = co_await order_of(row.id, deadline);
+  for (const auto& candidate : order) {
+    if (candidate.silent || candidate.contact.id == row.source) continue;
+    const bool there = co_await has(candidate, row, deadline);
+    if (there) co_return true;
+  }
+  co_return false;
+}
+
 Task<Result<std::vector<std::uint8_t>>> Replicator::read(core::SongId id, core::Digest audio,
                                                          core::ByteRange range, core::Deadline deadline) {
   auto local = co_await parts_.songs.read_file(audio, range);

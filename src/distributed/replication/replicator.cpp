@@ -10,6 +10,7 @@
 #include <boost/asio/strand.hpp>
 #include <fmt/format.h>
 
+#include "core/holds.hpp"
 #include "core/log.hpp"
 #include "core/planted_bugs.hpp"
 #include "core/spawn.hpp"
@@ -17,7 +18,7 @@
 #include "distributed/replication/methods.hpp"
 #include "distributed/replication/replica_writer.hpp"
 #include "distributed/replication/upload_claim.hpp"
-#include "services/library/editing/filed_upload.hpp"
+#include "services/library/editing/conflicts.hpp"
 #include "services/library/editing/maintenance.hpp"
 #include "services/library/whole_copy.hpp"
 
@@ -55,12 +56,38 @@ core::Task<void> Replicator::maintain() {
 
 core::Task<Result<void>> Replicator::make_way_for(core::Song winner) {
   const auto held = co_await parts_.songs.record(winner.id);
-  if (!held || !wins_over(winner, (*held)->song) || !core::are_distinct_recordings((*held)->song, winner))
+  if (!held || !wins_over(winner, (*held)->song) || winner.audio == (*held)->song.audio)
     co_return Result<void>();
-  auto filed =
-      co_await services::library::file_again(editing_, **held, parts_.clock.now() + kFileAgainTimeout);
-  if (!filed && filed.error().code == Errc::kCorrupted) co_return Result<void>();
-  co_return filed;
+  KADENZA_CO_TRY(const bool separate, co_await needs_own_song(editing_, (*held)->song, winner));
+  if (separate) {
+    auto filed = co_await file_again(editing_, **held, winner, parts_.clock.now() + kFileAgainTimeout);
+    if (!filed && (filed.error().code == Errc::kCorrupted || filed.error().code == Errc::kNotFound))
+      co_return Result<void>();
+    co_return filed;
+  }
+  // The store would hold it when the winner arrives, but that may be never.
+  if (!parts_.songs.has_holds() || winner.first_stored == (*held)->song.first_stored)
+    co_return Result<void>();
+  const auto hold = core::song_hold(**held);
+  const auto there = co_await parts_.songs.record(hold.song.id);
+  if (there) co_return Result<void>();
+  const bool adopted = co_await parts_.songs.adopt(hold);
+  if (adopted) settle_soon(hold.song.id);
+  co_return Result<void>();
+}
+
+void Replicator::settle_soon(core::SongId alternate) {
+  auto settle = [self = shared_from_this(), alternate]() -> core::Task<void> {
+    const auto& parts = self->parts_;
+    const auto row = co_await self->row_of(alternate);
+    if (row) co_await self->offer_row(*row);
+    for (const auto until = parts.clock.now() + kWinnerTimeout; parts.clock.now() < until;) {
+      const auto settled = co_await settle_alternate(self->editing_, alternate);
+      if (settled.value_or(false)) co_return;
+      co_await parts.timers.sleep_until(parts.clock.now() + kTakePause);
+    }
+  };
+  core::spawn(asio::make_strand(parts_.executor), std::move(settle));
 }
 
 core::Task<Result<void>> Replicator::admit(core::Song song, OnConflict on_conflict) {
@@ -135,8 +162,8 @@ core::Task<Result<core::UploadOutcome>> Replicator::place(std::shared_ptr<const 
     record.song = std::move(*held);  // what is there is completed to its number of copies
   } else {
     // A record that is filed again keeps its time, by which it is known as a version of its replacements.
-    const bool refiled =
-        !record.song.tags.title_qualifier.empty() && record.song.first_stored != core::WallTime{};
+    const bool refiled = !(record.song.tags.title_qualifier + record.song.tags.album_qualifier).empty() &&
+                         record.song.first_stored != core::WallTime{};
     const auto now = std::get<core::WallTime>(claimed->outcome);
     record.song.first_stored = refiled ? std::min(now, record.song.first_stored) : now;
   }
@@ -209,7 +236,7 @@ core::Task<bool> Replicator::has(Candidate candidate, core::Song song, core::Dea
 }
 
 void Replicator::take_winner(core::Song winner) {
-  auto take = [self = shared_from_this(), missing = winner.missing,
+  auto take = [self = shared_from_this(), missing = winner.missing, expired = core::is_expired(winner),
                winner = core::as_stored(winner)]() -> core::Task<void> {
     if (missing) co_await self->unmark_if_held(winner.id);
     (void)co_await services::library::forward_amendments(self->editing_, winner.id);
@@ -218,6 +245,11 @@ void Replicator::take_winner(core::Song winner) {
       const auto filed = co_await self->make_way_for(winner);
       if (filed) break;
       co_await self->parts_.timers.sleep_until(self->parts_.clock.now() + kTakePause);
+    }
+    if (expired) {
+      // A restore that has crossed the mark needs a moment to arrive.
+      co_await self->parts_.timers.sleep_until(self->parts_.clock.now() + kTakePause);
+      (void)co_await free_expired(self->editing_, winner.id);
     }
     if (winner.source) co_return co_await self->take_from_folder(winner);
     while (!co_await self->try_to_take(winner)) {
@@ -230,6 +262,11 @@ void Replicator::take_winner(core::Song winner) {
 core::Task<bool> Replicator::try_to_take(core::Song winner) {
   const auto held = co_await parts_.songs.record(winner.id);
   if (!held || !wins_over(winner, (*held)->song)) co_return true;
+  if (core::Hold::of(winner)) {
+    core::SongRecord version{winner, (*held)->chunks, {}};
+    const bool adopted = co_await parts_.songs.adopt(std::move(version));
+    if (adopted) co_return true;
+  }
   const auto deadline = parts_.clock.now() + kWinnerTimeout;
   for (const auto& candidate : co_await order_of(winner.id, deadline)) {
     if (candidate.self || candidate.silent) continue;

@@ -53,6 +53,8 @@ class Replicator final : public services::library::Replication,
     std::function<core::Message(core::Message refusal)> quorum_advice = {};
     /// Whether the node has been removed from the cluster. May be empty.
     std::function<bool(const core::NodeId&)> is_removed = {};
+    /// Whether the account with this key is an admin. May be empty.
+    std::function<bool(const std::string&)> is_admin = {};
   };
   explicit Replicator(Parts parts);
 
@@ -73,6 +75,9 @@ class Replicator final : public services::library::Replication,
                                                            core::ByteRange range,
                                                            core::Deadline deadline) override;
   core::Task<core::Result<core::Image>> stored_cover(core::Song song, core::Deadline deadline) override;
+  core::Task<bool> is_backed_up(core::Song row, core::Deadline deadline) override;
+  std::optional<core::NodeId> node() const override { return self(); }
+  bool is_admin(const std::string& owner) const override { return parts_.is_admin && parts_.is_admin(owner); }
 
   core::NodeId self() const override { return parts_.directory.self().id; }
   std::uint32_t replicas() const override { return parts_.settings.replicas(); }
@@ -128,8 +133,10 @@ class Replicator final : public services::library::Replication,
                                                core::Deadline deadline);
   /// With the live replicas of the rows' shard. False if they are fewer than the write quorum.
   core::Task<bool> exchange_with_shard(std::vector<core::Song> rows, core::Deadline deadline);
-  /// Files the held record under a qualified id if `winner` is a different recording.
+  /// Makes the held record a song of its own or an alternate, if it has lost a conflict to `winner`.
   core::Task<core::Result<void>> make_way_for(core::Song winner);
+  /// In the background, for a minute. After that the maintenance passes try.
+  void settle_soon(core::SongId alternate);
   core::Task<bool> try_to_take(core::Song winner);
   core::Task<placement::Order> order_of(core::SongId id, core::Deadline deadline);
   /// For a copy that need not be here.

@@ -123,18 +123,22 @@ Result<std::vector<core::Song>> Catalogue::age_removals(core::Duration elapsed, 
   const auto ms = [](core::Duration time) -> std::int64_t { return time / std::chrono::milliseconds(1); };
   std::vector<core::Song> due;
   KADENZA_TRY(const bool any, database_.read([](Connection& connection) -> Result<bool> {
-    return Query(connection, "SELECT 1 FROM hidden_songs CROSS JOIN records USING (id) WHERE since < ?1",
-                 kAttachmentInUse)
+    return Query(connection,
+                 "SELECT 1 FROM hidden_songs WHERE since < ?1 AND (since > ?2 OR id IN (SELECT id FROM "
+                 "records))",
+                 kAttachmentInUse, kExpiredSince)
         .step();
   }));
   if (!any) return due;  // an idle node's disk may sleep
   KADENZA_TRY_VOID(database_.write([&](Transaction& transaction) -> Result<void> {
     auto& connection = transaction.connection();
     Query(connection, "UPDATE totals SET value = value + ?1 WHERE name = 'uptime_ms'", ms(elapsed)).run();
-    Query rows(connection,
-               "SELECT 0, hidden_songs.song FROM hidden_songs CROSS JOIN records USING (id) "
-               "WHERE since <= (SELECT value - ?1 FROM totals WHERE name = 'uptime_ms')",
-               ms(age));
+    // A row without a record is left to its replicas for a day longer. It may have none.
+    Query rows(
+        connection,
+        "SELECT 0, song FROM totals CROSS JOIN hidden_songs WHERE name = 'uptime_ms' AND since <= value - ?1 "
+        "AND (id IN (SELECT id FROM records) OR (since > ?3 AND since <= value - ?2))",
+        ms(age), ms(age + std::chrono::days(1)), kExpiredSince);
     while (rows.step()) {
       KADENZA_TRY(auto row, read_song(rows));
       due.push_back(std::move(row.item));

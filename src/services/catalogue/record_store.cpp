@@ -2,6 +2,7 @@
 #include "services/catalogue/record_store.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <cstring>
 #include <utility>
 
@@ -180,15 +181,25 @@ Result<std::vector<core::Digest>> RecordStore::remove(Transaction& transaction, 
   return named;
 }
 
-std::optional<core::Digest> RecordStore::release_superseded(Transaction& transaction, core::SongId id,
-                                                            core::Digest audio) {
-  auto& connection = transaction.connection();
-  std::optional<core::Digest> cover;
-  if (Query row(connection, "SELECT cover FROM superseded WHERE id = ?1 AND audio = ?2", id, audio);
-      row.step() && !row.is_null(0))
-    cover = row.id<core::Digest>(0);
-  Query(connection, "DELETE FROM superseded WHERE id = ?1 AND audio = ?2", id, audio).run();
-  return cover;
+Result<std::vector<core::Song>> RecordStore::superseded() const {
+  return database_.read([](Connection& connection) -> Result<std::vector<core::Song>> {
+    std::vector<core::Song> songs;
+    for (Query rows(connection, "SELECT id, audio, cover, since FROM superseded"); rows.step();) {
+      auto& song = songs.emplace_back();
+      song.id = rows.id<core::SongId>(0);
+      song.audio = rows.id<core::Digest>(1);
+      if (!rows.is_null(2)) song.cover = rows.id<core::Digest>(2);
+      song.first_stored = core::WallTime(std::chrono::milliseconds(rows.integer(3)));
+    }
+    return songs;
+  });
+}
+
+Result<void> RecordStore::release_superseded(core::SongId id, core::Digest audio) {
+  return database_.write([&](Transaction& transaction) -> Result<void> {
+    Query(transaction.connection(), "DELETE FROM superseded WHERE id = ?1 AND audio = ?2", id, audio).run();
+    return {};
+  });
 }
 
 Result<std::vector<core::SongId>> RecordStore::list(core::SongId prefix, unsigned prefix_bits,

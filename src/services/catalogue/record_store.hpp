@@ -42,9 +42,10 @@ class RecordStore {
   core::Result<std::vector<core::Digest>> remove(Transaction& transaction, core::SongId id,
                                                  core::Digest audio);
 
-  /// Stops naming the blobs of the song's superseded record with this audio; returns its cover.
-  static std::optional<core::Digest> release_superseded(Transaction& transaction, core::SongId id,
-                                                        core::Digest audio);
+  /// What is known of the superseded records: id, audio, cover, and as `first_stored` when they gave way.
+  core::Result<std::vector<core::Song>> superseded() const;
+  /// Stops naming the blobs of the song's superseded record with this audio.
+  core::Result<void> release_superseded(core::SongId id, core::Digest audio);
 
   /// Ids in ascending order from the partition whose first `prefix_bits` (0 … 256) are those of `prefix`;
   /// only ids above `after` when given. Fewer than `limit`: the end.

@@ -18,8 +18,11 @@ struct RowQuery {
     kAlbum,          ///< the current album id
     kRemoved,        ///< removed songs, the latest removal first; only those of `owner` unless that is empty
     kAttachment,     ///< the songs that use the attachment with this id
-    kReplacedAudio,  ///< the replaced audio of the song with this id
+    kReplacedAudio,  ///< the holds of the song with this id
     kPreviousAudio,  ///< the songs that had this file before their last replacement
+    kTrash,  ///< hidden rows, among them all that the trash lists; those that this node learnt of last first
+    kAlternates,   ///< the active holds of all songs
+    kFolderHolds,  ///< the holds of the library folder whose id has this SHA-256
   };
 
   template <class Tag>
@@ -32,7 +35,7 @@ struct RowQuery {
   By by = By::kAudio;
   std::array<std::uint8_t, 32> key{};
   std::uint32_t limit = 0;
-  std::uint64_t offset = 0;  ///< for kRemoved
+  std::uint64_t offset = 0;  ///< for kRemoved, kTrash, kAlternates and kFolderHolds
   std::string owner;
 };
 

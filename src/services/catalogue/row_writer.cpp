@@ -105,9 +105,8 @@ Result<void> RowWriter::redate(const core::Song& before, const core::Song& after
 }
 
 Result<void> RowWriter::add_hidden(const core::Song& song, std::optional<std::int64_t> since) {
-  // Another replica has counted the days, and the others would refuse this copy.
-  if (core::is_expired(song)) since = INT64_MIN / 2;
-  if (song.attachment && is_attachment_in_use(connection_, song.id)) since = kAttachmentInUse;
+  if (since >= kAttachmentInUse || since == kExpiredSince) since.reset();
+  if (const auto fixed = fixed_since(connection_, song)) since = fixed;
   const auto shard = shard_of(song);
   const auto version = version_of(song);
   KADENZA_TRY(auto* const digest, digest_of(shard));

@@ -280,11 +280,26 @@ CREATE INDEX songs_without_album ON songs(recency) WHERE album IS NULL;
   return {};
 }
 
+constexpr const char* kHolds = R"sql(
+DELETE FROM superseded WHERE NOT kept;
+CREATE INDEX IF NOT EXISTS superseded_by_audio ON superseded(audio);
+)sql";
+
+/// Stops the clock of the songs that are hidden by the removal of other audio.
+core::Result<void> keep_unnamed_audio(Connection& connection) {
+  for (Query rows(connection, "SELECT song FROM hidden_songs WHERE removed IS NOT NULL"); rows.step();) {
+    const auto song = decode_song(rows.blob(0));
+    if (const auto since = song ? fixed_since(connection, *song) : std::nullopt)
+      Query(connection, "UPDATE hidden_songs SET since = ?2 WHERE id = ?1", song->id, *since).run();
+  }
+  return {};
+}
+
 struct Step {
   const char* sql;
   core::Result<void> (*then)(Connection&) = nullptr;
 };
-constexpr std::array<Step, 10> kSteps{{{kTables},
+constexpr std::array<Step, 11> kSteps{{{kTables},
                                        {kSuperseded},
                                        {kShardsAndReplacement, fill_shards},
                                        {kDocuments},
@@ -293,7 +308,8 @@ constexpr std::array<Step, 10> kSteps{{{kTables},
                                        {kAmendments},
                                        {kRetainedAttachments, index_attachments},
                                        {kCredits, request_regroup},
-                                       {kDatesAdded, index_dates_added}}};
+                                       {kDatesAdded, index_dates_added},
+                                       {kHolds, keep_unnamed_audio}}};
 
 int version_of(Connection& connection) {
   return connection.raw().execAndGet("PRAGMA user_version").getInt();

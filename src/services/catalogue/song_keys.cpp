@@ -5,7 +5,9 @@
 
 #include "core/amendments.hpp"
 #include "core/attachments.hpp"
+#include "core/holds.hpp"
 #include "core/identity.hpp"
+#include "core/sha256.hpp"
 #include "services/catalogue/former_ids.hpp"
 #include "services/catalogue/row_version.hpp"
 #include "services/catalogue/rows.hpp"
@@ -14,8 +16,8 @@ namespace kadenza::services::catalogue {
 namespace {
 
 // Values of song_keys.kind; stored, so never renumber. The n-th credited artist is kCreditKey + n.
-constexpr std::int32_t kReplacedAudioKey = -2, kAttachmentKey = -1, kAudioKey = 0, kStreamKey = 1,
-                       kAliasKey = 2, kAlbumKey = 3, kListedArtistKey = 4, kCreditKey = 5;
+constexpr std::int32_t kFolderKey = -3, kReplacedAudioKey = -2, kAttachmentKey = -1, kAudioKey = 0,
+                       kStreamKey = 1, kAliasKey = 2, kAlbumKey = 3, kListedArtistKey = 4, kCreditKey = 5;
 
 void put_key(Connection& connection, std::int32_t kind, std::uint64_t key, const core::Song& row) {
   Query(connection, "INSERT OR IGNORE INTO song_keys VALUES (?1, ?2, ?3)", key, kind, row.id).run();
@@ -34,6 +36,12 @@ void put_former_ids(Connection& connection, const core::Song& row) {
         put_key(connection, kAlbumKey + static_cast<std::int32_t>(i), former[i], row);
     }
   }
+}
+
+#define KADENZA_KEYED "SELECT song FROM song_keys WHERE key = ?1 AND kind = ?2"
+
+bool is_attachment_in_use(Connection& connection, const core::SongId& attachment) {
+  return Query(connection, KADENZA_KEYED, short_hash({attachment.bytes}), kAttachmentKey).step();
 }
 
 void put_attachment_uses(Connection& connection, const core::Song& row, const core::Song* before) {
@@ -90,11 +98,10 @@ core::Result<void> collect_rows(Connection& connection, Query&& ids, const RowQu
   return {};
 }
 
-#define KADENZA_KEYED "SELECT song FROM song_keys WHERE key = ?1 AND kind = ?2"
-
 }  // namespace
 
 bool RowQuery::matches(const core::Song& row) const {
+  const auto hold = by >= By::kReplacedAudio ? core::Hold::of(row) : std::nullopt;
   switch (by) {
     case By::kAudio:
       return row.audio.bytes == key;
@@ -109,7 +116,13 @@ bool RowQuery::matches(const core::Song& row) const {
     case By::kAttachment:
       return core::attachments_of(row).contains(core::SongId{key});
     case By::kReplacedAudio:
-      return core::replaced_audio_of(row) == core::SongId{key};
+      return hold && hold->folder.empty() && hold->song.bytes == key;
+    case By::kTrash:
+      return row.hidden();
+    case By::kAlternates:
+      return hold && hold->folder.empty() && !core::release_of(row);
+    case By::kFolderHolds:
+      return hold && core::sha256(hold->folder).bytes == key;
     case By::kPreviousAudio: {
       const auto previous = core::PreviousAudio::of(row);
       return previous && previous->audio.bytes == key;
@@ -120,7 +133,9 @@ bool RowQuery::matches(const core::Song& row) const {
 
 void index_song_keys(Connection& connection, const core::Song& row, const core::Song* before) {
   if (row.hidden()) put_key(connection, kAudioKey, row.audio, row);
-  if (const auto song = core::replaced_audio_of(row)) put_key(connection, kReplacedAudioKey, *song, row);
+  const auto hold = core::Hold::of(row);
+  if (hold && hold->folder.empty()) put_key(connection, kReplacedAudioKey, hold->song, row);
+  if (hold && !hold->folder.empty()) put_key(connection, kFolderKey, core::sha256(hold->folder), row);
   if (row.attachment) return;
   if (const auto previous = core::PreviousAudio::of(row))
     put_key(connection, kAudioKey, previous->audio, row);
@@ -134,8 +149,13 @@ void index_song_keys(Connection& connection, const core::Song& row, const core::
   if (before != nullptr) put_retired_ids(connection, before->tags, row);
 }
 
-bool is_attachment_in_use(Connection& connection, const core::SongId& attachment) {
-  return Query(connection, KADENZA_KEYED, short_hash({attachment.bytes}), kAttachmentKey).step();
+std::optional<std::int64_t> fixed_since(Connection& connection, const core::Song& row) {
+  if (core::is_expired(row)) return kExpiredSince;
+  const auto hold = core::Hold::of(row);
+  if (hold ? row.missing : row.attachment && is_attachment_in_use(connection, row.id))
+    return kAttachmentInUse;
+  if (!core::retention_of(row).empty()) return std::nullopt;
+  return hold && !hold->folder.empty() ? kAttachmentInUse : kKeptWithoutLimit;
 }
 
 core::Result<std::vector<core::Song>> find_rows(Connection& connection, const RowQuery& query) {
@@ -151,6 +171,20 @@ core::Result<std::vector<core::Song>> find_rows(Connection& connection, const Ro
       break;
     case RowQuery::By::kReplacedAudio:
       done = collect(KADENZA_KEYED, short_hash(key), kReplacedAudioKey);
+      break;
+    case RowQuery::By::kFolderHolds:
+      done = collect(KADENZA_KEYED " ORDER BY song LIMIT -1 OFFSET ?3", short_hash(key), kFolderKey,
+                     query.offset);
+      break;
+    case RowQuery::By::kAlternates:
+      done = collect("SELECT id FROM hidden_songs WHERE since = ?1 AND removed IS NULL LIMIT -1 OFFSET ?2",
+                     kKeptWithoutLimit, query.offset);
+      break;
+    case RowQuery::By::kTrash:
+      done = collect(
+          "SELECT id FROM hidden_songs WHERE since > ?1 AND since <> ?2 "
+          "ORDER BY since DESC, rowid DESC LIMIT -1 OFFSET ?3",
+          kExpiredSince, kAttachmentInUse, query.offset);
       break;
     case RowQuery::By::kPreviousAudio:
     case RowQuery::By::kAudio:

@@ -54,6 +54,7 @@ class FileList {
   /// Reads all shards; unsaved changes win. False if too few nodes answered, so that files may be missing.
   core::Task<core::Result<bool>> load(core::Deadline deadline);
 
+  const std::string& id() const { return id_; }
   const core::ingest::KnownFiles& known() const { return known_; }
   /// Only after load(). `file.shard` is ignored.
   void put(std::string_view path, core::ingest::KnownFile file);

@@ -39,6 +39,8 @@ struct Context {
   std::string node;                              ///< this node's name
   std::optional<std::chrono::seconds> scan_every;
   std::function<std::string()> first_admin;  ///< a core::owner_key(); empty if the node knows none yet
+  /// Called when the listed files that this node stores have their holds, so that the trash may expire.
+  std::function<void()> on_held = [] {};
 
   core::Deadline deadline() const { return clock.now() + std::chrono::minutes(2); }
 };

@@ -31,6 +31,21 @@ FileCoverage coverage_of(const core::ingest::KnownFile& file, std::span<const li
           core::message("folder_other_file", "its song uses another file, which has no backup")};
 }
 
+std::optional<library::FileSong> held_file(const core::ingest::KnownFile& file) {
+  if (file.hash != core::Digest{}) return library::FileSong{{file.hash.bytes}, file.hash, file.stamp.size};
+  if (file.songs.empty() || is_cue_image(file)) return std::nullopt;
+  return library::FileSong{file.songs.front().song, file.songs.front().file, file.stamp.size};
+}
+
+FileCoverage coverage_of(const library::Backup::File& file, bool deleted, bool complete,
+                         const FileCoverage& by_songs) {
+  if (deleted ? file.readable_as.has_value() : file.copies > 0)
+    return {deleted ? Coverage::kDeleted : Coverage::kExact};
+  if (!complete) return {Coverage::kUnknown};
+  if (!deleted) return {Coverage::kPending};
+  return by_songs.coverage == Coverage::kOtherRip ? by_songs : FileCoverage{Coverage::kMissing};
+}
+
 void BackupRate::note(core::Instant now, std::uint64_t left, std::uint64_t added) {
   constexpr auto kWindow = std::chrono::minutes(30);
   constexpr auto kResolution = std::chrono::seconds(5);

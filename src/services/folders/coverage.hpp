@@ -26,15 +26,24 @@ struct FileCoverage {
   core::Message reason = {};
 };
 
-/// Scans list an image without a duration, because its songs are its tracks.
+/// Scans list an image without a duration, because its songs are its tracks. A file without songs has none
+/// either.
 inline bool is_cue_image(const core::ingest::KnownFile& file) {
   return file.duration.count() == 0;
 }
+
+/// What the folder holds for this entry. None for a CUE image that an earlier release listed without its
+/// hash.
+std::optional<library::FileSong> held_file(const core::ingest::KnownFile& file);
 
 /// `songs` are the states of `file.songs`, and `complete` is Backup::complete. A present file counts as
 /// backed up only by copies on other nodes, because this node's store may share the folder's disk.
 FileCoverage coverage_of(const core::ingest::KnownFile& file, std::span<const library::Backup::Song> songs,
                          bool complete);
+
+/// The same at feature level 8, where the backup is of the file itself. `by_songs` is the result above.
+FileCoverage coverage_of(const library::Backup::File& file, bool deleted, bool complete,
+                         const FileCoverage& by_songs);
 
 /// The speed of a backup over the last half hour.
 class BackupRate {

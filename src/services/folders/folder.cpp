@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <optional>
 #include <span>
 #include <utility>
 
@@ -14,6 +15,7 @@
 #include "core/blocking.hpp"
 #include "core/log.hpp"
 #include "core/song_editor.hpp"
+#include "services/folders/held_files.hpp"
 #include "services/folders/lost_references.hpp"
 
 namespace kadenza::services::folders {
@@ -28,6 +30,8 @@ constexpr core::Duration kEventDelay = std::chrono::milliseconds(300),
 constexpr core::Duration kOfflineDelay = std::chrono::seconds(3), kRetryDelayMax = std::chrono::minutes(5);
 constexpr core::Duration kWatchedPeriod = std::chrono::hours(1), kUnwatchedPeriod = std::chrono::minutes(5);
 constexpr core::Duration kSampleDelayMin = std::chrono::seconds(10);
+/// Another node may have released the holds, by forgetting the folder.
+constexpr core::Duration kHoldsPeriod = std::chrono::days(1);
 /// Sampling the backup takes at most one part in this many of the time.
 constexpr int kSampleShare = 100;
 
@@ -116,13 +120,36 @@ Task<void> Folder::follow_events() {
 Task<void> Folder::run() {
   while (!state_.stopping) {
     const auto now = context_.clock.now();
+    const auto holds = progress_.problem ? core::Instant::max() : state_.unheld.empty() ? holds_due_ : now;
     if (now >= std::min(due_, periodic_)) {
       co_await scan_once();
+    } else if (now >= holds) {
+      co_await hold_files();
     } else {
-      wake_.expires_after(std::min(due_, periodic_) - now);
+      wake_.expires_after(std::min({due_, periodic_, holds}) - now);
       co_await wake_.async_wait(core::kAwaitTuple);
     }
   }
+}
+
+Task<void> Folder::hold_files() {
+  const auto now = context_.clock.now();
+  if (!context_.in_place.has_holds()) {
+    state_.unheld.clear();
+    holds_due_ = now + kOfflineDelay;
+    co_return;
+  }
+  bool complete = true;
+  if (now >= holds_due_) {
+    holds_checked_ = now;
+    holds_due_ = now + kHoldsPeriod;
+    const auto queued = co_await queue_all_holds(state_);
+    complete = queued.value_or(false);
+  }
+  const auto taken = co_await take_holds(state_);
+  if (!taken && !state_.stopping)
+    core::log::info("{}: a file has no hold yet: {}", state_.settings.path, taken.error().detail);
+  if (!taken || !complete) holds_due_ = std::min(holds_due_, now + kWatchedPeriod);
 }
 
 Task<Result<ScanOutcome>> Folder::scan_as_owner(ScanRequest request) {
@@ -224,19 +251,40 @@ Task<Result<FolderCoverage>> Folder::coverage(bool with_files) {
   KADENZA_CO_TRY(const auto others, co_await core::run_on(context_.blocking, std::move(read)));
 
   // A scan may change the list while the nodes are asked.
-  std::vector<std::pair<std::string, core::ingest::KnownFile>> listed;
-  std::vector<library::FileSong> songs;
-  std::vector<std::size_t> ends;
+  struct Listed {
+    std::string path;
+    core::ingest::KnownFile file;
+    std::size_t first_song = 0, songs = 0;
+    std::optional<std::size_t> held = {};
+    const SeenFile* refused = nullptr;
+  };
+  std::vector<Listed> listed;
+  std::vector<library::FileSong> songs, files;
+  std::vector<bool> is_listed(others.size());
+  const bool has_holds = context_.in_place.has_holds();
   for (const auto& [path, file] : state_.list->known().files()) {
-    if (is_displaced(path) || file.songs.empty()) continue;
-    if (!file.deleted && std::ranges::binary_search(others, path, {}, &SeenFile::path)) continue;
-    listed.emplace_back(with_files ? path : std::string(),
-                        core::ingest::KnownFile{file.stamp, {}, file.duration, file.deleted, 0});
+    const auto held = has_holds ? held_file(file) : std::nullopt;
+    const auto other = std::ranges::lower_bound(others, path, {}, &SeenFile::path);
+    const bool is_other = !file.deleted && other != others.end() && other->path == path;
+    if (is_displaced(path) || (file.songs.empty() ? !held : is_other) ||
+        (is_other && other->stamp != file.stamp))
+      continue;
+    listed.push_back({with_files ? path : std::string(),
+                      {file.stamp, {}, file.duration, file.deleted},
+                      songs.size(),
+                      file.songs.size()});
+    if (is_other) {
+      listed.back().refused = &*other;
+      is_listed[static_cast<std::size_t>(other - others.begin())] = true;
+    }
     for (const core::FileIdentity& song : file.songs) songs.push_back({song.song, song.file});
-    ends.push_back(songs.size());
+    if (!held) continue;
+    listed.back().held = files.size();
+    files.push_back(*held);
   }
   const auto added = state_.new_bytes;
-  KADENZA_CO_TRY(const auto backup, co_await context_.in_place.backup(songs));
+  KADENZA_CO_TRY(const auto backup,
+                 co_await context_.in_place.backup(songs, state_.settings.id, std::move(files)));
 
   FolderCoverage result;
   const auto count = [&](FolderCoverage::File file) {
@@ -245,16 +293,32 @@ Task<Result<FolderCoverage>> Folder::coverage(bool with_files) {
     counted.bytes += file.size;
     if (with_files) result.files.push_back(std::move(file));
   };
-  for (std::size_t i = 0, first = 0; i < listed.size(); first = ends[i++]) {
-    const auto& file = listed[i].second;
-    const auto states = std::span(backup.songs).subspan(first, ends[i] - first);
-    const auto state = coverage_of(file, states, backup.complete);
+  bool lacks_holds = false;
+  for (Listed& entry : listed) {
+    const auto& file = entry.file;
+    const auto states = std::span(backup.songs).subspan(entry.first_song, entry.songs);
+    auto state = coverage_of(file, states, backup.complete);
     const bool is_own = !file.deleted && !is_cue_image(file) && states.front().exact;
+    bool is_left = is_own && !states.front().removed && states.front().copies == 0;
+    if (entry.held) {
+      const auto& held = backup.files[*entry.held];
+      state = coverage_of(held, file.deleted, backup.complete, state);
+      is_left = !file.deleted && held.copies == 0;
+      lacks_holds = lacks_holds || (!file.deleted && !held.held);
+    }
+    if (entry.refused != nullptr) state.reason = entry.refused->reason;
     if (is_own && states.front().stored_here) result.duplicate_bytes += file.stamp.size;
-    if (is_own && !states.front().removed && states.front().copies == 0) result.bytes_left += file.stamp.size;
-    count({std::move(listed[i].first), file.stamp.size, state, songs[first].id});
+    if (is_left) result.bytes_left += file.stamp.size;
+    count({std::move(entry.path), file.stamp.size, state,
+           states.empty() ? std::nullopt : std::optional(songs[entry.first_song].id)});
   }
-  for (const SeenFile& file : others) {
+  if (lacks_holds && state_.unheld.empty()) {
+    holds_due_ = std::min(holds_due_, holds_checked_ + kSampleDelayMin);
+    wake_.cancel();
+  }
+  for (std::size_t i = 0; i < others.size(); ++i) {
+    if (is_listed[i]) continue;
+    const SeenFile& file = others[i];
     const auto reason = file.reason.empty() ? core::message("folder_not_audio", "not audio") : file.reason;
     count({file.path, file.stamp.size, {Coverage::kNotCovered, reason}, std::nullopt});
   }

@@ -51,7 +51,7 @@ struct FolderCoverage {
 
 /// One library folder that is being followed: decides when to scan. It scans at start, on request, after
 /// inotify events and periodically, and retries while the folder is offline or the library cannot take its
-/// files. On the context's strand; lives until stop() has answered.
+/// files. Between scans it takes their holds. On the context's strand; lives until stop() has answered.
 class Folder {
  public:
   Folder(const Context& context, const FolderSettings& settings);
@@ -69,6 +69,7 @@ class Folder {
   core::Task<void> run();
   core::Task<void> scan_once();
   core::Task<core::Result<ScanOutcome>> scan_as_owner(ScanRequest request);
+  core::Task<void> hold_files();
   core::Task<core::Result<void>> release_copies();
   core::Task<void> follow_events();
   core::Task<void> sample_backup();
@@ -84,7 +85,8 @@ class Folder {
   FolderProgress progress_;
   ScanRequest next_;
   bool release_ = false, scanning_ = false, sampling_ = false, references_checked_ = false;
-  core::Instant due_{}, periodic_{};  ///< of `next_`, and of the next scan of everything
+  core::Instant due_{}, periodic_{};             ///< of `next_`, and of the next scan of everything
+  core::Instant holds_checked_{}, holds_due_{};  ///< the last and the next check that every file has its hold
   core::Duration backoff_{};
   BackupRate rate_;
 };

@@ -4,14 +4,13 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "core/audio_stream.hpp"
 #include "services/folders/folder_state.hpp"
 
-/// Restoring and pruning, which need only a folder's file list. On the context's strand; the list must be
+/// Restoring, which needs only a folder's file list. On the context's strand; the list must be
 /// loaded.
 namespace kadenza::services::folders {
 
@@ -20,7 +19,8 @@ inline constexpr std::uint64_t kBackupReadBytesMax = 4U << 20U;
 
 struct BackupFile {
   std::string path;
-  core::ingest::KnownFile file;              ///< with at least one song
+  core::ingest::KnownFile file;
+  library::FileSong stored;                  ///< what to ask read_backup() for
   std::optional<core::Message> unavailable;  ///< why the library has no file with its bytes
   std::optional<core::Song> other_rip;
 };
@@ -32,25 +32,5 @@ core::Task<core::Result<std::vector<BackupFile>>> backup_page(const Context& con
 /// The start of `range`, at most kBackupReadBytesMax, from whichever node has this audio.
 core::Task<core::Result<std::vector<std::uint8_t>>> read_backup(const Context& context, core::SongId song,
                                                                 core::Digest audio, core::ByteRange range);
-
-struct PruneRequest {
-  core::Principal owner;
-  bool whole_folder = false;  ///< the folder was removed, so all its files count as deleted
-  bool with_copies = false;
-  bool dry_run = false;
-  std::set<core::SongId> in_other_folders = {};
-};
-
-struct Pruned {
-  std::uint64_t removed = 0, kept = 0;
-  std::vector<core::Song> songs;  ///< the first 1,000 of the removed ones
-  std::vector<core::Message> warnings;
-};
-
-/// Removes the songs of deleted files from the library, and those files from the list. A song stays if a
-/// present file has it or it plays another file, and without `with_copies` unless every node says that it has
-/// no copy. With a copy, it must be the owner's. A removal can be undone for core::kRetention.
-core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileList& list,
-                                            PruneRequest request);
 
 }  // namespace kadenza::services::folders

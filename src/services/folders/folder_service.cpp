@@ -17,6 +17,7 @@
 #include "core/sha256.hpp"
 #include "core/song_editor.hpp"
 #include "services/folders/file_reader.hpp"
+#include "services/folders/held_files.hpp"
 #include "services/listeners/parallel.hpp"
 
 namespace kadenza::services::folders {
@@ -128,6 +129,7 @@ void FolderService::start() {
       launch(settings);
   }
   background_.spawn([this] { return release_unconfigured(); });
+  background_.spawn([this] { return hold_listed_files(context_); });
 }
 
 Task<void> FolderService::stop() {
@@ -274,6 +276,7 @@ Task<Result<FolderSettings>> FolderService::settings_for(AddRequest request) {
   if (settings.id.empty()) settings.id = new_id(request.path);
   settings.path = request.path;
   settings.removed = false;
+  settings.refused_files = true;
   KADENZA_CO_TRY(const auto owner,
                  folder_owner(context_, request.owner.empty() ? settings.owner : request.owner));
   settings.owner = core::owner_key(owner);
@@ -324,7 +327,7 @@ Task<Result<std::shared_ptr<Folder>>> FolderService::add(AddRequest request) {
   if (folder && folder->state().settings != settings) {
     const FolderSettings& old = folder->state().settings;
     full = old.guess != settings.guess || old.encoding != settings.encoding || old.owner != settings.owner ||
-           old.epoch != settings.epoch;
+           old.epoch != settings.epoch || old.refused_files != settings.refused_files;
     co_await folder->stop();
     (void)co_await context_.in_place.flush();
     (void)co_await folder->state().list.save();
@@ -346,12 +349,10 @@ Task<Result<void>> FolderService::release(std::shared_ptr<Folder> folder) {
   KADENZA_CO_TRY_VOID(co_await state.list.load());
   if (!state.list.is_complete()) co_return incomplete_list();
   KADENZA_CO_TRY_VOID(co_await state.list.save());
-  std::vector<std::pair<std::string, core::Digest>> files;
-  for (const auto& [path, file] : state.list->known().files()) {
-    if (!file.deleted && !file.songs.empty()) files.emplace_back(path, file.songs.front().file);
-  }
+  const auto& known = state.list->known().files();
+  const std::vector<std::pair<std::string, core::ingest::KnownFile>> files(known.begin(), known.end());
   listeners::IndexedJob forget = [&](std::size_t index) {
-    return context_.in_place.forget(state.file(files[index].first), files[index].second, context_.deadline());
+    return forget_references(state, files[index].first, files[index].second);
   };
   KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(files.size(), std::move(forget)));
   KADENZA_CO_TRY_VOID(co_await context_.in_place.flush());
@@ -409,6 +410,9 @@ Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forg
     folders_.erase(settings.path);
   }
   if (!forget) co_return found.listed;
+  const bool is_own =
+      !is_foreign && std::ranges::find(registry_, found.listed.id, &FolderSettings::id) != registry_.end();
+  KADENZA_CO_TRY_VOID(co_await release_folder(context_, *found.list, found.listed, is_own));
   KADENZA_CO_TRY_VOID(
       co_await file_lists::unlist_folder(context_.documents, found.listed.id, context_.deadline()));
   foreign_.reset();
@@ -469,6 +473,7 @@ Task<Result<Pruned>> FolderService::prune(std::string selector, bool with_copies
     }
   }
   PruneRequest request;
+  request.folder = found.listed.id;
   KADENZA_CO_TRY(request.owner, folder_owner(context_, found.listed.owner));
   KADENZA_CO_TRY(request.in_other_folders, co_await songs_of_other_folders(found.listed.id));
   request.whole_folder = !found.local;

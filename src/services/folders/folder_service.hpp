@@ -12,6 +12,7 @@
 #include "core/semaphore.hpp"
 #include "services/folders/folder.hpp"
 #include "services/folders/folder_backup.hpp"
+#include "services/folders/prune.hpp"
 
 namespace kadenza::services::folders {
 
@@ -55,7 +56,8 @@ class FolderService {
 
   /// Starts to read a folder, or changes the options of one. Its scan has been requested.
   core::Task<core::Result<std::shared_ptr<Folder>>> add(AddRequest request);
-  /// Stops reading it and forgets its references. With `forget` also its file list, even of another node.
+  /// Stops reading it and forgets its references. With `forget` also its holds and file list, even of another
+  /// node.
   core::Task<core::Result<file_lists::ListedFolder>> remove(std::string selector, bool forget);
   /// Scans first, so that a file which has moved or returned does not count as deleted. kConflict if the
   /// folder is offline.

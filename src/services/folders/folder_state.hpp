@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -63,19 +64,20 @@ class SharedFileList {
     co_return co_await list_.save(context_.deadline());
   }
 
-  /// The songs of the list that no online node has, as a restore last found them.
-  struct Unreadable {
-    std::set<core::SongId> songs;
+  /// What the online nodes have of the list, as a restore last found it.
+  struct Survey {
+    std::set<core::SongId> unreadable_songs;
+    std::map<core::Digest, core::SongId> files;  ///< as Backup::File::readable_as
     core::Instant valid_until{};
   };
-  Unreadable& unreadable() { return unreadable_; }
+  Survey& survey() { return survey_; }
 
  private:
   const Context& context_;
   file_lists::FileList list_;
   core::Semaphore busy_{1};
   bool complete_ = false;
-  Unreadable unreadable_;
+  Survey survey_;
 };
 
 /// What the scans of one folder work on. On the context's strand, unless a member says otherwise.
@@ -96,10 +98,11 @@ struct FolderState {
   Watcher watcher;
   SharedFileList list;
   ScanCounts counts;
-  std::uint64_t new_bytes = 0;            ///< of all files that scans have given the backup to copy
-  bool remote = false;                    ///< on a network file system
-  bool listed = false;                    ///< among the folders of the cluster, since this start
-  std::optional<core::Error> taken_over;  ///< as the list of folders last showed
+  std::map<std::string, library::FileSong> unheld;  ///< by path: present files that may lack their holds
+  std::uint64_t new_bytes = 0;                      ///< of all files that scans have given the backup to copy
+  bool remote = false;                              ///< on a network file system
+  bool listed = false;                              ///< among the folders of the cluster, since this start
+  std::optional<core::Error> taken_over;            ///< as the list of folders last showed
   std::atomic<bool> stopping = false;
 };
 

@@ -10,10 +10,14 @@
 
 #include "core/blocking.hpp"
 #include "core/ingest/file_roles.hpp"
+#include "core/ingest/name_rules.hpp"
+#include "core/ingest/playlist_files.hpp"
 #include "core/ingest/text.hpp"
 #include "core/sha256.hpp"
 #include "core/song_editor.hpp"
+#include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
+#include "services/folders/held_files.hpp"
 #include "services/listeners/parallel.hpp"
 
 namespace kadenza::services::folders {
@@ -74,7 +78,9 @@ void ScanProgress::record(SeenFile file, const core::Error& error) {
     failure = {error.code, core::message("folder_file_failed", "{} will be retried: {}",
                                          display_path(file.path), file.reason)};
   }
-  results.files.push_back(std::move(file));
+  const bool is_backed_up = is_lasting(error) && folder.settings.refused_files && file.stamp.size > 0 &&
+                            !core::ingest::is_playlist_name(core::ingest::name_of(file.path));
+  (is_backed_up ? refused : results.files).push_back(std::move(file));
 }
 
 void ScanProgress::record_unsettled(SeenFile file) {
@@ -83,6 +89,48 @@ void ScanProgress::record_unsettled(SeenFile file) {
   file.result = SeenFile::Result::kRetry;
   file.reason = core::message("folder_file_unsettled", "it is being written");
   results.files.push_back(std::move(file));
+}
+
+Task<Result<void>> ScanProgress::retire(std::string path, KnownFile successor) {
+  const auto next = held_file(successor);
+  std::optional<KnownFile> old;
+  if (const auto* known = folder.list->known().find(path)) old = *known;
+  if (old) {
+    const auto kept = next.value_or(library::FileSong()).audio;
+    KADENZA_CO_TRY_VOID(co_await forget_references(folder, path, *old, kept));
+  }
+  if (!old || old->deleted || old->songs.empty() || successor.songs.empty() ||
+      old->songs.front().stream != successor.songs.front().stream)
+    listed.insert(path);
+  if (old) old->deleted = true;
+  if (!next && successor.songs.empty()) {
+    if (old) folder.list->put(path, *old);
+    co_return Result<void>();
+  }
+  list_file(folder, path, successor);
+  if (!old) co_return Result<void>();
+  auto displaced = *old;
+  std::erase_if(displaced.songs, [this](const core::FileIdentity& was) {
+    return !folder.list->known().paths_of(was.song).empty();
+  });
+  if (!displaced.songs.empty())
+    folder.list->put(displaced_key(path, displaced.songs.front().song), displaced);
+  co_return co_await release_overwritten(folder, std::move(path), std::move(*old), std::move(successor));
+}
+
+Task<void> ScanProgress::list_refused() {
+  auto files = std::exchange(refused, {});
+  for (SeenFile& file : files) {
+    const auto* known = folder.list->known().find(file.path);
+    if (known == nullptr || known->songs.empty()) {
+      const auto hash = co_await hash_file(folder, file.path, file.stamp);
+      Result<void> done;
+      const KnownFile entry{.stamp = file.stamp, .hash = hash.value_or(core::Digest())};
+      if (hash) done = co_await retire(file.path, entry);
+      if (!hash || !done) file.result = SeenFile::Result::kRetry;
+    }
+    results.files.push_back(std::move(file));
+  }
 }
 
 GroupImport::GroupImport(ScanProgress& scan, std::vector<WalkedFile> files, std::size_t audio, bool partial)
@@ -241,7 +289,7 @@ Task<void> GroupImport::store() {
     const auto& error = input_.files[index].facts.error;
     Result<void> retired;
     KnownFile nothing;
-    if (error) retired = co_await retire(file.seen.path, std::move(nothing));
+    if (error) retired = co_await scan_.retire(file.seen.path, std::move(nothing));
     scan_.record(file.seen, retired ? error.value_or(unused) : retired.error());
   }
 }
@@ -267,10 +315,10 @@ Task<void> GroupImport::store_file(std::size_t index, std::vector<const Song*> s
   }
   Result<void> retired;
   if (added) {
-    retired = co_await retire(file.path, *added);
+    retired = co_await scan_.retire(file.path, *added);
   } else if (is_lasting(added.error())) {
     KnownFile nothing;
-    retired = co_await retire(file.path, std::move(nothing));
+    retired = co_await scan_.retire(file.path, std::move(nothing));
   }
   if (!retired) added = std::unexpected(retired.error());
   if (changed) {
@@ -290,31 +338,6 @@ Task<void> GroupImport::store_file(std::size_t index, std::vector<const Song*> s
   } else {
     scan_.record_unsettled(std::move(file));
   }
-}
-
-/// Puts `successor` in the place of what the list has at `path`. Without songs it stands for a file that is
-/// no longer valid audio, whose last good version stays restorable.
-Task<Result<void>> GroupImport::retire(std::string path, KnownFile successor) {
-  std::optional<KnownFile> old;
-  if (const auto* known = folder_.list->known().find(path)) old = *known;
-  if (old) {
-    for (const core::FileIdentity& was : old->songs) {
-      const auto same_bytes = [&was](const core::FileIdentity& now) { return now.file == was.file; };
-      if (old->deleted || std::ranges::any_of(successor.songs, same_bytes)) continue;
-      KADENZA_CO_TRY_VOID(
-          co_await context_.in_place.forget(folder_.file(path), was.file, context_.deadline()));
-    }
-    old->deleted = true;
-    if (successor.songs.empty()) folder_.list->put(path, *old);
-  }
-  if (successor.songs.empty()) co_return Result<void>();
-  folder_.list->put(path, std::move(successor));
-  if (!old) co_return Result<void>();
-  std::erase_if(old->songs, [this](const core::FileIdentity& was) {
-    return !folder_.list->known().paths_of(was.song).empty();
-  });
-  if (!old->songs.empty()) folder_.list->put(displaced_key(path, old->songs.front().song), *old);
-  co_return Result<void>();
 }
 
 Task<Result<std::optional<core::Image>>> GroupImport::picture(std::size_t file) {
@@ -461,8 +484,11 @@ Task<Result<core::UploadOutcome>> GroupImport::add_track(const SeenFile& file, s
 
 /// Tracks have no file to refer to, so they are stored as uploads are.
 Task<Result<KnownFile>> GroupImport::add_image(const SeenFile& file, std::vector<const Song*> tracks) {
+  const auto hash = co_await hash_file(folder_, file.path, file.stamp);
+  if (!hash && hash.error().code != Errc::kTooLarge) co_return std::unexpected(hash.error());
   KADENZA_CO_TRY(const auto image, co_await receive_image(file));
   KnownFile known;
+  known.hash = hash.value_or(core::Digest());
   known.stamp = file.stamp;
   std::optional<core::Error> error;
   for (const Song* track : tracks) {

@@ -20,8 +20,10 @@ struct ScanProgress {
   FolderState& folder;
   core::Principal owner;
   Walk walk = {};
-  ScanCache::Changes results = {};  ///< for the cache, once the references and the file list are durable
-  PathSet unsettled = {};           ///< directories with files that are still being written
+  ScanCache::Changes results = {};     ///< for the cache, once the references and the file list are durable
+  PathSet unsettled = {};              ///< directories with files that are still being written
+  PathSet listed = {};                 ///< the paths that have got other audio than they had
+  std::vector<SeenFile> refused = {};  ///< audio files that wait for list_refused()
   std::optional<core::Error> failure = {};  ///< the last one that a retry may fix
   /// Bounds the files that are read at once, and their megabytes: a spinning disk is slow with many.
   core::Semaphore reading{48};
@@ -30,6 +32,12 @@ struct ScanProgress {
   bool is_settled(const SeenFile& file) const;
   void record(SeenFile file, const core::Error& error);
   void record_unsettled(SeenFile file);
+
+  /// Puts `successor` in the place of what the list has at `path`. Without songs and hash it stands for a
+  /// file that is no longer valid audio, whose last good version stays restorable.
+  core::Task<core::Result<void>> retire(std::string path, core::ingest::KnownFile successor);
+  /// Lists the refused files for the backup, except at the paths of such good versions.
+  core::Task<void> list_refused();
 };
 
 /// Brings the library up to date with one album folder. Call read(), plan() and store() in this order, on
@@ -64,7 +72,6 @@ class GroupImport {
   core::Task<core::Result<std::string>> receive_image(const SeenFile& file);
   core::Task<core::Result<core::UploadOutcome>> add_track(const SeenFile& file, std::string image,
                                                           const Song& track);
-  core::Task<core::Result<void>> retire(std::string path, core::ingest::KnownFile successor);
   void count(const core::UploadOutcome& outcome, bool moved, bool rewritten);
 
   ScanProgress& scan_;

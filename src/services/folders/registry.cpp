@@ -31,6 +31,8 @@ core::Result<std::vector<FolderSettings>> load_registry(const std::filesystem::p
       folder.encoding = entry.at("encoding").as_string();
       if (const auto* epoch = entry.as_object().if_contains("epoch"))
         folder.epoch = epoch->to_number<std::uint64_t>();
+      const auto* refused_files = entry.as_object().if_contains("refused_files");
+      folder.refused_files = refused_files != nullptr && refused_files->as_bool();
       folder.guess = entry.at("guess").as_bool();
       folder.configured = entry.at("configured").as_bool();
       folder.removed = entry.at("removed").as_bool();
@@ -54,6 +56,7 @@ core::Result<void> save_registry(const std::filesystem::path& file,
                               {"owner", folder.owner},    {"encoding", folder.encoding},
                               {"guess", folder.guess},    {"configured", folder.configured},
                               {"removed", folder.removed}};
+    entry["refused_files"] = folder.refused_files;
     entry["epoch"] = folder.epoch;
     entry["exclude"] = boost::json::array(folder.exclude.begin(), folder.exclude.end());
     entries.emplace_back(std::move(entry));

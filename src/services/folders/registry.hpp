@@ -23,8 +23,9 @@ struct FolderSettings {
   std::string encoding;
   std::uint64_t epoch = 0;  ///< as ListedFolder::epoch
   bool guess = true;
-  bool configured = false;  ///< it comes and goes with `serve.folder`
-  bool removed = false;     ///< remembered, so that adding the path again continues its file list
+  bool refused_files = true;  ///< are backed up too; an upgrade alone must not send more files to friends
+  bool configured = false;    ///< it comes and goes with `serve.folder`
+  bool removed = false;       ///< remembered, so that adding the path again continues its file list
 
   friend bool operator==(const FolderSettings&, const FolderSettings&) = default;
 };

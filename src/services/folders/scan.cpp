@@ -6,9 +6,11 @@
 #include <cstddef>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <boost/asio/cancellation_state.hpp>
 #include <boost/asio/this_coro.hpp>
@@ -25,8 +27,10 @@
 #include "core/ingest/text.hpp"
 #include "core/smart/rules.hpp"
 #include "core/song_editor.hpp"
+#include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/group_import.hpp"
+#include "services/folders/held_files.hpp"
 #include "services/listeners/parallel.hpp"
 
 namespace kadenza::services::folders {
@@ -153,7 +157,7 @@ class Scan : public std::enable_shared_from_this<Scan> {
   bool seems_unmounted() {
     if (walk_.has_audio || walk_.is_empty()) return false;
     return std::ranges::any_of(folder_.list->known().files(), [this](const auto& entry) {
-      return !entry.second.deleted && walk_.is_gone(entry.first);
+      return !entry.second.deleted && !entry.second.songs.empty() && walk_.is_gone(entry.first);
     });
   }
 
@@ -167,6 +171,8 @@ class Scan : public std::enable_shared_from_this<Scan> {
     KADENZA_CO_TRY(const auto all_ended, co_await slots_.acquire(kGroupsTimeout, kGroupSlots));
     KADENZA_CO_TRY_VOID(imported);
     if (folder_.stopping) co_return core::fail(core::Errc::kCancelled);
+    record_unsupported();
+    co_await progress_.list_refused();
     KADENZA_CO_TRY_VOID(co_await forget_vanished());
     co_return co_await record_other_files();
   }
@@ -328,29 +334,46 @@ class Scan : public std::enable_shared_from_this<Scan> {
     co_return Result<void>();
   }
 
-  bool lives_on(const core::ingest::KnownFile& file) {
+  /// The present file that a deleted one has become: one with its bytes, or one with its audio that came in
+  /// the scan in which it vanished. Any other is a file of its own, and does not end the deleted one's
+  /// backup.
+  std::optional<core::ingest::KnownFile> moved_to(const std::string& path,
+                                                  const core::ingest::KnownFile& file, bool just_now) {
     const auto& known = folder_.list->known();
-    const auto has_other_path = [&](const core::FileIdentity& identity) {
-      return std::ranges::any_of(known.paths_of(identity.song), [&](const std::string& path) {
-        const auto* other = known.find(path);
-        const auto same_audio = [&](const core::FileIdentity& one) { return one.stream == identity.stream; };
-        return !other->deleted && std::ranges::any_of(other->songs, same_audio);
+    const auto held = held_file(file);
+    const auto has_its_audio = [&file](const core::ingest::KnownFile& other) {
+      return std::ranges::all_of(file.songs, [&other](const core::FileIdentity& was) {
+        return std::ranges::find(other.songs, was.stream, &core::FileIdentity::stream) != other.songs.end();
       });
     };
-    return std::ranges::all_of(file.songs, has_other_path);
+    const auto key = file.songs.empty() ? core::SongId{file.hash.bytes} : file.songs.front().song;
+    for (const std::string& candidate : known.paths_of(key)) {
+      const auto& other = *known.find(candidate);
+      if (other.deleted || !has_its_audio(other)) continue;
+      const auto theirs = held_file(other);
+      const bool retagged = just_now && progress_.listed.contains(candidate);
+      if (!held || is_displaced(path) || retagged || (theirs && theirs->audio == held->audio)) return other;
+    }
+    return std::nullopt;
   }
 
   /// Has the next scan read the other files of a song whose file is gone, so that one of them can take over.
-  void promote_other_rips(const core::ingest::KnownFile& gone) {
-    if (gone.songs.size() != 1) return;
+  Task<Result<void>> promote_other_rips(core::FileIdentity gone) {
+    if (context_.in_place.is_referenced(gone.file)) co_return Result<void>();
+    core::LookupRequest lookup;
+    lookup.songs.push_back(gone.song);
+    KADENZA_CO_TRY(const auto found,
+                   co_await context_.library.lookup(std::move(lookup), context_.deadline()));
+    if (!found.songs.front() || found.songs.front()->audio != gone.file) co_return Result<void>();
     const auto& known = folder_.list->known();
-    for (const std::string& path : known.paths_of(gone.songs.front().song)) {
+    for (const std::string& path : known.paths_of(gone.song)) {
       const auto& other = *known.find(path);
-      if (other.deleted || context_.in_place.is_referenced(other.songs.front().file)) continue;
+      if (other.deleted) continue;
       progress_.unsettled.emplace(core::ingest::folder_of(path));
       progress_.results.files.push_back({path, other.stamp, SeenFile::Result::kRetry, 0,
                                          core::message("folder_file_queued", "it will be read again")});
     }
+    co_return Result<void>();
   }
 
   Task<Result<void>> forget_vanished() {
@@ -360,24 +383,45 @@ class Scan : public std::enable_shared_from_this<Scan> {
     }
     listeners::IndexedJob forget = [&](std::size_t index) -> Task<Result<void>> {
       auto& entry = vanished[index];
-      for (const core::FileIdentity& song : entry.second.songs) {
-        KADENZA_CO_TRY_VOID(
-            co_await context_.in_place.forget(folder_.file(entry.first), song.file, context_.deadline()));
-      }
+      KADENZA_CO_TRY_VOID(co_await forget_references(folder_, entry.first, entry.second));
       entry.second.deleted = true;
       folder_.list->put(entry.first, entry.second);
       co_return Result<void>();
     };
     KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(vanished.size(), std::move(forget)));
-    for (const auto& entry : vanished) promote_other_rips(entry.second);
-    std::vector<std::string> moved;
-    for (const auto& [path, file] : folder_.list->known().files()) {
-      if (file.deleted && lives_on(file)) moved.push_back(path);
+    for (const auto& entry : vanished) {
+      if (entry.second.songs.size() == 1)
+        KADENZA_CO_TRY_VOID(co_await promote_other_rips(entry.second.songs.front()));
     }
-    for (const std::string& path : moved) folder_.list->erase(path);
+    std::vector<std::pair<std::string, core::ingest::KnownFile>> deleted;
+    for (const auto& [path, file] : folder_.list->known().files()) {
+      if (file.deleted) deleted.emplace_back(path, file);
+    }
+    for (const auto& entry : deleted) {
+      const bool just_now =
+          std::ranges::binary_search(vanished, entry.first, {}, [](const auto& one) { return one.first; });
+      const auto successor = moved_to(entry.first, entry.second, just_now);
+      if (!successor) continue;
+      if (!is_displaced(entry.first))
+        KADENZA_CO_TRY_VOID(co_await release_overwritten(folder_, entry.first, entry.second, *successor));
+      folder_.list->erase(entry.first);
+    }
     for (const auto& [path, file] : vanished)
       folder_.counts.deleted += folder_.list->known().find(path) ? 1 : 0;
     co_return Result<void>();
+  }
+
+  void record_unsupported() {
+    for (const auto& [directory, files] : walk_.changed) {
+      for (const WalkedFile& file : files) {
+        const auto name = core::ingest::name_of(file.seen.path);
+        if (!file.changed || core::ingest::file_kind(name) != core::ingest::FileKind::kUnsupported) continue;
+        const core::Error error{core::Errc::kUnsupportedMedia,
+                                core::message("folder_format_unsupported", "the format {} is not supported",
+                                              display_path(core::ingest::lower_extension(name)))};
+        progress_.record(file.seen, error);
+      }
+    }
   }
 
   /// Last, so that a scan which is interrupted still finds a new cover or text changed the next time.
@@ -396,12 +440,7 @@ class Scan : public std::enable_shared_from_this<Scan> {
         if (!file.changed || is_audio_path(name)) continue;
         if (core::ingest::is_playlist_name(name)) {
           playlists[file.seen.path] = file.seen;
-        } else if (core::ingest::file_kind(name) == core::ingest::FileKind::kUnsupported) {
-          const core::Error error{core::Errc::kUnsupportedMedia,
-                                  core::message("folder_format_unsupported", "the format {} is not supported",
-                                                display_path(core::ingest::lower_extension(name)))};
-          progress_.record(file.seen, error);
-        } else {
+        } else if (core::ingest::file_kind(name) != core::ingest::FileKind::kUnsupported) {
           progress_.results.files.push_back(file.seen);
         }
       }
@@ -479,7 +518,7 @@ class Scan : public std::enable_shared_from_this<Scan> {
     bool complete = true;
     for (const auto& entry : parsed.entries) {
       const auto* known = first_known(core::ingest::entry_paths(playlist.source, entry.location));
-      complete = complete && known != nullptr;
+      complete = complete && known != nullptr && !known->songs.empty();
       if (known == nullptr) continue;
       for (const core::FileIdentity& song : known->songs) playlist.songs.push_back(song.song);
     }

@@ -13,6 +13,7 @@
 
 #include "core/amendments.hpp"
 #include "core/date_added.hpp"
+#include "core/holds.hpp"
 #include "core/log.hpp"
 #include "core/sha256.hpp"
 #include "core/unique_fd.hpp"
@@ -96,6 +97,9 @@ core::Result<void> AmendmentSidecars::merge(const core::Song& row) {
   const std::lock_guard lock(mutex_);
   const auto before = read(row.id);
   const auto after = before ? catalogue::merged_row(*before, row) : row;
+  // A hold without bytes has no record to restore, and its tombstone is not worth a file.
+  if (core::Hold::of(after) && (after.missing || core::is_expired(after)))
+    return before ? files_.remove(row.id.text()) : core::Result<void>();
   if (after == before) return {};
   return files_.write(row.id.text(), formats::serialize(after));
 }

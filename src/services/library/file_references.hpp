@@ -15,6 +15,7 @@ namespace kadenza::services::library {
 class IncomingFile : public IncomingSong {
  public:
   virtual core::Digest audio() const = 0;
+  virtual std::vector<core::Digest> chunks() const = 0;
   /// Refers to the file without storing a record, as commit() does with one.
   virtual core::Task<core::Result<void>> refer() = 0;
 

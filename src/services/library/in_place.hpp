@@ -4,10 +4,12 @@
 #include <cstdint>
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "core/music_library.hpp"
+#include "core/release.hpp"
 #include "services/blobs/folder_file.hpp"
 #include "services/library/song_store.hpp"
 
@@ -28,8 +30,8 @@ class InPlaceFile {
   /// only once, whichever calls follow.
   virtual core::Task<core::Result<ExaminedSong>> examine(core::TagOverrides overrides,
                                                          core::Deadline deadline) = 0;
-  /// As core::Upload::finish(), but needs no other node. The file is referenced if the outcome's song has
-  /// audio(). Otherwise the song keeps the file that it has.
+  /// As core::Upload::finish(), but needs no other node. The song may keep another file; below
+  /// feature level 8, this one is then not referenced.
   virtual core::Task<core::Result<core::UploadOutcome>> add(core::TagOverrides overrides,
                                                             core::Deadline deadline) = 0;
   /// The file at this path had the hash `previous`, and has been retagged or rewritten. It becomes a new
@@ -39,10 +41,11 @@ class InPlaceFile {
                                                        core::Deadline deadline) = 0;
 };
 
-/// A file of a folder, and the song that it became.
+/// A file of a folder, and the song that it became. With the folder's id it names a hold.
 struct FileSong {
-  core::SongId id;
+  core::SongId id;  ///< as core::Hold::song
   core::Digest audio;
+  std::uint64_t size = 0;  ///< needed only for holds
 };
 
 struct Backup {
@@ -54,6 +57,13 @@ struct Backup {
     std::uint32_t copies = 0;  ///< of the song's audio, in the stores of other nodes; references do not count
     std::uint64_t bytes = 0;   ///< of the song's audio
   };
+  /// These very bytes, whatever became of their song.
+  struct File {
+    bool held = false;                             ///< by an active hold of the folder
+    std::uint32_t copies = 0;                      ///< of that hold, in the stores of other nodes
+    std::optional<core::SongId> readable_as = {};  ///< a song or hold by which an online node serves them
+  };
+  std::vector<File> files;          ///< in the order of the request
   std::vector<Song> songs;          ///< in the order of the request
   std::uint32_t copies_wanted = 0;  ///< on other nodes; 0 on a lone node
   std::uint64_t bytes_left = 0;     ///< of the exact songs that have no copy on another node yet
@@ -76,7 +86,7 @@ class InPlaceSongs {
   virtual core::Result<void> check_level() const = 0;
 
   /// Reads and hashes the file. `owner` is a core::owner_key(). kNotFound if it is gone or no regular file;
-  /// kForbidden if it is unreadable; kTooLarge above 2 GiB, or the upload limit if that is more; kUnavailable
+  /// kForbidden if it is unreadable; kTooLarge above 4 GiB; kUnavailable
   /// if the folder is offline.
   virtual core::Task<core::Result<std::unique_ptr<InPlaceFile>>> open(FolderFile file, std::string owner,
                                                                       core::Deadline deadline) = 0;
@@ -95,8 +105,24 @@ class InPlaceSongs {
   /// A folder that is missing, empty or hung is found offline without this call. Not persisted. Never blocks.
   virtual void set_offline(const std::filesystem::path& folder, bool offline) = 0;
 
+  /// Whether the cluster has feature level 8. Below it, the next four calls do nothing. Never blocks.
+  virtual bool has_holds() const = 0;
+  /// Takes the folder's hold on a present file, or takes it again. Reads the file only if no record here has
+  /// its chunk hashes. kConflict if it has other bytes by now; otherwise fails as open() does.
+  virtual core::Task<core::Result<void>> hold(std::string folder, FolderFile file, FileSong song,
+                                              core::Deadline deadline) = 0;
+  /// For a listed file that this node cannot read in its folder: creates the hold, unless there has been one,
+  /// if the store has the bytes. False if there is no hold afterwards.
+  virtual core::Task<core::Result<bool>> hold_stored(std::string folder, FileSong song) = 0;
+  /// Moves the file to the trash, dated now. `own`: this node reads the folder, or was the last to.
+  virtual core::Task<core::Result<void>> release(std::string folder, FileSong song, core::Release release,
+                                                 bool own = true) = 0;
+  /// The same for every hold of the folder that is still active.
+  virtual core::Task<core::Result<void>> release_all(std::string folder, core::Release release, bool own) = 0;
+
   /// Lists the files of every node, so call it once for a whole folder, and not more than every few seconds.
-  virtual core::Task<core::Result<Backup>> backup(std::vector<FileSong> songs) = 0;
+  virtual core::Task<core::Result<Backup>> backup(std::vector<FileSong> songs, std::string folder = {},
+                                                  std::vector<FileSong> files = {}) = 0;
   /// Deletes this node's stored copies of songs that it also has in a folder, after verifying each file.
   /// With `dry_run` it only counts them.
   virtual core::Task<core::Result<Released>> release_duplicates(std::vector<FileSong> songs,

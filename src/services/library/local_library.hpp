@@ -57,6 +57,10 @@ class LocalLibrary final : public core::MusicLibrary {
     std::function<core::Result<void>()> check_in_place = {};
     /// Likewise for feature level 7.
     std::function<core::Result<void>()> check_imported_history = {};
+    /// Likewise for feature level 8. Also called during open().
+    std::function<core::Result<void>()> check_holds = {};
+    /// Whether the files of all library folders have their holds. Nothing expires before. Null: they have.
+    std::function<bool()> are_folders_held = {};
     /// Bytes for the search index. If the library needs more, ShardIndex::assign() says what to index.
     std::uint64_t search_budget = UINT64_MAX;
   };

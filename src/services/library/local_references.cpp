@@ -10,6 +10,7 @@
 #include "core/blocking.hpp"
 #include "core/sha256.hpp"
 #include "services/blobs/chunk_hasher.hpp"
+#include "services/formats/song_limits.hpp"
 #include "services/library/local_upload.hpp"
 #include "services/library/parts.hpp"
 
@@ -28,8 +29,6 @@ constexpr std::size_t kSongsPerCommit = kFolderWaiters / 2;
 constexpr auto kCommitDelayMax = std::chrono::milliseconds(50);
 /// A larger file takes longer to read than to commit alone.
 constexpr std::uint64_t kBatchedFileBytesMax = std::uint64_t{1} << 20;
-/// The default upload limit, and so what every replica accepts unless its operator has lowered that.
-constexpr std::uint64_t kInPlaceBytesMax = std::uint64_t{2} << 30;
 constexpr std::uint64_t kHashedAtOnce = std::uint64_t{4} << 20;
 constexpr std::size_t kListedPerPage = 2000;
 
@@ -124,6 +123,7 @@ class LocalReferences::File final : public IncomingFile {
   }
 
   core::Digest audio() const override { return info_.digest; }
+  std::vector<core::Digest> chunks() const override { return info_.chunks; }
 
   Task<Result<ExaminedSong>> examine(core::TagOverrides overrides, core::Deadline deadline) override {
     if (info_.size == 0) co_return core::fail(Errc::kUnsupportedMedia, empty_file_message());
@@ -228,8 +228,7 @@ Task<Result<std::shared_ptr<IncomingFile>>> LocalReferences::open(blobs::FolderF
   };
   auto work = [&]() -> Result<std::shared_ptr<IncomingFile>> {
     KADENZA_TRY(auto opened, library_.reference_store->open_file(file));
-    if (const auto limit = std::max(library_.options.upload_limit, kInPlaceBytesMax);
-        opened.version.size > limit) {
+    if (const auto limit = formats::kSongBytesMax; opened.version.size > limit) {
       return core::fail(
           Errc::kTooLarge,
           core::message("file_too_large", "the file exceeds this node's size limit of {} bytes", limit));

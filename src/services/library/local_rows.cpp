@@ -98,7 +98,8 @@ Result<core::Song> LocalRows::song(const core::SongId& id) {
 
 core::Task<Result<std::vector<core::Song>>> LocalRows::find(catalogue::RowQuery query) {
   auto work = [this, &query] { return catalogue_.find(query); };
-  if (query.by != catalogue::RowQuery::By::kRemoved && query.limit <= kLookupRowsMax)
+  if (query.by != catalogue::RowQuery::By::kRemoved && query.by != catalogue::RowQuery::By::kTrash &&
+      query.limit <= kLookupRowsMax)
     co_return co_await lookups_.run(std::move(work));
   co_return co_await core::run_on(blocking_, std::move(work));
 }

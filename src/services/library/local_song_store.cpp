@@ -3,14 +3,16 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
 #include <utility>
 
 #include <fcntl.h>
 #include <fmt/format.h>
 
-#include "core/amendments.hpp"
 #include "core/blocking.hpp"
+#include "core/holds.hpp"
 #include "core/log.hpp"
+#include "services/formats/song_proto.hpp"
 #include "services/library/image_type.hpp"
 #include "services/library/local_upload.hpp"
 #include "services/library/parts.hpp"
@@ -32,15 +34,14 @@ core::Task<Result<std::unique_ptr<LocalUpload>>> LocalSongStore::start(
   auto work = [this, expected_size, purpose = std::move(purpose),
                deadline]() -> Result<std::unique_ptr<LocalUpload>> {
     KADENZA_TRY_VOID(library_.in_time(deadline));
-    // The limit is for what people upload. A copy of a song that the cluster has accepted needs only space.
-    const auto limit =
-        std::max(library_.options.upload_limit, purpose.uploader ? 0 : expected_size.value_or(0));
+    const auto limit = std::max(library_.options.upload_limit,
+                                purpose.uploader && !purpose.file ? 0 : expected_size.value_or(0));
     if (expected_size.value_or(0) > limit) {
       return core::fail(Errc::kTooLarge, core::message("upload_limit_exceeded",
                                                        "the file is {} bytes; this node's upload limit is {}",
                                                        *expected_size, limit));
     }
-    KADENZA_TRY(auto staging, library_.blobs.stage(expected_size));
+    KADENZA_TRY(auto staging, library_.blobs.stage(expected_size, purpose.file));
     const auto to_examine = purpose.uploader ? expected_size : std::nullopt;
     return std::make_unique<LocalUpload>(library_, std::move(staging), limit, to_examine,
                                          purpose.uploader.value_or(""));
@@ -79,10 +80,10 @@ core::Task<Result<std::vector<std::uint8_t>>> LocalSongStore::read(core::SongId 
 core::Task<Result<std::vector<std::uint8_t>>> LocalSongStore::read_file(core::Digest audio,
                                                                         core::ByteRange range) {
   auto work = [this, audio, range]() -> Result<std::vector<std::uint8_t>> {
-    KADENZA_TRY(const auto file, library_.blobs.open_blob(audio));
+    KADENZA_TRY(const auto file, library_.open_audio(audio));
     return blobs::read_range(file, range);
   };
-  co_return co_await core::run_on(library_.options.audio, std::move(work));
+  co_return co_await core::run_on(library_.audio_waiters(), std::move(work));
 }
 
 core::Task<Result<core::Image>> LocalSongStore::cover_of(core::SongId id) {
@@ -224,14 +225,17 @@ Result<Inventory> LocalSongStore::inventory_now() {
   const auto corrupt = corrupt_;
   lock.unlock();
   std::vector<std::pair<core::Digest, std::uint64_t>> recorded;
+  std::set<core::Digest> corrupt_files;  // a song and its holds share one
   for (std::optional<core::SongId> after;;) {
     KADENZA_TRY(const auto page, library_.records.songs(after, kRecordsPerPage, [](const core::SongId&) {}));
     for (const auto& song : page) {
-      if (!corrupt.contains(song.id)) recorded.emplace_back(song.audio, copy_fingerprint(song));
+      if (corrupt.contains(song.id)) corrupt_files.insert(song.audio);
+      recorded.emplace_back(song.audio, copy_fingerprint(song));
     }
     if (page.size() < kRecordsPerPage) break;
     after = page.back().id;
   }
+  std::erase_if(recorded, [&](const auto& copy) { return corrupt_files.contains(copy.first); });
   std::ranges::sort(recorded);
   Inventory found;
   KADENZA_TRY_VOID(library_.blobs.for_each([&](const core::Digest& file) {
@@ -268,18 +272,19 @@ Result<void> LocalSongStore::remove_now(const core::SongId& id, const core::Dige
 core::Task<bool> LocalSongStore::adopt(core::SongRecord record) {
   auto work = [this, record = std::move(record)] {
     const auto& song = record.song;
-    if (library_.folder_files.is_in_place(song.audio)) {
-      // Another version of the record, for the file that is referenced already.
-      const auto held = library_.record(song.id);
-      return held && (*held)->song.audio == song.audio && (*held)->song.cover == song.cover &&
-             library_.writer.store({song, (*held)->chunks, {}}, OnConflict::kMerge).has_value();
-    }
-    if (!library_.blobs.contains(song.audio) || library_.references.is_arriving(song.audio)) return false;
-    // Another recording with this id must be filed again first.
-    if (const auto held = library_.record(song.id);
-        held && core::are_distinct_recordings((*held)->song, song))
+    const bool in_place = library_.folder_files.is_in_place(song.audio);
+    const bool is_hold = core::Hold::of(song).has_value();
+    std::optional<BlobReferences::Pin> cover_pin;
+    if (song.cover) cover_pin.emplace(library_.references, *song.cover);
+    const auto held = library_.record(song.id);
+    // Another version of the record, for the file that is referenced already.
+    if (in_place && held && (*held)->song.audio == song.audio && (*held)->song.cover == song.cover)
+      return library_.writer.store({song, (*held)->chunks, {}}, OnConflict::kMerge).has_value();
+    if (in_place ? !is_hold || !formats::has_all_chunks(record)
+                 : !library_.blobs.contains(song.audio) || library_.references.is_arriving(song.audio))
       return false;
     if (song.cover && !library_.blobs.read_all(*song.cover, kCoverBytesMax)) return false;
+    if (in_place) return library_.writer.store(record, OnConflict::kMerge).has_value();
     return library_.orphans.adopt(record).value_or(false);
   };
   co_return co_await core::run_on(library_.options.audio, std::move(work));
@@ -323,6 +328,64 @@ bool LocalSongStore::is_partition_tolerant() const {
 Result<void> LocalSongStore::check_imported_history() const {
   const auto& check = library_.options.check_imported_history;
   return check ? check() : Result<void>();
+}
+
+Result<void> LocalSongStore::check_holds() const {
+  return library_.options.check_holds ? library_.options.check_holds() : Result<void>();
+}
+
+Result<void> LocalSongStore::check_expiry() const {
+  if (const auto level = check_holds(); !level) {
+    return core::fail(Errc::kConflict,
+                      core::message("expiry_needs_level", "Nothing is deleted from the trash yet. {}",
+                                    level.error().detail));
+  }
+  if (!library_.options.are_folders_held || library_.options.are_folders_held()) return {};
+  return core::fail(
+      Errc::kUnavailable,
+      core::message("expiry_needs_file_lists",
+                    "Nothing is deleted from the trash until this node has read the file lists of all "
+                    "library folders. Start the nodes that are offline."));
+}
+
+core::Task<Result<std::uint64_t>> LocalSongStore::superseded() {
+  auto work = [this] { return library_.records.superseded(); };
+  KADENZA_CO_TRY(const auto songs, co_await core::run_on(library_.options.blocking, std::move(work)));
+  co_return songs.size();
+}
+
+core::Task<Result<void>> LocalSongStore::hold_superseded() {
+  auto work = [this] { return library_.records.superseded(); };
+  KADENZA_CO_TRY(auto songs, co_await core::run_on(library_.options.blocking, std::move(work)));
+  Result<void> outcome;
+  for (auto& song : songs) {
+    auto held = co_await make_alternate(std::move(song));
+    if (!held) outcome = std::move(held);
+  }
+  co_return outcome;
+}
+
+/// A file that is gone has nothing to hold. One that is corrupt is left for recovery to quarantine.
+core::Task<Result<void>> LocalSongStore::make_alternate(core::Song superseded) {
+  auto open = [&] { return library_.blobs.open_blob(superseded.audio); };
+  const auto file = co_await core::run_on(library_.options.audio, std::move(open));
+  if (!file && file.error().code != Errc::kNotFound) co_return std::unexpected(file.error());
+  if (file) {
+    const std::string no_uploader;
+    const auto deadline = library_.options.clock->now() + std::chrono::minutes(2);
+    const auto probe = co_await library_.media.probe(file->get(), no_uploader, deadline);
+    if (probe) superseded.properties = probe->properties;
+  }
+  auto work = [&]() -> Result<void> {
+    if (file) {
+      KADENZA_TRY(const auto version, blobs::FileVersion::of(*file));
+      superseded.size = version.size;
+      if (superseded.cover && !library_.blobs.contains(*superseded.cover)) superseded.cover.reset();
+      KADENZA_TRY_VOID(library_.orphans.adopt(core::song_hold({.song = superseded})));
+    }
+    return library_.records.release_superseded(superseded.id, superseded.audio);
+  };
+  co_return co_await core::run_on(library_.options.audio, std::move(work));
 }
 
 void LocalSongStore::note_alone() {

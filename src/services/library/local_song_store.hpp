@@ -40,6 +40,10 @@ class LocalSongStore final : public SongStore {
   core::Result<void> check_extended() const override;
   bool is_partition_tolerant() const override;
   core::Result<void> check_imported_history() const override;
+  core::Result<void> check_holds() const override;
+  core::Result<void> check_expiry() const override;
+  core::Task<core::Result<std::uint64_t>> superseded() override;
+  core::Task<core::Result<void>> hold_superseded() override;
   void note_alone() override;
   FileReferences* references() override;
   core::Task<core::Result<Inventory>> inventory() override;
@@ -58,6 +62,7 @@ class LocalSongStore final : public SongStore {
   void note_references_changed();
 
  private:
+  core::Task<core::Result<void>> make_alternate(core::Song superseded);
   core::Result<Inventory> inventory_now();
   core::Result<void> remove_now(const core::SongId& id, const core::Digest& audio,
                                 const core::Song* version = nullptr);

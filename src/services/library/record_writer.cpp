@@ -2,8 +2,9 @@
 #include "services/library/record_writer.hpp"
 
 #include "core/amendments.hpp"
-#include "core/attachments.hpp"
+#include "core/holds.hpp"
 #include "core/log.hpp"
+#include "services/catalogue/song_keys.hpp"
 #include "services/formats/song_proto.hpp"
 
 namespace kadenza::services::library {
@@ -47,15 +48,33 @@ Result<HeldSong> RecordWriter::put(catalogue::Transaction& transaction, const co
   if (there && there->song.audio == song.audio) {
     KADENZA_TRY_VOID(parts_.records.remove(transaction, song.id, song.audio));
   } else if (there) {
-    KADENZA_TRY_VOID(parts_.records.supersede(transaction, song.id, there->song.audio, song.audio,
-                                              parts_.clock.wall_now()));
-    KADENZA_TRY(const bool has_file, parts_.blobs.has(there->song.audio));
-    if (has_file && core::retains_audio(there->song, stored.song))
-      KADENZA_TRY_VOID(put(transaction, core::as_replaced_audio(*there), OnConflict::kMerge, added));
+    KADENZA_TRY_VOID(displace(transaction, *there, stored.song, added));
   }
   KADENZA_TRY_VOID(parts_.records.put_if_absent(transaction, stored));
   added.push_back(stored.song);
   return HeldSong{std::move(stored.song), true};
+}
+
+Result<void> RecordWriter::displace(catalogue::Transaction& transaction, const core::SongRecord& loser,
+                                    const core::Song& winner, std::vector<core::Song>& added) {
+  const auto& audio = loser.song.audio;
+  KADENZA_TRY(const bool stored, parts_.blobs.has(audio));
+  const bool has_holds = parts_.has_holds();
+  std::optional<core::SongRecord> hold;
+  if (stored && !has_holds) {
+    KADENZA_TRY_VOID(
+        parts_.records.supersede(transaction, winner.id, audio, winner.audio, parts_.clock.wall_now()));
+    if (core::retains_audio(loser.song, winner)) hold = core::as_replaced_audio(loser);
+  } else {
+    KADENZA_TRY_VOID(parts_.records.remove(transaction, winner.id, audio));
+  }
+  if (has_holds && (stored || parts_.referenced.contains(audio))) {
+    const auto query = catalogue::RowQuery::of(catalogue::RowQuery::By::kAudio, audio);
+    KADENZA_TRY(const auto rows, catalogue::find_rows(transaction.connection(), query));
+    hold = core::hold_for_displaced(loser, winner, stored || parts_.blobs.contains(winner.audio), rows);
+  }
+  if (hold) KADENZA_TRY_VOID(put(transaction, *hold, OnConflict::kMerge, added));
+  return {};
 }
 
 void RecordWriter::announce(const core::Song& song) {
@@ -79,11 +98,6 @@ Result<void> RecordWriter::remove(const core::SongId& id, const core::Digest& au
     if (version != nullptr && there && there->song != *version)
       return core::fail(core::Errc::kNotFound, "the record has been replaced");
     KADENZA_TRY(released, parts_.records.remove(transaction, id, audio));
-    // Replaced audio has a record of its own, whose retention decides how long the file stays.
-    if (const auto song = core::replaced_audio_of(there->song)) {
-      if (const auto cover = catalogue::RecordStore::release_superseded(transaction, *song, audio))
-        released.push_back(*cover);
-    }
     return parts_.sidecars.remove(id);
   }));
   // After a failure or a crash here, the file is adopted and handed off again.
@@ -123,7 +137,7 @@ Result<std::size_t> RecordWriter::reconcile(std::span<const core::SongId> ids) {
   KADENZA_TRY_VOID(parts_.database.write(restore_all));
   for (const auto& song : restored) announce(song);
   for (const auto& song : restored) {
-    if (core::replaced_audio_of(song)) KADENZA_TRY_VOID(write_sidecar(song.id));
+    if (core::Hold::of(song)) KADENZA_TRY_VOID(write_sidecar(song.id));
   }
   for (const auto& id : ids) KADENZA_TRY_VOID(write_sidecar(id));
   return restored.size();

@@ -30,6 +30,7 @@ class RecordWriter {
     const RecordSidecars& sidecars;
     const core::Clock& clock;
     std::function<void(const core::Song&)> on_stored;  ///< after the commit; must not call back
+    std::function<bool()> has_holds;
   };
   explicit RecordWriter(Parts parts) : parts_(std::move(parts)) {}
 
@@ -49,6 +50,9 @@ class RecordWriter {
   /// Appends the records that it adds to `added`: the one given, and before it the audio that it replaces.
   core::Result<HeldSong> put(catalogue::Transaction& transaction, const core::SongRecord& record,
                              OnConflict on_conflict, std::vector<core::Song>& added);
+  /// Takes out a record that loses its id to other audio, and keeps its file.
+  core::Result<void> displace(catalogue::Transaction& transaction, const core::SongRecord& loser,
+                              const core::Song& winner, std::vector<core::Song>& added);
   core::Result<void> restore(catalogue::Transaction& transaction, const core::SongRecord& record,
                              std::vector<core::Song>& added);
   core::Result<void> write_sidecar(const core::SongId& id);

@@ -95,7 +95,7 @@ class IncomingSong {
 
   /// Makes this node a holder: checks that the bytes are the record's (kCorrupted), stores audio, cover and
   /// record durably (fsync), and adds the catalogue row. Of a record that loses against one with other audio,
-  /// the bytes stay: as an attachment until that expires if core::retains_audio(), else for good. One that
+  /// the bytes stay: under core::hold_for_displaced(), or as superseded() below feature level 8. One that
   /// the catalogue knows to have lost is not stored. No write() afterwards.
   virtual core::Task<core::Result<HeldSong>> commit(core::SongRecord record, std::optional<core::Image> cover,
                                                     OnConflict on_conflict, core::Deadline deadline) = 0;
@@ -110,12 +110,15 @@ class SongStore {
   virtual ~SongStore() = default;
 
   struct Purpose {
-    /// Another node's copy: its record is known.
-    static Purpose replica() { return {}; }
+    /// Another node's copy: its record is known. If the store has `file` already, as when that is corrupt,
+    /// the copy needs no capacity.
+    static Purpose replica(std::optional<core::Digest> file = std::nullopt) { return {std::nullopt, file}; }
     /// A listener's: it will be examined. `uploader` as in core::MusicLibrary::start_upload().
     static Purpose upload(std::string uploader) { return {std::move(uploader)}; }
 
     std::optional<std::string> uploader;
+    std::optional<core::Digest> file =
+        {};  ///< of a file that the cluster has; the upload limit does not apply
   };
 
   /// `expected_size` is set aside: kNoSpace when it does not fit, kTooLarge for an upload above the upload
@@ -162,8 +165,8 @@ class SongStore {
     co_return co_await remove(record.id, record.audio);
   }
 
-  /// Stores another node's record if its files are already on this disk, as after the loss of library.db.
-  /// False if they have to be fetched.
+  /// Stores a record whose files are already here: under another record, or after the loss of library.db.
+  /// Only a file in a library folder needs the record's chunks. False if the files have to be fetched.
   virtual core::Task<bool> adopt(core::SongRecord /*record*/) { co_return false; }
 
   /// Reads a held song's file with the current tag reader. Only tags (not checked), stream, cover and lyrics
@@ -182,6 +185,16 @@ class SongStore {
   virtual bool is_partition_tolerant() const { return true; }
   /// Fails while the cluster lacks feature level 7. Never blocks.
   virtual core::Result<void> check_imported_history() const { return {}; }
+  /// Fails while the cluster lacks feature level 8. Never blocks.
+  virtual core::Result<void> check_holds() const { return {}; }
+  virtual bool has_holds() const { return check_holds().has_value(); }
+  /// Fails, with the reason, while nothing may expire here. Never blocks.
+  virtual core::Result<void> check_expiry() const { return check_holds(); }
+  /// How many files were displaced below that level. They are kept on this disk, but not repaired or handed
+  /// off.
+  virtual core::Task<core::Result<std::uint64_t>> superseded() { co_return std::uint64_t{0}; }
+  /// Turns those into alternates.
+  virtual core::Task<core::Result<void>> hold_superseded() { co_return core::Result<void>(); }
   /// The cluster has no other member, so recovery need not wait for its rows. Never blocks.
   virtual void note_alone() {}
 

@@ -2,6 +2,7 @@
 #include "services/library/editing/editing.hpp"
 
 #include <algorithm>
+#include <charconv>
 
 #include <fmt/format.h>
 
@@ -22,6 +23,20 @@ Task<Result<std::optional<Song>>> find_row(const Editing& editing, core::SongId 
   KADENZA_CO_TRY(auto rows, co_await editing.rows.rows(std::move(ids)));
   if (rows.empty()) co_return std::nullopt;
   co_return std::move(rows.front());
+}
+
+Task<Result<std::vector<Song>>> rows_with_audio(const Editing& editing, core::Digest audio) {
+  constexpr std::uint32_t kRowsOfOneFileMax = 10'000;
+  return editing.rows.find(RowQuery::of(RowQuery::By::kAudio, audio, kRowsOfOneFileMax));
+}
+
+Result<std::uint64_t> page_offset(const core::PageRequest& page) {
+  const std::string_view text = page.cursor;
+  std::uint64_t offset = page.offset;
+  const auto [end, error] = std::from_chars(text.begin(), text.end(), offset);
+  if (text.empty() || (error == std::errc() && end == text.end())) return offset;
+  return core::fail(Errc::kInvalidArgument,
+                    "the cursor does not belong to this library; start again without one");
 }
 
 Result<void> check_permission(const Song& song, const core::Principal& by) {
@@ -91,6 +106,12 @@ Task<Result<bool>> publish(const Editing& editing, std::vector<Song> rows) {
     rest = rest.subspan(some.size());
   }
   co_return co_await editing.replication.spread(std::move(rows));
+}
+
+Task<Result<void>> publish_one(const Editing& editing, Song row) {
+  std::vector rows{std::move(row)};
+  KADENZA_CO_TRY_VOID(co_await publish(editing, std::move(rows)));
+  co_return Result<void>();
 }
 
 Task<Result<core::TagValues>> tag_amendments(const Editing& editing, Song song, core::TagValues values,

@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "core/amendments.hpp"
@@ -44,6 +45,12 @@ class Replication {
                                                core::Deadline deadline) = 0;
   /// The cover of the song's record.
   virtual core::Task<core::Result<core::Image>> stored_cover(core::Song song, core::Deadline deadline) = 0;
+  /// Whether a node other than the row's source has its file, or no other node could store it.
+  virtual core::Task<bool> is_backed_up(core::Song /*row*/, core::Deadline /*deadline*/) { co_return true; }
+  /// None on a standalone node.
+  virtual std::optional<core::NodeId> node() const { return std::nullopt; }
+  /// `owner` is a core::owner_key().
+  virtual bool is_admin(const std::string& /*owner*/) const { return false; }
 };
 
 struct Editing {
@@ -54,6 +61,11 @@ struct Editing {
 };
 
 core::Task<core::Result<std::optional<core::Song>>> find_row(const Editing& editing, core::SongId id);
+/// The songs and attachments with this file.
+core::Task<core::Result<std::vector<core::Song>>> rows_with_audio(const Editing& editing, core::Digest audio);
+
+/// Where a page of rows begins whose cursors are offsets. kInvalidArgument for another cursor.
+core::Result<std::uint64_t> page_offset(const core::PageRequest& page);
 
 /// kForbidden unless `by` is an admin or the uploader who owns the song.
 core::Result<void> check_permission(const core::Song& song, const core::Principal& by);
@@ -64,6 +76,7 @@ core::Result<void> check_row_size(const core::Song& row);
 core::Song with_amendments(const Editing& editing, const core::Song& song, const core::TagValues& values);
 /// Merges the rows into this node's catalogue and spreads them. False if they lack the write quorum.
 core::Task<core::Result<bool>> publish(const Editing& editing, std::vector<core::Song> rows);
+core::Task<core::Result<void>> publish_one(const Editing& editing, core::Song row);
 /// kConflict if another recording has won the id of `row` and is now `current`.
 core::Result<void> check_same_recording(const core::Song& row, const core::Song& current);
 /// The row with what the write quorum knows of it. Fails as Replication::refresh(), and with kConflict if

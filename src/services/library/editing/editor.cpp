@@ -2,7 +2,6 @@
 #include "services/library/editing/editor.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <set>
 #include <span>
@@ -13,7 +12,7 @@
 #include "core/attachments.hpp"
 #include "core/date_added.hpp"
 #include "core/identity.hpp"
-#include "services/library/editing/filed_upload.hpp"
+#include "services/library/holds/alternates.hpp"
 
 namespace kadenza::services::library {
 namespace {
@@ -34,19 +33,13 @@ core::TagValues values_for_album_song(core::TagValues values, const Song& song) 
   return values;
 }
 
-bool parse_count(std::string_view text, std::uint64_t& number) {
-  const auto [end, error] = std::from_chars(text.begin(), text.end(), number);
-  return error == std::errc() && end == text.end();
-}
-
 /// The file to go back to: the previous one, or that of a later replacement which lost to a concurrent one.
 core::Task<Result<std::optional<core::PreviousAudio>>> audio_to_revert_to(const Editing& editing, Song song) {
-  constexpr std::uint32_t kReplacedFilesMax = 10'000;
   auto latest = core::PreviousAudio::of(song);
-  const auto query = RowQuery::of(RowQuery::By::kReplacedAudio, song.id, kReplacedFilesMax);
-  KADENZA_CO_TRY(const auto files, co_await editing.rows.find(query));
+  KADENZA_CO_TRY(const auto files, co_await holds_of(editing, song.id));
   for (const auto& file : files) {
-    if (file.audio == song.audio || file.first_stored != song.first_stored || core::is_expired(file))
+    if (file.audio == song.audio || file.first_stored != song.first_stored || file.missing ||
+        core::is_expired(file))
       continue;
     if (!latest || file.stamp > latest->stamp)
       latest = core::PreviousAudio{file.audio, file.size, file.stamp};
@@ -116,10 +109,47 @@ Editor::Songs Editor::correct(Correction correction, core::Deadline deadline) {
   KADENZA_CO_TRY_VOID(editing_->songs.check_extended());
   if (std::holds_alternative<Correction::RevertAudio>(correction.change))
     co_return co_await revert_audio(std::move(songs), std::move(correction.by), deadline);
+  if (const auto* removal = std::get_if<Correction::Remove>(&correction.change))
+    co_return co_await remove(std::move(songs), std::move(correction.by), removal->with_alternates);
   const auto receipt = correction.by.receipt;
+  const bool restoring = std::holds_alternative<Correction::Restore>(correction.change);
   KADENZA_CO_TRY(songs, co_await amend(std::move(songs), std::move(correction), deadline));
-  KADENZA_CO_TRY(const bool replicated, co_await publish(*editing_, songs));
+  auto rows = songs;
+  for (std::size_t i = 0; restoring && i < songs.size(); ++i) {
+    KADENZA_CO_TRY(const auto alternates, co_await restored_alternates(*editing_, songs[i].id));
+    rows.insert(rows.end(), alternates.begin(), alternates.end());
+  }
+  KADENZA_CO_TRY(const bool replicated, co_await publish(*editing_, std::move(rows)));
   if (!replicated) receipt.note_unreplicated();
+  co_return songs;
+}
+
+/// A removal names its file. If this node has missed a replacement, the replies to the first round bring it.
+Editor::Songs Editor::remove(std::vector<Song> songs, core::Principal by, bool with_alternates) {
+  const core::Release release{core::Release::Cause::kRemoved, editing_->clock.wall_now(),
+                              core::owner_key(by)};
+  for (int round = 0; round < 2; ++round) {
+    std::vector<Song> rows;
+    for (auto& song : songs) {
+      if (round > 0) {
+        KADENZA_CO_TRY(auto current, co_await find_row(*editing_, song.id));
+        if (!current || current->removed || current->first_stored != song.first_stored ||
+            !catalogue::replaces(*current, song))
+          continue;
+        song = std::move(*current);
+      }
+      song = with_release(*editing_, song, release);
+      rows.push_back(song);
+      if (!with_alternates) continue;
+      KADENZA_CO_TRY(const auto holds, co_await holds_of(*editing_, song.id));
+      for (const auto& hold : holds) {
+        if (core::is_active_hold(hold)) rows.push_back(with_release(*editing_, hold, release));
+      }
+    }
+    if (rows.empty()) break;
+    KADENZA_CO_TRY(const bool replicated, co_await publish(*editing_, std::move(rows)));
+    if (!replicated) by.receipt.note_unreplicated();
+  }
   co_return songs;
 }
 
@@ -137,10 +167,6 @@ Editor::Songs Editor::amend(std::vector<Song> songs, Correction correction, core
   if (const auto* lyrics = std::get_if<Correction::SetLyrics>(&change)) {
     Bytes text(lyrics->text.begin(), lyrics->text.end());
     co_return co_await set_blob(std::move(songs), core::kLyricsField, std::move(text), deadline);
-  }
-  if (std::holds_alternative<Correction::Remove>(change)) {
-    const auto date = std::max<std::int64_t>(editing_->clock.wall_now().time_since_epoch().count(), 1);
-    co_return set_field(std::move(songs), core::kRemovedField, std::to_string(date));
   }
   co_return co_await restore(std::move(songs), deadline);
 }
@@ -211,26 +237,9 @@ Editor::Songs Editor::revert_audio(std::vector<Song> songs, core::Principal by, 
       co_return core::fail(Errc::kConflict, core::message("audio_never_replaced",
                                                           "the audio of this song was never replaced"));
     }
-    const auto size = previous->size;
-    RangeReader read = [this, id = song.id, file = previous->audio, deadline](core::ByteRange range) {
-      return editing_->replication.read(id, file, range, deadline);
-    };
-    auto copy = co_await receive_copy(*editing_, SongStore::Purpose::upload(by.user), size, std::move(read),
-                                      deadline);
-    if (!copy && copy.error().code == Errc::kNotFound) {
-      co_return core::fail(
-          Errc::kConflict,
-          core::message(
-              "previous_audio_unavailable",
-              "the previous audio is no longer stored; replace the audio with the old file instead"));
-    }
-    if (!copy) co_return std::unexpected(copy.error());
-    core::TagOverrides overrides{
-        .replace = song.id, .by_admin = by.role == core::Role::kAdmin, .receipt = by.receipt};
-    FiledUpload upload(editing_, std::move(*copy), core::owner_key(by));
-    upload.expect(previous->audio);
-    KADENZA_CO_TRY(auto outcome, co_await upload.finish(std::move(overrides), deadline));
-    song = std::move(outcome.song);
+    const Song file{.id = song.id, .size = previous->size, .audio = previous->audio};
+    KADENZA_CO_TRY(song,
+                   co_await replace_with_kept_file(*editing_, song, file, by, Displaced::kTrash, deadline));
   }
   co_return songs;
 }
@@ -281,12 +290,9 @@ core::Task<Result<std::size_t>> Editor::set_dates_added(std::vector<core::DateAd
 
 core::Task<Result<core::Page<Song>>> Editor::removed(core::Principal by, core::PageRequest page,
                                                      core::Deadline /*deadline*/) {
-  RowQuery query{.by = RowQuery::By::kRemoved, .limit = page.limit + 1, .offset = page.offset};
+  RowQuery query{.by = RowQuery::By::kRemoved, .limit = page.limit + 1};
   if (by.role != core::Role::kAdmin) query.owner = core::owner_key(by);
-  if (!page.cursor.empty() && !parse_count(page.cursor, query.offset)) {
-    co_return core::fail(Errc::kInvalidArgument,
-                         "the cursor does not belong to this library; start again without one");
-  }
+  KADENZA_CO_TRY(query.offset, page_offset(page));
   core::Page<Song> found;
   KADENZA_CO_TRY(found.items, co_await editing_->rows.find(query));
   if (found.items.size() > page.limit) {

@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "services/library/editing/editing.hpp"
+#include "services/library/holds/library_trash.hpp"
 
 namespace kadenza::services::library {
 
@@ -19,6 +20,7 @@ class Editor final : public core::SongEditor {
                                                         core::Deadline deadline) override;
   core::Task<core::Result<core::Page<core::Song>>> removed(core::Principal by, core::PageRequest page,
                                                            core::Deadline deadline) override;
+  core::Trash& trash() override { return trash_; }
 
  private:
   using Songs = core::Task<core::Result<std::vector<core::Song>>>;
@@ -34,9 +36,11 @@ class Editor final : public core::SongEditor {
                                     std::string value) const;
   Songs restore(std::vector<core::Song> songs, core::Deadline deadline);
 
+  Songs remove(std::vector<core::Song> songs, core::Principal by, bool with_alternates);
   Songs revert_audio(std::vector<core::Song> songs, core::Principal by, core::Deadline deadline);
 
   const std::shared_ptr<const Editing> editing_;
+  LibraryTrash trash_{editing_, *this};
 };
 
 }  // namespace kadenza::services::library

@@ -3,15 +3,16 @@
 
 #include <algorithm>
 #include <array>
-#include <chrono>
-#include <iterator>
 
 #include "core/attachments.hpp"
 #include "core/base32.hpp"
+#include "core/holds.hpp"
 #include "core/sha256.hpp"
+#include "services/formats/song_limits.hpp"
 #include "services/formats/song_proto.hpp"
 #include "services/library/editing/artist_picture.hpp"
 #include "services/library/editing/matching.hpp"
+#include "services/library/holds/alternates.hpp"
 
 namespace kadenza::services::library {
 namespace {
@@ -21,8 +22,6 @@ using core::Result;
 using core::Song;
 using core::Task;
 using core::UploadOutcome;
-
-constexpr auto kWinnerRefreshTimeout = std::chrono::seconds(2);
 
 core::TagPrint print_of(const Song& song) {
   return core::TagPrint::of(song.tags, song.cover, song.lyrics);
@@ -89,13 +88,11 @@ Song with_amendments_of(const Song& record, const Song& row) {
   return core::amended(record, carried);
 }
 
-/// Whether the song with this id is the recording of `record`, with audio that has replaced the record's.
-Task<Result<bool>> has_replaced(const Editing& editing, core::SongId id, const Song& record) {
-  KADENZA_CO_TRY(const auto row, co_await find_row(editing, id));
-  if (!row || !catalogue::replaces(*row, record) || core::are_distinct_tracks(*row, record)) co_return false;
-  // Both sides of a partition may have stored the file, and a replacement may have another length.
-  const auto previous = core::PreviousAudio::of(*row);
-  co_return !core::are_distinct_recordings(*row, record) || (previous && previous->audio == record.audio);
+std::unexpected<core::Error> replaced_meanwhile() {
+  return core::fail(
+      Errc::kConflict,
+      core::message("audio_replace_conflict",
+                    "the song's audio was replaced by someone else just now; check it and try again"));
 }
 
 }  // namespace
@@ -117,24 +114,28 @@ FiledUpload::Outcome FiledUpload::finish(core::TagOverrides overrides, core::Dea
     if (target) {
       KADENZA_CO_TRY(target, co_await refreshed_row(*editing_, *target, deadline));
     }
-    if (!target || target->hidden())
+    if (!target || target->attachment || (target->removed && !(expected_ && overrides_.restore)))
       co_return core::fail(Errc::kNotFound, core::message("replace_target_not_found",
                                                           "there is no song with the id to replace"));
     KADENZA_CO_TRY_VOID(check_permission(*target, principal()));
+    if (expected_ && target->audio != expected_->current) co_return replaced_meanwhile();
     overrides_.title = target->tags.title;  // the new file needs no tags
     overrides_.artist = target->tags.artist;
   }
   KADENZA_CO_TRY(examined_, co_await incoming_->examine(overrides_, deadline));
   auto& song = examined_.record.song;
-  if (expected_ && song.audio != *expected_)
+  if (expected_ && song.audio != expected_->file)
     co_return core::fail(Errc::kCorrupted, "the stored file does not match its hash");
   song.owner = uploader_;
   song.parser_version = core::kParserVersion;
   if (examined_.lyrics && !examined_.lyrics->empty()) song.lyrics = core::sha256(*examined_.lyrics);
   KADENZA_CO_TRY_VOID(check_row_size(song));
+  KADENZA_CO_TRY_VOID(formats::check_limits(song));
   if (formats::is_extended(formats::without_extensions(song))) KADENZA_CO_TRY_VOID(level);
 
-  auto filing = target ? replace(std::move(*target)) : file();
+  auto filing = !target           ? file()
+                : target->removed ? restore(std::move(*target))
+                                  : replace(std::move(*target));
   KADENZA_CO_TRY(auto outcome, co_await std::move(filing));
   outcome.warnings = std::move(examined_.warnings);
   if (overrides_.artist_picture) {
@@ -207,6 +208,7 @@ FiledUpload::Outcome FiledUpload::restore(Song existing) {
   KADENZA_CO_TRY(auto values, co_await without_freed_attachments(existing));
   values.emplace(core::kRemovedField, "");
   auto restored = with_amendments(*editing_, existing, values);
+  KADENZA_CO_TRY(auto alternates, co_await restored_alternates(*editing_, existing.id));
   bool whole = false;
   if (!core::is_expired(existing)) whole = co_await editing_->replication.confirm(restored, deadline_);
   if (!whole) {
@@ -214,6 +216,7 @@ FiledUpload::Outcome FiledUpload::restore(Song existing) {
     restored = with_amendments(*editing_, replaced.song, values);
   }
   KADENZA_CO_TRY_VOID(co_await publish_row(restored));
+  for (auto& alternate : alternates) KADENZA_CO_TRY_VOID(co_await publish_row(std::move(alternate)));
   co_return co_await compare(std::move(restored), true);
 }
 
@@ -344,11 +347,7 @@ FiledUpload::Outcome FiledUpload::replace(Song existing) {
   song.source.reset();
   ++song.generation;
   KADENZA_CO_TRY(auto outcome, co_await store_as(song));
-  if (!outcome.same_audio)
-    co_return core::fail(
-        Errc::kConflict,
-        core::message("audio_replace_conflict",
-                      "the song's audio was replaced by someone else just now; check it and try again"));
+  if (!outcome.same_audio) co_return replaced_meanwhile();
 
   // Gains that were tagged for the old file do not fit the new one.
   auto tags = existing.tags;
@@ -360,10 +359,30 @@ FiledUpload::Outcome FiledUpload::replace(Song existing) {
   }
   auto row = with_amendments(*editing_, with_amendments_of(outcome.song, existing), values);
   KADENZA_CO_TRY_VOID(co_await publish_row(row));
+  if (existing.audio != song.audio) KADENZA_CO_TRY_VOID(co_await release_replaced(std::move(existing)));
   co_return UploadOutcome{.song = std::move(row), .updated = true};
 }
 
+/// Each replica has kept the file as an alternate. Only a person's replacement, or the removal that came
+/// before, moves it on to the trash.
+Task<Result<void>> FiledUpload::release_replaced(Song replaced) {
+  const bool deliberate = (overrides_.replace || overrides_.update) && !incoming_->is_in_place() &&
+                          !(expected_ && expected_->keep_current);
+  auto release = core::release_of(replaced);
+  if (!editing_->songs.has_holds() || (!release && !deliberate)) co_return Result<void>();
+  if (!release)
+    release = core::Release{core::Release::Cause::kReplaced, editing_->clock.wall_now(), uploader_};
+  KADENZA_CO_TRY(auto hold, co_await hold_of(*editing_, replaced));
+  if (catalogue::replaces(hold, replaced)) co_return Result<void>();
+  const auto here = co_await editing_->songs.record(hold.id);
+  if (!here && (replaced.missing || core::is_expired(replaced)))
+    hold = core::with_missing(hold, true, editing_->clock.wall_now());
+  hold = with_release(*editing_, hold, release);
+  co_return co_await publish_row(std::move(hold));
+}
+
 FiledUpload::Outcome FiledUpload::store_as(Song song) {
+  KADENZA_CO_TRY_VOID(formats::check_limits(song));
   ExaminedSong stored{.record = examined_.record, .cover = examined_.cover};
   if (song.cover != examined_.record.song.cover) {
     stored.cover.reset();
@@ -385,68 +404,6 @@ FiledUpload::Outcome FiledUpload::store_as(Song song) {
   KADENZA_CO_TRY(const auto row, co_await find_row(*editing_, outcome.song.id));
   if (row) outcome.song = core::amended(outcome.song, core::amendments_of(*row));
   co_return outcome;
-}
-
-Task<Result<void>> file_again(const Editing& editing, core::SongRecord loser, core::Deadline deadline) {
-  const auto id = loser.song.id;
-  // A replacement takes the id back from the record that won it, and this node may have missed one.
-  KADENZA_CO_TRY(auto winner, co_await find_row(editing, id));
-  if (winner) {
-    const auto by = std::min<core::Deadline>(deadline, editing.clock.now() + kWinnerRefreshTimeout);
-    std::vector rows{*winner};
-    (void)co_await editing.replication.refresh(std::move(rows), by);
-    (void)co_await editing.replication.synchronize(std::move(*winner), by + kWinnerRefreshTimeout);
-  }
-  ExaminedSong copy{.record = loser};
-  if (loser.song.cover) {
-    KADENZA_CO_TRY(copy.cover, co_await editing.songs.cover_of(id));
-  }
-  auto song = loser.song;
-  while (true) {
-    KADENZA_CO_TRY(const bool replaced, co_await has_replaced(editing, song.id, song));
-    if (replaced) co_return co_await forward_amendments(editing, id);
-    song = with_next_qualifier(std::move(song));
-    copy.record.song = editing.songs.check_extended() ? song : formats::without_extensions(song);
-    RangeReader read = [&editing, id](core::ByteRange range) { return editing.songs.read(id, range); };
-    KADENZA_CO_TRY(auto bytes, co_await receive_copy(editing, SongStore::Purpose::replica(), song.size,
-                                                     std::move(read), deadline));
-    KADENZA_CO_TRY(const auto outcome, co_await editing.replication.store(std::move(bytes), copy, deadline));
-    if (!core::are_distinct_recordings(outcome.song, song))
-      co_return co_await forward_amendments(editing, id);
-  }
-}
-
-Task<Result<void>> forward_amendments(const Editing& editing, core::SongId id) {
-  KADENZA_CO_TRY(const auto row, co_await find_row(editing, id));
-  if (!row) co_return Result<void>();
-  std::vector<core::Amendment> others;
-  for (const auto& amendment : core::amendments_of(*row)) {
-    if (!core::applies_to(amendment, *row)) others.push_back(amendment);
-  }
-  while (!others.empty()) {
-    // Follows file_again() through the qualified ids. If the loser is not there yet, whoever files it
-    // forwards.
-    const auto first = others.front();
-    auto loser = core::as_stored(*row);
-    loser.tags.disc = first.recording.disc;
-    loser.tags.track = first.recording.track;
-    std::optional<Song> filed;
-    do {
-      loser = with_next_qualifier(std::move(loser));
-      KADENZA_CO_TRY(filed, co_await find_row(editing, loser.id));
-    } while (filed && !core::applies_to(first, *filed));
-
-    const auto same_record = [&first](const core::Amendment& amendment) {
-      return amendment.recording == first.recording && amendment.origin == first.origin;
-    };
-    std::vector<core::Amendment> moved;
-    std::ranges::copy_if(others, std::back_inserter(moved), same_record);
-    std::erase_if(others, same_record);
-    if (!filed) continue;
-    std::vector rows{core::amended(*filed, moved)};
-    if (rows.front() != *filed) KADENZA_CO_TRY_VOID(co_await publish(editing, std::move(rows)));
-  }
-  co_return Result<void>();
 }
 
 }  // namespace kadenza::services::library

@@ -24,8 +24,13 @@ class FiledUpload : public core::Upload {
   core::Task<core::Result<core::UploadOutcome>> finish(core::TagOverrides overrides,
                                                        core::Deadline deadline) override;
 
-  /// Makes finish() fail with kCorrupted unless the file has this hash.
-  void expect(const core::Digest& audio) { expected_ = audio; }
+  /// For a replacement with a file that the library has kept.
+  struct Expected {
+    core::Digest file;          ///< finish() fails with kCorrupted for other bytes
+    core::Digest current;       ///< and with kConflict if the song has got other audio than this
+    bool keep_current = false;  ///< as an alternate, rather than in the trash
+  };
+  void expect(const Expected& expected) { expected_ = expected; }
 
  private:
   using Outcome = core::Task<core::Result<core::UploadOutcome>>;
@@ -43,6 +48,7 @@ class FiledUpload : public core::Upload {
   core::Task<core::Result<core::Song>> update(core::Song existing, core::TagValues differences);
   core::Task<core::Result<core::Digest>> store_lyrics();
   Outcome replace(core::Song existing);
+  core::Task<core::Result<void>> release_replaced(core::Song replaced);
   /// Stores the received file under `song`, with the cover that this names.
   Outcome store_as(core::Song song);
   core::Principal principal() const;
@@ -50,7 +56,7 @@ class FiledUpload : public core::Upload {
   const std::shared_ptr<const Editing> editing_;
   std::shared_ptr<IncomingSong> incoming_;
   const std::string uploader_;
-  std::optional<core::Digest> expected_;
+  std::optional<Expected> expected_;
   // Of the finish() under way.
   core::TagOverrides overrides_;
   core::Deadline deadline_;
@@ -60,12 +66,5 @@ class FiledUpload : public core::Upload {
   bool extended_ = false;                  ///< the cluster has feature level 2
   bool offered_ = false;                   ///< `incoming_` may have been committed
 };
-
-/// Gives a record that lost its id to another recording a qualified id of its own, with a write quorum.
-core::Task<core::Result<void>> file_again(const Editing& editing, core::SongRecord loser,
-                                          core::Deadline deadline);
-
-/// Copies the amendments in this song's row that were made for such losers to their new rows.
-core::Task<core::Result<void>> forward_amendments(const Editing& editing, core::SongId id);
 
 }  // namespace kadenza::services::library

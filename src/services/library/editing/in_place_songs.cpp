@@ -13,10 +13,13 @@
 #include <utility>
 #include <vector>
 
+#include "core/holds.hpp"
 #include "core/log.hpp"
 #include "core/semaphore.hpp"
+#include "services/library/copy_count.hpp"
 #include "services/library/editing/filed_upload.hpp"
 #include "services/library/file_references.hpp"
+#include "services/library/holds/folder_holds.hpp"
 
 namespace kadenza::services::library {
 namespace {
@@ -31,7 +34,6 @@ using core::UploadOutcome;
 constexpr std::size_t kBackupRowsAtOnce = 500;
 constexpr std::size_t kAudioLocks = 256;
 constexpr auto kAudioLockTimeout = std::chrono::minutes(10);
-constexpr std::uint32_t kSongsOfOneFileMax = 1000;
 
 /// Lets an upload's logic run without other nodes: it stores here alone, and waits for no quorum.
 class WithoutQuorum final : public Replication {
@@ -88,6 +90,7 @@ class WithoutQuorum final : public Replication {
     co_return Result<void>();
   }
 
+  std::optional<core::NodeId> node() const override { return base_->replication.node(); }
   Task<bool> has_every_row(core::Deadline deadline) override {
     return base_->replication.has_every_row(deadline);
   }
@@ -117,20 +120,10 @@ class WithoutQuorum final : public Replication {
   const Editing editing_{base_->songs, base_->rows, *this, base_->clock};
 };
 
-Task<Result<std::vector<Song>>> rows_with_audio(const Editing& editing, core::Digest audio) {
-  return editing.rows.find(RowQuery::of(RowQuery::By::kAudio, audio, kSongsOfOneFileMax));
-}
-
 Task<Result<bool>> is_stored_here(const Editing& editing, core::Digest audio) {
   std::vector one{audio};
   KADENZA_CO_TRY(const auto stored, co_await editing.songs.references()->stored(std::move(one)));
   co_return stored.front();
-}
-
-Task<Result<void>> publish_one(const Editing& editing, Song row) {
-  std::vector rows{std::move(row)};
-  KADENZA_CO_TRY_VOID(co_await publish(editing, std::move(rows)));
-  co_return Result<void>();
 }
 
 /// Each step can be repeated, so a caller that was interrupted calls again.
@@ -152,7 +145,7 @@ Task<Result<void>> forget_file(const WithoutQuorum& node, FolderFile file, core:
     if (stored) continue;
     const auto removed = co_await editing.songs.remove(row.id, audio);
     if (!removed && removed.error().code != Errc::kNotFound) co_return removed;
-    if (row.hidden() || row.missing) continue;
+    if (row.missing || core::is_expired(row) || (row.attachment && !core::Hold::of(row))) continue;
     if (node.cluster() != nullptr) {
       co_await node.cluster()->note_copy_lost(row, deadline);
     } else {
@@ -184,7 +177,10 @@ class OpenedFile final : public InPlaceFile {
     FiledUpload upload({node_, &node_->editing()}, file_, owner_);
     KADENZA_CO_TRY(auto outcome, co_await upload.finish(overrides, deadline));
     if (!outcome.added && outcome.song.audio == audio()) {
-      KADENZA_CO_TRY(outcome.song, co_await hold(std::move(outcome.song), std::move(overrides), deadline));
+      KADENZA_CO_TRY(outcome.song,
+                     co_await make_copy(std::move(outcome.song), std::move(overrides), deadline));
+    } else if (outcome.song.audio != audio() && node_->editing().songs.has_holds()) {
+      KADENZA_CO_TRY_VOID(co_await file_->refer());
     }
     co_return outcome;
   }
@@ -200,7 +196,7 @@ class OpenedFile final : public InPlaceFile {
       overrides.artist = row->tags.artist;
     }
     if (row && row->audio == audio()) {
-      KADENZA_CO_TRY_VOID(co_await hold(*row, std::move(overrides), deadline));
+      KADENZA_CO_TRY_VOID(co_await make_copy(*row, std::move(overrides), deadline));
     } else if (row && row->audio == previous && !row->hidden() && check_permission(*row, by)) {
       overrides.replace = id;
       KADENZA_CO_TRY_VOID(co_await add(std::move(overrides), deadline));
@@ -237,7 +233,7 @@ class OpenedFile final : public InPlaceFile {
   }
 
   /// Makes the file this node's copy of a song that has its bytes, where the upload's logic has not.
-  Task<Result<Song>> hold(Song row, core::TagOverrides overrides, core::Deadline deadline) {
+  Task<Result<Song>> make_copy(Song row, core::TagOverrides overrides, core::Deadline deadline) {
     const auto& editing = node_->editing();
     KADENZA_CO_TRY(const auto locked, co_await node_->lock(row.audio));
     KADENZA_CO_TRY_VOID(co_await file_->refer());
@@ -304,7 +300,24 @@ class FolderSongs final : public InPlaceSongs {
     references().set_offline(folder, offline);
   }
 
-  Task<Result<Backup>> backup(std::vector<FileSong> songs) override {
+  bool has_holds() const override { return node_->editing().songs.has_holds(); }
+  Task<Result<void>> hold(std::string folder, FolderFile file, FileSong song,
+                          core::Deadline deadline) override {
+    KADENZA_CO_TRY(const auto locked, co_await node_->lock(song.audio));
+    co_return co_await take_hold(node_->editing(), std::move(folder), std::move(file), song, deadline);
+  }
+  Task<Result<bool>> hold_stored(std::string folder, FileSong song) override {
+    return hold_stored_file(node_->editing(), std::move(folder), song);
+  }
+  Task<Result<void>> release(std::string folder, FileSong song, core::Release release, bool own) override {
+    return release_hold(node_->editing(), std::move(folder), song, std::move(release), own);
+  }
+  Task<Result<void>> release_all(std::string folder, core::Release release, bool own) override {
+    return release_holds(node_->editing(), std::move(folder), std::move(release), own);
+  }
+
+  Task<Result<Backup>> backup(std::vector<FileSong> songs, std::string folder,
+                              std::vector<FileSong> files) override {
     std::vector<NodeInventory> others;
     Backup backup;
     if (const auto* cluster = node_->cluster()) {
@@ -319,7 +332,12 @@ class FolderSongs final : public InPlaceSongs {
     }
     for (std::span<const FileSong> rest(songs); !rest.empty();) {
       const auto page = rest.first(std::min(rest.size(), kBackupRowsAtOnce));
-      KADENZA_CO_TRY_VOID(co_await count_copies(page, others, backup));
+      KADENZA_CO_TRY_VOID(co_await count_song_copies(page, others, backup));
+      rest = rest.subspan(page.size());
+    }
+    for (std::span<const FileSong> rest(files); !rest.empty();) {
+      const auto page = rest.first(std::min(rest.size(), kBackupRowsAtOnce));
+      KADENZA_CO_TRY_VOID(co_await count_held_copies(node_->editing(), folder, page, others, backup));
       rest = rest.subspan(page.size());
     }
     co_return backup;
@@ -332,7 +350,7 @@ class FolderSongs final : public InPlaceSongs {
       if (!is_referenced(song.audio)) continue;
       KADENZA_CO_TRY(const bool stored, co_await is_stored_here(node_->editing(), song.audio));
       if (!stored || !seen.insert(song.audio).second) continue;
-      const auto bytes = co_await release(song, dry_run);
+      const auto bytes = co_await release_copy(song, dry_run);
       if (bytes) {
         ++released.songs;
         released.bytes += *bytes;
@@ -347,8 +365,8 @@ class FolderSongs final : public InPlaceSongs {
  private:
   FileReferences& references() const { return *node_->editing().songs.references(); }
 
-  Task<Result<void>> count_copies(std::span<const FileSong> songs, const std::vector<NodeInventory>& others,
-                                  Backup& backup) {
+  Task<Result<void>> count_song_copies(std::span<const FileSong> songs,
+                                       const std::vector<NodeInventory>& others, Backup& backup) {
     std::vector<core::SongId> ids;
     for (const auto& song : songs) ids.push_back(song.id);
     KADENZA_CO_TRY(const auto rows, co_await node_->editing().rows.rows(std::move(ids)));
@@ -368,23 +386,25 @@ class FolderSongs final : public InPlaceSongs {
       state.stored_here = stored[found->second];
       state.exact = row.audio == song.audio;
       state.bytes = row.size;
-      const auto fingerprint = copy_fingerprint(row);
-      state.readable = state.stored_here || references().state(row.audio) == ReferenceState::kAvailable;
-      for (const auto& other : others) {
-        if (!std::ranges::binary_search(other.copies, fingerprint)) continue;
-        state.readable = state.readable || !std::ranges::binary_search(other.offline, fingerprint);
-        if (other.node.stores && !std::ranges::binary_search(other.in_place, fingerprint)) ++state.copies;
-      }
+      const auto count = count_copies(row, others);
+      state.readable = count.readable() > 0 || state.stored_here ||
+                       references().state(row.audio) == ReferenceState::kAvailable;
+      for (const std::size_t node : count.stored) state.copies += others[node].node.stores ? 1 : 0;
       if (state.exact && !state.removed && state.copies == 0) backup.bytes_left += row.size;
     }
     co_return Result<void>();
   }
 
   /// The number of copies stays the same: the reference is verified, and counts once this node is the source.
-  Task<Result<std::uint64_t>> release(FileSong song, bool dry_run) {
+  Task<Result<std::uint64_t>> release_copy(FileSong song, bool dry_run) {
     const auto& editing = node_->editing();
     const auto* cluster = node_->cluster();
     KADENZA_CO_TRY(auto rows, co_await rows_with_audio(editing, song.audio));
+    // This node's own folders have nothing from a copy beside them.
+    std::erase_if(rows, [this](const Song& row) {
+      const auto hold = core::Hold::of(row);
+      return hold && !hold->folder.empty() && !core::release_of(row) && row.source == node_->node();
+    });
     const auto needs_stored_file = [cluster](const Song& row) {
       return row.hidden() ? !core::is_expired(row) : cluster != nullptr && !cluster->may_be_source(row);
     };

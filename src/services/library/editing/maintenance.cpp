@@ -2,10 +2,11 @@
 #include "services/library/editing/maintenance.hpp"
 
 #include <algorithm>
+#include <utility>
 
-#include "core/attachments.hpp"
 #include "core/features.hpp"
 #include "core/log.hpp"
+#include "services/library/editing/conflicts.hpp"
 
 namespace kadenza::services::library {
 namespace {
@@ -18,40 +19,12 @@ using core::Task;
 constexpr auto kLevelCheckInterval = std::chrono::seconds(2);
 /// The pause between expiry passes doubles from the first to the last. A node that has just started may hold
 /// copies that expired meanwhile; no replica accepts them, so they delay drains and changes of R until freed.
-constexpr std::chrono::minutes kFirstExpiryInterval{1};
-constexpr std::chrono::minutes kExpiryInterval{20};
+constexpr std::chrono::seconds kFirstExpiryInterval{4};
+constexpr std::chrono::seconds kExpiryInterval = std::chrono::minutes(20);
 constexpr auto kStepTimeout = std::chrono::minutes(2);
 /// Leaves the disk and the media workers to listeners and uploads.
 constexpr auto kRereadPause = std::chrono::milliseconds(20);
 constexpr std::size_t kRereadPage = 500;
-
-/// A cover or lyrics that is not marked yet: its expiry rests on the absence of any row that uses it.
-bool needs_every_row(const Song& row) {
-  return row.attachment && !core::replaced_audio_of(row) && !core::is_expired(row);
-}
-
-Task<Result<void>> expire_row(const Editing& editing, Song row) {
-  const bool marked = core::is_expired(row);
-  if (!marked)
-    KADENZA_CO_TRY_VOID(co_await editing.replication.synchronize(row, editing.clock.now() + kStepTimeout));
-  KADENZA_CO_TRY(const auto record, co_await editing.songs.record(row.id));
-  KADENZA_CO_TRY(const auto current, co_await find_row(editing, row.id));
-  const auto retention = core::retention_of(row);
-  if (!current || core::retention_of(*current) != retention) co_return Result<void>();
-  // A record that lost its id to another recording is not the one that was removed.
-  if (core::are_distinct_recordings(record->song, *current) || wins_over(record->song, *current))
-    co_return Result<void>();
-  if (row.attachment) {
-    const auto query = RowQuery::of(RowQuery::By::kAttachment, row.id, 1);
-    KADENZA_CO_TRY(const auto users, co_await editing.rows.find(query));
-    if (!users.empty()) co_return Result<void>();
-  }
-  if (marked) co_return co_await editing.songs.expire(record->song);
-  const core::TagValues values{{std::string(core::kExpiredField), retention}};
-  std::vector rows{with_amendments(editing, *current, values)};
-  KADENZA_CO_TRY_VOID(co_await publish(editing, std::move(rows)));
-  co_return Result<void>();
-}
 
 /// Whether `stored` is `read` with its bytes taken for Latin-1.
 bool is_misdecoded(std::string_view stored, std::string_view read) {
@@ -123,23 +96,6 @@ Task<Result<void>> reread_song(const Editing& editing, Song song) {
 }
 
 }  // namespace
-
-Task<Result<void>> expire_removals(const Editing& editing, core::Duration elapsed) {
-  KADENZA_CO_TRY(auto due, co_await editing.rows.age_removals(elapsed, core::kRetention));
-  // Older nodes would copy an expired attachment back, and reuse one without a new version.
-  if (!editing.songs.is_partition_tolerant())
-    std::erase_if(due, [](const Song& row) { return row.attachment; });
-  if (std::ranges::any_of(due, needs_every_row)) {
-    const bool complete = co_await editing.replication.has_every_row(editing.clock.now() + kStepTimeout);
-    if (!complete) std::erase_if(due, needs_every_row);
-  }
-  for (const auto& row : due) {
-    const auto done = co_await expire_row(editing, row);
-    if (!done)
-      core::log::debug("song or attachment {} cannot be freed yet: {}", row.id.text(), done.error().detail);
-  }
-  co_return Result<void>();
-}
 
 core::TagValues reread_values(const core::Tags& stored, const core::Tags& read) {
   constexpr std::uint16_t kYearMin = 1000;
@@ -214,13 +170,24 @@ Task<void> maintain_songs(const Editing& editing, const core::Clock& clock, core
   while (!editing.songs.check_extended()) co_await timers.sleep_until(clock.now() + kLevelCheckInterval);
   bool reread = false;
   auto counted = clock.now();
-  for (auto pause = kFirstExpiryInterval;; pause = std::min(2 * pause, kExpiryInterval)) {
+  const auto gates = [&] {
+    return std::pair(editing.songs.has_holds(), editing.songs.check_expiry().has_value());
+  };
+  for (auto pause = kFirstExpiryInterval;;) {
     if (!reread) reread = co_await reread_songs(editing, clock, timers);
-    co_await timers.sleep_until(clock.now() + pause);
+    // While expiry waits for an upgrade, the next pass begins as soon as that has come.
+    const auto before = gates();
+    for (const auto until = clock.now() + pause; clock.now() < until && gates() == before;) {
+      const core::Instant next = before.second ? until : clock.now() + kFirstExpiryInterval;
+      co_await timers.sleep_until(next);
+    }
     const auto now = clock.now();
-    const auto expired = co_await expire_removals(editing, now - counted);
+    const auto marked = co_await expire_removals(editing, now - counted);
     counted = now;
-    if (!expired) core::log::warn("cannot free removed songs: {}", expired.error().detail);
+    if (!marked) core::log::warn("cannot free removed songs: {}", marked.error().detail);
+    const auto settled = co_await settle_alternates(editing);
+    if (!settled) core::log::warn("cannot settle the alternates of songs: {}", settled.error().detail);
+    pause = marked.value_or(0) > 0 ? kFirstExpiryInterval : std::min(2 * pause, kExpiryInterval);
   }
 }
 

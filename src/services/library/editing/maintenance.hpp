@@ -3,13 +3,9 @@
 
 #include "core/timers.hpp"
 #include "services/library/editing/editing.hpp"
+#include "services/library/holds/expiry.hpp"
 
 namespace kadenza::services::library {
-
-/// Counts `elapsed` towards the retention of the removed songs, replaced audio and unused covers and lyrics
-/// that this node holds. One that is due is synchronized with its replicas and marked as expired; a later
-/// call, on each replica, frees its bytes.
-core::Task<core::Result<void>> expire_removals(const Editing& editing, core::Duration elapsed);
 
 /// Reads the files again that an older tag reader has read. False if some must be tried again.
 core::Task<bool> reread_songs(const Editing& editing, const core::Clock& clock, core::Timers& timers);
@@ -22,8 +18,8 @@ core::TagValues reread_values(const core::Tags& stored, const core::Tags& read);
 /// it did not split.
 core::TagValues reread_credits(const core::Tags& stored, const core::Tags& read);
 
-/// Does both of the above for as long as the node runs, once it has feature level 2. Ends by cancellation.
-/// `clock` is the one that `timers` follow.
+/// Re-reads songs, settles alternates and expires the trash for as long as the node runs, once it has feature
+/// level 2. Ends by cancellation. `clock` is the one that `timers` follow.
 core::Task<void> maintain_songs(const Editing& editing, const core::Clock& clock, core::Timers& timers);
 
 }  // namespace kadenza::services::library

@@ -10,6 +10,7 @@
 
 #include "core/amendments.hpp"
 #include "core/attachments.hpp"
+#include "core/holds.hpp"
 #include "core/identity.hpp"
 #include "core/log.hpp"
 #include "core/plausible_time.hpp"

@@ -123,7 +123,11 @@ class FolderFixture : public testing::LocalLibraryTest<core::SystemClock> {
 
   /// `configured`: the setting serve.folder.
   void start(const std::vector<Path>& configured = {}) {
-    open();
+    library::LocalLibrary::Options options;
+    options.check_holds = [this] {
+      return has_holds_ ? core::Result<void>() : core::fail(core::Errc::kConflict);
+    };
+    open(std::move(options));
     store_.emplace(library_->documents(), clock_, ++writer_);
     listeners_.emplace(listeners::StoredListeners::Dependencies{*store_, *library_, clock_, random_, {}});
     Context context{.library = *library_,
@@ -296,6 +300,7 @@ class FolderFixture : public testing::LocalLibraryTest<core::SystemClock> {
   const core::Principal admin_{"admin", core::Role::kAdmin};
   const testing::TemporaryFolder home_;
   const Path music_ = home_.path() / "Music";
+  std::atomic<bool> has_holds_ = true;  ///< the cluster has feature level 8
   FolderTime time_;
   testing::FakeAccounts accounts_;
   core::SeededRandom random_{1};

@@ -13,7 +13,7 @@
 #include <boost/asio.hpp>
 #include <gtest/gtest.h>
 
-#include "core/attachments.hpp"
+#include "core/holds.hpp"
 #include "core/identity.hpp"
 #include "core/sha256.hpp"
 #include "services/blobs/blob_store.hpp"
@@ -546,7 +546,7 @@ TEST_F(LocalSongStoreTest, WhatIsLetGoIsGoneWithItsBytesAndMayComeBack) {
 TEST_F(LocalSongStoreTest, ReplacedAudioOutlastsAWrongClockAndOnlyItsOwnVersionExpires) {
   auto first = record_of(early_, at_second(1)), second = record_of(late_, at_second(1));
   second.song.generation = 1;
-  const auto kept = core::as_replaced_audio(first).song;
+  const auto kept = core::song_hold(first).song;
   ASSERT_TRUE(replicate(early_, first));
   ASSERT_TRUE(replicate(late_, second));
   clock_.hours = 24 * 40;
@@ -559,7 +559,7 @@ TEST_F(LocalSongStoreTest, ReplacedAudioOutlastsAWrongClockAndOnlyItsOwnVersionE
   clock_.hours = 24 * 80;
   EXPECT_EQ(failure(await(store().expire(kept))), Errc::kNotFound);
   EXPECT_TRUE(has_blob(kept.audio));
-  EXPECT_TRUE(await(store().expire(core::as_replaced_audio(first).song)));
+  EXPECT_TRUE(await(store().expire(core::song_hold(first).song)));
   EXPECT_FALSE(has_blob(kept.audio));
 }
 

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "core/clock.hpp"
+#include "core/ids.hpp"
+
+namespace kadenza::core {
+
+/// Why, when and by whom a file was moved to the trash.
+struct Release {
+  enum class Cause : std::uint8_t {
+    kRemoved,           ///< its song was removed
+    kReplaced,          ///< its song was given other audio
+    kAlternateRemoved,  ///< it was an alternate
+    kOverwritten,       ///< its path in a library folder has a newer version
+    kPruned,            ///< it was deleted from a library folder, which was then pruned
+    kForgotten,         ///< its library folder was removed with --forget
+    kUnlisted,          ///< its song was removed by somebody who did not know this file; never stored
+    kRefiled,           ///< it lost a conflict and is now a song of its own; never listed
+  };
+  /// Stored, and shown in JSON.
+  static constexpr std::array<std::string_view, 8> kCauseNames{"removed",     "replaced", "alternate_removed",
+                                                               "overwritten", "pruned",   "forgotten",
+                                                               "unlisted",    "refiled"};
+
+  Cause cause = Cause::kRemoved;
+  WallTime date{};      ///< zero if unknown
+  std::string by = {};  ///< as Song::owner; empty if unknown
+
+  // Of a folder's file.
+  std::string host = {};                   ///< the name of the node that released it
+  std::optional<NodeId> folder_node = {};  ///< the node that reads the folder
+  /// The hold of the newer version. This file does not expire before that one is backed up.
+  std::optional<SongId> successor = {};
+  std::uint64_t modified_ns = 0;
+  std::string path = {};  ///< relative to the folder; any bytes
+
+  std::string_view cause_name() const { return kCauseNames.at(static_cast<std::size_t>(cause)); }
+
+  friend bool operator==(const Release&, const Release&) = default;
+};
+
+}  // namespace kadenza::core

@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/folders/held_files.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <filesystem>
+#include <map>
+#include <set>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "core/blocking.hpp"
+#include "core/holds.hpp"
+#include "core/log.hpp"
+#include "core/replace_file.hpp"
+#include "services/folders/coverage.hpp"
+#include "services/folders/file_reader.hpp"
+#include "services/listeners/parallel.hpp"
+
+namespace kadenza::services::folders {
+namespace {
+
+using core::Errc;
+using core::Result;
+using core::Task;
+using core::ingest::KnownFile;
+
+/// A scan that is due waits for no more than these.
+constexpr std::size_t kHoldsAtOnce = 128;
+constexpr auto kHashTimeout = std::chrono::hours(6);
+constexpr core::Duration kListRetryMin = std::chrono::seconds(2), kListRetryMax = std::chrono::minutes(1);
+
+bool needs_hold(const KnownFile& entry, const library::FileSong& file) {
+  const auto held = held_file(entry);
+  return held && held->id == file.id && held->audio == file.audio;
+}
+
+/// Returns how many folders there are.
+Task<Result<std::size_t>> hold_all_lists(const Context& context) {
+  KADENZA_CO_TRY(const auto folders,
+                 co_await file_lists::listed_folders(context.documents, context.deadline()));
+  for (const auto& folder : folders) {
+    std::map<std::string, library::FileSong> files;
+    file_lists::FileVisitor note = [&files](const std::string& path, const KnownFile& file) {
+      if (const auto held = held_file(file); held && !is_displaced(path)) files[path] = *held;
+    };
+    KADENZA_CO_TRY(
+        const bool complete,
+        co_await file_lists::visit_files(context.documents, folder.id, std::move(note), context.deadline()));
+    if (!complete) co_return incomplete_list();
+    std::size_t absent = 0;
+    for (const auto& entry : files) {
+      KADENZA_CO_TRY(const bool held, co_await context.in_place.hold_stored(folder.id, entry.second));
+      absent += held ? 0 : 1;
+    }
+    if (absent > 0 && folder.node != context.node) {
+      core::log::info("{} files of library folder {} have no hold yet, and no copy on this node", absent,
+                      folder.id);
+    }
+  }
+  co_return folders.size();
+}
+
+}  // namespace
+
+void list_file(FolderState& folder, const std::string& path, KnownFile file) {
+  if (const auto held = held_file(file)) folder.unheld[path] = *held;
+  folder.list->put(path, std::move(file));
+}
+
+Task<Result<core::Digest>> hash_file(FolderState& folder, std::string path, core::ingest::FileStamp stamp) {
+  const Context& context = folder.context;
+  KADENZA_CO_TRY(const auto opened, co_await context.in_place.open(folder.file(path), folder.settings.owner,
+                                                                   context.clock.now() + kHashTimeout));
+  auto look = [&] { return stamp_of(folder.absolute(path)); };
+  const auto now = co_await core::run_on(context.disk, std::move(look));
+  if (now != stamp)
+    co_return core::fail(Errc::kConflict, core::message("folder_file_unsettled", "it is being written"));
+  co_return opened->audio();
+}
+
+Task<Result<void>> forget_references(FolderState& folder, std::string path, KnownFile file,
+                                     core::Digest kept) {
+  const auto held = held_file(file);
+  if (file.deleted || !held || held->audio == kept) co_return Result<void>();
+  folder.unheld.erase(path);
+  co_return co_await folder.context.in_place.forget(folder.file(path), held->audio,
+                                                    folder.context.deadline());
+}
+
+bool is_listed_elsewhere(const core::ingest::KnownFiles& known, const std::string& path,
+                         const library::FileSong& file) {
+  return std::ranges::any_of(known.paths_of(file.id), [&](const std::string& other) {
+    return other != path && !is_displaced(other) && needs_hold(*known.find(other), file);
+  });
+}
+
+Task<Result<void>> release_overwritten(FolderState& folder, std::string path, KnownFile old,
+                                       KnownFile successor) {
+  const auto file = held_file(old), next = held_file(successor);
+  if (!file || !next || needs_hold(successor, *file) ||
+      is_listed_elsewhere(folder.list->known(), path, *file))
+    co_return Result<void>();
+  core::Release release{.cause = core::Release::Cause::kOverwritten,
+                        .by = folder.settings.owner,
+                        .host = folder.context.node,
+                        .successor = core::Hold{next->id, folder.settings.id}.id(next->audio),
+                        .modified_ns = old.stamp.modified_ns,
+                        .path = std::move(path)};
+  co_return co_await folder.context.in_place.release(folder.settings.id, *file, std::move(release));
+}
+
+Task<Result<bool>> queue_all_holds(FolderState& folder) {
+  const Context& context = folder.context;
+  std::set<std::string> images;
+  // Not through the folder's own list, which an unchanged folder need not have in memory.
+  file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {
+    const auto held = held_file(file);
+    if (!file.deleted && held) folder.unheld[path] = *held;
+    if (!file.deleted && !held) images.insert(path);
+  };
+  KADENZA_CO_TRY_VOID(co_await folder.list.save());
+  KADENZA_CO_TRY(const bool complete, co_await file_lists::visit_files(context.documents, folder.settings.id,
+                                                                       std::move(note), context.deadline()));
+  if (!images.empty()) KADENZA_CO_TRY_VOID(co_await folder.list.load());
+  for (const std::string& path : images) {
+    const KnownFile* listed = folder.list->known().find(path);
+    if (listed == nullptr || listed->deleted) continue;
+    KnownFile image = *listed;
+    const auto hash = co_await hash_file(folder, path, image.stamp);
+    if (!hash) continue;  // a scan will read it
+    image.hash = *hash;
+    list_file(folder, path, std::move(image));
+  }
+  KADENZA_CO_TRY_VOID(co_await folder.list.save());
+  co_return complete;
+}
+
+Task<Result<void>> take_holds(FolderState& folder) {
+  const Context& context = folder.context;
+  std::vector<std::pair<std::string, library::FileSong>> files;
+  for (; !folder.unheld.empty() && files.size() < kHoldsAtOnce; folder.unheld.erase(folder.unheld.begin()))
+    files.emplace_back(*folder.unheld.begin());
+  Result<void> outcome;
+  listeners::IndexedJob take = [&](std::size_t index) -> Task<Result<void>> {
+    if (folder.stopping) co_return core::fail(Errc::kCancelled);
+    auto held = co_await context.in_place.hold(folder.settings.id, folder.file(files[index].first),
+                                               files[index].second, context.clock.now() + kHashTimeout);
+    if (!held) outcome = std::move(held);
+    co_return Result<void>();
+  };
+  KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(files.size(), std::move(take)));
+  KADENZA_CO_TRY_VOID(co_await context.in_place.flush());
+  co_return outcome;
+}
+
+Task<void> hold_listed_files(const Context& context) {
+  const auto marker = context.directory / "held";
+  std::error_code ignored;
+  auto look = [&] { return std::filesystem::exists(marker, ignored); };
+  bool done = co_await core::run_on(context.blocking, std::move(look));
+  for (auto delay = kListRetryMin; !done; delay = std::min(2 * delay, kListRetryMax)) {
+    while (!context.in_place.has_holds())
+      co_await context.timers.sleep_until(context.clock.now() + kListRetryMin);
+    const auto folders = co_await hold_all_lists(context);
+    done = folders.has_value();
+    if (!done) co_await context.timers.sleep_until(context.clock.now() + delay);
+    if (folders.value_or(0) == 0) continue;
+    auto write = [&] {
+      std::filesystem::create_directory(context.directory, ignored);
+      return core::replace_file(marker, "", 0600);
+    };
+    (void)co_await core::run_on(context.blocking,
+                                std::move(write));  // without it, the next start looks again
+  }
+  context.on_held();
+}
+
+}  // namespace kadenza::services::folders

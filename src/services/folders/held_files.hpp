@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <string>
+
+#include "services/folders/folder_state.hpp"
+
+/// Keeps a folder's holds in step with its file list (docs/decisions/holds.md). A scan lists files and queues
+/// them in FolderState::unheld, and the holds follow. A hold is released only by an event that names its
+/// file: a newer version, a prune, or forgetting the folder. That the list lacks a file releases nothing. On
+/// the context's strand.
+namespace kadenza::services::folders {
+
+/// Lists a present file and queues its hold. The list must be loaded.
+void list_file(FolderState& folder, const std::string& path, core::ingest::KnownFile file);
+/// Hashes a file that is no song's audio. kConflict if it no longer has `stamp`.
+core::Task<core::Result<core::Digest>> hash_file(FolderState& folder, std::string path,
+                                                 core::ingest::FileStamp stamp);
+/// Ends the references of a listed file, except that to the bytes `kept`.
+core::Task<core::Result<void>> forget_references(FolderState& folder, std::string path,
+                                                 core::ingest::KnownFile file, core::Digest kept = {});
+
+/// Whether an entry other than `path`, present or deleted, needs the same hold.
+bool is_listed_elsewhere(const core::ingest::KnownFiles& known, const std::string& path,
+                         const library::FileSong& file);
+/// Moves `old`, which was at `path`, to the trash in favour of `successor`, unless another entry needs it.
+core::Task<core::Result<void>> release_overwritten(FolderState& folder, std::string path,
+                                                   core::ingest::KnownFile old,
+                                                   core::ingest::KnownFile successor);
+
+/// Queues every present file of the saved list. False if parts of the list may be missing.
+core::Task<core::Result<bool>> queue_all_holds(FolderState& folder);
+/// Takes some of the queued holds, and takes them off the queue even if that fails.
+core::Task<core::Result<void>> take_holds(FolderState& folder);
+
+/// Waits for feature level 8 and creates the holds of all folders' listed files that this node stores, since
+/// a folder's own node may be dead. Then calls Context::on_held. Does that work once for a data folder.
+core::Task<void> hold_listed_files(const Context& context);
+
+}  // namespace kadenza::services::folders

@@ -1,0 +1,139 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/folders/prune.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <utility>
+
+#include "core/amendments.hpp"
+#include "core/song_editor.hpp"
+#include "services/folders/coverage.hpp"
+#include "services/folders/held_files.hpp"
+#include "services/listeners/parallel.hpp"
+
+namespace kadenza::services::folders {
+namespace {
+
+constexpr std::size_t kPrunedSongsListedMax = 1000, kPruneWarningsMax = 10;
+
+using ListedFiles = std::vector<std::pair<std::string, core::ingest::KnownFile>>;
+
+/// Gives each release its file's path and modification time.
+core::Task<core::Result<void>> release_files(const Context& context, std::string folder, ListedFiles files,
+                                             core::Release release, bool own) {
+  listeners::IndexedJob release_one = [&](std::size_t index) -> core::Task<core::Result<void>> {
+    const auto& entry = files[index];
+    const auto held = held_file(entry.second);
+    if (!held || is_displaced(entry.first)) co_return core::Result<void>();
+    auto named = release;
+    named.path = entry.first;
+    named.modified_ns = entry.second.stamp.modified_ns;
+    co_return co_await context.in_place.release(folder, *held, std::move(named), own);
+  };
+  co_return co_await listeners::in_parallel(files.size(), std::move(release_one));
+}
+
+}  // namespace
+
+core::Task<core::Result<void>> release_folder(const Context& context, SharedFileList& list,
+                                              file_lists::ListedFolder folder, bool own) {
+  const core::Release release{
+      .cause = core::Release::Cause::kForgotten, .by = own ? folder.owner : "", .host = context.node};
+  ListedFiles files(list->known().files().begin(), list->known().files().end());
+  KADENZA_CO_TRY_VOID(co_await release_files(context, folder.id, std::move(files), release, own));
+  // A hold may have reached the other nodes without its entry.
+  co_return co_await context.in_place.release_all(folder.id, release, own);
+}
+
+core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileList& list,
+                                            PruneRequest request) {
+  const auto is_present = [&](const core::SongId& song) {
+    if (request.in_other_folders.contains(song)) return true;
+    const auto exists = [&](const std::string& path) { return !list->known().find(path)->deleted; };
+    return !request.whole_folder && std::ranges::any_of(list->known().paths_of(song), exists);
+  };
+  std::vector<std::string> paths;
+  std::vector<library::FileSong> songs, files;
+  std::set<core::SongId> tracks;  // of CUE images, which are stored as uploads are
+  for (const auto& [path, file] : list->known().files()) {
+    if (!file.deleted && !request.whole_folder) continue;
+    paths.push_back(path);
+    files.push_back(held_file(file).value_or(library::FileSong()));
+    for (const core::FileIdentity& song : file.songs) {
+      songs.push_back({song.song, song.file});
+      if (is_cue_image(file)) tracks.insert(song.song);
+    }
+  }
+  KADENZA_CO_TRY(const auto backup, co_await context.in_place.backup(songs, request.folder, files));
+
+  Pruned pruned;
+  std::set<core::SongId> seen, kept;
+  const auto keep = [&](const core::Song& song, const core::Message& why) {
+    if (pruned.warnings.size() < kPruneWarningsMax)
+      pruned.warnings.push_back(core::message("folder_prune_failed", "“{}” stays: {}", song.tags.title, why));
+  };
+  listeners::IndexedJob prune = [&](std::size_t index) -> core::Task<core::Result<void>> {
+    const auto& state = backup.songs[index];
+    const auto id = songs[index].id;
+    if (state.removed || !state.exact || !seen.insert(id).second) co_return core::Result<void>();
+    core::LookupRequest lookup;
+    lookup.songs.push_back(id);
+    KADENZA_CO_TRY(auto found, co_await context.library.lookup(std::move(lookup), context.deadline()));
+    auto& song = found.songs.front();
+    if (!song) co_return core::Result<void>();
+    const bool is_lost = song->missing && backup.complete && state.copies == 0 && !state.stored_here;
+    if (is_present(id) || (!is_lost && !request.with_copies)) {
+      // With --all, the file is forgotten although its song stays for another folder.
+      if (!request.with_copies) kept.insert(id);
+      if (!is_present(id)) ++pruned.kept;
+      co_return core::Result<void>();
+    }
+    // The folder's account may be an admin, who could remove what a friend has uploaded.
+    if (!is_lost && !song->owner.empty() && song->owner != core::owner_key(request.owner)) {
+      keep(*song,
+           core::message("folder_prune_not_owned", "another account added it. Remove it in the player."));
+      co_return core::Result<void>();
+    }
+    if (!is_lost && !tracks.contains(id) && !core::as_stored(*song).source) {
+      keep(*song, core::message("folder_prune_uploaded",
+                                "it may also have been uploaded. Remove it in the player."));
+      co_return core::Result<void>();
+    }
+    if (!request.dry_run) {
+      core::Correction removal{id, core::Correction::Remove{.with_alternates = false}, request.owner};
+      const auto removed = co_await context.library.editor()->correct(std::move(removal), context.deadline());
+      if (!removed && removed.error().code != core::Errc::kNotFound) {
+        kept.insert(id);
+        keep(*song, removed.error().detail);
+        co_return core::Result<void>();
+      }
+    }
+    ++pruned.removed;
+    if (pruned.songs.size() < kPrunedSongsListedMax) pruned.songs.push_back(std::move(*song));
+    co_return core::Result<void>();
+  };
+  KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(songs.size(), std::move(prune)));
+
+  ListedFiles dropped;
+  for (std::size_t i = 0; i < paths.size(); ++i) {
+    const auto* file = list->known().find(paths[i]);
+    const auto is_kept = [&kept](const core::FileIdentity& song) { return kept.contains(song.song); };
+    if (file == nullptr || (!file->deleted && !request.whole_folder) ||
+        std::ranges::any_of(file->songs, is_kept))
+      continue;
+    const bool has_copy = !is_displaced(paths[i]) && (backup.files[i].readable_as || !backup.complete);
+    if (has_copy && !request.with_copies) continue;
+    if (has_copy && backup.files[i].held) ++pruned.released;
+    if (request.dry_run) continue;
+    if (!is_listed_elsewhere(list->known(), paths[i], files[i])) dropped.emplace_back(paths[i], *file);
+    list->erase(paths[i]);
+  }
+  if (request.dry_run) co_return pruned;
+  const core::Release release{
+      .cause = core::Release::Cause::kPruned, .by = core::owner_key(request.owner), .host = context.node};
+  KADENZA_CO_TRY_VOID(co_await release_files(context, request.folder, std::move(dropped), release, true));
+  KADENZA_CO_TRY_VOID(co_await list.save());
+  co_return pruned;
+}
+
+}  // namespace kadenza::services::folders

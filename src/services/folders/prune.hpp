@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "services/folders/folder_state.hpp"
+
+/// The two ways in which a person moves a folder's files to the trash. On the context's strand; the list must
+/// be loaded.
+namespace kadenza::services::folders {
+
+struct PruneRequest {
+  std::string folder;  ///< its id
+  core::Principal owner;
+  bool whole_folder = false;  ///< the folder was removed, so all its files count as deleted
+  bool with_copies = false;
+  bool dry_run = false;
+  std::set<core::SongId> in_other_folders = {};
+};
+
+struct Pruned {
+  std::uint64_t removed = 0, kept = 0;  ///< songs
+  std::uint64_t released = 0;           ///< files with a copy that went to the trash
+  std::vector<core::Song> songs;        ///< the first 1,000 of the removed ones
+  std::vector<core::Message> warnings;
+};
+
+/// Takes deleted files off the list, releases their holds and removes their songs. Without `with_copies`,
+/// only if every node says that it has no copy. A song stays if a present file has it or it plays another
+/// file, and with a copy also if it was uploaded or is not the owner's. Its alternates are never released.
+core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileList& list,
+                                            PruneRequest request);
+
+/// Releases every hold of the folder. Its songs and its list stay. `own`: this node was the last to read it.
+core::Task<core::Result<void>> release_folder(const Context& context, SharedFileList& list,
+                                              file_lists::ListedFolder folder, bool own);
+
+}  // namespace kadenza::services::folders

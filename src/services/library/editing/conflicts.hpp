@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include "services/library/editing/editing.hpp"
+
+/// What becomes of a record that lost its id to other audio (docs/song-id.md#conflicts). These rules decide
+/// only what is listed and played: the store keeps the loser's file whatever they say. Every step can be
+/// repeated, also by several replicas at once. Threading as in editing.hpp.
+namespace kadenza::services::library {
+
+/// Whether the loser has yet to become a song of its own. Otherwise it is an alternate, an earlier version of
+/// the winner, or already filed.
+core::Task<core::Result<bool>> needs_own_song(const Editing& editing, core::Song loser, core::Song winner);
+
+/// Gives this node's record a qualified id of its own, with a write quorum.
+core::Task<core::Result<void>> file_again(const Editing& editing, core::SongRecord loser, core::Song winner,
+                                          core::Deadline deadline);
+
+/// After a change of this row: passes on what was meant for such losers to their new songs.
+core::Task<core::Result<void>> forward_amendments(const Editing& editing, core::SongId id);
+
+/// Lets a lossless alternate take over from the lossy file that beat it, and releases one that was removed
+/// before it lost. False if the catalogue does not know the winner yet.
+core::Task<core::Result<bool>> settle_alternate(const Editing& editing, core::SongId id);
+/// The same for all alternates that this node stores, after making alternates of its superseded files.
+core::Task<core::Result<void>> settle_alternates(const Editing& editing);
+
+}  // namespace kadenza::services::library

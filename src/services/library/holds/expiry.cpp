@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/library/holds/expiry.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <set>
+#include <span>
+#include <utility>
+#include <vector>
+
+#include "core/holds.hpp"
+#include "core/log.hpp"
+#include "services/library/editing/conflicts.hpp"
+
+namespace kadenza::services::library {
+
+using core::Errc;
+using core::Result;
+using core::Song;
+using core::Task;
+
+namespace {
+
+constexpr auto kExpiryStepTimeout = std::chrono::minutes(2);
+
+bool is_cover_or_lyrics(const Song& row) {
+  return row.attachment && !core::Hold::of(row);
+}
+
+/// Its expiry rests on the absence of any row that uses it.
+bool needs_every_row(const Song& row) {
+  return is_cover_or_lyrics(row) && !core::is_expired(row);
+}
+
+Task<Result<bool>> is_used_by_a_song(const Editing& editing, const Song& row) {
+  if (!is_cover_or_lyrics(row)) co_return false;
+  const auto query = RowQuery::of(RowQuery::By::kAttachment, row.id, 1);
+  KADENZA_CO_TRY(const auto users, co_await editing.rows.find(query));
+  co_return !users.empty();
+}
+
+/// Whether the row is an overwritten file whose path has no later version on another node yet.
+Task<Result<bool>> is_last_backup(const Editing& editing, Song row) {
+  std::set<core::SongId> seen;
+  for (auto release = core::release_of(row); release && release->successor;) {
+    if (!seen.insert(*release->successor).second) break;
+    KADENZA_CO_TRY(const auto next, co_await find_row(editing, *release->successor));
+    if (!next) co_return true;
+    if (core::is_expired(*next)) break;
+    const bool backed_up =
+        co_await editing.replication.is_backed_up(*next, editing.clock.now() + kExpiryStepTimeout);
+    if (backed_up) break;
+    release = core::release_of(*next);
+    if (!release) co_return true;
+  }
+  co_return false;
+}
+
+/// A hold's row may have arrived without its record, as when the folder's node died between the two. The file
+/// that is about to go may then be its last copy.
+Task<Result<void>> keep_for_holds(const Editing& editing, const core::SongRecord& record, const Song& row) {
+  KADENZA_CO_TRY(const auto rows, co_await rows_with_audio(editing, record.song.audio));
+  std::vector<core::SongRecord> holds;
+  for (const Song& other : rows) {
+    if (other.missing && core::release_of(other)) continue;  // it went before it had a copy
+    if (core::Hold::of(other) && !core::is_expired(other))
+      holds.push_back({core::as_stored(other), record.chunks, {}});
+  }
+  // The expiry does not name the file of an earlier version, which a replica has if it missed the later one.
+  if (record.song.audio != row.audio) holds.push_back(*core::hold_for_displaced(record, row, true, rows));
+  for (auto& hold : holds) {
+    const auto here = co_await editing.songs.record(hold.song.id);
+    if (here && !catalogue::replaces(hold.song, (*here)->song)) continue;
+    const bool adopted = co_await editing.songs.adopt(std::move(hold));
+    if (!adopted) co_return core::fail(Errc::kUnavailable, "a hold on its file cannot be stored");
+  }
+  co_return Result<void>();
+}
+
+Task<Result<bool>> expire_due(const Editing& editing, Song row) {
+  if (core::is_expired(row)) {
+    KADENZA_CO_TRY_VOID(co_await free_expired(editing, row.id));
+    co_return false;
+  }
+  KADENZA_CO_TRY(const bool last, co_await is_last_backup(editing, row));
+  if (last) co_return false;
+  co_return co_await mark_expired(editing, std::move(row), editing.clock.now() + kExpiryStepTimeout);
+}
+
+}  // namespace
+
+Task<Result<bool>> mark_expired(const Editing& editing, Song row, core::Deadline deadline) {
+  KADENZA_CO_TRY_VOID(editing.songs.check_expiry());
+  const auto retention = core::retention_of(row);
+  if (retention.empty()) co_return false;
+  KADENZA_CO_TRY_VOID(co_await editing.replication.synchronize(row, deadline));
+  KADENZA_CO_TRY(auto current, co_await find_row(editing, row.id));
+  KADENZA_CO_TRY(const bool used, co_await is_used_by_a_song(editing, row));
+  if (used || !current || core::retention_of(*current) != retention) co_return false;
+  if (core::is_expired(*current)) co_return true;
+  auto mark = core::next_amendment(*current, core::kExpiredField, retention, editing.clock.wall_now());
+  if (!row.attachment) mark.origin = core::Origin::of(core::as_stored(*current));
+  row = core::amended(*current, std::span(&mark, 1));
+  KADENZA_CO_TRY_VOID(co_await publish_one(editing, std::move(row)));
+  co_return true;
+}
+
+Task<Result<void>> free_expired(const Editing& editing, core::SongId id) {
+  KADENZA_CO_TRY_VOID(editing.songs.check_expiry());
+  const auto record = co_await editing.songs.record(id);
+  KADENZA_CO_TRY(const auto row, co_await find_row(editing, id));
+  if (!record || !row || !core::is_expired(*row)) co_return Result<void>();
+  const Song& ours = (*record)->song;
+  KADENZA_CO_TRY(const bool used, co_await is_used_by_a_song(editing, *row));
+  KADENZA_CO_TRY(const bool unfiled, co_await needs_own_song(editing, ours, *row));
+  if (used || unfiled || wins_over(ours, *row)) co_return Result<void>();
+  KADENZA_CO_TRY_VOID(co_await keep_for_holds(editing, **record, *row));
+  // That may have read the whole file, which is time for a restore.
+  KADENZA_CO_TRY(const auto current, co_await find_row(editing, id));
+  if (!current || !core::is_expired(*current)) co_return Result<void>();
+  co_return co_await editing.songs.expire(ours);
+}
+
+Task<Result<std::size_t>> expire_removals(const Editing& editing, core::Duration elapsed) {
+  KADENZA_CO_TRY(auto due, co_await editing.rows.age_removals(elapsed, core::kRetention));
+  std::size_t marked = 0;
+  if (const auto allowed = editing.songs.check_expiry(); !allowed) {
+    if (!due.empty()) core::log::info("{}", allowed.error().detail);
+    co_return marked;
+  }
+  if (std::ranges::any_of(due, needs_every_row)) {
+    const bool complete =
+        co_await editing.replication.has_every_row(editing.clock.now() + kExpiryStepTimeout);
+    if (!complete) std::erase_if(due, needs_every_row);
+  }
+  for (const auto& row : due) {
+    const auto done = co_await expire_due(editing, row);
+    if (done.value_or(false)) ++marked;
+    if (!done)
+      core::log::debug("song or attachment {} cannot be freed yet: {}", row.id.text(), done.error().detail);
+  }
+  co_return marked;
+}
+
+}  // namespace kadenza::services::library

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <span>
+#include <string>
+#include <vector>
+
+#include "services/library/editing/editing.hpp"
+#include "services/library/health_check.hpp"
+#include "services/library/in_place.hpp"
+
+/// The holds of library folders, as InPlaceSongs describes them. They are committed on this node alone, and
+/// repair makes the other copies. Threading as in editing.hpp.
+namespace kadenza::services::library {
+
+core::Task<core::Result<void>> take_hold(const Editing& editing, std::string folder, FolderFile file,
+                                         FileSong song, core::Deadline deadline);
+core::Task<core::Result<bool>> hold_stored_file(const Editing& editing, std::string folder, FileSong song);
+core::Task<core::Result<void>> release_hold(const Editing& editing, std::string folder, FileSong song,
+                                            core::Release release, bool own);
+core::Task<core::Result<void>> release_holds(const Editing& editing, std::string folder,
+                                             core::Release release, bool own);
+
+/// Appends the state of each file to `backup`. `others` are the inventories of the other nodes.
+core::Task<core::Result<void>> count_held_copies(const Editing& editing, std::string folder,
+                                                 std::span<const FileSong> files,
+                                                 std::span<const NodeInventory> others, Backup& backup);
+
+}  // namespace kadenza::services::library

@@ -1,0 +1,257 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/library/holds/library_trash.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <string>
+
+#include "services/library/holds/alternates.hpp"
+#include "services/library/holds/expiry.hpp"
+
+namespace kadenza::services::library {
+
+using core::Errc;
+using core::Result;
+using core::Song;
+using core::Task;
+
+namespace {
+
+using Cause = core::Release::Cause;
+
+Result<void> check_admin(const core::Principal& by) {
+  if (by.role == core::Role::kAdmin) return {};
+  return core::fail(Errc::kForbidden, core::message("trash_needs_admin", "Only an admin can use the trash."));
+}
+
+std::unexpected<core::Error> not_in_trash() {
+  return core::fail(Errc::kNotFound, core::message("trash_entry_unknown",
+                                                   "The trash has no such entry. See “kadenza trash list”."));
+}
+
+std::optional<core::AudioProperties> properties_of(const Song& row) {
+  return row.properties.duration.count() > 0 ? std::optional(row.properties) : std::nullopt;
+}
+
+/// None for a row that is not in the trash, has no copy, or holds a file that its holder still has anyway.
+Task<Result<std::optional<core::TrashEntry>>> entry_of(const Editing& editing, Song row) {
+  const auto hold = core::Hold::of(row);
+  if ((!hold && !row.removed) || row.missing || core::is_expired(row)) co_return std::nullopt;
+  const auto release = core::release_of(row);
+  core::TrashEntry entry{.id = row.id, .file = row.audio, .size = row.size, .song = row};
+  entry.release = release.value_or(core::Release{Cause::kUnlisted});
+  if (properties_of(row)) entry.format = row.properties.format;
+  if (hold) {
+    KADENZA_CO_TRY(entry.song, co_await find_row(editing, hold->song));
+    entry.folder = hold->folder;
+  }
+  const auto& song = entry.song;
+  if (!entry.folder.empty()) {
+    if (!release) co_return std::nullopt;
+    const auto self = editing.replication.node();
+    entry.foreign = self && release->folder_node != self;
+  } else if (hold) {
+    const bool is_its_audio = song && song->audio == row.audio && !core::is_expired(*song);
+    const bool is_alternate = !release && (!song || !song->removed);
+    if (is_its_audio || is_alternate || entry.release.cause == Cause::kRefiled) co_return std::nullopt;
+  }
+  if (release) {
+    const auto now = editing.clock.wall_now();
+    entry.expires = std::max<core::WallTime>(now, std::min(now, release->date) + core::kRetention);
+  }
+  co_return entry;
+}
+
+struct Trashed {
+  Song row;
+  core::TrashEntry entry;
+};
+
+Task<Result<Trashed>> find_trashed(const Editing& editing, core::SongId id) {
+  KADENZA_CO_TRY(auto row, co_await find_row(editing, id));
+  if (!row) co_return not_in_trash();
+  KADENZA_CO_TRY(auto entry, co_await entry_of(editing, *row));
+  if (!entry) co_return not_in_trash();
+  Trashed found{std::move(*row), std::move(*entry)};
+  co_return found;
+}
+
+/// Returns its size.
+Task<Result<std::uint64_t>> expire_now(const Editing& editing, core::SongId id, core::Principal by,
+                                       core::Deadline deadline) {
+  KADENZA_CO_TRY(auto found, co_await find_trashed(editing, id));
+  if (found.entry.foreign) {
+    co_return core::fail(
+        Errc::kForbidden,
+        core::message(
+            "trash_entry_foreign",
+            "It is from another member's folder. Empty it on that member's node, or wait for its expiry."));
+  }
+  if (found.entry.release.cause == Cause::kUnlisted) {
+    // Its song may have been restored on a node whose rows have not arrived here.
+    KADENZA_CO_TRY_VOID(co_await editing.replication.synchronize(*found.entry.song, deadline));
+    KADENZA_CO_TRY(found, co_await find_trashed(editing, id));
+    const core::Release release{Cause::kRemoved, editing.clock.wall_now(), core::owner_key(by)};
+    found.row = with_release(editing, found.row, release);
+    KADENZA_CO_TRY_VOID(co_await publish_one(editing, found.row));
+  }
+  // Released holds that the list leaves out would keep the file.
+  std::vector rows{found.row};
+  KADENZA_CO_TRY(const auto others, co_await rows_with_audio(editing, found.row.audio));
+  for (const Song& other : others) {
+    if (found.row.attachment || !other.attachment || other.missing || !core::release_of(other)) continue;
+    KADENZA_CO_TRY(const auto listed, co_await entry_of(editing, other));
+    if (!listed) rows.push_back(other);
+  }
+  for (const Song& row : rows) {
+    KADENZA_CO_TRY(const bool marked, co_await mark_expired(editing, row, deadline));
+    if (!marked && row.id == id) co_return not_in_trash();
+  }
+  for (const Song& row : rows) (void)co_await free_expired(editing, row.id);  // or else the next pass does
+  co_return found.row.size;
+}
+
+struct SongAlternates {
+  Song song;
+  std::vector<Song> holds;
+};
+
+Task<Result<SongAlternates>> find_alternates(const Editing& editing, core::SongId id) {
+  KADENZA_CO_TRY(auto song, co_await find_row(editing, id));
+  if (!song || song->hidden())
+    co_return core::fail(Errc::kNotFound, core::message("song_not_found", "there is no song {}", id.text()));
+  KADENZA_CO_TRY(auto holds, co_await holds_of(editing, id));
+  std::erase_if(holds, [&song](const Song& hold) {
+    return !core::is_active_hold(hold) || hold.missing || hold.audio == song->audio;
+  });
+  SongAlternates found{std::move(*song), std::move(holds)};
+  co_return found;
+}
+
+/// With at least one hold. Replaced audio from below feature level 8 may be a second one.
+Task<Result<SongAlternates>> alternate_to_change(const Editing& editing, core::SongId id, core::Digest file,
+                                                 core::Principal by) {
+  KADENZA_CO_TRY(auto found, co_await find_alternates(editing, id));
+  KADENZA_CO_TRY_VOID(check_permission(found.song, by));
+  std::erase_if(found.holds, [&file](const Song& hold) { return hold.audio != file; });
+  if (!found.holds.empty()) co_return found;
+  co_return core::fail(
+      Errc::kNotFound,
+      core::message("alternate_unknown", "The song has no such alternate. See “kadenza song show”."));
+}
+
+}  // namespace
+
+Task<Result<core::Page<core::TrashEntry>>> LibraryTrash::list(core::Principal by, core::PageRequest page,
+                                                              core::Deadline /*deadline*/) {
+  KADENZA_CO_TRY_VOID(check_admin(by));
+  RowQuery query{.by = RowQuery::By::kTrash, .limit = core::kPageLimitMax + 1};
+  KADENZA_CO_TRY(query.offset, page_offset(page));
+  core::Page<core::TrashEntry> found;
+  while (true) {
+    KADENZA_CO_TRY(auto rows, co_await editing_->rows.find(query));
+    for (auto& row : rows) {
+      KADENZA_CO_TRY(auto entry, co_await entry_of(*editing_, std::move(row)));
+      if (entry && found.items.size() >= page.limit) {
+        found.next = std::to_string(query.offset);
+        co_return found;
+      }
+      if (entry) found.items.push_back(std::move(*entry));
+      ++query.offset;
+    }
+    if (rows.size() < query.limit) co_return found;
+  }
+}
+
+Task<Result<Song>> LibraryTrash::restore(core::SongId id, core::Principal by, core::Deadline deadline) {
+  KADENZA_CO_TRY_VOID(check_admin(by));
+  KADENZA_CO_TRY(auto found, co_await find_trashed(*editing_, id));
+  if (!found.entry.folder.empty()) {
+    co_return core::fail(Errc::kConflict,
+                         core::message("trash_restore_folder_file",
+                                       "A node never writes to a library folder. On a member's host, run: "
+                                       "kadenza trash restore {} --to FOLDER",
+                                       id.text()));
+  }
+  if (found.row.attachment) {
+    KADENZA_CO_TRY_VOID(editing_->songs.check_holds());
+    KADENZA_CO_TRY_VOID(co_await refreshed_row(*editing_, found.row, deadline));
+    KADENZA_CO_TRY(found, co_await find_trashed(*editing_, id));
+    const auto active = with_release(*editing_, found.row, std::nullopt);
+    bool confirmed = false;
+    if (found.entry.song) confirmed = co_await editing_->replication.confirm(active, deadline);
+    if (!confirmed) {
+      co_return core::fail(
+          Errc::kUnavailable,
+          core::message("trash_restore_no_copy",
+                        "No online node has this file. Start the nodes that are offline and try again."));
+    }
+    KADENZA_CO_TRY_VOID(co_await publish_one(*editing_, active));
+  }
+  const Song& song = *found.entry.song;
+  if (!song.removed) co_return song;
+  if (core::is_expired(song) || song.missing)
+    co_return co_await replace_with_kept_file(*editing_, song, found.row, by, Displaced::kAlternate,
+                                              deadline);
+  core::Correction correction{song.id, core::Correction::Restore(), std::move(by)};
+  KADENZA_CO_TRY(auto songs, co_await editor_.correct(std::move(correction), deadline));
+  co_return std::move(songs.front());
+}
+
+Task<Result<core::Trash::Emptied>> LibraryTrash::empty(std::vector<core::SongId> ids, core::Principal by,
+                                                       core::Deadline deadline) {
+  KADENZA_CO_TRY_VOID(check_admin(by));
+  KADENZA_CO_TRY_VOID(check_expiry());
+  Emptied emptied;
+  std::optional<core::Message> unreachable;  // every further entry would wait for the same timeout
+  for (const auto& id : ids) {
+    Result<std::uint64_t> bytes = core::fail(Errc::kCancelled);
+    if (!unreachable) bytes = co_await expire_now(*editing_, id, by, deadline);
+    if (bytes) {
+      ++emptied.files;
+      emptied.bytes += *bytes;
+      continue;
+    }
+    if (bytes.error().code == Errc::kUnavailable || bytes.error().code == Errc::kDeadlineExceeded) {
+      unreachable = core::message("trash_replica_offline",
+                                  "A node that stores these files did not answer in time. Start the nodes "
+                                  "that are offline and try again.");
+    }
+    emptied.skipped.push_back({id, unreachable.value_or(bytes.error().detail)});
+  }
+  co_return emptied;
+}
+
+Task<Result<std::vector<core::Alternate>>> LibraryTrash::alternates(core::SongId song,
+                                                                    core::Deadline /*deadline*/) {
+  KADENZA_CO_TRY(const auto found, co_await find_alternates(*editing_, song));
+  std::vector<core::Alternate> all;
+  for (const Song& hold : found.holds) {
+    if (std::ranges::find(all, hold.audio, &core::Alternate::file) == all.end())
+      all.push_back({hold.audio, hold.size, properties_of(hold), hold.owner});
+  }
+  co_return all;
+}
+
+Task<Result<Song>> LibraryTrash::choose_alternate(core::SongId song, core::Digest file, core::Principal by,
+                                                  core::Deadline deadline) {
+  KADENZA_CO_TRY(const auto found, co_await alternate_to_change(*editing_, song, file, by));
+  KADENZA_CO_TRY(const auto current, co_await refreshed_row(*editing_, found.song, deadline));
+  if (current.removed)
+    co_return core::fail(Errc::kNotFound, core::message("song_removed", "the song was removed"));
+  co_return co_await replace_with_kept_file(*editing_, current, found.holds.front(), by,
+                                            Displaced::kAlternate, deadline);
+}
+
+Task<Result<void>> LibraryTrash::remove_alternate(core::SongId song, core::Digest file, core::Principal by,
+                                                  core::Deadline /*deadline*/) {
+  KADENZA_CO_TRY(auto found, co_await alternate_to_change(*editing_, song, file, by));
+  const core::Release release{Cause::kAlternateRemoved, editing_->clock.wall_now(), core::owner_key(by)};
+  for (Song& hold : found.holds) hold = with_release(*editing_, hold, release);
+  KADENZA_CO_TRY(const bool replicated, co_await publish(*editing_, std::move(found.holds)));
+  if (!replicated) by.receipt.note_unreplicated();
+  co_return Result<void>();
+}
+
+}  // namespace kadenza::services::library

@@ -1,0 +1,302 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "core/holds.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <filesystem>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <gtest/gtest.h>
+
+#include "core/sha256.hpp"
+#include "core/trash.hpp"
+#include "folder_fixture.hpp"
+#include "services/formats/song_proto.hpp"
+#include "services/library/file_references.hpp"
+#include "services/library/holds/expiry.hpp"
+#include "services/library/local_replication.hpp"
+
+namespace kadenza::services::folders {
+namespace {
+
+class Holds : public FolderFixture {
+ protected:
+  using Files = std::multiset<core::Digest>;
+
+  static core::Digest hash(const Tune& tune) { return core::sha256(tune.bytes()); }
+  core::Trash& trash() { return library_->editor()->trash(); }
+  std::vector<core::TrashEntry> entries() { return must(trash().list(admin_, {}, kNoDeadline)).items; }
+  Names causes() {
+    Names names;
+    for (const auto& entry : entries()) names.emplace_back(entry.release.cause_name());
+    std::ranges::sort(names);
+    return names;
+  }
+  Files alternates(core::SongId id) {
+    Files found;
+    for (const auto& one : must(trash().alternates(id, kNoDeadline))) found.insert(one.file);
+    return found;
+  }
+  bool is_stored(const Tune& tune) {
+    return must(library_->songs().references()->stored({hash(tune)})).front();
+  }
+  core::Song row(core::SongId id) { return must(library_->rows().rows({id})).at(0); }
+
+  /// One pass marks, and the next frees.
+  void pass_days(int days) {
+    library::LocalReplication alone(library_->songs(), clock_);
+    const library::Editing editing{library_->songs(), library_->rows(), alone, clock_};
+    must(library::expire_removals(editing, std::chrono::days(days)));
+    must(library::expire_removals(editing, {}));
+  }
+  template <class Change>
+  void change(core::SongId id) {
+    must(library_->editor()->correct({id, Change(), admin_}, kNoDeadline));
+  }
+  void replace(core::SongId id, const Tune& tune) {
+    const auto text = tune.bytes();
+    const std::vector<std::uint8_t> bytes(text.begin(), text.end());
+    const auto started = must(library_->start_upload(bytes.size(), "admin", kNoDeadline));
+    must(started->write(bytes, kNoDeadline));
+    must(started->finish({.replace = id, .by_admin = true}, kNoDeadline));
+  }
+  /// As repair brings a record that another node stored first.
+  void lose_to(const core::Song& loser, const Tune& winner) {
+    const auto text = winner.bytes();
+    const std::vector<std::uint8_t> bytes(text.begin(), text.end());
+    const auto incoming = must(
+        library_->songs().receive(bytes.size(), library::SongStore::Purpose::upload("admin"), kNoDeadline));
+    must(incoming->write(bytes, kNoDeadline));
+    auto record = must(incoming->examine({}, kNoDeadline)).record;
+    record.song.first_stored = loser.first_stored - std::chrono::seconds(1);
+    ASSERT_TRUE(must(incoming->commit(record, std::nullopt, library::OnConflict::kMerge, kNoDeadline)).added);
+  }
+  /// Until the folder's active holds are on exactly these files.
+  void await_holds(const Files& expected) {
+    const auto query = library::RowQuery::of(library::RowQuery::By::kFolderHolds,
+                                             core::sha256(folder().state().settings.id));
+    run_until([&] {
+      Files held;
+      for (const auto& hold : must(library_->rows().find(query))) {
+        if (core::is_active_hold(hold)) held.insert(hold.audio);
+      }
+      return held == expected;
+    });
+  }
+
+  const Tune first_{1, "Pier"}, second_{2, "Pier"}, third_{3, "Pier"}, other_{4, "Moss"};
+};
+
+TEST_F(Holds, TheLoserOfAConflictStaysAndCanBeChosen) {
+  const auto pier = upload(first_);
+  lose_to(pier, second_);
+  pass_days(400);
+  EXPECT_EQ(alternates(pier.id), Files{hash(first_)});
+  EXPECT_EQ(causes(), Names());
+
+  must(trash().choose_alternate(pier.id, hash(first_), admin_, kNoDeadline));
+  pass_days(400);
+  EXPECT_TRUE(plays("Pier", first_));
+  EXPECT_EQ(alternates(pier.id), Files{hash(second_)});
+
+  must(trash().remove_alternate(pier.id, hash(second_), admin_, kNoDeadline));
+  pass_days(29);
+  EXPECT_EQ(causes(), Names{"alternate_removed"});
+  EXPECT_TRUE(is_stored(second_));
+  pass_days(2);
+  EXPECT_FALSE(is_stored(second_));
+}
+
+TEST_F(Holds, AlternatesGoAndReturnWithTheirSong) {
+  const auto pier = upload(first_);
+  lose_to(pier, second_);
+  change<core::Correction::Remove>(pier.id);
+  EXPECT_EQ(causes(), (Names{"removed", "removed"}));
+  pass_days(29);
+  change<core::Correction::Restore>(pier.id);
+  pass_days(31);
+  EXPECT_EQ(alternates(pier.id), Files{hash(first_)});
+  change<core::Correction::Remove>(pier.id);
+  pass_days(31);
+  EXPECT_FALSE(is_stored(first_) || is_stored(second_));
+}
+
+TEST_F(Holds, AFileThatIsReplacedASecondTimeGetsThirtyDaysAgain) {
+  const auto pier = upload(first_);
+  replace(pier.id, second_);
+  pass_days(20);
+  change<core::Correction::RevertAudio>(pier.id);
+  replace(pier.id, third_);
+  pass_days(20);
+  EXPECT_EQ(causes(), (Names{"replaced", "replaced"}));
+  EXPECT_TRUE(is_stored(first_));
+  pass_days(11);
+  EXPECT_FALSE(is_stored(first_) || is_stored(second_));
+  EXPECT_TRUE(plays("Pier", third_));
+}
+
+TEST_F(Holds, ARemovalAndItsExpiryLeaveOtherAudioAlone) {
+  const auto pier = upload(first_);
+  change<core::Correction::Remove>(pier.id);
+  pass_days(31);
+  lose_to(pier, second_);
+  pass_days(31);
+  EXPECT_TRUE(plays("Pier", second_));
+}
+
+TEST_F(Holds, AnEarlierReleasesRemovalHidesOtherAudioButNeverExpiresIt) {
+  has_holds_ = false;
+  const auto pier = upload(first_);
+  change<core::Correction::Remove>(pier.id);
+  has_holds_ = true;
+  pass_days(31);
+  ASSERT_FALSE(is_stored(first_));
+  lose_to(pier, second_);
+  pass_days(400);
+  EXPECT_EQ(titles(), Names());
+  ASSERT_EQ(causes(), Names{"unlisted"});
+  EXPECT_FALSE(entries().front().expires);
+  must(trash().restore(pier.id, admin_, kNoDeadline));
+  EXPECT_TRUE(plays("Pier", second_));
+}
+
+TEST_F(Holds, AnAlternateThatNobodyReleasedBringsItsExpiredSongBack) {
+  const auto pier = upload(first_);
+  lose_to(pier, second_);
+  must(library_->editor()->correct({pier.id, core::Correction::Remove{false}, admin_}, kNoDeadline));
+  pass_days(400);
+  ASSERT_EQ(causes(), Names{"unlisted"});
+  must(trash().restore(entries().front().id, admin_, kNoDeadline));
+  EXPECT_TRUE(plays("Pier", first_));
+  EXPECT_EQ(causes(), Names());
+}
+
+TEST_F(Holds, NothingExpiresBelowTheirLevelAndDisplacedFilesBecomeAlternatesAtIt) {
+  has_holds_ = false;
+  const auto pier = upload(first_), moss = upload(other_);
+  lose_to(pier, second_);
+  change<core::Correction::Remove>(moss.id);
+  pass_days(400);
+  EXPECT_FALSE(await(trash().empty({moss.id}, admin_, kNoDeadline)));
+  EXPECT_TRUE(is_stored(other_));
+  EXPECT_EQ(must(library_->songs().superseded()), 1U);
+
+  has_holds_ = true;
+  must(library_->songs().hold_superseded());
+  pass_days(0);
+  EXPECT_FALSE(is_stored(other_));
+  EXPECT_EQ(must(library_->songs().superseded()), 0U);
+  must(trash().choose_alternate(pier.id, hash(first_), admin_, kNoDeadline));
+  EXPECT_TRUE(plays("Pier", first_));
+}
+
+TEST_F(Holds, SurviveTheLossOfTheDatabase) {
+  const auto pier = upload(first_);
+  lose_to(pier, second_);
+  replace(pier.id, third_);
+  stop();
+  ASSERT_TRUE(std::filesystem::remove(folder_.path() / "library.db"));
+  start();
+  EXPECT_EQ(alternates(pier.id), Files{hash(first_)});
+  ASSERT_EQ(causes(), Names{"replaced"});
+  EXPECT_EQ(entries().front().file, hash(second_));
+}
+
+TEST_F(Holds, AFolderHoldsOtherRipsAndRefusedAudioButNoOtherFile) {
+  const auto copy = first_.with("TCON", "Folk");
+  write("a/pier.mp3", first_);
+  write("b/pier.mp3", copy);
+  write("b/live.tta", "a format that is not supported");
+  write("b/broken.mp3", "no audio");
+  write("b/empty.mp3", "");
+  write("b/letter.txt", "private");
+  add();
+  await_holds(
+      {hash(first_), hash(copy), core::sha256(read("b/live.tta")), core::sha256(read("b/broken.mp3"))});
+  EXPECT_EQ(coverage(), (Counts{{"pending", 4}, {"not_covered", 2}}));
+}
+
+TEST_F(Holds, AFolderKeepsADeletedFileOfARemovedSongUntilItIsPruned) {
+  const auto pier = upload(first_);
+  write("pier.mp3", first_);
+  write("moss.mp3", other_);
+  add();
+  await_holds({hash(first_), hash(other_)});
+  change<core::Correction::Remove>(pier.id);
+  erase("pier.mp3");
+  scan();
+  EXPECT_EQ(prune().released, 0U);
+  pass_days(400);
+  EXPECT_EQ(files().at("pier.mp3").coverage, Coverage::kDeleted);
+
+  EXPECT_EQ(prune({.all = true}).released, 1U);
+  ASSERT_EQ(causes(), Names{"pruned"});
+  const auto entry = entries().front();
+  EXPECT_EQ(entry.release.path, "pier.mp3");
+  pass_days(31);
+  EXPECT_FALSE(is_stored(first_));
+  EXPECT_LT(formats::serialize(row(entry.id)).size(), 350U);  // in a cluster it has up to four ids more
+}
+
+TEST_F(Holds, AFileIsReleasedOnlyWhenNoPathHasItsBytes) {
+  const auto retagged = first_.with("TCON", "Folk");
+  write("a/pier.mp3", first_);
+  write("b/pier.mp3", first_);
+  add();
+  await_holds({hash(first_)});
+  write("a/pier.mp3", retagged);
+  scan();
+  await_holds({hash(first_), hash(retagged)});
+  write("b/pier.mp3", retagged);
+  scan();
+  await_holds({hash(retagged)});
+}
+
+TEST_F(Holds, TwoFilesThatSwapNamesStayHeld) {
+  write("1.mp3", first_);
+  write("2.mp3", other_);
+  add();
+  await_holds({hash(first_), hash(other_)});
+  write("1.mp3", other_);
+  write("2.mp3", first_);
+  scan();
+  await_holds({hash(first_), hash(other_)});
+  EXPECT_EQ(causes(), Names());
+}
+
+TEST_F(Holds, AnUploadOutlivesTheFolderFileThatTookItsPlace) {
+  const auto pier = upload(first_);
+  write("pier.mp3", first_.with("TCON", "Folk"));
+  write("moss.mp3", other_);
+  add();
+  EXPECT_EQ(alternates(pier.id), Files{hash(first_)});
+  erase("pier.mp3");
+  prune({.all = true});
+  pass_days(400);
+  EXPECT_EQ(causes(), Names{"unlisted"});
+  EXPECT_TRUE(is_stored(first_));
+}
+
+TEST_F(Holds, TheTrashIsListedPageByPage) {
+  const auto pier = upload(first_);
+  lose_to(pier, second_);  // a row that the list leaves out
+  for (std::uint64_t seed = 10; seed < 15; ++seed) replace(pier.id, {seed, "Pier"});
+  std::multiset<core::SongId> seen, all;
+  core::PageRequest request{2};
+  do {
+    const auto page = must(trash().list(admin_, request, kNoDeadline));
+    for (const auto& entry : page.items) seen.insert(entry.id);
+    request.cursor = page.next;
+  } while (!request.cursor.empty());
+  for (const auto& entry : entries()) all.insert(entry.id);
+  EXPECT_EQ(seen.size(), 5U);
+  EXPECT_EQ(seen, all);
+}
+
+}  // namespace
+}  // namespace kadenza::services::folders
