@@ -204,6 +204,7 @@ Result<void> ClusterDocument::write(const Write& write) {
   ClusterState delta = state_.nothing();
   KADENZA_TRY_VOID(write(state_, next_stamp(now), delta));
   if (delta == state_.nothing()) return {};
+  KADENZA_TRY_VOID(delta.check_entries());
   delta.supersede(state_);
   ClusterState before = state_;
   KADENZA_TRY_VOID(state_.merge(delta));

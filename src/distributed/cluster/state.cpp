@@ -35,8 +35,6 @@ constexpr std::array kLwwParts{&ClusterState::settings, &ClusterState::authoriti
                                &ClusterState::app_passwords, &ClusterState::withheld};
 constexpr std::array kFinalParts{&ClusterState::members, &ClusterState::users, &ClusterState::sessions};
 constexpr std::size_t kNameBytesMax = 64;
-constexpr int kUrlsMax = 8;
-constexpr std::size_t kUrlBytesMax = 256;
 /// A session is kept this long after its end, for nodes whose clocks go a little slower.
 constexpr std::chrono::hours kAfterlife{24};
 
@@ -113,7 +111,8 @@ Result<MemberRecord> MemberRecord::decode(std::string_view bytes) {
   v1::MemberRecord message;
   const auto too_long = [](const std::string& url) { return url.size() > kUrlBytesMax; };
   if (!parse(message, bytes) || message.name().size() > kNameBytesMax ||
-      message.http_urls_size() > kUrlsMax || std::ranges::any_of(message.http_urls(), too_long)) {
+      std::cmp_greater(message.http_urls_size(), kUrlsMax) ||
+      std::ranges::any_of(message.http_urls(), too_long)) {
     return corrupted("a member");
   }
   return MemberRecord{message.name(),
@@ -349,6 +348,27 @@ bool ClusterState::fits(std::string_view encoded) const {
          few(settings.entries(), members.entries(), members.removals(), authorities.entries(),
              users.entries(), users.removals(), roles.entries(), app_passwords.entries(), sessions.entries(),
              sessions.removals(), withheld.entries());
+}
+
+Result<void> ClusterState::check_entries() const {
+  // Not the higher limits of a document's fields: nodes of 0.5.0 would refuse the whole cluster document.
+  const auto key_fits = [](const auto& entry) { return entry.first.size() <= crdt::kKeyBytesMax; };
+  const auto entry_fits = [&](const auto& entry) {
+    return key_fits(entry) && (!entry.second.value || entry.second.value->size() <= crdt::kValueBytesMax);
+  };
+  const auto entries_fit = [&](auto part) {
+    return std::ranges::all_of((this->*part).entries(), entry_fits);
+  };
+  const auto removals_fit = [&](auto part) {
+    return std::ranges::all_of((this->*part).removals(), key_fits);
+  };
+  if (std::ranges::all_of(kLwwParts, entries_fit) && std::ranges::all_of(kFinalParts, entries_fit) &&
+      std::ranges::all_of(kFinalParts, removals_fit))
+    return check(*this);
+  return core::fail(Errc::kTooLarge, core::message("cluster_entry_too_large",
+                                                   "An entry of the cluster document may have a name of {} "
+                                                   "bytes and a value of {}. Use a shorter one.",
+                                                   crdt::kKeyBytesMax, crdt::kValueBytesMax));
 }
 
 Result<ClusterState> ClusterState::decode(std::string_view bytes) {

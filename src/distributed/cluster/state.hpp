@@ -32,8 +32,11 @@ inline constexpr std::chrono::days kMemory{90};
 
 /// An enrolled node.
 struct MemberRecord {
+  static constexpr std::size_t kUrlsMax = 8;
+  static constexpr std::size_t kUrlBytesMax = 256;
+
   std::string name;                    ///< for people, at most 64 bytes
-  std::vector<std::string> http_urls;  ///< where listeners reach it; at most 8 of at most 256 bytes
+  std::vector<std::string> http_urls;  ///< where listeners reach it
   core::WallTime since{};
   std::uint64_t capacity_bytes = 0;
   core::FeatureLevel feature_level = core::kFirstFeatureLevel;
@@ -112,6 +115,8 @@ struct ClusterState {
   std::string encode() const;
   /// Whether decode() takes back what it was encoded to: a node that saved more could not start again.
   bool fits(std::string_view encoded) const;
+  /// Fails unless nodes of every release can read each entry of this delta.
+  core::Result<void> check_entries() const;
   /// kCorrupted, kTooLarge.
   static core::Result<ClusterState> decode(std::string_view bytes);
 

@@ -44,6 +44,12 @@ std::optional<core::NodeId> node_from(std::string_view field) {
   return core::NodeId::from_bytes(bytes_of(field));
 }
 
+std::vector<std::string> AddressRecord::publishable(std::vector<std::string> candidates) {
+  std::erase_if(candidates, [](const std::string& address) { return !is_address_text(address); });
+  candidates.resize(std::min(candidates.size(), kAddressesMax));
+  return candidates;
+}
+
 core::Result<std::string> AddressRecord::sign(const identity::NodeKey& key) const {
   v1::AddressRecord message;
   message.set_sequence(sequence);

@@ -35,6 +35,9 @@ struct AddressRecord {
 
   bool unreachable() const noexcept { return reachability == core::Reachability::kUnreachable; }
 
+  /// The first addresses that verify() accepts. Any other would make it refuse the whole record.
+  static std::vector<std::string> publishable(std::vector<std::string> candidates);
+
   core::Result<std::string> sign(const identity::NodeKey& key) const;
   /// None unless `bytes` is a record within the limits that `node` has signed.
   static std::optional<AddressRecord> verify(std::string_view bytes, const core::NodeId& node);

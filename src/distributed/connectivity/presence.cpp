@@ -69,8 +69,7 @@ std::vector<std::string> Presence::current_addresses() const {
   const std::string mapped = parts_.port_mapper.state().address;
   if (!mapped.empty() && std::ranges::find(addresses, mapped) == addresses.end())
     addresses.insert(addresses.begin(), mapped);
-  addresses.resize(std::min(addresses.size(), AddressRecord::kAddressesMax));
-  return addresses;
+  return AddressRecord::publishable(std::move(addresses));
 }
 
 core::Task<void> Presence::follow_addresses() {

@@ -9,6 +9,7 @@
 
 #include "distributed/identity/certificate.hpp"
 #include "distributed/identity/web_names.hpp"
+#include "services/crdt/codec.hpp"
 
 namespace kadenza::distributed::domain {
 namespace {
@@ -17,7 +18,8 @@ namespace {
 constexpr std::size_t kDomainBytesMax = 200;
 constexpr std::size_t kTokenBytesMax = 256;
 constexpr std::size_t kServiceUrlBytesMax = 512;
-constexpr std::size_t kRootsBytesMax = 32 * 1024;
+/// They share an entry of the cluster document with the other settings.
+constexpr std::size_t kRootsBytesMax = crdt::kValueBytesMax - 3 * 1024;
 constexpr std::int64_t kPropagationSecondsMax = 240;
 constexpr std::string_view kDuckSuffix = ".duckdns.org";
 

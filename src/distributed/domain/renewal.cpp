@@ -86,7 +86,10 @@ void record_order(Ledger& ledger, Order order) {
   if (!kept.empty() && kept.back().outcome() == order.outcome()) order.set_repeats(kept.back().repeats() + 1);
   ledger.clear_orders();
   for (Order& old : kept) {
-    const bool counts = old.outcome() != Order::NOT_SENT || from_ms(old.retry_at_ms()) > now;
+    // A week of failures would not fit the ledger's entry, and the limit looks back only an hour.
+    const bool outdated = old.outcome() == Order::FAILED && order.outcome() == Order::FAILED &&
+                          from_ms(old.at_ms()) + kHour < now;
+    const bool counts = (old.outcome() != Order::NOT_SENT && !outdated) || from_ms(old.retry_at_ms()) > now;
     if (!counts || from_ms(old.at_ms()) + kOrderMemory < now) continue;
     if (order.outcome() != Order::PENDING) old.clear_error();
     *ledger.add_orders() = std::move(old);

@@ -7,6 +7,7 @@
 #include "core/features.hpp"
 #include "core/identity.hpp"
 #include "core/smart/nsp.hpp"
+#include "services/crdt/codec.hpp"
 #include "services/listeners/fields.hpp"
 #include "services/listeners/playlist_document.hpp"
 #include "services/listeners/playlist_index.hpp"
@@ -83,11 +84,15 @@ bool publishes(const PlaylistEdit& edit) {
 }
 
 /// Nobody edits the songs of a smart playlist, so a collaborative one is just shared.
-Result<void> prepare_smart_edit(PlaylistEdit& edit) {
+Result<void> prepare_smart_edit(PlaylistEdit& edit, core::FeatureLevel level) {
   if (edit.visibility == Visibility::kCollaborative) edit.visibility = Visibility::kShared;
   if (!edit.rules) return {};
   KADENZA_TRY(edit.rules, core::smart::canonical_rules(*edit.rules));
-  return {};
+  if (level >= core::kHolds || edit.rules->size() <= crdt::kValueBytesMax) return {};
+  return core::fail(core::Errc::kTooLarge, core::message("smart_rules_need_upgrade",
+                                                         "Nodes of older releases cannot read rules of over "
+                                                         "{} bytes. Use fewer rules, or upgrade all nodes.",
+                                                         crdt::kValueBytesMax));
 }
 
 /// Older nodes would show it as an empty playlist and add songs to it.
@@ -218,7 +223,7 @@ Task<Result<core::Playlist>> StoredListeners::create_playlist(Principal who, Pla
   if (content.rules) {
     if (content.replace && content.replace->empty()) content.replace.reset();
     if (edits_songs(content)) co_return smart_playlist_read_only();
-    KADENZA_CO_TRY_VOID(prepare_smart_edit(content));
+    KADENZA_CO_TRY_VOID(prepare_smart_edit(content, feature_level()));
     KADENZA_CO_TRY_VOID(check_smart_level(feature_level()));
     SmartPlaylists::Request request{who, std::nullopt, *content.rules, true};
     KADENZA_CO_TRY(chosen, co_await smart_.evaluate(std::move(request), deadline));
@@ -263,7 +268,7 @@ Task<Result<core::Playlist>> StoredListeners::edit_playlist(Principal who, Playl
   std::ranges::sort(context.hidden);
   SmartSelection chosen;
   if (const auto* stored = playlist_rules(*before)) {
-    KADENZA_CO_TRY_VOID(prepare_smart_edit(edit));
+    KADENZA_CO_TRY_VOID(prepare_smart_edit(edit, feature_level()));
     SmartPlaylists::Request request{who, id, edit.rules.value_or(*stored), edit.rules.has_value()};
     auto evaluated = co_await smart_.evaluate(std::move(request), deadline);
     if (evaluated) chosen = std::move(evaluated->selection);
