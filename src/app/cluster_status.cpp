@@ -32,10 +32,14 @@ void ClusterStatus::log_new_warnings() {
   const auto before = std::exchange(logged_, {});
   const auto view = document_.view();
   for (const auto& warning : member_warnings(*view, document_.self(), exchange_.monitor())) {
-    // These show for a moment in every ordinary join or upgrade.
-    if (warning.code == "pending_join" || warning.code == "old_release") continue;
+    if (warning.code == "pending_join") continue;  // it shows for a moment in every join
     logged_.emplace(warning.code, warning.node);
-    if (!before.contains({warning.code, warning.node})) core::log::warn("{}", warning.detail);
+    if (before.contains({warning.code, warning.node})) continue;
+    if (warning.code == "old_release") {
+      core::log::info("{}", warning.detail);  // ordinary during an upgrade
+    } else {
+      core::log::warn("{}", warning.detail);
+    }
   }
 }
 

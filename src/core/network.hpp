@@ -117,6 +117,7 @@ struct DocumentsState {
   std::uint64_t surplus = 0;      ///< held that other nodes shall hold
   std::uint64_t handed_over = 0;  ///< dropped here, once enough holders had promised to keep them
   std::uint64_t unsafe = 0;       ///< while it leaves: those that too few others keep yet
+  std::vector<Message> refused;   ///< why documents of other nodes cannot be merged
 };
 
 /// How far a node is with emptying itself before it leaves. Its own copies stay.
@@ -152,13 +153,14 @@ struct RepairState {
   std::uint64_t songs_copied = 0;
   std::uint64_t bytes_copied = 0;
   std::uint64_t copies_failed = 0;
-  std::uint64_t surplus = 0;         ///< songs held that other nodes shall hold: handed over to them
-  std::uint64_t handed_over = 0;     ///< dropped here, once enough holders had promised to keep them
-  std::uint64_t scrubbed_bytes = 0;  ///< read from the disk and compared with their hashes
-  std::uint64_t scrub_passes = 0;    ///< over all songs
-  double scrub_progress = 0;         ///< of the present pass, 0 to 1
-  std::uint64_t rotten = 0;          ///< songs of which the disk had lost bytes
-  std::uint64_t healed = 0;          ///< those of them that were copied again
+  std::uint64_t surplus = 0;          ///< songs held that other nodes shall hold: handed over to them
+  std::uint64_t handed_over = 0;      ///< dropped here, once enough holders had promised to keep them
+  std::uint64_t scrubbed_bytes = 0;   ///< read from the disk and compared with their hashes
+  std::uint64_t scrub_passes = 0;     ///< over all songs
+  double scrub_progress = 0;          ///< of the present pass, 0 to 1
+  std::uint64_t rotten = 0;           ///< songs of which the disk had lost bytes
+  std::uint64_t healed = 0;           ///< those of them that were copied again
+  std::vector<Message> refused_rows;  ///< why rows of other nodes cannot be merged
   DocumentsState documents;
   std::optional<Departure> departure;  ///< none: it stays
 };

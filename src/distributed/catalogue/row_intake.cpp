@@ -5,9 +5,9 @@
 #include <map>
 #include <utility>
 
-#include "core/log.hpp"
 #include "distributed/catalogue/limits.hpp"
 #include "distributed/messages/song_message.hpp"
+#include "services/formats/song_proto.hpp"
 #include "song.pb.h"
 
 namespace kadenza::distributed::catalogue {
@@ -32,11 +32,25 @@ Result<std::vector<Song>> RowIntake::checked(const Messages& messages) {
       rows.push_back(std::move(*row));
       continue;
     }
-    ++counters_.refused;
-    core::log::debug("refused a row of another node: {}",
-                     row ? "its storage timestamp is missing or in the future" : row.error().detail);
+    refuse(message,
+           row ? core::message("row_date_invalid", "its date is missing or years ahead of this node's clock")
+               : row.error().detail);
   }
   return rows;
+}
+
+void RowIntake::refuse(const v1::Song& message, const core::Message& cause) {
+  ++counters_.refused;
+  // A removed song keeps its row, and removal is the remedy.
+  if (const auto row = services::formats::from_proto(message); row && row->hidden()) return;
+  const auto id = messages::id_from<core::SongId>(message.id()).value_or(core::SongId()).text();
+  refusals_.note(
+      id,
+      core::message(
+          "row_refused",
+          "This node neither lists nor copies song {} of another node: {}. Check the clocks and upgrade all "
+          "nodes. If that does not help, download the song from the node that lists it and remove it there.",
+          id, cause));
 }
 
 core::Task<Result<std::vector<Song>>> RowIntake::take(const Messages& messages) {

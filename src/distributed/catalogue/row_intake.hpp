@@ -12,6 +12,7 @@
 #include "core/error.hpp"
 #include "core/song.hpp"
 #include "core/task.hpp"
+#include "distributed/peers/refusal_log.hpp"
 #include "services/library/row_store.hpp"
 
 namespace kadenza::v1 {
@@ -56,12 +57,17 @@ class RowIntake {
   bool is_synchronized() const noexcept { return synchronized_; }
 
   CatalogueCounters& counters() noexcept { return counters_; }
+  /// On any thread.
+  std::vector<core::Message> refusals() const { return refusals_.current(); }
 
  private:
+  void refuse(const v1::Song& message, const core::Message& cause);
+
   services::library::RowStore& rows_;
   const core::Clock& clock_;
   const OnSuperseded on_superseded_;
   CatalogueCounters counters_;
+  peers::RefusalLog refusals_{clock_};
   std::atomic<bool> synchronized_{false};
 };
 

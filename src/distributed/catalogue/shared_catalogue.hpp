@@ -71,6 +71,7 @@ class SharedCatalogue : public std::enable_shared_from_this<SharedCatalogue> {
   bool is_synchronized() const noexcept { return intake_.is_synchronized(); }
 
   const CatalogueCounters& counters() noexcept { return intake_.counters(); }
+  std::vector<core::Message> refusals() const { return intake_.refusals(); }
   /// How many nodes this node follows. On the strand.
   std::size_t followed() const noexcept { return follower_.followed(); }
 

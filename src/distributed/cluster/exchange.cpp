@@ -301,7 +301,15 @@ Task<Result<bool>> ClusterExchange::take(std::string state) {
     if (brought) (void)document->save();
     return brought;
   };
-  co_return co_await core::run_on(parts_.blocking, std::move(work));
+  auto taken = co_await core::run_on(parts_.blocking, std::move(work));
+  if (!taken) {
+    refusals_.note("cluster document",
+                   core::message("cluster_document_refused",
+                                 "This node refuses another node's changes to members, users and settings "
+                                 "({}). Upgrade all nodes, and check their logs.",
+                                 taken.error().detail));
+  }
+  co_return taken;
 }
 
 }  // namespace kadenza::distributed::cluster

@@ -21,6 +21,7 @@
 #include "distributed/kademlia/contact.hpp"
 #include "distributed/peers/handlers.hpp"
 #include "distributed/peers/peers.hpp"
+#include "distributed/peers/refusal_log.hpp"
 
 namespace kadenza::v1 {
 class ExchangeReply;
@@ -80,6 +81,7 @@ class ClusterExchange {
   core::Task<std::vector<Member>> unreached();
 
   const PeerMonitor& monitor() const noexcept { return monitor_; }
+  std::vector<core::Message> refusals() const { return refusals_.current(); }
 
  private:
   core::Task<core::Result<v1::ExchangeReply>> answer(core::NodeId caller, v1::ExchangeRequest request);
@@ -99,6 +101,7 @@ class ClusterExchange {
 
   const Parts parts_;
   PeerMonitor monitor_;
+  peers::RefusalLog refusals_{parts_.clock};
   std::function<std::vector<kademlia::Contact>()> choose_neighbours_;
 
   std::mutex subscribers_mutex_;  ///< guards the one below

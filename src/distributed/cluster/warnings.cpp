@@ -47,9 +47,12 @@ std::vector<Warning> member_warnings(const View& view, const core::NodeId& self,
                                          name));
     } else if (view.feature_level < core::kFeatureLevel &&
                member.record.feature_level < core::kFeatureLevel) {
+      static_assert(core::kFeatureLevel == core::kHolds, "the text describes members below that level");
       warn("old_release",
            core::message("member_release_outdated",
-                         "{} runs an older release. Upgrade or remove it to enable the newer features.",
+                         "{} runs an older release. Upgrade or remove it to enable the newer features. Until "
+                         "then nothing in the trash expires, and that node backs up neither songs above its "
+                         "--upload-limit nor file lists with paths of over 256 bytes.",
                          name));
     }
   }

@@ -32,6 +32,10 @@ Result<core::DocumentId> id_from(const std::string& bytes) {
   return messages::id_from<core::DocumentId>(bytes);
 }
 
+bool is_permanent(const core::Error& error) {
+  return error.code == Errc::kInvalidArgument || error.code == Errc::kTooLarge;
+}
+
 }  // namespace
 
 DocumentRepair::DocumentRepair(Parts parts)
@@ -73,9 +77,7 @@ core::Task<Result<v1::MergeDocumentReply>> DocumentRepair::serve_merge(v1::Merge
   if (parts_.directory.self().capacity_class == 0) {
     co_return core::fail(Errc::kUnavailable, "this node does not store data");
   }
-  auto theirs = decode(request.state());
-  if (!theirs) co_return core::fail(Errc::kInvalidArgument, theirs.error().detail);
-  KADENZA_CO_TRY(const auto version, co_await parts_.copies.merge(id, std::move(*theirs)));
+  KADENZA_CO_TRY(const auto version, co_await merge(id, request.state()));
   v1::MergeDocumentReply reply;
   if (!request.keep()) co_return reply;
   const auto duty = co_await duty_for(id, deadline);
@@ -99,6 +101,23 @@ core::Task<Result<v1::CompareDocumentsReply>> DocumentRepair::serve_compare(
   co_return reply;
 }
 
+core::Task<Result<repair::RowVersion>> DocumentRepair::merge(core::DocumentId id, const std::string& state) {
+  Result<repair::RowVersion> version;
+  if (auto theirs = decode(state)) {
+    version = co_await parts_.copies.merge(id, std::move(*theirs));
+  } else {
+    version = core::fail(Errc::kInvalidArgument, theirs.error().detail);
+  }
+  if (version || !is_permanent(version.error())) co_return version;
+  refusals_.note(id.text(),
+                 core::message("document_refused",
+                               "This node refuses another node's copy of document {}, which is a playlist, "
+                               "other personal data or a file list: {}. Check the clocks and upgrade all "
+                               "nodes. If a playlist is too large, copy it and delete the original.",
+                               id.text(), version.error().detail));
+  co_return version;
+}
+
 core::Task<repair::Duty> DocumentRepair::duty_for(core::DocumentId id, core::Deadline deadline) {
   const auto partition = partition_of(id, parts_.settings.partition_bits);
   co_return repair::duty_of(co_await parts_.directory.order(partition, deadline), parts_.settings);
@@ -120,6 +139,7 @@ core::DocumentsState DocumentRepair::state() const {
   const auto held = parts_.copies.held().total();
   state.held = held.songs.count;
   state.merged = merged_;
+  state.refused = refusals_.current();
   state.handed_over = handoff_source_.deleted();
   const std::lock_guard lock(mutex_);
   state.surplus = last_handoff_.surplus;
@@ -208,15 +228,11 @@ core::Task<Result<bool>> DocumentRepair::fetch(kademlia::Contact source, Held th
       parts_.clock.now() + transfer_timeout(std::min<std::uint64_t>(theirs.bytes, kMergedBytesMax));
   KADENZA_CO_TRY(const auto reply, co_await peers::call(parts_.peers, source, std::move(request), by));
   if (reply.state().empty()) co_return false;
-  auto document = decode(reply.state());
-  if (!document) {
-    core::log::warn("node {} has an invalid document: {}", source.id.text(), document.error().detail);
-    co_return false;
-  }
   const auto before = parts_.copies.held().find(key_of(id));
-  const auto version = co_await parts_.copies.merge(id, std::move(*document));
+  const auto version = co_await merge(id, reply.state());
   if (!version) {
-    core::log::warn("document {} cannot be merged: {}", id.text(), version.error().detail);
+    if (!is_permanent(version.error()))
+      core::log::warn("document {} cannot be merged: {}", id.text(), version.error().detail);
     co_return false;
   }
   if (before && before->version == *version) co_return false;

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <mutex>
+#include <string>
 #include <vector>
 
 #include <boost/asio/any_io_executor.hpp>
@@ -23,6 +24,7 @@
 #include "distributed/kademlia/contact.hpp"
 #include "distributed/peers/handlers.hpp"
 #include "distributed/peers/peers.hpp"
+#include "distributed/peers/refusal_log.hpp"
 #include "distributed/placement/directory.hpp"
 #include "distributed/repair/comparison.hpp"
 #include "distributed/repair/duties.hpp"
@@ -89,6 +91,9 @@ class DocumentRepair {
   core::Task<core::Result<v1::CompareDocumentsReply>> serve_compare(peers::Caller caller,
                                                                     v1::CompareDocumentsRequest request);
 
+  /// Merges another node's state. kInvalidArgument if it is malformed.
+  core::Task<core::Result<repair::RowVersion>> merge(core::DocumentId id, const std::string& state);
+
   core::Task<void> run();
   core::Task<bool> compare_with(std::vector<kademlia::Contact> others);
   core::Task<bool> compare_with(kademlia::Contact other);
@@ -102,6 +107,7 @@ class DocumentRepair {
   DocumentHandoff handoff_source_;
   repair::HandOver hand_over_;
   repair::Occasions occasions_;
+  peers::RefusalLog refusals_{parts_.clock};
   core::Background background_;
   std::atomic<std::uint64_t> merged_{0};
   mutable std::mutex mutex_;  // guards the one below
