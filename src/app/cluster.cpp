@@ -429,7 +429,9 @@ Task<Result<void>> Cluster::check_removal(enrolment::Member member) {
   for (const auto& [id, answer] : probe.answered) facts.online[id] = answer.undelivered_documents;
   const auto health = co_await check_health_();
   if (health) {
-    facts.songs = health->only_on(facts.member.id);
+    auto node = health->of(facts.member.id);
+    facts.songs = std::move(node.only_here);
+    facts.held_files = node.files_only_here;
   } else {
     facts.songs = std::unexpected(health.error());
   }

@@ -29,6 +29,20 @@ boost::json::object song_set_json(const core::SongSet& set) {
   return {{"count", set.count}, {"bytes", set.bytes}, {"songs", std::move(songs)}};
 }
 
+boost::json::object held_files_json(const core::HeldFileSet& set) {
+  boost::json::array files;
+  for (const auto& file : set.files) {
+    boost::json::object shown{{"hash", file.hash.text()}};
+    if (file.folder.empty()) {
+      shown["song"] = file.song.text();
+    } else {
+      shown["folder"] = file.folder;
+    }
+    files.push_back(std::move(shown));
+  }
+  return {{"count", set.count}, {"bytes", set.bytes}, {"files", std::move(files)}};
+}
+
 boost::json::object node_health_json(const core::NodeHealth& node) {
   constexpr std::array<std::string_view, 3> kStatuses{"online", "offline", "outdated"};
   boost::json::object shown{{"name", node.name},
@@ -41,6 +55,7 @@ boost::json::object node_health_json(const core::NodeHealth& node) {
   if (node.counted) {
     shown["songs"] = node.songs;
     shown["only_here"] = song_set_json(node.only_here);
+    shown["files_only_here"] = node.files_only_here;
   }
   return shown;
 }
@@ -57,6 +72,8 @@ boost::json::object library_health_json(const core::LibraryHealth& health) {
           {"under_replicated", health.under_replicated()},
           {"lost", song_set_json(health.lost)},
           {"unavailable", song_set_json(health.unavailable)},
+          {"lost_files", held_files_json(health.lost_files)},
+          {"unavailable_files", held_files_json(health.unavailable_files)},
           {"nodes", std::move(nodes)}};
 }
 

@@ -48,6 +48,20 @@ struct SongSet {
   std::vector<SongName> names;  ///< by artist, album and title
 };
 
+/// A file that a hold keeps (core/holds.hpp).
+struct HeldFile {
+  Digest hash;
+  SongId song;         ///< as in Hold
+  std::string folder;  ///< likewise
+};
+
+/// A number of held files, and some of them. A file with several holds counts once.
+struct HeldFileSet {
+  std::uint64_t count = 0;
+  std::uint64_t bytes = 0;
+  std::vector<HeldFile> files;
+};
+
 struct NodeHealth {
   enum class Status : std::uint8_t {
     kOnline,
@@ -60,9 +74,13 @@ struct NodeHealth {
   bool stores = true;  ///< false: --no-replicas
   Status status = Status::kOffline;
   std::optional<DiskStatus> disk;  ///< only if it is online
-  bool counted = false;            ///< it listed its songs; otherwise the two below are zero
+  bool counted = false;            ///< it listed its songs; otherwise `songs` is zero
   std::uint64_t songs = 0;
-  SongSet only_here;  ///< songs that no other counted node has
+  /// Songs, listed or in the trash, that it has or may have and that no other node can read.
+  SongSet only_here;
+  std::uint64_t files_only_here = 0;  ///< the same for held files, without the files of those songs
+  /// Those of both that it cannot read either, without the trash.
+  std::uint64_t unreadable_only_here = 0;
 };
 
 /// The catalogue checked against the readable copies on online nodes. Removed songs are left out.
@@ -70,23 +88,24 @@ struct LibraryHealth {
   std::uint64_t songs = 0;
   std::uint32_t replicas = 1;            ///< copies that each song should have
   std::vector<std::uint64_t> by_copies;  ///< [n] songs have n copies
-  /// Songs without a copy are lost if every storing node was counted, and otherwise unavailable.
+  /// Songs without a copy are unavailable while a node or disk that may have one is down, and else lost.
   SongSet lost, unavailable;
+  HeldFileSet lost_files,
+      unavailable_files;  ///< the same for active holds on files that no listed song plays
   std::vector<NodeHealth> nodes;
 
-  /// Songs with at least one copy, but fewer than `replicas`.
-  std::uint64_t under_replicated() const {
+  /// Songs with at least one copy, but fewer than `wanted`.
+  std::uint64_t with_fewer_copies(std::size_t wanted) const {
     std::uint64_t sum = 0;
-    for (std::size_t n = 1; n < std::min<std::size_t>(replicas, by_copies.size()); ++n) sum += by_copies[n];
+    for (std::size_t n = 1; n < std::min(wanted, by_copies.size()); ++n) sum += by_copies[n];
     return sum;
   }
+  std::uint64_t under_replicated() const { return with_fewer_copies(replicas); }
 
-  /// The songs that may exist only on this node. If it was not counted, those are all unavailable ones.
-  SongSet only_on(const NodeId& id) const {
+  /// Empty if it is no member.
+  NodeHealth of(const NodeId& id) const {
     const auto node = std::ranges::find(nodes, id, &NodeHealth::id);
-    if (node == nodes.end()) return {};
-    if (node->counted) return node->only_here;
-    return node->stores ? unavailable : SongSet();
+    return node == nodes.end() ? NodeHealth() : *node;
   }
 };
 

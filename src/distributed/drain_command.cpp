@@ -27,8 +27,7 @@ std::size_t others_that_store(const Member& member) {
   }));
 }
 
-Result<void> begin(const DrainParts& parts) {
-  if (parts.member.repair_state().departure) return {};
+Result<void> check_nodes(const DrainParts& parts) {
   if (!parts.can_read_audio()) {
     return core::fail(Errc::kConflict,
                       core::message("drain_disk_down",
@@ -51,8 +50,31 @@ Result<void> begin(const DrainParts& parts) {
                       "or remove the offline nodes, or add a node",
                       needed, others));
   }
-  parts.member.leave();
   return {};
+}
+
+/// Fails if this node has files that no handoff would bring to another.
+Task<Result<void>> check_files(const DrainParts& parts) {
+  KADENZA_CO_TRY(const auto superseded, co_await parts.superseded());
+  if (superseded > 0) {
+    co_return core::fail(Errc::kConflict,
+                         core::message("drain_superseded_files",
+                                       "this node keeps files that other audio has displaced ({}), and older "
+                                       "releases cannot take them over; upgrade all members, then drain it",
+                                       superseded));
+  }
+  KADENZA_CO_TRY(const auto health, co_await parts.check_health());
+  const auto unreadable = health.of(parts.member.directory().self().id).unreadable_only_here;
+  if (unreadable > 0) {
+    co_return core::fail(
+        Errc::kConflict,
+        core::message(
+            "drain_unreadable_files",
+            "this node has files that neither it nor another online node can read ({}); reconnect its "
+            "library folders and run “kadenza folder scan”, or remove the node from another one",
+            unreadable));
+  }
+  co_return Result<void>();
 }
 
 Result<core::Departure> departure_of(const Member& member) {
@@ -72,10 +94,14 @@ json::value in_json(const core::Departure& departure) {
           {"done", departure.done}};
 }
 
-Result<json::value> drain(const DrainParts& parts) {
-  KADENZA_TRY_VOID(begin(parts));
-  KADENZA_TRY(const auto departure, departure_of(parts.member));
-  return in_json(departure);
+Task<Result<json::value>> drain(const DrainParts& parts) {
+  if (!parts.member.repair_state().departure) {
+    KADENZA_CO_TRY_VOID(check_nodes(parts));
+    KADENZA_CO_TRY_VOID(co_await check_files(parts));
+    parts.member.leave();
+  }
+  KADENZA_CO_TRY(const auto departure, departure_of(parts.member));
+  co_return in_json(departure);
 }
 
 Task<Result<json::value>> progress(const DrainParts& parts) {
@@ -103,7 +129,7 @@ void add_drain_commands(control::ControlServer& control, DrainParts parts) {
   control.add("drain.cancel", [&member = parts.member](json::object) -> Task<Result<json::value>> {
     co_return cancel(member);
   });
-  control.add("drain", [parts](json::object) -> Task<Result<json::value>> { co_return drain(parts); });
+  control.add("drain", [parts](json::object) { return drain(parts); });
   control.add("drain.progress", [parts = std::move(parts)](json::object) { return progress(parts); });
 }
 

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstdint>
 #include <functional>
 
 #include "core/clock.hpp"
+#include "core/health.hpp"
 #include "core/timers.hpp"
 #include "distributed/control/control_server.hpp"
 #include "distributed/member.hpp"
@@ -17,6 +19,8 @@ struct DrainParts {
   core::Timers& timers;
   std::function<bool()> others_can_invite;  ///< another member is an issuer
   std::function<bool()> can_read_audio;
+  std::function<core::Task<core::Result<std::uint64_t>>()> superseded;  ///< as in SongStore
+  std::function<core::Task<core::Result<core::LibraryHealth>>()> check_health;
 };
 
 /// The control socket's requests `drain`, `drain.progress` and `drain.cancel` (docs/control-socket.md): the

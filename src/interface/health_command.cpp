@@ -79,6 +79,22 @@ void print_song_set(Console& console, const boost::json::value& set, const std::
   if (count > songs.size()) console.out << "  " << trf("Not listed: {}", count - songs.size()) << '\n';
 }
 
+/// Nodes of 0.5.0 send no such set.
+void print_held_files(Console& console, const boost::json::value& health, const std::string& name,
+                      const std::string& heading) {
+  const auto count = health_number(health, "/" + name + "/count");
+  if (count == 0) return;
+  console.out << '\n' << heading << '\n';
+  const auto& files = list_of(health.at(name), "files");
+  for (const auto& file : files) {
+    const std::string folder = text_of(file, "folder");
+    const std::string holder = folder.empty() ? trf("alternate of song {}", text_of(file, "song"))
+                                              : trf("in library folder {}", folder);
+    console.out << "  " << printable(text_of(file, "hash") + "  " + holder) << '\n';
+  }
+  if (count > files.size()) console.out << "  " << trf("Not listed: {}", count - files.size()) << '\n';
+}
+
 ExitCode run_health(const CommandLine& line, Console& console) {
   const auto health = ask_node(line.data_folder(), "health", {});
   if (!health) return failed(console, health.error(), line.client.json);
@@ -91,7 +107,10 @@ ExitCode run_health(const CommandLine& line, Console& console) {
                    tr("Lost songs. If you still have their disk, mount it and restart its node. Otherwise "
                       "upload them again, or remove them with “kadenza song remove ID”:"));
     print_song_set(console, health->at("unavailable"),
-                   tr("Unavailable songs. The nodes marked ? may have them:"));
+                   tr("Unavailable songs. The nodes marked ? or an offline library folder may have them:"));
+    print_held_files(console, *health, "lost_files",
+                     tr("Other lost files. “kadenza doctor” says what to do:"));
+    print_held_files(console, *health, "unavailable_files", tr("Other unavailable files:"));
   }
   return health_number(*health, "/copies/0/songs") > 0 ? ExitCode::kFailed : ExitCode::kOk;
 }

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """`kadenza doctor` on healthy and broken nodes."""
+import base64
 import json
 import subprocess
 
@@ -36,11 +37,34 @@ def test_a_dead_founder_leaves_issuers(new_node, next_tune):
     assert second.audio(song["id"]).ok
 
 
-def test_a_cluster_with_fewer_nodes_than_replicas(new_node):
-    first, second = Cluster(new_node).grow(2)
-    assert "Add nodes, or lower the replicas" in findings(second, "replication", "warning")[0]
-    assert at_node(first, "cluster", "replication", "--replicas", "2", "--yes").returncode == 0
-    wait_until(lambda: findings(second, "replication", "ok"), "two nodes are enough")
+def test_a_cluster_with_fewer_nodes_than_replicas(new_node, next_tune):
+    cluster = Cluster(new_node)
+    first = cluster.add()
+    first.stored(next_tune())
+    wait_until(lambda: findings(first, "replication", "ok"), "one node is healthy")
+    second = cluster.grow(2)[1]
+    wait_until(lambda: "store songs: 2" in "".join(findings(first, "replication", "ok")), "two nodes are healthy")
+    second.stop()
+    assert "fewer than 2 copies: 1" in findings(first, "replication", "warning")[0]
+
+
+def test_more_replicas_than_the_default_need_their_nodes(new_node):
+    node = Cluster(new_node).add("--replicas", "4", "--write-quorum", "3")
+    assert "Add nodes, or lower the replicas" in findings(node, "replication", "warning")[0]
+
+
+def test_what_a_node_always_refuses_is_logged_once_and_reported(new_node):
+    writer, reader = Cluster(new_node).grow(2)
+    key, newer_format = (base64.b64encode(raw).decode() for raw in (b"k" * 32, b"\x08\x02"))
+    row = {"id": key, "audio": key, "title": "Opera", "artist": "Ana", "format": 2, "parser_version": 3,
+           "first_stored_ms": 1, "size": 5 << 30}
+    offers = {"Catalogue.PutRows": {"rows": [row]}, "Documents.Merge": {"id": key, "state": newer_format},
+              "Cluster.Exchange": {"state": newer_format}}
+    for method, request in 2 * list(offers.items()):
+        at_node(writer, "rpc", reader.name, method, json.dumps(request))
+    members, song, document = found = findings(reader, "replication", "error")
+    assert "4294967296 bytes" in song and "version is unknown" in members and "version is unknown" in document
+    assert [reader.log().count(detail) for detail in found] == [1, 1, 1]
 
 
 def test_an_expiring_certificate_and_a_nearly_used_capacity(new_node, next_tune, tmp_path):

@@ -34,7 +34,8 @@ def test_a_cluster_survives_its_founder_its_disks_and_400_days(hosts, new_disk, 
         for node in nodes:
             wait_until(lambda: not problems(node), f"doctor finds nothing on {node.name}", 180)
         report = health(nodes[0])
-        assert (report["songs"], report["under_replicated"], report["lost"]["count"]) == (len(library), 0, 0)
+        short = len(library) if len(nodes) < report["replicas"] else 0
+        assert (report["songs"], report["under_replicated"], report["lost"]["count"]) == (len(library), short, 0)
         check_plays(nodes)
 
     founder = first_node(machines[0]).start()
@@ -54,7 +55,7 @@ def test_a_cluster_survives_its_founder_its_disks_and_400_days(hosts, new_disk, 
     assert "kadenza cluster remove" in wait_problem(ana, "member_not_responding")
     check_plays([ana, ben])
     operate(ana, "cluster", "remove", founder.name)
-    assert "Add nodes" in wait_problem(ana, "fewer_nodes_than_replicas")
+    check_recovered([ana, ben])
     carl = next_node(machines[3], ana).start()
     nodes = [ana, ben, carl]
     check_recovered(nodes)
@@ -78,7 +79,7 @@ def test_a_cluster_survives_its_founder_its_disks_and_400_days(hosts, new_disk, 
     assert carl.process.wait(60) == 0
     assert "kadenza cluster remove" in wait_problem(ben, "member_not_responding")
     operate(ben, "cluster", "remove", carl.name)
-    assert "kadenza cluster replication" in wait_problem(ben, "fewer_nodes_than_replicas")
+    check_recovered([ana, ben])
     operate(ben, "cluster", "replication", "--replicas", 2, "--yes")
     check_recovered([ana, ben])
 

@@ -9,6 +9,7 @@
 #include <fmt/ranges.h>
 
 #include "core/plausible_time.hpp"
+#include "distributed/cluster/settings.hpp"
 
 namespace kadenza::app {
 namespace {
@@ -239,25 +240,58 @@ void check_missing_songs(const NodeFacts& facts, Check& check) {
   }
 }
 
+void check_held_files(const core::LibraryHealth& health, Check& check) {
+  if (health.lost_files.count > 0) {
+    check.error(core::message("held_files_lost",
+                              "Alternates and files of library folders of which no node has a copy: {}. "
+                              "“kadenza health” lists them. If you still have their disk, mount it and "
+                              "restart its node. Otherwise give them up with “kadenza song alternate ID HASH "
+                              "--remove”, “kadenza folder prune” or “kadenza folder remove --forget”.",
+                              health.lost_files.count));
+  }
+  if (health.unavailable_files.count > 0) {
+    check.warn(core::message("held_files_unavailable",
+                             "Alternates and files of library folders that cannot be read now: {}. “kadenza "
+                             "health” lists them. Start the offline nodes and reconnect the missing disks.",
+                             health.unavailable_files.count));
+  }
+}
+
+core::Message enough_copies(bool counted, std::size_t copies, std::size_t replicas) {
+  if (!counted)
+    return core::message("replication_ok",
+                         "The songs that this node is responsible for have enough replicas.");
+  if (copies == replicas) return core::message("all_songs_replicated", "Every song has enough copies.");
+  return core::message("small_cluster_replicated",
+                       "Every song has as many copies as there are nodes that store songs: {}. More nodes "
+                       "would raise that to {}.",
+                       copies, replicas);
+}
+
 void check_replication(const NodeFacts& facts, Check check) {
   check_missing_songs(facts, check);
+  if (facts.health) check_held_files(*facts.health, check);
   if (!facts.cluster) return;
   const ClusterFacts& cluster = *facts.cluster;
+  for (const auto& refusal : cluster.refusals) check.error(refusal);
   // Older releases cannot list their copies, which leaves what this node knows of its own partitions.
   const bool counted = facts.health && !has_outdated_node(*facts.health);
   const core::NetworkSnapshot& network = cluster.network;
-  if (cluster.storing_members < network.settings.replicas) {
+  const std::size_t replicas = network.settings.replicas;
+  const std::size_t possible = std::min(replicas, cluster.storing_members);
+  // One or two nodes are an ordinary cluster, unless its operator has asked for more than the default.
+  if (possible < replicas && (possible == 0 || replicas > distributed::cluster::Settings().replicas)) {
     check.warn(core::message("fewer_nodes_than_replicas",
                              "Each song should have {} replicas, but the number of nodes that store songs is "
                              "{}. Add nodes, or lower the replicas with “kadenza cluster replication”.",
                              network.settings.replicas, cluster.storing_members));
-  } else if (counted && facts.health->under_replicated() > 0) {
+  } else if (counted && facts.health->with_fewer_copies(possible) > 0) {
     check.warn(
         core::message("songs_too_few_copies",
                       "Songs with fewer than {} copies: {}. Repair restores them. If the number does not "
                       "fall, start the offline nodes, reconnect the missing disks or add capacity.",
-                      facts.health->replicas, facts.health->under_replicated()));
-  } else if (!counted && network.repair.under_replicated > 0) {
+                      possible, facts.health->with_fewer_copies(possible)));
+  } else if (!counted && possible == replicas && network.repair.under_replicated > 0) {
     check.warn(core::message("songs_under_replicated",
                              "Under-replicated songs that this node is responsible for: {}. Repair restores "
                              "them. If the number does not fall, start the offline nodes or add capacity.",
@@ -269,10 +303,7 @@ void check_replication(const NodeFacts& facts, Check check) {
                               "no other node has them, upload them again.",
                               network.repair.rotten - network.repair.healed));
   }
-  check.otherwise_ok(
-      counted ? core::message("all_songs_replicated", "Every song has enough copies.")
-              : core::message("replication_ok",
-                              "The songs that this node is responsible for have enough replicas."));
+  check.otherwise_ok(enough_copies(counted, possible, replicas));
 }
 
 std::string name_of(const core::NetworkSnapshot& network, const core::NodeId& id) {

@@ -33,6 +33,7 @@ struct ClusterFacts {
   std::vector<core::NodeId> issuers;
   std::size_t storing_members = 0;
   std::vector<distributed::cluster::Warning> warnings;
+  std::vector<core::Message> refusals;  ///< of other nodes' data, as in peers::RefusalLog
   std::optional<core::WallTime> certificate_end;
 };
 

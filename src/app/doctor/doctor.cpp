@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "app/doctor/doctor.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <chrono>
@@ -119,6 +120,9 @@ core::Task<ClusterFacts> Doctor::gather_cluster() {
     if (member.stores()) ++facts.storing_members;
   }
   facts.warnings = member_warnings(*view, document.self(), parts_.cluster->exchange().monitor());
+  facts.refusals = parts_.cluster->exchange().refusals();
+  std::ranges::copy(facts.network.repair.refused_rows, std::back_inserter(facts.refusals));
+  std::ranges::copy(facts.network.repair.documents.refused, std::back_inserter(facts.refusals));
   co_return facts;
 }
 

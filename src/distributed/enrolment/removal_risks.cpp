@@ -37,6 +37,14 @@ Risk song_risk(const RemovalFacts& facts) {
       facts.songs->count, examples(std::move(titles), facts.songs->count));
 }
 
+Risk held_file_risk(const RemovalFacts& facts) {
+  if (facts.held_files == 0) return std::nullopt;
+  return core::message("removal_loses_files",
+                       "Alternates, files of library folders and files in the trash that no other online "
+                       "node can read: {}. To keep them, run “kadenza node drain” on that node first.",
+                       facts.held_files);
+}
+
 Risk document_risk(const RemovalFacts& facts) {
   const auto found = facts.online.find(facts.member.id);
   if (found == facts.online.end() || found->second == 0) return std::nullopt;
@@ -81,8 +89,8 @@ Risk web_authority_risk(const RemovalFacts& facts) {
 
 core::Result<void> check_removal(const RemovalFacts& facts) {
   Risk all;
-  for (const Risk& risk :
-       {song_risk(facts), document_risk(facts), partition_risk(facts), web_authority_risk(facts)}) {
+  for (const Risk& risk : {song_risk(facts), held_file_risk(facts), document_risk(facts),
+                           partition_risk(facts), web_authority_risk(facts)}) {
     if (risk) all = all ? core::message("removal_risks", "{} {}", *all, *risk) : *risk;
   }
   if (!all) return {};

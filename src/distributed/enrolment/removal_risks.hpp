@@ -19,7 +19,8 @@ struct RemovalFacts {
   std::vector<Member> members;  ///< all, including that one
   /// The members that answered, this node included, with the number of their undelivered documents.
   std::map<core::NodeId, std::uint64_t> online;
-  core::Result<core::SongSet> songs;  ///< those that no other online member has
+  core::Result<core::SongSet> songs;  ///< those that no other online member can read
+  std::uint64_t held_files = 0;       ///< likewise
   /// The web authority of this node's HTTPS certificate, if `member` created it. Level 1 publishes
   /// none.
   std::optional<core::Digest> web_root;

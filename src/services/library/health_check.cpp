@@ -4,10 +4,16 @@
 #include <algorithm>
 #include <iterator>
 #include <numeric>
+#include <optional>
+#include <set>
+#include <span>
 #include <tuple>
 #include <utility>
 
+#include "core/amendments.hpp"
 #include "core/blocking.hpp"
+#include "core/holds.hpp"
+#include "services/library/copy_count.hpp"
 #include "services/library/file_references.hpp"
 
 namespace kadenza::services::library {
@@ -16,11 +22,29 @@ namespace {
 constexpr std::size_t kHealthRowsPerPage = 2000;
 
 struct ListedSong {
+  enum class State : std::uint8_t { kActive, kInTrash, kIgnored };
+
   core::SongId id;
+  core::Digest file;
   std::uint64_t fingerprint = 0;
   std::uint64_t bytes = 0;
-  bool attachment = false;
-  bool removed = false;
+  std::optional<core::Hold> hold;
+  State state = State::kActive;
+
+  explicit ListedSong(const core::Song& row)
+      : id(row.id),
+        file(row.audio),
+        fingerprint(copy_fingerprint(row)),
+        bytes(row.size),
+        hold(core::Hold::of(row)) {
+    if (!row.hidden()) return;
+    if ((row.attachment && !hold) || row.missing || core::is_expired(row)) {
+      state = State::kIgnored;
+    } else if (!core::is_active_hold(row)) {
+      state = State::kInTrash;
+    }
+  }
+  bool is_active() const { return state == State::kActive; }
 };
 
 /// In the order of their changes, so a row that changes meanwhile comes twice.
@@ -31,9 +55,7 @@ core::Task<core::Result<std::vector<ListedSong>>> list_catalogue(RowStore& rows)
   std::vector<ListedSong> listed;
   for (std::uint64_t after = 0;;) {
     KADENZA_CO_TRY(const auto page, co_await rows.changes(after, shards, kHealthRowsPerPage));
-    for (const auto& song : page.songs)
-      listed.push_back(
-          {song.id, copy_fingerprint(song), song.size, song.attachment, song.removed.has_value()});
+    for (const auto& song : page.songs) listed.emplace_back(song);
     after = page.last;
     if (page.songs.size() < kHealthRowsPerPage && after >= head.sequence) co_return listed;
   }
@@ -45,45 +67,66 @@ void add_to(core::SongSet& set, const ListedSong& song, std::size_t names_max) {
   if (set.names.size() < names_max) set.names.emplace_back().id = song.id;
 }
 
+void add_listed_song(core::LibraryHealth& health, const ListedSong& song, const CopyCount& count) {
+  ++health.songs;
+  if (count.readable() >= health.by_copies.size()) health.by_copies.resize(count.readable() + 1);
+  ++health.by_copies[count.readable()];
+  for (const auto node : count.stored) ++health.nodes[node].songs;
+  for (const auto node : count.referenced) ++health.nodes[node].songs;
+  if (count.readable() == 0)
+    add_to(count.unreachable ? health.unavailable : health.lost, song, kMissingNamesMax);
+}
+
+/// `rows` name one file, songs first. A song plays only from its own records, but any record keeps the file.
+void add_file(core::LibraryHealth& health, std::span<const ListedSong> rows,
+              std::span<const NodeInventory> nodes) {
+  std::vector<std::uint64_t> fingerprints;
+  std::set<std::size_t> counted_as_song;
+  for (const ListedSong& row : rows) {
+    fingerprints.push_back(row.fingerprint);
+    if (row.hold) continue;
+    const auto count = count_copies(std::span(&row.fingerprint, 1), nodes);
+    if (row.is_active()) add_listed_song(health, row, count);
+    for (const auto node : count.last_holders()) {
+      add_to(health.nodes[node].only_here, row, kOnlyHereNamesMax);
+      counted_as_song.insert(node);
+    }
+  }
+
+  const auto count = count_copies(fingerprints, nodes);
+  for (const auto node : count.last_holders()) {
+    if (!counted_as_song.contains(node)) ++health.nodes[node].files_only_here;
+  }
+  const auto active = std::ranges::find_if(rows, &ListedSong::is_active);
+  if (count.readable() > 0 || active == rows.end()) return;
+  for (const auto node : count.unreadable) ++health.nodes[node].unreadable_only_here;
+  if (!active->hold) return;
+  auto& set = count.unreachable ? health.unavailable_files : health.lost_files;
+  ++set.count;
+  set.bytes += active->bytes;
+  if (set.files.size() < kMissingNamesMax)
+    set.files.push_back({active->file, active->hold->song, active->hold->folder});
+}
+
 /// The names have only their ids yet.
-core::LibraryHealth count_copies(std::vector<ListedSong> listed, std::vector<NodeInventory> nodes,
-                                 std::uint32_t replicas) {
+core::LibraryHealth health_of(std::vector<ListedSong> listed, std::span<const NodeInventory> nodes,
+                              std::uint32_t replicas) {
   core::LibraryHealth health;
   health.replicas = replicas;
   health.by_copies.resize(replicas + 1);
-  struct Copy {
-    std::uint64_t fingerprint = 0;
-    std::uint32_t node = 0;
-    bool in_place = false, offline = false;
-  };
-  std::vector<Copy> copies;
-  bool all_counted = true;
-  for (auto& [node, inventory, in_place, offline] : nodes) {
-    for (const auto fingerprint : inventory) {
-      copies.push_back({fingerprint, static_cast<std::uint32_t>(health.nodes.size()),
-                        std::ranges::binary_search(in_place, fingerprint),
-                        std::ranges::binary_search(offline, fingerprint)});
-    }
-    all_counted &= node.counted || !node.stores;
-    health.nodes.push_back(std::move(node));
-  }
-  std::ranges::sort(copies, {}, &Copy::fingerprint);
+  for (const auto& inventory : nodes) health.nodes.push_back(inventory.node);
+
+  std::ranges::reverse(listed);  // so that the last version of a row stays
   std::ranges::stable_sort(listed, {}, &ListedSong::id);
-  for (auto song = listed.begin(); song != listed.end(); ++song) {
-    const bool changed_again = song + 1 != listed.end() && (song + 1)->id == song->id;
-    if (changed_again || song->attachment) continue;
-    const auto found = std::ranges::equal_range(copies, song->fingerprint, {}, &Copy::fingerprint);
-    if (found.size() == 1) add_to(health.nodes[found.front().node].only_here, *song, kOnlyHereNamesMax);
-    if (song->removed) continue;  // it matters only for as long as a copy can restore it
-    ++health.songs;
-    // Several nodes may refer to one file on a shared mount, so all references are one copy.
-    auto count = static_cast<std::size_t>(std::ranges::count(found, false, &Copy::in_place));
-    if (std::ranges::any_of(found, [](const Copy& copy) { return copy.in_place && !copy.offline; })) ++count;
-    if (count >= health.by_copies.size()) health.by_copies.resize(count + 1);
-    ++health.by_copies[count];
-    for (const Copy& copy : found) health.nodes[copy.node].songs += copy.offline ? 0 : 1;
-    if (count == 0)
-      add_to(all_counted && found.empty() ? health.lost : health.unavailable, *song, kMissingNamesMax);
+  listed.erase(std::ranges::unique(listed, {}, &ListedSong::id).begin(), listed.end());
+  std::erase_if(listed, [](const ListedSong& row) { return row.state == ListedSong::State::kIgnored; });
+  std::ranges::sort(listed, {},
+                    [](const ListedSong& row) { return std::pair(row.file, row.hold.has_value()); });
+  for (auto first = listed.begin(); first != listed.end();) {
+    const auto last =
+        std::find_if(first, listed.end(), [&](const ListedSong& row) { return row.file != first->file; });
+    add_file(health, {first, last}, nodes);
+    first = last;
   }
   return health;
 }
@@ -130,7 +173,7 @@ core::Task<core::Result<core::LibraryHealth>> check_health(RowStore& rows, std::
                                                            boost::asio::any_io_executor blocking) {
   KADENZA_CO_TRY(auto listed, co_await list_catalogue(rows));
   auto nodes = co_await list_nodes();
-  auto count = [&] { return count_copies(std::move(listed), std::move(nodes), replicas); };
+  auto count = [&] { return health_of(std::move(listed), nodes, replicas); };
   auto health = co_await core::run_on(std::move(blocking), count);
   KADENZA_CO_TRY_VOID(co_await fill_in_names(rows, health.lost));
   KADENZA_CO_TRY_VOID(co_await fill_in_names(rows, health.unavailable));

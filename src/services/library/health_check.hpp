@@ -20,7 +20,7 @@ inline constexpr std::size_t kMissingNamesMax = 10'000;
 inline constexpr std::size_t kOnlyHereNamesMax = 100;
 
 struct NodeInventory {
-  core::NodeHealth node;  ///< without `songs` and `only_here`
+  core::NodeHealth node;  ///< without its numbers of songs and files
   Inventory copies;
   Inventory in_place = {};  ///< those of `copies` that are only files in a library folder
   Inventory offline = {};   ///< those of `in_place` that cannot be read now

@@ -15,8 +15,10 @@ add_subdirectory(search)
 add_subdirectory(streaming)
 
 kadenza_test(distributed_test
-  SOURCES member_book_test.cpp network_view_test.cpp
-  LINK kadenza_distributed)
+  SOURCES copy_count_test.cpp member_book_test.cpp network_view_test.cpp replicated_formats_test.cpp
+  LINK kadenza_distributed kadenza_distributed_connectivity kadenza_distributed_domain kadenza_services_file_lists
+       kadenza_services_listeners)
+target_include_directories(distributed_test PRIVATE ${CMAKE_SOURCE_DIR} ${CMAKE_SOURCE_DIR}/tests)
 
 kadenza_test(distributed_library_test
   SOURCES distributed_library_test.cpp
