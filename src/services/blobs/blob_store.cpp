@@ -146,15 +146,18 @@ auto BlobStore::on_disk(Access access, Work work) const {
   });
 }
 
-core::Result<Staging> BlobStore::stage(std::optional<std::uint64_t> expected_size) {
-  return on_disk(Access::kWrite, [disk = disk_, expected_size](const auto& state) -> core::Result<Staging> {
-    KADENZA_TRY(auto file, StagingFile::create(state, expected_size));
-    return Staging(disk, disk->share(std::move(file)));
-  });
+core::Result<Staging> BlobStore::stage(std::optional<std::uint64_t> expected_size,
+                                       std::optional<core::Digest> content) {
+  return on_disk(Access::kWrite,
+                 [disk = disk_, expected_size, content](const auto& state) -> core::Result<Staging> {
+                   const bool rewrites = content && state->contains(*content).value_or(false);
+                   KADENZA_TRY(auto file, StagingFile::create(state, expected_size, rewrites));
+                   return Staging(disk, disk->share(std::move(file)));
+                 });
 }
 
 core::Result<BlobInfo> BlobStore::put(std::span<const std::uint8_t> bytes) {
-  KADENZA_TRY(auto staging, stage(bytes.size()));
+  KADENZA_TRY(auto staging, stage(bytes.size(), core::sha256(bytes)));
   KADENZA_TRY_VOID(staging.append(bytes));
   return staging.commit();
 }

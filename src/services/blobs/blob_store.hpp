@@ -104,8 +104,11 @@ class BlobStore {
   ~BlobStore();
 
   /// Begins a blob. `expected_size` is set aside at once, so that uploads that run together do not find the
-  /// disk full half-way: kNoSpace when it does not fit.
-  core::Result<Staging> stage(std::optional<std::uint64_t> expected_size = std::nullopt);
+  /// disk full half-way: kNoSpace when it does not fit. If the store has a blob named `content`, the new one
+  /// takes its place: it needs no capacity and may borrow half of the reserve, so a full store can be
+  /// repaired.
+  core::Result<Staging> stage(std::optional<std::uint64_t> expected_size = std::nullopt,
+                              std::optional<core::Digest> content = std::nullopt);
 
   /// Stores a small blob, such as a cover, in one call.
   core::Result<BlobInfo> put(std::span<const std::uint8_t> bytes);

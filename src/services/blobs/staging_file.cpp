@@ -24,23 +24,27 @@ constexpr std::uint64_t kWriteBackBytesMin = 1 << 20;
 }  // namespace
 
 core::Result<std::unique_ptr<StagingFile>> StagingFile::create(std::shared_ptr<StoreState> store,
-                                                               std::optional<std::uint64_t> expected_size) {
-  const auto reserved = expected_size.value_or(0);
-  if (expected_size) KADENZA_TRY_VOID(store->check_disk_space(reserved));
-  KADENZA_TRY_VOID(store->usage().reserve(reserved));
+                                                               std::optional<std::uint64_t> expected_size,
+                                                               bool rewrites) {
+  const auto reserved = rewrites ? 0 : expected_size.value_or(0);
+  if (expected_size) KADENZA_TRY_VOID(store->check_disk_space(*expected_size, rewrites));
+  if (!rewrites) KADENZA_TRY_VOID(store->usage().reserve(reserved));
   auto file = store->create_staging_file();
   if (!file) {
     store->usage().release(reserved);
     return std::unexpected(std::move(file).error());
   }
-  return std::unique_ptr<StagingFile>(new StagingFile(std::move(store), std::move(*file), reserved));
+  return std::unique_ptr<StagingFile>(
+      new StagingFile(std::move(store), std::move(*file), reserved, rewrites));
 }
 
-StagingFile::StagingFile(std::shared_ptr<StoreState> store, StoreState::NewFile file, std::uint64_t reserved)
+StagingFile::StagingFile(std::shared_ptr<StoreState> store, StoreState::NewFile file, std::uint64_t reserved,
+                         bool rewrites)
     : store_(std::move(store)),
       name_(std::move(file.name)),
       fd_(std::make_shared<core::UniqueFd>(std::move(file.fd))),
-      reserved_(reserved) {}
+      reserved_(reserved),
+      rewrites_(rewrites) {}
 
 StagingFile::~StagingFile() {
   discard();
@@ -88,9 +92,9 @@ core::Result<void> StagingFile::reserve_for(std::uint64_t size) {
 }
 
 core::Result<void> StagingFile::write(std::span<const std::uint8_t> bytes) {
-  KADENZA_TRY_VOID(reserve_for(size_ + bytes.size()));
+  if (!rewrites_) KADENZA_TRY_VOID(reserve_for(size_ + bytes.size()));
   // Transfers that began together may not all fit.
-  if (store_->shares_data_disk()) KADENZA_TRY_VOID(store_->check_disk_space(bytes.size()));
+  if (store_->shares_data_disk()) KADENZA_TRY_VOID(store_->check_disk_space(bytes.size(), rewrites_));
   while (!bytes.empty()) {
     const auto put = ::pwrite(fd_->get(), bytes.data(), bytes.size(), static_cast<off_t>(size_));
     if (put < 0 && errno == EINTR) continue;
@@ -145,6 +149,8 @@ core::Result<BlobInfo> StagingFile::store_durably() {
     return posix_failure(error, "sync a received file");
   if (::fsync(fd_->get()) != 0) return posix_failure(errno, "sync a received file");
   KADENZA_TRY(auto info, describe());
+  // The blob that it was to replace may have been deleted meanwhile.
+  if (rewrites_ && !store_->contains(info.digest).value_or(false)) KADENZA_TRY_VOID(reserve_for(size_));
   KADENZA_TRY_VOID(store_->publish(name_, info.digest, info.size));
   return info;
 }

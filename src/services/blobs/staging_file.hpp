@@ -19,8 +19,10 @@ namespace kadenza::services::blobs {
 /// What is behind a Staging: one file under way and the space set aside for it. One owner.
 class StagingFile {
  public:
+  /// `rewrites`: it takes the place of a stored blob (BlobStore::stage).
   static core::Result<std::unique_ptr<StagingFile>> create(std::shared_ptr<StoreState> store,
-                                                           std::optional<std::uint64_t> expected_size);
+                                                           std::optional<std::uint64_t> expected_size,
+                                                           bool rewrites);
   ~StagingFile();
 
   core::Result<void> append(std::span<const std::uint8_t> bytes, std::span<const core::Digest> chunks);
@@ -31,7 +33,8 @@ class StagingFile {
   core::Result<BlobInfo> commit();
 
  private:
-  StagingFile(std::shared_ptr<StoreState> store, StoreState::NewFile file, std::uint64_t reserved);
+  StagingFile(std::shared_ptr<StoreState> store, StoreState::NewFile file, std::uint64_t reserved,
+              bool rewrites);
 
   core::Result<void> reserve_for(std::uint64_t size);
   core::Result<void> write(std::span<const std::uint8_t> bytes);
@@ -45,6 +48,7 @@ class StagingFile {
   std::string name_;  ///< empty once the file is discarded or has its place
   std::shared_ptr<core::UniqueFd> fd_;
   std::uint64_t reserved_;
+  const bool rewrites_;
   std::uint64_t size_ = 0;
   std::uint64_t flushed_ = 0;  ///< bytes that flush_ahead() has handed to the disk
   ChunkHasher hasher_;

@@ -293,8 +293,9 @@ core::Result<StoreState::Space> StoreState::space() const {
   return found;
 }
 
-core::Result<void> StoreState::check_disk_space(std::uint64_t bytes) const {
-  KADENZA_TRY(const auto found, space());
+core::Result<void> StoreState::check_disk_space(std::uint64_t bytes, bool temporary) const {
+  KADENZA_TRY(auto found, space());
+  if (temporary) found.reserve /= 2;
   const auto available = found.free();
   if (bytes <= available) return {};
   return core::fail(

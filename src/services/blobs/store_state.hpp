@@ -65,8 +65,8 @@ class StoreState {
     std::uint64_t free() const { return available - std::min(available, reserve); }
   };
   core::Result<Space> space() const;
-  /// kNoSpace when `bytes` more would cut into the reserve.
-  core::Result<void> check_disk_space(std::uint64_t bytes) const;
+  /// kNoSpace when `bytes` more would cut into the reserve, or into its second half if they are `temporary`.
+  core::Result<void> check_disk_space(std::uint64_t bytes, bool temporary) const;
   bool shares_data_disk() const noexcept { return shares_data_disk_; }
 
   /// Writes and deletes a small file. Returns errno, or 0.

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Full disks and the configured capacity.
 #include <csignal>
+#include <filesystem>
+#include <fstream>
 
 #include <sys/mount.h>
 #include <sys/resource.h>
@@ -60,6 +62,34 @@ TEST_F(CapacityTest, MoreThanTheDiskHasIsRefusedAtOnce) {
   EXPECT_EQ(staging.error().code, Errc::kNoSpace);
 }
 
+TEST_F(CapacityTest, AFullStoreReplacesACorruptBlob) {
+  auto blobs = open_store(600'000);
+  const auto bytes = random_bytes(600'000);
+  const auto digest = blobs.put(bytes).value().digest;
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(root_ / "objects")) {
+    if (!entry.is_regular_file()) continue;
+    std::filesystem::permissions(entry, std::filesystem::perms::owner_all);
+    std::fstream(entry.path()) << "corrupt";
+  }
+  ASSERT_FALSE(blobs.read_all(digest, bytes.size()));
+  ASSERT_TRUE(blobs.put(bytes));
+  EXPECT_EQ(blobs.read_all(digest, bytes.size()).value(), bytes);
+  EXPECT_EQ(blobs.used_bytes(), bytes.size());
+}
+
+TEST_F(CapacityTest, ARewriteNeedsCapacityIfItsBlobIsDeletedMeanwhile) {
+  auto blobs = open_store(600'000);
+  const auto bytes = random_bytes(600'000);
+  const auto digest = blobs.put(bytes).value().digest;
+  auto staging = blobs.stage(bytes.size(), digest).value();
+  ASSERT_TRUE(staging.append(bytes));
+  ASSERT_TRUE(blobs.remove(digest));
+  ASSERT_TRUE(blobs.put(random_bytes(1'000, 2)));
+  const auto stored = staging.commit();
+  ASSERT_FALSE(stored);
+  EXPECT_EQ(stored.error().code, Errc::kNoSpace);
+}
+
 /// A small disk of its own; skipped where mounting is not allowed.
 class FullDiskTest : public StoreFolder {
  protected:
@@ -91,6 +121,16 @@ TEST_F(FullDiskTest, AFullDiskIsSaidSoAndLeavesNothingBehind) {
     EXPECT_EQ(*blobs.read_all(digest, kept.size()), kept);
     EXPECT_TRUE(blobs.put(random_bytes(1'000'000, 3))) << "the space of the failed upload is free again";
   }
+}
+
+TEST_F(FullDiskTest, ARewriteMayBorrowHalfOfTheReserve) {
+  auto blobs = BlobStore::open({.folder = root_, .data = root_}).value();  // reserves 1 MiB
+  const auto small = random_bytes(400'000, 1);
+  const auto large = random_bytes(700'000, 2);
+  ASSERT_TRUE(blobs.put(small) && blobs.put(large) && blobs.put(random_bytes(2'000'000, 3)));
+  EXPECT_FALSE(blobs.put(random_bytes(small.size(), 4)));
+  EXPECT_TRUE(blobs.put(small));
+  EXPECT_FALSE(blobs.put(large));
 }
 
 using FileSizeLimitTest = StoreFolder;
