@@ -21,6 +21,8 @@ namespace {
 
 constexpr auto kNextHoldersTime = std::chrono::seconds(5);
 constexpr auto kRetryFullAfter = std::chrono::seconds(10);
+/// Each pass goes beyond at least one full node, and a Keep names at most 40.
+constexpr std::size_t kFallbackPassesMax = 40;
 /// Others get the thread after so many songs.
 constexpr std::size_t kSongsAtOnce = 200;
 
@@ -60,13 +62,21 @@ bool HandOver::is_homeless(const core::SongId& id) const {
 
 core::Task<bool> HandOver::offer(const std::vector<Offer>& offers) {
   forget_others(offers);
-  bool worth_asking_again = false;
-  const auto all = co_await batches(offers);
-  for (const auto& batch : all) {
-    const bool moves = co_await ask(batch);
-    worth_asking_again |= moves;
+  bool unfinished = false;
+  auto open = co_await batches(offers);
+  for (std::size_t pass = 0; !open.empty() && pass < kFallbackPassesMax; ++pass) {
+    for (const auto& batch : open) {
+      const bool moves = co_await ask(batch);
+      unfinished |= moves;
+    }
+    // The fallback replicas are asked now: by the next round, the refusals may be forgotten.
+    std::vector<Offer> refused;
+    for (const auto& offer : offers) {
+      if (std::exchange(answers_.at(offer.song.version.id).refused, false)) refused.push_back(offer);
+    }
+    open = co_await batches(refused);
   }
-  co_return worth_asking_again;
+  co_return unfinished;
 }
 
 void HandOver::forget_others(const std::vector<Offer>& offers) {
@@ -167,18 +177,21 @@ core::Task<bool> HandOver::ask(const Batch& batch) {
   co_return moves;
 }
 
-/// True when it is worth asking again soon.
+/// True when it is worth asking again soon. Renewals and refusals recur for as long as a copy stays. If they
+/// counted, repair might never be complete, and a change of R, which keeps every copy, would never end.
 bool HandOver::note(const HeldCopy& song, const core::NodeId& node, v1::Keeping answer,
                     core::Instant promised_until) {
   const auto found = answers_.find(song.version.id);
   if (found == answers_.end()) return false;
   auto& answers = found->second;
   const bool leased = answer == v1::PROMISED || answer == v1::PROMISED_IN_PLACE;
-  if (leased) answers.promised_until[node] = promised_until;
+  const bool first_lease = leased && answers.promised_until.insert_or_assign(node, promised_until).second;
   if (answer == v1::PROMISED) answers.in_place.erase(node);
   if (answer == v1::PROMISED_IN_PLACE) answers.in_place.insert(node);
-  if (answer == v1::NO_ROOM) answers.no_room_until[node] = parts_.clock.now() + no_room_time();
-  return answer == v1::COMING || answer == v1::NO_ROOM || leased;
+  if (answer != v1::NO_ROOM) return answer == v1::COMING || first_lease;
+  answers.no_room_until[node] = parts_.clock.now() + no_room_time();
+  answers.refused = true;
+  return parts_.directory.is_leaving();  // somebody is waiting for the drain
 }
 
 core::Task<void> HandOver::let_go(const std::vector<Offer>& offers) {

@@ -78,6 +78,7 @@ class HandOver {
     std::map<core::NodeId, core::Instant> no_room_until;
     std::set<core::NodeId> in_place = {};  ///< whose lease is of a file in a library folder
     bool homeless = false;
+    bool refused = false;  ///< a node has just answered NO_ROOM
   };
   struct Recipient {
     kademlia::Contact contact;
