@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstdint>
+#include <deque>
+
 #include "core/clock.hpp"
 #include "core/random.hpp"
 #include "core/task.hpp"
@@ -40,6 +43,7 @@ class Scrubber {
   core::Task<void> scrub(HeldCopy song);
 
   const Parts parts_;
+  std::deque<std::uint64_t> recent_;  ///< the files that this pass last found intact, by HeldCopy version
   core::SongId start_;
 };
 
