@@ -19,7 +19,7 @@ kadenza_library(kadenza_sim
 kadenza_library(kadenza_sim_lookups SOURCES swarm_lookups.cpp LINK kadenza_sim)
 
 kadenza_library(kadenza_sim_library
-  SOURCES enrolled.cpp idle.cpp lease_ledger.cpp library_checks.cpp library_documents.cpp library_faults.cpp library_options.cpp library_run.cpp library_work.cpp library_world.cpp
+  SOURCES enrolled.cpp file_ledger.cpp idle.cpp lease_ledger.cpp library_checks.cpp library_documents.cpp library_faults.cpp library_options.cpp library_run.cpp library_work.cpp library_world.cpp
           member_process.cpp
   LINK kadenza_sim_lookups kadenza_sim_stores kadenza_distributed_member kadenza_distributed_membership
        kadenza_services_listeners)

@@ -6,7 +6,8 @@ namespace kadenza::sim {
 Coroutines::Coroutines(Engine& engine) : engine_(engine) {
   engine_.set_ready_work([this] {
     context_.restart();  // poll() stops the context when it runs out of work
-    return context_.poll() > 0;
+    context_.poll();
+    return false;  // poll() also runs what its handlers post
   });
 }
 

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "core/amendments.hpp"
+#include "core/holds.hpp"
 #include "distributed/documents/copies.hpp"
 
 namespace kadenza::sim {
@@ -46,22 +47,37 @@ std::optional<std::string> catalogues_differ(LibraryWorld& world, const Rows& ro
   return std::nullopt;
 }
 
-std::optional<std::string> loser_is_held(LibraryWorld& world, const Rows& rows) {
+/// Whatever a conflict or a replacement did to a file, a song or a hold names it, so that it is repaired.
+/// Only a user's release may have moved it to the trash.
+std::optional<std::string> file_is_unnamed(LibraryWorld& world, const Rows& rows) {
+  std::set<core::Digest> named, active;
+  for (const auto& [id, row] : rows) {
+    if (core::is_expired(row) || world.intact_copies(row) == 0) continue;
+    named.insert(row.audio);
+    if (!core::release_of(row)) active.insert(row.audio);
+  }
+  const auto lost = world.files().find_lost(world.now(), [&](const core::Digest& file, bool released) {
+    return (released ? named : active).contains(file);
+  });
+  return lost ? std::optional(*lost + " is neither a song nor held") : std::nullopt;
+}
+
+std::optional<std::string> records_differ(LibraryWorld& world, const Rows& rows) {
   Rows records;
   for (const auto* host : world.running()) {
     for (const auto& id : host->disk.ids()) {
       const auto row = rows.find(id);
       if (row == rows.end()) return fmt::format("song {} is held, and in no catalogue", id.text());
-      if (is_from_folder(row->second)) continue;  // LibraryFolders checks those
       const auto& held = host->disk.record(id)->song;
+      if (!host->disk.intact(id) && !host->disk.in_place(id) && world.intact_copies(row->second) > 0) {
+        return fmt::format("{} has a rotten copy of song {}", host->id.text(), id.text());
+      }
+      if (world.is_from_folder(held)) continue;  // LibraryFolders checks those
       if (world.intact_copies(row->second) > 0 && held.audio != row->second.audio) {
         return fmt::format("{} holds a record of song {} that lost", host->id.text(), id.text());
       }
       const auto& first = records.try_emplace(id, held).first->second;
       if (held != first) return fmt::format("the records of song {} differ", id.text());
-      if (!host->disk.intact(id) && world.intact_copies(row->second) > 0) {
-        return fmt::format("{} has a rotten copy of song {}", host->id.text(), id.text());
-      }
     }
   }
   return std::nullopt;
@@ -74,15 +90,10 @@ std::optional<std::string> copies_are_missing(LibraryWorld& world, const Rows& r
   const auto wanted = std::min<std::size_t>(world.options().settings.replicas, running.size());
   for (const auto& [id, song] : rows) {
     if (core::is_expired(song)) continue;  // each replica frees it in its own time
-    if (is_from_folder(song)) continue;
+    if (world.is_from_folder(song)) continue;
     const auto copies = world.intact_copies(song);
     if (copies == 0) continue;  // nobody was told that it is stored, or the world would have said so
-    // Two departures at once can leave fewer hosts with free space than there are replicas.
-    const auto has_space = [&row = song](const LibraryHost* host) {
-      return host->disk.holds(row.id) || host->disk.used_bytes() + row.size <= host->disk.capacity;
-    };
-    const auto possible = static_cast<std::size_t>(std::ranges::count_if(running, has_space));
-    if (copies < std::min(wanted, possible)) return fmt::format("song {} has {} copies", id.text(), copies);
+    if (copies < world.copies_possible(song)) return fmt::format("song {} has {} copies", id.text(), copies);
     if (small_disks) continue;  // who has no room is passed over
     const auto order = world.order_of(id);
     for (std::size_t rank = 0; rank < order.size(); ++rank) {
@@ -103,6 +114,8 @@ std::optional<std::string> replicas_differ(LibraryWorld& world, const core::Docu
   const std::string* first = nullptr;
   for (const auto* host : world.running()) {
     const auto rank = static_cast<std::size_t>(std::ranges::find(order, host) - order.begin());
+    // Fewer than R replicas cannot grant the leases under which a laptop drops what it wrote.
+    if (host->capacity_class == 0 && wanted < world.options().settings.replicas) continue;
     const auto& states = host->documents.states();
     const auto state = states.find(id);
     if ((state != states.end()) != (rank < wanted)) {
@@ -138,9 +151,17 @@ std::optional<std::string> what_is_missing(LibraryWorld& world) {
   const auto rows = world.running().front()->rows.all();
   if (auto missing = members_differ(world)) return missing;
   if (auto missing = catalogues_differ(world, rows)) return missing;
-  if (auto missing = loser_is_held(world, rows)) return missing;
+  if (auto missing = records_differ(world, rows)) return missing;
+  if (auto missing = file_is_unnamed(world, rows)) return missing;
   if (auto missing = copies_are_missing(world, rows)) return missing;
   return documents_differ(world);
+}
+
+bool is_withdrawn(const core::Song& row, const MemoryRowStore& rows) {
+  return row.removed && std::ranges::any_of(rows.rows_with(row.audio), [](const core::Song& hold) {
+           const auto release = core::release_of(hold);
+           return release && release->cause == core::Release::Cause::kReplaced;
+         });
 }
 
 }  // namespace kadenza::sim

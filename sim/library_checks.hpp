@@ -13,4 +13,8 @@ namespace kadenza::sim {
 /// holders that placement names, and nobody else has one. Likewise for documents. None: it is so.
 std::optional<std::string> what_is_missing(LibraryWorld& world);
 
+/// Whether the row is what remains of a file that became a second song while another node replaced it:
+/// removed, by no user.
+bool is_withdrawn(const core::Song& row, const MemoryRowStore& rows);
+
 }  // namespace kadenza::sim

@@ -31,6 +31,7 @@ bool report(std::uint64_t seed, const LibraryOptions& options, const LibraryRepo
   for (const auto& violation : result.violations) fmt::print("violation: {}\n", violation);
   if (result.violations.empty()) return true;
   fmt::print("options: {}\nreproduce: kadenza-sim library --seed {}\n", options.text(), seed);
+  std::fflush(stdout);
   return false;
 }
 
@@ -81,7 +82,7 @@ LibraryCommand::LibraryCommand(CLI::App& app) {
       one_->add_option("--scenario", scenario_, "Fixed options instead of those that the seed draws")
           ->check(CLI::IsMember(scenarios));
   one_->add_option("--nodes", nodes_, "The scenario's hosts")->check(CLI::Range(6, 1024))->needs(scenario);
-  one_->add_flag("--verbose", verbose_, "Print every write and fault");
+  one_->add_flag("--verbose", verbose_, "Print every write, fault and copy, and the nodes' logs");
   many_ = app.add_subcommand("libraries", "Many such runs, one after the other");
   many_->add_option("--from", from_, "The first seed")->capture_default_str();
   many_->add_option("--count", count_, "The range of seeds")->capture_default_str();
@@ -95,7 +96,8 @@ bool LibraryCommand::chosen() const {
 }
 
 bool LibraryCommand::run() const {
-  spdlog::set_level(spdlog::level::off);  // what a node logs of faults is no news here
+  spdlog::set_pattern("log: %v");
+  spdlog::set_level(verbose_ ? spdlog::level::debug : spdlog::level::off);
   if (many_->parsed()) return run_many(from_, count_, step_);
   auto options =
       scenario_.empty() ? LibraryOptions::draw(seed_) : LibraryOptions::scenario(scenario_, nodes_);

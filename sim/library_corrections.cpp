@@ -2,6 +2,7 @@
 #include "sim/library_corrections.hpp"
 
 #include <deque>
+#include <map>
 
 #include "core/sha256.hpp"
 #include "services/library/editing/editor.hpp"
@@ -28,10 +29,15 @@ struct TrackModel {
   std::uint16_t number = 0;
   std::vector<std::vector<std::uint8_t>> files;  ///< the first upload, and every replacement that was tried
   bool stored = false;
-  bool uncertain = false;                           ///< a restore failed, which a replica may have received
-  std::pair<std::uint64_t, std::string> year{};     ///< stamp and value of the latest edit
-  std::pair<std::uint64_t, std::string> removed{};  ///< likewise
+  bool uncertain = false;                        ///< a restore failed, which a replica may have received
+  std::pair<std::uint64_t, std::string> year{};  ///< stamp and value of the latest edit
+  std::map<core::Digest, std::uint64_t>
+      removed{};               ///< stamp of the latest removal, by the file that it named
+  std::uint64_t restored = 0;  ///< and of the latest restore
 
+  bool is_removed(const core::Digest& file) const {
+    return removed.contains(file) && removed.at(file) > restored;
+  }
   bool is(const core::Song& row) const { return row.tags.album == album && row.tags.track == number; }
 };
 
@@ -68,6 +74,8 @@ class CorrectionsRun {
     for (const auto& [id, row] : host.rows.all()) {
       if (track.is(row)) rows.push_back(row);
     }
+    if (rows.size() > 1)
+      std::erase_if(rows, [&host](const core::Song& row) { return is_withdrawn(row, host.rows); });
     return rows;
   }
 
@@ -118,9 +126,11 @@ class CorrectionsRun {
   }
 
   static void note(TrackModel& track, const core::Song& song) {
-    for (auto [field, latest] : {std::pair{"year", &track.year}, {"removed", &track.removed}}) {
-      if (const auto* made = core::find_amendment(song, field))
-        *latest = std::max(*latest, {made->stamp, made->value});
+    if (const auto* made = core::find_amendment(song, "year"))
+      track.year = std::max(track.year, {made->stamp, made->value});
+    if (const auto* made = core::find_amendment(song, "removed")) {
+      auto& latest = made->value.empty() ? track.restored : track.removed[song.audio];
+      latest = std::max(latest, made->stamp);
     }
   }
 
@@ -170,7 +180,7 @@ class CorrectionsRun {
       const auto& row = rows.front();
       if (track.year.second != (row.tags.year == 0 ? "" : std::to_string(row.tags.year)))
         return name + " lacks its latest edit";
-      if (!track.uncertain && row.removed.has_value() == track.removed.second.empty())
+      if (!track.uncertain && row.removed.has_value() != track.is_removed(row.audio))
         return name + (row.removed ? " is removed" : " has returned");
       const auto copies = std::ranges::count_if(world_.hosts(), [&](const LibraryHost& host) {
         return host.disk.holds(row.id) && core::sha256(*host.disk.audio(row.id)) == row.audio &&
@@ -230,7 +240,7 @@ class CorrectionsRun {
     if (restored) world_.violation("a song was restored without its audio");
     core::TagOverrides overrides{.restore = true};
     co_await upload(some_process(), track, std::move(overrides));
-    if (!track.removed.second.empty()) world_.violation("an upload did not restore its song");
+    if (track.is_removed(rows.front().audio)) world_.violation("an upload did not restore its song");
     world_.happened("restores from the file");
   }
 

@@ -100,7 +100,7 @@ Task<void> LibraryFaults::lose_disk() {
   const bool too_soon = last_lost_disk_ != core::Instant{} &&
                         world_.now() - last_lost_disk_ < world_.options().promise + world_.options().grace;
   auto* host = some_host();
-  if (!host || too_soon || world_.running().size() < 3) co_return;
+  if (!host || too_soon || world_.running().size() < 2) co_return;
   world_.crash(*host);
   if (world_.replace_disk(*host)) {
     last_lost_disk_ = world_.now();

@@ -8,6 +8,8 @@
 
 #include <fmt/format.h>
 
+#include "core/amendments.hpp"
+#include "core/holds.hpp"
 #include "core/sha256.hpp"
 
 namespace kadenza::sim {
@@ -22,22 +24,34 @@ constexpr auto kFolderReadTimeout = 30s;
 constexpr auto kFolderPlaysTimeout = 10min;
 constexpr std::size_t kFolderReadBytes = 30'000;
 
+/// Each host's mount is a library folder of its own.
+std::string folder_id_of(const LibraryHost& host) {
+  return fmt::format("music{}", host.address);
+}
+
+core::SongId folder_hold_id(const LibraryHost& host, const services::library::FileSong& song) {
+  return core::Hold{song.id, folder_id_of(host)}.id(song.audio);
+}
+
 }  // namespace
 
 /// Runs without folders draw nothing from the generator of the world, and so keep their course.
 LibraryFolders::LibraryFolders(LibraryWorld& world)
     : world_(world), random_(world.options().file_changes > 0 ? world.engine().random().fork() : Random(0)) {
   if (world_.options().file_changes <= 0) return;
-  folders_ = {std::make_shared<MemoryFolder>(), std::make_shared<MemoryFolder>()};
-  for (std::size_t i = 0; i < 3; ++i) world_.hosts()[i].disk.folder = folders_[i / 2];
+  for (std::size_t i = 0; i < std::min<std::size_t>(3, world_.hosts().size()); ++i) {
+    if (i != 1 || !world_.options().shared_mount) folders_.push_back(std::make_shared<MemoryFolder>());
+    world_.hosts()[i].disk.folder = folders_.back();
+  }
 }
 
 LibraryFolders::Bytes LibraryFolders::file(std::uint64_t number, std::uint64_t retags, std::size_t bytes) {
   const auto cover = retags == 0 ? std::string() : fmt::format("cover {}", retags);
-  auto audio = pretended_audio(fmt::format("File {}", number), kCollector, "", ~number, bytes, cover);
+  auto audio = pretended_audio(fmt::format("File {}", number), "Collector", "", ~number, bytes, cover);
   const auto digest = core::sha256(audio);
   versions_[digest] = audio;
   numbers_[digest] = number;
+  world_.note_folder_file(digest);
   return audio;
 }
 
@@ -51,10 +65,11 @@ void LibraryFolders::begin(core::Instant until) {
 }
 
 Task<void> LibraryFolders::keep_scanning(LibraryHost& host) {
-  while (host.member) {
+  while (true) {
     co_await world_.timers().sleep_until(world_.now() +
                                          std::chrono::milliseconds(random_.between(1'000, 15'000)));
     if (host.running() && !host.running()->member().directory().is_leaving()) (void)co_await scan(host);
+    if (host.running() && random_.chance(0.05)) (void)co_await prune(host);
   }
 }
 
@@ -118,24 +133,33 @@ Task<Result<void>> LibraryFolders::scan(LibraryHost& host) {
   std::vector<std::string> paths;
   paths.reserve(folder.files.size());
   for (const auto& [path, bytes] : folder.files) paths.push_back(path);
-  for (const auto& path : paths) KADENZA_CO_TRY_VOID(co_await scan_file(process, known, path, folder));
-  const Scanned earlier = known;
-  for (const auto& [path, song] : earlier) {
-    if (folder.offline || folder.files.contains(path)) continue;
-    const services::library::FolderFile gone{{}, path};
-    KADENZA_CO_TRY_VOID(
-        co_await process.in_place().forget(gone, song.audio, world_.now() + kScanStepTimeout));
-    known.erase(path);
+  for (const auto& path : paths) {
+    const auto scanned = co_await scan_file(host, process, path);
+    if (!scanned) world_.narrate("host {} cannot scan {}: {}", host.address, path, scanned.error().detail);
+    if (!scanned && scanned.error().code != core::Errc::kNoSpace) co_return scanned;
+  }
+  for (auto& [path, entry] : known) {
+    if (folder.offline || entry.deleted) continue;
+    const services::library::FolderFile file{{}, path};
+    const auto deadline = world_.now() + kScanStepTimeout;
+    if (!folder.files.contains(path)) {
+      world_.narrate("host {} finds file {:.8} deleted", host.address, entry.song.audio.text());
+      KADENZA_CO_TRY_VOID(co_await process.in_place().forget(file, entry.song.audio, deadline));
+      entry.deleted = true;
+    } else if (entry.held_by != process.number()) {
+      const auto held = co_await process.in_place().hold(folder_id_of(host), file, entry.song, deadline);
+      if (held) entry.held_by = process.number();
+    }
   }
   co_return Result<void>();
 }
 
-Task<Result<void>> LibraryFolders::scan_file(MemberProcess& process, Scanned& known, std::string path,
-                                             const MemoryFolder& folder) {
+Task<Result<void>> LibraryFolders::scan_file(LibraryHost& host, MemberProcess& process, std::string path) {
   auto& songs = process.in_place();
-  const auto bytes = folder.files.find(path);
-  if (bytes == folder.files.end()) co_return Result<void>();
-  const auto before = known.contains(path) ? std::optional(known.at(path)) : std::nullopt;
+  auto& known = scanned_[host.id];
+  const auto bytes = host.disk.folder->files.find(path);
+  if (bytes == host.disk.folder->files.end()) co_return Result<void>();
+  const auto before = known.contains(path) ? std::optional(known.at(path).song) : std::nullopt;
   if (before && versions_.at(before->audio) == bytes->second && songs.is_referenced(before->audio))
     co_return Result<void>();
   const auto deadline = world_.now() + kScanStepTimeout;
@@ -144,9 +168,39 @@ Task<Result<void>> LibraryFolders::scan_file(MemberProcess& process, Scanned& kn
   KADENZA_CO_TRY(const auto opened, co_await songs.open(place, owner, deadline));
   const core::TagOverrides none;
   KADENZA_CO_TRY(const auto outcome, co_await opened->add(none, deadline));
-  if (before) KADENZA_CO_TRY_VOID(co_await opened->replace(outcome.song.id, before->audio, true, deadline));
-  known[path] = {outcome.song.id, opened->audio()};
+  const services::library::FileSong song{outcome.song.id, opened->audio(),
+                                         versions_.at(opened->audio()).size()};
+  if (before) KADENZA_CO_TRY_VOID(co_await opened->replace(song.id, before->audio, true, deadline));
+  if (before && before->audio != song.audio) {
+    core::Release overwritten{.cause = core::Release::Cause::kOverwritten, .path = path};
+    overwritten.successor = folder_hold_id(host, song);
+    KADENZA_CO_TRY_VOID(co_await release(host, process, std::move(overwritten)));
+  }
+  known[path] = {song};
   co_return Result<void>();
+}
+
+Task<Result<void>> LibraryFolders::prune(LibraryHost& host) {
+  auto& process = *host.running();
+  const Scanned known = scanned_[host.id];
+  for (const auto& [path, entry] : known) {
+    if (!entry.deleted) continue;
+    core::Release pruned{.cause = core::Release::Cause::kPruned, .path = path};
+    KADENZA_CO_TRY_VOID(co_await release(host, process, std::move(pruned)));
+    scanned_[host.id].erase(path);
+    world_.happened("files pruned");
+  }
+  co_return Result<void>();
+}
+
+Task<Result<void>> LibraryFolders::release(LibraryHost& host, MemberProcess& process, core::Release release) {
+  const auto& known = scanned_[host.id];
+  const auto song = known.at(release.path).song;
+  const auto is_same = [&song](const auto& listed) { return listed.second.song.audio == song.audio; };
+  if (std::ranges::count_if(known, is_same) > 1) co_return Result<void>();
+  world_.narrate("host {} releases file {:.8}", host.address, song.audio.text());
+  world_.files().release(folder_id_of(host), song.audio, world_.now());
+  co_return co_await process.in_place().release(folder_id_of(host), song, std::move(release));
 }
 
 Task<bool> LibraryFolders::play(MemberProcess& process, core::Song song) {
@@ -172,9 +226,9 @@ Task<bool> LibraryFolders::play(MemberProcess& process, core::Song song) {
 
 std::vector<core::Song> LibraryFolders::songs_of(const LibraryHost& host) const {
   std::vector<core::Song> songs;
-  for (auto& [id, row] : host.rows.all()) {
-    if (is_from_folder(row)) songs.push_back(std::move(row));
-  }
+  host.rows.for_each([&](const core::Song& row) {
+    if (!row.attachment && world_.is_from_folder(row)) songs.push_back(row);
+  });
   return songs;
 }
 
@@ -192,42 +246,73 @@ bool LibraryFolders::has_file(const core::Song& song) const {
 }
 
 void LibraryFolders::check_nothing_lost() {
-  std::set<core::SongId> stored;
+  if (versions_.empty()) return;
+  std::set<core::SongId> stored, held;
   for (const auto& host : world_.hosts()) {
     for (const auto& id : host.disk.ids()) {
-      if (host.disk.intact(id) && is_from_folder(host.disk.record(id)->song)) stored.insert(id);
+      const auto& song = host.disk.record(id)->song;
+      if (!host.disk.intact(id) || !world_.is_from_folder(song)) continue;
+      const auto hold = core::Hold::of(song);
+      (hold ? held : stored).insert(hold ? hold->song : id);
+    }
+    for (const auto& [path, entry] : scanned_[host.id]) {
+      const auto hold = host.rows.row(folder_hold_id(host, entry.song));
+      const auto stores_it = [&](const LibraryHost& other) {
+        return &other != &host && other.disk.intact(hold->id);
+      };
+      if (hold && core::is_active_hold(*hold) && std::ranges::any_of(world_.hosts(), stores_it))
+        world_.files().renew(folder_id_of(host), hold->audio);
     }
   }
   for (const auto& id : backed_up_) {
+    if (held.contains(id)) stored.insert(id);
     if (!stored.contains(id)) world_.violation("song {} was backed up, and is on no disk", id.text());
   }
   backed_up_ = std::move(stored);
 }
 
+std::optional<std::string> LibraryFolders::check_copies(const core::Song& row) {
+  const auto replicas = world_.options().settings.replicas;
+  const auto stored = stored_copies(row);
+  // A hold that was released before its backup need not find its file in another folder.
+  const auto refers = [&row](const LibraryHost& host) { return host.disk.in_place(row.id); };
+  const bool in_folder = has_file(row) && (!row.attachment || std::ranges::any_of(world_.hosts(), refers));
+  if (row.missing && (stored > 0 || in_folder)) return "is marked missing and has a copy";
+  if (stored == 0 && !in_folder && !backed_up_.contains(row.id)) return std::nullopt;
+  if (stored + (in_folder && replicas > 1 ? 1 : 0) < world_.copies_possible(row))
+    return fmt::format("has {} stored copies and {} file", stored, in_folder ? "a" : "no");
+  std::size_t needed = 0;
+  for (const auto* host : world_.running()) {
+    if (!host->disk.holds(row.id)) continue;
+    if (host->disk.record(row.id)->song.audio != row.audio)
+      return fmt::format("has an older version on host {}", host->address);
+    if (host->disk.intact(row.id) && world_.may_retain(*host, row.id)) ++needed;
+  }
+  // Fallback replicas stand in for full nodes.
+  if (stored > std::max<std::size_t>(replicas, needed) && world_.options().small_disks == 0)
+    return fmt::format("has {} stored copies", stored);
+  return std::nullopt;
+}
+
 std::optional<std::string> LibraryFolders::what_is_missing() {
   const auto running = world_.running();
-  const auto replicas = world_.options().settings.replicas;
-  std::set<std::uint64_t> listed;
-  for (const auto& song : songs_of(*running.front())) {
-    const auto name = song.tags.title;
-    listed.insert(numbers_.at(song.audio));
-    const auto stored = stored_copies(song);
-    const bool in_folder = has_file(song);
-    if (song.missing && (stored > 0 || in_folder))
-      return fmt::format("{} is marked missing and has a copy", name);
-    if (stored == 0 && !in_folder && !backed_up_.contains(song.id)) continue;
-    if (stored + (in_folder && replicas > 1 ? 1 : 0) < std::min<std::size_t>(replicas, world_.members()))
-      return fmt::format("{} has {} stored copies and {} file", name, stored, in_folder ? "a" : "no");
-    if (stored > replicas) return fmt::format("{} has {} stored copies", name, stored);
-    for (const auto* host : running) {
-      if (host->disk.holds(song.id) && host->disk.record(song.id)->song.audio != song.audio)
-        return fmt::format("host {} holds an older version of {}", host->address, name);
-    }
+  const auto rows = running.front()->rows.all();
+  std::map<std::uint64_t, int> songs;
+  for (const auto& [id, row] : rows) {
+    if (!world_.is_from_folder(row) || core::is_expired(row)) continue;
+    if (!row.attachment) ++songs[numbers_.at(row.audio)];
+    if (const auto wrong = check_copies(row)) return describe_row(row) + ' ' + *wrong;
   }
   for (const auto* host : running) {
     if (!host->disk.folder) continue;
     for (const auto& [path, bytes] : host->disk.folder->files) {
-      if (!listed.contains(numbers_.at(core::sha256(bytes)))) return fmt::format("{} is no song", path);
+      const auto count = songs[numbers_.at(core::sha256(bytes))];
+      if (count != 1) return fmt::format("{} has {} songs", path, count);
+    }
+    for (const auto& [path, entry] : scanned_[host->id]) {
+      const auto hold = rows.find(folder_hold_id(*host, entry.song));
+      if (!entry.deleted && (hold == rows.end() || !core::is_active_hold(hold->second)))
+        return fmt::format("host {} has no hold on file {:.8}", host->address, entry.song.audio.text());
     }
   }
   return std::nullopt;

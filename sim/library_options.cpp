@@ -29,13 +29,15 @@ void focus_on_clients(LibraryOptions& options) {
 LibraryOptions LibraryOptions::draw(std::uint64_t seed) {
   Random random(seed ^ 0x6c696272617279U);
   LibraryOptions options;
-  options.hosts = static_cast<std::uint32_t>(random.between(4, 10));
+  const bool few_hosts = random.chance(0.4);
+  options.hosts = static_cast<std::uint32_t>(few_hosts ? random.between(2, 3) : random.between(4, 10));
   auto& settings = options.settings;
   if (random.chance(0.3)) {
     settings.replicas = static_cast<std::uint32_t>(random.between(2, 4));
     settings.write_quorum = static_cast<std::uint32_t>(random.between(2, settings.replicas));
   }
-  const auto spare = options.hosts - settings.replicas;
+  // Among few hosts, one may be late, small or a laptop although that leaves fewer than R.
+  const auto spare = few_hosts ? 1 : options.hosts - settings.replicas;
   if (random.chance(0.4)) options.late_hosts = static_cast<std::uint32_t>(random.between(0, spare));
   if (random.chance(0.3)) options.small_disks = static_cast<std::uint32_t>(random.between(0, spare));
   options.uploads = 4 + random.uniform() * 12;
@@ -57,7 +59,7 @@ LibraryOptions LibraryOptions::draw(std::uint64_t seed) {
   if (spare > options.late_hosts + options.small_disks && random.chance(0.3)) options.laptops = 1;
   if (random.chance(0.2)) {
     options.new_replicas =
-        static_cast<std::uint32_t>(random.between(2, std::min(4U, options.hosts - options.laptops)));
+        static_cast<std::uint32_t>(random.between(2, std::clamp(options.hosts - options.laptops, 3U, 4U)));
     options.new_write_quorum = static_cast<std::uint32_t>(random.between(2, options.new_replicas));
   }
   options.requests = 30 + random.uniform() * 70;
@@ -76,6 +78,9 @@ LibraryOptions LibraryOptions::draw(std::uint64_t seed) {
     // (docs/decisions/proof-of-absence.md).
     options.late_hosts = std::min(options.late_hosts, settings.replicas);
   }
+  options.stream_hashes = random.chance(0.5);
+  if (random.chance(0.4)) options.file_changes = 3 + random.uniform() * 15;
+  options.shared_mount = random.chance(0.5);
   return options;
 }
 
@@ -165,11 +170,12 @@ std::string LibraryOptions::text() const {
       "stalls {:.1f}, "
       "partitions {:.1f}, slow disks {:.1f}, departures {:.1f}; wrong clocks {:.0f} %; {} of class 0, "
       "{:.0f} % unreachable, {:.0f} % slow links; surplus {}; new R {}, W {}; requests {:.0f}/min, clocks "
-      "within {} s, clock jumps {:.1f}/min, {} absent, file changes {:.0f}/min",
+      "within {} s, clock jumps {:.1f}/min, {} absent, file changes {:.0f}/min, {} mounts, {} stream hashes",
       hosts, late_hosts, small_disks, settings.text(), uploads, conflicts * 100, plays, edits, loss, crashes,
       lost_disks, rot, stalls, partitions, slow_disks, departures, wrong_clocks * 100, laptops,
       unreachable * 100, slow_links * 100, retain_surplus ? "retained" : "dropped", new_replicas,
-      new_write_quorum, requests, in_seconds(clock_error), clock_jumps, absent_hosts, file_changes);
+      new_write_quorum, requests, in_seconds(clock_error), clock_jumps, absent_hosts, file_changes,
+      shared_mount ? "shared" : "separate", stream_hashes ? "with" : "no");
 }
 
 }  // namespace kadenza::sim

@@ -33,8 +33,10 @@ struct LibraryOptions {
   std::uint32_t new_replicas = 0;  ///< an admin changes R and W to these during the faults; 0: nobody does
   std::uint32_t new_write_quorum = 0;
   double cancelled_drains = 0;  ///< once everything is handed over
-  /// Of files in the library folders of the first three hosts; the first two mount the same one.
+  /// Of files in the library folders of the first three hosts.
   double file_changes = 0;
+  bool shared_mount = true;    ///< the first two mount the same folder
+  bool stream_hashes = false;  ///< of uploads: without them, a conflict's loser passes for the same recording
   double loss = 0;
   bool partial_indexes = false;  ///< each host indexes only the search shards placed on it
 

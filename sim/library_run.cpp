@@ -4,8 +4,10 @@
 #include <chrono>
 #include <exception>
 #include <memory>
+#include <string>
 #include <utility>
 
+#include "core/amendments.hpp"
 #include "sim/library_checks.hpp"
 #include "sim/library_clients.hpp"
 #include "sim/library_documents.hpp"
@@ -148,6 +150,25 @@ void mix_disks(LibraryWorld& world) {
   }
 }
 
+void narrate_copies(LibraryWorld& world) {
+  if (world.running().empty()) return;
+  for (const auto& [id, row] : world.running().front()->rows.all()) {
+    std::string copies;
+    for (const auto& host : world.hosts()) {
+      const auto* record = host.disk.record(id);
+      if (record == nullptr) continue;
+      copies +=
+          fmt::format(" {}{}{}", host.address, record->song == core::as_stored(row) ? "" : "(other version)",
+                      host.disk.in_place(id) ? "(folder)"
+                      : host.disk.intact(id) ? ""
+                                             : "(corrupt)");
+    }
+    copies += "; preference list";
+    for (const auto* host : world.order_of(id)) copies += fmt::format(" {}", host->address);
+    world.narrate("{} is on hosts{}", describe_row(row), copies);
+  }
+}
+
 LibraryReport run_phases(LibraryWorld& world, Actors& actors) {
   LibraryReport report;
   const auto sound = [&] { return world.violations().empty(); };
@@ -165,6 +186,7 @@ LibraryReport run_phases(LibraryWorld& world, Actors& actors) {
   } catch (const std::exception& error) {
     world.violation("a coroutine ended by an exception: {}", error.what());
   }
+  if (world.options().verbose) narrate_copies(world);
   mix_disks(world);
   report.trace_hash = world.engine().trace().value();
   report.events = world.engine().events();

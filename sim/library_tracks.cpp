@@ -14,6 +14,7 @@
 #include "core/sha256.hpp"
 #include "core/song_editor.hpp"
 #include "services/library/editing/editor.hpp"
+#include "sim/library_checks.hpp"
 
 namespace kadenza::sim {
 namespace {
@@ -51,18 +52,30 @@ std::string LibraryTracks::name_of(const std::optional<core::Digest>& content) c
 
 std::vector<core::Song> LibraryTracks::rows_of(const Visit& visit, const Track& track) {
   std::vector<core::Song> rows;
-  for (auto& [id, row] : visit.host().rows.all()) {
+  const auto& catalogue = visit.host().rows;
+  catalogue.for_each([&](const core::Song& row) {
     const auto& tags = row.tags;
     if (!row.attachment && tags.album == track.album && tags.musicbrainz_release == track.release &&
         tags.track == track.number)
-      rows.push_back(std::move(row));
-  }
+      rows.push_back(row);
+  });
+  if (rows.size() > 1)
+    std::erase_if(rows, [&](const core::Song& row) { return is_withdrawn(row, catalogue); });
   return rows;
+}
+
+void LibraryTracks::release_files(const Visit& visit, const Track& track, core::Instant began,
+                                  const core::Digest& kept) {
+  for (const auto& file : track.files) {
+    // A crashed host may have lost its catalogue.
+    const bool known = !visit.process().alive() || !visit.host().rows.rows_with(file).empty();
+    if (known && file != kept) world_.files().release(track.label, file, began);
+  }
 }
 
 Task<void> LibraryTracks::prepare(Visit& visit) {
   for (int i = 0; i < kFixedSongs; ++i) {
-    auto audio = pretended_audio(fmt::format("Evergreen {}", i), "Band", "", 0, kTrackBytes);
+    auto audio = pretended_audio(fmt::format("Evergreen {}", i), "Band", "", ++serial_, kTrackBytes);
     core::TagOverrides none;
     const auto stored = co_await visit.process().upload(std::move(audio), visit.deadline(), std::move(none));
     if (visit.end("tracks uploaded", Visit::Writes(), stored)) fixed_songs_.push_back(stored->song.id);
@@ -102,14 +115,18 @@ Task<void> LibraryTracks::upload(Visit& visit, Track& track, std::optional<core:
   }
   const auto write =
       visit.begin(track.label + ": audio", remember(audio, fmt::format("file {}", serial_)), saw);
+  track.files.push_back(digest);
+  const auto began = world_.now();
   const auto outcome =
       co_await visit.process().upload(std::move(audio), visit.deadline(), std::move(overrides));
+  if (replaces) release_files(visit, track, began, digest);
   if (!visit.end(replaces ? "replacements" : "tracks uploaded", write, outcome)) co_return;
   const auto& tags = outcome->song.tags;
   if (!replaces && outcome->song.audio != digest)
     world_.violation("{} was taken for another track", track.label);
   if (!tags.title_qualifier.empty() || !tags.album_qualifier.empty()) world_.happened("qualified names");
   track.stored = true;
+  world_.files().acknowledge(track.label, digest);
 }
 
 Task<void> LibraryTracks::correct(Visit& visit, const Track& track, core::Song row) {
@@ -137,8 +154,17 @@ Task<void> LibraryTracks::correct(Visit& visit, const Track& track, core::Song r
                                  name_of(cover ? row.cover : row.lyrics)));
   }
   const bool needs_replicas = !std::holds_alternative<Correction::SetTags>(correction.change);
+  const bool removes = std::holds_alternative<Correction::Remove>(correction.change);
+  const auto began = world_.now();
   services::library::Editor editor(visit.process().member().replicator()->editing());
   const auto corrected = co_await editor.correct(std::move(correction), visit.deadline());
+  if (removes) {
+    release_files(visit, track, began);
+    // A removal hides only the file that its node knew, before or after asking the others.
+    visit.limit(writes.front(), name_of(row.audio));
+    const auto known = corrected ? *corrected : rows_of(visit, track);
+    for (const auto& song : known) visit.limit(writes.front(), name_of(song.audio));
+  }
   if (!needs_replicas) visit.must_not_refuse("corrections", corrected);
   visit.end("corrections", writes, corrected);
 }
@@ -166,7 +192,7 @@ Task<void> LibraryTracks::survey(Visit& visit, bool with_bytes) {
     visit.saw(track.label + ": audio", rows.empty() ? "" : name_of(rows.front().audio));
     if (rows.empty() || !track.stored) continue;
     const auto& row = rows.front();
-    visit.saw(track.label + ": removed", flag(row.removed.has_value()));
+    visit.saw(track.label + ": removed", flag(row.removed.has_value()), name_of(row.audio));
     visit.saw(track.label + ": bpm", bpm_of(row));
     visit.saw(track.label + ": cover", name_of(row.cover));
     visit.saw(track.label + ": lyrics", name_of(row.lyrics));

@@ -41,6 +41,7 @@ class LibraryTracks {
     std::string release;
     std::uint16_t number = 0;
     bool stored = false;
+    std::vector<core::Digest> files = {};  ///< all that were sent
   };
 
   Track& add_track(std::string album, std::string release, std::uint16_t number);
@@ -48,6 +49,9 @@ class LibraryTracks {
   std::string remember(const Bytes& content, std::string name);
   std::string name_of(const std::optional<core::Digest>& content) const;
   static std::vector<core::Song> rows_of(const Visit& visit, const Track& track);
+  /// Notes that a request may have released every file of the track that its host knows, but `kept`.
+  void release_files(const Visit& visit, const Track& track, core::Instant began,
+                     const core::Digest& kept = {});
   /// A new file of the track, or of the song that it `replaces`.
   core::Task<void> upload(Visit& visit, Track& track, std::optional<core::Song> replaces);
   core::Task<void> correct(Visit& visit, const Track& track, core::Song row);

@@ -7,6 +7,7 @@
 
 #include "core/amendments.hpp"
 #include "core/check.hpp"
+#include "core/holds.hpp"
 #include "core/sha256.hpp"
 #include "core/spawn.hpp"
 #include "distributed/cluster/quorum_change.hpp"
@@ -27,6 +28,7 @@ constexpr Duration kWrongClockError = 10min;
 constexpr Duration kAhead = 60s;                 // what a node may be ahead of one that believes it
 constexpr std::uint64_t kSmallDisk = 1'500'000;  // a dozen songs
 constexpr Duration kLeaveToEnd = 3min;           // for what runs when the world ends
+constexpr std::uint64_t kCoverBytesMax = 16;
 constexpr std::size_t kViolationsKept = 10;
 constexpr std::uint32_t kStartsPerSecond = 20;
 constexpr Duration kFormingTime = 10s;
@@ -49,8 +51,13 @@ distributed::repair::SongRepair::Options repair_of(const LibraryOptions& options
 
 }  // namespace
 
-bool is_from_folder(const core::Song& song) {
-  return song.tags.artist == kCollector;
+std::string describe_row(const core::Song& row) {
+  const auto release = core::release_of(row);
+  return fmt::format("{:.8} \"{}\" file {:.8} version {}.{}.{} source {:.4}{}{}{}", row.id.text(),
+                     row.tags.title, row.audio.text(), row.stamp, row.generation,
+                     row.first_stored.time_since_epoch().count(), row.source ? row.source->text() : "none",
+                     release ? " " + std::string(release->cause_name()) : "", row.missing ? " missing" : "",
+                     core::is_expired(row) ? " expired" : "");
 }
 
 LibraryWorld::LibraryWorld(std::uint64_t seed, const LibraryOptions& options)
@@ -104,6 +111,7 @@ void LibraryWorld::add_host(std::uint32_t index) {
     network_.set_line(host.address, {.up = up, .down = 10 * up});
   }
   if (index < options_.small_disks) host.disk.capacity = kSmallDisk;
+  host.disk.hashes_streams = options_.stream_hashes;
   host.rows.lose_all(name);
   host.disk.landed = [this] {
     const bool lands = random_.chance(0.5);
@@ -111,7 +119,11 @@ void LibraryWorld::add_host(std::uint32_t index) {
     return lands;
   };
   host.disk.row_of = [&host](const core::SongId& id) { return host.rows.row(id); };
-  host.disk.on_stored = [&host](const core::Song& song) {
+  host.disk.rows_with = [&host](const core::Digest& file) { return host.rows.rows_with(file); };
+  host.disk.on_stored = [this, &host](const core::Song& song) {
+    if (options_.verbose)
+      narrate("host {} {} {}", host.address, host.disk.in_place(song.id) ? "refers to" : "stores",
+              describe_row(song));
     const auto merged = host.rows.take({song});
     if (!merged.stale.empty() && merged.stale.front().missing && merged.stale.front().audio == song.audio)
       host.rows.take({core::with_missing(merged.stale.front(), false, {})});
@@ -209,7 +221,7 @@ void LibraryWorld::start(LibraryHost& host) {
                                                            .partial_index = options_.partial_indexes,
                                                            .random = random_.fork()}));
   set_clock(host, draw_wrong_clock(host));
-  narrate("host {} starts", host.address);
+  narrate("host {} ({:.4}) starts", host.address, host.id.text());
   peer_network_.start(host.address, process->handlers());
   process->start();
   choose_relays();
@@ -308,12 +320,17 @@ bool LibraryWorld::replace_disk(LibraryHost& host) {
 }
 
 bool LibraryWorld::rot(LibraryHost& host, Random& random) {
-  std::vector<core::SongId> choice;
-  for (const auto& id : host.disk.ids()) {
-    if (host.disk.intact(id) && intact_copies(host.disk.record(id)->song, &host) > 0) choice.push_back(id);
+  auto choice = host.disk.ids();
+  std::set<core::Digest> last;
+  for (const auto& id : choice) {
+    if (is_last_copy(host, id)) last.insert(host.disk.record(id)->song.audio);
   }
+  std::erase_if(choice, [&](const core::SongId& id) {
+    return !host.disk.intact(id) || last.contains(host.disk.record(id)->song.audio);
+  });
   if (choice.empty()) return false;
   const auto id = choice[random.below(choice.size())];
+  narrate("host {} corrupts {}", host.address, describe_row(host.disk.record(id)->song));
   host.disk.rot(id, random.below(host.disk.audio(id)->size()));
   losses_.push_back(now());
   return true;
@@ -321,7 +338,7 @@ bool LibraryWorld::rot(LibraryHost& host, Random& random) {
 
 void LibraryWorld::depart(LibraryHost& host) {
   for (const auto& id : host.disk.ids()) {
-    if (intact_copies(host.disk.record(id)->song, &host) == 0) {
+    if (is_last_copy(host, id)) {
       violation("{} has handed everything over, and nobody else has song {}", host.id.text(), id.text());
     }
   }
@@ -380,6 +397,26 @@ std::size_t LibraryWorld::intact_copies(const core::Song& song, const LibraryHos
   return copies;
 }
 
+std::size_t LibraryWorld::file_copies(const core::Digest& file, const LibraryHost* except) const {
+  return static_cast<std::size_t>(std::ranges::count_if(
+      hosts_, [&](const LibraryHost& host) { return &host != except && host.disk.intact(file); }));
+}
+
+std::size_t LibraryWorld::copies_possible(const core::Song& row) {
+  const auto bytes = row.size + (core::as_stored(row).cover ? kCoverBytesMax : 0);
+  const auto has_space = [&](const LibraryHost* host) {
+    return host->capacity_class != 0 && (host->disk.used_bytes() + bytes <= host->disk.capacity ||
+                                         (host->disk.holds(row.id) && host->disk.intact(row.audio)));
+  };
+  return std::min<std::size_t>(options_.settings.replicas,
+                               static_cast<std::size_t>(std::ranges::count_if(running(), has_space)));
+}
+
+bool LibraryWorld::is_last_copy(const LibraryHost& host, const core::SongId& id) const {
+  const auto& song = host.disk.record(id)->song;
+  return intact_copies(song, &host) == 0 || file_copies(song.audio, &host) == 0;
+}
+
 /// Whether it holds changes of documents that are on no other disk.
 bool LibraryWorld::has_a_last_change(const LibraryHost& host) const {
   return std::ranges::any_of(host.documents.states(), [&](const auto& held) {
@@ -428,7 +465,7 @@ std::vector<const LibraryHost*> LibraryWorld::order_of(const core::SongId& id) {
 bool LibraryWorld::has_a_last_copy(const LibraryHost& host) const {
   if (has_a_last_change(host) || has_a_last_row(host)) return true;
   return std::ranges::any_of(host.disk.ids(), [&](const core::SongId& id) {
-    return host.disk.intact(id) && intact_copies(host.disk.record(id)->song, &host) == 0;
+    return host.disk.intact(id) && is_last_copy(host, id);
   });
 }
 
@@ -438,14 +475,15 @@ std::size_t LibraryWorld::lost_lately() const {
 }
 
 void LibraryWorld::acknowledged(const core::Song& song) {
-  acknowledged_.try_emplace({song.id, song.audio}, song);
+  acknowledged_.try_emplace(song.id, song);
+  files_.acknowledge("song " + song.id.text(), song.audio);
   // A write quorum refuses such a date, unless all its clocks are wrong.
   const bool has_right_clock = lowest_.write_quorum > 1 && options_.clock_jumps == 0;
   if (has_right_clock && song.first_stored > SimClock(engine_).wall_now() + options_.clock_error + kAhead) {
     violation("song {} was acknowledged with a time that is to come", song.id.text());
   }
   const auto wanted = std::min<std::size_t>(lowest_.write_quorum, members());
-  const auto there = intact_copies(song) + lost_lately();
+  const auto there = file_copies(song.audio) + lost_lately();
   if (there < wanted) {
     violation("the upload of song {} was acknowledged when {} of {} disks had it", song.id.text(), there,
               wanted);
@@ -454,7 +492,8 @@ void LibraryWorld::acknowledged(const core::Song& song) {
 
 void LibraryWorld::check_removal(const LibraryHost& host, const core::Song& song) {
   happened("copies let go");
-  // LibraryTracks finds out whether it was right to expire.
+  if (options_.verbose) narrate("host {} drops {}", host.address, describe_row(song));
+  // The file ledger finds out whether it was right to expire.
   if (const auto row = host.rows.row(song.id); row && core::is_expired(*row)) return;
   // One file in a folder may count, whatever has become of it since its lease, but never as the only copy.
   const bool has_file = is_from_folder(song) && lowest_.replicas > 1;
@@ -468,9 +507,11 @@ void LibraryWorld::check_removal(const LibraryHost& host, const core::Song& song
 }
 
 void LibraryWorld::check_nothing_lost() {
-  for (const auto& [key, song] : acknowledged_) {
-    if (intact_copies(song) == 0) violation("song {} was acknowledged, and is nowhere", song.id.text());
-  }
+  const auto is_stored = [this](const core::Digest& file, bool) {
+    return std::ranges::any_of(hosts_, [&file](const LibraryHost& host) { return host.disk.intact(file); });
+  };
+  if (const auto lost = files_.find_lost(now(), is_stored))
+    violation("{} was acknowledged, and is nowhere", *lost);
 }
 
 void LibraryWorld::check_capacities() {

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -19,6 +20,7 @@
 #include "sim/coroutines.hpp"
 #include "sim/durations.hpp"
 #include "sim/engine.hpp"
+#include "sim/file_ledger.hpp"
 #include "sim/lease_ledger.hpp"
 #include "sim/library_options.hpp"
 #include "sim/member_process.hpp"
@@ -31,9 +33,8 @@
 
 namespace kadenza::sim {
 
-/// The artist of every song in a library folder.
-inline constexpr const char* kCollector = "Collector";
-bool is_from_folder(const core::Song& song);
+/// One line about a record or a row.
+std::string describe_row(const core::Song& row);
 
 /// A machine of the cluster, with what survives its processes.
 struct LibraryHost {
@@ -120,6 +121,13 @@ class LibraryWorld {
 
   /// Disks that have the song with this audio as it was stored, or a record that was stored before it.
   std::size_t intact_copies(const core::Song& song, const LibraryHost* except = nullptr) const;
+  /// Disks that have the file intact, under any record.
+  std::size_t file_copies(const core::Digest& file, const LibraryHost* except = nullptr) const;
+  /// How many copies the running hosts should have of the row's file, given their free space.
+  std::size_t copies_possible(const core::Song& row);
+  void note_folder_file(const core::Digest& file) { folder_files_.insert(file); }
+  /// Whether the song's or hold's file has been in a library folder.
+  bool is_from_folder(const core::Song& row) const { return folder_files_.contains(row.audio); }
   /// What the disks together have of the document.
   distributed::documents::Document document_on_disks(const core::DocumentId& id,
                                                      const LibraryHost* except = nullptr) const;
@@ -131,9 +139,8 @@ class LibraryWorld {
 
   /// An uploader was told that the song is stored: from now on it must be somewhere.
   void acknowledged(const core::Song& song);
-  const std::map<std::pair<core::SongId, core::Digest>, core::Song>& acknowledged() const {
-    return acknowledged_;
-  }
+  const std::map<core::SongId, core::Song>& acknowledged() const { return acknowledged_; }
+  FileLedger& files() { return files_; }
 
   template <class... T>
   void violation(fmt::format_string<T...> text, T&&... values) {
@@ -158,6 +165,8 @@ class LibraryWorld {
   std::vector<HostId> seeds_for(const LibraryHost& host);
   /// Gives each unreachable host a relay that runs and that it reaches, if there is one.
   void choose_relays();
+  /// Whether no other disk has the record, or its file.
+  bool is_last_copy(const LibraryHost& host, const core::SongId& id) const;
   bool has_a_last_copy(const LibraryHost& host) const;
   bool has_a_last_change(const LibraryHost& host) const;
   bool has_a_last_row(const LibraryHost& host) const;
@@ -192,7 +201,9 @@ class LibraryWorld {
   core::Duration skipped_{};
   std::uint64_t processes_ = 0;
 
-  std::map<std::pair<core::SongId, core::Digest>, core::Song> acknowledged_;
+  std::map<core::SongId, core::Song> acknowledged_;
+  FileLedger files_;
+  std::set<core::Digest> folder_files_;
   std::vector<core::Instant> losses_;
   std::vector<std::string> violations_;
   std::map<std::string, std::uint64_t> events_;

@@ -31,12 +31,16 @@ constexpr auto kNoDirectory = "/nonexistent";
 /// A song from the disk of the process itself.
 class DiskStream final : public core::AudioStream {
  public:
-  DiskStream(SongStore& songs, core::SongId id, core::ByteRange range)
-      : songs_(songs), id_(id), left_(range) {}
+  DiskStream(SongStore& songs, core::SongId id, core::Digest audio, core::ByteRange range)
+      : songs_(songs), id_(id), audio_(audio), left_(range) {}
 
   Task<Result<std::size_t>> read(std::span<std::uint8_t> out, core::Deadline) override {
     const auto size = std::min<std::uint64_t>(out.size(), left_.length);
     if (size == 0) co_return std::size_t{0};
+    // A real stream is bound to its file, whatever takes the song's id meanwhile.
+    const auto record = co_await songs_.record(id_);
+    if (record && (*record)->song.audio != audio_)
+      co_return core::fail(core::Errc::kUnavailable, "the song has another file now");
     const auto bytes = co_await songs_.read(id_, {left_.offset, size});
     if (!bytes) co_return std::unexpected(bytes.error());
     std::ranges::copy(*bytes, out.begin());
@@ -48,6 +52,7 @@ class DiskStream final : public core::AudioStream {
  private:
   SongStore& songs_;
   const core::SongId id_;
+  const core::Digest audio_;
   core::ByteRange left_;
 };
 
@@ -286,7 +291,7 @@ Task<Result<std::unique_ptr<core::AudioStream>>> MemberProcess::open(core::SongI
   const auto record = co_await songs_.record(id);
   if (record && (*record)->song.audio == audio) {
     co_return std::make_unique<distributed::streaming::FailoverStream>(
-        std::make_unique<DiskStream>(songs_, id, range), member_.remote_songs(), id, audio, range);
+        std::make_unique<DiskStream>(songs_, id, audio, range), member_.remote_songs(), id, audio, range);
   }
   co_return co_await member_.remote_songs()->open(id, audio, range, deadline);
 }

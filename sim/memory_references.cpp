@@ -23,14 +23,13 @@ class MemoryReferences::File final : public services::library::IncomingFile {
       : references_(references),
         path_(std::move(path)),
         audio_(core::sha256(bytes)),
-        stream_(core::sha256(pretended_stream(bytes))),
+        chunks_(chunk_hashes(bytes)),
         song_(references.store_.receive_in_place(bytes)) {}
 
   core::Digest audio() const override { return audio_; }
+  std::vector<core::Digest> chunks() const override { return chunks_; }
   Task<Result<ExaminedSong>> examine(core::TagOverrides overrides, core::Deadline deadline) override {
-    KADENZA_CO_TRY(auto examined, co_await song_->examine(std::move(overrides), deadline));
-    examined.record.song.stream = stream_;
-    co_return examined;
+    return song_->examine(std::move(overrides), deadline);
   }
   Task<Result<std::vector<std::uint8_t>>> read(core::ByteRange range) const override {
     return song_->read(range);
@@ -51,7 +50,8 @@ class MemoryReferences::File final : public services::library::IncomingFile {
  private:
   MemoryReferences& references_;
   const std::string path_;
-  const core::Digest audio_, stream_;
+  const core::Digest audio_;
+  const std::vector<core::Digest> chunks_;
   const std::unique_ptr<services::library::IncomingSong> song_;
 };
 
@@ -108,11 +108,7 @@ Task<Result<std::vector<bool>>> MemoryReferences::stored(std::vector<core::Diges
   KADENZA_CO_TRY_VOID(store_.alive());
   std::vector<bool> found;
   found.reserve(audio.size());
-  for (const auto& digest : audio) {
-    found.push_back(std::ranges::any_of(store_.disk_.held_, [&digest](const auto& held) {
-      return held.second.record->song.audio == digest && !held.second.in_place;
-    }));
-  }
+  for (const auto& digest : audio) found.push_back(store_.disk_.stores(digest));
   co_return found;
 }
 
@@ -151,11 +147,8 @@ Task<Result<void>> MemoryReferences::verify(core::SongId id) {
 Task<Result<void>> MemoryReferences::release(core::Digest audio) {
   KADENZA_CO_TRY_VOID(store_.alive());
   auto& disk = store_.disk_;
-  for (const auto& id : disk.ids()) {
-    auto held = disk.held_.at(id);
-    if (held.record->song.audio != audio || std::exchange(held.in_place, true)) continue;
-    disk.keep(std::move(held));
-  }
+  if (!disk.references_.contains(audio)) co_return core::fail(Errc::kNotFound, "the file is not referenced");
+  if (disk.stores(audio)) disk.write(audio, nullptr);
   announce(audio);
   co_return Result<void>();
 }

@@ -46,11 +46,11 @@ class MemoryReferences final : public services::library::FileReferences {
   /// A file whose chunks [first, first + count) are those of the record. kUnavailable.
   core::Result<const std::vector<std::uint8_t>*> file_of(const core::SongRecord& record, std::uint64_t first,
                                                          std::uint64_t count);
+  /// Tells the watcher of every record with this file.
+  void announce(const core::Digest& audio);
 
  private:
   class File;
-
-  void announce(const core::Digest& audio);
 
   MemorySongStore& store_;
   std::set<std::pair<core::Digest, std::string>> failed_;

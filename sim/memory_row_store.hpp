@@ -12,6 +12,7 @@
 
 #include "core/amendments.hpp"
 #include "core/attachments.hpp"
+#include "core/holds.hpp"
 #include "core/sha256.hpp"
 #include "services/library/row_store.hpp"
 
@@ -95,10 +96,12 @@ class MemoryRowStore final : public services::library::RowStore {
   /// Names are searched only among amended rows: the simulator's names are their own aliases.
   core::Task<core::Result<std::vector<core::Song>>> find(services::catalogue::RowQuery query) override {
     const bool by_alias = query.by == services::catalogue::RowQuery::By::kAlias;
+    std::uint64_t matched = 0;
     std::vector<core::Song> found;
     for (const auto& [id, row] : rows_) {
       if (by_alias && !row.song->overlay && id.bytes != query.key) continue;
-      if (found.size() < query.limit && query.matches(*row.song)) found.push_back(*row.song);
+      if (found.size() < query.limit && query.matches(*row.song) && matched++ >= query.offset)
+        found.push_back(*row.song);
     }
     co_return found;
   }
@@ -113,8 +116,9 @@ class MemoryRowStore final : public services::library::RowStore {
       }
     }
     for (const auto& [id, row] : rows_) {
-      if (core::is_expired(*row.song) || (row.song->hidden() && row.since + age <= uptime_))
-        due.push_back(*row.song);
+      const bool ages =
+          !core::retention_of(*row.song).empty() && !(row.song->missing && core::Hold::of(*row.song));
+      if (core::is_expired(*row.song) || (ages && row.since + age <= uptime_)) due.push_back(*row.song);
     }
     co_return due;
   }
@@ -135,6 +139,12 @@ class MemoryRowStore final : public services::library::RowStore {
   std::optional<core::Song> row(const core::SongId& id) const {
     const auto found = rows_.find(id);
     return found == rows_.end() ? std::nullopt : std::optional(*found->second.song);
+  }
+  std::vector<core::Song> rows_with(const core::Digest& file) const {
+    std::vector<core::Song> found;
+    for (const auto& [id, row] : rows_)
+      if (row.song->audio == file) found.push_back(*row.song);
+    return found;
   }
   bool has(const core::Song& song) const {
     const auto row = rows_.find(song.id);

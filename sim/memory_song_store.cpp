@@ -9,8 +9,8 @@
 #include <boost/asio/this_coro.hpp>
 
 #include "core/amendments.hpp"
-#include "core/attachments.hpp"
 #include "core/check.hpp"
+#include "core/holds.hpp"
 #include "core/identity.hpp"
 #include "core/planted_bugs.hpp"
 #include "core/random.hpp"
@@ -101,7 +101,7 @@ const core::SongRecord* MemoryDisk::record(const core::SongId& id) const {
 
 const Bytes* MemoryDisk::audio(const core::SongId& id) const {
   const auto found = held_.find(id);
-  return found == held_.end() ? nullptr : found->second.audio.get();
+  return found == held_.end() ? nullptr : files_.at(found->second.record->song.audio).bytes.get();
 }
 
 bool MemoryDisk::fits(std::uint64_t more) const {
@@ -110,39 +110,55 @@ bool MemoryDisk::fits(std::uint64_t more) const {
   return room || core::planted(core::PlantedBug::kCapacityIgnored);
 }
 
-std::uint64_t MemoryDisk::Held::bytes() const {
-  return (in_place ? 0 : audio->size()) + (cover ? cover->bytes.size() : 0);
+bool MemoryDisk::stores(const core::Digest& file) const {
+  const auto found = files_.find(file);
+  return found != files_.end() && found->second.bytes;
 }
 
-void MemoryDisk::keep(Held held) {
-  const auto id = held.record->song.id;
-  drop(id);
-  used_ += held.bytes();
-  held_.emplace(id, std::move(held));
+void MemoryDisk::keep(Held held, SharedBytes audio) {
+  const auto& song = held.record->song;
+  ++files_[song.audio].records;
+  if (audio) write(song.audio, std::move(audio));
+  if (song.cover) {
+    ++files_[*song.cover].records;
+    if (held.cover) write(*song.cover, std::make_shared<const Bytes>(held.cover->bytes));
+  }
+  drop(song.id);
+  held_.emplace(song.id, std::move(held));
+}
+
+void MemoryDisk::write(const core::Digest& file, SharedBytes bytes) {
+  auto& stored = files_.at(file);
+  if (stored.bytes) used_ -= stored.bytes->size();
+  if (bytes) used_ += bytes->size();
+  stored.bytes = std::move(bytes);
+  stored.rotten = false;
+}
+
+void MemoryDisk::unlink(const core::Digest& file) {
+  if (--files_.at(file).records > 0) return;
+  write(file, nullptr);
+  files_.erase(file);
 }
 
 void MemoryDisk::drop(const core::SongId& id) {
-  const auto found = held_.find(id);
-  if (found == held_.end()) return;
-  used_ -= found->second.bytes();
-  held_.erase(found);
+  const auto dropped = held_.extract(id);
+  if (!dropped) return;
+  const auto& song = dropped.mapped().record->song;
+  unlink(song.audio);
+  if (song.cover) unlink(*song.cover);
 }
 
 void MemoryDisk::rot(const core::SongId& id, std::uint64_t offset) {
-  auto& held = held_.at(id);
-  auto audio = *held.audio;
+  auto& file = files_.at(held_.at(id).record->song.audio);
+  auto audio = *file.bytes;
   audio.at(offset) ^= 1;
-  held.audio = std::make_shared<const Bytes>(std::move(audio));
-  held.rotten = true;
+  file.bytes = std::make_shared<const Bytes>(std::move(audio));
+  file.rotten = true;
 }
 
 void MemoryDisk::place(std::shared_ptr<const core::SongRecord> record, std::shared_ptr<const Bytes> audio) {
-  keep({std::move(record), std::move(audio), std::nullopt, false});
-}
-
-bool MemoryDisk::intact(const core::SongId& id) const {
-  const auto found = held_.find(id);
-  return found != held_.end() && !found->second.rotten && !found->second.in_place;
+  keep({std::move(record), std::nullopt}, std::move(audio));
 }
 
 std::vector<core::SongId> MemoryDisk::ids() const {
@@ -154,9 +170,11 @@ std::vector<core::SongId> MemoryDisk::ids() const {
 /// Audio on its way to a disk.
 class MemoryIncomingSong final : public IncomingSong {
  public:
-  MemoryIncomingSong(MemorySongStore& store, std::uint64_t expected_size) : store_(store) {
+  /// `rewrites`: the disk has the file already, so it needs no space.
+  MemoryIncomingSong(MemorySongStore& store, std::uint64_t expected_size, std::uint64_t limit, bool rewrites)
+      : store_(store), limit_(limit), rewrites_(rewrites) {
     ++store_.receiving;
-    set_aside(expected_size);
+    if (!rewrites) set_aside(expected_size);
   }
   /// Of a file in the disk's folder.
   MemoryIncomingSong(MemorySongStore& store, Bytes file)
@@ -170,8 +188,8 @@ class MemoryIncomingSong final : public IncomingSong {
 
   core::Task<Result<void>> write(std::span<const std::uint8_t> bytes, core::Deadline) override {
     const auto size = audio_.size() + bytes.size();
-    if (size > disk().upload_limit) co_return core::fail(Errc::kTooLarge, "the file is too large");
-    if (size > set_aside_) {
+    if (size > limit_) co_return core::fail(Errc::kTooLarge, "the file is too large");
+    if (size > set_aside_ && !rewrites_) {
       if (!disk().fits(size - set_aside_)) co_return core::fail(Errc::kNoSpace, "the disk is full");
       set_aside(size - set_aside_);
     }
@@ -196,6 +214,7 @@ class MemoryIncomingSong final : public IncomingSong {
     song.tags = std::move(*tags);
     song.size = audio_.size();
     song.audio = core::sha256(audio_);
+    if (in_place_ || disk().hashes_streams) song.stream = core::sha256(pretended_stream(audio_));
     const auto& picture = (*header)[3];
     if (!picture.empty()) {
       examined.cover = core::Image{"image/png", {picture.begin(), picture.end()}};
@@ -226,73 +245,30 @@ class MemoryIncomingSong final : public IncomingSong {
       co_return core::fail(Errc::kCorrupted, "the cover received is not that of the song's record");
     }
     if (store_.clock_.now() > deadline) co_return core::fail(Errc::kDeadlineExceeded);
+    const MemoryDisk::Held held{std::make_shared<const core::SongRecord>(record), std::move(cover)};
+    const auto audio = in_place_ ? nullptr : std::make_shared<const Bytes>(audio_);
     if (core::planted(core::PlantedBug::kAnswersBeforeSync)) {
-      const auto answer = HeldSong{song, true};
-      auto held = MemoryDisk::Held{std::make_shared<core::SongRecord>(std::move(record)), shared_audio(),
-                                   std::move(cover), false};
-      core::spawn(co_await boost::asio::this_coro::executor, put_later(store_, std::move(held)));
-      co_return answer;
+      core::spawn(co_await boost::asio::this_coro::executor, put_later(store_, held, audio, on_conflict));
+      co_return HeldSong{song, true};
     }
-    const MemoryDisk::Syncing syncing(disk(), [&] { (void)put(record, cover, on_conflict); });
-    co_await store_.timers_.sleep_until(store_.clock_.now() + disk().sync);
-    KADENZA_CO_TRY_VOID(store_.alive());
-    co_return put(std::move(record), std::move(cover), on_conflict);
+    auto put = [&]() -> Result<HeldSong> {
+      auto more = rewrites_ && !disk().stores(song.audio) ? song.size : 0;
+      if (song.cover && !disk().stores(*song.cover)) more += held.cover->bytes.size();
+      if (more > 0 && !disk().fits(more)) return core::fail(Errc::kNoSpace, "the disk is full");
+      auto stored = store_.put(held, audio, on_conflict);
+      if (stored.song.audio == song.audio) disk().staged_ -= std::exchange(set_aside_, 0);
+      return stored;
+    };
+    co_return co_await store_.sync(put);
   }
 
  private:
-  Result<HeldSong> put(core::SongRecord record, std::optional<core::Image> cover, OnConflict on_conflict) {
-    const core::Song song = record.song;
-    const auto there = disk().held_.find(song.id);
-    if (there != disk().held_.end()) {
-      const core::Song stored = there->second.record->song;
-      if (services::library::stays(stored, song, on_conflict)) {
-        if (stored.audio == song.audio && !in_place_) {  // heals what has rotted
-          const bool referenced = there->second.in_place;
-          disk().keep({there->second.record, shared_audio(), there->second.cover, false});
-          if (referenced && store_.watcher_.referenced && store_.alive()) store_.watcher_.referenced(stored);
-        }
-        return HeldSong{stored, false};
-      }
-    }
-    const auto row = disk().row_of ? disk().row_of(song.id) : std::nullopt;
-    if (row && services::library::wins_over(*row, song)) {
-      if (row->audio != song.audio) return HeldSong{core::as_stored(*row), false};
-      record.song = core::as_stored(*row);
-    }
-    if (there != disk().held_.end() && there->second.record->song.audio != song.audio) {
-      disk().gave_way_[{song.id, there->second.record->song.audio}] = there->second.audio;
-      if (!there->second.in_place && core::retains_audio(there->second.record->song, record.song))
-        retain(there->second);
-    }
-    const core::Song stored = record.song;
-    const bool has_own_file = disk().intact(song.id) && disk().record(song.id)->song.audio == song.audio;
-    disk().keep({std::make_shared<core::SongRecord>(std::move(record)), shared_audio(), std::move(cover),
-                 false, in_place_ && !has_own_file});
-    disk().staged_ -= std::exchange(set_aside_, 0);
-    if (disk().on_stored) disk().on_stored(stored);
-    if (store_.watcher_.stored && store_.alive()) store_.watcher_.stored(stored);
-    return HeldSong{stored, true};
-  }
-
-  void retain(const MemoryDisk::Held& replaced) {
-    auto record = std::make_shared<core::SongRecord>(core::as_replaced_audio(*replaced.record));
-    const auto row = disk().row_of ? disk().row_of(record->song.id) : std::nullopt;
-    if (row && services::library::wins_over(*row, record->song)) record->song = core::as_stored(*row);
-    disk().keep({record, replaced.audio, std::nullopt, replaced.rotten});
-    if (disk().on_stored) disk().on_stored(record->song);
-    if (store_.watcher_.stored && store_.alive()) store_.watcher_.stored(record->song);
-  }
-
-  static core::Task<void> put_later(MemorySongStore& store, MemoryDisk::Held held) {
+  static core::Task<void> put_later(MemorySongStore& store, MemoryDisk::Held held,
+                                    MemoryDisk::SharedBytes audio, OnConflict on_conflict) {
     co_await store.timers_.sleep_until(store.clock_.now() + store.disk_.sync);
-    if (!store.alive()) co_return;
-    const auto song = held.record->song;
-    store.disk_.keep(std::move(held));
-    if (store.disk_.on_stored) store.disk_.on_stored(song);
-    if (store.watcher_.stored) store.watcher_.stored(song);
+    if (store.alive()) store.put(std::move(held), audio, on_conflict);
   }
 
-  std::shared_ptr<const Bytes> shared_audio() const { return std::make_shared<const Bytes>(audio_); }
   MemoryDisk& disk() const { return store_.disk_; }
   void set_aside(std::uint64_t more) {
     set_aside_ += more;
@@ -300,6 +276,8 @@ class MemoryIncomingSong final : public IncomingSong {
   }
 
   MemorySongStore& store_;
+  const std::uint64_t limit_ = UINT64_MAX;
+  const bool rewrites_ = false;
   std::uint64_t set_aside_ = 0;
   bool preparing_ = false;
   const bool in_place_ = false;
@@ -307,12 +285,58 @@ class MemoryIncomingSong final : public IncomingSong {
 };
 
 core::Task<Result<std::unique_ptr<IncomingSong>>> MemorySongStore::receive(
-    std::optional<std::uint64_t> expected_size, Purpose, core::Deadline) {
+    std::optional<std::uint64_t> expected_size, Purpose purpose, core::Deadline) {
   KADENZA_CO_TRY_VOID(alive());
   const auto size = expected_size.value_or(0);
-  if (size > disk_.upload_limit) co_return core::fail(Errc::kTooLarge, "the file is too large");
-  if (!disk_.fits(size)) co_return core::fail(Errc::kNoSpace, "the disk is full");
-  co_return std::make_unique<MemoryIncomingSong>(*this, size);
+  const auto limit = std::max(disk_.upload_limit, purpose.uploader && !purpose.file ? 0 : size);
+  if (size > limit) co_return core::fail(Errc::kTooLarge, "the file is too large");
+  const bool rewrites = purpose.file && disk_.stores(*purpose.file);
+  if (!rewrites && !disk_.fits(size)) co_return core::fail(Errc::kNoSpace, "the disk is full");
+  co_return std::make_unique<MemoryIncomingSong>(*this, size, limit, rewrites);
+}
+
+core::Task<Result<HeldSong>> MemorySongStore::sync(std::function<Result<HeldSong>()> write) {
+  KADENZA_CO_TRY_VOID(alive());
+  const MemoryDisk::Syncing syncing(disk_, [&write] { (void)write(); });
+  co_await timers_.sleep_until(clock_.now() + disk_.sync);
+  KADENZA_CO_TRY_VOID(alive());
+  co_return write();
+}
+
+HeldSong MemorySongStore::put(MemoryDisk::Held held, const MemoryDisk::SharedBytes& audio,
+                              OnConflict on_conflict) {
+  auto record = *held.record;
+  auto& song = record.song;
+  const auto* there = disk_.record(song.id);
+  const bool replaces_reference =
+      audio && !disk_.stores(song.audio) && disk_.references_.contains(song.audio);
+  if (there != nullptr && services::library::stays(there->song, song, on_conflict)) {
+    if (audio && there->song.audio == song.audio) {
+      disk_.write(song.audio, audio);  // heals what has rotted
+      if (replaces_reference && alive()) references_.announce(song.audio);
+    }
+    return {there->song, false};
+  }
+  const auto row = disk_.row_of ? disk_.row_of(song.id) : std::nullopt;
+  if (row && services::library::wins_over(*row, song)) {
+    if (row->audio != song.audio) return {core::as_stored(*row), false};
+    song = core::as_stored(*row);
+    if (song.cover != held.record->song.cover) held.cover.reset();
+  }
+  if (there != nullptr && there->song.audio != song.audio && disk_.has(there->song.audio)) {
+    const auto& file = there->song.audio;
+    const auto rows = disk_.rows_with ? disk_.rows_with(file) : std::vector<core::Song>();
+    const bool stored = disk_.stores(file) || audio || disk_.stores(song.audio);
+    if (auto hold = core::hold_for_displaced(*there, song, stored, rows)) {
+      auto cover = hold->song.cover ? disk_.held_.at(song.id).cover : std::nullopt;
+      put({std::make_shared<const core::SongRecord>(std::move(*hold)), std::move(cover)}, nullptr,
+          OnConflict::kMerge);
+    }
+  }
+  disk_.keep({std::make_shared<const core::SongRecord>(record), std::move(held.cover)}, audio);
+  if (disk_.on_stored) disk_.on_stored(song);
+  if (watcher_.stored && alive()) watcher_.stored(song);
+  return {song, true};
 }
 
 std::unique_ptr<IncomingSong> MemorySongStore::receive_in_place(Bytes audio) {
@@ -340,30 +364,32 @@ core::Task<Result<std::shared_ptr<const core::SongRecord>>> MemorySongStore::rec
 core::Task<Result<Bytes>> MemorySongStore::read(core::SongId id, core::ByteRange range) {
   const auto held = find(id);
   if (!held) co_return std::unexpected(held.error());
-  const auto& audio = *(*held)->audio;
-  if (inside(range, audio.size()) && range.length > 0) {
-    const auto first = range.offset / core::kChunkBytes;
-    const auto last = (range.offset + range.length - 1) / core::kChunkBytes;
-    if ((*held)->in_place) {
-      KADENZA_CO_TRY(const auto* file, references_.file_of(*(*held)->record, first, last - first + 1));
-      co_return cut(*file, range);
-    }
-    const auto checked = check(id, first, last - first + 1);
-    if (!checked && !core::planted(core::PlantedBug::kChunksUnchecked))
-      co_return std::unexpected(checked.error());
+  const auto& record = *(*held)->record;
+  if (!inside(range, record.song.size))
+    co_return core::fail(Errc::kInvalidArgument, "these bytes are not in the audio");
+  if (range.length == 0) co_return Bytes();
+  const auto first = range.offset / core::kChunkBytes;
+  const auto count = (range.offset + range.length - 1) / core::kChunkBytes - first + 1;
+  if (disk_.in_place(id)) {
+    KADENZA_CO_TRY(const auto* file, references_.file_of(record, first, count));
+    co_return cut(*file, range);
   }
-  co_return cut(audio, range);
+  const auto checked = check(id, first, count);
+  if (!checked && !core::planted(core::PlantedBug::kChunksUnchecked))
+    co_return std::unexpected(checked.error());
+  co_return cut(*disk_.audio(id), range);
 }
 
 Result<void> MemorySongStore::check(const core::SongId& id, std::uint64_t first, std::uint64_t count) {
   KADENZA_TRY(const auto* held, find(id));
-  if (held->in_place) {
+  if (disk_.intact(id)) return {};
+  if (disk_.in_place(id)) {
     KADENZA_TRY_VOID(references_.file_of(*held->record, first, count));
     return {};
   }
   const auto& chunks = held->record->chunks;
   for (auto chunk = first; chunk < std::min<std::uint64_t>(chunks.size(), first + count); ++chunk) {
-    const auto rest = std::span(*held->audio).subspan(chunk * core::kChunkBytes);
+    const auto rest = std::span(*disk_.audio(id)).subspan(chunk * core::kChunkBytes);
     if (core::sha256(rest.first(std::min<std::size_t>(core::kChunkBytes, rest.size()))) != chunks[chunk]) {
       if (watcher_.rotten) watcher_.rotten(id);
       return core::fail(Errc::kCorrupted, "the disk gives something else than was stored");
@@ -383,22 +409,39 @@ core::Task<Result<void>> MemorySongStore::remove(core::SongId id, core::Digest a
     co_return core::fail(Errc::kNotFound, "this node does not hold the song");
   }
   const core::Song song = found->second.record->song;
-  const bool had_file = !found->second.in_place;
+  const bool had_file = disk_.stores(audio);
   disk_.drop(id);
   if (had_file && disk_.on_removed) disk_.on_removed(song);
   if (watcher_.removed) watcher_.removed(song);
   co_return Result<void>();
 }
 
+core::Task<Result<void>> MemorySongStore::expire(core::Song record) {
+  KADENZA_CO_TRY(const auto* held, find(record.id));
+  if (held->record->song != record) co_return core::fail(Errc::kNotFound, "the record has been replaced");
+  co_return co_await remove(record.id, record.audio);
+}
+
 core::Task<bool> MemorySongStore::adopt(core::SongRecord record) {
-  const auto held = find(record.song.id);
-  if (!held || !(*held)->in_place) co_return false;
-  const auto& ours = (*held)->record->song;
-  if (ours.audio != record.song.audio || ours.cover != record.song.cover) co_return false;
-  const auto file = receive_in_place(*(*held)->audio);
-  const auto stored =
-      co_await file->commit(std::move(record), (*held)->cover, OnConflict::kMerge, core::Deadline::max());
-  co_return stored.has_value();
+  const auto& song = record.song;
+  const auto* ours = disk_.record(song.id);
+  if (!disk_.has(song.audio) || (song.cover && !disk_.intact(*song.cover))) co_return false;
+  if (disk_.stores(song.audio)) {
+    if (!disk_.intact(song.audio)) co_return false;
+    record.chunks = chunk_hashes(*disk_.files_.at(song.audio).bytes);
+  } else if (ours != nullptr && ours->song.audio == song.audio && ours->song.cover == song.cover) {
+    record.chunks = ours->chunks;
+  } else if (!core::Hold::of(song) || record.chunks.empty()) {
+    co_return false;
+  }
+  MemoryDisk::Held held{std::make_shared<const core::SongRecord>(record), std::nullopt};
+  if (song.cover) held.cover = core::Image{"image/png", *disk_.files_.at(*song.cover).bytes};
+  auto write = [&]() -> Result<HeldSong> {
+    if (!disk_.has(song.audio)) return core::fail(Errc::kNotFound, "the file has been deleted");
+    return put(held, nullptr, OnConflict::kMerge);
+  };
+  const auto stored = co_await sync(write);
+  co_return stored && stored->song.audio == song.audio;
 }
 
 core::Task<Result<std::vector<core::Song>>> MemorySongStore::held(std::optional<core::SongId> after,
@@ -413,14 +456,13 @@ core::Task<Result<std::vector<core::Song>>> MemorySongStore::held(std::optional<
 
 core::Task<Result<Bytes>> MemorySongStore::read_file(core::Digest audio, core::ByteRange range) {
   KADENZA_CO_TRY_VOID(alive());
-  for (const auto& [id, held] : disk_.held_) {
-    if (held.record->song.attachment && held.record->song.audio == audio) co_return cut(*held.audio, range);
+  if (disk_.stores(audio)) co_return cut(*disk_.files_.at(audio).bytes, range);
+  if (!disk_.has(audio)) co_return core::fail(Errc::kNotFound, "this node does not store that file");
+  for (const auto& path : disk_.references_.at(audio)) {
+    if (!disk_.folder->offline && disk_.folder->files.contains(path))
+      co_return cut(disk_.folder->files.at(path), range);
   }
-  const auto found =
-      std::ranges::find(disk_.gave_way_, audio, [](const auto& file) { return file.first.second; });
-  if (found == disk_.gave_way_.end())
-    co_return core::fail(Errc::kNotFound, "this node does not store that file");
-  co_return cut(*found->second, range);
+  co_return core::fail(Errc::kUnavailable, "the file is gone or its folder is offline");
 }
 
 core::Task<Result<core::Image>> MemorySongStore::cover_of(core::SongId id) {

@@ -38,12 +38,15 @@ std::vector<core::Digest> chunk_hashes(std::span<const std::uint8_t> audio);
 class MemoryDisk {
  public:
   std::uint64_t capacity = UINT64_MAX;                 ///< bytes of audio and covers
-  std::uint64_t upload_limit = UINT64_MAX;             ///< bytes of one file
+  std::uint64_t upload_limit = UINT64_MAX;             ///< bytes of one upload
   core::Duration sync = std::chrono::milliseconds(5);  ///< how long a commit takes to be durable
+  bool hashes_streams = false;  ///< of uploads; a file in the folder always has a stream hash
   /// Hear of every record that was added and of every song that was let go; may be empty.
   std::function<void(const core::Song&)> on_stored, on_removed;
   /// The song's row in the catalogue that lies on the same disk; empty: there is no catalogue.
   std::function<std::optional<core::Song>(const core::SongId&)> row_of;
+  /// Likewise, the rows with this file.
+  std::function<std::vector<core::Song>(const core::Digest&)> rows_with;
 
   /// The library folder that it mounts, if any. Set it before a process starts.
   std::shared_ptr<MemoryFolder> folder;
@@ -76,7 +79,7 @@ class MemoryDisk {
     crash();
     held_.clear();
     used_ = 0;
-    gave_way_.clear();
+    files_.clear();
     references_.clear();
   }
 
@@ -84,15 +87,14 @@ class MemoryDisk {
   std::size_t songs() const { return held_.size(); }
   /// Null when it is not held.
   const core::SongRecord* record(const core::SongId& id) const;
+  /// Also null when it is only in the folder.
   const std::vector<std::uint8_t>* audio(const core::SongId& id) const;
-  /// Whether a record of the song with this audio was superseded here.
-  bool gave_way(const core::SongId& id, const core::Digest& audio) const {
-    return gave_way_.contains({id, audio});
-  }
   /// Whether its record is here, and its audio only in the folder.
-  bool in_place(const core::SongId& id) const { return holds(id) && held_.at(id).in_place; }
+  bool in_place(const core::SongId& id) const { return holds(id) && !stores(record(id)->song.audio); }
   /// Whether the disk itself has it as it was stored.
-  bool intact(const core::SongId& id) const;
+  bool intact(const core::SongId& id) const { return holds(id) && intact(record(id)->song.audio); }
+  /// The same of a file, under any record.
+  bool intact(const core::Digest& file) const { return stores(file) && !files_.at(file).rotten; }
   std::vector<core::SongId> ids() const;
   std::uint64_t used_bytes() const { return used_; }
 
@@ -108,17 +110,25 @@ class MemoryDisk {
   friend class MemoryIncomingSong;
   friend class MemoryReferences;
 
+  using SharedBytes = std::shared_ptr<const std::vector<std::uint8_t>>;
   struct Held {
-    std::uint64_t bytes() const;
-
     std::shared_ptr<const core::SongRecord> record;
-    std::shared_ptr<const std::vector<std::uint8_t>> audio;
     std::optional<core::Image> cover;
+  };
+  /// Audio or a cover. As in the blob store, it is there once, and for as long as a record names it.
+  struct File {
+    SharedBytes bytes;  ///< null if it is only in the folder
+    std::size_t records = 0;
     bool rotten = false;
-    bool in_place = false;  ///< `audio` is what the file had; it takes no space and is not read
   };
 
-  void keep(Held held);
+  bool stores(const core::Digest& file) const;
+  bool has(const core::Digest& file) const { return stores(file) || references_.contains(file); }
+  /// Null `audio` leaves the file as it is.
+  void keep(Held held, SharedBytes audio);
+  /// Of a file that a record names. Null deletes the stored copy.
+  void write(const core::Digest& file, SharedBytes bytes);
+  void unlink(const core::Digest& file);
   void drop(const core::SongId& id);
   bool fits(std::uint64_t more) const;
 
@@ -129,8 +139,7 @@ class MemoryDisk {
   std::map<core::SongId, Held> held_;
   std::uint64_t used_ = 0;                                    ///< by what is held
   std::map<core::Digest, std::set<std::string>> references_;  ///< paths in `folder`
-  /// The audio of records that were superseded.
-  std::map<std::pair<core::SongId, core::Digest>, std::shared_ptr<const std::vector<std::uint8_t>>> gave_way_;
+  std::map<core::Digest, File> files_;
 };
 
 /// The songs of one simulated process, on its disk; both outlive what the process receives. Single-threaded.
@@ -151,7 +160,7 @@ class MemorySongStore final : public services::library::SongStore {
                                                          std::size_t limit) override;
   core::Task<core::Result<void>> verify(core::SongId id, std::uint64_t first, std::uint64_t count) override;
   core::Task<core::Result<void>> remove(core::SongId id, core::Digest audio) override;
-  /// Only another version of the record of a file in the folder.
+  core::Task<core::Result<void>> expire(core::Song record) override;
   core::Task<bool> adopt(core::SongRecord record) override;
   MemoryReferences* references() override { return disk_.folder ? &references_ : nullptr; }
   void watch(Watcher watcher) override { watcher_ = std::move(watcher); }
@@ -165,6 +174,12 @@ class MemorySongStore final : public services::library::SongStore {
   friend class MemoryReferences;
 
   std::unique_ptr<services::library::IncomingSong> receive_in_place(std::vector<std::uint8_t> audio);
+  /// Runs `write` once the disk has synced, or perhaps when the power goes before that.
+  core::Task<core::Result<services::library::HeldSong>> sync(
+      std::function<core::Result<services::library::HeldSong>()> write);
+  /// As RecordWriter::put(). Null `audio`: the file is on the disk already, or in the folder.
+  services::library::HeldSong put(MemoryDisk::Held held, const MemoryDisk::SharedBytes& audio,
+                                  services::library::OnConflict on_conflict);
   /// kUnavailable once the process that this store belongs to has crashed.
   core::Result<void> alive() const;
   core::Result<const MemoryDisk::Held*> find(const core::SongId& id) const;

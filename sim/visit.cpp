@@ -63,9 +63,9 @@ bool Visit::note_read(std::string_view what, const core::Error* error) {
   return error == nullptr && process_.alive();
 }
 
-void Visit::saw(const std::string& key, const std::string& value) {
+void Visit::saw(const std::string& key, const std::string& value, const std::string& scope) {
   if (is_survey()) {
-    if (auto wrong = history_.rejects_outcome(key, value)) not_yet(std::move(*wrong));
+    if (auto wrong = history_.rejects_outcome(key, value, scope)) not_yet(std::move(*wrong));
     const auto& before = values_.try_emplace(key, value).first->second;
     if (before != value) not_yet(fmt::format("{} is both \"{}\" and \"{}\"", key, before, value));
   } else if (const auto wrong = history_.rejects_read(key, value); wrong && process_.alive()) {

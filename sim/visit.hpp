@@ -57,6 +57,8 @@ class Visit {
   /// Call just before the request.
   WriteHistory::Id begin(std::string key, std::string value, std::optional<std::string> saw = std::nullopt);
   WriteHistory::Id begin_deletion(std::string key);
+  /// As WriteHistory::limit(), for a value that only surveys read.
+  void limit(WriteHistory::Id write, std::string scope) { history_.limit(write, std::move(scope)); }
   /// Whether the request was acknowledged. `what` names it in the plural, for the run's statistics.
   template <class T>
   bool end(std::string_view what, const Writes& writes, const core::Result<T>& result) {
@@ -79,7 +81,7 @@ class Visit {
     const bool absent = !result && result.error().code == core::Errc::kNotFound;
     return note_read(what, result || (may_be_absent && absent) ? nullptr : &result.error());
   }
-  void saw(const std::string& key, const std::string& value);
+  void saw(const std::string& key, const std::string& value, const std::string& scope = {});
   /// Something that may be so for a while, but not when the cluster has healed.
   void not_yet(std::string text);
 

@@ -55,10 +55,12 @@ bool WriteHistory::supersedes(const Entry& write, Id other) const {
 }
 
 std::optional<std::string> WriteHistory::rejects(const std::string& key, const std::string& value,
-                                                 bool only_settled) const {
-  static const std::vector<Id> none;
+                                                 bool only_settled, const std::string& scope) const {
   const auto found = by_key_.find(key);
-  const auto& writes = found == by_key_.end() ? none : found->second;
+  auto writes = found == by_key_.end() ? std::vector<Id>() : found->second;
+  std::erase_if(writes, [&](Id id) {
+    return !entries_[id].scopes.empty() && std::ranges::count(entries_[id].scopes, scope) == 0;
+  });
   const auto counts = [&](Id id) {
     return entries_[id].acknowledged && (entries_[id].settled || !only_settled);
   };
@@ -85,12 +87,12 @@ std::optional<std::string> WriteHistory::rejects(const std::string& key, const s
 
 std::optional<std::string> WriteHistory::rejects_read(const std::string& key,
                                                       const std::string& value) const {
-  return rejects(key, value, true);
+  return rejects(key, value, true, {});
 }
 
-std::optional<std::string> WriteHistory::rejects_outcome(const std::string& key,
-                                                         const std::string& value) const {
-  return rejects(key, value, false);
+std::optional<std::string> WriteHistory::rejects_outcome(const std::string& key, const std::string& value,
+                                                         const std::string& scope) const {
+  return rejects(key, value, false, scope);
 }
 
 }  // namespace kadenza::sim

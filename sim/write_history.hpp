@@ -32,6 +32,10 @@ class WriteHistory {
   /// `clock_spread`: the largest difference between any two readings of the clocks' errors so far.
   void end(Id id, bool acknowledged, core::Instant now, core::Duration clock_spread);
 
+  /// The write counts only for an outcome in this scope, or in another that it is limited to. A removal's
+  /// scope is the file that it names.
+  void limit(Id id, std::string scope) { entries_.at(id).scopes.push_back(std::move(scope)); }
+
   /// Every replica has all the writes that have ended, so no later read may miss one.
   void settle();
   /// No fault occurs from now on, so later writes see all that is settled.
@@ -40,7 +44,8 @@ class WriteHistory {
   /// Why a read during faults, which may be stale, must not return this. None: it may.
   std::optional<std::string> rejects_read(const std::string& key, const std::string& value) const;
   /// Why the nodes must not converge on this.
-  std::optional<std::string> rejects_outcome(const std::string& key, const std::string& value) const;
+  std::optional<std::string> rejects_outcome(const std::string& key, const std::string& value,
+                                             const std::string& scope = {}) const;
 
  private:
   struct Entry {
@@ -54,11 +59,12 @@ class WriteHistory {
     core::Duration clock_spread{};
     bool acknowledged = false;
     bool settled = false;
+    std::vector<std::string> scopes = {};
   };
 
   bool supersedes(const Entry& write, Id other) const;
-  std::optional<std::string> rejects(const std::string& key, const std::string& value,
-                                     bool only_settled) const;
+  std::optional<std::string> rejects(const std::string& key, const std::string& value, bool only_settled,
+                                     const std::string& scope) const;
 
   std::vector<Entry> entries_;
   std::map<std::string, std::vector<Id>> by_key_;

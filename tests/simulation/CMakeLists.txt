@@ -17,10 +17,12 @@ else()
   simulation_test(sample same_twice ${CMAKE_CURRENT_SOURCE_DIR}/same_twice.py $<TARGET_FILE:kadenza-sim>)
 endif()
 
-# ./test simulate. Two processes share the seeds.
+# ./test simulate. Several processes share the seeds.
 foreach(half 1 2)
   simulation_test(simulation swarm_${half} kadenza-sim seeds --from ${half} --count 100 --step 2 --nodes 300)
-  simulation_test(simulation library_${half} kadenza-sim libraries --from ${half} --count 150 --step 2)
+endforeach()
+foreach(first RANGE 1 1000 125)
+  simulation_test(simulation library_${first} kadenza-sim libraries --from ${first} --count 125)
 endforeach()
 simulation_test(simulation balance ${CMAKE_CURRENT_SOURCE_DIR}/balance.py $<TARGET_FILE:kadenza-sim>)
 # Too many nodes for each to know all others.

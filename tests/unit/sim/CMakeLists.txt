@@ -5,5 +5,5 @@ kadenza_test(sim_listening_test
   SOURCES listening_test.cpp player_test.cpp swarm_lookups_test.cpp
   LINK kadenza_sim_listening)
 kadenza_test(sim_cluster_test
-  SOURCES library_folders_test.cpp whole_cluster_test.cpp write_history_test.cpp
+  SOURCES file_ledger_test.cpp library_folders_test.cpp whole_cluster_test.cpp write_history_test.cpp
   LINK kadenza_sim_library TIMEOUT 600)

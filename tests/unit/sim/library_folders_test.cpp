@@ -13,6 +13,9 @@
 
 #include <gtest/gtest.h>
 
+#include "core/holds.hpp"
+#include "core/sha256.hpp"
+
 namespace kadenza::sim {
 namespace {
 
@@ -57,7 +60,9 @@ class FolderCluster : public ::testing::Test {
   }
   std::vector<core::Song> songs(std::size_t index = 0) {
     std::vector<core::Song> rows;
-    for (const auto& [id, row] : host(index).rows.all()) rows.push_back(row);
+    for (const auto& [id, row] : host(index).rows.all()) {
+      if (!row.attachment) rows.push_back(row);
+    }
     return rows;
   }
   void expect_backup() {
@@ -69,8 +74,10 @@ class FolderCluster : public ::testing::Test {
     return await(folders_->play(*host(index).running(), song));
   }
   std::size_t stored_on(std::size_t index) {
-    return static_cast<std::size_t>(std::ranges::count_if(
-        host(index).disk.ids(), [&](const core::SongId& id) { return host(index).disk.intact(id); }));
+    return static_cast<std::size_t>(
+        std::ranges::count_if(host(index).disk.ids(), [&](const core::SongId& id) {
+          return host(index).disk.intact(id) && !host(index).disk.record(id)->song.attachment;
+        }));
   }
 
   const std::shared_ptr<MemoryFolder> folder_ = std::make_shared<MemoryFolder>();
@@ -97,7 +104,7 @@ TEST_F(FolderCluster, HandoffKeepsTheReferencesOfANodeThatIsNoReplica) {
   scan(0);
   expect_backup();
   world_->run_for(6min);
-  EXPECT_EQ(host(0).disk.songs(), 12U);
+  EXPECT_EQ(host(0).disk.songs(), 24U) << "each song and its hold";
   EXPECT_EQ(stored_on(0), 0U);
   EXPECT_EQ(host(0).running()->member().repair_state().surplus, 0U);
 }
@@ -113,13 +120,13 @@ TEST_F(FolderCluster, AFolderOnANodeThatStoresNothingPlaysBeforeItsBackup) {
   EXPECT_TRUE(eventually(5min, [this] { return stored_on(0) == 2 && stored_on(2) == 2; }));
 }
 
-TEST_F(FolderCluster, TwoMountsOfOneFolderAreOneCopy) {
+TEST_F(FolderCluster, AMountOfTheSameFolderIsNoBackup) {
   form(2, 2, 2);
   add_files(6);
   scan(0);
   scan(1);
   expect_backup();
-  EXPECT_EQ(stored_on(0) + stored_on(1), 6U);
+  EXPECT_EQ(stored_on(0) + stored_on(1), 12U) << "each node stores the holds of the other one's folder";
   folder_->files.clear();
   scan(0);
   scan(1);
@@ -171,7 +178,7 @@ TEST_F(FolderCluster, AnOfflineFolderIsReplacedOnlyAfterTheGracePeriod) {
   EXPECT_EQ(stored_on(0), 0U);
 }
 
-TEST_F(FolderCluster, ARetagReplacesTheBackupAndRetainsNoOldFile) {
+TEST_F(FolderCluster, ARetagReplacesTheBackupAndTheFoldersHoldKeepsTheOldFile) {
   form(3, 3);
   add_files(1);
   scan(0);
@@ -182,6 +189,10 @@ TEST_F(FolderCluster, ARetagReplacesTheBackupAndRetainsNoOldFile) {
   ASSERT_EQ(songs().size(), 1U);
   EXPECT_EQ(songs().front().generation, 1U);
   EXPECT_EQ(folders_->stored_copies(songs().front()), 2U);
+  const auto old = host(0).rows.rows_with(core::sha256(folders_->file(0, 0, 2'000)));
+  ASSERT_EQ(old.size(), 1U);
+  EXPECT_EQ(core::release_of(old.front()).value().cause, core::Release::Cause::kOverwritten);
+  EXPECT_EQ(folders_->stored_copies(old.front()), 3U);
   EXPECT_EQ(stored_on(0), 0U);
 }
 

@@ -6,6 +6,7 @@
 
 #include <gtest/gtest.h>
 
+#include "core/holds.hpp"
 #include "core/spawn.hpp"
 #include "sim/coroutines.hpp"
 #include "sim/engine.hpp"
@@ -97,6 +98,23 @@ TEST_F(MemorySongStoreTest, WhatIsReceivedTakesRoomAndGivesItBack) {
     EXPECT_EQ(wait(store.receive(101, SongStore::Purpose::replica(), kNever)).error().code, Errc::kNoSpace);
   }
   EXPECT_TRUE(wait(store.receive(101, SongStore::Purpose::replica(), kNever)));
+}
+
+TEST_F(MemorySongStoreTest, AFileCountsOnceAndGoesWithItsLastRecord) {
+  const auto incoming = receive(audio);
+  const auto examined = examine(*incoming);
+  const auto& song = examined.record.song;
+  const auto hold = core::song_hold({.song = song});
+  EXPECT_FALSE(wait(store.adopt(hold)));
+  ASSERT_TRUE(wait(incoming->commit(examined.record, examined.cover, OnConflict::kKeep, kNever)));
+  const auto used = disk.used_bytes();
+  ASSERT_TRUE(wait(store.adopt(hold)));
+  EXPECT_EQ(disk.used_bytes(), used);
+  ASSERT_TRUE(wait(store.remove(song.id, song.audio)));
+  EXPECT_EQ(wait(store.read(hold.song.id, {0, song.size})).value(), audio);
+  ASSERT_TRUE(wait(store.remove(hold.song.id, song.audio)));
+  EXPECT_EQ(disk.used_bytes(), 0u);
+  EXPECT_FALSE(wait(store.read_file(song.audio, {0, 1})));
 }
 
 TEST_F(MemorySongStoreTest, RotIsNoticed) {

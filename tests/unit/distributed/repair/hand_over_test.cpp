@@ -197,6 +197,54 @@ TEST(HandOver, ANodeThatGetsLessRoomGivesAwayWhatIsTooMuchAndTakesItBackLater) {
   EXPECT_TRUE(world.comes_true_and_all_is_kept(4 * kPromise, songs, [&] { return world.in_place(songs); }));
 }
 
+TEST(HandOver, ANodeAboveItsCapacityGivesAwaySongsWithTheirHolds) {
+  Grown world(5, 5);
+  auto records = world.put_some(20);
+  for (std::size_t i = 0; i < 20; ++i) records.push_back(world.hold(records[i]));
+  auto& disk = world.nodes[2].disk;
+  disk.capacity = disk.used_bytes() - 1;
+  EXPECT_TRUE(world.comes_true_and_all_is_kept(3 * kPromise, records,
+                                               [&] { return disk.used_bytes() <= disk.capacity; }));
+}
+
+/// The last of five nodes keeps offering a copy, as it does throughout a change of R. That change ends only
+/// when offer() reports nothing unfinished.
+struct RepeatedOffer : ::testing::Test, HandoffSource {
+  core::Task<core::Result<v1::KeepReply>> request_leases(kademlia::Contact to, std::vector<HeldCopy>,
+                                                         std::vector<core::NodeId>) override {
+    v1::KeepReply reply;
+    reply.add_songs(to.id == full ? v1::NO_ROOM : v1::PROMISED);
+    reply.set_promise_ms(kPromise / 1ms);
+    co_return reply;
+  }
+  core::Task<void> delete_copy(HeldCopy) override { co_return; }
+
+  void expect_only_the_first_to_be_unfinished() {
+    Promises promises(world.clock, kPromise);
+    auto& directory = *world.nodes[world.order(id).back()].process().directory;
+    HandOver hand_over({directory, *this, promises, world.clock, world.settings});
+    const std::vector<Offer> offers{{.song = {{id, 1}, 100}, .have = {}}};
+    for (int round = 0; round < 4; ++round) {
+      EXPECT_EQ(world.wait(hand_over.offer(offers)), round == 0);
+      EXPECT_TRUE(hand_over.is_safe(id)) << round;
+      world.engine.run_for(kPromise / 2 + 1s);
+    }
+  }
+
+  replication::World world{5};
+  const core::SongId id = core::song_id("Song", "Somebody", "");
+  core::NodeId full;
+};
+
+TEST_F(RepeatedOffer, RenewingLeasesLeavesNothingUnfinished) {
+  expect_only_the_first_to_be_unfinished();
+}
+
+TEST_F(RepeatedOffer, AFullReplicaIsPassedOverInTheSameRound) {
+  full = world.nodes[world.order(id).front()].id;
+  expect_only_the_first_to_be_unfinished();
+}
+
 struct Leaving : ::testing::Test {
   bool done(Grown& world, std::size_t i) {
     const auto departure = world.repair(i).state().departure;

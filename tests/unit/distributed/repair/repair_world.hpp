@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "core/background.hpp"
+#include "core/holds.hpp"
 #include "core/random.hpp"
 #include "distributed/repair/song_repair.hpp"
 #include "tests/unit/distributed/replication/world.hpp"
@@ -66,6 +67,12 @@ class RepairWorld : public replication::World {
     const auto order = this->order(core::song_id("Song " + std::to_string(number), "Somebody", ""));
     return put(*std::ranges::find_if(order, [this](std::size_t i) { return nodes[i].running; }), number, 0,
                bytes);
+  }
+  /// Gives every copy of the song a hold on the same file.
+  core::Song hold(const core::Song& song) {
+    const auto record = core::song_hold({.song = song});
+    for (const auto i : live_holders(song.id)) EXPECT_TRUE(wait(nodes[i].process().store.adopt(record)));
+    return record.song;
   }
   std::set<std::size_t> live_holders(const core::SongId& id) const {
     std::set<std::size_t> live;

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "core/holds.hpp"
 #include "tests/unit/distributed/repair/repair_world.hpp"
 
 namespace kadenza::distributed::repair {
@@ -127,7 +128,7 @@ TEST(SongRepair, OfTwoRecordsTheWinnerTakesTheOthersPlace) {
       return record != nullptr && record->song.audio == first.audio;
     });
   }));
-  EXPECT_TRUE(world.nodes[1].disk.gave_way(first.id, second.audio));
+  EXPECT_TRUE(world.nodes[1].disk.intact(core::Hold{first.id}.id(second.audio)));
 }
 
 TEST(SongRepair, RotIsFoundByScrubbingAndHealed) {
@@ -143,6 +144,32 @@ TEST(SongRepair, RotIsFoundByScrubbingAndHealed) {
   EXPECT_TRUE(world.comes_true(5s, [&] { return world.repair(holder).state().healed == 1; }));
   EXPECT_EQ(world.repair(holder).state().rotten, 1U);
   EXPECT_GE(world.repair(holder).state().scrub_passes, 1U);
+}
+
+TEST(SongRepair, AFullNodeReplacesACorruptCopyWithoutDeletingItFirst) {
+  RepairWorld world(3, 1, {.scrub_every = 20s});
+  const auto song = world.put_in_place(1);
+  ASSERT_TRUE(world.comes_true(10s, [&] { return world.all_have({song}, 3); }));
+  auto& disk = world.nodes[0].disk;
+  disk.capacity = disk.used_bytes();
+  disk.on_removed = [](const core::Song&) { ADD_FAILURE() << "the copy was deleted"; };
+  disk.rot(song.id, 10);
+  EXPECT_TRUE(world.comes_true(60s, [&] { return disk.intact(song.id); }));
+  EXPECT_EQ(disk.used_bytes(), disk.capacity);
+}
+
+TEST(SongRepair, AFileWithAHoldIsCopiedAndScrubbedOnce) {
+  RepairWorld world(3, 1, {.scrub_every = 5min});
+  const auto song = world.put_in_place(1, 300'000);
+  ASSERT_TRUE(world.comes_true(10s, [&] { return world.all_have({song}, 3); }));
+  const auto hold = world.hold(song);
+  world.crash(0);
+  world.nodes[0].disk.replace();
+  world.start(0);
+  ASSERT_TRUE(world.comes_true(3min, [&] { return world.all_have({song, hold}, 3); }));
+  ASSERT_TRUE(world.comes_true(6min, [&] { return world.repair(0).state().scrub_passes == 2; }));
+  EXPECT_EQ(world.repair(0).state().bytes_copied, song.size);
+  EXPECT_EQ(world.repair(0).state().scrubbed_bytes, song.size);
 }
 
 TEST(SongRepair, RotIsFoundByReadingAndHealed) {

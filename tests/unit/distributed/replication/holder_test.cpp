@@ -163,7 +163,7 @@ TEST_F(HolderTest, AMergeEndsWithTheSameSongEverywhere) {
   EXPECT_TRUE(wins->added);
   EXPECT_EQ(*stored(0), early.record);
   EXPECT_EQ(*stored(1), early.record);
-  EXPECT_TRUE(world.nodes[1].disk.gave_way(early.record.song.id, late.record.song.audio));
+  EXPECT_TRUE(world.nodes[1].disk.intact(late.record.song.audio));
 
   give(2, late);
   const auto again = store(1, late, {2}, OnConflict::kMerge);

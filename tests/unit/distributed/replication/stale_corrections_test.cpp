@@ -9,7 +9,9 @@
 #include <gtest/gtest.h>
 
 #include "core/attachments.hpp"
+#include "core/holds.hpp"
 #include "core/sha256.hpp"
+#include "services/library/editing/conflicts.hpp"
 #include "services/library/editing/editor.hpp"
 #include "services/library/editing/filed_upload.hpp"
 #include "services/library/editing/maintenance.hpp"
@@ -144,6 +146,7 @@ TEST_F(StaleCorrections, TheSameTrackOfTwoReleasesSurvivesAPartitionWithItsOwnCo
   EXPECT_TRUE(both[1].removed);
   EXPECT_EQ(both[1].tags.bpm, 120);
   EXPECT_TRUE(correct(kLeft, both[1].id, Correction::Restore{}));
+  age(core::kRetention + 24h);  // ends the hold under the id that the second one lost
   EXPECT_EQ(copies(file(1)), 3);
   EXPECT_EQ(copies(file(2)), 3);
 }
@@ -176,10 +179,60 @@ TEST_F(StaleCorrections, AReplicaThatMissedAReplacementDoesNotFileTheOldAudioAga
   upload((stale + 1) % hosts.size(), 2, {.replace = song.id});
   world_.network().heal();
   const auto through = editing(stale);
-  EXPECT_TRUE(wait(services::library::file_again(*through, *record, world_.now() + 1min)));
+  EXPECT_TRUE(wait(services::library::file_again(*through, *record, song, world_.now() + 1min)));
   settle();
   ASSERT_EQ(songs().size(), 1U);
   EXPECT_EQ(songs().front().audio, core::sha256(file(2)));
+}
+
+TEST_F(StaleCorrections, AConflictsLoserIsAnAlternateThatNeverExpires) {
+  split();
+  const auto winner = upload(kLeft, 1);
+  const auto loser = upload(kRight, 2);
+  settle();
+  age(2 * core::kRetention);
+  EXPECT_EQ(songs(), std::vector{winner});
+  EXPECT_TRUE(core::is_active_hold(row(core::Hold{winner.id}.id(loser.audio))));
+  EXPECT_EQ(copies(file(2)), 3);
+}
+
+TEST_F(StaleCorrections, AFileThatIsRefiledWhileTheOtherSideReplacesItIsNoSecondSong) {
+  split();
+  const auto winner = upload(kRight, 1, {.track = 1});
+  const auto loser = upload(kLeft, 2, {.track = 2});
+  world_.run_for(1min);
+  split(2);  // host 2 brings the loser to the winner's side
+  world_.run_for(2min);
+  ASSERT_EQ(world_.hosts()[kRight].rows.rows_with(loser.audio).size(), 2U) << "its hold and its new song";
+  const auto replacement = upload(kLeft, 3, {.replace = loser.id});
+  settle();
+  std::vector<core::Digest> listed;
+  for (const auto& song : songs()) {
+    if (!song.removed) listed.push_back(song.audio);
+  }
+  EXPECT_EQ(listed, (std::vector{winner.audio, replacement.audio}));
+  EXPECT_GE(copies(file(2)), 3);
+}
+
+TEST_F(StaleCorrections, ARemovalDoesNotHideAReplacementThatItMissed) {
+  const auto song = stored_everywhere();
+  split();
+  upload(kLeft, 2, {.replace = song.id});
+  ASSERT_TRUE(correct(kRight, song.id, Correction::Remove{}));
+  settle();
+  age(2 * core::kRetention);
+  EXPECT_FALSE(row(song.id).removed);
+  EXPECT_EQ(copies(file(2)), 3);
+}
+
+TEST_F(StaleCorrections, RemovingTheOldFileDoesNotUndoTheRemovalOfItsReplacement) {
+  const auto song = stored_everywhere();
+  split();
+  upload(kLeft, 2, {.replace = song.id});
+  ASSERT_TRUE(correct(kLeft, song.id, Correction::Remove{}));
+  ASSERT_TRUE(correct(kRight, song.id, Correction::Remove{}));
+  settle();
+  EXPECT_TRUE(row(song.id).removed);
 }
 
 TEST_F(StaleCorrections, AnAlbumThatAPartitionMixedTakesTheMissingTracksOfBothReleases) {
