@@ -599,6 +599,65 @@ paths:
       responses:
         "200": { description: A page., content: { application/json: { schema: { $ref: "#/components/schemas/Songs" } } } }
         default: { $ref: "#/components/responses/Problem" }
+  /api/v1/songs/{id}/alternates:
+    get:
+      summary: The other audio files that a song keeps
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "200": { description: The alternates., content: { application/json: { schema: { $ref: "#/components/schemas/Alternates" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/songs/{id}/alternates/{hash}:
+    delete:
+      summary: Move an alternate to the trash
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { name: hash, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "204": { description: Moved. }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/songs/{id}/alternates/{hash}/choose:
+    post:
+      summary: Make an alternate the song's audio, and the previous audio an alternate
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { name: hash, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "200": { description: The song., content: { application/json: { schema: { $ref: "#/components/schemas/Song" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/trash:
+    get:
+      summary: The files in the trash, the latest first (admins)
+      parameters:
+        - { $ref: "#/components/parameters/limit" }
+        - { $ref: "#/components/parameters/cursor" }
+      responses:
+        "200": { description: A page., content: { application/json: { schema: { $ref: "#/components/schemas/Trash" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/trash/{id}/restore:
+    post:
+      summary: List a removed song again, or make other audio an alternate of its song (admins)
+      description: 409 for a file from a library folder, which only `kadenza trash restore --to` can write.
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "200": { description: The song., content: { application/json: { schema: { $ref: "#/components/schemas/Song" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/trash/empty:
+    post:
+      summary: Delete these files from every node now (admins)
+      description: Fails while expiry is paused. Skips ids that are `foreign` or not in the trash.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [ids]
+              properties: { ids: { type: array, minItems: 1, maxItems: 500, items: { $ref: "#/components/schemas/Id" } } }
+      responses:
+        "200": { description: What was deleted and skipped., content: { application/json: { schema: { $ref: "#/components/schemas/TrashEmptied" } } } }
+        default: { $ref: "#/components/responses/Problem" }
   /api/v1/albums/{id}/restore:
     post:
       summary: Restore the removed songs of an album
@@ -1384,8 +1443,10 @@ components:
           description: Songs by their number of readable copies on online nodes, from 0.
           items: { type: object, required: [copies, songs], properties: { copies: { type: integer }, songs: { type: integer } } }
         under_replicated: { type: integer, description: "Songs with a copy, but fewer than `replicas`." }
-        lost: { $ref: "#/components/schemas/SongSet", description: "Songs without a copy, when every storing node was counted." }
-        unavailable: { $ref: "#/components/schemas/SongSet", description: "Songs without a copy, when some node was not." }
+        lost: { $ref: "#/components/schemas/SongSet", description: "Songs without a copy, when every node was counted." }
+        unavailable: { $ref: "#/components/schemas/SongSet", description: "Songs without a readable copy, while a node or disk that may have one is down." }
+        lost_files: { $ref: "#/components/schemas/HeldFileSet", description: "Like `lost`, for alternates and files of library folders that no listed song plays." }
+        unavailable_files: { $ref: "#/components/schemas/HeldFileSet", description: "Like `unavailable`, for those files." }
         nodes:
           type: array
           items:
@@ -1399,6 +1460,17 @@ components:
               free_bytes: { type: integer, description: "For songs: without the reserve, and within its capacity." }
               songs: { type: integer, description: Absent if the node was not counted. }
               only_here: { $ref: "#/components/schemas/SongSet" }
+              files_only_here: { type: integer, description: "Alternates, files of library folders and files in the trash that no other node can read, besides those of `only_here`." }
+    HeldFileSet:
+      type: object
+      required: [count, bytes, files]
+      properties:
+        count: { type: integer }
+        bytes: { type: integer }
+        files:
+          type: array
+          description: At most 10,000, each with the id of the song or the folder that holds it.
+          items: { type: object, required: [hash], properties: { hash: { $ref: "#/components/schemas/Id" }, song: { $ref: "#/components/schemas/Id" }, folder: { type: string } } }
     SongSet:
       type: object
       required: [count, bytes, songs]
@@ -1978,6 +2050,65 @@ components:
     SessionInfo: { type: object, required: [id, client, created, last_used, expires, current], properties: { id: { type: string }, client: { type: string, description: The User-Agent of the login. }, created: { type: [string, "null"], format: date-time }, last_used: { type: string, format: date-time, description: Accurate to a day. }, expires: { type: string, format: date-time }, current: { type: boolean } } }
     AppPassword: { type: object, required: [id, label, created], properties: { id: { type: string }, label: { type: string }, created: { type: string, format: date-time }, password: { type: string }, server: { type: string, description: The address to enter in the app. } } }
     Invitation: { type: object, required: [id, role, label, created_by, expires], properties: { id: { type: string }, role: { type: string, enum: [listener, uploader, admin] }, label: { type: string }, created_by: { type: [string, "null"] }, expires: { type: string, format: date-time }, code: { type: string }, url: { type: string } } }
+    Alternates:
+      type: object
+      required: [items]
+      properties:
+        items:
+          type: array
+          items:
+            type: object
+            required: [hash, size, owner]
+            properties:
+              hash: { $ref: "#/components/schemas/Id" }
+              size: { type: integer }
+              owner: { type: string }
+              format: { type: string }
+              content_type: { type: string }
+              duration_ms: { type: integer }
+              bit_rate: { type: [integer, "null"] }
+              sample_rate: { type: [integer, "null"] }
+              channels: { type: [integer, "null"] }
+              bits_per_sample: { type: [integer, "null"] }
+    TrashEntry:
+      type: object
+      required: [id, hash, size, cause, released_by, foreign]
+      properties:
+        id: { $ref: "#/components/schemas/Id" }
+        hash: { $ref: "#/components/schemas/Id" }
+        size: { type: integer }
+        format: { type: string }
+        cause: { enum: [removed, replaced, alternate_removed, overwritten, pruned, forgotten, unlisted] }
+        released_by: { type: string, description: A user's name; empty if unknown. }
+        released_on: { type: string, description: The name of the node that released a folder's file. }
+        released: { type: string, format: date-time }
+        expires: { type: string, format: date-time, description: The earliest time of deletion. An unlisted file has none. }
+        song:
+          type: object
+          required: [id, title, artist, album]
+          properties: { id: { $ref: "#/components/schemas/Id" }, title: { type: string }, artist: { type: string }, album: { type: string } }
+        folder: { type: string, description: The id of the library folder that had the file. }
+        path: { type: string, description: Relative to that folder. U+FFFD replaces bytes that are not UTF-8. }
+        path_base32: { type: string, description: The exact bytes of the path. }
+        modified_ns: { type: integer, description: The file's modification time. }
+        foreign: { type: boolean, description: From another member's folder. Only that member's node can empty it. }
+    Trash:
+      type: object
+      required: [items, next, partial]
+      properties:
+        items: { type: array, items: { $ref: "#/components/schemas/TrashEntry" } }
+        next: { type: [string, "null"] }
+        partial: { type: boolean }
+        paused: { $ref: "#/components/schemas/Message", description: Why this node deletes nothing at present. }
+    TrashEmptied:
+      type: object
+      required: [files, bytes, skipped]
+      properties:
+        files: { type: integer }
+        bytes: { type: integer, description: Their total size. Bytes that another song or folder keeps are not freed. }
+        skipped:
+          type: array
+          items: { allOf: [{ $ref: "#/components/schemas/Message" }, { type: object, required: [id], properties: { id: { $ref: "#/components/schemas/Id" } } }] }
     TagEdits:
       type: object
       description: Any tags of Song, with `artists` and `album_artists` as lists of names. Null or "" clears a tag.

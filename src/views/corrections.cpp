@@ -22,8 +22,6 @@ using Change = decltype(Correction::change);
 using ChangeReader = core::Task<core::Result<Change>> (*)(Request&);
 
 constexpr std::size_t kTagEditBytesMax = std::size_t{64} * 1024;
-/// Covers and audio are replicated before the answer; replication fails by itself when it stalls.
-constexpr auto kCorrectionTimeout = std::chrono::minutes(30);
 constexpr auto kPerTrackFields =
     std::to_array<std::string_view>({"track", "title_sort", "title_qualifier", "isrc",
                                      "musicbrainz_recording", "bpm", "track_gain_db", "track_peak"});
@@ -143,11 +141,6 @@ core::Task<core::Result<Change>> without_body(Request& /*request*/) {
   co_return Change(Kind());
 }
 
-core::Result<core::SongEditor*> editor_of(Environment& environment) {
-  if (auto* editor = environment.library.editor()) return editor;
-  return core::fail(core::Errc::kForbidden, core::message("library_read_only", "This library is read-only."));
-}
-
 /// The songs that the correction applied to.
 core::Task<core::Result<std::vector<core::Song>>> apply_correction(Environment& environment, Request& request,
                                                                    bool of_album, ChangeReader read) {
@@ -194,13 +187,10 @@ core::Task<Response> correct_album(Environment& environment, Request& request) {
 core::Task<Response> get_removed_songs(Environment& environment, Request& request) {
   const auto editor = editor_of(environment);
   if (!editor) co_return problem(editor.error());
-  core::PageRequest page;
-  const auto limit = request.number("limit", 1, core::kPageLimitMax, page.limit);
-  if (!limit) co_return problem(limit.error());
-  page.limit = static_cast<std::uint32_t>(*limit);
-  page.cursor = request.parameter("cursor").value_or("");
+  auto page = cursor_page_of(request);
+  if (!page) co_return problem(page.error());
   auto by = request.principal.value_or(core::Principal());
-  const auto songs = co_await (*editor)->removed(std::move(by), std::move(page), request.deadline);
+  const auto songs = co_await (*editor)->removed(std::move(by), std::move(*page), request.deadline);
   co_return answer(songs);
 }
 
@@ -226,6 +216,19 @@ core::Task<Response> get_album_loudness(Environment& environment, Request& reque
 }
 
 }  // namespace
+
+core::Result<core::SongEditor*> editor_of(Environment& environment) {
+  if (auto* editor = environment.library.editor()) return editor;
+  return core::fail(core::Errc::kForbidden, core::message("library_read_only", "This library is read-only."));
+}
+
+core::Result<core::PageRequest> cursor_page_of(const Request& request) {
+  core::PageRequest page;
+  KADENZA_TRY(const auto limit, request.number("limit", 1, core::kPageLimitMax, page.limit));
+  page.limit = static_cast<std::uint32_t>(limit);
+  page.cursor = request.parameter("cursor").value_or("");
+  return page;
+}
 
 core::Task<Response> get_song_lyrics(Environment& environment, Request& request) {
   const auto id = id_argument<core::SongId>(request, "song");

@@ -1,11 +1,20 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <chrono>
 #include <vector>
 
 #include "views/router.hpp"
 
 namespace kadenza::views {
+
+/// Covers and audio are replicated before the answer; replication fails by itself when it stalls.
+inline constexpr auto kCorrectionTimeout = std::chrono::minutes(30);
+
+/// Never null; kForbidden if the library is read-only.
+core::Result<core::SongEditor*> editor_of(Environment& environment);
+/// From the parameters `limit` and `cursor`; kInvalidArgument.
+core::Result<core::PageRequest> cursor_page_of(const Request& request);
 
 /// Editing, removing and restoring songs and albums; lyrics; album loudness.
 std::vector<Route> correction_routes();

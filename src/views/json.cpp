@@ -89,16 +89,6 @@ void write_corrections(JsonWriter& json, const core::Song& song) {
   json.end_array();
 }
 
-void write_properties(JsonWriter& json, const core::AudioProperties& properties) {
-  json.member("duration_ms", properties.duration.count());
-  json.member("format", core::to_string(properties.format));
-  json.member("content_type", core::content_type(properties.format));
-  number_or_null(json, "bit_rate", properties.bit_rate);
-  number_or_null(json, "sample_rate", properties.sample_rate);
-  number_or_null(json, "channels", properties.channels);
-  number_or_null(json, "bits_per_sample", properties.bits_per_sample);
-}
-
 void write_members(JsonWriter& json, const core::Song& song) {
   json.member("id", song.id.text());
   write_tags(json, song);
@@ -189,6 +179,16 @@ void write_partial_reason(JsonWriter& json, bool partial, std::string_view reaso
 }
 
 }  // namespace
+
+void write_properties(JsonWriter& json, const core::AudioProperties& properties) {
+  json.member("duration_ms", properties.duration.count());
+  json.member("format", core::to_string(properties.format));
+  json.member("content_type", core::content_type(properties.format));
+  number_or_null(json, "bit_rate", properties.bit_rate);
+  number_or_null(json, "sample_rate", properties.sample_rate);
+  number_or_null(json, "channels", properties.channels);
+  number_or_null(json, "bits_per_sample", properties.bits_per_sample);
+}
 
 void write(JsonWriter& json, const core::Song& song) {
   json.begin_object();

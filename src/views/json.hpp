@@ -15,6 +15,8 @@ void write(JsonWriter& json, const core::Song& song);
 void write(JsonWriter& json, const core::Album& album);
 void write(JsonWriter& json, const core::Artist& artist);
 void write(JsonWriter& json, const core::Genre& genre);
+/// As members of the open object.
+void write_properties(JsonWriter& json, const core::AudioProperties& properties);
 /// As write(), but the object stays open for more members. For Song, Album and Artist.
 template <class T>
 void write_open(JsonWriter& json, const T& item);

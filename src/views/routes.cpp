@@ -10,6 +10,7 @@
 #include "views/problem.hpp"
 #include "views/router.hpp"
 #include "views/transcoding.hpp"
+#include "views/trash.hpp"
 
 namespace kadenza::views {
 namespace {
@@ -91,6 +92,7 @@ std::span<const Route> routes() {
     };
     add(library_routes());
     add(correction_routes());
+    add(trash_routes());
     add(listening::annotation_routes());
     add(listening::backup_routes());
     add(listening::import_routes());

@@ -41,8 +41,8 @@ def admins(status):
 
 @dataclass
 class Call:
-    """What fills a route's {…}, and the options of the request."""
-    argument: str = ""
+    """What fills a route's {…} (by name if there are two), and the options of the request."""
+    argument: str | dict = ""
     options: dict = field(default_factory=dict)
     user: User | None = None  # instead of the role's usual session
 
@@ -115,6 +115,12 @@ class World:
         song = self.new_song()
         assert self.uploader.request("POST", "/songs", data=self.new_tune(), params={"replace": song["id"]}).ok
         return song["id"]
+
+    def new_alternate(self):
+        song = self.new_replaced_song()
+        entry = next(one for one in self.admin.items("/trash") if one["song"]["id"] == song)
+        self.admin.do("POST", f"/trash/{entry['id']}/restore")
+        return {"id": song, "hash": entry["hash"]}
 
     def new_song_with_lyrics(self):
         song = self.new_song()["id"]
@@ -249,6 +255,12 @@ ROUTES = {
     "PUT /songs/{id}/lyrics": (uploaders(200), lambda w, u: call(w.song["id"], data=b"la la")),
     "DELETE /songs/{id}/lyrics": (uploaders(200), lambda w, u: call(w.new_song_with_lyrics())),
     "GET /removed": (uploaders(200), plain),
+    "GET /songs/{id}/alternates": (users(200), lambda w, u: call(w.new_alternate())),
+    "POST /songs/{id}/alternates/{hash}/choose": (uploaders(200), lambda w, u: call(w.new_alternate())),
+    "DELETE /songs/{id}/alternates/{hash}": (uploaders(204), lambda w, u: call(w.new_alternate())),
+    "GET /trash": (admins(200), lambda w, u: w.new_removed_song() and call()),
+    "POST /trash/{id}/restore": (admins(200), lambda w, u: call(w.new_removed_song()["id"])),
+    "POST /trash/empty": (admins(200), lambda w, u: call(json={"ids": [w.new_removed_song()["id"]]})),
     "PATCH /albums/{id}": (uploaders(200), lambda w, u: call(w.album, json={"year": 2001})),
     "DELETE /albums/{id}": (uploaders(204), lambda w, u: call(w.new_song()["album_id"])),
     "POST /albums/{id}/restore": (uploaders(200), lambda w, u: call(w.new_removed_song()["album_id"])),
@@ -330,7 +342,9 @@ def send(world, route, caller, **more):
     method, pattern = route.split()
     made = ROUTES[route][1](world, caller)
     options = made.options | {"params": made.options.get("params", {}) | more}
-    return (made.user or caller).request(method, re.sub(r"\{\w+}", made.argument, pattern), **options)
+    by_name = isinstance(made.argument, dict)
+    path = pattern.format(**made.argument) if by_name else re.sub(r"\{\w+}", made.argument, pattern)
+    return (made.user or caller).request(method, path, **options)
 
 
 def test_the_table_has_every_documented_route():
