@@ -77,6 +77,7 @@ core::Result<std::vector<middleware::Server>> known_servers(const ClientOptions&
 core::Result<void> run_client(const ClientOptions& options, const middleware::TokenStore& tokens,
                               std::function<core::Task<core::Result<void>>(middleware::Client&)> body) {
   KADENZA_TRY(std::vector<middleware::Server> servers, known_servers(options, tokens));
+  if (!options.fails_over) servers.erase(servers.begin() + 1, servers.end());
   middleware::HttpClient::Config config;
   if (!options.authorities.empty()) config.authorities = options.authorities;
   asio::io_context io(1);
@@ -94,7 +95,7 @@ core::Result<void> run_client(const ClientOptions& options, const middleware::To
 
   core::Result<void> result;
   asio::co_spawn(
-      io, run_and_remember(client, tokens, std::move(body)),
+      io, options.fails_over ? run_and_remember(client, tokens, std::move(body)) : body(client),
       asio::bind_cancellation_slot(stop.slot(), [&](std::exception_ptr thrown, core::Result<void> ended) {
         result = result_of(thrown, std::move(ended));
         io.stop();  // whatever is under way was given up

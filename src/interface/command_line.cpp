@@ -13,6 +13,7 @@
 #include "interface/listening/commands.hpp"
 #include "interface/replication_command.hpp"
 #include "interface/scrobble_command.hpp"
+#include "interface/trash/trash_command.hpp"
 #include "middleware/user_folders.hpp"
 
 namespace kadenza::interface {
@@ -92,6 +93,7 @@ CommandLine::CommandLine(const std::string& version)
   add_import_command(*this);
   add_playlist_command(*this);
   add_edit_commands(*this);
+  add_trash_command(*this);
   add_network();
   add_lookup();
   add_login();
@@ -439,10 +441,15 @@ void CommandLine::add_login() {
   add_client_options(*login);
 }
 
-void CommandLine::add_node_options(CLI::App& command) {
+CLI::Option& CommandLine::add_data_option(CLI::App& command) {
   auto* data = command.add_option("--data", serve_.data, tr("Data folder of the running node"));
   data->type_name(tr("FOLDER"))->default_str(default_data_folder().string());
   settings_.add(command, *data, "serve.data");
+  return *data;
+}
+
+void CommandLine::add_node_options(CLI::App& command) {
+  add_data_option(command);
   add_json(command);
   add_config(command);
 }

@@ -28,6 +28,7 @@ struct ClientOptions {
   std::string authorities;                       ///< PEM file; empty: the system's
   bool json = false;
   bool allow_unreplicated = false;
+  bool fails_over = true;  ///< false: only the first of `servers` is used
 
   /// All of `servers`, in order. kInvalidArgument names one that is no address.
   core::Result<std::vector<middleware::Endpoint>> endpoints() const;
@@ -116,6 +117,8 @@ class CommandLine {
   const Action* action() const;
   /// --data and --json, for commands that use the control socket.
   void add_node_options(CLI::App& command);
+  /// --data alone, for a command that also uses HTTP.
+  CLI::Option& add_data_option(CLI::App& command);
   /// --server, --ca and --json, for commands that use HTTP.
   void add_client_options(CLI::App& command);
   /// For a command that writes personal data.

@@ -3,7 +3,6 @@
 
 #include <chrono>
 #include <fstream>
-#include <iostream>
 #include <memory>
 #include <optional>
 #include <string>
@@ -11,7 +10,6 @@
 #include <utility>
 
 #include <boost/json/serialize.hpp>
-#include <unistd.h>
 
 #include "core/message_json.hpp"
 #include "interface/command_line.hpp"
@@ -77,11 +75,7 @@ core::Result<boost::json::object> domain_params(const DomainOptions& options, Co
 }
 
 bool agrees_to_terms(const core::Error& request, Console& console) {
-  if (::isatty(STDIN_FILENO) == 0) return false;
-  console.err << printable(translated(request.detail)) << '\n' << tr("Do you agree? [y/N] ") << std::flush;
-  std::string answer;
-  std::getline(std::cin, answer);
-  return !answer.empty() && std::string_view("yYsS").contains(answer.front());
+  return confirms(console, printable(translated(request.detail)) + '\n' + tr("Do you agree? [y/N] "));
 }
 
 std::string joined_texts(const boost::json::value& object, std::string_view key) {

@@ -6,6 +6,7 @@
 #include <termios.h>
 #include <unistd.h>
 
+#include "core/ingest/text.hpp"
 #include "interface/i18n.hpp"
 
 namespace kadenza::interface {
@@ -50,6 +51,16 @@ core::Result<std::string> ask_new_secret(Console& console, std::string_view prom
   KADENZA_TRY(const std::string again, ask_secret(console, tr("Repeat it: "), otherwise));
   if (again != secret) return core::fail(core::Errc::kInvalidArgument, tr("The two entries do not match."));
   return secret;
+}
+
+bool confirms(Console& console, std::string_view prompt) {
+  if (::isatty(STDIN_FILENO) == 0) return false;
+  console.err << prompt << std::flush;
+  std::string line;
+  std::getline(std::cin, line);
+  // Whole words, because "stop" and "skip" begin like "sí".
+  const auto answer = core::ingest::lower_ascii(core::ingest::trim(line));
+  return answer == "y" || answer == "yes" || answer == "s" || answer == "si" || answer == "sí";
 }
 
 std::string secret_from_stdin() {

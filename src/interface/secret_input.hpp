@@ -17,6 +17,9 @@ core::Result<std::string> ask_secret(Console& console, std::string_view prompt, 
 core::Result<std::string> ask_new_secret(Console& console, std::string_view prompt,
                                          std::string_view otherwise);
 
+/// Asks a yes-or-no question at the terminal. False when there is no terminal.
+bool confirms(Console& console, std::string_view prompt);
+
 /// The first line of standard input.
 std::string secret_from_stdin();
 

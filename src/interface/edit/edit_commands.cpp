@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <vector>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -14,6 +15,8 @@
 #include "interface/command_line.hpp"
 #include "interface/edit/tag_options.hpp"
 #include "interface/i18n.hpp"
+#include "interface/id_prefix.hpp"
+#include "interface/node_socket.hpp"
 #include "interface/table.hpp"
 #include "middleware/json_answers.hpp"
 
@@ -25,8 +28,8 @@ using EditAnswer = core::Task<core::Result<boost::json::object>>;
 
 struct EditArguments {
   std::string collection;  ///< "songs" or "albums"
-  std::string id, file, encoding;
-  bool clear = false;
+  std::string id, file, encoding, hash;
+  bool clear = false, choose = false, remove = false;
   TagOptions tags;
 
   std::string target(std::string_view suffix = {}) const {
@@ -43,6 +46,29 @@ struct EditCommand {
 
 EditAnswer send_show(middleware::Client& client, const EditArguments& arguments) {
   return client.call(Verb::get, arguments.target());
+}
+
+EditAnswer send_song_show(middleware::Client& client, const EditArguments& arguments) {
+  KADENZA_CO_TRY(auto song, co_await send_show(client, arguments));
+  auto alternates = co_await client.call(Verb::get, arguments.target("/alternates"));
+  // A removed song has none, and an older node lacks the route.
+  if (!alternates && alternates.error().code != core::Errc::kNotFound)
+    co_return std::unexpected(alternates.error());
+  song["alternates"] = list_of(alternates.value_or(boost::json::object()), "items");
+  co_return song;
+}
+
+EditAnswer send_alternate(middleware::Client& client, const EditArguments& arguments) {
+  KADENZA_CO_TRY(const auto song, co_await send_song_show(client, arguments));
+  const auto if_none = trf("The song has no alternate {}. See “kadenza song show”.", arguments.hash);
+  KADENZA_CO_TRY(const auto hash,
+                 expand_prefix(song.at("alternates").as_array(), "hash", arguments.hash, if_none));
+  auto target = arguments.target("/alternates/" + middleware::percent_encoded(hash));
+  if (arguments.choose) target += "/choose";
+  const auto method = arguments.choose ? Verb::post : Verb::delete_;
+  KADENZA_CO_TRY(auto answer, co_await client.call(method, std::move(target)));
+  if (arguments.remove) answer["removed"] = hash;
+  co_return answer;
 }
 
 EditAnswer send_patch(middleware::Client& client, const EditArguments& arguments) {
@@ -145,6 +171,33 @@ void print_item(Console& console, const EditArguments& /*arguments*/, const boos
   print_song_rows(console, item, "track");
 }
 
+void print_song_show(Console& console, const EditArguments& arguments, const boost::json::object& song) {
+  print_item(console, arguments, song);
+  const auto& alternates = song.at("alternates").as_array();
+  const auto hash_length = unique_prefix_length(alternates, "hash");
+  Table table(std::vector<bool>(6, false));
+  for (const auto& alternate : alternates) {
+    if (!alternate.is_object()) continue;
+    const auto seconds = middleware::whole_number(alternate.get_object(), "duration_ms") / 1000;
+    const auto size = middleware::whole_number(alternate.get_object(), "size");
+    table.add({{fitted("alternate", 14 - Table::kGap)},
+               {text_of(alternate, "hash").substr(0, hash_length)},
+               {text_of(alternate, "format")},
+               {seconds > 0 ? format_duration(seconds) : ""},
+               {format_bytes(static_cast<double>(size))},
+               {text_of(alternate, "owner")}});
+  }
+  table.print(console, 0);
+}
+
+void print_alternate_change(Console& console, const EditArguments& arguments,
+                            const boost::json::object& /*answer*/) {
+  console.out << (arguments.choose
+                      ? tr("The song now plays this file. Its previous audio is an alternate.")
+                      : tr("The alternate is in the trash, where an admin can restore it for 30 days."))
+              << '\n';
+}
+
 void print_removal(Console& console, const EditArguments& arguments, const boost::json::object& /*answer*/) {
   const std::string_view noun = arguments.collection == "songs" ? "song" : "album";
   console.out << trf("Removed. To undo this within 30 days: {}",
@@ -166,6 +219,12 @@ core::Result<void> check_attachment(const EditArguments& arguments) {
   if (arguments.clear != arguments.file.empty())
     return core::fail(core::Errc::kInvalidArgument, tr("Give either a file or --clear."));
   return arguments.encoding.empty() ? core::Result<void>() : core::ingest::check_encoding(arguments.encoding);
+}
+
+core::Result<void> check_alternate(const EditArguments& arguments) {
+  if (arguments.choose == arguments.remove)
+    return core::fail(core::Errc::kInvalidArgument, tr("Give either --choose or --remove."));
+  return check_id_prefix(arguments.hash);
 }
 
 ExitCode run_edit(const CommandLine& line, Console& console, const EditCommand& command,
@@ -226,7 +285,6 @@ class EditGroup {
   }
 
   void add_common(bool of_album) {
-    add("show", tr("Show the tags"), {send_show, print_item});
     arguments->tags.declare(
         add("edit", tr("Change tags; an empty value clears one"), {send_patch, print_item, check_patch}),
         of_album);
@@ -252,6 +310,7 @@ void add_edit_commands(CommandLine& line) {
                     "  kadenza song edit ID --title \"Blue in Green\" --track 3\n"
                     "  kadenza song replace ID better-rip.flac\n"
                     "  kadenza song removed"));
+  song.add("show", tr("Show the tags and alternates"), {send_song_show, print_song_show});
   song.add_common(false);
   song.add_attachment("lyrics", tr("Set the lyrics"), {send_lyrics, print_item, check_attachment},
                       tr("An LRC or plain text file"))
@@ -261,6 +320,13 @@ void add_edit_commands(CommandLine& line) {
       .add_option("FILE", song.arguments->file, tr("The new audio file"))
       ->required();
   song.add("revert", tr("Undo the last replacement of the audio"), {send_revert, print_item});
+  auto& alternate = song.add("alternate", tr("Choose or remove other audio that the song keeps"),
+                             {send_alternate, print_alternate_change, check_alternate});
+  alternate
+      .add_option("HASH", song.arguments->hash, tr("The alternate's hash, as kadenza song show lists it"))
+      ->required();
+  alternate.add_flag("--choose", song.arguments->choose, tr("Make it the song's audio"));
+  alternate.add_flag("--remove", song.arguments->remove, tr("Move it to the trash"));
   song.add("removed", tr("List the removed songs"), {list_removed, print_removed});
 
   EditGroup album(line, "album", tr("Correct, remove or restore all songs of an album"),
@@ -268,6 +334,7 @@ void add_edit_commands(CommandLine& line) {
                      "Examples:\n"
                      "  kadenza album edit ID --year 1959 --genre Jazz\n"
                      "  kadenza album cover ID front.jpg"));
+  album.add("show", tr("Show the tags"), {send_show, print_item});
   album.add_common(true);
 }
 

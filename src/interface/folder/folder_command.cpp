@@ -173,7 +173,8 @@ ExitCode run_folder_remove(const CommandLine& line, const FolderOptions& options
   return show_folder_answer(line, console, answer, [&](const boost::json::value& folder) {
     if (options.forget) {
       console.out << trf(
-          "{} is forgotten and can no longer be restored. Its files and songs were not changed.",
+          "{} is forgotten; its files and songs were not changed. “kadenza trash list” shows what is left of "
+          "its backup.",
           text_of(folder, "path"));
     } else {
       console.out << trf(
@@ -197,6 +198,11 @@ ExitCode run_folder_prune(const CommandLine& line, const FolderOptions& options,
     console.out << (options.restore.dry_run ? trf("Songs to remove: {}.", removed)
                                             : trf("Songs removed: {}.", removed))
                 << '\n';
+    if (const auto released = number_at(pruned, "/released"); released > 0) {
+      console.out << (options.restore.dry_run ? trf("Files to move to the trash: {}.", released)
+                                              : trf("Files moved to the trash: {}.", released))
+                  << '\n';
+    }
     if (kept > 0)
       console.out << trf("Songs of deleted files that may have another copy: {}. --all removes them too.",
                          kept)
@@ -286,7 +292,8 @@ void add_folder_command(CommandLine& line) {
 
   auto* remove = command("remove", tr("Stop reading a folder; its files and songs stay"), run_folder_remove);
   selector(remove)->required();
-  remove->add_flag("--forget", options->forget, tr("Also delete its file list, which a restore needs"));
+  remove->add_flag("--forget", options->forget,
+                   tr("Also delete its file list and move its backup to the trash"));
 
   auto* restore = command("restore", tr("Write a folder's files back; overwrites nothing"), run_restore_with);
   selector(restore);
@@ -298,9 +305,11 @@ void add_folder_command(CommandLine& line) {
                     tr("Write another rip of the song if the original file is not stored"));
   dry_run(restore);
 
-  auto* prune = command("prune", tr("Remove the songs of deleted files that have no copy"), run_folder_prune);
+  auto* prune =
+      command("prune", tr("Move backups of deleted files to the trash, and remove songs that have no copy"),
+              run_folder_prune);
   selector(prune);
-  prune->add_flag("--all", options->all, tr("Also those that have a copy"));
+  prune->add_flag("--all", options->all, tr("Also remove the songs that have a copy"));
   dry_run(prune);
   for (CLI::App* added : commands) line.add_node_options(*added);
 }

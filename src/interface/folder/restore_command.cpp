@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <mutex>
 #include <optional>
 #include <string_view>
@@ -30,12 +31,6 @@ constexpr std::size_t kRestoreWorkers = 4;
 constexpr std::uint64_t kRestorePieceBytes = 4U << 20U;
 constexpr int kRestoreAttempts = 3;
 
-/// A file of the folder's list, and the stored file that restores it.
-struct RestoreItem {
-  RestoredFile file;
-  std::string song;
-};
-
 std::optional<std::vector<std::uint8_t>> base32_member(const boost::json::value& answer,
                                                        std::string_view name) {
   const auto* member = answer.as_object().if_contains(name);
@@ -43,14 +38,6 @@ std::optional<std::vector<std::uint8_t>> base32_member(const boost::json::value&
   std::vector<std::uint8_t> bytes(member->get_string().size() * 5 / 8);
   if (!core::base32_decode(member->get_string(), bytes)) return std::nullopt;
   return bytes;
-}
-
-RestoreItem restore_item(const boost::json::value& entry) {
-  const auto path = base32_member(entry, "path_base32").value_or(std::vector<std::uint8_t>());
-  return {{std::string(path.begin(), path.end()), number_at(entry, "/size"),
-           core::Digest::parse(text_of(entry, "hash")).value_or(core::Digest()),
-           static_cast<std::int64_t>(number_at(entry, "/modified_ns"))},
-          text_of(entry, "song")};
 }
 
 /// The song's current file, under the original name with its own extension.
@@ -61,23 +48,42 @@ RestoreItem other_rip_item(RestoreItem item, const boost::json::value& rip) {
   return item;
 }
 
-class FolderRestore {
+class FileRestore {
  public:
-  FolderRestore(const RestoreOptions& options, const RestoreTarget& target, Console& console)
+  FileRestore(const RestoreOptions& options, const RestoreTarget& target, Console& console)
       : options_(options), target_(target), console_(console) {}
 
-  core::Result<void> run(const std::string& id, std::uint64_t bytes) {
+  core::Result<void> restore_folder(const std::string& id, std::uint64_t bytes) {
     progress_.emplace(console_, bytes, 0);
     std::string cursor;
     do {
       KADENZA_TRY(const auto page,
                   ask_node(options_.data, "folder.backup", {{"folder", id}, {"cursor", cursor}}));
-      restore_all(list_of(page, "files"));
+      const auto& files = list_of(page, "files");
+      in_parallel(files.size(), [&](std::size_t index) { restore(files[index]); });
       if (fatal_) return std::unexpected(*fatal_);
       cursor = text_of(page, "next");
     } while (!cursor.empty());
     progress_.reset();
     return {};
+  }
+
+  /// Returns the files that the target has afterwards.
+  core::Result<boost::json::array> restore_each(const std::vector<RestoreItem>& items) {
+    std::uint64_t bytes = 0;
+    for (const auto& item : items) bytes += item.file.size;
+    progress_.emplace(console_, bytes, 0);
+    boost::json::array files;
+    in_parallel(items.size(), [&](std::size_t index) {
+      const auto& item = items[index];
+      if (const auto done = restore_file(item, nullptr); !done) return note_problem(item, done.error());
+      const std::scoped_lock lock(mutex_);
+      files.push_back(
+          {{"id", item.song}, {"hash", item.file.hash.text()}, {"path", valid_utf8(item.file.path)}});
+    });
+    progress_.reset();
+    if (fatal_) return std::unexpected(*fatal_);
+    return files;
   }
 
   boost::json::object report() const {
@@ -87,20 +93,20 @@ class FolderRestore {
   }
 
  private:
-  void restore_all(const boost::json::array& files) {
+  void in_parallel(std::size_t count, const std::function<void(std::size_t)>& work) {
     std::atomic<std::size_t> next = 0;
     std::vector<std::jthread> workers;
     workers.reserve(kRestoreWorkers);
     for (std::size_t worker = 0; worker < kRestoreWorkers; ++worker) {
       workers.emplace_back([&] {
-        for (auto index = next++; index < files.size() && !stopped_; index = next++) restore(files[index]);
+        for (auto index = next++; index < count && !stopped_; index = next++) work(index);
       });
     }
   }
 
   void restore(const boost::json::value& entry) {
     if (options_.skip_deleted && flag_at(entry, "/deleted")) return;
-    const auto item = restore_item(entry);
+    const RestoreItem item{restored_file(entry), text_of(entry, "song")};
     auto done = restore_file(item, entry.as_object().if_contains("unavailable"));
     const auto* rip = entry.as_object().if_contains("other_rip");
     if (!done && done.error().code == core::Errc::kNotFound && rip != nullptr) {
@@ -113,13 +119,16 @@ class FolderRestore {
                           tr("Only another rip of this song is stored. --other-rips writes that one."));
       }
     }
-    if (done) return;
+    if (!done) note_problem(item, done.error());
+  }
+
+  void note_problem(const RestoreItem& item, const core::Error& error) {
     const std::scoped_lock lock(mutex_);
-    auto problem = error_json(done.error());
+    auto problem = error_json(error);
     problem["path"] = valid_utf8(item.file.path);
     problems_.emplace_back(std::move(problem));
-    if (!options_.json) progress_->say(printable(item.file.path + ": " + describe(done.error())));
-    if (done.error().code == core::Errc::kNoSpace) stop(done.error());
+    if (!options_.json) progress_->say(printable(item.file.path + ": " + describe(error)));
+    if (error.code == core::Errc::kNoSpace) stop(error);
   }
 
   /// `unavailable`: the node's reason why no stored file has these bytes, or null.
@@ -186,27 +195,34 @@ class FolderRestore {
   boost::json::array problems_;
 };
 
-void print_restore_report(const boost::json::value& report, bool is_read_here, Console& console) {
-  const auto count = [&report](std::string_view pointer) { return number_at(report, pointer); };
-  const auto size = format_bytes(static_cast<double>(count("/bytes")));
-  const auto to = text_of(report, "to");
-  if (flag_at(report, "/dry_run")) {
-    console.out << trf("{}: {} to restore ({}), {} already there, {} not restorable", to, count("/restored"),
-                       size, count("/present"), count("/failed"))
-                << '\n';
-    return;
-  }
-  console.out << trf("{}: {} restored ({}), {} already there, {} not restored", to, count("/restored"), size,
-                     count("/present"), count("/failed"))
-              << '\n';
-  if (!is_read_here) {
-    console.out << trf("To read it in place on this node, run: kadenza folder add \"{}\" --id {}", to,
-                       text_of(report, "id"))
-                << '\n';
-  }
+}  // namespace
+
+RestoredFile restored_file(const boost::json::value& entry) {
+  const auto path = base32_member(entry, "path_base32").value_or(std::vector<std::uint8_t>());
+  return {std::string(path.begin(), path.end()), number_at(entry, "/size"),
+          core::Digest::parse(text_of(entry, "hash")).value_or(core::Digest()),
+          static_cast<std::int64_t>(number_at(entry, "/modified_ns"))};
 }
 
-}  // namespace
+core::Result<boost::json::value> restore_items(const RestoreOptions& options, const RestoreTarget& target,
+                                               const std::vector<RestoreItem>& items, Console& console) {
+  FileRestore restore(options, target, console);
+  KADENZA_TRY(auto files, restore.restore_each(items));
+  auto report = restore.report();
+  report["to"] = valid_utf8(options.to);
+  report["files"] = std::move(files);
+  return boost::json::value(std::move(report));
+}
+
+void print_restore_report(const boost::json::value& report, Console& console) {
+  const char* text = flag_at(report, "/dry_run")
+                         ? tr("{}: {} to restore ({}), {} already there, {} not restorable")
+                         : tr("{}: {} restored ({}), {} already there, {} not restored");
+  console.out << fmt::format(fmt::runtime(text), text_of(report, "to"), number_at(report, "/restored"),
+                             format_bytes(static_cast<double>(number_at(report, "/bytes"))),
+                             number_at(report, "/present"), number_at(report, "/failed"))
+              << '\n';
+}
 
 ExitCode run_folder_restore(const RestoreOptions& options, Console& console) {
   const auto folder = ask_node(options.data, "folder.find", {{"folder", options.folder}});
@@ -223,8 +239,8 @@ ExitCode run_folder_restore(const RestoreOptions& options, Console& console) {
       options.to.empty() ? std::string(folder->at("path").as_string()) : options.to;
   const auto target = RestoreTarget::open(to, !options.dry_run);
   if (!target) return failed(console, target.error(), options.json);
-  FolderRestore restore(options, *target, console);
-  if (const auto ran = restore.run(text_of(*folder, "id"), number_at(*folder, "/bytes")); !ran)
+  FileRestore restore(options, *target, console);
+  if (const auto ran = restore.restore_folder(text_of(*folder, "id"), number_at(*folder, "/bytes")); !ran)
     return failed(console, ran.error(), options.json);
   auto summary = restore.report();
   summary["id"] = text_of(*folder, "id");
@@ -235,7 +251,12 @@ ExitCode run_folder_restore(const RestoreOptions& options, Console& console) {
   if (options.json) {
     console.out << boost::json::serialize(report) << '\n';
   } else {
-    print_restore_report(report, flag_at(*folder, "/local"), console);
+    print_restore_report(report, console);
+    if (!options.dry_run && !flag_at(*folder, "/local")) {
+      console.out << trf("To read it in place on this node, run: kadenza folder add \"{}\" --id {}",
+                         text_of(report, "to"), text_of(report, "id"))
+                  << '\n';
+    }
   }
   if (!flag_at(report, "/complete")) {
     console.err << tr("Too few nodes are online to be sure that these are all files. Run this again later.")

@@ -3,8 +3,12 @@
 
 #include <filesystem>
 #include <string>
+#include <vector>
+
+#include <boost/json/value.hpp>
 
 #include "interface/console.hpp"
+#include "interface/folder/restore_target.hpp"
 
 namespace kadenza::interface {
 
@@ -14,6 +18,20 @@ struct RestoreOptions {
   std::string to;      ///< empty: the folder's own path
   bool skip_deleted = false, other_rips = false, dry_run = false, json = false;
 };
+
+struct RestoreItem {
+  RestoredFile file;
+  std::string song;  ///< the id under which `folder.read` finds the bytes
+};
+
+/// Of an entry of `folder.backup` or `trash.list`.
+RestoredFile restored_file(const boost::json::value& entry);
+
+/// Writes the items and returns a report, which lists those that failed. Fails as a whole if the disk is
+/// full or the node stops. Blocking.
+core::Result<boost::json::value> restore_items(const RestoreOptions& options, const RestoreTarget& target,
+                                               const std::vector<RestoreItem>& items, Console& console);
+void print_restore_report(const boost::json::value& report, Console& console);
 
 /// Writes a folder's files back. The node only serves the list and the bytes, so it needs no write access.
 ExitCode run_folder_restore(const RestoreOptions& options, Console& console);

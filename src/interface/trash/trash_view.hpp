@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstddef>
+#include <string>
+
+#include <boost/json/value.hpp>
+
+#include "interface/console.hpp"
+
+// Prints the entries of GET /api/v1/trash for people.
+namespace kadenza::interface {
+
+/// Its path, else its song's names, else its hash; fit for a terminal.
+std::string trash_entry_name(const boost::json::value& entry);
+
+/// A table with `id_length` characters of each id, and a line with the totals.
+void print_trash_entries(Console& console, const boost::json::array& entries, std::size_t id_length);
+void print_trash(Console& console, const boost::json::value& trash);
+/// The result of `trash empty`. `entries` supplies the names of the skipped files.
+void print_emptied(Console& console, const boost::json::value& emptied, const boost::json::array& entries);
+
+}  // namespace kadenza::interface
