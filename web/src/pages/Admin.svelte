@@ -3,6 +3,7 @@
   import Domain from '../admin/Domain.svelte';
   import Folders from '../admin/Folders.svelte';
   import Health from '../admin/Health.svelte';
+  import Trash from '../admin/Trash.svelte';
   import Users from '../admin/Users.svelte';
   import { t } from '../i18n/index.svelte';
   import Services from '../scrobbling/Services.svelte';
@@ -10,11 +11,9 @@
   import PageTitle from '../ui/PageTitle.svelte';
 </script>
 
-<PageTitle title={t('nav.admin')}>
-  {#if session.isAdmin}<a class="button" href="removed">{t('nav.removed')}</a>{/if}
-</PageTitle>
+<PageTitle title={t('nav.admin')} />
 {#if session.isAdmin}
-  <div class="panels"><Users /><Folders /><Domain /><Services /><Health /></div>
+  <div class="panels"><Users /><Folders /><Trash /><Domain /><Services /><Health /></div>
 {:else}
   <p class="panel">{t('problem.forbidden')}</p>
 {/if}

@@ -8,12 +8,14 @@
 
   interface Props {
     answer: Answer<T[]>;
+    /** Shows only the first so many. */
+    limit?: number;
     nothing?: string;
     name: (item: T) => string;
     detail: (item: T) => string;
     actions: Snippet<[T]>;
   }
-  let { answer, nothing, name, detail, actions }: Props = $props();
+  let { answer, limit, nothing, name, detail, actions }: Props = $props();
 </script>
 
 {#snippet skeleton()}<SkeletonRows count={2} />{/snippet}
@@ -23,7 +25,7 @@
   <p class="muted">{nothing}</p>
 {:else}
   <ul>
-    {#each answer.value as item (item)}
+    {#each answer.value.slice(0, limit) as item (item)}
       <li>
         <span class="names" class:long={detail(item).length > 100}
           ><strong dir="auto">{name(item)}</strong><span class="muted">{detail(item)}</span></span

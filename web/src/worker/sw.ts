@@ -164,6 +164,9 @@ const isUpload = ({ method }: Request, path: string) =>
 /** Downloads bypass it too: when a browser stops the worker, a truncated response can look complete. */
 const isDownload = (url: URL) => url.searchParams.has('download');
 
+/** The trash does not fail over: each node has its own cursors, and may empty only its own folders' files. */
+const isTrash = (path: string) => path.startsWith('/api/v1/trash');
+
 /** Addresses of the node itself, which are no pages of the player. */
 const nodesOwn = ['/ca.pem', '/healthz', '/readyz', '/metrics'];
 
@@ -177,7 +180,7 @@ worker.addEventListener('fetch', (event) => {
   const pathname = url.pathname.slice(basePath.length);
   if (url.origin !== worker.location.origin || isUpload(request, pathname) || nodesOwn.includes(pathname)) return;
   if (pathname.startsWith('/api/')) {
-    if (isDownload(url)) return;
+    if (isDownload(url) || isTrash(pathname)) return;
     event.respondWith(answer(request, pathname));
     event.waitUntil(learn().catch(() => {}));
   } else if (request.mode === 'navigate' || __SHELL__.includes(pathname)) {
