@@ -16,12 +16,15 @@ from disks import Disk
 from fixtures import formats, mp3  # noqa: E402
 from hosts import Hosts, why_unavailable  # noqa: E402
 from kadenza import BINARY, REPOSITORY, Node  # noqa: E402
+from retention.world import World  # noqa: E402
 from routers import Internet  # noqa: E402
 
 urllib3.disable_warnings()
 
 JOURNEYS = {line for line in (REPOSITORY / "tests/journeys.txt").read_text().splitlines() if line.startswith("test_")}
 RELEASES = [commit[:7] for commit in (REPOSITORY / "tests/system/released/commits").read_text().split()]
+RELEASE_FIXTURES = {"first_released_binary": RELEASES[0], "second_released_binary": RELEASES[1],
+                    "pre_holds_released_binary": "ee4ac33"}
 
 
 def pytest_configure(config):
@@ -126,6 +129,14 @@ def hosts(request, tmp_path_factory):
 
 
 @pytest.fixture
+def world(new_node, tmp_path):
+    """An empty cluster whose nodes have music disks and a calendar."""
+    made = World(new_node, tmp_path)
+    yield made
+    made.close()
+
+
+@pytest.fixture
 def internet(hosts):
     """Makes public hosts and home routers."""
     made = Internet(hosts)
@@ -186,7 +197,7 @@ def pytest_collection_finish(session):
     """Builds the releases that the selected tests use, which takes longer than a test's timeout.
     The fixtures report a failure."""
     used = {name for item in session.items for name in item.fixturenames}
-    wanted = {commit for commit, which in zip(RELEASES, ("first", "second")) if f"{which}_released_binary" in used}
+    wanted = {commit for fixture, commit in RELEASE_FIXTURES.items() if fixture in used}
     wanted |= {item.callspec.params["each_released_binary"] for item in session.items
                if "each_released_binary" in item.fixturenames}
     for commit in () if session.config.option.collectonly else wanted:
@@ -203,6 +214,12 @@ def first_released_binary():
 def second_released_binary():
     """The same for the release at feature level 2."""
     return build_released(RELEASES[1])
+
+
+@pytest.fixture(scope="session")
+def pre_holds_released_binary():
+    """The same for 0.5.0, the last release without holds and the trash."""
+    return build_released(RELEASE_FIXTURES["pre_holds_released_binary"])
 
 
 @pytest.fixture(scope="session", params=RELEASES)

@@ -29,6 +29,18 @@ int timerfd_settime(int fd, int flags, const void* to, void* old) {
 """
 
 
+def faketime(folder):
+    """An `env` command that fakes only the wall clock; append the variable that sets it. Builds in `folder`."""
+    library = next(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"))
+    timers = folder / "real_timerfd.so"
+    if not timers.exists():
+        subprocess.run(["cc", "-shared", "-fPIC", "-x", "c", "-", "-o", timers], input=REAL_TIMERFD, text=True,
+                       check=True)
+    sanitizer = os.environ.get("ASAN_OPTIONS", "")
+    return ["env", f"LD_PRELOAD={timers}:{library}", "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0",
+            "NO_FAKE_STAT=1", f"ASAN_OPTIONS={sanitizer}:verify_asan_link_order=0"]
+
+
 def why_unavailable():
     """The reason why this machine cannot make test hosts, or None."""
     probe = "ip link add name lan type bridge && ip link add name one type veth peer name two"
@@ -145,15 +157,8 @@ class Host(Namespace):
             enter = [*enter, "unshare", "--mount", "sh", "-c", script, str(self.home)]
         if not self.clock_file.exists():
             return enter
-        library = next(Path("/usr/lib").glob("*/faketime/libfaketimeMT.so.1"))
-        timers = self.home.parent / "real_timerfd.so"
-        if not timers.exists():
-            subprocess.run(["cc", "-shared", "-fPIC", "-x", "c", "-", "-o", timers], input=REAL_TIMERFD, text=True,
-                           check=True)
-        sanitizer = os.environ.get("ASAN_OPTIONS", "")
-        return [*enter, "env", f"LD_PRELOAD={timers}:{library}", f"FAKETIME_TIMESTAMP_FILE={self.clock_file}",
-                "FAKETIME_NO_CACHE=1", "FAKETIME_DONT_FAKE_MONOTONIC=1", "FAKETIME_FORCE_MONOTONIC_FIX=0",
-                "NO_FAKE_STAT=1", f"ASAN_OPTIONS={sanitizer}:verify_asan_link_order=0"]
+        clock = [f"FAKETIME_TIMESTAMP_FILE={self.clock_file}", "FAKETIME_NO_CACHE=1"]
+        return [*enter, *faketime(self.home.parent), *clock]
 
     def node(self, *options, binary=BINARY):
         """A node with the options of `kadenza serve` other than --data; not started yet."""

@@ -1,0 +1,245 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""Real nodes with music disks, a network that splits, and a calendar."""
+import base64
+import contextlib
+import json
+import os
+import shutil
+import socket
+import sqlite3
+import tempfile
+import time
+from pathlib import Path
+
+from cluster import Cluster, Partition, id_of, live_contacts, usable_members
+from hosts import faketime
+from kadenza import BINARY, wait_until
+
+HOLDS_LEVEL = 8
+DAY_MS = 86_400_000
+QUIET_SECONDS = 0.3
+TIMEOUT = 180
+
+
+class Refused(Exception):
+    """A node has answered with an error."""
+
+
+def control(node, method, /, **params):
+    """What a command on the node's host sends, without the cost of a process."""
+    with contextlib.ExitStack() as stack:
+        data = os.open(node.data, os.O_PATH)
+        stack.callback(os.close, data)
+        connection = stack.enter_context(socket.socket(socket.AF_UNIX))
+        connection.settimeout(TIMEOUT)
+        connection.connect(f"/proc/self/fd/{data}/control.sock")
+        connection.sendall(json.dumps({"version": 1, "method": method, "params": params}).encode() + b"\n")
+        reply = json.loads(stack.enter_context(connection.makefile("rb")).readline())
+    if "error" in reply:
+        raise Refused(f"{method}: {reply['error']['detail']}")
+    return reply["result"]
+
+
+def call(node, method, path, **options):
+    response = node.request(method, path, timeout=TIMEOUT, **options)
+    assert response.status_code != 500, response.text
+    if not response.ok:
+        raise Refused(f"{response.status_code} {response.json()['detail']}")
+    return response.json() if response.content else None
+
+
+def items(node, path, **params):
+    """Empty if the route is newer than the node."""
+    response = node.get(path, params=params)
+    assert response.status_code in (200, 404), f"{path}: {response.text}"
+    return response.json().get("items", [])
+
+
+def trash(node):
+    return items(node, "/trash", limit=500)
+
+
+def wait_for_none(problems, what):
+    """Waits until `problems` returns nothing and is not refused. A failure shows its last answer."""
+    last = None
+
+    def solved():
+        nonlocal last
+        try:
+            last = problems()
+        except Refused as refusal:
+            last = refusal
+        if last and time.monotonic() > began + 3:
+            time.sleep(1)  # some checks start processes
+        return not last
+
+    began = time.monotonic()
+    with contextlib.suppress(TimeoutError):
+        wait_until(solved, what, TIMEOUT)
+    assert not last, f"not within {TIMEOUT} s: {what}: {last}"
+
+
+def uptime_ms(node, add=0):
+    with contextlib.closing(sqlite3.connect(node.data / "library.db", timeout=TIMEOUT)) as database, database:
+        if add:
+            database.execute("UPDATE totals SET value = value + ? WHERE name = 'uptime_ms'", (add,))
+        return database.execute("SELECT value FROM totals WHERE name = 'uptime_ms'").fetchone()[0]
+
+
+def catalogue_digests(node):
+    request = {"shards": base64.b64encode(b"\xff" * 32).decode()}
+    return control(node, "rpc", node=node.name, method="Catalogue.Digests", request=request).get("digests")
+
+
+def tree(root):
+    """{relative path: content}, also where the whole path would be too long to open."""
+    files = {}
+    for directory, _, names, descriptor in os.fwalk(root):
+        for name in names:
+            with open(os.open(name, os.O_RDONLY, dir_fd=descriptor), "rb") as file:
+                files[str(Path(directory, name).relative_to(root))] = file.read()
+    return files
+
+
+class MusicDisk:
+    """A node's library folder."""
+
+    def __init__(self, node):
+        self.node, self.root = node, node.home / "Music"
+        self.id = None  # while the folder is not added
+        self.root.mkdir()
+
+    @property
+    def is_dead(self):
+        return not self.root.exists()
+
+    def write(self, path, content):
+        (self.root / path).parent.mkdir(parents=True, exist_ok=True)
+        partial = self.root.with_name("partial")
+        partial.write_bytes(content)
+        partial.replace(self.root / path)
+
+    def die(self):
+        shutil.rmtree(self.root.rename(self.root.with_name("dead")))
+
+    def scan(self):
+        """Adds the folder if necessary. Returns why it was not read completely, if so."""
+        self.id = self.id or control(self.node, "folder.add", path=str(self.root))["id"]
+        ticket = control(self.node, "folder.scan", folder=self.id)["folders"][0]["requested"]
+
+        def ended():
+            (folder,) = control(self.node, "folder.progress", folder=self.id, scan=ticket)["folders"]
+            return folder["completed"] >= ticket and folder
+
+        folder = wait_until(ended, f"{self.node.name} ends its scan", TIMEOUT)
+        failures = [warning for warning in folder["warnings"] if warning.get("message_id") != "folder_not_watched"]
+        return folder.get("problem") or failures
+
+    def status(self):
+        return {file["path"]: file for file in control(self.node, "folder.files", folder=self.id)["files"]}
+
+
+class World(Cluster):
+    """Each node has a `disk`, and `stores` unless it runs with --no-replicas."""
+
+    def __init__(self, new_node, folder):
+        super().__init__(new_node)
+        self.folder = folder
+        self.day = 0
+        self.running = []
+        self.away = None  # the node that is cut off from the others
+        self._partition = contextlib.ExitStack()
+
+    def join(self, *options, binary=BINARY):
+        # A short grace period lets absences outlast it, and makes repair frequent.
+        node = self.add("--grace", "5s", "--threads", "1", *options, start=False, through_a_way=True)
+        node.binary, node.stores, node.disk = binary, "--no-replicas" not in options, MusicDisk(node)
+        self.start(node)
+        id_of(node)
+        self.connect()
+        return node
+
+    def start(self, *nodes):
+        for node in nodes:
+            shutil.rmtree(node.data / "cache", ignore_errors=True)  # it would hide a loss
+            # A day ahead of the files' times, so that a scan does not wait for them to settle.
+            node.command_prefix = [*faketime(self.folder.parent), f"FAKETIME=+{self.day + 1}d"]
+            node.launch()
+        for node in nodes:
+            wait_until(node.is_ready, f"{node.name} is ready", TIMEOUT)
+        self.running = [node for node in self.nodes if node in nodes or node in self.running]
+
+    def stop(self, node, kill=False):
+        self.running.remove(node)
+        if kill:
+            node.kill()
+        else:
+            assert node.stop() == 0
+
+    def upgrade(self, node):
+        if node in self.running:
+            self.stop(node)
+        node.binary = BINARY
+        self.start(node)
+        self.connect()
+
+    def cut_off(self, node):
+        self.away = node
+        self._partition.enter_context(Partition([node], self.others(node)))
+
+    def heal(self):
+        self.away = None
+        self._partition.close()
+
+    @property
+    def is_whole(self):
+        return not self.away and self.running == self.nodes
+
+    def group(self, node):
+        """The running nodes on this one's side of the partition."""
+        return [other for other in self.running if (other is self.away) == (node is self.away)]
+
+    def connect(self):
+        """Waits until each node reaches those of its group that store; the others are in no routing table."""
+        def unreached(node):
+            wanted = {id_of(other) for other in self.group(node) if other.stores and other is not node}
+            return wanted and wanted - (usable_members(node) & live_contacts(node))
+
+        wait_for_none(lambda: [node.name for node in self.running if unreached(node)], "the nodes reach each other")
+
+    def has_holds(self):
+        return all(control(node, "members")["feature_level"] >= HOLDS_LEVEL for node in self.running)
+
+    def settle(self, node):
+        """Waits until the node's group has one catalogue that has stopped changing."""
+        def differing():
+            before = catalogue_digests(node)
+            time.sleep(QUIET_SECONDS)
+            return [other.name for other in self.group(node) if catalogue_digests(other) != before]
+
+        wait_for_none(differing, f"the catalogues agree with that of {node.name}")
+
+    def pass_days(self, days):
+        """Nodes that are off gain no running time. The others restart, which brings their next expiry pass forward."""
+        nodes = list(self.running)
+        for node in nodes:
+            self.stop(node)
+        uptimes = {node: uptime_ms(node, add=days * DAY_MS) for node in nodes}
+        self.day += days
+        self.start(*nodes)
+        self.connect()
+        for node in nodes:
+            # A pass adds to the running time, but only on a node that stores something which could expire.
+            with contextlib.suppress(TimeoutError):
+                wait_until(lambda: uptime_ms(node) > uptimes[node], "an expiry pass", 8 if trash(node) else 0)
+
+    def stored(self):
+        """The hashes in all blob stores."""
+        return {name for node in self.nodes for name in node.blobs()}
+
+    def restored(self, node, *command):
+        """Runs `folder restore` or `trash restore` into a new directory; returns its tree."""
+        with tempfile.TemporaryDirectory(dir=self.folder) as target:
+            result = node.cli(*command, "--to", target, "--data", node.data, timeout=TIMEOUT)
+            assert result.returncode in (0, 1), result.stderr
+            return tree(Path(target))
