@@ -1,0 +1,228 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""Deciding which song a file is never deletes the file. test_retention.py checks the same with random steps."""
+import os
+
+import pytest
+from fixtures import collection, mp3
+from kadenza import wait_until
+from retention.pool import digest, flac
+from retention.world import Refused, call, control, items, trash, tree, wait_for_none
+
+PATH_MAX = 4096  # with the terminating null
+
+
+def album(name, seed, seconds=1, extension="mp3", tracks=3, **tags):
+    """{path: content}"""
+    encode = flac if extension == "flac" else mp3.tune
+    return {f"{name}/{track}.{extension}":
+            encode(seed + track, seconds, title=f"{name} {track}", artist="Ana", album=name, track=track, **tags)
+            for track in range(1, tracks + 1)}
+
+
+def hashes(files):
+    return sorted(map(digest, files.values()))
+
+
+def scan(node, files):
+    for path, content in files.items():
+        node.disk.write(path, content)
+    wait_for_none(node.disk.scan, f"{node.name} scans its folder")
+
+
+def back_up(node, files):
+    scan(node, files)
+    wait_for_none(lambda: [file for file in node.disk.status().values() if file["coverage"] != "exact"], "backed up")
+
+
+def upload(node, files):
+    def send(content):
+        return call(node, "POST", "/songs", data=content)["song"]["audio_hash"] != digest(content)
+
+    for path, content in files.items():
+        wait_for_none(lambda: send(content), f"{path} is stored")
+
+
+def played(node):
+    """The hashes of what each album plays."""
+    albums = {}
+    for song in items(node, "/songs"):
+        albums.setdefault(song["album_id"], []).append(digest(node.audio(song["id"]).content))
+    return sorted(map(sorted, albums.values()))
+
+
+def alternates(node):
+    songs = items(node, "/songs")
+    return sorted(one["hash"] for song in songs for one in items(node, f"/songs/{song['id']}/alternates"))
+
+
+def wait_equal(observe, expected, what):
+    wait_for_none(lambda: (seen := observe()) != expected and f"{seen} instead of {expected}", what)
+
+
+def check_restore(world, node, source, files):
+    def restored():
+        written = world.restored(node, "folder", "restore", source.disk.id)
+        return {path: digest(content) for path, content in written.items()}
+
+    wait_equal(restored, {path: digest(content) for path, content in files.items()}, f"{node.name} restores the folder")
+
+
+def remove_a_song(world, node):
+    """Returns its hash. Once that is freed, expiry has had its chance with every other file too."""
+    files = album("Unwanted", 90, tracks=1)
+    upload(node, files)
+    call(node, "DELETE", f"/songs/{collection.songs(node)['Unwanted 1']['id']}")
+    world.settle(node)
+    return hashes(files)[0]
+
+
+def outlast_the_trash(world):
+    removed = remove_a_song(world, world.running[0])
+    world.pass_days(31)
+    wait_for_none(lambda: [node.name for node in world.running if removed in node.blobs()], "the trash expires")
+
+
+@pytest.mark.timeout(600)
+@pytest.mark.parametrize("options", [(), ("--no-replicas",)], ids=["storing", "no_replicas"])
+@pytest.mark.parametrize("earlier", ["laptop", "home"])
+def test_a_laptop_comes_home(world, earlier, options):
+    home, _, laptop = world.join(), world.join(), world.join(*options)
+    mp3s, flacs = album("Tides", 10), album("Tides", 10, extension="flac")
+    concert, other_concert = album("Live", 20), album("Live", 30, seconds=3)
+    scan(laptop, {})
+    world.cut_off(laptop)
+    writes = [(scan, laptop, mp3s | concert), (upload, home, flacs | other_concert)]
+    for write, node, files in writes if earlier == "laptop" else reversed(writes):
+        write(node, files)
+    assert len({song["id"] for node in (home, laptop) for song in items(node, "/songs")}) == 6
+    world.heal()
+    world.connect()
+
+    def check():
+        for node in world.nodes:
+            wait_equal(lambda: played(node), sorted(map(hashes, (flacs, concert, other_concert))), "three albums play")
+        check_restore(world, home, laptop, mp3s | concert)
+
+    check()
+    back_up(laptop, {})
+    laptop.disk.die()
+    outlast_the_trash(world)
+    check()
+    assert trash(home) == []
+
+
+@pytest.mark.timeout(600)
+@pytest.mark.parametrize("first", ["mine", "theirs"])
+def test_a_friends_retag_leaves_my_file_restorable(world, first):
+    mine, theirs = world.join(), world.join()
+    shared, retagged = album("Tides", 10), album("Tides", 10, genre="Folk")
+    for node in (mine, theirs) if first == "mine" else (theirs, mine):
+        back_up(node, shared)
+        world.settle(node)
+    back_up(theirs, retagged)
+    wait_equal(lambda: [song["genres"] for song in items(mine, "/songs")], [["Folk"]] * 3, "the retag arrives")
+    back_up(mine, {})
+    mine.disk.die()
+    outlast_the_trash(world)
+    check_restore(world, mine, mine, shared)
+    world.stop(mine)
+    check_restore(world, theirs, mine, shared)
+
+
+def longest_path(root):
+    """Relative to `root`; the system can open no longer one."""
+    directories, rest = divmod(PATH_MAX - 1 - len(os.fsencode(root / "1.mp3")), 201)
+    return f"{'я' * 100}/" * directories + "0" * rest + "1.mp3"
+
+
+def test_the_longest_path_is_backed_up_and_restored(world):
+    friend, owner = world.join(), world.join()
+    files = {longest_path(owner.disk.root): mp3.tune(1, title="Deep", artist="Ana")} | album("Tides", 10)
+    back_up(owner, files)
+    world.stop(owner, kill=True)
+    owner.disk.die()
+    friend.cli_json("folder", "restore", owner.disk.id, "--data", friend.data)
+    assert tree(owner.disk.root) == files
+
+
+@pytest.mark.timeout(600, func_only=True)
+def test_a_list_with_a_long_path_reaches_the_friend_after_the_upgrade(world, pre_holds_released_binary):
+    friend, owner = (world.join(binary=pre_holds_released_binary) for _ in range(2))
+    files = {longest_path(owner.disk.root): mp3.tune(1, title="Deep", artist="Ana")} | album("Tides", 10)
+    back_up(owner, files)
+    world.stop(owner)
+    owner.disk.die()  # so that no scan writes the list again
+    assert len(world.restored(friend, "folder", "restore", owner.disk.id)) < len(files)
+    for node in world.nodes:
+        world.upgrade(node)
+    wait_until(lambda: len({node.json("/network")["repair"]["documents"]["held"] for node in world.nodes}) == 1,
+               "the friend stores the list")
+    world.stop(owner)
+    check_restore(world, friend, owner, files)
+
+
+@pytest.mark.timeout(600, func_only=True)
+def test_nothing_expires_until_the_last_node_is_upgraded(world, pre_holds_released_binary):
+    new, old = (world.join(binary=pre_holds_released_binary) for _ in range(2))
+    removed = remove_a_song(world, new)
+    world.upgrade(new)
+    world.pass_days(31)
+    wait_until(lambda: "Upgrade or remove these nodes first" in new.log(), "the log says why nothing expires")
+    wait_for_none(lambda: trash(new), "the old node marks the song as expired")
+    later = mp3.tune(1, title="Later", artist="Ana")
+    song = new.stored(later)["id"]
+    call(new, "DELETE", f"/songs/{song}")
+    world.stop(old)
+    world.pass_days(31)
+    assert {removed, digest(later)} <= set(new.blobs())
+    assert old.name in new.cli("trash", "list").stdout
+    with pytest.raises(Refused, match=old.name):
+        call(new, "POST", "/trash/empty", json={"ids": [song]})
+
+    world.upgrade(old)
+    wait_until(world.has_holds, "the feature level rises")
+    assert not new.json("/trash").get("paused")
+    world.pass_days(31)
+    wait_for_none(world.stored, "expiry resumes")
+
+
+@pytest.mark.timeout(600, func_only=True)
+def test_the_losers_of_conflicts_become_alternates_with_the_upgrade(world, pre_holds_released_binary):
+    first = world.join("--write-quorum", 1, binary=pre_holds_released_binary)
+    second = world.join(binary=pre_holds_released_binary)
+    winners, losers = album("Tides", 10), album("Tides", 10, genre="Folk")
+    world.stop(second)
+    upload(first, winners)
+    world.stop(first)
+    world.start(second)
+    upload(second, losers)
+    world.start(first)
+    wait_for_none(lambda: set(hashes(winners)) - set(second.blobs()), "the winners displace the losers")
+    world.upgrade(second)
+    world.pass_days(2)
+    world.upgrade(first)
+    wait_equal(lambda: alternates(first), hashes(losers), "the losers are alternates")
+    outlast_the_trash(world)
+    for song in items(first, "/songs"):
+        (alternate,) = first.cli_json("song", "show", song["id"])["alternates"]
+        first.cli_json("song", "alternate", song["id"], alternate["hash"], "--choose")
+    assert (played(first), alternates(first)) == ([hashes(losers)], hashes(winners))
+
+
+@pytest.mark.timeout(600, func_only=True)
+def test_the_files_of_a_dead_source_get_holds_with_the_upgrade(world, pre_holds_released_binary):
+    friend, other, source = (world.join(binary=pre_holds_released_binary) for _ in range(3))
+    files = album("Tides", 10)
+    back_up(source, files)
+    world.wait_replicated(items(source, "/songs"), copies=2)
+    world.stop(source, kill=True)
+    source.disk.die()
+    control(friend, "remove", node=source.name, confirmed=True)
+    for song in items(friend, "/songs"):
+        call(friend, "DELETE", f"/songs/{song['id']}")
+    for node in (friend, other):
+        world.upgrade(node)
+    wait_until(world.has_holds, "the feature level rises")
+    outlast_the_trash(world)
+    assert items(friend, "/songs") == []
+    check_restore(world, other, source, files)
