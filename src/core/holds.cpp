@@ -101,12 +101,16 @@ std::optional<SongRecord> hold_for_displaced(SongRecord displaced, const Song& w
   const bool is_upgrade = is_lossless(winner.properties) && !is_lossless(old.properties);
   if (old.first_stored != winner.first_stored || is_upgrade) return song_hold(std::move(displaced));
   if (!stored) return std::nullopt;
-  // A hold that was released for another reason may be about to expire, while the song still played the file.
-  const auto keeps_it = [&old](const Song& row) {
+  // Only the winner's folder, and only while the path is still this song's. Any other hold may be about to
+  // expire, although the song has played the file until now.
+  const auto keeps_it = [&old, source = as_stored(winner).source](const Song& row) {
     const auto hold = Hold::of(row);
+    if (!hold || hold->folder.empty() || hold->song != old.id || is_expired(row)) return false;
     const auto release = release_of(row);
-    return hold && !hold->folder.empty() && hold->song == old.id && !is_expired(row) &&
-           (!release || release->cause == Release::Cause::kOverwritten);
+    if (!release) return row.source == source || as_stored(row).source == source;
+    return release->folder_node == source && release->successor &&
+           std::equal(old.id.bytes.begin(), old.id.bytes.begin() + kPartitionPrefixBytes,
+                      release->successor->bytes.begin());
   };
   const auto of_folder = std::ranges::find_if(rows, keeps_it);
   if (!old.source || !as_stored(winner).source || of_folder == rows.end())
