@@ -38,6 +38,13 @@ Removal parse_removal(const Amendment& amendment) {
   return removal;
 }
 
+/// The record stamp of the file that a removal names.
+std::optional<std::uint64_t> removed_version(const Amendment& amendment) {
+  if (amendment.field != kRemovedField) return std::nullopt;
+  const auto removal = parse_removal(amendment);
+  return removal.file ? std::optional(removal.stamp) : std::nullopt;
+}
+
 void apply_amendment(const Amendment& amendment, Song& song) {
   const auto& field = amendment.field;
   const auto& value = amendment.value;
@@ -150,13 +157,18 @@ const Amendment* find_amendment(const Song& song, std::string_view field) {
 
 Song amended(const Song& song, std::span<const Amendment> more) {
   if (more.empty()) return song;
-  std::map<std::tuple<std::string_view, TrackPosition, std::uint64_t, std::uint64_t>, const Amendment*>
+  std::map<std::tuple<std::string_view, TrackPosition, std::uint64_t, std::uint64_t, bool>, const Amendment*>
       latest;
   for (const auto some : {amendments_of(song), more}) {
     for (const auto& amendment : some) {
       const auto& origin = amendment.origin;
-      auto& entry = latest[{amendment.field, amendment.recording, origin.first_stored, origin.release}];
-      if (entry == nullptr || overrides(amendment, *entry)) entry = &amendment;
+      // The removal of an earlier file must not displace that of a later one, nor a restore.
+      const auto version = removed_version(amendment);
+      auto& entry = latest[{amendment.field, amendment.recording, origin.first_stored, origin.release,
+                            version.has_value()}];
+      const auto other = entry != nullptr ? removed_version(*entry) : std::nullopt;
+      if (entry == nullptr || (version != other ? version > other : overrides(amendment, *entry)))
+        entry = &amendment;
     }
   }
   auto overlay = std::make_shared<Overlay>();

@@ -109,10 +109,15 @@ Task<void> Replicator::note_copy_lost(core::Song row, core::Deadline deadline) {
 Task<void> Replicator::unmark_if_held(core::SongId id) {
   const auto held = co_await parts_.songs.record(id);
   const auto row = co_await row_of(id);
-  if (!held && row && row->missing && core::Hold::of(*row)) {
-    // This node may have the file as a song's audio. Storing the record takes the mark away.
-    core::SongRecord hold{.song = core::as_stored(*row)};
-    (void)co_await parts_.holder.adopt(std::move(hold));
+  if (row && row->missing && (!held || (*held)->song.audio != row->audio)) {
+    // This node may have the file under another record. Storing this one takes the mark away.
+    core::SongRecord record{.song = core::as_stored(*row)};
+    const bool adopted = co_await parts_.holder.adopt(record);
+    if (!adopted && record.song.cover && !row->hidden()) {  // the cover went with the last copy
+      record.song.cover.reset();
+      record.song.stamp = services::library::next_record_stamp(editing_, row->stamp);
+      (void)co_await parts_.holder.adopt(record);
+    }
   }
   if (!held || !row || !row->missing || row->audio != (*held)->song.audio) co_return;
   std::vector rows{core::with_missing(*row, false, parts_.clock.wall_now())};
@@ -148,7 +153,8 @@ Task<void> Replicator::take_from_folder(core::Song winner) {
     }
     if (taken) co_return;
 
-    const bool orphaned = row && (!row->source || (parts_.is_removed && parts_.is_removed(*row->source)));
+    const bool orphaned =
+        row && (row->missing || !row->source || (parts_.is_removed && parts_.is_removed(*row->source)));
     const bool is_its_past =
         ours.first_stored == winner.first_stored || !core::are_distinct_recordings(ours, winner);
     if (orphaned && is_its_past && !row->hidden() && live_nodes() >= parts_.enrolled()) {

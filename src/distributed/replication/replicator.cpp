@@ -145,6 +145,8 @@ core::Task<Result<void>> Replicator::check_quorum(core::Deadline deadline) {
 
 core::Task<Result<core::UploadOutcome>> Replicator::place(std::shared_ptr<const Offer> offer,
                                                           core::Deadline deadline) {
+  // A song's upload has looked for members that are back; a cover or lyrics has not.
+  if (offer->record.song.attachment) (void)co_await check_quorum(deadline);
   auto record = offer->record;
   // A replacement takes the place of whatever is there, so it needs no claim.
   const bool replaces =

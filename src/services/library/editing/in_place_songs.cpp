@@ -134,7 +134,6 @@ Task<Result<void>> forget_file(const WithoutQuorum& node, FolderFile file, core:
   KADENZA_CO_TRY(const auto locked, co_await node.lock(audio));
   KADENZA_CO_TRY_VOID(co_await references.forget(std::move(file), audio));
   if (references.state(audio) != ReferenceState::kNone) co_return Result<void>();
-  KADENZA_CO_TRY(const bool stored, co_await is_stored_here(editing, audio));
   KADENZA_CO_TRY(auto rows, co_await rows_with_audio(editing, audio));
   for (auto& row : rows) {
     // Another node that refers to the same bytes takes over.
@@ -142,6 +141,8 @@ Task<Result<void>> forget_file(const WithoutQuorum& node, FolderFile file, core:
       row = core::with_source(row, std::nullopt);
       KADENZA_CO_TRY_VOID(co_await publish_one(editing, row));
     }
+    // Repair may store the file at any step of this loop.
+    KADENZA_CO_TRY(const bool stored, co_await is_stored_here(editing, audio));
     if (stored) continue;
     const auto removed = co_await editing.songs.remove(row.id, audio);
     if (!removed && removed.error().code != Errc::kNotFound) co_return removed;
@@ -303,6 +304,7 @@ class FolderSongs final : public InPlaceSongs {
   bool has_holds() const override { return node_->editing().songs.has_holds(); }
   Task<Result<void>> hold(std::string folder, FolderFile file, FileSong song,
                           core::Deadline deadline) override {
+    (void)co_await follow_unlisted_change(file, song, deadline);
     KADENZA_CO_TRY(const auto locked, co_await node_->lock(song.audio));
     co_return co_await take_hold(node_->editing(), std::move(folder), std::move(file), song, deadline);
   }
@@ -364,6 +366,20 @@ class FolderSongs final : public InPlaceSongs {
 
  private:
   FileReferences& references() const { return *node_->editing().songs.references(); }
+
+  /// After a crash the file list may lack a version that became a song. If the file has changed since, no
+  /// scan knows that the song still refers to this path.
+  Task<Result<void>> follow_unlisted_change(FolderFile file, FileSong song, core::Deadline deadline) {
+    KADENZA_CO_TRY(const auto row, co_await find_row(node_->editing(), song.id));
+    if (!row || row->audio == song.audio || !is_referenced(row->audio) ||
+        core::as_stored(*row).source != node_->node())
+      co_return Result<void>();
+    KADENZA_CO_TRY_VOID(co_await references().move(file, file, row->audio));  // fails for another path
+    KADENZA_CO_TRY(const auto opened, co_await open(file, row->owner, deadline));
+    if (opened->audio() == song.audio)
+      KADENZA_CO_TRY_VOID(co_await opened->replace(song.id, row->audio, false, deadline));
+    co_return Result<void>();
+  }
 
   Task<Result<void>> count_song_copies(std::span<const FileSong> songs,
                                        const std::vector<NodeInventory>& others, Backup& backup) {
