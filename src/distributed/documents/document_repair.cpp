@@ -95,6 +95,13 @@ core::Task<Result<v1::CompareDocumentsReply>> DocumentRepair::serve_compare(
   // Nodes below level 3 discard their documents after 90 days offline if a node was present before they left.
   reply.set_present_since_ms(std::numeric_limits<std::int64_t>::max());
   if (reply.was_away()) co_return reply;
+  // With fewer than R members known, the caller is a replica of everything. Until a round has assigned it
+  // that, it would be shown no documents and believe that it has caught up.
+  if (const auto duties = duties_.current(); !duties->empty()) {
+    const auto& duty = duties->begin()->second;
+    if (duty.keepers.size() < parts_.settings.replicas() && !duty.keeps(caller.id))
+      co_return core::fail(Errc::kUnavailable, "this node does not count the caller as a replica yet");
+  }
   KADENZA_CO_TRY(
       *reply.mutable_comparison(),
       repair::answer_comparison(request.comparison(), parts_.copies.held(), *duties_.shared_with(caller.id)));

@@ -19,14 +19,24 @@ std::size_t replicas_repaired(const cluster::Settings& settings) {
 }
 
 /// An acknowledged write is on W members, so it cannot hide on fewer than that.
-bool leaves_no_write_quorum(const ReadReplies& read, const cluster::Settings& settings) {
+bool leaves_no_write_quorum(const ReadReplies& read, const placement::Partition& partition,
+                            const cluster::Settings& settings) {
   const auto members = read.members.size();
   const auto missing = static_cast<std::size_t>(std::ranges::count_if(
       read.members, [&](const auto& member) { return reply_of(read, member.id) == nullptr; }));
   if (missing == 0) return true;
   const auto replicas = std::min<std::size_t>(settings.replicas_in_use(), members);
-  return missing + settings.read_quorum_of(members) <= replicas &&
-         std::ranges::any_of(read.replies, &ReadReplies::Reply::synchronised);
+  if (missing + settings.read_quorum_of(members) > replicas) return false;
+  auto witnesses = read.members;
+  if (replies_needed(settings, members) == 1) {
+    // A single replica may have replied, from a new disk, and the other nodes never had the document.
+    witnesses = placement::order(partition, read.members, settings.candidates);
+    witnesses.resize(std::min(witnesses.size(), replicas));
+  }
+  return std::ranges::any_of(witnesses, [&](const auto& member) {
+    const auto* reply = reply_of(read, member.id);
+    return reply != nullptr && reply->synchronised;
+  });
 }
 
 /// The other side of a partition writes to fallback replicas, which a minority knows nothing of.
@@ -73,7 +83,8 @@ Proof proof_of(const ReadReplies& read, const placement::Partition& partition,
   const auto copies =
       static_cast<std::size_t>(std::ranges::count(read.replies, true, &ReadReplies::Reply::has_copy));
   const bool minority = is_in_minority(read, settings);
-  if ((copies >= needed && !minority) || leaves_no_write_quorum(read, settings)) return Proof::kComplete;
+  if ((copies >= needed && !minority) || leaves_no_write_quorum(read, partition, settings))
+    return Proof::kComplete;
 
   // The preference list forgets members that stay away, so the replicas are computed from all members.
   auto replicas = placement::order(partition, read.members, settings.candidates);

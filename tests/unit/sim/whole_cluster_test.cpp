@@ -13,6 +13,7 @@
 
 #include "distributed/cluster/quorum_change.hpp"
 #include "sim/idle.hpp"
+#include "sim/library_clients.hpp"
 #include "sim/library_world.hpp"
 
 namespace kadenza::sim {
@@ -128,6 +129,23 @@ TEST(WholeCluster, ANodeOfClassZeroUploadsAndStoresNothing) {
   EXPECT_TRUE(laptop.disk.ids().empty());
   world.crash(laptop);
   EXPECT_TRUE(try_upload(world, world.hosts()[0], 9)) << "it does not count towards the quorum";
+}
+
+TEST(WholeCluster, ANewDiskHasNotCaughtUpWithANodeThatHadForgottenIt) {
+  std::optional<LibraryClients> clients;  // outlives the world
+  LibraryWorld world(1, {.hosts = 2});
+  world.form();
+  clients.emplace(world).prepare();
+  auto& host = world.hosts()[0];
+  for (int attempt = 0; attempt < 5; ++attempt) {
+    world.crash(host);
+    ASSERT_TRUE(world.replace_disk(host));
+    world.run_for(3min);
+    world.start(host);
+    const auto& copies = host.running()->member().document_copies();
+    ASSERT_TRUE(comes_true(world, 2min, [&] { return !copies.catch_up().with.empty(); }));
+    EXPECT_EQ(host.documents.states().size(), world.hosts()[1].documents.states().size());
+  }
 }
 
 class Nights : public ::testing::Test {

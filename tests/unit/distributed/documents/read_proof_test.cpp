@@ -77,6 +77,11 @@ TEST(ReadProof, FewerMissingMembersThanAWriteQuorumHideNothing) {
   EXPECT_EQ(proof("fueee"), Proof::kComplete);
 }
 
+TEST(ReadProof, ANodeThatIsNoReplicaCannotVouchForTheOnlyReplicaThatReplied) {
+  EXPECT_EQ(proof("sue", false, {.replicas = 2}), Proof::kNone);
+  EXPECT_EQ(proof("seu", false, {.replicas = 2}), Proof::kComplete);
+}
+
 TEST(ReadProof, ALoneNodeProvesNothing) {
   EXPECT_EQ(proof("uf"), Proof::kNone);
   EXPECT_EQ(proof("uff"), Proof::kNone);
