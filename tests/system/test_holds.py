@@ -129,6 +129,20 @@ def test_a_friends_retag_leaves_my_file_restorable(world, first):
     check_restore(world, theirs, mine, shared)
 
 
+@pytest.mark.timeout(600)
+def test_a_takeover_does_not_leave_the_old_audio_to_a_hold_that_is_about_to_expire(world):
+    mine, theirs = world.join(), world.join()
+    original, retagged = album("Tides", 10, tracks=1), album("Tides", 10, tracks=1, genre="Folk")
+    back_up(mine, original)
+    back_up(mine, {path: mp3.tune(50, title="Other", artist="Ben") for path in original})
+    world.settle(mine)
+    world.pass_days(29)
+    back_up(theirs, retagged)
+    wait_until(lambda: hashes(retagged) in played(mine), "the friend's file takes the song over")
+    outlast_the_trash(world)
+    assert alternates(mine) == hashes(original)
+
+
 def longest_path(root):
     """Relative to `root`; the system can open no longer one."""
     directories, rest = divmod(PATH_MAX - 1 - len(os.fsencode(root / "1.mp3")), 201)
