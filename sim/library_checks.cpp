@@ -33,6 +33,21 @@ std::optional<std::string> members_differ(LibraryWorld& world) {
   return std::nullopt;
 }
 
+/// The disks may agree before a node has found a member again that was away beyond the grace period.
+std::optional<std::string> quorum_is_unknown(LibraryWorld& world) {
+  const auto running = world.running();
+  const auto storing =
+      std::ranges::count_if(running, [](const auto* host) { return host->capacity_class != 0; });
+  const auto quorum =
+      std::min<std::size_t>(world.options().settings.write_quorum, static_cast<std::size_t>(storing));
+  for (const auto* host : running) {
+    const auto known =
+        host->running()->member().directory().members().size() + (host->capacity_class != 0 ? 1 : 0);
+    if (known < quorum) return fmt::format("host {} has found only {} storing nodes", host->address, known);
+  }
+  return std::nullopt;
+}
+
 std::optional<std::string> catalogues_differ(LibraryWorld& world, const Rows& rows) {
   for (const auto* host : world.running()) {
     const auto theirs = host->rows.all();
@@ -73,6 +88,8 @@ std::optional<std::string> records_differ(LibraryWorld& world, const Rows& rows)
         return fmt::format("{} has a rotten copy of song {}", host->id.text(), id.text());
       }
       if (world.is_from_folder(held)) continue;  // LibraryFolders checks those
+      // The loser stays held, so the winner needs space of its own.
+      if (held.audio != row->second.audio && !host->has_space_for(row->second)) continue;
       if (world.intact_copies(row->second) > 0 && held.audio != row->second.audio) {
         return fmt::format("{} holds a record of song {} that lost", host->id.text(), id.text());
       }
@@ -154,7 +171,8 @@ std::optional<std::string> what_is_missing(LibraryWorld& world) {
   if (auto missing = records_differ(world, rows)) return missing;
   if (auto missing = file_is_unnamed(world, rows)) return missing;
   if (auto missing = copies_are_missing(world, rows)) return missing;
-  return documents_differ(world);
+  if (auto missing = documents_differ(world)) return missing;
+  return quorum_is_unknown(world);
 }
 
 bool is_withdrawn(const core::Song& row, const MemoryRowStore& rows) {

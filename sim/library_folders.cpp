@@ -278,13 +278,17 @@ std::optional<std::string> LibraryFolders::check_copies(const core::Song& row) {
   const auto refers = [&row](const LibraryHost& host) { return host.disk.in_place(row.id); };
   const bool in_folder = has_file(row) && (!row.attachment || std::ranges::any_of(world_.hosts(), refers));
   if (row.missing && (stored > 0 || in_folder)) return "is marked missing and has a copy";
-  if (stored == 0 && !in_folder && !backed_up_.contains(row.id)) return std::nullopt;
+  // A song whose file went before its backup returns to an earlier version, unless only holds have that.
+  const auto can_restore = [&row](const LibraryHost& host) {
+    return !row.attachment && (host.disk.intact(row.id) || host.disk.intact(row.audio));
+  };
+  if (stored == 0 && !in_folder && std::ranges::none_of(world_.hosts(), can_restore)) return std::nullopt;
   if (stored + (in_folder && replicas > 1 ? 1 : 0) < world_.copies_possible(row))
     return fmt::format("has {} stored copies and {} file", stored, in_folder ? "a" : "no");
   std::size_t needed = 0;
   for (const auto* host : world_.running()) {
     if (!host->disk.holds(row.id)) continue;
-    if (host->disk.record(row.id)->song.audio != row.audio)
+    if (host->disk.record(row.id)->song.audio != row.audio && host->has_space_for(row))
       return fmt::format("has an older version on host {}", host->address);
     if (host->disk.intact(row.id) && world_.may_retain(*host, row.id)) ++needed;
   }

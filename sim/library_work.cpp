@@ -101,6 +101,7 @@ Task<void> LibraryWork::upload(MemberProcess& process, Bytes audio) {
   const auto digest = core::sha256(audio);
   const auto deadline = world_.now() + kUploadTime;
   const UnderWay under_way(*this, "an upload", deadline);
+  const auto members = process.enrolled().count();
   core::TagOverrides none;
   const auto outcome = co_await process.upload(std::move(audio), deadline, std::move(none));
   if (!process.alive()) {
@@ -111,7 +112,7 @@ Task<void> LibraryWork::upload(MemberProcess& process, Bytes audio) {
     world_.happened("uploads of known songs");
   } else {
     world_.happened("uploads acknowledged");
-    world_.acknowledged(outcome->song);
+    world_.acknowledged(outcome->song, members);
   }
 }
 

@@ -60,6 +60,10 @@ std::string describe_row(const core::Song& row) {
                      core::is_expired(row) ? " expired" : "");
 }
 
+bool LibraryHost::has_space_for(const core::Song& row) const {
+  return disk.used_bytes() + row.size + (core::as_stored(row).cover ? kCoverBytesMax : 0) <= disk.capacity;
+}
+
 LibraryWorld::LibraryWorld(std::uint64_t seed, const LibraryOptions& options)
     : options_(options),
       lowest_(options.settings),
@@ -338,7 +342,13 @@ bool LibraryWorld::rot(LibraryHost& host, Random& random) {
 
 void LibraryWorld::depart(LibraryHost& host) {
   for (const auto& id : host.disk.ids()) {
-    if (is_last_copy(host, id)) {
+    // It may just have fetched a new version from another node's folder, which the replicas will fetch too.
+    const auto& song = host.disk.record(id)->song;
+    const auto is_source = [&](const LibraryHost& other) {
+      return &other != &host && other.id == song.source && other.disk.in_place(id) &&
+             other.disk.record(id)->song == song;
+    };
+    if (is_last_copy(host, id) && std::ranges::none_of(hosts_, is_source)) {
       violation("{} has handed everything over, and nobody else has song {}", host.id.text(), id.text());
     }
   }
@@ -403,10 +413,9 @@ std::size_t LibraryWorld::file_copies(const core::Digest& file, const LibraryHos
 }
 
 std::size_t LibraryWorld::copies_possible(const core::Song& row) {
-  const auto bytes = row.size + (core::as_stored(row).cover ? kCoverBytesMax : 0);
   const auto has_space = [&](const LibraryHost* host) {
-    return host->capacity_class != 0 && (host->disk.used_bytes() + bytes <= host->disk.capacity ||
-                                         (host->disk.holds(row.id) && host->disk.intact(row.audio)));
+    return host->capacity_class != 0 &&
+           (host->has_space_for(row) || (host->disk.holds(row.id) && host->disk.intact(row.audio)));
   };
   return std::min<std::size_t>(options_.settings.replicas,
                                static_cast<std::size_t>(std::ranges::count_if(running(), has_space)));
@@ -474,15 +483,15 @@ std::size_t LibraryWorld::lost_lately() const {
       losses_, [this](core::Instant when) { return now() - when <= options_.promise + options_.grace; }));
 }
 
-void LibraryWorld::acknowledged(const core::Song& song) {
-  acknowledged_.try_emplace(song.id, song);
+void LibraryWorld::acknowledged(const core::Song& song, std::size_t known_members) {
+  acknowledged_.try_emplace({song.id, song.audio}, song);
   files_.acknowledge("song " + song.id.text(), song.audio);
+  const auto wanted = std::min<std::size_t>({lowest_.write_quorum, known_members, members()});
   // A write quorum refuses such a date, unless all its clocks are wrong.
-  const bool has_right_clock = lowest_.write_quorum > 1 && options_.clock_jumps == 0;
+  const bool has_right_clock = wanted > 1 && options_.clock_jumps == 0;
   if (has_right_clock && song.first_stored > SimClock(engine_).wall_now() + options_.clock_error + kAhead) {
     violation("song {} was acknowledged with a time that is to come", song.id.text());
   }
-  const auto wanted = std::min<std::size_t>(lowest_.write_quorum, members());
   const auto there = file_copies(song.audio) + lost_lately();
   if (there < wanted) {
     violation("the upload of song {} was acknowledged when {} of {} disks had it", song.id.text(), there,
@@ -507,6 +516,9 @@ void LibraryWorld::check_removal(const LibraryHost& host, const core::Song& song
 }
 
 void LibraryWorld::check_nothing_lost() {
+  for (const auto& [key, song] : acknowledged_) {
+    if (intact_copies(song) == 0) violation("song {} has no copy of its first upload", song.id.text());
+  }
   const auto is_stored = [this](const core::Digest& file, bool) {
     return std::ranges::any_of(hosts_, [&file](const LibraryHost& host) { return host.disk.intact(file); });
   };

@@ -53,6 +53,7 @@ struct LibraryHost {
   bool wrong_clock = false;                               ///< of the process that runs
   bool away = false;                                      ///< switched off for months
 
+  bool has_space_for(const core::Song& row) const;
   MemberProcess* running() const {
     return !processes.empty() && processes.back()->alive() ? processes.back().get() : nullptr;
   }
@@ -137,9 +138,12 @@ class LibraryWorld {
   /// How many disks went lately: so many copies fewer than promised may be there.
   std::size_t lost_lately() const;
 
-  /// An uploader was told that the song is stored: from now on it must be somewhere.
-  void acknowledged(const core::Song& song);
-  const std::map<core::SongId, core::Song>& acknowledged() const { return acknowledged_; }
+  /// An uploader was told that the song is stored: from now on it must be somewhere. `known_members`: the
+  /// storing members whose join its node had seen complete when the upload began.
+  void acknowledged(const core::Song& song, std::size_t known_members);
+  const std::map<std::pair<core::SongId, core::Digest>, core::Song>& acknowledged() const {
+    return acknowledged_;
+  }
   FileLedger& files() { return files_; }
 
   template <class... T>
@@ -201,7 +205,7 @@ class LibraryWorld {
   core::Duration skipped_{};
   std::uint64_t processes_ = 0;
 
-  std::map<core::SongId, core::Song> acknowledged_;
+  std::map<std::pair<core::SongId, core::Digest>, core::Song> acknowledged_;
   FileLedger files_;
   std::set<core::Digest> folder_files_;
   std::vector<core::Instant> losses_;

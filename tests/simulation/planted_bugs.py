@@ -29,7 +29,7 @@ CAUGHT = {
     13: (DISKS, "has a rotten copy"),
     14: (DISKS, "got bytes that nobody uploaded"),
     15: (CONFLICTS, "was acknowledged with a time that is to come"),
-    16: (CONFLICTS, "was acknowledged, and is nowhere"),
+    16: (CONFLICTS, "has no copy of its first upload"),
     17: (CONFLICTS, "holds a record of song"),
     18: (CONFLICTS, "has another catalogue than the first host"),
     19: (CONFLICTS, "a stream has not ended by its deadline"),

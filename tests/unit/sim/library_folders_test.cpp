@@ -134,6 +134,18 @@ TEST_F(FolderCluster, AMountOfTheSameFolderIsNoBackup) {
   EXPECT_EQ(stored_on(0) + stored_on(1), 12U);
 }
 
+TEST_F(FolderCluster, AFileThatAWrongClockDatedCanBeScannedElsewhere) {
+  form(2, 2, 2);
+  host(1).disk.capacity = 0;  // so that the scan stores the record, and not repair
+  add_files(1);
+  world_->set_clock(host(0), 48h);
+  scan(0);
+  world_->set_clocks_right();
+  ASSERT_TRUE(eventually(5s, [this] { return songs(1).size() == 1; }));
+  scan(1);
+  EXPECT_TRUE(host(1).disk.in_place(songs(1).front().id));
+}
+
 TEST_F(FolderCluster, AnotherNodesFileIsBackedUpWhenTheSourcesCannotBeRead) {
   form(3, 2, 2);
   add_files(4);
