@@ -153,11 +153,13 @@ Task<void> Replicator::take_from_folder(core::Song winner) {
     }
     if (taken) co_return;
 
+    // This node was the source before it lost its data folder, and the file has changed since.
+    const bool lost_here = row && row->source == self() && ours.source == self() && ours.audio != row->audio;
     const bool orphaned =
         row && (row->missing || !row->source || (parts_.is_removed && parts_.is_removed(*row->source)));
     const bool is_its_past =
         ours.first_stored == winner.first_stored || !core::are_distinct_recordings(ours, winner);
-    if (orphaned && is_its_past && !row->hidden() && live_nodes() >= parts_.enrolled()) {
+    if ((orphaned || lost_here) && is_its_past && !row->hidden() && live_nodes() >= parts_.enrolled()) {
       const auto copies = co_await find_copies(*row, parts_.clock.now() + kFolderRetryPause);
       if (copies == Copies::kNone) {
         const auto done = co_await reinstate(**held, *row);
