@@ -103,11 +103,13 @@ std::optional<SongRecord> hold_for_displaced(SongRecord displaced, const Song& w
   if (!stored) return std::nullopt;
   // Only the winner's folder, and only while the path is still this song's. Any other hold may be about to
   // expire, although the song has played the file until now.
-  const auto keeps_it = [&old, source = as_stored(winner).source](const Song& row) {
+  const auto keeps_it = [&old, &winner, source = as_stored(winner).source](const Song& row) {
     const auto hold = Hold::of(row);
-    if (!hold || hold->folder.empty() || hold->song != old.id || is_expired(row)) return false;
+    if (!hold || hold->folder.empty() || hold->song != old.id) return false;
     const auto release = release_of(row);
     if (!release) return row.source == source || as_stored(row).source == source;
+    // The trash was emptied before this replica had the new version.
+    if (is_expired(row) && release->successor != hold->id(winner.audio)) return false;
     return release->folder_node == source && release->successor &&
            std::equal(old.id.bytes.begin(), old.id.bytes.begin() + kPartitionPrefixBytes,
                       release->successor->bytes.begin());

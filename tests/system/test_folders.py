@@ -388,6 +388,47 @@ def test_the_old_node_cannot_forget_a_folder_that_another_has_taken_over(new_nod
     assert "node0" in folder(ana, "prune", listed["id"], "--all", expect=1)["error"]["detail"]
 
 
+@pytest.mark.parametrize("clustered", [False, True])
+def test_an_upload_of_a_folders_file_outlives_that_file(new_node, tmp_path, clustered):
+    node, music = Cluster(new_node).grow(1)[0] if clustered else new_node(), tmp_path / "Music"
+    path, _ = write_album(music, "One", 0)
+    content = path.read_bytes()
+    wait_until(lambda: "problem" not in folder(node, "add", music), "the folder is scanned")
+    assert node.cli("upload", path).returncode == 0
+    path.unlink()
+    folder(node, "scan")
+    assert node.audio(wait_song(node, "One 1")["id"]).content == content
+
+
+def test_a_live_folder_that_a_friend_has_forgotten_is_listed_again(new_node, tmp_path):
+    (ben, ana), music = Cluster(new_node).grow(2), tmp_path / "Music"
+    write_album(music, "One", 0)
+    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    wait_until(lambda: coverage(ana) == {"exact": 2}, "the folder is backed up")
+    folder(ben, "remove", folder(ana, "list")["folders"][0]["id"], "--forget")
+    wait_until(lambda: coverage(ana) == {"exact": 2} and not ben.json("/trash")["items"], "it is held again", 120)
+    folder(ana, "scan")
+    folder(ben, "restore", music, "--to", tmp_path / "out")
+    assert tree(tmp_path / "out") == tree(music)
+
+
+@pytest.mark.timeout(420)
+def test_emptying_the_trash_makes_space_for_a_retag_at_a_full_friend(new_node, tmp_path):
+    cluster, music = Cluster(new_node), tmp_path / "Music"
+    (path,) = write_album(music, "One", 0, 1, seconds=250)
+    ana = cluster.add()
+    ben = cluster.add("--capacity", "3MB")
+    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    wait_until(lambda: coverage(ana) == {"exact": 1}, "the folder is backed up", 120)
+    collection.retag(path, title="Renamed")
+    song = wait_song(ben, "Renamed")
+    wait_until(lambda: ben.json("/trash")["items"], "the earlier version is in the trash")
+    assert coverage(ana) == {"pending": 1}
+    wait_until(lambda: ana.cli("trash", "empty", "--yes").returncode == 0, "the trash is emptied")
+    wait_until(lambda: coverage(ana) == {"exact": 1}, "the new version is backed up", 180)
+    assert ben.json(f"/songs/{song['id']}/alternates")["items"] == []
+
+
 def test_a_scan_waits_for_its_file_list(new_node, tmp_path):
     cluster, music = Cluster(new_node), tmp_path / "Music"
     ben, ana = cluster.add(), cluster.add("--no-replicas")

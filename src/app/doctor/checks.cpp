@@ -242,12 +242,13 @@ void check_missing_songs(const NodeFacts& facts, Check& check) {
 
 void check_held_files(const core::LibraryHealth& health, Check& check) {
   if (health.lost_files.count > 0) {
-    check.error(core::message("held_files_lost",
-                              "Alternates and files of library folders of which no node has a copy: {}. "
-                              "“kadenza health” lists them. If you still have their disk, mount it and "
-                              "restart its node. Otherwise give them up with “kadenza song alternate ID HASH "
-                              "--remove”, “kadenza folder prune” or “kadenza folder remove --forget”.",
-                              health.lost_files.count));
+    check.error(core::message(
+        "held_files_lost",
+        "Alternates and files of library folders of which no node has a copy: {}. “kadenza health” lists "
+        "them. If you still have their disk, mount it and restart its node. Otherwise run “kadenza folder "
+        "restore --other-rips”, “kadenza folder add --id” and “kadenza folder prune”, or for an alternate "
+        "“kadenza song alternate ID HASH --remove”.",
+        health.lost_files.count));
   }
   if (health.unavailable_files.count > 0) {
     check.warn(core::message("held_files_unavailable",

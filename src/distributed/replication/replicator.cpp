@@ -20,6 +20,7 @@
 #include "distributed/replication/upload_claim.hpp"
 #include "services/library/editing/conflicts.hpp"
 #include "services/library/editing/maintenance.hpp"
+#include "services/library/file_references.hpp"
 #include "services/library/whole_copy.hpp"
 
 namespace kadenza::distributed::replication {
@@ -219,10 +220,19 @@ core::Task<bool> Replicator::is_stored(core::Song song, core::Deadline deadline)
     holders.push_back({.contact = parts_.directory.self(), .self = true});
   }
   std::size_t copies = 0;
+  bool stored = false;  // a file in a library folder may be deleted at any time
   for (const auto& holder : holders) {
     if (holder.silent) continue;
     const bool there = co_await has(holder, song, deadline);
-    if (there && ++copies >= quorum()) co_return true;
+    if (!there) continue;
+    if (holder.self && parts_.songs.references() != nullptr) {
+      std::vector file{song.audio};
+      const auto own = co_await parts_.songs.references()->stored(std::move(file));
+      stored = stored || (own && own->front());
+    } else {
+      stored = stored || holder.contact.id != song.source;
+    }
+    if (++copies >= quorum() && stored) co_return true;
   }
   co_return false;
 }

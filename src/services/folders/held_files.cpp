@@ -16,7 +16,7 @@
 #include "core/log.hpp"
 #include "core/replace_file.hpp"
 #include "services/folders/coverage.hpp"
-#include "services/folders/file_reader.hpp"
+#include "services/folders/walk.hpp"
 #include "services/listeners/parallel.hpp"
 
 namespace kadenza::services::folders {
@@ -114,6 +114,17 @@ Task<Result<void>> release_overwritten(FolderState& folder, std::string path, Kn
 
 Task<Result<bool>> queue_all_holds(FolderState& folder) {
   const Context& context = folder.context;
+  // If another node has forgotten the folder, its files must not leave the trash while no restore can find
+  // it.
+  const auto listed_now =
+      co_await file_lists::listed_folders(context.documents, context.clock.now() + kListRetryMin);
+  const FolderSettings& settings = folder.settings;
+  if (listed_now &&
+      std::ranges::find(*listed_now, settings.id, &file_lists::ListedFolder::id) == listed_now->end()) {
+    file_lists::ListedFolder own{settings.id, context.node, settings.path, settings.owner, settings.epoch};
+    KADENZA_CO_TRY_VOID(
+        co_await file_lists::list_folder(context.documents, std::move(own), context.deadline()));
+  }
   std::set<std::string> images;
   // Not through the folder's own list, which an unchanged folder need not have in memory.
   file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {

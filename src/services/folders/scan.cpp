@@ -122,7 +122,7 @@ class Scan : public std::enable_shared_from_this<Scan> {
         co_await file_lists::listed_folders(context_.documents, context_.clock.now() + kListingTimeout);
     if (all) {
       const auto entry = std::ranges::find(*all, own.id, &file_lists::ListedFolder::id);
-      if (!has_no_news) folder_.listed = entry != all->end() && *entry == own;
+      if (!has_no_news || entry == all->end()) folder_.listed = entry != all->end() && *entry == own;
       folder_.taken_over.reset();
       if (entry != all->end() && entry->epoch > own.epoch) {
         folder_.listed = false;

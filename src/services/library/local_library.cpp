@@ -285,6 +285,9 @@ core::Task<Result<core::Song>> LocalLibrary::find_uploaded(core::Digest audio, c
                                                            core::Deadline deadline) {
   auto song = co_await known_upload(audio, std::move(overrides), deadline);
   if (!song || song->removed) co_return song;
+  auto look = [this, audio] { return parts_->folder_files.is_in_place(audio); };
+  const bool in_place = co_await core::run_on(parts_->options.audio, std::move(look));
+  if (in_place) co_return core::fail(Errc::kNotFound, "only a library folder has this file");
   const bool whole = co_await has_whole_copy(parts_->song_store, *song, *parts_->options.clock, deadline);
   if (!whole) co_return core::fail(Errc::kNotFound, "the stored copy of this song is incomplete");
   co_return song;

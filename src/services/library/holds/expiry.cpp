@@ -77,6 +77,21 @@ Task<Result<void>> keep_for_holds(const Editing& editing, const core::SongRecord
   co_return Result<void>();
 }
 
+/// A replica that lacks a folder's new version still has the overwritten file as the song's. If it is full,
+/// the new one fits only when that record goes too.
+Task<Result<void>> free_outdated_song(const Editing& editing, const Song& row) {
+  const auto hold = core::Hold::of(row);
+  if (!hold || hold->folder.empty()) co_return Result<void>();
+  const auto record = co_await editing.songs.record(hold->song);
+  KADENZA_CO_TRY(const auto song, co_await find_row(editing, hold->song));
+  if (!record || !song || song->missing || (*record)->song.audio != row.audio || song->audio == row.audio ||
+      !wins_over(*song, (*record)->song))
+    co_return Result<void>();
+  const auto keeper = core::hold_for_displaced(**record, *song, true, std::span(&row, 1));
+  if (keeper->song.id != row.id) co_return Result<void>();
+  co_return co_await editing.songs.expire((*record)->song);
+}
+
 Task<Result<bool>> expire_due(const Editing& editing, Song row) {
   if (core::is_expired(row)) {
     KADENZA_CO_TRY_VOID(co_await free_expired(editing, row.id));
@@ -118,6 +133,7 @@ Task<Result<void>> free_expired(const Editing& editing, core::SongId id) {
   // That may have read the whole file, which is time for a restore.
   KADENZA_CO_TRY(const auto current, co_await find_row(editing, id));
   if (!current || !core::is_expired(*current)) co_return Result<void>();
+  KADENZA_CO_TRY_VOID(co_await free_outdated_song(editing, *current));
   co_return co_await editing.songs.expire(ours);
 }
 

@@ -133,7 +133,7 @@ TEST_F(FolderScan, ADamagedFileIsPrunedAndBringsItsSongBackWhenRepaired) {
   EXPECT_TRUE(plays("One 2", one[1]));
 }
 
-TEST_F(FolderScan, PruneTakesStoredSongsOnlyOnRequestAndNeverAnotherAccounts) {
+TEST_F(FolderScan, PruneTakesStoredFilesOnlyOnRequestAndLeavesUploadedSongs) {
   const auto one = write_album("One", "One", 3);
   upload(one[0], "uploader");
   upload(one[1]);
@@ -142,8 +142,10 @@ TEST_F(FolderScan, PruneTakesStoredSongsOnlyOnRequestAndNeverAnotherAccounts) {
   erase("One/02.mp3");
   EXPECT_EQ(prune().kept, 2U);
   EXPECT_EQ(coverage(), (Counts{{"pending", 1}, {"deleted", 2}}));
-  EXPECT_THAT(prune({.all = true}).warnings, ElementsAre(HasSubstr("One 1")));
-  EXPECT_THAT(titles(), ElementsAre("One 1", "One 3"));
+  EXPECT_THAT(prune({.all = true}).warnings,
+              ::testing::UnorderedElementsAre(HasSubstr("another account"), HasSubstr("uploaded")));
+  EXPECT_THAT(titles(), ElementsAre("One 1", "One 2", "One 3"));
+  EXPECT_EQ(coverage(), (Counts{{"pending", 1}}));
 }
 
 TEST_F(FolderScan, TwoFilesMaySwapTheirNames) {
@@ -288,7 +290,7 @@ TEST_F(FolderScan, ARefusedFileHasAReasonAndIsReadAgainOnlyWhenItChanges) {
   write("broken.mp3", "not audio");
   EXPECT_EQ(add(), (Counts{{"added", 1}, {"refused", 1}}));
   const auto broken = files().at("broken.mp3");
-  EXPECT_EQ(broken.coverage, Coverage::kNotCovered);
+  EXPECT_EQ(broken.coverage, Coverage::kPending);
   EXPECT_THAT(broken.reason, HasSubstr("format"));
   EXPECT_THAT(scan(), IsEmpty());
   write("broken.mp3", Tune{99, "Mended"});
