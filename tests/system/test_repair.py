@@ -172,6 +172,7 @@ def test_both_sides_of_a_partition_write_and_agree_when_it_heals(cluster, next_t
     cluster.wait_complete()
     ones, others = cluster.nodes[:3], cluster.nodes[3:]
     uploaded = cluster.upload(ones[0], [next_tune()])
+    losers = {}
     with Partition(ones, others):
         for turn in range(3):
             contested = [next_tune(title=f"Contested {turn}", seconds=2 + side) for side in range(2)]
@@ -179,6 +180,7 @@ def test_both_sides_of_a_partition_write_and_agree_when_it_heals(cluster, next_t
             second = stored_at_last(others[turn], contested[1])
             assert first["id"] == second["id"] and first["audio_hash"] != second["audio_hash"]
             uploaded.append((first, contested[0]))
+            losers[second["audio_hash"]] = contested[1]
             for side in (ones, others):
                 tune = next_tune()
                 uploaded.append((stored_at_last(side[turn], tune), tune))
@@ -190,10 +192,13 @@ def test_both_sides_of_a_partition_write_and_agree_when_it_heals(cluster, next_t
         wait_until(lambda: [node.json(f"/songs/{song['id']}") for song, _ in uploaded if  # noqa: B023
                             node.get(f"/songs/{song['id']}").status_code == 200] == only_songs(uploaded),  # noqa: B023
                    f"{node.name} knows all songs, each as it was stored first", REPAIR_SECONDS)
-        wait_until(lambda: node.json("/totals")["songs"] == 10, f"{node.name} has one row for each song",  # noqa: B023
+        # Each loser is another recording, so it becomes a song of its own.
+        wait_until(lambda: node.json("/totals")["songs"] == 13, f"{node.name} has one row for each song",  # noqa: B023
                    REPAIR_SECONDS)
         wait_until(lambda: sorted(song["title"] for song in node.search("Contested")["songs"]) ==  # noqa: B023
-                   [f"Contested {turn}" for turn in range(3)], f"{node.name} finds each once")
+                   [f"Contested {turn}" for turn in range(3) for _ in range(2)], f"{node.name} finds each once")
+    listed = {song["audio_hash"]: song for song in ones[0].json("/songs")["items"]}
+    uploaded += [(listed[audio_hash], tune) for audio_hash, tune in losers.items()]
     wait_whole(cluster, only_songs(uploaded))
     for node in cluster.nodes:
         wait_until(lambda: all(node.audio(song["id"]).status_code == 200 for song, _ in uploaded),  # noqa: B023
