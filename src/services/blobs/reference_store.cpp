@@ -173,7 +173,14 @@ void ReferenceStore::note_failed(std::uint64_t offset, const FileVersion& versio
 void ReferenceStore::recheck() {
   std::unique_lock lock(mutex_);
   const auto failed = failed_;
+  std::vector<std::shared_ptr<Disk>> disks;
+  for (const auto& [path, folder] : folders_) {
+    if (folder.disk) disks.push_back(folder.disk);
+  }
   lock.unlock();
+  for (const auto& disk : disks) {
+    if (disk->state() != core::DiskState::kNotResponding) disk->probe(Disk::Probe::kLook);
+  }
   for (const auto& [offset, version] : failed) {
     const auto reference = log_.read(offset);
     if (!reference) continue;

@@ -282,6 +282,8 @@ Task<Result<std::vector<bool>>> LocalReferences::stored(std::vector<core::Digest
 
 Task<Result<FileReferences::Listing>> LocalReferences::inventory() {
   if (library_.reference_store->empty()) co_return Listing();
+  co_await recheck();  // a member may be removed on this count, so a folder that has just gone must not be in
+                       // it
   auto work = [this]() -> Result<Listing> {
     Listing listing;
     for (std::optional<core::SongId> after;;) {
