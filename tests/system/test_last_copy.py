@@ -49,7 +49,7 @@ def test_the_backup_of_a_dead_music_disk_is_not_removed(new_node, tmp_path):
     write_album(music, "One", 0)
     add_folder(ana, music)
     wait_until(lambda: coverage(ana) == {"exact": 2} and health(ana)["nodes"][1].get("songs") == 2, "it is backed up")
-    unplug(ana, music)
+    music.rename(tmp_path / "unplugged")  # no scan has noticed yet
     asked = refusal(ana, "cluster", "remove", ben.name)
     assert "2 (“One 1”, “One 2”)" in asked and "Alternates" not in asked
 

@@ -179,7 +179,7 @@ void ReferenceStore::recheck() {
   }
   lock.unlock();
   for (const auto& disk : disks) {
-    if (disk->state() != core::DiskState::kNotResponding) disk->probe(Disk::Probe::kLook);
+    if (core::is_readable(disk->state())) disk->probe(Disk::Probe::kLook);
   }
   for (const auto& [offset, version] : failed) {
     const auto reference = log_.read(offset);
