@@ -52,9 +52,11 @@ def pytest_matches(name: str) -> Iterator[Match]:
 
 def matches(name: str) -> list[Match]:
     path, _, inner = name.partition("::")
-    file = ROOT / path
+    # Without a folder, as in tests/journeys.txt.
+    folder = next((one for one in ("tests/system/", "web/tests/e2e/") if (ROOT / one / path).is_file()), "")
+    file = ROOT / folder / path
     if file.suffix == ".py" and file.is_file():
-        return [("pytest", name, "")]
+        return [("pytest", str(Path(folder, path)) + name.removeprefix(path), "")]
     if file.suffix == ".ts" and file.is_file():
         return [("browser" if file.parent.name == "e2e" else "vitest", str(file), re.escape(inner))]
     return [*gtest_matches(name), *pytest_matches(name)]

@@ -11,6 +11,7 @@ export function launchAt(home: string, ...more: string[]): Promise<Browser> {
   return chromium.launch({
     env: { ...process.env, HOME: home } as Record<string, string>,
     executablePath: '/usr/bin/chromium',
+    handleSIGINT: false, // Playwright's handler would keep the worker alive after Ctrl-C
     args: [
       '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking',
       '--disable-component-update', '--disable-sync', ...more,
