@@ -6,5 +6,5 @@ import { serverMessages } from './tools/server_messages';
 
 export default defineConfig({
   plugins: [svelte(), serverMessages()],
-  test: { include: ['tests/unit/**/*.test.ts'], environment: 'node', testTimeout: 60_000, hookTimeout: 60_000 },
+  test: { include: ['tests/unit/**/*.test.ts'], environment: 'node', setupFiles: 'tests/unit/node18.ts', testTimeout: 60_000, hookTimeout: 60_000 },
 });
