@@ -135,11 +135,9 @@ class ReplicatedSongs : public ReplicatedFormats {
   }
 
   core::Song song_with(core::Tags tags) {
-    return {.id = tags.song_id(),
-            .tags = std::move(tags),
-            .size = 1,
-            .audio = digest(),
-            .first_stored = clock_.wall_now()};
+    const auto id = tags.song_id();
+    return {
+        .id = id, .tags = std::move(tags), .size = 1, .audio = digest(), .first_stored = clock_.wall_now()};
   }
   core::Song amend(const core::Song& row, std::string_view field, std::string value) const {
     const auto amendment = core::next_amendment(row, field, std::move(value), clock_.wall_now());
