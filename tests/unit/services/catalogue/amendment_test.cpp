@@ -28,6 +28,12 @@ core::Song with_amendment(const core::Song& song, std::string field, std::string
   return core::amended(song, std::span(&amendment, 1));
 }
 
+/// A removal without an origin expires only audio that was stored before its stamp.
+core::Song first_stored_at(core::Song song, std::int64_t stamp) {
+  song.first_stored = core::WallTime(std::chrono::milliseconds(stamp));
+  return song;
+}
+
 TEST_F(Amendments, GiveTheSameCatalogueInAnyOrder) {
   const auto songs = many_songs(40, 1);
   std::mt19937 random(2);
@@ -182,7 +188,7 @@ TEST_F(Amendments, LetAListGoOnAfterItsLastItemWasRemoved) {
 
 TEST_F(Amendments, CountRetentionInRunningTimeFromTheRemoval) {
   using std::chrono::days;
-  const core::SongRecord record{.song = many_songs(1, 6).front()};
+  const core::SongRecord record{.song = first_stored_at(many_songs(1, 6).front(), 90'000)};
   ASSERT_TRUE(database->write([&](catalogue::Transaction& transaction) -> core::Result<void> {
     KADENZA_TRY_VOID(catalogue::RecordStore(*database).put_if_absent(transaction, record));
     return {};
@@ -194,6 +200,7 @@ TEST_F(Amendments, CountRetentionInRunningTimeFromTheRemoval) {
     EXPECT_TRUE(rows.merge(std::span(&row, 1)));
     return rows.age_removals(elapsed, days(30)).value().size();
   };
+  EXPECT_EQ(due_after("removed", "1", 80'000, days(40)), 0U);  // of earlier audio
   EXPECT_EQ(due_after("removed", "1", 100'000, days(29)), 0U);
   EXPECT_EQ(due_after("year", "1999", 100'001, days(1)), 1U);
   EXPECT_EQ(due_after("removed", "", 100'002, days(40)), 0U);
@@ -204,7 +211,8 @@ TEST_F(Amendments, CountRetentionInRunningTimeFromTheRemoval) {
 
 TEST_F(Amendments, RetainAnAttachmentFromItsLastUse) {
   using std::chrono::days;
-  const auto songs = many_songs(2, 7);
+  auto songs = many_songs(2, 7);
+  songs[1] = first_stored_at(songs[1], 90'000);
   const auto cover = core::sha256("a cover");
   core::SongRecord record{.song = sample_song({.title = "attachment", .artist = cover.text()})};
   record.song.id = core::attachment_id(cover);

@@ -134,7 +134,7 @@ TEST_F(Credits, TheMigrationKeepsIdsDigestsAndTheAgeOfRemovals) {
   auto typed = sample_song({.title = "A", .artist = "Jo-Ann's", .album = "One"});
   typed.owner = "eva";
   const auto tagged = sample_song({.title = "B", .artist = "Jo\u2010Ann’s", .album = "Two"}, 1);
-  add({typed, tagged, duet("C", 2), edited(duet("D", 3), core::kRemovedField, "1")});
+  add({typed, tagged, duet("C", 2), edited(duet("D", 3), core::kRemovedField, "1", 4)});
   const auto before = everything(rows);
   const auto digests = ShardReader(*database).digests().value();
   database.reset();
