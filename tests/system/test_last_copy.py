@@ -120,7 +120,10 @@ def test_an_old_member_delays_expiry_and_the_drain_of_displaced_files(new_node, 
 def test_no_upload_limit_admits_a_file_that_replicas_would_refuse(new_node, tmp_path):
     node = new_node("--upload-limit", "10GB")
     (path,) = write_album(tmp_path / "Music", "One", 0, 1)
+    tune = path.read_bytes()
     os.truncate(path, 5 << 30)
+    with path.open("ab") as file:
+        file.write(tune)  # or the tag reader searches megabytes of zeros for the last frame
     folder(node, "add", tmp_path / "Music")
     assert "4294967296" in files(node)["Ana/One/01.mp3"]["reason"]["detail"]
     with contextlib.closing(http.client.HTTPConnection(node.url.removeprefix("http://"))) as connection:
