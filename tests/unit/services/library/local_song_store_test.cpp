@@ -361,10 +361,14 @@ TEST_F(LocalSongStoreTest, ReadingWhatTheDiskLostTellsTheWatcher) {
 
 TEST_F(LocalSongStoreTest, AMergeTellsTheWatcherWhatTookItsPlace) {
   ASSERT_TRUE(replicate(late_, record_of(late_, at_second(9))));
-  std::vector<core::Digest> stored;
-  store().watch({.stored = [&](const core::Song& song) { stored.push_back(song.audio); }, .rotten = {}});
+  std::vector<core::Digest> stored, holds;
+  const auto note = [&](const core::Song& song) {
+    (core::is_active_hold(song) ? holds : stored).push_back(song.audio);
+  };
+  store().watch({.stored = note, .rotten = {}});
   ASSERT_TRUE(replicate(early_, record_of(early_, at_second(1)), OnConflict::kMerge));
   EXPECT_EQ(stored, std::vector{core::sha256(early_)});
+  EXPECT_EQ(holds, std::vector{core::sha256(late_)});
   store().watch({});
 }
 
@@ -622,7 +626,12 @@ TEST_F(LocalSongStoreTest, AnOldDatabaseUndoesNeitherAReplacementNorAHandoff) {
   close();
   std::filesystem::rename(folder_.path() / "backup", folder_.path() / "library.db");
   open();
-  EXPECT_EQ(await(store().held(std::nullopt, 10)), std::vector{winner.song});
+  auto held = await(store().held(std::nullopt, 10)).value();
+  const auto holds_the_loser = [&](const core::Song& row) {
+    return core::is_active_hold(row) && row.audio == core::sha256(late_);
+  };
+  EXPECT_EQ(std::erase_if(held, holds_the_loser), 1U);
+  EXPECT_EQ(held, std::vector{winner.song});
 }
 
 TEST_F(LocalSongStoreTest, RoomIsSetAsideBeforeTheBytesCome) {
