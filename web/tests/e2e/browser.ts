@@ -12,6 +12,8 @@ export function launchAt(home: string, ...more: string[]): Promise<Browser> {
     env: { ...process.env, HOME: home } as Record<string, string>,
     executablePath: '/usr/bin/chromium',
     handleSIGINT: false, // Playwright's handler would keep the worker alive after Ctrl-C
+    handleSIGTERM: false,
+    handleSIGHUP: false,
     args: [
       '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking',
       '--disable-component-update', '--disable-sync', ...more,
