@@ -229,7 +229,9 @@ TEST_F(Amendments, RetainAnAttachmentFromItsLastUse) {
   EXPECT_EQ(due_after(record.song, days(40)), 0U);
   EXPECT_EQ(due_after(with_amendment(songs[1], "cover", cover.text()), days(40)), 0U);
   EXPECT_EQ(due_after(with_amendment(songs[0], "cover", "", 100'001), days(40)), 0U);
-  EXPECT_EQ(due_after(with_amendment(songs[1], "removed", "1"), days(40)), 0U);
+  EXPECT_EQ(due_after(with_amendment(songs[1], "removed", "1"), days(30)), 0U);
+  // A day later the song is due even without a record here. It still uses its cover.
+  EXPECT_EQ(due_after(songs[1], days(1)), 1U);
   EXPECT_EQ(due_after(with_amendment(songs[1], "expired", "100000"), days(29)), 0U);
   EXPECT_EQ(due_after(songs[0], days(1)), 1U);
   record.song.stamp = 5;  // stored again for another song
