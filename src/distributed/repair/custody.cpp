@@ -127,13 +127,14 @@ core::Task<bool> Custody::run_errand() {
   if (!errand) co_return false;
   const auto& song = errand->song;
   const auto ours = parts_.held.find(song.version.id);
+  // A node of class 0 is in no directory; the dialer finds it by its id.
+  const kademlia::Contact unlisted{.id = errand->source, .endpoint = {}, .capacity_class = 0};
+  const auto source = parts_.directory.contact(errand->source).value_or(unlisted);
   if (ours && ours->version == song.version) {
     const auto read = co_await verify_song(parts_.songs, parts_.pace, song);
     if (read) parts_.promises.verified(song.version);
+    if (!read && parts_.on_unverified) parts_.on_unverified(song.version.id, source);
   } else {
-    // A node of class 0 is in no directory; the dialer finds it by its id.
-    const kademlia::Contact unlisted{.id = errand->source, .endpoint = {}, .capacity_class = 0};
-    const auto source = parts_.directory.contact(errand->source).value_or(unlisted);
     co_await parts_.copy(source, song);
   }
   const std::lock_guard lock(mutex_);

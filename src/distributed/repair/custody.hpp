@@ -46,6 +46,8 @@ class Custody {
     cluster::LiveSettings settings;
     /// Copies the song from there; called on run()'s executor.
     std::function<core::Task<void>(kademlia::Contact, HeldCopy)> copy;
+    /// Called when this node's copy of a song that the other node hands off cannot be verified.
+    std::function<void(const core::SongId&, const kademlia::Contact&)> on_unverified = {};
   };
   explicit Custody(Parts parts) : parts_(std::move(parts)) {}
 

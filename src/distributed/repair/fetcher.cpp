@@ -81,7 +81,7 @@ core::Task<std::vector<kademlia::Contact>> Fetcher::sources_of(core::Song song, 
   co_return sources;
 }
 
-core::Task<Result<void>> Fetcher::mend(core::SongId id) {
+core::Task<Result<void>> Fetcher::mend(core::SongId id, std::optional<kademlia::Contact> offered) {
   const auto record = co_await parts_.songs.record(id);
   if (!record) co_return std::unexpected(record.error());
   const auto partition = placement::partition_of(id, parts_.settings.partition_bits);
@@ -90,6 +90,8 @@ core::Task<Result<void>> Fetcher::mend(core::SongId id) {
   for (const auto& candidate : order) {
     if (!candidate.self && !candidate.silent) sources.push_back(candidate.contact);
   }
+  if (offered && std::ranges::find(sources, offered->id, &kademlia::Contact::id) == sources.end())
+    sources.push_back(*offered);
   auto mended = co_await parts_.holder.mend(**record, std::move(sources), parts_.clock.now() + kStartTimeout,
                                             parts_.replicas);
   // A source said so that lacks the song; this node holds it.

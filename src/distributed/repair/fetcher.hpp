@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "core/clock.hpp"
@@ -41,7 +42,7 @@ class Fetcher {
   core::Task<core::Result<std::uint64_t>> fetch_beside_reference(HeldCopy wanted, kademlia::Contact source);
 
   /// Replaces what the disk lost of a held song, from any other holder. kNotFound: it is not held here.
-  core::Task<core::Result<void>> mend(core::SongId id);
+  core::Task<core::Result<void>> mend(core::SongId id, std::optional<kademlia::Contact> offered);
 
  private:
   /// Fetches the song that plays the hold's file, if `source` has one, so that the file is sent only once.

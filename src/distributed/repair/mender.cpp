@@ -24,6 +24,14 @@ void Mender::note(const core::SongId& id) {
   core::log::error("song {} is corrupt on disk; repairing it from another node", id.text());
 }
 
+void Mender::offer(const core::SongId& id, const kademlia::Contact& source) {
+  const std::lock_guard lock(mutex_);
+  const auto found = pending_.find(id);
+  if (found == pending_.end()) return;
+  if (!found->second.offered) found->second.at = clock_.now();
+  found->second.offered = source;
+}
+
 void Mender::retry_now() {
   const std::lock_guard lock(mutex_);
   for (auto& [id, attempt] : pending_) attempt = {clock_.now(), kFirstPause};
@@ -49,7 +57,12 @@ core::Task<void> Mender::run() {
 }
 
 core::Task<void> Mender::mend(core::SongId id) {
-  const auto mended = co_await fetcher_.mend(id);
+  std::optional<kademlia::Contact> offered;
+  {
+    const std::lock_guard lock(mutex_);
+    offered = pending_.at(id).offered;
+  }
+  const auto mended = co_await fetcher_.mend(id, offered);
   if (mended) {
     book_.write([](auto& state) { ++state.healed; });
     core::log::info("song {} was repaired", id.text());

@@ -24,6 +24,8 @@ class Mender {
       : fetcher_(fetcher), book_(book), clock_(clock), timers_(timers) {}
 
   void note(const core::SongId& id);
+  /// `source` wants to hand its copy off. It may be in no preference list, and have the only intact one.
+  void offer(const core::SongId& id, const kademlia::Contact& source);
   /// Ends every backoff, because a node with a good copy may have come online.
   void retry_now();
   core::Task<void> run();
@@ -32,6 +34,7 @@ class Mender {
   struct Attempt {
     core::Instant at;
     core::Duration pause{};
+    std::optional<kademlia::Contact> offered = {};
   };
   std::optional<core::SongId> due();
   core::Task<void> mend(core::SongId id);

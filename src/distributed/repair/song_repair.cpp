@@ -62,11 +62,13 @@ SongRepair::SongRepair(Parts parts)
       promises_(parts_.clock, parts_.options.schedule.promise),
       referenced_({parts_.songs.references(), parts_.rows, parts_.directory, held_, promises_, parts_.clock,
                    parts_.grace}),
-      custody_({parts_.directory, held_, referenced_, promises_, parts_.songs, reading_, parts_.clock,
-                parts_.timers, parts_.settings,
-                [this](kademlia::Contact source, HeldCopy song) -> core::Task<void> {
-                  (void)co_await copy(source, song);
-                }}),
+      custody_(
+          {parts_.directory, held_, referenced_, promises_, parts_.songs, reading_, parts_.clock,
+           parts_.timers, parts_.settings,
+           [this](kademlia::Contact source, HeldCopy song) -> core::Task<void> {
+             (void)co_await copy(source, song);
+           },
+           [this](const core::SongId& id, const kademlia::Contact& source) { mender_.offer(id, source); }}),
       handoff_source_({parts_.directory, parts_.peers, parts_.songs, held_, book_, parts_.clock}),
       hand_over_({parts_.directory, handoff_source_, promises_, parts_.clock, parts_.settings}),
       retention_(parts_.options.retention, parts_.settings, parts_.clock, parts_.options.scrub_every),
