@@ -14,6 +14,10 @@ else()
   foreach(scenario homes cancelled-drain replication conflicts failing-disks cut-off absence wrong-clocks folders search)
     simulation_test(sample ${scenario} kadenza-sim library --seed 1 --scenario ${scenario})
   endforeach()
+  # 70: the last playable version of a song outlives its hold. 232: only a laptop has an intact copy.
+  foreach(seed 70 232)
+    simulation_test(sample seed_${seed} kadenza-sim library --seed ${seed})
+  endforeach()
   simulation_test(sample same_twice ${CMAKE_CURRENT_SOURCE_DIR}/same_twice.py $<TARGET_FILE:kadenza-sim>)
 endif()
 

@@ -46,10 +46,11 @@ Task<Result<bool>> is_last_backup(const Editing& editing, Song row) {
     if (!seen.insert(*release->successor).second) break;
     KADENZA_CO_TRY(const auto next, co_await find_row(editing, *release->successor));
     if (!next) co_return true;
-    if (core::is_expired(*next)) break;
-    const bool backed_up =
-        co_await editing.replication.is_backed_up(*next, editing.clock.now() + kExpiryStepTimeout);
-    if (backed_up) break;
+    if (!core::is_expired(*next)) {
+      const bool backed_up =
+          co_await editing.replication.is_backed_up(*next, editing.clock.now() + kExpiryStepTimeout);
+      if (backed_up) break;
+    }
     release = core::release_of(*next);
     if (!release) co_return true;
   }
@@ -78,14 +79,15 @@ Task<Result<void>> keep_for_holds(const Editing& editing, const core::SongRecord
 }
 
 /// A replica that lacks a folder's new version still has the overwritten file as the song's. If it is full,
-/// the new one fits only when that record goes too.
+/// the new one fits only when that record goes too. If no folder has the new one any more, the record may be
+/// all that the song can play.
 Task<Result<void>> free_outdated_song(const Editing& editing, const Song& row) {
   const auto hold = core::Hold::of(row);
   if (!hold || hold->folder.empty()) co_return Result<void>();
   const auto record = co_await editing.songs.record(hold->song);
   KADENZA_CO_TRY(const auto song, co_await find_row(editing, hold->song));
-  if (!record || !song || song->missing || (*record)->song.audio != row.audio || song->audio == row.audio ||
-      !wins_over(*song, (*record)->song))
+  if (!record || !song || !song->source || song->missing || (*record)->song.audio != row.audio ||
+      song->audio == row.audio || !wins_over(*song, (*record)->song))
     co_return Result<void>();
   const auto keeper = core::hold_for_displaced(**record, *song, true, std::span(&row, 1));
   if (keeper->song.id != row.id) co_return Result<void>();
