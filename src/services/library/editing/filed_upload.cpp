@@ -137,6 +137,7 @@ FiledUpload::Outcome FiledUpload::finish(core::TagOverrides overrides, core::Dea
                 : target->removed ? restore(std::move(*target))
                                   : replace(std::move(*target));
   KADENZA_CO_TRY(auto outcome, co_await std::move(filing));
+  KADENZA_CO_TRY(outcome.song, co_await mark_as_uploaded(outcome.song));
   outcome.warnings = std::move(examined_.warnings);
   if (overrides_.artist_picture) {
     auto by = principal();
@@ -148,6 +149,21 @@ FiledUpload::Outcome FiledUpload::finish(core::TagOverrides overrides, core::Dea
   outcome.source = {outcome.song.id, song.audio, song.stream.value_or(core::Digest{}),
                     applied_.value_or(print_of(song)), outcome.song.first_stored};
   co_return outcome;
+}
+
+/// A record with a source came from a library folder alone, so that folder's prune or retag releases its
+/// file. An upload of those bytes stores the record again without one. Its stamp is only the next number, so
+/// that it loses to any concurrent replacement, and is then kept as an alternate.
+Task<Result<Song>> FiledUpload::mark_as_uploaded(Song row) {
+  auto record = core::as_stored(row);
+  if (!record.source || row.removed || row.audio != examined_.record.song.audio || incoming_->is_in_place() ||
+      !editing_->songs.has_holds())
+    co_return row;
+  record.source.reset();
+  ++record.stamp;
+  KADENZA_CO_TRY(auto outcome, co_await store_as(std::move(record)));
+  if (outcome.song.audio != row.audio) co_return replaced_meanwhile();
+  co_return std::move(outcome.song);
 }
 
 FiledUpload::Outcome FiledUpload::file() {

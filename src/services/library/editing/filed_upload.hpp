@@ -35,6 +35,7 @@ class FiledUpload : public core::Upload {
  private:
   using Outcome = core::Task<core::Result<core::UploadOutcome>>;
 
+  core::Task<core::Result<core::Song>> mark_as_uploaded(core::Song row);
   Outcome file();
   Outcome add();
   Outcome meet(core::Song existing);
