@@ -201,6 +201,7 @@ void Member::start() {
   further_copies_.start();
   acquaintance_.spawn([this] { return keep_acquainted(); });
   acquaintance_.spawn([this] { return replicator_->maintain(); });
+  acquaintance_.spawn([this] { return replicator_->check_released_files(); });
   acquaintance_.spawn([this] {
     return replication::find_lost_winners(parts_.songs, parts_.rows, [this](core::Song winner) {
       replicator_->take_winner(std::move(winner));

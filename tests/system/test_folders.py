@@ -400,6 +400,42 @@ def test_an_upload_of_a_folders_file_outlives_that_file(new_node, tmp_path, clus
     assert node.audio(wait_song(node, "One 1")["id"]).content == content
 
 
+def test_a_friends_upload_outlives_the_prune_and_the_retag_of_the_same_bytes(new_node, tmp_path):
+    (ben, ana), music = Cluster(new_node).grow(2), tmp_path / "Music"
+    deleted, retagged = write_album(music, "One", 0)
+    content, size = deleted.read_bytes(), retagged.stat().st_size
+    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    wait_until(lambda: coverage(ana) == {"exact": 2}, "the folder is backed up", 120)
+    assert ben.cli("upload", music).returncode == 0
+    deleted.unlink()
+    collection.retag(retagged, title="Renamed")
+    folder(ana, "scan")
+    song = wait_song(ben, "Renamed")
+    folder(ana, "prune", music, "--all")
+    alternates = wait_until(lambda: ana.json(f"/songs/{song['id']}/alternates")["items"], "the upload is held", 120)
+    assert [file["size"] for file in alternates] == [size]
+    emptied = json.loads(ana.cli("trash", "empty", "--yes", "--json").stdout)
+    assert (emptied["files"], emptied["bytes"]) == (2, 0)
+    assert ben.audio(wait_song(ana, "One 1")["id"]).content == content
+
+
+def test_the_trash_drops_a_version_that_was_never_copied_after_a_restart(new_node, tmp_path):
+    (ben, ana), music = Cluster(new_node).grow(2), tmp_path / "Music"
+    (path,) = write_album(music, "One", 0, 1)
+    wait_until(lambda: "problem" not in folder(ana, "add", music), "the cluster has its feature level")
+    wait_until(lambda: coverage(ana) == {"exact": 1}, "the folder is backed up", 120)
+    ben.stop()
+    for title in ("Second", "Third"):
+        collection.retag(path, title=title)
+        folder(ana, "scan")
+        wait_song(ana, title)
+    wait_until(lambda: len(ana.json("/trash")["items"]) == 2, "both earlier versions are listed")
+    ana.stop()
+    ana.start()
+    ben.start()
+    wait_until(lambda: len(ana.json("/trash")["items"]) == 1, "only the copied version is listed", 150)
+
+
 def test_a_live_folder_that_a_friend_has_forgotten_is_listed_again(new_node, tmp_path):
     (ben, ana), music = Cluster(new_node).grow(2), tmp_path / "Music"
     write_album(music, "One", 0)

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <utility>
 #include <vector>
 
@@ -104,6 +105,31 @@ Task<void> Replicator::note_copy_lost(core::Song row, core::Deadline deadline) {
     }
   };
   core::spawn(boost::asio::make_strand(parts_.executor), std::move(retry));
+}
+
+Task<void> Replicator::check_released_files() {
+  using services::catalogue::RowQuery;
+  constexpr std::uint32_t kReleasedPerPage = 500;
+  std::vector<core::SongId> open;
+  for (RowQuery query{.by = RowQuery::By::kTrash, .limit = kReleasedPerPage};; query.offset += query.limit) {
+    const auto rows = co_await parts_.rows.find(query);
+    if (!rows) break;
+    for (const auto& row : *rows) {
+      const auto release = core::release_of(row);
+      if (release && release->folder_node == self() && !row.missing) open.push_back(row.id);
+    }
+    if (rows->size() < query.limit) break;
+  }
+  while (!open.empty()) {
+    co_await parts_.timers.sleep_until(parts_.clock.now() + kFolderRetryPause);
+    while (!open.empty() && live_nodes() >= parts_.enrolled()) {
+      const auto row = co_await row_of(open.back());
+      bool done = !row || row->source || core::is_expired(*row);
+      if (!done) done = co_await try_to_mark_missing(*row, parts_.clock.now() + kFolderRetryPause);
+      if (!done) break;
+      open.pop_back();
+    }
+  }
 }
 
 Task<void> Replicator::unmark_if_held(core::SongId id) {

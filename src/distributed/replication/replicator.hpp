@@ -62,6 +62,8 @@ class Replicator final : public services::library::Replication,
   std::shared_ptr<const services::library::Editing> editing() { return {shared_from_this(), &editing_}; }
   /// Expires removals and reads old files again, until it is cancelled.
   core::Task<void> maintain();
+  /// Resumes note_copy_lost() after a restart, for the files that this node's folders have released.
+  core::Task<void> check_released_files();
 
   core::Task<core::Result<core::UploadOutcome>> store(std::shared_ptr<services::library::IncomingSong> bytes,
                                                       services::library::ExaminedSong song,
@@ -77,6 +79,7 @@ class Replicator final : public services::library::Replication,
   core::Task<core::Result<core::Image>> stored_cover(core::Song song, core::Deadline deadline) override;
   core::Task<bool> is_backed_up(core::Song row, core::Deadline deadline) override;
   std::optional<core::NodeId> node() const override { return self(); }
+  bool is_member(const core::NodeId& id) const override { return parts_.directory.is_member(id); }
   bool is_admin(const std::string& owner) const override { return parts_.is_admin && parts_.is_admin(owner); }
 
   core::NodeId self() const override { return parts_.directory.self().id; }

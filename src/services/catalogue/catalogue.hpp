@@ -65,6 +65,7 @@ class Catalogue {
   core::Result<std::vector<core::Song>> find(const RowQuery& query) const;
   /// Adds `elapsed` to the time for which this node has run. Returns the songs that it holds and has known as
   /// removed for at least `age` of that time, and the attachments that no song has used for as long.
+  /// A removed or released row of which this node has no record is returned a day later.
   core::Result<std::vector<core::Song>> age_removals(core::Duration elapsed, core::Duration age);
   /// Hidden rows included.
   core::Result<std::vector<core::Song>> songs_with_audio(core::Digest audio) const;

@@ -59,7 +59,7 @@ class FileReferences {
 
   /// Never blocks.
   virtual blobs::ReferenceState state(const core::Digest& audio) const = 0;
-  /// Looks whether files that were found changed or gone are back.
+  /// Looks whether files that were found changed or gone are back, and whether each folder can be read.
   virtual core::Task<void> recheck() = 0;
   /// For each of them, whether the store has a file of its own.
   virtual core::Task<core::Result<std::vector<bool>>> stored(std::vector<core::Digest> audio) = 0;

@@ -49,6 +49,7 @@ class Replication {
   virtual core::Task<bool> is_backed_up(core::Song /*row*/, core::Deadline /*deadline*/) { co_return true; }
   /// None on a standalone node.
   virtual std::optional<core::NodeId> node() const { return std::nullopt; }
+  virtual bool is_member(const core::NodeId& /*node*/) const { return false; }
   /// `owner` is a core::owner_key().
   virtual bool is_admin(const std::string& /*owner*/) const { return false; }
 };

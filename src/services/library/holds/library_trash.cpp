@@ -50,7 +50,8 @@ Task<Result<std::optional<core::TrashEntry>>> entry_of(const Editing& editing, S
   if (!entry.folder.empty()) {
     if (!release) co_return std::nullopt;
     const auto self = editing.replication.node();
-    entry.foreign = self && release->folder_node != self;
+    entry.foreign = self && release->folder_node != self &&
+                    (!release->folder_node || editing.replication.is_member(*release->folder_node));
   } else if (hold) {
     const bool is_its_audio = song && song->audio == row.audio && !core::is_expired(*song);
     const bool is_alternate = !release && (!song || !song->removed);
@@ -77,7 +78,7 @@ Task<Result<Trashed>> find_trashed(const Editing& editing, core::SongId id) {
   co_return found;
 }
 
-/// Returns its size.
+/// Returns the bytes that this frees: none while the file is kept for another reason.
 Task<Result<std::uint64_t>> expire_now(const Editing& editing, core::SongId id, core::Principal by,
                                        core::Deadline deadline) {
   KADENZA_CO_TRY(auto found, co_await find_trashed(editing, id));
@@ -109,7 +110,10 @@ Task<Result<std::uint64_t>> expire_now(const Editing& editing, core::SongId id, 
     if (!marked && row.id == id) co_return not_in_trash();
   }
   for (const Song& row : rows) (void)co_await free_expired(editing, row.id);  // or else the next pass does
-  co_return found.row.size;
+  KADENZA_CO_TRY(const auto after, co_await rows_with_audio(editing, found.row.audio));
+  const bool is_kept =
+      std::ranges::any_of(after, [](const Song& row) { return !row.missing && !core::is_expired(row); });
+  co_return is_kept ? 0 : found.row.size;
 }
 
 struct SongAlternates {
