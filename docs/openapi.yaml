@@ -518,7 +518,7 @@ paths:
       security: []
       requestBody: { required: true, content: { application/json: { schema: { type: object, required: [code], properties: { code: { type: string } } } } } }
       responses:
-        "200": { description: It is valid on this node., content: { application/json: { schema: { type: object, required: [role, expires], properties: { role: { type: string, enum: [listener, uploader, admin] }, expires: { type: string, format: date-time } } } } } }
+        "200": { description: It is valid on this node., content: { application/json: { schema: { type: object, required: [role, expires], properties: { invited_by: { type: string }, role: { type: string, enum: [listener, uploader, admin] }, expires: { type: string, format: date-time } } } } } }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/signup:
     post:
@@ -921,6 +921,29 @@ paths:
       responses:
         "200": { description: "400 for an ordinary playlist.", content: { "application/json": { schema: { type: object } } } }
         default: { $ref: "#/components/responses/Problem" }
+  /api/v1/playlists/{id}/removals:
+    get:
+      summary: Entries removed in the last 30 days
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+      responses:
+        "200": { description: "The newest 1,000 removals whose songs are still missing. The owner sees all, others their own.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/PlaylistRemoval" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/playlists/{id}/restore:
+    post:
+      summary: Restore a deleted playlist
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { $ref: "#/components/parameters/entries" }
+      responses:
+        "200": { description: "The playlist, under a new id. Repeating the request gives the same one.", content: { "application/json": { schema: { $ref: "#/components/schemas/Playlist" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/me/deleted-playlists:
+    get:
+      summary: Own playlists deleted in the last 30 days
+      responses:
+        "200": { description: "Newest first; `changed` is the time of the deletion.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/PlaylistInfo" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
   /api/v1/playlists/{id}/m3u:
     get:
       summary: A playlist as M3U8
@@ -1071,6 +1094,32 @@ paths:
       responses:
         "200": { description: "Newest or highest first.", content: { "application/json": { schema: { type: object, required: [items, more], properties: { items: { type: array, items: { allOf: [{ $ref: "#/components/schemas/Artist" }, { type: object, required: [annotation], properties: { annotation: { $ref: "#/components/schemas/Annotation" } } }] } }, more: { type: boolean } } } } } }
         default: { $ref: "#/components/responses/Problem" }
+  /api/v1/playlists/{id}/similar:
+    get:
+      summary: Songs similar to a playlist
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { $ref: "#/components/parameters/limit" }
+      responses:
+        "200": { description: "Best first.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Song" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/artists/{id}/similar-artists:
+    get:
+      summary: Similar artists
+      parameters:
+        - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
+        - { $ref: "#/components/parameters/limit" }
+      responses:
+        "200": { description: "Best first.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Artist" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/me/unplayed-albums:
+    get:
+      summary: Albums of other users that the caller has never played
+      parameters:
+        - { $ref: "#/components/parameters/limit" }
+      responses:
+        "200": { description: "A random choice.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Album" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
   /api/v1/artists/{id}/top:
     get:
       summary: Top songs of an artist
@@ -1106,6 +1155,18 @@ paths:
             schema: { type: object, required: [plays], properties: { plays: { type: array, items: { type: object, required: [song], properties: { song: { $ref: "#/components/schemas/Id" }, time: { type: [string, integer], description: RFC 3339 or milliseconds since 1970. } } } } } }
       responses:
         "204": { description: "A play with the same song and time counts once." }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/me/privacy:
+    get:
+      summary: Whether others see what the caller plays
+      responses:
+        "200": { description: "The setting.", content: { "application/json": { schema: { $ref: "#/components/schemas/Privacy" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    put:
+      summary: Show or hide what the caller plays
+      requestBody: { required: true, content: { application/json: { schema: { $ref: "#/components/schemas/Privacy" } } } }
+      responses:
+        "204": { description: "Done." }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/now-playing:
     get:
@@ -1232,6 +1293,35 @@ paths:
             schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/SharedItem" } }, description: { type: string }, expires: { type: [string, integer, "null"], description: RFC 3339 or milliseconds since 1970; null = never. A new share defaults to 30 days. } } }
       responses:
         "201": { description: "The share.", content: { "application/json": { schema: { $ref: "#/components/schemas/Share" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/share-policy:
+    get:
+      summary: Limits on public links
+      responses:
+        "200": { description: "The limits.", content: { "application/json": { schema: { $ref: "#/components/schemas/SharePolicy" } } } }
+        default: { $ref: "#/components/responses/Problem" }
+    put:
+      summary: Limit public links, also existing ones (administrators)
+      requestBody: { required: true, content: { application/json: { schema: { $ref: "#/components/schemas/SharePolicy" } } } }
+      responses:
+        "204": { description: "Done." }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/users/{name}/shares:
+    get:
+      summary: The public links of an enabled user (administrators)
+      parameters:
+        - { name: name, in: path, required: true, schema: { type: string } }
+      responses:
+        "200": { description: "Newest first.", content: { "application/json": { schema: { type: object, required: [items], properties: { items: { type: array, items: { $ref: "#/components/schemas/Share" } } } } } } }
+        default: { $ref: "#/components/responses/Problem" }
+  /api/v1/users/{name}/shares/{id}:
+    delete:
+      summary: Revoke a user's public link (administrators)
+      parameters:
+        - { name: name, in: path, required: true, schema: { type: string } }
+        - { name: id, in: path, required: true, schema: { type: string } }
+      responses:
+        "204": { description: "Done." }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/shares/{id}:
     patch:
@@ -2213,7 +2303,7 @@ components:
         cover_song: { type: [string, "null"] }
         created: { type: string, format: date-time }
         changed: { type: string, format: date-time }
-    Playlist: { allOf: [{ $ref: "#/components/schemas/PlaylistInfo" }, { type: object, properties: { rules: { $ref: "#/components/schemas/SmartRules" }, matched: { type: integer, minimum: 0, description: "Songs that meet the rules, before limit and offset." }, entries: { type: array, items: { type: object, required: [id, song], properties: { id: { type: string }, song: { $ref: "#/components/schemas/Song" } } } } } }] }
+    Playlist: { allOf: [{ $ref: "#/components/schemas/PlaylistInfo" }, { type: object, properties: { rules: { $ref: "#/components/schemas/SmartRules" }, matched: { type: integer, minimum: 0, description: "Songs that meet the rules, before limit and offset." }, removal: { type: string, description: "After an edit that removed entries: the value of `restore` that undoes it." }, entries: { type: array, items: { type: object, required: [id, song], properties: { id: { type: string }, added_by: { type: string }, song: { $ref: "#/components/schemas/Song" } } } } } }] }
     SmartRules:
       type: object
       description: Navidrome's .nsp format, with exactly one of `all` and `any`. See smart-playlists.md. Responses have it in canonical form.
@@ -2248,6 +2338,23 @@ components:
         move: { type: array, items: { type: object, required: [entry, index], properties: { entry: { type: string }, index: { type: integer, minimum: 0 } } } }
         add: { type: array, items: { $ref: "#/components/schemas/Id" } }
         at: { type: integer, minimum: 0, description: Where to add; the end by default. }
+        restore: { type: string, description: The id of a removal whose entries go back to their places. }
+    PlaylistRemoval:
+      type: object
+      required: [id, user, time, song_count, songs]
+      properties:
+        id: { type: string }
+        user: { type: string }
+        time: { type: string, format: date-time }
+        song_count: { type: integer, minimum: 1 }
+        songs: { type: array, maxItems: 3, items: { $ref: "#/components/schemas/Song" } }
+    Privacy: { type: object, required: [show_playing], properties: { show_playing: { type: boolean } } }
+    SharePolicy:
+      type: object
+      required: [enabled]
+      properties:
+        enabled: { type: boolean }
+        max_days: { type: integer, minimum: 0, maximum: 3650, description: From a link's creation; 0 = no limit. }
     Rating:
       type: object
       required: [rating]
@@ -2273,6 +2380,8 @@ components:
       properties:
         id: { type: string }
         token: { type: string }
+        owner: { type: string }
+        title: { type: string, description: Of its only item; in the administrators' list. }
         path: { type: string, description: Of the public page on any node. }
         url: { type: string, description: The link to pass on. }
         description: { type: string }

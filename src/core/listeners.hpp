@@ -163,14 +163,29 @@ struct PlaylistInfo {
 struct PlaylistEntry {
   std::string id;  ///< stable across moves and other people's edits
   Song song;
+  std::string added_by = {};  ///< empty if unknown
 };
 
 /// Songs that the library lacks are hidden, and reappear when they are restored. Indexes never count them.
 struct Playlist {
   PlaylistInfo info;
   std::vector<PlaylistEntry> entries;
-  std::string rules = {};   ///< of a smart playlist, as canonical JSON (core/smart/nsp.hpp)
-  std::size_t matched = 0;  ///< songs that meet the rules, before their limit and offset
+  std::string rules = {};    ///< of a smart playlist, as canonical JSON (core/smart/nsp.hpp)
+  std::size_t matched = 0;   ///< songs that meet the rules, before their limit and offset
+  std::string removal = {};  ///< after an edit that removed entries: the PlaylistRemoval that undoes it
+};
+
+/// For how long removed entries and deleted playlists can be restored.
+inline constexpr std::chrono::days kPlaylistRetention{30};
+inline constexpr std::size_t kRemovalSongsShown = 3;
+
+/// The entries that one edit removed, as far as the playlist still lacks them.
+struct PlaylistRemoval {
+  std::string id;
+  std::string user;
+  WallTime time{};
+  std::size_t song_count = 0;
+  std::vector<Song> songs;  ///< at most kRemovalSongsShown
 };
 
 /// Applied atomically, in the order of the members.
@@ -191,6 +206,8 @@ struct PlaylistEdit {
   /// JSON (core/smart/nsp.hpp); owner only. Given at creation, it makes the playlist smart for life, which
   /// needs feature level 7 (kUnavailable). The songs of a smart playlist cannot be edited (kForbidden).
   std::optional<std::string> rules = {};
+  /// The id of a PlaylistRemoval whose entries go back to their places. Repeating it changes nothing.
+  std::optional<std::string> restore = {};
 };
 
 // ---- queue, bookmarks, shares, radio
@@ -228,6 +245,14 @@ struct Share {
 struct ShareEdit {
   std::optional<std::string> description;
   std::optional<WallTime> expires;  ///< WallTime::max() = never. A new share defaults to kShareLifetime.
+};
+
+inline constexpr std::uint32_t kShareDaysMax = 3'650;
+
+/// Applies to every link, also to existing ones, for as long as it is set.
+struct SharePolicy {
+  bool enabled = true;
+  std::uint32_t days_max = 0;  ///< from a link's creation; 0 = no limit
 };
 
 struct OpenedShare {
@@ -274,9 +299,14 @@ class Listeners {
   virtual Task<Result<void>> report_stopped(Principal who, std::string client, Deadline deadline) = 0;
   /// Of all users, newest first. An entry expires shortly after its song would have ended.
   virtual Task<Result<std::vector<NowPlaying>>> now_playing(Deadline deadline) = 0;
+  /// Whether now_playing() lists the caller, which is the default.
+  virtual Task<Result<bool>> shows_playing(Principal who, Deadline deadline) = 0;
+  virtual Task<Result<void>> show_playing(Principal who, bool shown, Deadline deadline) = 0;
 
   /// The caller's own and everyone's shared playlists, by name.
   virtual Task<Result<std::vector<PlaylistInfo>>> playlists(Principal who, Deadline deadline) = 0;
+  /// The same for display: it spends a moment on bringing the totals of smart playlists up to date.
+  virtual Task<Result<std::vector<PlaylistInfo>>> counted_playlists(Principal who, Deadline deadline) = 0;
   virtual Task<Result<Playlist>> playlist(Principal who, PlaylistId id, Deadline deadline) = 0;
   /// `content.name` is required.
   virtual Task<Result<Playlist>> create_playlist(Principal who, PlaylistEdit content, Deadline deadline) = 0;
@@ -284,6 +314,13 @@ class Listeners {
                                                Deadline deadline) = 0;
   /// For the owner; an administrator may also remove playlists that are not private.
   virtual Task<Result<void>> remove_playlist(Principal who, PlaylistId id, Deadline deadline) = 0;
+  /// Newest first. The owner sees all, others their own.
+  virtual Task<Result<std::vector<PlaylistRemoval>>> playlist_removals(Principal who, PlaylistId id,
+                                                                       Deadline deadline) = 0;
+  /// The caller's, newest first; `changed` is the time of the deletion.
+  virtual Task<Result<std::vector<PlaylistInfo>>> deleted_playlists(Principal who, Deadline deadline) = 0;
+  /// For whoever may remove it. It comes back under a new id.
+  virtual Task<Result<Playlist>> restore_playlist(Principal who, PlaylistId id, Deadline deadline) = 0;
   /// What a smart playlist of the caller with these rules would hold, with its first `limit` entries.
   virtual Task<Result<Playlist>> preview_playlist(Principal who, std::string rules, std::size_t limit,
                                                   Deadline deadline) = 0;
@@ -312,6 +349,9 @@ class Listeners {
   /// its owner's account is. `visit` counts a visit.
   virtual Task<Result<std::shared_ptr<const OpenedShare>>> open_share(std::string token, bool visit,
                                                                       Deadline deadline) = 0;
+  virtual Task<Result<SharePolicy>> share_policy(Deadline deadline) = 0;
+  /// Callers admit only administrators. kConflict below feature level 8: older nodes would ignore it.
+  virtual Task<Result<void>> set_share_policy(Principal who, SharePolicy policy, Deadline deadline) = 0;
 
   /// One list for all users, by name. Only administrators change it.
   virtual Task<Result<std::vector<RadioStation>>> radio_stations(Deadline deadline) = 0;
@@ -319,9 +359,15 @@ class Listeners {
                                                         Deadline deadline) = 0;
   virtual Task<Result<void>> remove_radio_station(Principal who, std::string id, Deadline deadline) = 0;
 
-  /// Songs like a song, album or artist, best first: by tags and by what the caller plays together.
+  /// Songs like a song, album, artist or playlist. The list varies, and is short if little fits.
   virtual Task<Result<std::vector<Song>>> similar_songs(Principal who, ItemRef seed, std::size_t limit,
                                                         Deadline deadline) = 0;
+  /// The artists of similar songs.
+  virtual Task<Result<std::vector<Artist>>> similar_artists(Principal who, ArtistId artist, std::size_t limit,
+                                                            Deadline deadline) = 0;
+  /// A random choice of albums that other users added and the caller has never played.
+  virtual Task<Result<std::vector<Album>>> unplayed_albums(Principal who, std::size_t limit,
+                                                           Deadline deadline) = 0;
   /// The artist's songs by the caller's plays, stars and ratings; unplayed songs follow.
   virtual Task<Result<std::vector<Song>>> top_songs(Principal who, ArtistId artist, std::size_t limit,
                                                     Deadline deadline) = 0;

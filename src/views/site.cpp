@@ -18,7 +18,8 @@ namespace {
 constexpr std::string_view kPagePolicy =
     "default-src 'none'; script-src 'self'; style-src 'self'; style-src-attr 'unsafe-inline'; font-src "
     "'self'; "
-    "img-src 'self' data: blob:; media-src 'self' blob:; connect-src 'self' http: https:; manifest-src "
+    "img-src 'self' data: blob:; media-src 'self' blob: http: https:; connect-src 'self' http: https:; "
+    "manifest-src "
     "'self'; "
     "worker-src 'self'; base-uri 'self'; form-action 'none'; frame-ancestors 'none'";
 

@@ -155,6 +155,12 @@ def artist(world, _user):
     return call(world.artist)
 
 
+def deleted_playlist(world, _user):
+    playlist = world.new_playlist()
+    world.listener.do("DELETE", f"/playlists/{playlist}")
+    return call(playlist)
+
+
 def shared_song(world, _user):
     return call(world.song["id"], params={"token": world.share["token"], "format": "mp3"})
 
@@ -279,6 +285,10 @@ ROUTES = {
     "GET /playlists/{id}": (listener_only(200), lambda w, u: call(w.playlist)),
     "GET /playlists/{id}/m3u": (listener_only(200), lambda w, u: call(w.playlist)),
     "PATCH /playlists/{id}": (listener_only(200), lambda w, u: call(w.playlist, json={"add": [w.song["id"]]})),
+    "GET /playlists/{id}/similar": (listener_only(200), lambda w, u: call(w.playlist)),
+    "GET /playlists/{id}/removals": (listener_only(200), lambda w, u: call(w.playlist)),
+    "POST /playlists/{id}/restore": (listener_only(200), deleted_playlist),
+    "GET /me/deleted-playlists": (users(200), plain),
     "DELETE /playlists/{id}": (listener_only(204), lambda w, u: call(w.new_playlist())),
 
     "PUT /songs/{id}/star": (users(204), song),
@@ -294,6 +304,10 @@ ROUTES = {
     "GET /albums/{id}/similar": (users(200), album),
     "GET /artists/{id}/similar": (users(200), artist),
     "GET /artists/{id}/top": (users(200), artist),
+    "GET /artists/{id}/similar-artists": (users(200), artist),
+    "GET /me/unplayed-albums": (users(200), plain),
+    "GET /me/privacy": (users(200), plain),
+    "PUT /me/privacy": (users(204), lambda w, u: call(json={"show_playing": True})),
     "GET /me/annotations": (users(200), plain),
     "GET /me/songs": (users(200), plain),
     "GET /me/albums": (users(200), lambda w, u: call(params={"order": "recent"})),
@@ -316,6 +330,11 @@ ROUTES = {
     "POST /shares": (listener_only(201), lambda w, u: call(json={"items": [{"type": "playlist", "id": w.playlist}]})),
     "PATCH /shares/{id}": (listener_only(200), lambda w, u: call(w.share["id"], json={"expires": None})),
     "DELETE /shares/{id}": (listener_only(204), lambda w, u: call(w.new_share()["id"])),
+    "GET /users/{name}/shares": (admins(200), lambda w, u: call(u.name or w.listener.name)),
+    "DELETE /users/{name}/shares/{id}": (
+        admins(204), lambda w, u: call({"name": w.listener.name, "id": w.new_share()["id"]})),
+    "GET /share-policy": (users(200), plain),
+    "PUT /share-policy": (admins(204), lambda w, u: call(json={"enabled": True})),
     "GET /shared": (anyone(200), lambda w, u: call(params={"token": w.listener.share("album", w.album)["token"]})),
     "GET /shared/songs/{id}/audio": (anyone(200), shared_song),
     "GET /shared/songs/{id}/cover": (anyone(200), shared_song),

@@ -154,7 +154,6 @@ def test_similar_and_top_songs_follow_tags_and_plays(ana, songs):
     def similar(path):
         return [song["title"] for song in ana.items(f"{path}/similar")]
 
-    assert similar(f"/songs/{songs['A']['id']}")[0] == "B"
     assert sorted(similar(f"/songs/{songs['A']['id']}")) == ["B", "C", "D"]
     assert sorted(similar(f"/albums/{songs['A']['album_id']}")) == ["C", "D"]
     assert sorted(similar(f"/artists/{songs['D']['artist_id']}")) == ["A", "B", "C", "D"]

@@ -112,6 +112,7 @@ core::Task<core::Result<v1::DomainRedeemReply>> MemberCodeRelay::answer(v1::Doma
   KADENZA_CO_TRY(const core::Invitation invitation, users->find_invitation(request.code()));
   v1::DomainRedeemReply reply;
   reply.set_role(std::string(core::to_string(invitation.role)));
+  reply.set_user(invitation.created_by);
   reply.set_expires_ms(distributed::domain::to_ms(invitation.expires));
   co_return reply;
 }
@@ -126,6 +127,7 @@ core::Task<core::Result<core::Invitation>> MemberCodeRelay::find_invitation(std:
   auto request = request_for(RedeemRequest::CHECK_INVITATION, std::move(code), "");
   KADENZA_CO_TRY(const auto reply, co_await forward(std::move(request)));
   const core::Invitation invitation{.role = role_in(reply),
+                                    .created_by = reply.user(),
                                     .expires = distributed::domain::from_ms(reply.expires_ms())};
   co_return invitation;
 }

@@ -5,5 +5,6 @@ kadenza_library(kadenza_services_listeners
     annotation_cache.cpp annotation_parts.cpp annotations.cpp erased_accounts.cpp eraser.cpp fields.cpp foreign_documents.cpp
     last_known_store.cpp local_store.cpp now_playing.cpp parallel.cpp play_writer.cpp playlist_document.cpp playlist_index.cpp
     playlists.cpp radio.cpp recommendations.cpp resume.cpp shares.cpp song_table.cpp
+    deleted_playlists.cpp entry_authors.cpp playlist_removals.cpp similarity.cpp
     import_journal.cpp smart_playlists.cpp smart_selection.cpp song_columns.cpp
   LINK kadenza_services_document kadenza_proto_listeners kadenza_core kadenza_core_smart fmt)

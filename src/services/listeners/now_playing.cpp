@@ -27,6 +27,16 @@ std::string slot_field(const core::Principal& who, int slot) {
   return user_document(fmt::format("{}", slot), who);
 }
 
+/// Empty, which older nodes read as an expired entry.
+std::string hidden_field(const core::Principal& who) {
+  return user_document("hidden", who);
+}
+
+/// An older or cut-off node stores reports without knowing of the user's choice.
+bool is_hidden_slot(const Document& document, const std::string& slot) {
+  return slot.contains('/') && document.fields.find("hidden" + slot.substr(slot.find('/'))) != nullptr;
+}
+
 /// The client's own slot, else the one that expires first.
 std::string slot_for(const Document& document, const core::Principal& who, const std::string& client) {
   std::pair<std::int64_t, int> best{INT64_MAX, 0};
@@ -59,6 +69,7 @@ Task<Result<void>> StoredListeners::report_playing(Principal who, core::NowPlayi
   entry.set_reported(milliseconds_of(clock_.wall_now()));
   entry.set_expires(milliseconds_of(clock_.wall_now() + shown));
   Store::Change change = [&](Document& document, const NextStamp& next) {
+    if (document.fields.find(hidden_field(who)) != nullptr) return Result<void>();
     document.fields.put(slot_for(document, who, playing.client), entry.SerializeAsString(), next());
     return Result<void>();
   };
@@ -87,12 +98,33 @@ Task<Result<std::vector<core::NowPlaying>>> StoredListeners::now_playing(Deadlin
     const auto entry = parsed<v1::NowPlaying>(*document, key);
     if (!entry || time_of(entry->expires()) <= clock_.wall_now()) continue;
     const auto song = id_from<core::SongId>(entry->song());
-    if (!song) continue;
+    if (!song || is_hidden_slot(*document, key)) continue;
     list.push_back({entry->user(), entry->client(), *song, std::chrono::milliseconds(entry->position_ms()),
                     entry->paused(), date_of(entry->reported(), field.stamp)});
   }
   std::ranges::stable_sort(list, std::greater<>(), &core::NowPlaying::reported);
   co_return list;
+}
+
+Task<Result<bool>> StoredListeners::shows_playing(Principal who, Deadline deadline) {
+  KADENZA_CO_TRY(const auto document,
+                 co_await documents_.read(std::string(kNowPlaying), deadline, who.receipt));
+  co_return document->fields.find(hidden_field(who)) == nullptr;
+}
+
+Task<Result<void>> StoredListeners::show_playing(Principal who, bool shown, Deadline deadline) {
+  Store::Change change = [&](Document& document, const NextStamp& next) {
+    if (shown) {
+      remove_field(document, hidden_field(who), next);
+    } else {
+      document.fields.put(hidden_field(who), {}, next());
+      for (int slot = 0; slot < kSlots; ++slot) remove_field(document, slot_field(who, slot), next);
+    }
+    return Result<void>();
+  };
+  KADENZA_CO_TRY_VOID(
+      co_await documents_.edit(std::string(kNowPlaying), std::move(change), deadline, who.receipt));
+  co_return Result<void>();
 }
 
 }  // namespace kadenza::services::listeners

@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include "services/listeners/entry_authors.hpp"
 #include "services/listeners/fields.hpp"
 
 namespace kadenza::services::listeners {
@@ -210,7 +211,7 @@ std::vector<core::PlaylistEntry> playlist_entries(const Document& document, cons
     const auto id = id_from<core::SongId>(*place.value);
     const auto* song = id ? songs.find(*id) : nullptr;
     if (song == nullptr) continue;
-    entries.push_back({entry_id(place.id), *song});
+    entries.push_back({entry_id(place.id), *song, entry_author(document, place.id)});
   }
   add_totals(entries, summary);
   return entries;
@@ -265,7 +266,7 @@ core::Principal playlist_owner(const v1::PlaylistSummary& summary, core::Receipt
 
 bool edits_songs(const PlaylistEdit& edit) {
   return edit.replace || !edit.remove_indexes.empty() || !edit.remove_entries.empty() ||
-         !edit.moves.empty() || !edit.add.empty();
+         !edit.moves.empty() || !edit.add.empty() || edit.restore;
 }
 
 bool knows_entries(const Document& document, const PlaylistEdit& edit) {
@@ -290,7 +291,13 @@ Result<void> apply_playlist_edit(const PlaylistEdit& edit, const EditContext& co
   if (edit.rules) document.fields.put("rules", *edit.rules, next());
   document.fields.put("changed", raw(context.now), next());
   if (!edits_songs(edit)) return {};
+  const auto began = next();
   KADENZA_TRY_VOID(edit_entries(edit, context.songs, context.hidden, document, next));
+  std::map<crdt::Stamp, std::string> authors;
+  const auto& items = document.items.items();
+  for (auto added = items.upper_bound(began); added != items.end(); ++added)
+    authors.emplace(added->first, context.user);
+  set_entry_authors(document, authors, next);
   restamp_positions(edit, edit.replace && context.stale, document, next);
   return {};
 }

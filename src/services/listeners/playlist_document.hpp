@@ -44,9 +44,10 @@ struct EditContext {
   const SongTable& songs;            ///< holds those of the edit
   std::vector<core::SongId> hidden;  ///< sorted; their entries count for no index and keep their places
   core::WallTime now;
-  bool stale = false;  ///< the document may lack acknowledged changes
+  bool stale = false;     ///< the document may lack acknowledged changes
+  std::string user = {};  ///< who edits
 };
-/// Checks no permission.
+/// Checks no permission, and leaves `edit.restore` to restore_entries().
 core::Result<void> apply_playlist_edit(const core::PlaylistEdit& edit, const EditContext& context,
                                        Document& document, const NextStamp& next);
 

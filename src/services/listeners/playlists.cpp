@@ -8,9 +8,12 @@
 #include "core/identity.hpp"
 #include "core/smart/nsp.hpp"
 #include "services/crdt/codec.hpp"
+#include "services/documents/edit.hpp"
+#include "services/listeners/deleted_playlists.hpp"
 #include "services/listeners/fields.hpp"
 #include "services/listeners/playlist_document.hpp"
 #include "services/listeners/playlist_index.hpp"
+#include "services/listeners/playlist_removals.hpp"
 #include "services/listeners/stored_listeners.hpp"
 
 namespace kadenza::services::listeners {
@@ -24,6 +27,11 @@ using core::Task;
 using core::Visibility;
 
 constexpr auto kIndexRepairTimeout = std::chrono::seconds(1);
+/// A list starts no further count after the first time, and ends the running one after the second.
+constexpr auto kRecountBudget = std::chrono::milliseconds(300);
+constexpr auto kRecountTimeout = std::chrono::seconds(2);
+constexpr std::size_t kRemovalIdLength = 16;
+constexpr std::size_t kRemovalsListedMax = 1'000;
 
 std::unexpected<core::Error> no_such_playlist() {
   return core::fail(core::Errc::kNotFound,
@@ -140,6 +148,66 @@ Task<Result<core::Playlist>> load_playlist(PlaylistId id, const Document& docume
   co_return playlist;
 }
 
+bool may_remove_entries(const PlaylistEdit& edit) {
+  return edit.replace || !edit.remove_indexes.empty() || !edit.remove_entries.empty();
+}
+
+/// What the edit would take out of `playlist`.
+Result<v1::PlaylistRemoval> planned_removal(const PlaylistEdit& edit, const EditContext& context,
+                                            const Document& playlist) {
+  if (!may_remove_entries(edit)) return v1::PlaylistRemoval();
+  auto trial = playlist;
+  const Store::Change change = [&](Document& document, const NextStamp& next) {
+    return apply_playlist_edit(edit, context, document, next);
+  };
+  KADENZA_TRY_VOID(documents::apply_edit(trial, change, 1, context.now));
+  return removal_between(playlist, trial, context);
+}
+
+bool owns_playlist(const Document& playlist, const core::Principal& who) {
+  const auto header = playlist_header(playlist);
+  return header && playlist_info({}, *header, who).owned;
+}
+
+Task<Result<void>> save_removal(LastKnownStore& store, PlaylistId id, const Document& playlist,
+                                const LoggedRemoval& record, const core::Principal& who,
+                                core::Deadline deadline) {
+  if (record.removal.entries().empty()) co_return Result<void>();
+  Store::Change change = [&](Document& log, const NextStamp& next) {
+    return log_removal(log, record, playlist, owns_playlist(playlist, who), next);
+  };
+  KADENZA_CO_TRY_VOID(
+      co_await store.edit(removal_log(id, playlist), std::move(change), deadline, who.receipt));
+  co_return Result<void>();
+}
+
+/// Others see only their own: the playlist may have been private before.
+std::vector<LoggedRemoval> visible_removals(const Document& log, const Document& playlist,
+                                            const core::Principal& who, core::WallTime now) {
+  auto records = logged_removals(log, now);
+  if (!owns_playlist(playlist, who))
+    std::erase_if(records, [&](const auto& record) { return record.removal.user() != who.login(); });
+  return records;
+}
+
+Result<v1::PlaylistRemoval> find_removal(const std::vector<LoggedRemoval>& records, const std::string& id,
+                                         bool complete) {
+  const auto found = std::ranges::find(records, id, &LoggedRemoval::id);
+  if (found != records.end()) return found->removal;
+  if (!complete) return unproven();
+  return core::fail(core::Errc::kNotFound,
+                    core::message("playlist_removal_not_found",
+                                  "There is no such removal. Removed songs can be restored for 30 days."));
+}
+
+Result<v1::PlaylistSummary> removable_header(const Document& playlist, const core::Principal& who) {
+  KADENZA_TRY(auto header, readable_header(playlist, who));
+  if (owns_playlist(playlist, who) || who.role == core::Role::kAdmin) return header;
+  return core::fail(core::Errc::kForbidden,
+                    core::message("playlist_removal_forbidden",
+                                  "Only its owner or an administrator can remove a playlist."));
+}
+
 }  // namespace
 
 Task<Result<std::vector<PlaylistInfo>>> StoredListeners::playlists(Principal who, Deadline deadline) {
@@ -152,6 +220,36 @@ Task<Result<std::vector<PlaylistInfo>>> StoredListeners::playlists(Principal who
   }
   list.clear();
   for (auto& [name, info] : by_name) list.push_back(std::move(info));
+  co_return list;
+}
+
+Task<Result<PlaylistInfo>> StoredListeners::recount(Principal who, PlaylistInfo listed, Deadline deadline) {
+  KADENZA_CO_TRY(const auto document, co_await readable_playlist(who, listed.id, deadline));
+  KADENZA_CO_TRY(const auto header, readable_header(*document, who));
+  const auto* rules = playlist_rules(*document);
+  if (rules == nullptr) co_return listed;
+  SmartPlaylists::Request request{playlist_owner(header, who.receipt), listed.id, *rules};
+  KADENZA_CO_TRY(const auto chosen, co_await smart_.evaluate(std::move(request), deadline));
+  if (!chosen.complete || chosen.selection.songs.size() == listed.song_count) co_return listed;
+  // Opening it stores the new totals.
+  KADENZA_CO_TRY(auto opened, co_await playlist(who, listed.id, deadline));
+  co_return std::move(opened.info);
+}
+
+Task<Result<std::vector<PlaylistInfo>>> StoredListeners::counted_playlists(Principal who, Deadline deadline) {
+  KADENZA_CO_TRY(auto list, co_await playlists(who, deadline));
+  if (who.receipt.stale()) co_return list;
+  who.receipt = {};
+  const auto began = clock_.now();
+  const auto by = std::min<Deadline>(deadline, began + kRecountTimeout);
+  // From a random start, so that every playlist has its turn when there is not time for all.
+  const std::size_t start = std::hash<core::Digest>()(random_id()) % std::max<std::size_t>(list.size(), 1);
+  for (std::size_t i = 0; i < list.size() && clock_.now() - began < kRecountBudget; ++i) {
+    auto& info = list[(start + i) % list.size()];
+    if (!info.smart) continue;
+    auto counted = co_await recount(who, info, by);
+    if (counted) info = std::move(*counted);
+  }
   co_return list;
 }
 
@@ -230,7 +328,7 @@ Task<Result<core::Playlist>> StoredListeners::create_playlist(Principal who, Pla
   }
 
   const PlaylistId id{random_id().bytes};
-  const EditContext context{songs, {}, clock_.wall_now()};
+  const EditContext context{songs, {}, clock_.wall_now(), false, who.login()};
   Store::Change change = [&](Document& document, const NextStamp& next) {
     set_playlist_owner(document, who, context.now, next);
     return apply_playlist_edit(content, context, document, next);
@@ -262,7 +360,7 @@ Task<Result<core::Playlist>> StoredListeners::edit_playlist(Principal who, Playl
   if (!before.complete && !knows_entries(*before, edit)) co_return unproven();
   SongTable songs(library_);
   KADENZA_CO_TRY_VOID(co_await prepare_edit(edit, songs, deadline));
-  EditContext context{songs, playlist_songs(*before), clock_.wall_now(), !before.complete};
+  EditContext context{songs, playlist_songs(*before), clock_.wall_now(), !before.complete, who.login()};
   KADENZA_CO_TRY_VOID(co_await songs.load(context.hidden, deadline));
   std::erase_if(context.hidden, [&](const auto& song) { return songs.find(song) != nullptr; });
   std::ranges::sort(context.hidden);
@@ -276,15 +374,35 @@ Task<Result<core::Playlist>> StoredListeners::edit_playlist(Principal who, Playl
     if (!evaluated && edit.rules) co_return std::unexpected(std::move(evaluated).error());
   }
 
+  v1::PlaylistRemoval restored;
+  if (edit.restore) {
+    KADENZA_CO_TRY(const auto log, co_await documents_.read(removal_log(id, *before), deadline, who.receipt));
+    KADENZA_CO_TRY(restored, find_removal(visible_removals(*log, *before, who, context.now), *edit.restore,
+                                          log.complete));
+  }
+  LoggedRemoval record;
+  record.id = random_id().text().substr(0, kRemovalIdLength);
+  KADENZA_CO_TRY(record.removal, planned_removal(edit, context, *before));
+  KADENZA_CO_TRY_VOID(co_await save_removal(documents_, id, *before, record, who, deadline));
+  const auto planned = record.removal.SerializeAsString();
+
   PlaylistIndex index(documents_, feature_level(), who.receipt, deadline);
   if (publishes(edit)) KADENZA_CO_TRY_VOID(co_await index.add_owner(summary.owner()));
   Store::Change change = [&](Document& document, const NextStamp& next) -> Result<void> {
     KADENZA_TRY_VOID(check_may_edit(document, who, edit));
-    return apply_playlist_edit(edit, context, document, next);
+    if (document.items != before->items) {
+      KADENZA_TRY(record.removal, planned_removal(edit, context, document));
+    }
+    KADENZA_TRY_VOID(apply_playlist_edit(edit, context, document, next));
+    return edit.restore ? restore_entries(document, restored, next) : Result<void>();
   };
   KADENZA_CO_TRY(const auto after,
                  co_await documents_.edit(playlist_document(id), std::move(change), deadline, who.receipt));
+  // Another edit came between the plan and this one.
+  if (record.removal.SerializeAsString() != planned)
+    (void)co_await save_removal(documents_, id, *after, record, who, deadline);
   KADENZA_CO_TRY(auto playlist, co_await load_playlist(id, *after, chosen, who, songs, summary, deadline));
+  if (!record.removal.entries().empty()) playlist.removal = record.id;
   const auto updated = co_await index.update(id, *after, std::move(summary));
   // The edit is stored, and a retry would add its songs twice. The next read repairs a summary.
   if (!updated && !edits_songs(edit)) co_return std::unexpected(updated.error());
@@ -293,17 +411,68 @@ Task<Result<core::Playlist>> StoredListeners::edit_playlist(Principal who, Playl
 
 Task<Result<void>> StoredListeners::remove_playlist(Principal who, PlaylistId id, Deadline deadline) {
   KADENZA_CO_TRY(const auto document, co_await readable_playlist(who, id, deadline));
-  KADENZA_CO_TRY(const auto header, readable_header(*document, who));
-  if (!playlist_info(id, header, who).owned && who.role != core::Role::kAdmin)
-    co_return core::fail(core::Errc::kForbidden,
-                         core::message("playlist_removal_forbidden",
-                                       "Only its owner or an administrator can remove a playlist."));
+  KADENZA_CO_TRY(const auto header, removable_header(*document, who));
+  DeletedPlaylists deleted(documents_, clock_.wall_now(), who.receipt, deadline);
+  KADENZA_CO_TRY_VOID(co_await deleted.keep(id, *document, header));
   // In this order, a failure leaves at most an entry that the next read or removal drops.
   Store::Change change = remove_document;
   KADENZA_CO_TRY_VOID(
       co_await documents_.edit(playlist_document(id), std::move(change), deadline, who.receipt));
   PlaylistIndex index(documents_, feature_level(), who.receipt, deadline);
-  co_return co_await index.remove(id, header.owner());
+  KADENZA_CO_TRY_VOID(co_await index.remove(id, header.owner()));
+  DeletedPlaylists earlier(documents_, clock_.wall_now(), {},
+                           std::min<Deadline>(deadline, clock_.now() + kIndexRepairTimeout));
+  auto owner = playlist_owner(header, {});
+  if (!who.receipt.unreplicated()) (void)co_await earlier.expire(std::move(owner));
+  co_return Result<void>();
+}
+
+Task<Result<std::vector<core::PlaylistRemoval>>> StoredListeners::playlist_removals(Principal who,
+                                                                                    PlaylistId id,
+                                                                                    Deadline deadline) {
+  KADENZA_CO_TRY(const auto document, co_await readable_playlist(who, id, deadline));
+  KADENZA_CO_TRY(const auto log, co_await documents_.read(removal_log(id, *document), deadline, who.receipt));
+  const auto records = visible_removals(*log, *document, who, clock_.wall_now());
+  auto copies = song_copies(*document);
+  SongTable songs(library_);
+  std::vector<core::PlaylistRemoval> list;
+  for (const auto& record : records) {
+    const auto missing = missing_entries(record.removal, copies);
+    if (missing.empty()) continue;
+    std::vector<core::SongId> shown;
+    for (std::size_t i = 0; i < std::min(missing.size(), core::kRemovalSongsShown); ++i) {
+      if (const auto song = id_from<core::SongId>(missing[i].song())) shown.push_back(*song);
+    }
+    KADENZA_CO_TRY_VOID(co_await songs.load(shown, deadline));
+    list.push_back({record.id, record.removal.user(), time_of(record.removal.time()), missing.size(), {}});
+    for (const auto& song : shown) {
+      if (const auto* found = songs.find(song)) list.back().songs.push_back(*found);
+    }
+    if (list.size() == kRemovalsListedMax) break;
+  }
+  if (list.empty() && !log.complete) co_return unproven();
+  co_return list;
+}
+
+Task<Result<std::vector<PlaylistInfo>>> StoredListeners::deleted_playlists(Principal who, Deadline deadline) {
+  DeletedPlaylists deleted(documents_, clock_.wall_now(), who.receipt, deadline);
+  co_return co_await deleted.list(who);
+}
+
+Task<Result<core::Playlist>> StoredListeners::restore_playlist(Principal who, PlaylistId id,
+                                                               Deadline deadline) {
+  DeletedPlaylists deleted(documents_, clock_.wall_now(), who.receipt, deadline);
+  const auto new_id = DeletedPlaylists::restored_id(id);
+  KADENZA_CO_TRY(const auto copy, co_await deleted.find(id));
+  // A repeated request finds it restored already.
+  if (!playlist_header(copy)) co_return co_await playlist(who, new_id, deadline);
+  KADENZA_CO_TRY(const auto header, removable_header(copy, who));
+  KADENZA_CO_TRY(const auto document, co_await deleted.restore(id, copy));
+  PlaylistIndex index(documents_, feature_level(), who.receipt, deadline);
+  KADENZA_CO_TRY_VOID(co_await index.add(new_id, *document, header));
+  auto owner = playlist_owner(header, who.receipt);
+  KADENZA_CO_TRY_VOID(co_await deleted.erase(id, std::move(owner)));
+  co_return co_await playlist(who, new_id, deadline);
 }
 
 }  // namespace kadenza::services::listeners

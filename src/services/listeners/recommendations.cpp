@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include <algorithm>
 #include <chrono>
-#include <cmath>
 #include <map>
 #include <set>
 #include <tuple>
 #include <utility>
 
 #include "core/identity.hpp"
+#include "services/listeners/parallel.hpp"
+#include "services/listeners/playlist_document.hpp"
+#include "services/listeners/similarity.hpp"
 #include "services/listeners/stored_listeners.hpp"
 
 namespace kadenza::services::listeners {
@@ -21,85 +23,23 @@ using core::SongListRequest;
 using core::Task;
 
 constexpr std::size_t kArtistSongsMax = 5'000;
-constexpr std::size_t kGenresSampled = 3;
+constexpr std::size_t kNamesSampled = 3;
 constexpr std::uint32_t kSampleSongs = 200;
-constexpr int kYearsAround = 5;
+constexpr std::uint32_t kCreditSongs = 50;
 constexpr std::size_t kPlaysConsidered = 5'000;
-/// Plays count as together within this many songs and this time.
-constexpr std::size_t kNeighbourPlays = 3;
-constexpr auto kNeighbourTime = std::chrono::minutes(30);
+constexpr std::size_t kPlaylistsSampled = 48;
+constexpr std::size_t kSampledPlaylistSongsMax = 500;
+constexpr std::size_t kTiedSongsMax = 1'000;
+constexpr std::size_t kContributorsSampled = 8;
+/// For what may need other nodes. A radio does without it rather than wait.
+constexpr auto kEvidenceTimeout = std::chrono::seconds(2);
 
-/// The share of the seed's songs that have each tag value.
-struct Profile {
-  std::map<std::string, double> genres;
-  std::map<std::string, double> composers;
-  std::set<core::ArtistId> artists;
-  std::set<SongId> songs;
-  int year = 0;  ///< the median; 0 = unknown
-};
-
-Profile profile_of(const std::vector<Song>& seeds) {
-  Profile profile;
-  std::vector<int> years;
-  for (const auto& song : seeds) {
-    const double share = 1.0 / static_cast<double>(seeds.size());
-    for (const auto& genre : song.tags.genres) profile.genres[core::normalise(genre)] += share;
-    for (const auto& name : song.tags.composers) profile.composers[core::normalise(name)] += share;
-    profile.artists.insert(song.artist_id());
-    profile.songs.insert(song.id);
-    if (song.tags.year != 0) years.push_back(song.tags.year);
-  }
-  std::ranges::sort(years);
-  if (!years.empty()) profile.year = years[years.size() / 2];
-  return profile;
-}
-
-double overlap(const std::map<std::string, double>& shares, const std::vector<std::string>& values) {
-  double sum = 0;
-  for (const auto& value : values) {
-    if (const auto found = shares.find(core::normalise(value)); found != shares.end()) sum += found->second;
-  }
-  return std::min(sum, 1.0);
-}
-
-/// How often each song was played next to one of the seed's.
-std::map<SongId, int> played_together(const core::Annotations& annotations, const Profile& profile) {
-  const auto plays = annotations.history(0, kPlaysConsidered);
-  std::map<SongId, int> together;
-  for (std::size_t i = 0; i < plays.size(); ++i) {
-    if (!profile.songs.contains(plays[i].song)) continue;
-    const auto end = std::min(plays.size(), i + kNeighbourPlays + 1);
-    for (auto j = i - std::min(i, kNeighbourPlays); j < end; ++j) {
-      if (j != i && std::chrono::abs(plays[j].time - plays[i].time) <= kNeighbourTime)
-        ++together[plays[j].song];
-    }
-  }
-  return together;
-}
-
-/// 0 = unrelated, or rated as disliked.
-double similarity(const Song& song, const Profile& profile, int together, const core::Annotation& mine) {
-  double score =
-      4 * overlap(profile.genres, song.tags.genres) + 2 * overlap(profile.composers, song.tags.composers);
-  score += std::min(together, 3);
-  if (profile.artists.contains(song.artist_id())) score += 2;
-  if (profile.year != 0 && song.tags.year != 0)
-    score += std::max(0.0, 1 - std::abs(song.tags.year - profile.year) / (2.0 * kYearsAround));
-  if (score == 0 || mine.rating == 1) return 0;
-  return score + (mine.starred ? 0.5 : 0) + (mine.rating > 3 ? 0.5 : 0);
-}
-
-/// Best first, but each song of an artist lowers that artist's next, so that one artist does not fill it.
-std::vector<Song> varied(std::vector<std::pair<double, Song>> scored, std::size_t limit) {
-  const auto score = [](const auto& one) { return one.first; };
-  std::ranges::stable_sort(scored, std::greater<>(), score);
-  std::map<core::ArtistId, int> earlier;
-  for (auto& [value, song] : scored) value /= 1 + 0.25 * earlier[song.artist_id()]++;
-  std::ranges::stable_sort(scored, std::greater<>(), score);
-  std::vector<Song> songs;
-  for (std::size_t i = 0; i < std::min(limit, scored.size()); ++i)
-    songs.push_back(std::move(scored[i].second));
-  return songs;
+/// Keeps at most `count`, in random order.
+template <class T>
+void keep_random(std::vector<T>& items, std::size_t count, core::Random& random) {
+  count = std::min(count, items.size());
+  for (std::size_t i = 0; i < count; ++i) std::swap(items[i], items[i + random.below(items.size() - i)]);
+  items.resize(count);
 }
 
 Task<Result<std::vector<Song>>> artist_songs(core::MusicLibrary& library, core::ArtistId id,
@@ -137,58 +77,155 @@ Task<Result<std::vector<Song>>> seed_songs(core::MusicLibrary& library, ItemRef 
   co_return std::vector<Song>(1, song);
 }
 
-/// Random samples of the seed's main genres, first artist and years.
-std::vector<SongListRequest> samples_for(const Profile& profile, const Song& first, std::uint64_t random) {
-  SongListRequest sample;
-  sample.order = SongListRequest::Order::kRandom;
-  sample.seed = random;
-  sample.page.limit = kSampleSongs;
-  std::vector<std::pair<std::string, double>> genres(profile.genres.begin(), profile.genres.end());
-  std::ranges::stable_sort(genres, std::greater<>(), [](const auto& genre) { return genre.second; });
-  std::vector<SongListRequest> samples;
-  for (std::size_t i = 0; i < std::min(genres.size(), kGenresSampled); ++i) {
-    samples.emplace_back(sample).genre = genres[i].first;
+enum class SampleBy : std::uint8_t { kArtist, kGenre };
+
+/// Adds random songs of the main artists or genres.
+Task<Result<void>> add_samples(core::MusicLibrary& library, SampleBy by, const NameShares& shares,
+                               core::Random& random, std::vector<Song>& songs, core::Deadline deadline) {
+  const auto names = main_names(shares, kNamesSampled, random);
+  for (const auto& name : names) {
+    SongListRequest sample;
+    sample.order = SongListRequest::Order::kRandom;
+    sample.seed = random.next();
+    sample.page.limit = kSampleSongs;
+    if (by == SampleBy::kArtist) {
+      sample.artist = core::artist_id(name);
+    } else {
+      sample.genre = name;
+    }
+    auto page = co_await library.songs(sample, deadline);
+    if (!page && page.error().code != core::Errc::kNotFound) co_return std::unexpected(page.error());
+    if (page) std::ranges::move(page->items, std::back_inserter(songs));
   }
-  samples.emplace_back(sample).artist = first.artist_id();
-  if (profile.year > kYearsAround) {
-    sample.year_from = static_cast<std::uint16_t>(profile.year - kYearsAround);
-    sample.year_to = static_cast<std::uint16_t>(profile.year + kYearsAround);
-    samples.push_back(sample);
+  co_return Result<void>();
+}
+
+/// Only the search index finds songs by their credits.
+Task<void> add_credited(core::MusicLibrary& library, const NameShares& credits, core::Random& random,
+                        std::vector<Song>& songs, core::Deadline deadline) {
+  const auto names = main_names(credits, kNamesSampled, random);
+  for (const auto& name : names) {
+    core::SearchRequest request;
+    request.query = name;
+    request.songs = kCreditSongs;
+    request.albums = request.artists = 0;
+    auto found = co_await library.search(std::move(request), deadline);
+    if (!found) continue;
+    for (auto& match : found->songs) songs.push_back(std::move(match.item));
   }
-  return samples;
 }
 
 }  // namespace
 
+Task<std::vector<std::vector<SongId>>> StoredListeners::sample_playlists(Principal who, core::Random& random,
+                                                                         Deadline deadline) {
+  const auto by = std::min<Deadline>(deadline, clock_.now() + kEvidenceTimeout);
+  who.receipt = {};
+  auto listed = co_await playlists(who, by);
+  std::vector<std::vector<SongId>> sample;
+  if (!listed) co_return sample;
+  std::erase_if(*listed, [](const auto& info) {
+    return info.smart || info.song_count < 2 || info.song_count > kSampledPlaylistSongsMax;
+  });
+  keep_random(*listed, kPlaylistsSampled, random);
+  const IndexedJob read = [&](std::size_t i) -> Task<Result<void>> {
+    const auto known = co_await readable_playlist(who, (*listed)[i].id, by);
+    if (known) sample.push_back(playlist_songs(**known));
+    co_return Result<void>();
+  };
+  (void)co_await in_parallel(listed->size(), read);
+  co_return sample;
+}
+
 Task<Result<std::vector<Song>>> StoredListeners::similar_songs(Principal who, ItemRef seed, std::size_t limit,
                                                                Deadline deadline) {
-  KADENZA_CO_TRY(const auto seeds, co_await seed_songs(library_, seed, deadline));
+  std::vector<Song> seeds;
+  if (seed.kind == core::ItemKind::kPlaylist) {
+    const core::PlaylistId id{seed.id.bytes};
+    KADENZA_CO_TRY(auto list, co_await playlist(who, id, deadline));
+    for (auto& entry : list.entries) seeds.push_back(std::move(entry.song));
+  } else {
+    KADENZA_CO_TRY(seeds, co_await seed_songs(library_, seed, deadline));
+  }
+  std::erase_if(seeds, [](const Song& song) { return is_spoken_word(song.tags); });
   if (seeds.empty()) co_return seeds;
-  const auto profile = profile_of(seeds);
+  auto profile = profile_of(seeds);
+  core::SeededRandom random(std::hash<core::Digest>{}(random_id()));
+
+  std::vector<Song> candidates;
+  KADENZA_CO_TRY_VOID(
+      co_await add_samples(library_, SampleBy::kArtist, profile.artists, random, candidates, deadline));
+  // Seeds without a genre take those of their artists' other songs.
+  if (profile.genres.empty()) profile.genres = profile_of(candidates).genres;
+  KADENZA_CO_TRY_VOID(
+      co_await add_samples(library_, SampleBy::kGenre, profile.genres, random, candidates, deadline));
+  const auto by = std::min<Deadline>(deadline, clock_.now() + kEvidenceTimeout);
+  co_await add_credited(library_, profile.credits, random, candidates, by);
+
+  const auto lists = co_await sample_playlists(who, random, deadline);
   const auto mine = co_await annotations_.recent(std::move(who), deadline);
-  auto together = played_together(*mine, profile);
-
-  std::map<SongId, Song> candidates;
-  const auto samples = samples_for(profile, seeds.front(), std::hash<core::Digest>()(random_id()));
-  for (const auto& sample : samples) {
-    KADENZA_CO_TRY(const auto page, co_await library_.songs(sample, deadline));
-    for (const auto& song : page.items) candidates.emplace(song.id, song);
-  }
+  auto ties = song_ties(profile, mine->history(0, kPlaysConsidered), lists);
   core::LookupRequest lookup;
-  for (const auto& [id, count] : together) lookup.songs.push_back(id);
-  KADENZA_CO_TRY(const auto found, co_await library_.lookup(std::move(lookup), deadline));
-  for (const auto& song : found.songs) {
-    if (song) candidates.emplace(song->id, *song);
+  for (const auto& [id, tie] : ties) lookup.songs.push_back(id);
+  keep_random(lookup.songs, kTiedSongsMax, random);
+  KADENZA_CO_TRY(auto found, co_await library_.lookup(std::move(lookup), deadline));
+  for (auto& song : found.songs) {
+    if (song) candidates.push_back(std::move(*song));
   }
 
+  // An artist's radio plays that artist too.
+  auto seen = seed.kind == core::ItemKind::kArtist ? std::set<SongId>() : profile.songs;
   std::vector<std::pair<double, Song>> scored;
-  for (auto& [id, song] : candidates) {
-    // An artist's radio plays that artist too.
-    if (seed.kind != core::ItemKind::kArtist && profile.songs.contains(id)) continue;
-    const double score = similarity(song, profile, together[id], mine->of(ItemRef::of(id)));
+  for (auto& song : candidates) {
+    if (!seen.insert(song.id).second) continue;
+    const double score = similarity(song, profile, ties[song.id], mine->of(ItemRef::of(song.id)));
     if (score > 0) scored.emplace_back(score, std::move(song));
   }
-  co_return varied(std::move(scored), limit);
+  co_return varied(std::move(scored), limit, random);
+}
+
+Task<Result<std::vector<core::Artist>>> StoredListeners::similar_artists(Principal who, core::ArtistId artist,
+                                                                         std::size_t limit,
+                                                                         Deadline deadline) {
+  const auto seed = ItemRef::of(artist);
+  KADENZA_CO_TRY(const auto songs, co_await similar_songs(std::move(who), seed, kSampleSongs, deadline));
+  core::LookupRequest request;
+  std::set<core::ArtistId> seen;
+  seen.insert(artist);
+  for (const auto& song : songs) {
+    const auto id = song.artist_id();
+    if (request.artists.size() < limit && seen.insert(id).second) request.artists.push_back(id);
+  }
+  KADENZA_CO_TRY(auto found, co_await library_.lookup(std::move(request), deadline));
+  std::vector<core::Artist> similar;
+  for (auto& one : found.artists) {
+    if (one) similar.push_back(std::move(*one));
+  }
+  co_return similar;
+}
+
+Task<Result<std::vector<core::Album>>> StoredListeners::unplayed_albums(Principal who, std::size_t limit,
+                                                                        Deadline deadline) {
+  KADENZA_CO_TRY(auto totals, co_await library_.totals(deadline));
+  std::erase_if(totals.contributors,
+                [&](const std::string& name) { return name.empty() || name == who.user; });
+  core::SeededRandom random(std::hash<core::Digest>{}(random_id()));
+  keep_random(totals.contributors, kContributorsSampled, random);
+  const auto mine = co_await annotations_.recent(std::move(who), deadline);
+  std::vector<core::Album> albums;
+  for (const auto& name : totals.contributors) {
+    core::AlbumListRequest request;
+    request.order = core::AlbumListRequest::Order::kRandom;
+    request.seed = random.next();
+    request.added_by = name;
+    request.page.limit = kSampleSongs;
+    KADENZA_CO_TRY(auto page, co_await library_.albums(request, deadline));
+    for (auto& album : page.items) {
+      if (mine->of(ItemRef::of(album.id)).plays == 0) albums.push_back(std::move(album));
+    }
+  }
+  keep_random(albums, limit, random);
+  co_return albums;
 }
 
 Task<Result<std::vector<Song>>> StoredListeners::top_songs(Principal who, core::ArtistId artist,

@@ -30,6 +30,8 @@ constexpr std::string_view kShareField = "s/";
 constexpr std::string_view kVisitsField = "v/";
 constexpr std::string_view kDescriptionField = "d/";
 constexpr std::string_view kExpiryField = "e/";
+constexpr std::string_view kSharePolicy = "share-policy";
+constexpr auto kSharePolicyTimeout = std::chrono::seconds(2);
 constexpr auto kShareFreshFor = std::chrono::seconds(1);
 /// Visitors are anonymous, so they cause at most one write per link in this time.
 constexpr auto kVisitInterval = std::chrono::minutes(1);
@@ -70,7 +72,8 @@ std::unexpected<core::Error> dead_link() {
                                   "This link does not exist or has expired. Ask its sender for a new one."));
 }
 
-Result<Share> read_share(const Document& document, const std::string& id, const core::Principal& owner) {
+Result<Share> read_share(const Document& document, const std::string& id, const core::Principal& owner,
+                         const core::SharePolicy& policy = {}) {
   const auto saved = parsed<v1::Share>(document, share_field(id));
   if (!saved) return no_such_share();
   Share share;
@@ -84,6 +87,10 @@ Result<Share> read_share(const Document& document, const std::string& id, const 
   share.created = time_of(saved->created());
   const auto expires = parsed<v1::Share>(document, expiry_field(id)).value_or(*saved).expires();
   if (expires != 0) share.expires = time_of(expires);
+  if (policy.days_max != 0) {
+    const core::WallTime latest = share.created + std::chrono::days(policy.days_max);
+    share.expires = std::min(share.expires.value_or(latest), latest);
+  }
   if (const auto visits = parsed<v1::ShareVisits>(document, visits_field(id))) {
     share.visits = visits->count();
     share.last_visited = date_of(visits->last(), document.fields.entries().at(visits_field(id)).stamp);
@@ -134,13 +141,47 @@ bool counts_visit(const Share& share, core::WallTime now) {
 
 }  // namespace
 
+Task<Result<core::SharePolicy>> StoredListeners::share_policy(Deadline deadline) {
+  KADENZA_CO_TRY(const auto document, co_await documents_.read(std::string(kSharePolicy), deadline));
+  const auto saved = parsed<v1::SharePolicy>(*document, "policy").value_or(v1::SharePolicy());
+  const core::SharePolicy policy{!saved.disabled(), saved.days_max()};
+  co_return policy;
+}
+
+Task<core::SharePolicy> StoredListeners::known_share_policy(Deadline deadline) {
+  const auto by = std::min<Deadline>(deadline, clock_.now() + kSharePolicyTimeout);
+  const auto policy = co_await share_policy(by);
+  co_return policy.value_or(core::SharePolicy());
+}
+
+Task<Result<void>> StoredListeners::set_share_policy(Principal who, core::SharePolicy policy,
+                                                     Deadline deadline) {
+  if (feature_level() < core::kHolds) {
+    co_return core::fail(Errc::kConflict,
+                         core::message("share_policy_needs_upgrade",
+                                       "Limits on public links need Kadenza 0.6 or later on every node. "
+                                       "“kadenza cluster members” names those to upgrade."));
+  }
+  Store::Change change = [&](Document& document, const NextStamp& next) {
+    v1::SharePolicy saved;
+    saved.set_disabled(!policy.enabled);
+    saved.set_days_max(policy.days_max);
+    document.fields.put("policy", saved.SerializeAsString(), next());
+    return Result<void>();
+  };
+  KADENZA_CO_TRY_VOID(
+      co_await documents_.edit(std::string(kSharePolicy), std::move(change), deadline, who.receipt));
+  co_return Result<void>();
+}
+
 Task<Result<std::vector<Share>>> StoredListeners::shares(Principal who, Deadline deadline) {
   KADENZA_CO_TRY(const auto document,
                  co_await documents_.read(user_document("shares", who), deadline, who.receipt));
+  const auto policy = co_await known_share_policy(deadline);
   std::vector<Share> list;
   for (const auto& [key, entry] : document->fields.entries()) {
     if (!key.starts_with(kShareField)) continue;
-    if (auto share = read_share(*document, key.substr(kShareField.size()), who))
+    if (auto share = read_share(*document, key.substr(kShareField.size()), who, policy))
       list.push_back(std::move(*share));
   }
   if (list.empty() && !document.complete) co_return unproven();
@@ -155,6 +196,11 @@ Task<Result<Share>> StoredListeners::create_share(Principal who, std::vector<cor
                          core::message("share_item_required", "Specify a song, album or playlist to share."));
   if (items.size() > core::kShareItemsMax)
     co_return over_limit(core::kShareItemsMax, "items in a share; share a playlist instead");
+  const auto policy = co_await known_share_policy(deadline);
+  if (!policy.enabled) {
+    co_return core::fail(Errc::kForbidden,
+                         core::message("sharing_disabled", "An administrator has turned public links off."));
+  }
   v1::Share saved;
   saved.set_token(random_id().text().substr(0, kTokenLength));
   saved.set_created(milliseconds_of(clock_.wall_now()));
@@ -183,7 +229,7 @@ Task<Result<Share>> StoredListeners::create_share(Principal who, std::vector<cor
   };
   KADENZA_CO_TRY_VOID(
       co_await documents_.create(link_document(saved.token()), std::move(link), deadline, who.receipt));
-  co_return read_share(*document, id, who);
+  co_return read_share(*document, id, who, policy);
 }
 
 Task<Result<Share>> StoredListeners::edit_share(Principal who, std::string id, core::ShareEdit edit,
@@ -194,7 +240,8 @@ Task<Result<Share>> StoredListeners::edit_share(Principal who, std::string id, c
   };
   KADENZA_CO_TRY(const auto document, co_await documents_.edit(user_document("shares", who),
                                                                std::move(change), deadline, who.receipt));
-  KADENZA_CO_TRY(auto share, read_share(*document, id, who));
+  const auto policy = co_await known_share_policy(deadline);
+  KADENZA_CO_TRY(auto share, read_share(*document, id, who, policy));
   opened_shares_.erase(share.token);
   co_return share;
 }
@@ -278,7 +325,9 @@ Task<Result<OpenedShare>> StoredListeners::resolve_share(std::string token, bool
   if (!who || who->account_id != owner->account_id()) co_return dead_link();
   KADENZA_CO_TRY(auto list, co_await documents_.read(user_document("shares", *who), deadline));
   const auto id = share_id(token);
-  auto share = read_share(*list, id, *who);
+  const auto policy = co_await known_share_policy(deadline);
+  if (!policy.enabled) co_return dead_link();
+  auto share = read_share(*list, id, *who, policy);
   if (!share && !list.complete) co_return unproven();
   if (!share || share->token != token || has_expired(*share, clock_.wall_now())) co_return dead_link();
   if (visit && counts_visit(*share, clock_.wall_now())) {

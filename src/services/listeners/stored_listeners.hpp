@@ -68,15 +68,22 @@ class StoredListeners final : public core::Listeners, public core::importing::Jo
   Async<> report_playing(Principal who, core::NowPlaying playing, Deadline deadline) override;
   Async<> report_stopped(Principal who, std::string client, Deadline deadline) override;
   Async<std::vector<core::NowPlaying>> now_playing(Deadline deadline) override;
+  Async<bool> shows_playing(Principal who, Deadline deadline) override;
+  Async<> show_playing(Principal who, bool shown, Deadline deadline) override;
 
   // playlists.cpp
   Async<std::vector<core::PlaylistInfo>> playlists(Principal who, Deadline deadline) override;
+  Async<std::vector<core::PlaylistInfo>> counted_playlists(Principal who, Deadline deadline) override;
   Async<core::Playlist> playlist(Principal who, core::PlaylistId id, Deadline deadline) override;
   Async<core::Playlist> create_playlist(Principal who, core::PlaylistEdit content,
                                         Deadline deadline) override;
   Async<core::Playlist> edit_playlist(Principal who, core::PlaylistId id, core::PlaylistEdit edit,
                                       Deadline deadline) override;
   Async<> remove_playlist(Principal who, core::PlaylistId id, Deadline deadline) override;
+  Async<std::vector<core::PlaylistRemoval>> playlist_removals(Principal who, core::PlaylistId id,
+                                                              Deadline deadline) override;
+  Async<std::vector<core::PlaylistInfo>> deleted_playlists(Principal who, Deadline deadline) override;
+  Async<core::Playlist> restore_playlist(Principal who, core::PlaylistId id, Deadline deadline) override;
   Async<core::Playlist> preview_playlist(Principal who, std::string rules, std::size_t limit,
                                          Deadline deadline) override;
 
@@ -97,6 +104,8 @@ class StoredListeners final : public core::Listeners, public core::importing::Jo
   Async<core::OpenedShare> share_content(Principal who, core::Share share, Deadline deadline) override;
   Async<std::shared_ptr<const core::OpenedShare>> open_share(std::string token, bool visit,
                                                              Deadline deadline) override;
+  Async<core::SharePolicy> share_policy(Deadline deadline) override;
+  Async<> set_share_policy(Principal who, core::SharePolicy policy, Deadline deadline) override;
 
   // radio.cpp
   Async<std::vector<core::RadioStation>> radio_stations(Deadline deadline) override;
@@ -113,6 +122,10 @@ class StoredListeners final : public core::Listeners, public core::importing::Jo
   // recommendations.cpp
   Async<std::vector<core::Song>> similar_songs(Principal who, core::ItemRef seed, std::size_t limit,
                                                Deadline deadline) override;
+  Async<std::vector<core::Artist>> similar_artists(Principal who, core::ArtistId artist, std::size_t limit,
+                                                   Deadline deadline) override;
+  Async<std::vector<core::Album>> unplayed_albums(Principal who, std::size_t limit,
+                                                  Deadline deadline) override;
   Async<std::vector<core::Song>> top_songs(Principal who, core::ArtistId artist, std::size_t limit,
                                            Deadline deadline) override;
 
@@ -128,9 +141,16 @@ class StoredListeners final : public core::Listeners, public core::importing::Jo
   /// kNotFound if the item is missing or `who` may not read it.
   Async<core::OpenedShare> shared_item(Principal who, core::ItemRef item, Deadline deadline);
   Async<core::OpenedShare> resolve_share(std::string token, bool visit, Deadline deadline);
+  /// The default if this node has never seen one and cannot reach its replicas.
+  core::Task<core::SharePolicy> known_share_policy(Deadline deadline);
 
   /// kNotFound only with proof. Repairs the index if it lists a playlist that is gone or private.
   Async<LastKnownStore::Known> readable_playlist(Principal who, core::PlaylistId id, Deadline deadline);
+
+  Async<core::PlaylistInfo> recount(Principal who, core::PlaylistInfo listed, Deadline deadline);
+  /// The songs of some playlists that `who` may read. Skips those that cannot be read quickly.
+  core::Task<std::vector<std::vector<core::SongId>>> sample_playlists(Principal who, core::Random& random,
+                                                                      Deadline deadline);
 
   core::FeatureLevel feature_level() const;
   core::Digest random_id() {

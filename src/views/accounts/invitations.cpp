@@ -60,6 +60,7 @@ Outcome post_signup_check(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto invitation, std::move(found));
   JsonWriter json;
   json.begin_object().member("role", core::to_string(invitation.role));
+  if (!invitation.created_by.empty()) json.member("invited_by", invitation.created_by);
   co_return json_response(json.member("expires", rfc3339(invitation.expires)).end_object().take());
 }
 

@@ -27,6 +27,7 @@ constexpr std::uint64_t kDefaultLimit = 50;
 /// From a path such as /api/v1/albums/ID/star or /api/v1/me/albums.
 ItemKind kind_named(std::string_view segment) {
   if (segment == "songs") return ItemKind::kSong;
+  if (segment == "playlists") return ItemKind::kPlaylist;
   return segment == "albums" ? ItemKind::kAlbum : ItemKind::kArtist;
 }
 
@@ -53,9 +54,10 @@ void write_annotated(JsonWriter& json, const std::vector<T>& items, const core::
   }
 }
 
-Response song_list(const std::vector<core::Song>& songs) {
+template <class T>
+Response item_list(const std::vector<T>& items) {
   JsonWriter json;
-  write_all(json.begin_object(), "items", songs);
+  write_all(json.begin_object(), "items", items);
   return json_response(json.end_object().take());
 }
 
@@ -200,7 +202,24 @@ Reply get_similar(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
   KADENZA_CO_TRY(const auto songs, co_await environment.listeners->similar_songs(caller(request), seed, limit,
                                                                                  request.deadline));
-  co_return song_list(songs);
+  co_return item_list(songs);
+}
+
+Reply get_similar_artists(Environment& environment, Request& request) {
+  KADENZA_CO_TRY(const auto artist, id_argument<core::ArtistId>(request, "artist"));
+  KADENZA_CO_TRY(const auto limit, request.number("limit", 1, core::kPageLimitMax, kDefaultLimit));
+  KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
+  KADENZA_CO_TRY(const auto artists, co_await environment.listeners->similar_artists(
+                                         caller(request), artist, limit, request.deadline));
+  co_return item_list(artists);
+}
+
+Reply get_unplayed(Environment& environment, Request& request) {
+  KADENZA_CO_TRY(const auto limit, request.number("limit", 1, core::kPageLimitMax, kDefaultLimit));
+  KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
+  KADENZA_CO_TRY(const auto albums,
+                 co_await environment.listeners->unplayed_albums(caller(request), limit, request.deadline));
+  co_return item_list(albums);
 }
 
 Reply get_top(Environment& environment, Request& request) {
@@ -209,7 +228,7 @@ Reply get_top(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
   KADENZA_CO_TRY(const auto songs,
                  co_await environment.listeners->top_songs(caller(request), artist, limit, request.deadline));
-  co_return song_list(songs);
+  co_return item_list(songs);
 }
 
 }  // namespace
@@ -237,6 +256,9 @@ std::vector<Route> annotation_routes() {
       {verb::get, "/api/v1/songs/{id}/similar", kLogIn, handle<get_similar>, {"limit"}},
       {verb::get, "/api/v1/albums/{id}/similar", kLogIn, handle<get_similar>, {"limit"}},
       {verb::get, "/api/v1/artists/{id}/similar", kLogIn, handle<get_similar>, {"limit"}},
+      {verb::get, "/api/v1/playlists/{id}/similar", kLogIn, handle<get_similar>, {"limit"}},
+      {verb::get, "/api/v1/artists/{id}/similar-artists", kLogIn, handle<get_similar_artists>, {"limit"}},
+      {verb::get, "/api/v1/me/unplayed-albums", kLogIn, handle<get_unplayed>, {"limit"}},
       {verb::get, "/api/v1/artists/{id}/top", kLogIn, handle<get_top>, {"limit"}},
   };
 }

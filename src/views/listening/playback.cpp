@@ -69,6 +69,25 @@ Reply delete_now_playing(Environment& environment, Request& request) {
   co_return no_content();
 }
 
+Reply get_privacy(Environment& environment, Request& request) {
+  KADENZA_CO_TRY(const bool shown,
+                 co_await environment.listeners->shows_playing(caller(request), request.deadline));
+  JsonWriter json;
+  co_return json_response(json.begin_object().member("show_playing", shown).end_object().take());
+}
+
+Reply put_privacy(Environment& environment, Request& request) {
+  static constexpr std::array<std::string_view, 1> kMembers{"show_playing"};
+  KADENZA_CO_TRY(const auto body, co_await read_members(environment, request, kMembers));
+  JsonInput input;
+  const auto shown = input.flag(body.object, "show_playing");
+  if (!shown) input.reject("show_playing", "true or false");
+  KADENZA_CO_TRY_VOID(input.result());
+  KADENZA_CO_TRY_VOID(
+      co_await environment.listeners->show_playing(caller(request), *shown, request.deadline));
+  co_return no_content();
+}
+
 Reply get_queue(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto queue, co_await environment.listeners->queue(caller(request), request.deadline));
   KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
@@ -135,6 +154,8 @@ std::vector<Route> playback_routes() {
       {verb::get, "/api/v1/now-playing", kLogIn, handle<get_now_playing>, {}},
       {verb::put, "/api/v1/me/now-playing", kLogIn, handle<put_now_playing>, {}},
       {verb::delete_, "/api/v1/me/now-playing", kLogIn, handle<delete_now_playing>, {"client"}},
+      {verb::get, "/api/v1/me/privacy", kLogIn, handle<get_privacy>, {}},
+      {verb::put, "/api/v1/me/privacy", kLogIn, handle<put_privacy>, {}},
       {verb::get, "/api/v1/me/queue", kLogIn, handle<get_queue>, {}},
       {verb::put, "/api/v1/me/queue", kLogIn, handle<put_queue>, {}},
       {verb::get, "/api/v1/me/bookmarks", kLogIn, handle<get_bookmarks>, {}},

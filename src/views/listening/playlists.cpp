@@ -35,10 +35,12 @@ void write_info_members(JsonWriter& json, const core::PlaylistInfo& info) {
 
 void write_content_members(JsonWriter& json, const Request& request, const core::Playlist& playlist) {
   if (playlist.info.smart) json.key("rules").raw(playlist.rules).member("matched", playlist.matched);
+  if (!playlist.removal.empty()) json.member("removal", playlist.removal);
   if (request.parameter("entries") != "0") {
     json.key("entries").begin_array();
     for (const auto& entry : playlist.entries) {
       write(json.begin_object().member("id", entry.id).key("song"), entry.song);
+      if (!entry.added_by.empty()) json.member("added_by", entry.added_by);
       json.end_object();
     }
     json.end_array();
@@ -74,6 +76,7 @@ Result<PlaylistEdit> playlist_edit(const boost::json::object& object) {
                   : input.reject("move", "an array of {entry, index}");
   }
   edit.add = input.song_ids(object, "add");
+  edit.restore = input.text(object, "restore");
   edit.add_at = input.number(object, "at", UINT32_MAX);
   KADENZA_TRY_VOID(input.result());
   return edit;
@@ -98,16 +101,20 @@ core::Task<Result<core::Playlist>> playlist_argument(Environment& environment, c
   co_return co_await environment.listeners->playlist(caller(request), id, request.deadline);
 }
 
-Reply get_playlists(Environment& environment, Request& request) {
-  KADENZA_CO_TRY(const auto list,
-                 co_await environment.listeners->playlists(caller(request), request.deadline));
+Response playlist_list(const std::vector<core::PlaylistInfo>& list) {
   JsonWriter json;
   json.begin_object().key("items").begin_array();
   for (const auto& info : list) {
     write_info_members(json.begin_object(), info);
     json.end_object();
   }
-  co_return json_response(json.end_array().end_object().take());
+  return json_response(json.end_array().end_object().take());
+}
+
+Reply get_playlists(Environment& environment, Request& request) {
+  KADENZA_CO_TRY(const auto list,
+                 co_await environment.listeners->counted_playlists(caller(request), request.deadline));
+  co_return playlist_list(list);
 }
 
 Reply post_playlist(Environment& environment, Request& request) {
@@ -146,8 +153,8 @@ Reply get_playlist(Environment& environment, Request& request) {
 }
 
 Reply patch_playlist(Environment& environment, Request& request) {
-  static constexpr std::array<std::string_view, 9> kMembers{
-      "name", "rules", "comment", "visibility", "songs", "remove", "move", "add", "at"};
+  static constexpr std::array<std::string_view, 10> kMembers{
+      "name", "rules", "comment", "visibility", "songs", "remove", "move", "add", "at", "restore"};
   KADENZA_CO_TRY(const auto id, id_argument<core::PlaylistId>(request, "playlist"));
   KADENZA_CO_TRY(const auto body, co_await read_members(environment, request, kMembers));
   KADENZA_CO_TRY(auto edit, playlist_edit(body.object));
@@ -163,6 +170,36 @@ Reply delete_playlist(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto id, id_argument<core::PlaylistId>(request, "playlist"));
   KADENZA_CO_TRY_VOID(co_await environment.listeners->remove_playlist(caller(request), id, request.deadline));
   co_return no_content();
+}
+
+Reply get_deleted_playlists(Environment& environment, Request& request) {
+  KADENZA_CO_TRY(const auto list,
+                 co_await environment.listeners->deleted_playlists(caller(request), request.deadline));
+  co_return playlist_list(list);
+}
+
+Reply restore_playlist(Environment& environment, Request& request) {
+  KADENZA_CO_TRY(const auto id, id_argument<core::PlaylistId>(request, "playlist"));
+  KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
+  KADENZA_CO_TRY(const auto playlist,
+                 co_await environment.listeners->restore_playlist(caller(request), id, request.deadline));
+  co_return playlist_response(request, playlist, http::status::ok);
+}
+
+Reply get_removals(Environment& environment, Request& request) {
+  KADENZA_CO_TRY(const auto id, id_argument<core::PlaylistId>(request, "playlist"));
+  KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
+  KADENZA_CO_TRY(const auto removals,
+                 co_await environment.listeners->playlist_removals(caller(request), id, request.deadline));
+  JsonWriter json;
+  json.begin_object().key("items").begin_array();
+  for (const auto& removal : removals) {
+    json.begin_object().member("id", removal.id).member("user", removal.user);
+    write_time(json, "time", removal.time);
+    write_all(json.member("song_count", removal.song_count), "songs", removal.songs);
+    json.end_object();
+  }
+  co_return json_response(json.end_array().end_object().take());
 }
 
 Reply get_m3u(Environment& environment, Request& request) {
@@ -323,6 +360,9 @@ std::vector<Route> playlist_routes() {
       {verb::get, "/api/v1/playlists/{id}", kLogIn, handle<get_playlist>, {"entries", "limit"}},
       {verb::patch, "/api/v1/playlists/{id}", kLogIn, handle<patch_playlist>, {"entries"}},
       {verb::delete_, "/api/v1/playlists/{id}", kLogIn, handle<delete_playlist>, {}},
+      {verb::get, "/api/v1/me/deleted-playlists", kLogIn, handle<get_deleted_playlists>, {}},
+      {verb::post, "/api/v1/playlists/{id}/restore", kLogIn, handle<restore_playlist>, {"entries"}},
+      {verb::get, "/api/v1/playlists/{id}/removals", kLogIn, handle<get_removals>, {}},
       {verb::get, "/api/v1/playlists/{id}/m3u", kLogIn, handle<get_m3u>, {"access_token"}},
       {verb::get, "/api/v1/playlists/{id}/nsp", kLogIn, handle<get_nsp>, {"access_token"}},
   };

@@ -18,12 +18,18 @@ namespace {
 
 using core::ItemKind;
 
-void write_share(JsonWriter& json, const core::Share& share, const std::string& base) {
+/// A list stops looking up titles after reading this many songs.
+constexpr std::size_t kTitleSongsReadMax = 20'000;
+
+void write_share(JsonWriter& json, const core::Share& share, const std::string& base,
+                 const std::string& title = {}) {
   json.begin_object()
       .member("id", share.id)
       .member("token", share.token)
       .member("path", core::share_link("", share.token))
       .member("url", core::share_link(base, share.token));
+  if (!title.empty()) json.member("title", title);
+  json.member("owner", share.owner);
   json.member("description", share.description).key("items").begin_array();
   for (const auto& item : share.items) {
     json.begin_object().member("type", to_string(item.kind)).member("id", item.id.text()).end_object();
@@ -108,6 +114,59 @@ Reply delete_share(Environment& environment, Request& request) {
   co_return no_content();
 }
 
+/// The user that the path names, on whose behalf an administrator acts.
+core::Result<core::Principal> link_owner(const Environment& environment, const Request& request) {
+  KADENZA_TRY(auto owner, environment.accounts.principal_of(request.argument));
+  owner.receipt = request.receipt;
+  return owner;
+}
+
+Reply get_user_shares(Environment& environment, Request& request) {
+  KADENZA_CO_TRY(const auto owner, link_owner(environment, request));
+  KADENZA_CO_TRY(const auto shares, co_await environment.listeners->shares(owner, request.deadline));
+  KADENZA_CO_TRY(const auto slot, co_await query_slot(environment, request));
+  JsonWriter json;
+  json.begin_object().key("items").begin_array();
+  const std::string base = link_base(environment, request);
+  std::size_t songs_read = 0;
+  for (const auto& share : shares) {
+    core::Result<core::OpenedShare> content = core::OpenedShare();
+    if (songs_read < kTitleSongsReadMax)
+      content = co_await environment.listeners->share_content(owner, share, request.deadline);
+    if (content) songs_read += content->songs.size();
+    write_share(json, share, base, content ? content->title : "");
+  }
+  co_return json_response(json.end_array().end_object().take());
+}
+
+Reply delete_user_share(Environment& environment, Request& request) {
+  KADENZA_CO_TRY(const auto owner, link_owner(environment, request));
+  KADENZA_CO_TRY_VOID(
+      co_await environment.listeners->remove_share(owner, request.target.segments.back(), request.deadline));
+  co_return no_content();
+}
+
+Reply get_share_policy(Environment& environment, Request& request) {
+  KADENZA_CO_TRY(const auto policy, co_await environment.listeners->share_policy(request.deadline));
+  JsonWriter json;
+  json.begin_object().member("enabled", policy.enabled).member("max_days", policy.days_max);
+  co_return json_response(json.end_object().take());
+}
+
+Reply put_share_policy(Environment& environment, Request& request) {
+  static constexpr std::array<std::string_view, 2> kMembers{"enabled", "max_days"};
+  KADENZA_CO_TRY(const auto body, co_await read_members(environment, request, kMembers));
+  JsonInput input;
+  const auto enabled = input.flag(body.object, "enabled");
+  if (!enabled) input.reject("enabled", "true or false");
+  const auto days = input.number(body.object, "max_days", core::kShareDaysMax);
+  KADENZA_CO_TRY_VOID(input.result());
+  const core::SharePolicy policy{*enabled, static_cast<std::uint32_t>(days.value_or(0))};
+  KADENZA_CO_TRY_VOID(
+      co_await environment.listeners->set_share_policy(caller(request), policy, request.deadline));
+  co_return no_content();
+}
+
 core::Task<core::Result<std::shared_ptr<const core::OpenedShare>>> open_link(Environment& environment,
                                                                              const Request& request,
                                                                              bool visit) {
@@ -167,6 +226,10 @@ std::vector<Route> share_routes() {
       {verb::post, "/api/v1/shares", kLogIn, handle<post_share>, {}},
       {verb::patch, "/api/v1/shares/{id}", kLogIn, handle<patch_share>, {}},
       {verb::delete_, "/api/v1/shares/{id}", kLogIn, handle<delete_share>, {}},
+      {verb::get, "/api/v1/users/{name}/shares", kAdmin, handle<get_user_shares>, {}},
+      {verb::delete_, "/api/v1/users/{name}/shares/{id}", kAdmin, handle<delete_user_share>, {}},
+      {verb::get, "/api/v1/share-policy", kLogIn, handle<get_share_policy>, {}},
+      {verb::put, "/api/v1/share-policy", kAdmin, handle<put_share_policy>, {}},
       {verb::get, "/api/v1/shared", kOpen, handle<as_visitor<get_shared>>, {"token"}},
       {verb::get,
        "/api/v1/shared/songs/{id}/audio",

@@ -22,7 +22,6 @@ namespace kadenza::views::subsonic {
 namespace {
 
 constexpr std::string_view kIgnoredArticles = "The";
-constexpr std::size_t kSimilarSongsSampled = 200;
 
 /// The upper-case first letter without its accents; "#" for digits, signs and scripts without case.
 std::string index_letter(const core::Artist& artist) {
@@ -39,6 +38,7 @@ std::string index_letter(const core::Artist& artist) {
 Outcome write_index(Call& call, View view) {
   KADENZA_CO_TRY(auto artists, co_await list_artists(call, kWholeList));
   KADENZA_CO_TRY(const auto unknown, co_await unknown_albums(call, std::nullopt));
+  co_await load_covers(call, artists);
   std::set<core::ArtistId> with_unknown_album;
   for (const auto& detail : unknown) with_unknown_album.insert(detail.album.artist_id);
   std::map<std::string, std::vector<core::Artist>> by_letter;
@@ -96,6 +96,8 @@ Outcome get_music_directory(Call& call) {
   if (item.kind == core::ItemKind::kArtist) {
     const core::ArtistId id{item.id.bytes};
     KADENZA_CO_TRY(const auto detail, co_await find_artist(call, id));
+    const std::span artists(&detail.artist, 1);
+    co_await load_covers(call, artists);
     write_artist(call, detail.artist, View::kFolders);
     write_albums(call, "child", detail.albums, View::kFolders);
   } else {
@@ -126,6 +128,8 @@ Outcome get_artist(Call& call) {
   KADENZA_CO_TRY(const auto id, required_id<core::ArtistId>(call));
   KADENZA_CO_TRY(const auto detail, co_await find_artist(call, id));
   call.out.object("artist");
+  const std::span artists(&detail.artist, 1);
+  co_await load_covers(call, artists);
   write_artist(call, detail.artist, View::kTags);
   write_albums(call, "album", detail.albums, View::kTags);
   co_return core::Result<void>();
@@ -174,26 +178,14 @@ core::Task<core::Result<core::ArtistId>> artist_of(const Call& call, core::ItemR
   co_return core::ArtistId{item.id.bytes};
 }
 
-/// Similar artists are those of similar songs.
 template <View view>
 Outcome get_artist_info(Call& call) {
   KADENZA_CO_TRY(const auto item, required_item(call));
   KADENZA_CO_TRY(const auto count, call.count("count", 20));
   KADENZA_CO_TRY(const auto id, co_await artist_of(call, item));
-  const auto seed = core::ItemRef::of(id);
-  KADENZA_CO_TRY(const auto songs, co_await call.listeners().similar_songs(
-                                       call.who(), seed, kSimilarSongsSampled, call.deadline()));
-  core::LookupRequest request;
-  std::set<core::ArtistId> seen{id};
-  for (const auto& song : songs) {
-    const auto artist = song.artist_id();
-    if (request.artists.size() < count && seen.insert(artist).second) request.artists.push_back(artist);
-  }
-  KADENZA_CO_TRY(auto found, co_await call.library().lookup(std::move(request), call.deadline()));
-  std::vector<core::Artist> similar;
-  for (auto& artist : found.artists) {
-    if (artist) similar.push_back(std::move(*artist));
-  }
+  KADENZA_CO_TRY(const auto similar,
+                 co_await call.listeners().similar_artists(call.who(), id, count, call.deadline()));
+  co_await load_covers(call, similar);
   call.out.object(view == View::kTags ? "artistInfo2" : "artistInfo");
   write_artists(call, "similarArtist", similar, view);
   co_return core::Result<void>();

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -30,6 +31,7 @@ struct Call : Parameters {
   /// For a list too long for memory: adds the next items to `out`, also while the response is being sent.
   /// False after the last.
   std::function<core::Task<core::Result<bool>>()> next_items = {};
+  std::map<core::SongId, core::Digest> covers = {};  ///< filled by load_covers()
 
   core::MusicLibrary& library() const { return environment.library; }
   core::Listeners& listeners() const { return *environment.listeners; }
@@ -48,7 +50,8 @@ struct Endpoint {
   enum class Kind : std::uint8_t {
     kPublic,  ///< needs no credentials
     kRead,
-    kList,  ///< a read that may be large: it takes a query permit and gets Call::annotations
+    kMedia,  ///< a read that answers with a file, so `f` and `callback` apply only to its errors
+    kList,   ///< a read that may be large: it takes a query permit and gets Call::annotations
     kWrite
   };
 

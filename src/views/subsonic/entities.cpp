@@ -185,12 +185,32 @@ void write_album(Call& call, const core::Album& album, View view) {
   out.end();
 }
 
+core::Task<void> load_covers(Call& call, core::LookupRequest songs) {
+  for (std::span rest(songs.songs); !rest.empty();) {
+    const auto batch = rest.first(std::min<std::size_t>(rest.size(), core::kPageLimitMax));
+    rest = rest.subspan(batch.size());
+    core::LookupRequest request;
+    request.songs.assign(batch.begin(), batch.end());
+    const auto found = co_await call.library().lookup(std::move(request), call.deadline());
+    if (!found) break;  // an id without a version works too
+    for (const auto& song : found->songs) {
+      if (song && song->cover) call.covers.emplace(song->id, *song->cover);
+    }
+  }
+}
+
+void write_cover_of(Call& call, const core::SongId& song) {
+  const auto cover = call.covers.find(song);
+  call.out.set("coverArt",
+               cover == call.covers.end() ? song.text() : cover_art_id(song.text(), cover->second));
+}
+
 void write_artist(Call& call, const core::Artist& artist, View view) {
   call.out.set("id", to_text(artist.id)).set("name", artist.name);
   if (artist.picture) {
     call.out.set("coverArt", cover_art_id(to_text(artist.id), *artist.picture));
   } else if (artist.cover_song) {
-    call.out.set("coverArt", artist.cover_song->text());
+    write_cover_of(call, *artist.cover_song);
   }
   write_annotation(call, core::ItemRef::of(artist.id));
   if (view == View::kFolders) return;

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <span>
 #include <string_view>
+#include <utility>
 
 #include "core/song.hpp"
 #include "views/subsonic/call.hpp"
@@ -13,6 +14,18 @@ namespace kadenza::views::subsonic {
 
 /// Albums and artists have one shape in the endpoints that browse by tag, and another in those by folder.
 enum class View : std::uint8_t { kTags, kFolders };
+
+/// Artists and playlists show a song's cover. Looks up its version, which belongs in their `coverArt`.
+core::Task<void> load_covers(Call& call, core::LookupRequest songs);
+template <class Items>
+core::Task<void> load_covers(Call& call, const Items& items) {
+  core::LookupRequest request;
+  for (const auto& item : items) {
+    if (item.cover_song) request.songs.push_back(*item.cover_song);
+  }
+  return load_covers(call, std::move(request));
+}
+void write_cover_of(Call& call, const core::SongId& song);
 
 // These add fields to the object that is open in `call.out`. They need `call.annotations`.
 void write_song(Call& call, const core::Song& song);

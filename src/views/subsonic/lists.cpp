@@ -154,6 +154,7 @@ Outcome get_starred(Call& call) {
   core::SelectionRequest request;
   request.kind = core::ItemKind::kArtist;
   KADENZA_CO_TRY(auto starred, co_await call.listeners().select(call.who(), request, call.deadline()));
+  co_await load_covers(call, starred.artists);
   write_artists(call, "artist", starred.artists, view);
   request.kind = core::ItemKind::kAlbum;
   KADENZA_CO_TRY(starred, co_await call.listeners().select(call.who(), request, call.deadline()));

@@ -147,9 +147,9 @@ Outcome send_original(Call& call, core::SongId song) {
 
 std::vector<Endpoint> media_endpoints() {
   using enum Endpoint::Kind;
-  return {{"/rest/stream", kRead, stream},
-          {"/rest/download", kRead, download},
-          {"/rest/getCoverArt", kRead, get_cover_art}};
+  return {{"/rest/stream", kMedia, stream},
+          {"/rest/download", kMedia, download},
+          {"/rest/getCoverArt", kMedia, get_cover_art}};
 }
 
 }  // namespace kadenza::views::subsonic

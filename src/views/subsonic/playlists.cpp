@@ -21,11 +21,15 @@ void write_playlist_info(Call& call, const core::PlaylistInfo& info) {
   out.set("duration", whole_seconds(info.duration)).set("created", info.created);
   // Apps keep their copy until this date changes, and a smart playlist can change at any time.
   out.set("changed", info.smart ? call.environment.clock.wall_now() : info.changed);
-  if (info.cover_song) out.set("coverArt", info.cover_song->text());
+  if (info.cover_song) write_cover_of(call, *info.cover_song);
   if (call.extended) out.set("readonly", !info.editable);
 }
 
 void write_playlist(Call& call, const core::Playlist& playlist) {
+  for (const auto& entry : playlist.entries) {
+    if (entry.song.cover && entry.song.id == playlist.info.cover_song)
+      call.covers.emplace(entry.song.id, *entry.song.cover);
+  }
   call.out.object("playlist");
   write_playlist_info(call, playlist.info);
   call.out.list("entry");
@@ -39,7 +43,9 @@ void write_playlist(Call& call, const core::Playlist& playlist) {
 Outcome get_playlists(Call& call) {
   if (call.names_another_user())
     co_return core::fail(core::Errc::kForbidden, "Only their owner can list a user's playlists.");
-  KADENZA_CO_TRY(const auto playlists, co_await call.listeners().playlists(call.who(), call.deadline()));
+  KADENZA_CO_TRY(const auto playlists,
+                 co_await call.listeners().counted_playlists(call.who(), call.deadline()));
+  co_await load_covers(call, playlists);
   call.out.object("playlists").list("playlist");
   for (const auto& info : playlists) {
     call.out.item();

@@ -114,6 +114,7 @@ Outcome search(Call& call) {
   KADENZA_CO_TRY(const auto hits, co_await std::move(finding));
   call.out.object(view == View::kTags ? "searchResult3" : "searchResult2");
   if (hits.partial && call.extended) call.out.set("partialReason", partial_reason_name(*hits.partial));
+  co_await load_covers(call, hits.artists);
   write_artists(call, "artist", hits.artists, view);
   write_albums(call, "album", hits.albums, view);
   write_songs(call, "song", hits.songs);

@@ -178,7 +178,8 @@ Outcome run_handler(Call& call, const Endpoint& endpoint) {
 core::Task<std::optional<Failure>> handle(Call& call, const Endpoint* endpoint) {
   if (endpoint == nullptr || call.environment.users == nullptr || call.environment.listeners == nullptr)
     co_return to_failure({core::Errc::kNotFound, "There is no such Subsonic endpoint."});
-  if (call.text("f") == "jsonp" && !is_callback_name(call.text("callback").value_or("")))
+  if (endpoint->kind != Endpoint::Kind::kMedia && call.text("f") == "jsonp" &&
+      !is_callback_name(call.text("callback").value_or("")))
     co_return to_failure(
         {core::Errc::kInvalidArgument, "callback must be the name of a JavaScript function."});
   if (endpoint->kind != Endpoint::Kind::kPublic) {

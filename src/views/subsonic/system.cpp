@@ -51,10 +51,14 @@ Outcome token_info(Call& call) {
 Outcome get_user(Call& call) {
   if (call.names_another_user())
     co_return core::fail(core::Errc::kForbidden, "An app password can only read its own account.");
+  // Apps call this to sign in, which must not wait for other nodes.
+  const auto soon = call.environment.clock.now() + std::chrono::seconds(1);
+  const auto sharing = co_await call.listeners().share_policy(soon);
   call.out.object("user").set("username", call.who().login());
   for (const auto* granted :
-       {"scrobblingEnabled", "streamRole", "downloadRole", "playlistRole", "commentRole", "shareRole"})
+       {"scrobblingEnabled", "streamRole", "downloadRole", "playlistRole", "commentRole"})
     call.out.set(granted, true);
+  call.out.set("shareRole", !sharing || sharing->enabled);
   for (const auto* denied :
        {"adminRole", "settingsRole", "coverArtRole", "podcastRole", "jukeboxRole", "videoConversionRole"})
     call.out.set(denied, false);
@@ -98,7 +102,7 @@ std::vector<Endpoint> system_endpoints() {
           {"/rest/getOpenSubsonicExtensions", kPublic, get_extensions},
           {"/rest/tokenInfo", kRead, token_info},
           {"/rest/getUser", kRead, get_user},
-          {"/rest/getAvatar", kRead, get_avatar},
+          {"/rest/getAvatar", kMedia, get_avatar},
           {"/rest/getKadenzaNetwork", kRead, get_kadenza_network},
           {"/rest/getScanStatus", kRead, get_scan_status},
           {"/rest/startScan", kRead, start_scan}};

@@ -251,7 +251,7 @@ Outcome get_transcode_stream(Call& call) {
 std::vector<Endpoint> transcode_decision_endpoints() {
   using enum Endpoint::Kind;
   return {{"/rest/getTranscodeDecision", kRead, get_transcode_decision},
-          {"/rest/getTranscodeStream", kRead, get_transcode_stream}};
+          {"/rest/getTranscodeStream", kMedia, get_transcode_stream}};
 }
 
 }  // namespace kadenza::views::subsonic

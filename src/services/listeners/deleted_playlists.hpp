@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <utility>
+#include <vector>
+
+#include "services/listeners/last_known_store.hpp"
+#include "services/listeners/playlist_document.hpp"
+
+namespace kadenza::services::listeners {
+
+/// Keeps a copy of each deleted playlist for core::kPlaylistRetention, and a list of them for each owner.
+///
+/// Removing a document is final, so a playlist comes back under another id. That id follows from the old one
+/// and the copy keeps its stamps, so two restores at once give one playlist. Expired copies are erased by the
+/// owner's later deletions. Checks no permission. Made for one operation; `documents` outlives it.
+class DeletedPlaylists {
+ public:
+  template <class T = void>
+  using Async = core::Task<core::Result<T>>;
+
+  DeletedPlaylists(LastKnownStore& documents, core::WallTime now, core::Receipt receipt,
+                   core::Deadline deadline)
+      : documents_(documents), now_(now), receipt_(std::move(receipt)), deadline_(deadline) {}
+
+  static core::PlaylistId restored_id(const core::PlaylistId& id);
+
+  /// Must succeed before the playlist is removed.
+  Async<> keep(core::PlaylistId id, const Document& playlist, v1::PlaylistSummary header);
+  /// Newest first.
+  Async<std::vector<core::PlaylistInfo>> list(core::Principal owner);
+  /// An empty document if there is no copy, or it has expired.
+  Async<Document> find(core::PlaylistId id);
+  /// Writes the playlist restored_id(id), without listing it.
+  Async<LastKnownStore::Known> restore(core::PlaylistId id, const Document& copy);
+  Async<> erase(core::PlaylistId id, core::Principal owner);
+  /// Erases a few of the copies that have expired or exceed core::kPlaylistsMax.
+  Async<> expire(core::Principal owner);
+
+ private:
+  Async<std::vector<core::PlaylistInfo>> list_with_expired(core::Principal owner);
+  Async<> expire_log(core::PlaylistId id);
+  bool expired(core::WallTime deleted) const { return deleted + core::kPlaylistRetention <= now_; }
+
+  LastKnownStore& documents_;
+  const core::WallTime now_;
+  const core::Receipt receipt_;
+  const core::Deadline deadline_;
+};
+
+}  // namespace kadenza::services::listeners
