@@ -108,6 +108,7 @@ Task<void> LibraryTracks::upload(Visit& visit, Track& track, std::optional<core:
   const auto digest = core::sha256(audio);
   core::TagOverrides overrides{.track = track.number, .by_admin = true};
   overrides.fields.emplace("musicbrainz_release", track.release);
+  overrides.receipt = visit.request_of({}).receipt;
   std::optional<std::string> saw;
   if (replaces) {
     overrides.replace = replaces->id;

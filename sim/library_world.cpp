@@ -208,6 +208,7 @@ void LibraryWorld::start(LibraryHost& host) {
                                                            .disk = host.disk,
                                                            .rows = host.rows,
                                                            .documents = host.documents,
+                                                           .caught_up = host.caught_up,
                                                            .cluster_document = host.cluster_document,
                                                            .peers = *host.peers,
                                                            .swarm = swarm_,
@@ -314,6 +315,7 @@ void LibraryWorld::wipe(LibraryHost& host) {
   host.disk.replace();
   host.rows.lose_all(fmt::format("disk {} of {}", ++host.disks, host.id.text()));
   host.documents.lose_all();
+  host.caught_up = {};
 }
 
 bool LibraryWorld::replace_disk(LibraryHost& host) {

@@ -45,6 +45,7 @@ struct LibraryHost {
   MemoryDisk disk;
   MemoryRowStore rows{""};
   MemoryDocumentStore documents;
+  distributed::CatchUpRecord caught_up;
   std::string cluster_document;  ///< beside its key, on a disk of its own that lasts
   std::uint64_t disks = 0;       ///< how many it has had
   std::unique_ptr<distributed::peers::Peers> peers;

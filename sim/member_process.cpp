@@ -183,7 +183,14 @@ MemberProcess::MemberProcess(Parts parts)
                .is_member = [this](const core::NodeId& id) { return enrolled_.is_member(id); },
                .enrolled = [this] { return enrolled_.count(); },
                .is_removed = [this](const core::NodeId& id) { return enrolled_.document().is_removed(id); },
-               .on_round = [this](unsigned) { return upkeep_.round(); }}),
+               .on_round = [this](unsigned) { return upkeep_.round(); },
+               .member_names = [this] { return distributed::member_names(*enrolled_.document().view()); },
+               .caught_up = parts_.caught_up,
+               .save_caught_up =
+                   [this](const distributed::CatchUpRecord& record) {
+                     if (alive_) parts_.caught_up = record;
+                     return Result<void>();
+                   }}),
       upkeep_({member_, enrolled_.document(), enrolled_.exchange(), clock_,
                parts_.coroutines.context().get_executor()}),
       accounts_(
@@ -191,7 +198,7 @@ MemberProcess::MemberProcess(Parts parts)
                                                                parts_.account_keys),
           {.blocking = parts_.coroutines.context().get_executor(), .clock = &clock_, .cost = kCheapestHash}),
       users_(accounts_, {.directory = kNoDirectory, .urls = {}}),
-      library_(parts_.rows),
+      library_(parts_.rows, member_.catch_up()),
       personal_data_(member_.documents()),
       listeners_random_(random_.fork()),
       listeners_({personal_data_, library_, clock_, listeners_random_,
@@ -273,7 +280,7 @@ Task<Result<core::UploadOutcome>> MemberProcess::upload(std::vector<std::uint8_t
                                                         core::Deadline deadline,
                                                         core::TagOverrides overrides) {
   const auto replicator = member_.replicator();
-  KADENZA_CO_TRY_VOID(co_await replicator->check_quorum(deadline));
+  KADENZA_CO_TRY_VOID(co_await replicator->check_upload(overrides.receipt, deadline));
   auto incoming = co_await songs_.receive(audio.size(), SongStore::Purpose::upload("ana"), deadline);
   if (!incoming) co_return std::unexpected(std::move(incoming).error());
   distributed::replication::ReplicatedUpload upload(replicator, std::move(*incoming));

@@ -48,6 +48,7 @@ class MemberProcess {
     MemoryDisk& disk;
     MemoryRowStore& rows;
     MemoryDocumentStore& documents;
+    distributed::CatchUpRecord& caught_up;
     std::string& cluster_document;
     distributed::peers::Peers& peers;
     const KademliaSwarm& swarm;  ///< its node on `host` runs as long as this process

@@ -1,27 +1,33 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
 
 #include "core/music_library.hpp"
+#include "distributed/catch_up/catch_up_state.hpp"
 #include "sim/memory_row_store.hpp"
 
 namespace kadenza::sim {
 
 /// The part of a library that personal data needs: songs by their id, from a node's rows. It knows no albums
-/// or artists, and everything else fails. Single-threaded; `rows` outlives it.
+/// or artists, and everything else fails. Single-threaded; its arguments outlive it.
 class RowLibrary final : public core::MusicLibrary {
  public:
   template <class T>
   using Async = core::Task<core::Result<T>>;
   using Deadline = core::Deadline;
 
-  explicit RowLibrary(const MemoryRowStore& rows) : rows_(rows) {}
+  RowLibrary(const MemoryRowStore& rows, const distributed::CatchUpState& catch_up)
+      : rows_(rows), catch_up_(catch_up) {}
 
-  Async<core::LookupResult> lookup(core::LookupRequest request, Deadline) override {
+  Async<core::LookupResult> lookup(core::LookupRequest request, Deadline deadline) override {
+    const auto is_unknown = [this](const core::SongId& id) { return !rows_.row(id); };
+    if (std::ranges::any_of(request.songs, is_unknown))
+      KADENZA_CO_TRY_VOID(co_await catch_up_.await_rows(deadline));
     core::LookupResult found;
     for (const auto& id : request.songs) found.songs.push_back(visible(id));
     found.albums.resize(request.albums.size());
@@ -70,6 +76,7 @@ class RowLibrary final : public core::MusicLibrary {
   }
 
   const MemoryRowStore& rows_;
+  const distributed::CatchUpState& catch_up_;
 };
 
 }  // namespace kadenza::sim

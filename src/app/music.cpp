@@ -7,12 +7,14 @@
 #include <utility>
 
 #include <boost/asio/strand.hpp>
+#include <fmt/format.h>
 
 #include "app/cluster.hpp"
 #include "core/blocking.hpp"
 #include "core/features.hpp"
 #include "core/log.hpp"
 #include "core/system_timers.hpp"
+#include "distributed/catch_up/catch_up_file.hpp"
 #include "distributed/cluster/cluster_accounts.hpp"
 #include "distributed/cluster_health.hpp"
 #include "distributed/distributed_library.hpp"
@@ -139,6 +141,8 @@ Result<void> Music::Parts::open_member() {
   const repair::Retention::Options retention{
       .intermittent = [this, &document] { return intermittent_members(*document.view(), clock.wall_now()); },
       .has_spare_space = [this] { return has_spare_space(); }};
+  const CatchUpFile caught_up(
+      options.data, fmt::format("{} {}", document.view()->state.cluster.text(), options.self.id.text()));
   member = std::make_unique<Member>(Member::Parts{
       .self = options.self,
       .peers = options.cluster.peers(),
@@ -176,12 +180,15 @@ Result<void> Music::Parts::open_member() {
             const auto principal = accounts->principal_of(owner);
             return principal && principal->role == core::Role::kAdmin;
           },
-      .on_round = [this](unsigned) { return keep_books(); }});
+      .on_round = [this](unsigned) { return keep_books(); },
+      .member_names = [&document] { return member_names(*document.view()); },
+      .caught_up = caught_up.load(),
+      .save_caught_up = [caught_up](const CatchUpRecord& record) { return caught_up.save(record); }});
   upkeep = std::make_unique<MemberUpkeep>(
       MemberUpkeep::Parts{*member, document, options.cluster.exchange(), clock, options.blocking});
   open_search();
   library = std::make_unique<DistributedLibrary>(options.local, member->replicator(), member->remote_songs(),
-                                                 *searcher);
+                                                 *searcher, member->catch_up());
   return {};
 }
 
@@ -391,6 +398,16 @@ std::optional<std::string> Music::take_generated_password() {
 void Music::announce_http(std::vector<std::string> urls) {
   const std::lock_guard lock(parts_->urls_mutex);
   parts_->http_urls = std::move(urls);
+}
+
+Task<void> Music::first_catalogue() {
+  constexpr auto kPoll = std::chrono::milliseconds(20);
+  while (parts_->member->catch_up().is_filling())
+    co_await parts_->timers.sleep_until(parts_->clock.now() + kPoll);
+}
+
+Task<Result<void>> Music::check_caught_up() {
+  return parts_->member->catch_up().await_own_history();
 }
 
 Task<void> Music::complete_join() {

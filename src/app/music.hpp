@@ -85,6 +85,10 @@ class Music {
   void announce_http(std::vector<std::string> urls);
   /// Tells the members now, instead of within a second, that this node counts towards quorums.
   core::Task<void> complete_join();
+  /// Resumes when a new node has fetched the catalogue, or has nobody to fetch it from. On any thread.
+  core::Task<void> first_catalogue();
+  /// For folder scans. On any thread.
+  core::Task<core::Result<void>> check_caught_up();
 
  private:
   struct Parts;

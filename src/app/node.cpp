@@ -418,6 +418,7 @@ Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
                                      .scan_every = options.scan_every,
                                      .first_admin = first_admin,
                                      .on_held = [this] { folders_held = true; }};
+  if (music) context.check_caught_up = [this] { return music->check_caught_up(); };
   KADENZA_TRY(auto service, services::folders::FolderService::open(std::move(context), options.folders));
   folders = std::make_unique<LibraryFolders>(std::move(service));
   folders->add_commands(control);
@@ -551,6 +552,7 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
 core::Task<void> Node::Parts::ready_when_joined() {
   co_await network->joined(kJoinPatience);
   co_await music->complete_join();
+  co_await music->first_catalogue();
   http->set_ready(true);
 }
 

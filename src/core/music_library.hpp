@@ -78,6 +78,10 @@ struct UploadOutcome {
 class Upload {
  public:
   virtual ~Upload() = default;
+  /// kUnavailable if too few nodes are online for finish() with this receipt, which spares sending the file.
+  virtual Task<Result<void>> check_quorum(Receipt /*receipt*/, Deadline /*deadline*/) {
+    co_return Result<void>();
+  }
   virtual Task<Result<void>> write(std::span<const std::uint8_t> bytes, Deadline deadline) = 0;
   /// Reads the tags, checks the audio and stores the song durably. After kMissingTags it may be called once
   /// more, with what is missing.
@@ -206,6 +210,8 @@ struct LookupRequest {
   std::vector<SongId> songs;
   std::vector<AlbumId> albums;
   std::vector<ArtistId> artists;
+  /// Unknown ids are expected. Otherwise they are kUnavailable on a node that has not caught up.
+  bool best_effort = false;
 };
 /// One entry for each requested id, in order; empty for an unknown id or a removed song. A retired album or
 /// artist id gives its successor.

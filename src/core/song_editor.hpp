@@ -66,7 +66,8 @@ class SongEditor {
   /// and spreads to the others; `by.receipt` says if the write quorum has not confirmed it. Nothing changes
   /// on these errors: kForbidden unless an admin or the owner of all the songs asks; kConflict for the names
   /// of another song, or for audio that is no longer stored; kUnavailable if a restore or revert lacks the
-  /// write quorum; kNotFound; kInvalidArgument; and the error of a feature level that is too low.
+  /// write quorum, unless the receipt of a restore accepts that; kNotFound; kInvalidArgument; and the error
+  /// of a feature level that is too low.
   virtual Task<Result<std::vector<Song>>> correct(Correction correction, Deadline deadline) = 0;
 
   /// Gives songs an earlier date added (core/date_added.hpp), and returns how many it changed or, in a

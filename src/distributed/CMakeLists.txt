@@ -1,4 +1,5 @@
 add_subdirectory(catalogue)
+add_subdirectory(catch_up)
 add_subdirectory(cluster)
 add_subdirectory(connectivity)
 add_subdirectory(documents)

@@ -3,10 +3,13 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
+#include <set>
 #include <span>
 
 #include "core/artist_picture.hpp"
 #include "core/attachments.hpp"
+#include "distributed/catch_up/catch_up_state.hpp"
 #include "distributed/replication/replicated_upload.hpp"
 #include "distributed/replication/replicator.hpp"
 #include "distributed/search/cluster_search.hpp"
@@ -41,6 +44,9 @@ class ShardedUpload final : public core::Upload {
   ShardedUpload(std::unique_ptr<core::Upload> upload, const services::search::ShardIndex& index)
       : upload_(std::move(upload)), index_(index) {}
 
+  Task<Result<void>> check_quorum(core::Receipt receipt, core::Deadline deadline) override {
+    return upload_->check_quorum(std::move(receipt), deadline);
+  }
   Task<Result<void>> write(std::span<const std::uint8_t> bytes, core::Deadline deadline) override {
     return upload_->write(bytes, deadline);
   }
@@ -56,21 +62,56 @@ class ShardedUpload final : public core::Upload {
   const services::search::ShardIndex& index_;
 };
 
+template <class T>
+bool shows_nothing(const Result<T>& answer) {
+  if (!answer) return answer.error().code == Errc::kNotFound;
+  if constexpr (requires { answer->items; }) return answer->items.empty();
+  return false;
+}
+
+/// Runs `read` on the catalogue. A node that is behind serves what it last knew, but never "nothing", nor the
+/// fraction that it has during its first fetch.
+template <class T>
+Task<Result<T>> when_caught_up(const CatchUpState& catch_up, core::Deadline deadline,
+                               std::function<Task<Result<T>>()> read) {
+  const auto has_rows = co_await catch_up.await_rows(deadline);
+  if (!has_rows && catch_up.is_filling()) co_return std::unexpected(has_rows.error());
+  auto answer = co_await read();
+  if (!has_rows && shows_nothing(answer)) co_return std::unexpected(has_rows.error());
+  co_return answer;
+}
+
+/// A removed song is known: it has a row.
+Task<Result<bool>> knows_all(services::library::RowStore& rows, const core::LookupRequest& request,
+                             const core::LookupResult& found) {
+  const auto is_found = [](const auto& item) { return item.has_value(); };
+  if (!std::ranges::all_of(found.albums, is_found) || !std::ranges::all_of(found.artists, is_found))
+    co_return false;
+  std::set<core::SongId> missing;
+  for (std::size_t i = 0; i < found.songs.size(); ++i) {
+    if (!found.songs[i]) missing.insert(request.songs[i]);
+  }
+  if (missing.empty()) co_return true;
+  std::vector<core::SongId> ids(missing.begin(), missing.end());
+  KADENZA_CO_TRY(const auto known, co_await rows.rows(std::move(ids)));
+  co_return known.size() == missing.size() && std::ranges::all_of(known, &core::Song::hidden);
+}
+
 }  // namespace
 
 DistributedLibrary::DistributedLibrary(services::library::LocalLibrary& local,
                                        std::shared_ptr<replication::Replicator> replicator,
                                        std::shared_ptr<streaming::RemoteSongs> remote,
-                                       search::ClusterSearch& searcher)
+                                       search::ClusterSearch& searcher, const CatchUpState& catch_up)
     : local_(local),
       replicator_(std::move(replicator)),
       remote_(std::move(remote)),
       searcher_(searcher),
+      catch_up_(catch_up),
       editor_(replicator_->editing()) {}
 
 Task<Result<std::unique_ptr<core::Upload>>> DistributedLibrary::start_upload(
     std::optional<std::uint64_t> expected_size, std::string uploader, core::Deadline deadline) {
-  KADENZA_CO_TRY_VOID(co_await replicator_->check_quorum(deadline));
   auto purpose = services::library::SongStore::Purpose::upload(uploader);
   auto incoming = co_await local_.songs().receive(expected_size, std::move(purpose), deadline);
   if (!incoming) co_return std::unexpected(std::move(incoming).error());
@@ -114,7 +155,13 @@ Task<Result<core::Song>> DistributedLibrary::song(core::SongId id, core::Deadlin
   const auto editing = replicator_->editing();
   KADENZA_CO_TRY(const auto known, co_await services::library::find_row(*editing, id));
   if (known && known->hidden()) co_return row;
+  const bool had_rows = catch_up_.has_rows();
   const auto record = co_await remote_->record(id, deadline);
+  if (!record && !had_rows) {
+    KADENZA_CO_TRY_VOID(co_await catch_up_.await_rows(deadline));
+    row = co_await local_.song(id, deadline);
+    if (row) co_return row;
+  }
   if (!record) co_return std::unexpected(record.error());
   if ((*record)->song.attachment) co_return row;
   co_return (*record)->song;
@@ -146,6 +193,7 @@ Task<Result<std::unique_ptr<core::AudioStream>>> DistributedLibrary::open(core::
                                        "this song is lost: no node has a copy; upload it again. “kadenza "
                                        "health” lists all lost songs"));
   }
+  if (auto offline = remote_->offline_members_error()) co_return std::unexpected(std::move(*offline));
   co_return core::fail(
       Errc::kUnavailable,
       core::message("song_replicas_unreachable",
@@ -188,34 +236,51 @@ Task<Result<core::SearchResults>> DistributedLibrary::search(core::SearchRequest
 }
 Task<Result<core::Page<core::Song>>> DistributedLibrary::songs(core::SongListRequest request,
                                                                core::Deadline deadline) {
-  return local_.songs(std::move(request), deadline);
+  return when_caught_up<core::Page<core::Song>>(
+      catch_up_, deadline,
+      [this, request = std::move(request), deadline] { return local_.songs(request, deadline); });
 }
 Task<Result<core::Page<core::Album>>> DistributedLibrary::albums(core::AlbumListRequest request,
                                                                  core::Deadline deadline) {
-  return local_.albums(std::move(request), deadline);
+  return when_caught_up<core::Page<core::Album>>(
+      catch_up_, deadline,
+      [this, request = std::move(request), deadline] { return local_.albums(request, deadline); });
 }
 Task<Result<core::AlbumDetail>> DistributedLibrary::album(core::AlbumId id, core::Deadline deadline) {
-  return local_.album(id, deadline);
+  return when_caught_up<core::AlbumDetail>(catch_up_, deadline,
+                                           [this, id, deadline] { return local_.album(id, deadline); });
 }
 Task<Result<core::Page<core::Artist>>> DistributedLibrary::artists(core::PageRequest page,
                                                                    core::Deadline deadline) {
-  return local_.artists(std::move(page), deadline);
+  return when_caught_up<core::Page<core::Artist>>(
+      catch_up_, deadline,
+      [this, page = std::move(page), deadline] { return local_.artists(page, deadline); });
 }
 Task<Result<core::ArtistDetail>> DistributedLibrary::artist(core::ArtistId id, core::Deadline deadline) {
-  return local_.artist(id, deadline);
+  return when_caught_up<core::ArtistDetail>(catch_up_, deadline,
+                                            [this, id, deadline] { return local_.artist(id, deadline); });
 }
 Task<Result<core::Page<core::Genre>>> DistributedLibrary::genres(core::PageRequest page,
                                                                  core::Deadline deadline) {
-  return local_.genres(std::move(page), deadline);
+  return when_caught_up<core::Page<core::Genre>>(
+      catch_up_, deadline,
+      [this, page = std::move(page), deadline] { return local_.genres(page, deadline); });
 }
 Task<Result<core::LookupResult>> DistributedLibrary::lookup(core::LookupRequest request,
                                                             core::Deadline deadline) {
-  return local_.lookup(std::move(request), deadline);
+  if (catch_up_.has_rows()) co_return co_await local_.lookup(std::move(request), deadline);
+  KADENZA_CO_TRY(auto found, co_await local_.lookup(request, deadline));
+  KADENZA_CO_TRY(const bool complete, co_await knows_all(local_.rows(), request, found));
+  if (complete) co_return found;
+  const auto has_rows = co_await catch_up_.await_rows(deadline);
+  if (!has_rows && !request.best_effort) co_return std::unexpected(has_rows.error());
+  co_return co_await local_.lookup(std::move(request), deadline);
 }
 
 Task<Result<core::SongChanges>> DistributedLibrary::song_changes(std::uint64_t after, std::size_t limit,
                                                                  core::Deadline deadline) {
-  return local_.song_changes(after, limit, deadline);
+  return when_caught_up<core::SongChanges>(catch_up_, deadline,
+                                           [=, this] { return local_.song_changes(after, limit, deadline); });
 }
 
 Task<Result<std::string>> DistributedLibrary::lyrics(core::SongId id, core::Deadline deadline) {

@@ -22,15 +22,18 @@ class RemoteSongs;
 
 namespace kadenza::distributed {
 
+class CatchUpState;
+
 /// The music of the whole network: uploads go to their holders, songs come from this node's disk or from the
 /// best replica, and the catalogue, which follows that of all nodes, answers lists here.
-/// Thread-safe.
+/// Until it has caught up, an empty list or an unknown id is kUnavailable. Thread-safe.
 class DistributedLibrary final : public core::MusicLibrary {
  public:
-  /// `local` and `searcher` outlive the library.
+  /// `local`, `searcher` and `catch_up` outlive the library.
   DistributedLibrary(services::library::LocalLibrary& local,
                      std::shared_ptr<replication::Replicator> replicator,
-                     std::shared_ptr<streaming::RemoteSongs> remote, search::ClusterSearch& searcher);
+                     std::shared_ptr<streaming::RemoteSongs> remote, search::ClusterSearch& searcher,
+                     const CatchUpState& catch_up);
 
   core::Task<core::Result<std::unique_ptr<core::Upload>>> start_upload(
       std::optional<std::uint64_t> expected_size, std::string uploader, core::Deadline deadline) override;
@@ -79,6 +82,7 @@ class DistributedLibrary final : public core::MusicLibrary {
   const std::shared_ptr<replication::Replicator> replicator_;
   const std::shared_ptr<streaming::RemoteSongs> remote_;
   search::ClusterSearch& searcher_;
+  const CatchUpState& catch_up_;
   services::library::Editor editor_;
 };
 

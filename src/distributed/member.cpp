@@ -8,7 +8,9 @@
 
 #include <boost/asio/strand.hpp>
 
+#include "core/blocking.hpp"
 #include "core/date_added.hpp"
+#include "core/log.hpp"
 #include "distributed/replication/lost_winners.hpp"
 
 namespace kadenza::distributed {
@@ -37,6 +39,12 @@ Member::Member(Parts parts)
       settings_(parts_.settings),
       repair_settings_(parts_.settings),
       directory_(placement::Directory::create(places(parts_), parts_.executor, parts_.clock, parts_.routing)),
+      catch_up_(
+          {.clock = parts_.clock,
+           .timers = parts_.timers,
+           .is_alone = [this] { return parts_.enrolled() <= (parts_.self.capacity_class != 0 ? 1U : 0U); },
+           .has_neighbours = [this] { return !directory_->neighbours().empty(); }},
+          parts_.caught_up),
       peers_(parts_.peers, *directory_, parts_.clock),
       replicas_(peers_),
       demand_(parts_.clock, settings_),
@@ -53,7 +61,8 @@ Member::Member(Parts parts)
            .settings = settings_,
            .on_superseded = [this](const core::Song& loser,
                                    const core::Song& winner) { give_way(loser, winner); },
-           .options = {}})),
+           .options = {},
+           .catch_up = catch_up_})),
       replicator_(std::make_shared<replication::Replicator>(
           replication::Replicator::Parts{.directory = *directory_,
                                          .peers = peers_,
@@ -74,9 +83,9 @@ Member::Member(Parts parts)
                                          .quorum_advice = parts_.quorum_advice,
                                          .is_removed = parts_.is_removed,
                                          .is_admin = parts_.is_admin})),
-      remote_songs_(std::make_shared<streaming::RemoteSongs>(
-          streaming::RemoteSongs::Parts{*directory_, replicas_, parts_.clock, parts_.timers, parts_.cache,
-                                        parts_.blocking, settings_, &parts_.rows, parts_.is_removed})),
+      remote_songs_(std::make_shared<streaming::RemoteSongs>(streaming::RemoteSongs::Parts{
+          *directory_, replicas_, parts_.clock, parts_.timers, parts_.cache, parts_.blocking, settings_,
+          &parts_.rows, parts_.is_removed, parts_.member_names})),
       further_copies_({.directory = *directory_,
                        .peers = peers_,
                        .songs = parts_.songs,
@@ -102,21 +111,24 @@ Member::Member(Parts parts)
                .grace = parts_.grace}),
       copies_({parts_.documents, parts_.clock, parts_.settings.partition_bits}),
       document_random_(parts_.random.next()),
-      document_repair_({.directory = *directory_,
-                        .peers = peers_,
-                        .copies = copies_,
-                        .clock = parts_.clock,
-                        .timers = parts_.timers,
-                        .random = document_random_,
-                        .executor = parts_.executor,
-                        .settings = repair_settings_,
-                        .schedule = parts_.repair.schedule,
-                        .is_synchronised =
-                            [this](const core::DocumentId& id) { return documents_->is_synchronised(id); }}),
+      document_repair_(
+          {.directory = *directory_,
+           .peers = peers_,
+           .copies = copies_,
+           .clock = parts_.clock,
+           .timers = parts_.timers,
+           .random = document_random_,
+           .executor = parts_.executor,
+           .settings = repair_settings_,
+           .schedule = parts_.repair.schedule,
+           .is_synchronised = [this](const core::DocumentId& id) { return documents_->is_synchronised(id); },
+           .catch_up = catch_up_}),
       documents_(documents::Documents::create({.directory = *directory_,
                                                .peers = peers_,
                                                .copies = copies_,
+                                               .catch_up = catch_up_,
                                                .clock = parts_.clock,
+                                               .timers = parts_.timers,
                                                .seed = parts_.random.next(),
                                                .executor = parts_.executor,
                                                .settings = settings_,
@@ -215,6 +227,20 @@ Task<void> Member::stop() {
   co_await further_copies_.stop();
   co_await catalogue_->stop();
   co_await acquaintance_.stop();
+  co_await save_catch_up();
+}
+
+Task<void> Member::save_catch_up() {
+  documents_->report_progress();
+  const auto record = catch_up_.record();
+  if (record == saved_catch_up_ || !parts_.save_caught_up) co_return;
+  auto save = [this, record] { return parts_.save_caught_up(record); };
+  const auto saved = co_await core::run_on(parts_.blocking, std::move(save));
+  if (saved) {
+    saved_catch_up_ = record;
+  } else {
+    core::log::debug("cannot record that this node has caught up: {}", saved.error().detail);
+  }
 }
 
 Task<void> Member::keep_acquainted() {
@@ -222,6 +248,7 @@ Task<void> Member::keep_acquainted() {
   for (unsigned round = 0;; ++round) {
     if (const auto now = parts_.enrolled(); std::exchange(enrolled, now) != now) directory_->note_change();
     co_await directory_->maintain(parts_.clock.now() + kLookupTimeout);
+    co_await save_catch_up();
     if (parts_.on_round) co_await parts_.on_round(round);
     co_await parts_.timers.sleep_until(parts_.clock.now() + kAcquaintance);
   }

@@ -20,6 +20,7 @@
 #include "core/task.hpp"
 #include "core/timers.hpp"
 #include "distributed/catalogue/shared_catalogue.hpp"
+#include "distributed/catch_up/catch_up_state.hpp"
 #include "distributed/cluster/settings.hpp"
 #include "distributed/documents/copies.hpp"
 #include "distributed/documents/document_repair.hpp"
@@ -75,6 +76,10 @@ class Member {
     std::function<bool(const std::string&)> is_admin = {};
     /// Runs after each look at the members, about once a second, counted from 0; none: nothing more is done.
     std::function<core::Task<void>(unsigned round)> on_round;
+    streaming::RemoteSongs::MemberNames member_names = {};
+    CatchUpRecord caught_up = {};  ///< as it was last saved
+    /// Runs on `blocking`. May be empty.
+    std::function<core::Result<void>(const CatchUpRecord&)> save_caught_up = {};
   };
   explicit Member(Parts parts);
   Member(const Member&) = delete;
@@ -94,6 +99,7 @@ class Member {
   catalogue::SharedCatalogue& shared_catalogue() const noexcept { return *catalogue_; }
   const std::shared_ptr<replication::Replicator>& replicator() const noexcept { return replicator_; }
   const std::shared_ptr<streaming::RemoteSongs>& remote_songs() const noexcept { return remote_songs_; }
+  const CatchUpState& catch_up() const noexcept { return catch_up_; }
   cluster::Settings settings() const noexcept { return settings_.get(); }
   /// Takes a new R and W.
   void apply(const cluster::Settings& settings);
@@ -116,6 +122,7 @@ class Member {
 
  private:
   core::Task<void> keep_acquainted();
+  core::Task<void> save_catch_up();
   void update_repair_settings(bool leaving);
   /// The catalogue replaced a row.
   void give_way(const core::Song& loser, const core::Song& winner);
@@ -128,6 +135,8 @@ class Member {
   const cluster::LiveSettings repair_settings_;
   std::mutex leaving_mutex_;  ///< held while that is set
   const std::shared_ptr<placement::Directory> directory_;
+  CatchUpState catch_up_;
+  CatchUpRecord saved_catch_up_ = parts_.caught_up;  ///< of save_catch_up() alone
   placement::ObservedPeers peers_;
   replication::RemoteReplicas replicas_;
   replication::Offers offers_;

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/blocking.hpp"
+#include "core/features.hpp"
 #include "core/log.hpp"
 #include "distributed/cluster/quorum_change.hpp"
 
@@ -42,6 +43,14 @@ std::vector<core::NodeId> intermittent_members(const cluster::View& view, core::
   return ids;
 }
 
+std::map<core::NodeId, std::string> member_names(const cluster::View& view) {
+  std::map<core::NodeId, std::string> names;
+  for (const auto& member : view.members) {
+    if (!member.pending()) names.emplace(member.id, member.record.name);
+  }
+  return names;
+}
+
 core::Message quorum_advice(core::Message refusal, const cluster::View& view,
                             const placement::Directory& directory) {
   const auto known = directory.members();
@@ -61,6 +70,10 @@ core::Message quorum_advice(core::Message refusal, const cluster::View& view,
   const std::string names = fmt::format("{}", fmt::join(offline, ", "));
   if (online == 0 || online >= view.settings.write_quorum)
     return core::message("start_offline_nodes", "{}. Offline: {}. Start the missing nodes", refusal, names);
+  if (view.feature_level >= core::kHolds) {
+    refusal = core::message("upload_unreplicated_hint",
+                            "{}, or now with “kadenza upload --allow-unreplicated”", refusal);
+  }
   return core::message("start_nodes_or_lower_quorum",
                        "{}. Offline: {}. Start the missing nodes, or accept uploads with fewer copies: "
                        "kadenza cluster replication --write-quorum {}",

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,6 +23,9 @@ inline constexpr std::chrono::days kAbsenceMemory{30};
 
 /// For repair::Retention.
 std::vector<core::NodeId> intermittent_members(const cluster::View& view, core::WallTime now);
+
+/// For Member::Parts::member_names.
+std::map<core::NodeId, std::string> member_names(const cluster::View& view);
 
 /// For Member::Parts::quorum_advice: names the storing members that are offline, and says what can be done.
 core::Message quorum_advice(core::Message refusal, const cluster::View& view,

@@ -106,6 +106,11 @@ core::Result<void> run_client(const ClientOptions& options, const middleware::To
 }
 
 core::Result<void> run_writing_client(const ClientOptions& options, Console& console, Body body) {
+  return run_writing_client(options, middleware::TokenStore::of_user(), console, std::move(body));
+}
+
+core::Result<void> run_writing_client(const ClientOptions& options, const middleware::TokenStore& tokens,
+                                      Console& console, Body body) {
   const Body write = [&](middleware::Client& client) -> core::Task<core::Result<void>> {
     if (options.allow_unreplicated) client.nodes().accept_unreplicated();
     auto result = co_await body(client);
@@ -117,7 +122,7 @@ core::Result<void> run_writing_client(const ClientOptions& options, Console& con
     }
     co_return result;
   };
-  return run_client(options, middleware::TokenStore::of_user(), write);
+  return run_client(options, tokens, write);
 }
 
 }  // namespace kadenza::interface

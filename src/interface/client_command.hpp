@@ -27,6 +27,9 @@ core::Result<void> run_client(const ClientOptions& options, const middleware::To
 core::Result<void> run_writing_client(
     const ClientOptions& options, Console& console,
     std::function<core::Task<core::Result<void>>(middleware::Client&)> body);
+core::Result<void> run_writing_client(
+    const ClientOptions& options, const middleware::TokenStore& tokens, Console& console,
+    std::function<core::Task<core::Result<void>>(middleware::Client&)> body);
 
 /// The commands. Each writes its results to the console and says with what the process ends.
 ExitCode run_upload(const CommandLine& line, Console& console, const middleware::TokenStore& tokens);

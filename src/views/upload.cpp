@@ -185,7 +185,7 @@ class Receiver {
         expected_size, core::owner_key(*request_.principal), piece_deadline());
     if (!upload) co_return std::unexpected(std::move(upload).error());
     upload_ = std::move(*upload);
-    co_return core::Result<void>{};
+    co_return co_await upload_->check_quorum(request_.receipt, piece_deadline());
   }
 
   core::Task<core::Result<void>> write(std::span<const std::uint8_t> bytes) {

@@ -217,6 +217,7 @@ Task<Result<bool>> add_stored_releases(MusicLibrary& library, Sampler& sampler, 
                                        Deadline deadline) {
   Tags names = planned.names;
   LookupRequest lookup;
+  lookup.best_effort = true;
   for (auto& qualifier : qualifiers) {
     names.album_qualifier = std::move(qualifier);
     lookup.albums.push_back(album_id(names.listed_artist(), names.qualified_album()));
@@ -315,6 +316,7 @@ class Predictor {
   Task<Result<std::optional<Song>>> look_up(SongId id) {
     LookupRequest lookup;
     lookup.songs.push_back(id);
+    lookup.best_effort = true;
     KADENZA_CO_TRY(auto found, co_await library_.lookup(std::move(lookup), deadline_));
     co_return std::move(found.songs.front());
   }

@@ -41,6 +41,8 @@ core::Task<void> Follower::stop() {
 core::Task<void> Follower::run() {
   while (true) {
     const auto seen = review_.count();
+    // After sleep, the long polls wait on connections that the other side has closed.
+    if (parts_.catch_up.tick()) apply({});
     apply(parts_.directory.neighbours());
     co_await review_.wait(seen, parts_.clock.now() + parts_.options.review);
   }
@@ -75,9 +77,14 @@ void Follower::apply(const std::vector<kademlia::Contact>& neighbours) {
     restart(session);
   }
   // The last neighbour that was awaited may just have turned out to be offline.
-  const auto is_compared = [](const auto& entry) { return entry.second->compared; };
-  if (!parts_.intake.is_synchronized() && !sessions_.empty() && std::ranges::all_of(sessions_, is_compared))
-    parts_.intake.note_synchronized();
+  report_progress();
+}
+
+void Follower::report_progress() {
+  if (sessions_.empty()) return parts_.catch_up.note_no_neighbours();
+  if (!std::ranges::all_of(sessions_, [](const auto& entry) { return entry.second->compared; })) return;
+  parts_.catch_up.note_rows_compared();
+  if (!parts_.intake.is_synchronized()) parts_.intake.note_synchronized();
 }
 
 void Follower::restart(const std::shared_ptr<Session>& session) {
@@ -142,6 +149,7 @@ core::Task<Result<void>> Follower::compare(std::shared_ptr<Session> session, std
   session->compare_at = parts_.clock.now() + until_next_comparison();
   if (std::ranges::all_of(sessions_, [](const auto& other) { return other.second->compared; })) {
     parts_.intake.note_synchronized();
+    parts_.catch_up.note_rows_compared();
   }
   co_return Result<void>();
 }

@@ -20,6 +20,7 @@
 #include "distributed/catalogue/reconciler.hpp"
 #include "distributed/catalogue/row_intake.hpp"
 #include "distributed/catalogue/row_messages.hpp"
+#include "distributed/catch_up/catch_up_state.hpp"
 #include "distributed/peers/peers.hpp"
 #include "distributed/placement/directory.hpp"
 
@@ -46,6 +47,7 @@ class Follower {
     core::Timers& timers;
     core::Random& random;
     Options options;
+    CatchUpState& catch_up;
   };
   explicit Follower(Parts parts);
 
@@ -72,6 +74,7 @@ class Follower {
   core::Task<void> run();
   core::Task<void> anti_entropy();
   void apply(const std::vector<kademlia::Contact>& neighbours);
+  void report_progress();
   void restart(const std::shared_ptr<Session>& session);
   core::Task<void> follow(std::shared_ptr<Session> session, std::uint64_t run);
   core::Task<core::Result<void>> follow_once(std::shared_ptr<Session> session, std::uint64_t run);

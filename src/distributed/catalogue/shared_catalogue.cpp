@@ -31,16 +31,16 @@ SharedCatalogue::SharedCatalogue(Parts parts)
       changed_(strand_, parts_.timers),
       reconciler_(parts_.rows, intake_, parts_.peers, parts_.clock),
       service_({parts_.rows, intake_, changed_, parts_.clock, parts_.timers, parts_.options.gather}),
-      follower_(
-          {strand_,
-           intake_,
-           reconciler_,
-           parts_.peers,
-           parts_.directory,
-           parts_.clock,
-           parts_.timers,
-           parts_.random,
-           {parts_.options.review, parts_.options.compare, parts_.options.wait, parts_.options.pause}}) {}
+      follower_({strand_,
+                 intake_,
+                 reconciler_,
+                 parts_.peers,
+                 parts_.directory,
+                 parts_.clock,
+                 parts_.timers,
+                 parts_.random,
+                 {parts_.options.review, parts_.options.compare, parts_.options.wait, parts_.options.pause},
+                 parts_.catch_up}) {}
 
 std::shared_ptr<SharedCatalogue> SharedCatalogue::create(Parts parts) {
   return std::shared_ptr<SharedCatalogue>(new SharedCatalogue(std::move(parts)));

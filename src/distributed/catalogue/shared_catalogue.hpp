@@ -49,6 +49,7 @@ class SharedCatalogue : public std::enable_shared_from_this<SharedCatalogue> {
     /// Hears of every row of this node that lost against another node's; called on the strand.
     OnSuperseded on_superseded;
     Options options;
+    CatchUpState& catch_up;
   };
   static std::shared_ptr<SharedCatalogue> create(Parts parts);
 
@@ -67,8 +68,7 @@ class SharedCatalogue : public std::enable_shared_from_this<SharedCatalogue> {
   /// Merges another node's rows of these songs into this node's, ahead of gossip.
   core::Task<core::Result<void>> fetch(kademlia::Contact from, std::vector<core::SongId> ids,
                                        core::Deadline deadline);
-  /// Whether this node has had all rows of its neighbours at some time since it started.
-  bool is_synchronized() const noexcept { return intake_.is_synchronized(); }
+  const CatchUpState& catch_up() const noexcept { return parts_.catch_up; }
 
   const CatalogueCounters& counters() noexcept { return intake_.counters(); }
   std::vector<core::Message> refusals() const { return intake_.refusals(); }

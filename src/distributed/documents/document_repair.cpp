@@ -67,7 +67,12 @@ core::Task<Result<v1::ReadDocumentReply>> DocumentRepair::serve_read(v1::ReadDoc
   KADENZA_CO_TRY(auto state, co_await parts_.copies.state(id));
   v1::ReadDocumentReply reply;
   reply.set_unsynchronised(!parts_.is_synchronised(id));
-  if (state) reply.set_state(std::move(*state));
+  if (state && request.state_bytes_max() > 0 && state->size() > request.state_bytes_max()) {
+    reply.set_omitted_bytes(static_cast<std::uint32_t>(state->size()));
+    reply.set_omitted_version(held_document(id, *state).version.version);
+  } else if (state) {
+    reply.set_state(std::move(*state));
+  }
   co_return reply;
 }
 
@@ -193,6 +198,7 @@ core::Task<bool> DocumentRepair::compare_with(kademlia::Contact other) {
     if (reply.was_away()) co_return core::fail(Errc::kUnavailable, "the node's documents are not ready");
     co_return std::move(*reply.mutable_comparison());
   };
+  const auto began = parts_.clock.now();
   const auto shared = duties_.shared_with(other.id);
   repair::TreeComparison comparison({.ask = ask,
                                      .held = parts_.copies.held(),
@@ -222,7 +228,10 @@ core::Task<bool> DocumentRepair::compare_with(kademlia::Contact other) {
     caught_up = false;
     if (is_unreachable(fetched.error())) break;
   }
-  if (caught_up) parts_.copies.note_caught_up(other.id);
+  if (caught_up) {
+    parts_.copies.note_caught_up(other.id);
+    parts_.catch_up.note_documents_compared(began);
+  }
   co_return merged;
 }
 

@@ -18,6 +18,7 @@
 #include "core/random.hpp"
 #include "core/task.hpp"
 #include "core/timers.hpp"
+#include "distributed/catch_up/catch_up_state.hpp"
 #include "distributed/cluster/settings.hpp"
 #include "distributed/documents/copies.hpp"
 #include "distributed/documents/document_handoff.hpp"
@@ -63,6 +64,7 @@ class DocumentRepair {
     cluster::LiveSettings settings;
     repair::Schedule schedule;
     std::function<bool(const core::DocumentId&)> is_synchronised;  ///< as in Documents
+    CatchUpState& catch_up;
   };
   explicit DocumentRepair(Parts parts);
   DocumentRepair(const DocumentRepair&) = delete;

@@ -11,6 +11,7 @@
 #include "core/planted_bugs.hpp"
 #include "core/spawn.hpp"
 #include "distributed/documents/document.hpp"
+#include "distributed/documents/large_states.hpp"
 #include "distributed/documents/methods.hpp"
 #include "distributed/documents/read_proof.hpp"
 #include "distributed/documents/view.hpp"
@@ -71,6 +72,7 @@ Documents::Documents(Parts parts)
     : parts_(std::move(parts)),
       strand_(asio::make_strand(parts_.executor)),
       started_(parts_.clock.now()),
+      large_states_(std::make_shared<LargeStates>(strand_, parts_.peers, parts_.clock, parts_.timers)),
       random_(parts_.seed) {
   for (auto& lock : locks_) lock = std::make_unique<Lock>(strand_, 1);
 }
@@ -101,7 +103,24 @@ bool Documents::has_quorum() const {
          !is_minority(online, members, parts_.settings.get());
 }
 
+bool Documents::stores_all() const {
+  const auto settings = parts_.settings.get();
+  const auto replicas =
+      std::min(settings.replicas, settings.changing() ? settings.previous_replicas : settings.replicas);
+  return parts_.directory.self().capacity_class != 0 && parts_.enrolled() <= replicas;
+}
+
+void Documents::report_progress() const {
+  const auto& self = parts_.directory.self();
+  const bool all = stores_all();
+  const bool matters = all || parts_.catch_up.record().restored;
+  const core::DocumentId nearest{self.id.bytes};
+  parts_.catch_up.note_documents(matters && (self.capacity_class == 0 || is_synchronised(nearest)), all);
+}
+
 bool Documents::is_synchronised(const core::DocumentId& id) const {
+  // In a larger cluster, placement may have changed while this node was off.
+  if (parts_.catch_up.record().all_documents && stores_all()) return true;
   const auto settings = parts_.settings.get();
   return documents::is_synchronised(parts_.copies.catch_up(), parts_.directory.self().id,
                                     members_ ? members_() : std::vector<kademlia::Contact>(),
@@ -129,12 +148,19 @@ core::Task<Result<Documents::Seen>> Documents::get_here(core::DocumentId id, cor
 
 core::Task<Documents::Reading> Documents::read_replicas(core::DocumentId id, core::Deadline deadline,
                                                         bool hurry) {
+  const bool fresh = parts_.catch_up.has_fresh_documents();
+  if (!fresh) co_await parts_.catch_up.await_neighbour(deadline);
+  const bool restored = parts_.catch_up.record().restored;
   ReadReplies read;
   read.order = placement::by_liveness(co_await order_of(id, deadline));
   const auto settings = parts_.settings.get();
   const auto needed = replies_needed(settings, parts_.enrolled());
   const auto online = static_cast<std::size_t>(std::ranges::count(read.order, false, &Candidate::silent));
-  const auto wanted = std::max(needed, std::min(online, settings.read_quorum_of(parts_.enrolled())));
+  auto quorum = settings.read_quorum_of(parts_.enrolled());
+  // This node's own copy answers first, and lacks what the others accepted in its absence.
+  if ((!fresh || restored) && parts_.copies.held().find(key_of(id)))
+    quorum = std::max<std::size_t>(quorum, std::min(2U, settings.replicas_in_use()));
+  const auto wanted = std::max(needed, std::min(online, quorum));
   const std::function<bool(const Held&)> has_copy = [](const Held& held) {
     return held.document && !is_partial(*held.document);
   };
@@ -169,6 +195,9 @@ core::Task<Documents::Reading> Documents::read_replicas(core::DocumentId id, cor
   if (members_) read.members = members_();
   read.past_grace = parts_.clock.now() - started_ > parts_.grace;
   auto proof = proof_of(read, partition_of(id, settings.partition_bits), settings);
+  if (restored && read.members.size() > 1 && settings.replicas_in_use() > 1 &&
+      std::ranges::all_of(reading.responders, &Candidate::self))
+    proof = std::min(proof, Proof::kLastKnown);
   if (core::planted(core::PlantedBug::kEmptyReplicaTrusted)) proof = Proof::kComplete;
   seen.complete = proof == Proof::kComplete || seen.document.removed;
   seen.partial = proof == Proof::kNone && (!found || is_partial(seen.document));
@@ -230,6 +259,7 @@ core::Task<Result<Documents::Seen>> Documents::edit_locked(core::DocumentId id, 
     co_return services::listeners::unproven();
   if (!last) co_return std::unexpected(last.error());
   auto changed = outgoing(seen.document);
+  if (!parts_.copies.held().find(key_of(id))) large_states_->remember(id, changed->state);
   if (last_writes_.size() >= kWritersMax) last_writes_.clear();
   last_writes_[id] = *last;
   // A node that is cut off does not wait for the others a second time.
@@ -300,11 +330,22 @@ core::Task<Result<Documents::Held>> Documents::read_copy(Candidate from, core::D
   }
   v1::ReadDocumentRequest request;
   request.set_id(messages::bytes_of(id));
+  request.set_state_bytes_max(LargeStates::kInlineBytesMax);  // older releases send all the same
   const auto own = parts_.copies.held().find(key_of(id));
   const core::Duration timeout = hurry && from.silent ? kSilentTimeout : timeout_for(own ? own->bytes : 0);
   const auto by = std::min<core::Deadline>(deadline, parts_.clock.now() + timeout);
   KADENZA_CO_TRY(const auto reply, co_await peers::call(parts_.peers, from.contact, std::move(request), by));
   held.synchronised = !reply.unsynchronised();
+  if (reply.omitted_bytes() > 0) {
+    if (own && own->version.version == reply.omitted_version()) {
+      auto same = co_await parts_.copies.read(id);
+      if (same) held.document = std::move(*same);
+      if (held.document) co_return held;
+    }
+    const LargeStates::Wanted wanted{id, reply.omitted_version(), reply.omitted_bytes()};
+    KADENZA_CO_TRY(const auto state, co_await large_states_->get(wanted, from.contact, deadline));
+    KADENZA_CO_TRY(held.document, decode(*state));
+  }
   if (reply.state().empty()) co_return held;
   KADENZA_CO_TRY(held.document, decode(reply.state()));
   co_return held;

@@ -21,6 +21,7 @@
 #include "core/ids.hpp"
 #include "core/random.hpp"
 #include "core/task.hpp"
+#include "distributed/catch_up/catch_up_state.hpp"
 #include "distributed/cluster/settings.hpp"
 #include "distributed/documents/copies.hpp"
 #include "distributed/documents/document.hpp"
@@ -34,6 +35,8 @@
 
 namespace kadenza::distributed::documents {
 
+class LargeStates;
+
 /// Reads and changes the cluster's documents from this node (docs/documents.md): min(W, M) durable copies
 /// before an acknowledgement, so many copies read that one of them has seen the last write, whatever is read
 /// merged and written back where it was out of date. No node is asked for leave: two that change a document
@@ -44,7 +47,9 @@ class Documents : public std::enable_shared_from_this<Documents> {
     placement::Directory& directory;
     peers::Peers& peers;
     Copies& copies;
+    CatchUpState& catch_up;
     const core::Clock& clock;
+    core::Timers& timers;
     std::uint64_t seed;  ///< unpredictable in production: writers are named by it
     boost::asio::any_io_executor executor;
     cluster::LiveSettings settings;
@@ -60,6 +65,8 @@ class Documents : public std::enable_shared_from_this<Documents> {
 
   /// Whether this node's lack of a copy means something.
   bool is_synchronised(const core::DocumentId& id) const;
+  /// Tells the CatchUpState how far repair has come.
+  void report_progress() const;
 
   using Fallback = services::listeners::Store::Fallback;
   /// Makes a change to the document, with as many stamps as it likes. What it returns is handed on.
@@ -135,6 +142,8 @@ class Documents : public std::enable_shared_from_this<Documents> {
                                            std::shared_ptr<const Outgoing> document, core::Deadline by);
   void write_back(core::DocumentId id, const Document& merged, const std::vector<Answer<Held>>& answers);
 
+  /// Whether the cluster is so small that this node is a replica of every document.
+  bool stores_all() const;
   crdt::Writer writer_for(core::DocumentId id, const Seen& base);
 
   const Parts parts_;
@@ -142,6 +151,7 @@ class Documents : public std::enable_shared_from_this<Documents> {
   const core::Instant started_;
   std::function<std::vector<kademlia::Contact>()> members_;
   // On the strand:
+  const std::shared_ptr<LargeStates> large_states_;
   core::SeededRandom random_;
   std::map<core::DocumentId, crdt::Stamp> last_writes_;  ///< of this node's writers
   std::array<std::unique_ptr<Lock>, kLocks> locks_;

@@ -430,6 +430,12 @@ std::optional<kademlia::Contact> Directory::contact(const core::NodeId& id) cons
   return found == members_.end() ? std::nullopt : std::optional(found->second.contact);
 }
 
+bool Directory::is_online(const core::NodeId& id) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = members_.find(id);
+  return found != members_.end() && !found->second.failing_since;
+}
+
 void Directory::answered(const kademlia::Contact& contact) {
   if (contact.capacity_class == 0) return;
   const std::lock_guard lock(mutex_);

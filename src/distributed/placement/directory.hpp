@@ -96,6 +96,8 @@ class Directory : public std::enable_shared_from_this<Directory> {
   std::vector<Candidate> members() const;
   /// Nothing for a node that was never heard of.
   std::optional<kademlia::Contact> contact(const core::NodeId& id) const;
+  /// Whether it is a storing member that was heard lately and has not failed since.
+  bool is_online(const core::NodeId& id) const;
   bool is_member(const core::NodeId& id) const { return options_.is_member(id); }
 
   /// A call to the member was answered, whatever the answer.

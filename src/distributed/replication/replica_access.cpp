@@ -42,7 +42,7 @@ Task<Result<core::UploadOutcome>> Replicator::store(std::shared_ptr<services::li
                                                     services::library::ExaminedSong song,
                                                     core::Deadline deadline) {
   Offer offer{std::move(song.record), std::move(song.cover), std::move(bytes)};
-  return place(std::make_shared<const Offer>(std::move(offer)), deadline);
+  return place(std::make_shared<const Offer>(std::move(offer)), std::move(song.receipt), deadline);
 }
 
 Task<bool> Replicator::spread(std::vector<core::Song> rows) {

@@ -133,11 +133,13 @@ class ReplicaWriter : public std::enable_shared_from_this<ReplicaWriter> {
     co_return false;
   }
 
+  std::size_t copies_needed() const { return write_.receipt.accepts_unreplicated() ? 1 : write_.quorum; }
+
   /// The local copy waits until it completes the quorum, so that a refused upload leaves nothing here.
   std::optional<Candidate> next_candidate() {
-    if (candidates_.empty() || copies_ + candidates_.size() < write_.quorum) return std::nullopt;
+    if (candidates_.empty() || copies_ + candidates_.size() < copies_needed()) return std::nullopt;
     auto next = candidates_.begin();
-    if (next->self && copies_ + 1 < write_.quorum) ++next;
+    if (next->self && copies_ + 1 < write_.quorum && candidates_.size() > 1) ++next;
     const auto candidate = *next;
     candidates_.erase(next);
     return candidate;
@@ -152,7 +154,10 @@ class ReplicaWriter : public std::enable_shared_from_this<ReplicaWriter> {
 
   Result<HeldSong> outcome() const {
     if (winner_) return HeldSong{*winner_, false};
-    if (copies_ >= write_.quorum) return HeldSong{write_.record.song, added_};
+    if (copies_ >= copies_needed()) {
+      if (copies_ < write_.quorum) write_.receipt.note_unreplicated();
+      return HeldSong{write_.record.song, added_};
+    }
     auto detail = core::message("write_quorum_missed",
                                 "an upload must be stored by {} nodes, but only {} could store it",
                                 write_.quorum, copies_);

@@ -17,6 +17,7 @@ struct ReplicaWrite {
   std::size_t quorum = 1;
   bool keep_surplus = false;  ///< this node keeps a copy even if it is not one of the song's replicas
   core::Deadline deadline = core::Deadline::max();  ///< for the quorum
+  core::Receipt receipt = {};  ///< may accept a single copy if the quorum cannot be reached
 };
 
 /// Copies an upload to its replicas: one reads it from this node, and the others from those that have it.

@@ -14,7 +14,15 @@ class ReplicatedUpload final : public services::library::FiledUpload {
  public:
   ReplicatedUpload(const std::shared_ptr<Replicator>& replicator,
                    std::unique_ptr<services::library::IncomingSong> incoming, std::string uploader = {})
-      : FiledUpload(replicator->editing(), std::move(incoming), std::move(uploader)) {}
+      : FiledUpload(replicator->editing(), std::move(incoming), std::move(uploader)),
+        replicator_(replicator) {}
+
+  core::Task<core::Result<void>> check_quorum(core::Receipt receipt, core::Deadline deadline) override {
+    return replicator_->check_upload(std::move(receipt), deadline);
+  }
+
+ private:
+  const std::shared_ptr<Replicator> replicator_;
 };
 
 }  // namespace kadenza::distributed::replication

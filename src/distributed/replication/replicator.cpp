@@ -34,6 +34,7 @@ using services::library::OnConflict;
 using services::library::wins_over;
 
 constexpr auto kProbeTimeout = std::chrono::seconds(2);
+constexpr auto kQuorumCheckInterval = std::chrono::seconds(30);
 /// The record of the largest file takes 17 s at 0.5 Mbit/s.
 constexpr auto kWinnerTimeout = std::chrono::seconds(60);
 /// Between two attempts to copy a record that won.
@@ -144,10 +145,18 @@ core::Task<Result<void>> Replicator::check_quorum(core::Deadline deadline) {
   co_return core::fail(Errc::kUnavailable, std::move(refusal));
 }
 
+core::Task<Result<void>> Replicator::check_upload(core::Receipt receipt, core::Deadline deadline) {
+  if (!may_miss_quorum(editing_, receipt) || live_nodes() == 0) co_return co_await check_quorum(deadline);
+  if (parts_.clock.now() < next_quorum_check_.load()) co_return Result<void>();
+  const auto reachable = co_await check_quorum(deadline);
+  if (!reachable) next_quorum_check_ = parts_.clock.now() + kQuorumCheckInterval;
+  co_return Result<void>();
+}
+
 core::Task<Result<core::UploadOutcome>> Replicator::place(std::shared_ptr<const Offer> offer,
-                                                          core::Deadline deadline) {
+                                                          core::Receipt receipt, core::Deadline deadline) {
   // A song's upload has looked for members that are back; a cover or lyrics has not.
-  if (offer->record.song.attachment) (void)co_await check_quorum(deadline);
+  if (offer->record.song.attachment) (void)co_await check_upload(receipt, deadline);
   auto record = offer->record;
   // A replacement takes the place of whatever is there, so it needs no claim.
   const bool replaces =
@@ -187,6 +196,9 @@ core::Task<Result<core::UploadOutcome>> Replicator::place(std::shared_ptr<const 
 
   const auto audio = record.song.audio;
   auto order = co_await order_of(record.song.id, deadline);
+  if (!may_miss_quorum(editing_, receipt)) receipt = core::Receipt();
+  if (receipt.accepts_unreplicated() && live_nodes() > 0 && live_nodes() < quorum())
+    std::erase_if(order, [](const Candidate& candidate) { return candidate.silent; });
   const bool may_keep = !held && has_room_to_spare(record.song.size);
   ReplicaWrite write{.offer = std::move(offer),
                      .record = std::move(record),
@@ -194,7 +206,8 @@ core::Task<Result<core::UploadOutcome>> Replicator::place(std::shared_ptr<const 
                      .claimed = std::move(claimed->at),
                      .quorum = quorum(),
                      .keep_surplus = may_keep,
-                     .deadline = deadline};
+                     .deadline = deadline,
+                     .receipt = std::move(receipt)};
   std::shared_ptr<const Parts> parts(shared_from_this(), &parts_);
   auto placed = co_await write_replicas(std::move(parts), std::move(write));
   if (!placed) co_return std::unexpected(std::move(placed).error());

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -98,14 +99,17 @@ class Replicator final : public services::library::Replication,
 
   /// Whether so many nodes live that an upload can succeed; kUnavailable says how many are missing.
   core::Task<core::Result<void>> check_quorum(core::Deadline deadline);
+  /// The same, but one live node is enough if the receipt accepts an unreplicated write.
+  core::Task<core::Result<void>> check_upload(core::Receipt receipt, core::Deadline deadline);
   /// Whether a read that every candidate answered has been answered by every storing member.
   bool all_members_are_candidates() const;
 
   /// Stores the song on its holders, or finds that it is there. Answers once the quorum has it; the other
   /// copies follow by themselves. kUnavailable: too few nodes took it by the deadline; the same upload can be
-  /// tried again, and completes the copy that one of them may hold.
+  /// tried again, and completes the copy that one of them may hold. If the receipt accepts it, one copy is
+  /// enough, and repair makes the others.
   core::Task<core::Result<core::UploadOutcome>> place(std::shared_ptr<const Offer> offer,
-                                                      core::Deadline deadline);
+                                                      core::Receipt receipt, core::Deadline deadline);
 
   /// Whether as many of the nodes that shall hold the song have it, with this audio, as an upload of it would
   /// wait for. This node's own copy is read as a whole.
@@ -150,6 +154,8 @@ class Replicator final : public services::library::Replication,
   core::Task<bool> announced(core::Song song);
 
   const Parts parts_;
+  /// Until then, unreplicated uploads do not look for the offline nodes again.
+  std::atomic<core::Instant> next_quorum_check_{core::Instant::min()};
   const services::library::Editing editing_{parts_.songs, parts_.rows, *this, parts_.clock};
 };
 

@@ -74,6 +74,7 @@ bool ClusterSearch::needs_other_nodes() const {
 core::Task<core::Result<core::SearchResults>> ClusterSearch::search(core::SearchRequest request,
                                                                     core::Deadline deadline) {
   core::Result<core::SearchResults> results;
+  const auto has_rows = co_await parts_.catalogue.catch_up().await_rows(deadline);
   if (needs_other_nodes()) {
     KADENZA_CO_TRY(const auto page, services::search::page_query(request));
     ++counters_.distributed;
@@ -83,6 +84,7 @@ core::Task<core::Result<core::SearchResults>> ClusterSearch::search(core::Search
   } else {
     ++counters_.local;
     results = co_await parts_.index.search(std::move(request), deadline);
+    if (results && !has_rows) results->partial = true;
   }
   if (results && results->partial) ++counters_.partial;
   co_return results;

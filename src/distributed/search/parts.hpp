@@ -39,7 +39,7 @@ struct SearchParts {
   std::function<std::string(const core::NodeId&)> name_of = {};
 
   /// Until then the index may have all of this node's rows and still lack songs.
-  bool has_all_rows() const { return catalogue.is_synchronized() || enrolled() <= 1; }
+  bool has_all_rows() const { return catalogue.catch_up().has_rows(); }
 
   bool knows_all_members() const {
     return directory.members().size() + (directory.self().capacity_class == 0 ? 0 : 1) >= enrolled();

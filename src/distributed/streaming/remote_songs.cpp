@@ -36,6 +36,10 @@ constexpr auto kWrongBytesPenalty = std::chrono::seconds(1);
 /// What a slow disk may leave waiting in memory to be cached; with more under way, pieces are not kept.
 constexpr std::size_t kKeepingMax = 16 << 20;
 
+/// For a node that is known to be offline, and for one of which nothing is known, which may need a relay.
+constexpr core::Duration kOfflineProbeTimeout = std::chrono::seconds(1),
+                         kUnknownProbeTimeout = std::chrono::seconds(5);
+
 /// Tells the book how long a source kept us waiting, unless it answered.
 class Waiting {
  public:
@@ -67,7 +71,22 @@ bool is_folder_offline(const core::Error& error) {
 /// The answers of the sources that will not serve a song.
 struct Refusals {
   std::size_t not_found = 0, offline = 0;
+  std::vector<core::NodeId> offline_nodes;
 };
+
+core::Error node_offline_error(const std::vector<core::NodeId>& nodes,
+                               const std::map<core::NodeId, std::string>& members) {
+  constexpr std::size_t kNamesMax = 10;
+  std::vector<std::string> names;
+  names.reserve(nodes.size());
+  for (const auto& node : nodes) names.push_back(members.contains(node) ? members.at(node) : node.text());
+  std::ranges::sort(names);
+  names.resize(std::min(names.size(), kNamesMax));
+  return {Errc::kUnavailable,
+          core::message("song_node_offline",
+                        "No online node has this song. Offline: {}. Start the missing nodes and try again.",
+                        fmt::format("{}", fmt::join(names, ", ")))};
+}
 
 /// A record from elsewhere that can be worked with: it is of this song, and its chunks cover its size.
 bool usable(const core::SongRecord& record, const core::SongId& id) {
@@ -118,7 +137,43 @@ core::Task<Result<std::shared_ptr<const core::SongRecord>>> RemoteSongs::record(
   co_return piece->record;
 }
 
+std::optional<core::Error> RemoteSongs::offline_members_error() const {
+  if (!parts_.member_names) return std::nullopt;
+  const auto members = parts_.member_names();
+  if (members.size() > parts_.settings.candidates) return std::nullopt;  // the directory knows only some
+  const auto& directory = parts_.directory;
+  std::vector<core::NodeId> offline;
+  for (const auto& [id, name] : members) {
+    if (id != directory.self().id && directory.is_member(id) && !directory.is_online(id))
+      offline.push_back(id);
+  }
+  if (offline.empty()) return std::nullopt;
+  return node_offline_error(offline, members);
+}
+
+core::Task<bool> RemoteSongs::is_offline(kademlia::Contact node, core::SongId id, core::Deadline deadline) {
+  const auto& directory = parts_.directory;
+  if (!parts_.member_names || directory.is_online(node.id)) co_return false;
+  const bool known = directory.contact(node.id) || failed_probes_.get(node.id) ||
+                     (directory.is_member(node.id) && offline_members_error());
+  const auto by =
+      std::min(deadline, parts_.clock.now() + (known ? kOfflineProbeTimeout : kUnknownProbeTimeout));
+  // One byte, because a whole chunk takes longer than that on a slow link.
+  const core::ByteRange first_byte{0, 1};
+  const auto reply = co_await parts_.replicas.read(node, id, std::nullopt, first_byte, false, by);
+  const bool failed =
+      !reply && !is_folder_offline(reply.error()) &&
+      (reply.error().code == Errc::kUnavailable || reply.error().code == Errc::kDeadlineExceeded);
+  if (!failed || directory.is_online(node.id)) {
+    failed_probes_.erase(node.id);
+    co_return false;
+  }
+  failed_probes_.put(node.id, true);
+  co_return true;
+}
+
 core::Task<void> RemoteSongs::look_around(core::SongId id, core::Deadline deadline) {
+  if (offline_members_error()) deadline = std::min(deadline, parts_.clock.now() + kOfflineProbeTimeout);
   return parts_.directory.renew(placement::partition_of(id, parts_.settings.partition_bits), deadline);
 }
 
@@ -208,7 +263,8 @@ core::Task<Result<Piece>> RemoteSongs::fetch_from_others(std::shared_ptr<const R
       co_return piece;
     }
     const bool final = piece.error().code == Errc::kNotFound ||
-                       piece.error().code == Errc::kInvalidArgument || is_folder_offline(piece.error());
+                       piece.error().code == Errc::kInvalidArgument || is_folder_offline(piece.error()) ||
+                       piece.error().detail.id() == "song_node_offline";
     const bool too_late = parts_.clock.now() + kRoundPause >= request->deadline;
     if (final || (too_late && !core::planted(core::PlantedBug::kEndlessFetch))) co_return piece;
     co_await parts_.timers.sleep_until(parts_.clock.now() + kRoundPause);
@@ -219,11 +275,12 @@ core::Task<Result<Piece>> RemoteSongs::fetch_once(std::shared_ptr<const Request>
   auto ask_source = [self = shared_from_this(), request](Source source) {
     return self->ask(request, source);
   };
-  co_return co_await ask_any<Piece>(request->id, request->deadline, std::move(ask_source));
+  co_return co_await ask_any<Piece>(request->id, request->deadline, std::move(ask_source),
+                                    request->record != nullptr);
 }
 
 template <class T, class Ask>
-core::Task<Result<T>> RemoteSongs::ask_any(core::SongId id, core::Deadline deadline, Ask ask) {
+core::Task<Result<T>> RemoteSongs::ask_any(core::SongId id, core::Deadline deadline, Ask ask, bool playing) {
   auto sources = co_await ranked_sources(id, deadline);
   if (sources.empty()) {
     co_return core::fail(
@@ -235,9 +292,16 @@ core::Task<Result<T>> RemoteSongs::ask_any(core::SongId id, core::Deadline deadl
     return self->sources_.patience(sources[index]);
   };
   const auto refusals = std::make_shared<Refusals>();
-  typename Hedge<T>::Attempt attempt = [self = shared_from_this(), sources = std::move(sources), refusals,
+  typename Hedge<T>::Attempt attempt = [self = shared_from_this(), sources = std::move(sources), refusals, id,
+                                        deadline, playing,
                                         ask = std::move(ask)](std::size_t index) -> core::Task<Result<T>> {
     if (index == 1) ++self->counters_.hedged;
+    bool offline = false;
+    if (!playing) offline = co_await self->is_offline(sources[index].contact, id, deadline);
+    if (offline) {
+      refusals->offline_nodes.push_back(sources[index].contact.id);
+      co_return core::fail(Errc::kUnavailable, "the node is offline");
+    }
     auto result = co_await ask(sources[index]);
     if (!result && result.error().code == Errc::kNotFound) ++refusals->not_found;
     if (!result && is_folder_offline(result.error())) ++refusals->offline;
@@ -250,6 +314,8 @@ core::Task<Result<T>> RemoteSongs::ask_any(core::SongId id, core::Deadline deadl
   }
   const auto refused = refusals->not_found + refusals->offline;
   if (!result && refused == attempts) co_return std::unexpected(services::blobs::folder_offline_error());
+  if (!result && refused + refusals->offline_nodes.size() == attempts)
+    co_return std::unexpected(node_offline_error(refusals->offline_nodes, parts_.member_names()));
   if (!result && (result.error().code == Errc::kNotFound || is_folder_offline(result.error()))) {
     co_return core::fail(
         Errc::kUnavailable,

@@ -4,8 +4,10 @@
 #include <atomic>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include <boost/asio/any_io_executor.hpp>
@@ -14,6 +16,7 @@
 #include "core/clock.hpp"
 #include "core/error.hpp"
 #include "core/ids.hpp"
+#include "core/lru_cache.hpp"
 #include "core/music_library.hpp"
 #include "core/song.hpp"
 #include "core/task.hpp"
@@ -43,6 +46,7 @@ struct StreamingCounters {
 /// want at once is fetched once. Thread-safe: what is awaited runs on its caller's strand.
 class RemoteSongs : public std::enable_shared_from_this<RemoteSongs> {
  public:
+  using MemberNames = std::function<std::map<core::NodeId, std::string>()>;
   struct Parts {
     placement::Directory& directory;
     Replicas& replicas;
@@ -53,6 +57,8 @@ class RemoteSongs : public std::enable_shared_from_this<RemoteSongs> {
     cluster::LiveSettings settings;
     services::library::RowStore* rows = nullptr;  ///< names the source of a song in a library folder
     std::function<bool(const core::NodeId&)> is_removed = {};
+    /// Of all members, online or not. Without it, offline nodes are waited for like any other.
+    MemberNames member_names = {};
   };
   explicit RemoteSongs(Parts parts)
       : parts_(std::move(parts)), sources_(parts_.clock), copies_(parts_.clock) {}
@@ -62,6 +68,8 @@ class RemoteSongs : public std::enable_shared_from_this<RemoteSongs> {
   core::Task<core::Result<std::unique_ptr<core::AudioStream>>> open(core::SongId id, core::Digest audio,
                                                                     core::ByteRange range,
                                                                     core::Deadline deadline);
+  /// For a song that no online node has: names the storing members that are offline, if there are any.
+  std::optional<core::Error> offline_members_error() const;
   /// Looks for the song's holders now, however lately that was done.
   core::Task<void> look_around(core::SongId id, core::Deadline deadline);
 
@@ -99,14 +107,18 @@ class RemoteSongs : public std::enable_shared_from_this<RemoteSongs> {
   core::Task<core::Result<core::Image>> ask_for_cover(core::SongId id, core::Digest cover, Source source,
                                                       core::Deadline deadline);
   void keep(const Piece& piece);
-  /// Asks the sources one by one, hedged.
+  /// Asks the sources one by one, hedged. A stream that is `playing` waits for offline ones to return.
   template <class T, class Ask>
-  core::Task<core::Result<T>> ask_any(core::SongId id, core::Deadline deadline, Ask ask);
+  core::Task<core::Result<T>> ask_any(core::SongId id, core::Deadline deadline, Ask ask,
+                                      bool playing = false);
+  /// Gives a node that seems offline a moment to show that it is back.
+  core::Task<bool> is_offline(kademlia::Contact node, core::SongId id, core::Deadline deadline);
 
   const Parts parts_;
   SourceBook sources_;
   KnownCopies copies_;
   SharedFetches fetches_;
+  core::LruCache<core::NodeId, bool> failed_probes_{256};  ///< the directory tracks only storing members
   StreamingCounters counters_;
   std::atomic<std::uint64_t> read_ahead_{0};
   std::atomic<std::size_t> keeping_{0};  ///< bytes on their way to the cache's disk

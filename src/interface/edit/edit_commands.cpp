@@ -243,6 +243,8 @@ ExitCode run_edit(const CommandLine& line, Console& console, const EditCommand& 
   boost::json::object answer;
   const auto ended = run_writing_client(line.client, console,
                                         [&](middleware::Client& client) -> core::Task<core::Result<void>> {
+                                          // A removal needs no quorum, so neither may undoing it.
+                                          client.nodes().accept_unreplicated();
                                           KADENZA_CO_TRY(answer, co_await command.send(client, arguments));
                                           co_return core::Result<void>();
                                         });

@@ -168,6 +168,7 @@ ExitCode run_trash_restore(const TrashRun& run) {
   }
   boost::json::array songs, problems;
   const auto ended = run_writing_client(run.line.client, run.console, [&](middleware::Client& client) {
+    client.nodes().accept_unreplicated();
     return restore_to_library(client, run, songs, problems);
   });
   if (!ended) return failed(run.console, ended.error(), run.json);

@@ -34,8 +34,8 @@ ExitCode run_upload(const CommandLine& line, Console& console, const middleware:
   report.exclude(std::move(scan.excluded));
   if (options.dry_run) report.dry_run.emplace().playlists = scan.playlists.size();
   report.left = scan.files.size();
-  const auto ended =
-      run_client(line.client, tokens, [&](middleware::Client& client) -> core::Task<core::Result<void>> {
+  const auto ended = run_writing_client(
+      line.client, tokens, console, [&](middleware::Client& client) -> core::Task<core::Result<void>> {
         const UploadBatch batch{client, tokens, options, console, report, scan.files, scan.sidecars};
         KADENZA_CO_TRY_VOID(co_await send_batch(batch));
         if (!options.dry_run) co_await sync_playlists(client, scan.playlists, report);

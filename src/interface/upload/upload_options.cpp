@@ -42,6 +42,7 @@ void CommandLine::add_upload() {
                          tr("With --watch: seconds that a file must be unchanged before it is sent"));
   settle->type_name(tr("N"))->check(CLI::Range(1U, 3600U))->capture_default_str();
   settings_.add(*upload, *settle, "upload.settle");
+  add_unreplicated_flag(*upload);
   add_client_options(*upload);
 }
 

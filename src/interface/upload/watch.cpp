@@ -213,8 +213,8 @@ ExitCode run_upload_watch(const CommandLine& line, Console& console, const middl
                   line.client.json);
   }
   FolderWatch watch(line, console, tokens);
-  const auto ended =
-      run_client(line.client, tokens, [&watch](middleware::Client& client) { return watch.run(client); });
+  const auto ended = run_writing_client(line.client, tokens, console,
+                                        [&watch](middleware::Client& client) { return watch.run(client); });
   return watch.end(ended.error());
 }
 

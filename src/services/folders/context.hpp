@@ -41,6 +41,10 @@ struct Context {
   std::function<std::string()> first_admin;  ///< a core::owner_key(); empty if the node knows none yet
   /// Called when the listed files that this node stores have their holds, so that the trash may expire.
   std::function<void()> on_held = [] {};
+  /// kUnavailable while a new or restored node may not know which songs its files became.
+  std::function<core::Task<core::Result<void>>()> check_caught_up = []() -> core::Task<core::Result<void>> {
+    co_return core::Result<void>();
+  };
 
   core::Deadline deadline() const { return clock.now() + std::chrono::minutes(2); }
 };

@@ -53,6 +53,7 @@ core::Task<core::Result<bool>> queue_unreferenced_files(FolderState& folder) {
   for (std::size_t first = 0; first < seen.size(); first += kSongsPerLookup) {
     const auto end = std::min(seen.size(), first + kSongsPerLookup);
     core::LookupRequest lookup;
+    lookup.best_effort = true;
     for (auto i = first; i < end; ++i) lookup.songs.push_back(identity(i).song);
     KADENZA_CO_TRY(const auto found, co_await context.library.lookup(std::move(lookup), context.deadline()));
     for (auto i = first; i < end; ++i) {

@@ -29,6 +29,7 @@ struct ExaminedSong {
   std::optional<core::Image> cover;
   std::optional<std::string> lyrics;  ///< UTF-8, at most core::kLyricsBytesMax
   std::vector<core::Message> warnings;
+  core::Receipt receipt = {};  ///< of the request that stores it
 };
 
 /// What is of a song after a node was asked to store it.

@@ -102,7 +102,7 @@ class Node {
                             .name_of = [](const core::NodeId& id) { return id.text(); }});
     search_->serve(handlers_);
     library_ = std::make_unique<DistributedLibrary>(*local_, member_->replicator(), member_->remote_songs(),
-                                                    *search_);
+                                                    *search_, member_->catch_up());
     member_->start();
   }
 

@@ -20,7 +20,8 @@ core::Task<core::Result<core::Song>> attach_artist_picture(const Editing& editin
                       song.listed_artist_id() != core::artist_id(core::kVariousArtists);
   if (!wanted || song.hidden() || !editing.songs.check_extended() || !check_permission(song, by))
     co_return song;
-  KADENZA_CO_TRY(const auto digest, co_await store_attachment(editing, std::move(picture.bytes), deadline));
+  KADENZA_CO_TRY(const auto digest,
+                 co_await store_attachment(editing, std::move(picture.bytes), by.receipt, deadline));
   const core::TagValues values{{std::string(core::kArtistPictureField), digest.text()}};
   song = with_amendments(editing, song, values);
   std::vector rows{song};

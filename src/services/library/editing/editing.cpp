@@ -90,9 +90,19 @@ Result<void> check_same_recording(const Song& row, const Song& current) {
           "this id has just gone to another recording with the same names; find the song and try again"));
 }
 
+bool may_miss_quorum(const Editing& editing, const core::Receipt& receipt) {
+  return receipt.accepts_unreplicated() && editing.songs.has_holds();
+}
+
 Task<Result<Song>> refreshed_row(const Editing& editing, Song row, core::Deadline deadline) {
+  return refreshed_row(editing, std::move(row), core::Receipt(), deadline);
+}
+
+Task<Result<Song>> refreshed_row(const Editing& editing, Song row, core::Receipt receipt,
+                                 core::Deadline deadline) {
   std::vector rows{row};
-  KADENZA_CO_TRY_VOID(co_await editing.replication.refresh(std::move(rows), deadline));
+  const auto refreshed = co_await editing.replication.refresh(std::move(rows), deadline);
+  if (!refreshed && !may_miss_quorum(editing, receipt)) co_return std::unexpected(refreshed.error());
   KADENZA_CO_TRY(const auto current, co_await find_row(editing, row.id));
   if (current) KADENZA_CO_TRY_VOID(check_same_recording(row, *current));
   co_return current.value_or(row);
@@ -151,8 +161,10 @@ Task<Result<core::TagValues>> tag_amendments(const Editing& editing, Song song, 
   co_return amendments;
 }
 
-Task<Result<core::Digest>> store_attachment(const Editing& editing, Bytes content, core::Deadline deadline) {
+Task<Result<core::Digest>> store_attachment(const Editing& editing, Bytes content, core::Receipt receipt,
+                                            core::Deadline deadline) {
   ExaminedSong examined;
+  examined.receipt = std::move(receipt);
   auto& song = examined.record.song;
   song.audio = core::sha256(content);
   song.id = core::attachment_id(song.audio);

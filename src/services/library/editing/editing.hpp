@@ -84,6 +84,12 @@ core::Result<void> check_same_recording(const core::Song& row, const core::Song&
 /// another recording has won its id.
 core::Task<core::Result<core::Song>> refreshed_row(const Editing& editing, core::Song row,
                                                    core::Deadline deadline);
+/// The same, but this node's own row will do if may_miss_quorum().
+core::Task<core::Result<core::Song>> refreshed_row(const Editing& editing, core::Song row,
+                                                   core::Receipt receipt, core::Deadline deadline);
+/// Whether a file may be stored or restored without the write quorum. That needs holds, which keep the loser
+/// if the other side takes the same id meanwhile.
+bool may_miss_quorum(const Editing& editing, const core::Receipt& receipt);
 /// The stamp of a record that replaces one with this stamp. Unchanged below feature level 3.
 std::uint64_t next_record_stamp(const Editing& editing, std::uint64_t replaced);
 
@@ -96,7 +102,7 @@ core::Task<core::Result<core::TagValues>> tag_amendments(const Editing& editing,
 /// Stores a cover or lyrics on its own replicas, as a new version that no earlier expiry applies to. Returns
 /// its hash.
 core::Task<core::Result<core::Digest>> store_attachment(const Editing& editing, Bytes content,
-                                                        core::Deadline deadline);
+                                                        core::Receipt receipt, core::Deadline deadline);
 
 using RangeReader = std::function<core::Task<core::Result<Bytes>>(core::ByteRange)>;
 /// Receives `size` bytes from `read`, for Replication::store().

@@ -76,7 +76,8 @@ Editor::Songs Editor::targets(const Correction& correction, core::Deadline deadl
   bool cut_off = false;
   if (needs_replicas || songs.empty() || std::ranges::any_of(songs, &Song::hidden)) {
     const auto refreshed = co_await editing_->replication.refresh(songs, deadline);
-    if (!refreshed && (needs_replicas || songs.empty())) co_return std::unexpected(refreshed.error());
+    const bool needs_quorum = restoring ? !may_miss_quorum(*editing_, correction.by.receipt) : needs_replicas;
+    if (!refreshed && (needs_quorum || songs.empty())) co_return std::unexpected(refreshed.error());
     cut_off = !refreshed;
     const auto before = std::move(songs);
     KADENZA_CO_TRY(songs, co_await rows_of(correction));
@@ -162,11 +163,13 @@ Editor::Songs Editor::amend(std::vector<Song> songs, Correction correction, core
   if (auto* cover = std::get_if<Correction::SetCover>(&change)) {
     if (!cover->image.empty())
       KADENZA_CO_TRY_VOID(co_await editing_->songs.check_cover(cover->image, deadline));
-    co_return co_await set_blob(std::move(songs), core::kCoverField, std::move(cover->image), deadline);
+    co_return co_await set_blob(std::move(songs), core::kCoverField, std::move(cover->image),
+                                correction.by.receipt, deadline);
   }
   if (const auto* lyrics = std::get_if<Correction::SetLyrics>(&change)) {
     Bytes text(lyrics->text.begin(), lyrics->text.end());
-    co_return co_await set_blob(std::move(songs), core::kLyricsField, std::move(text), deadline);
+    co_return co_await set_blob(std::move(songs), core::kLyricsField, std::move(text), correction.by.receipt,
+                                deadline);
   }
   co_return co_await restore(std::move(songs), deadline);
 }
@@ -191,10 +194,11 @@ Editor::Songs Editor::set_tags(std::vector<Song> songs, core::TagValues values, 
 }
 
 Editor::Songs Editor::set_blob(std::vector<Song> songs, std::string_view field, Bytes content,
-                               core::Deadline deadline) {
+                               core::Receipt receipt, core::Deadline deadline) {
   std::string value;
   if (!content.empty()) {
-    KADENZA_CO_TRY(const auto digest, co_await store_attachment(*editing_, std::move(content), deadline));
+    KADENZA_CO_TRY(const auto digest,
+                   co_await store_attachment(*editing_, std::move(content), std::move(receipt), deadline));
     value = digest.text();
   }
   co_return set_field(std::move(songs), field, std::move(value));

@@ -30,7 +30,7 @@ class Editor final : public core::SongEditor {
   // These return the amended rows, which are not published yet.
   Songs amend(std::vector<core::Song> songs, core::Correction correction, core::Deadline deadline);
   Songs set_tags(std::vector<core::Song> songs, core::TagValues values, bool of_album);
-  Songs set_blob(std::vector<core::Song> songs, std::string_view field, Bytes content,
+  Songs set_blob(std::vector<core::Song> songs, std::string_view field, Bytes content, core::Receipt receipt,
                  core::Deadline deadline);
   std::vector<core::Song> set_field(std::vector<core::Song> songs, std::string_view field,
                                     std::string value) const;

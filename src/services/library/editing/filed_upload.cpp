@@ -191,7 +191,7 @@ FiledUpload::Outcome FiledUpload::add() {
 FiledUpload::Outcome FiledUpload::meet(Song existing) {
   const auto& song = examined_.record.song;
   if (extended_ && (overrides_.restore || overrides_.update)) {
-    KADENZA_CO_TRY(existing, co_await refreshed_row(*editing_, existing, deadline_));
+    KADENZA_CO_TRY(existing, co_await refreshed_row(*editing_, existing, overrides_.receipt, deadline_));
   }
   if (existing.removed && overrides_.restore) co_return co_await restore(std::move(existing));
   if (existing.removed) {
@@ -270,7 +270,7 @@ bool FiledUpload::upgrades(const Song& existing) const {
 FiledUpload::Outcome FiledUpload::compare(Song existing, bool updated) {
   const auto& song = examined_.record.song;
   if (upgrades(existing)) {
-    KADENZA_CO_TRY(existing, co_await refreshed_row(*editing_, existing, deadline_));
+    KADENZA_CO_TRY(existing, co_await refreshed_row(*editing_, existing, overrides_.receipt, deadline_));
   }
   const bool upgraded = upgrades(existing);
   if (upgraded) {
@@ -316,7 +316,8 @@ Task<Result<Song>> FiledUpload::update(Song existing, core::TagValues difference
   const auto print = print_of(song).bytes;
   values.emplace(core::kAsReadField, core::base32_encode(Bytes(print.begin(), print.end())));
   if (cover && examined_.cover) {
-    KADENZA_CO_TRY_VOID(co_await store_attachment(*editing_, examined_.cover->bytes, deadline_));
+    KADENZA_CO_TRY_VOID(
+        co_await store_attachment(*editing_, examined_.cover->bytes, overrides_.receipt, deadline_));
     values.insert(std::move(cover));
   }
   if (lyrics) {
@@ -331,7 +332,7 @@ Task<Result<Song>> FiledUpload::update(Song existing, core::TagValues difference
 
 Task<Result<core::Digest>> FiledUpload::store_lyrics() {
   const auto text = examined_.lyrics.value_or("");
-  return store_attachment(*editing_, Bytes(text.begin(), text.end()), deadline_);
+  return store_attachment(*editing_, Bytes(text.begin(), text.end()), overrides_.receipt, deadline_);
 }
 
 /// The record keeps its names, so that the row stays in its shard and its amendments apply.
@@ -399,7 +400,7 @@ Task<Result<void>> FiledUpload::release_replaced(Song replaced) {
 
 FiledUpload::Outcome FiledUpload::store_as(Song song) {
   KADENZA_CO_TRY_VOID(formats::check_limits(song));
-  ExaminedSong stored{.record = examined_.record, .cover = examined_.cover};
+  ExaminedSong stored{.record = examined_.record, .cover = examined_.cover, .receipt = overrides_.receipt};
   if (song.cover != examined_.record.song.cover) {
     stored.cover.reset();
     if (song.cover) {

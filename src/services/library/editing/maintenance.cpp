@@ -16,6 +16,8 @@ using core::Result;
 using core::Song;
 using core::Task;
 
+const core::Receipt needs_quorum;
+
 constexpr auto kLevelCheckInterval = std::chrono::seconds(2);
 /// The pause between expiry passes doubles from the first to the last. A node that has just started may hold
 /// copies that expired meanwhile; no replica accepts them, so they delay drains and changes of R until freed.
@@ -76,13 +78,14 @@ Task<Result<void>> reread_song(const Editing& editing, Song song) {
     const auto& file = read->record.song;
     if (file.stream && song.generation == 0) values.emplace(core::kStreamField, file.stream->text());
     if (read->cover && !song.cover) {
-      KADENZA_CO_TRY(const auto cover,
-                     co_await store_attachment(editing, std::move(read->cover->bytes), deadline));
+      KADENZA_CO_TRY(const auto cover, co_await store_attachment(editing, std::move(read->cover->bytes),
+                                                                 needs_quorum, deadline));
       values.emplace(core::kCoverField, cover.text());
     }
     if (read->lyrics && !read->lyrics->empty()) {
       Bytes text(read->lyrics->begin(), read->lyrics->end());
-      KADENZA_CO_TRY(const auto lyrics, co_await store_attachment(editing, std::move(text), deadline));
+      KADENZA_CO_TRY(const auto lyrics,
+                     co_await store_attachment(editing, std::move(text), needs_quorum, deadline));
       values.emplace(core::kLyricsField, lyrics.text());
     }
   }

@@ -180,7 +180,7 @@ Task<Result<Song>> LibraryTrash::restore(core::SongId id, core::Principal by, co
   }
   if (found.row.attachment) {
     KADENZA_CO_TRY_VOID(editing_->songs.check_holds());
-    KADENZA_CO_TRY_VOID(co_await refreshed_row(*editing_, found.row, deadline));
+    KADENZA_CO_TRY_VOID(co_await refreshed_row(*editing_, found.row, by.receipt, deadline));
     KADENZA_CO_TRY(found, co_await find_trashed(*editing_, id));
     const auto active = with_release(*editing_, found.row, std::nullopt);
     bool confirmed = false;
@@ -191,7 +191,9 @@ Task<Result<Song>> LibraryTrash::restore(core::SongId id, core::Principal by, co
           core::message("trash_restore_no_copy",
                         "No online node has this file. Start the nodes that are offline and try again."));
     }
-    KADENZA_CO_TRY_VOID(co_await publish_one(*editing_, active));
+    std::vector rows{active};
+    KADENZA_CO_TRY(const bool replicated, co_await publish(*editing_, std::move(rows)));
+    if (!replicated) by.receipt.note_unreplicated();
   }
   const Song& song = *found.entry.song;
   if (!song.removed) co_return song;

@@ -120,7 +120,8 @@ class World {
           directory(placement::Directory::create({.self = contact}, world.coroutines.context().get_executor(),
                                                  world.clock, routing)),
           observed(calls, *directory, world.clock),
-          random(which) {
+          random(which),
+          catch_up({world.clock, world.timers, [] { return false; }, [] { return true; }}, {}) {
       catalogue = SharedCatalogue::create(
           {world.coroutines.context().get_executor(),
            rows,
@@ -131,7 +132,8 @@ class World {
            random,
            cluster::Settings{},
            [this](const Song& loser, const Song& winner) { superseded.emplace_back(loser, winner); },
-           {}});
+           {},
+           catch_up});
       catalogue->serve(handlers);
       world.peers.start(host, handlers);
     }
@@ -146,6 +148,7 @@ class World {
     std::shared_ptr<placement::Directory> directory;
     placement::ObservedPeers observed;
     core::SeededRandom random;
+    CatchUpState catch_up;
     peers::Handlers handlers;
     std::shared_ptr<SharedCatalogue> catalogue;
     std::vector<std::pair<Song, Song>> superseded;

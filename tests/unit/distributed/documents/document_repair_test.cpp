@@ -166,6 +166,20 @@ TEST_F(DocumentRepairTest, ALargeDocumentIsHandedOffOverASlowLink) {
   EXPECT_TRUE(eventually(5min, [&] { return is_on_all_replicas(large()); }));
 }
 
+TEST_F(DocumentRepairTest, ALargeDocumentCrossesASlowLinkOnceAndOutlastsAnImpatientRead) {
+  for (std::size_t rank = 0; rank < 3; ++rank) give(ranked(rank), large());
+  slow_down_links();
+  const auto read = [&](core::Duration timeout) {
+    return run<Result<Documents::Seen>>(
+        [&] { return ranked(4).running()->member().documents().get(id, world.now() + timeout); });
+  };
+  EXPECT_FALSE(read(8s));  // one transfer takes 13 s
+  const auto seen = read(8s);
+  ASSERT_TRUE(seen) << seen.error().detail;
+  EXPECT_TRUE(seen->complete && seen->document == large());
+  EXPECT_TRUE(read(1s));
+}
+
 /// Two disks go back in time under running nodes, so that no comparison notices.
 TEST_F(DocumentRepairTest, ALargeDocumentGetsReadRepairOverASlowLink) {
   for (std::size_t rank = 0; rank < 3; ++rank) give(ranked(rank), large());
