@@ -34,6 +34,11 @@ bool FileSystem::is_remote() const {
   return std::ranges::find(kTypes, type) != kTypes.end();
 }
 
+bool FileSystem::reports_all_changes() const {
+  // A fuseblk driver has its disk to itself.
+  return !is_remote() && type != "fuse" && !type.starts_with("fuse.") && type != "virtiofs" && type != "vboxsf";
+}
+
 bool FileSystem::lacks_permissions() const {
   // fuseblk is exFAT or NTFS through FUSE.
   constexpr auto kTypes =

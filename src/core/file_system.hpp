@@ -12,6 +12,7 @@ struct FileSystem {
 
   bool is_remote() const;          ///< SQLite's write-ahead log is unsafe there
   bool lacks_permissions() const;  ///< chmod has no effect there
+  bool reports_all_changes() const;  ///< to inotify; false where files can change behind the kernel's back
 };
 
 /// The file system that holds the absolute `path`, by the text of /proc/self/mounts. Pure.

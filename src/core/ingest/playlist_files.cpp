@@ -12,6 +12,8 @@
 #include "core/ingest/encoding.hpp"
 #include "core/ingest/m3u.hpp"
 #include "core/ingest/name_rules.hpp"
+#include "core/ingest/playlist_mark.hpp"
+#include "core/ingest/playlist_merge.hpp"
 #include "core/ingest/text.hpp"
 #include "core/sha256.hpp"
 #include "core/smart/nsp.hpp"
@@ -22,27 +24,11 @@ namespace {
 /// Rippers leave a playlist in every album. They must not take the last places from the user's own.
 constexpr std::size_t kSyncedPlaylistsMax = kPlaylistsMax - 100;
 
-/// The comment of a synced playlist is its source, and then a hash of the file's songs or rules.
-std::string source_mark(const std::string& source) {
-  auto text = utf8_name(source, "");
-  std::ranges::replace_if(
-      text, [](unsigned char c) { return c < ' '; }, ' ');
-  while (text.size() > kCommentBytesMax / 2) text.erase(0, std::min(text.find('/', 1), text.size()));
-  return text + " #";
-}
-
-bool is_nsp_mark(std::string_view comment) {
-  constexpr std::size_t kHashMarkBytes = 10;
-  const auto at = comment.rfind(" #");
-  return at != std::string_view::npos && comment.size() - at == kHashMarkBytes &&
-         is_nsp_name(comment.substr(0, at));
-}
-
 std::string songs_mark(const std::vector<SongId>& songs, const std::optional<std::string>& rules) {
   Sha256 hash;
   if (rules) hash.update(*rules);
   for (const SongId& song : songs) hash.update(song.bytes);
-  return fmt::format(" #{:.8}", hash.finish().text());
+  return fmt::format("{:.8}", hash.finish().text());
 }
 
 std::string playlist_name(const PlaylistFile& file) {
@@ -62,6 +48,63 @@ std::vector<std::string> spellings_of(std::string_view location) {
     form->normalize(text, status).toUTF8String(spellings.emplace_back());
   }
   return spellings;
+}
+
+struct MarkedPlaylist {
+  PlaylistInfo info;
+  PlaylistMark mark;
+};
+
+std::vector<MarkedPlaylist> marked_playlists(const std::vector<PlaylistInfo>& playlists) {
+  std::vector<MarkedPlaylist> marked;
+  for (const PlaylistInfo& info : playlists) {
+    auto mark = info.owned ? PlaylistMark::parse(info.comment) : std::nullopt;
+    if (mark) marked.push_back({info, std::move(*mark)});
+  }
+  return marked;
+}
+
+Task<Result<std::vector<SongId>>> songs_in_playlist(Listeners& listeners, Principal who, PlaylistId id,
+                                                    Deadline deadline) {
+  KADENZA_CO_TRY(const auto playlist, co_await listeners.playlist(std::move(who), id, deadline));
+  std::vector<SongId> songs;
+  songs.reserve(playlist.entries.size());
+  for (const PlaylistEntry& entry : playlist.entries) songs.push_back(entry.song.id);
+  co_return songs;
+}
+
+/// The playlist that was made of the file at its present path, or null. Friends often share an account and
+/// have the same paths, such as /music/Favourites.m3u. So if it was made by other means (an upload, another
+/// folder), it must also have most of the file's songs.
+Task<Result<const MarkedPlaylist*>> playlist_at_path(Listeners& listeners, Principal who,
+                                                     const std::vector<MarkedPlaylist>& marked,
+                                                     const PlaylistFile& file, const PlaylistMark& mark,
+                                                     Deadline deadline) {
+  for (const MarkedPlaylist& one : marked) {
+    if (one.mark.folder == mark.folder && one.mark.path == mark.path) co_return &one;
+  }
+  // Release 0.5 marked a folder's playlists as it did uploads.
+  const bool has_old_mark = file.in_folder && !file.in_folder->is_new && !file.in_folder->base;
+  for (const MarkedPlaylist& one : marked) {
+    if (one.mark.folder == mark.folder || one.mark.file != mark.file || !one.mark.may_be_at(file.source)) continue;
+    if (one.mark.content == mark.content || (has_old_mark && one.mark.folder.empty())) co_return &one;
+    KADENZA_CO_TRY(const auto songs, co_await songs_in_playlist(listeners, who, one.info.id, deadline));
+    const std::set<SongId> listed(songs.begin(), songs.end());
+    const auto shared =
+        std::ranges::count_if(file.songs, [&listed](const SongId& song) { return listed.contains(song); });
+    if (2 * shared > std::ssize(file.songs)) co_return &one;
+  }
+  co_return nullptr;
+}
+
+/// `current` are the songs of the playlist that has `mark`.
+std::vector<SongId> merged_songs(const PlaylistFile& file, const PlaylistMark& mark,
+                                 const std::vector<SongId>& current) {
+  const FolderPlaylist& known = *file.in_folder;
+  if (known.base) return merge_playlist(*known.base, file.songs, current);
+  const bool is_unedited = songs_mark(current, std::nullopt) == mark.content;
+  // Otherwise a song that the file lacks may have been added by a person, or be that of a stale path.
+  return is_unedited && known.is_complete ? file.songs : merge_playlist({}, file.songs, current);
 }
 
 }  // namespace
@@ -109,13 +152,16 @@ std::vector<std::string> entry_paths(std::string_view playlist, std::string_view
 }
 
 Task<Result<std::optional<PlaylistInfo>>> find_synced_playlist(Listeners& listeners, Principal who,
-                                                               std::string source, Deadline deadline) {
-  KADENZA_CO_TRY(auto playlists, co_await listeners.playlists(std::move(who), deadline));
-  const auto mark = source_mark(source);
-  for (PlaylistInfo& info : playlists) {
-    if (info.owned && info.comment.starts_with(mark)) co_return std::move(info);
-  }
-  co_return std::nullopt;
+                                                               std::string source, std::vector<SongId> songs, Deadline deadline) {
+  KADENZA_CO_TRY(const auto playlists, co_await listeners.playlists(who, deadline));
+  const auto marked = marked_playlists(playlists);
+  const auto mark = PlaylistMark::of({}, source);
+  PlaylistFile file;
+  file.source = std::move(source);
+  file.songs = std::move(songs);
+  KADENZA_CO_TRY(const auto* found, co_await playlist_at_path(listeners, who, marked, file, mark, deadline));
+  if (found == nullptr) co_return std::nullopt;
+  co_return found->info;
 }
 
 Task<Result<SyncedPlaylist>> sync_playlist(Listeners& listeners, Principal who, PlaylistFile file,
@@ -136,19 +182,23 @@ Task<Result<SyncedPlaylist>> sync_playlist(Listeners& listeners, Principal who, 
     file.name = parsed.name;
   }
   std::erase_if(playlists, [](const PlaylistInfo& info) { return !info.owned; });
-  const auto source = source_mark(file.source), songs = songs_mark(file.songs, rules),
-             name = playlist_name(file);
-  auto same = std::ranges::find_if(
-      playlists, [&](const PlaylistInfo& info) { return info.comment.starts_with(source); });
-  if (same == playlists.end()) {
-    same = std::ranges::find_if(playlists, [&](const PlaylistInfo& info) {
-      return info.name == name && info.comment.ends_with(songs);
-    });
-  }
+  const auto name = playlist_name(file);
+  const auto& in_folder = file.in_folder;
+  auto mark = in_folder ? PlaylistMark::of(in_folder->folder, in_folder->path) : PlaylistMark::of({}, file.source);
+  mark.content = songs_mark(file.songs, rules);
+  auto marked = marked_playlists(playlists);
+  std::erase_if(marked, [&in_folder](const MarkedPlaylist& one) {
+    return in_folder && in_folder->other_folders.contains(one.mark.folder);
+  });
+  KADENZA_CO_TRY(const auto* same, co_await playlist_at_path(listeners, who, marked, file, mark, deadline));
+  const auto moved = std::ranges::find_if(marked, [&](const MarkedPlaylist& one) {
+    return (one.info.name == name || one.mark.file == mark.file) && one.mark.content == mark.content;
+  });
+  if (same == nullptr && moved != marked.end()) same = &*moved;
   PlaylistEdit edit;
-  edit.comment = source + songs.substr(2);
+  edit.comment = mark.text();
   SyncedPlaylist synced;
-  if (same == playlists.end()) {
+  if (same == nullptr) {
     if (playlists.size() >= kSyncedPlaylistsMax) {
       co_return fail(
           Errc::kTooLarge,
@@ -165,14 +215,18 @@ Task<Result<SyncedPlaylist>> sync_playlist(Listeners& listeners, Principal who, 
     synced.change = SyncedPlaylist::Change::kCreated;
     co_return synced;
   }
-  synced.info = *same;
-  if (same->comment == edit.comment) co_return synced;
-  if (!same->comment.ends_with(songs)) {
+  synced.info = same->info;
+  if (same->info.comment == edit.comment || (!in_folder && !same->mark.folder.empty())) co_return synced;
+  if (same->mark.content != mark.content) {
+    if (!rules && in_folder) {
+      KADENZA_CO_TRY(const auto current, co_await songs_in_playlist(listeners, who, same->info.id, deadline));
+      file.songs = merged_songs(file, same->mark, current);
+    }
     if (!rules) edit.replace = std::move(file.songs);
     edit.rules = rules;
     synced.change = SyncedPlaylist::Change::kUpdated;
   }
-  KADENZA_CO_TRY(auto edited, co_await listeners.edit_playlist(who, same->id, std::move(edit), deadline));
+  KADENZA_CO_TRY(auto edited, co_await listeners.edit_playlist(who, same->info.id, std::move(edit), deadline));
   synced.info = std::move(edited.info);
   co_return synced;
 }
@@ -184,7 +238,7 @@ Task<Result<SyncedPlaylist>> import_nsp(Listeners& listeners, Principal who, Nsp
   PlaylistEdit edit;
   edit.name = file.name.value_or(parsed.name.empty() ? std::string(stem_of(file.source)) : parsed.name);
   // With the mark of the playlist that it was exported from, a copy would follow that one's file.
-  if (!parsed.comment.empty() && !is_nsp_mark(parsed.comment)) edit.comment = parsed.comment;
+  if (!parsed.comment.empty() && !PlaylistMark::parse(parsed.comment)) edit.comment = parsed.comment;
   edit.visibility = file.visibility;
   if (!edit.visibility && parsed.is_public) edit.visibility = Visibility::kShared;
   edit.rules = smart::to_json(parsed.rules);

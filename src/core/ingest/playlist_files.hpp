@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,11 +27,22 @@ std::vector<std::string> entry_paths(std::string_view playlist, std::string_view
 /// The form in which paths are compared: Windows and macOS may spell one in another case or Unicode form.
 std::string path_key(const std::string& path);
 
+/// What a library folder knows about one of its playlist files.
+struct FolderPlaylist {
+  std::string folder;                       ///< its id
+  std::string path;                         ///< relative to it
+  std::set<std::string> other_folders;      ///< the ids of those whose playlists are not to be touched
+  std::optional<std::vector<SongId>> base;  ///< the file's songs at the last sync, if they are known
+  bool is_new = true;                       ///< no earlier scan has seen the file
+  bool is_complete = true;                  ///< every entry is a song
+};
+
 struct PlaylistFile {
   std::string source;  ///< its absolute path; any bytes
   std::string name;    ///< empty: the file's name
   std::vector<SongId> songs;
   std::optional<std::string> nsp;  ///< the content of an .nsp file, which stands for name and songs
+  std::optional<FolderPlaylist> in_folder;
 };
 
 struct SyncedPlaylist {
@@ -40,12 +52,13 @@ struct SyncedPlaylist {
   Change change = Change::kUnchanged;
 };
 
-/// The caller's playlist that sync_playlist() made of the file at `source`.
+/// The caller's playlist that sync_playlist() made of the file at `source`, which has `songs`.
 Task<Result<std::optional<PlaylistInfo>>> find_synced_playlist(Listeners& listeners, Principal who,
-                                                               std::string source, Deadline deadline);
+                                                               std::string source, std::vector<SongId> songs, Deadline deadline);
 
 /// Makes a private playlist of the file, or updates the one made earlier, also if the file has moved. Edits
-/// that were made in Kadenza stay until the file's songs or rules change. An .nsp file may make it shared.
+/// that were made in Kadenza stay until the file's songs or rules change; a library folder's songs are then
+/// merged with them. Only its folder updates such a playlist. An .nsp file may make a playlist shared.
 /// Errors are those of Listeners and of parse_nsp().
 Task<Result<SyncedPlaylist>> sync_playlist(Listeners& listeners, Principal who, PlaylistFile file,
                                            Deadline deadline);

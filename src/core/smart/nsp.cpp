@@ -252,7 +252,7 @@ class RuleReader {
                       excerpt(text)));
   }
 
-  /// A file may give its playlist another name, but the comment of a synced playlist is "PATH #HASH".
+  /// A file may give its playlist another name, but the comment of a synced playlist has "FILE #".
   std::optional<PlaylistId> from_file(std::string_view path) const {
     const auto mark = normalise(fmt::format("/{} #", ingest::name_of(path)));
     std::vector<PlaylistId> found;

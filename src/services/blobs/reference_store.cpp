@@ -167,7 +167,16 @@ void ReferenceStore::note_failed(std::uint64_t offset, const FileVersion& versio
   std::unique_lock lock(mutex_);
   const bool is_new = failed_.insert_or_assign(offset, version).second;
   lock.unlock();
-  if (is_new) notify();
+  if (!is_new) return;
+  notify();
+  const auto reference = log_.read(offset);
+  lock.lock();
+  if (reference) newly_failed_[reference->file.folder].insert(reference->file.path);
+}
+
+std::set<std::string> ReferenceStore::take_failed_files(const std::filesystem::path& folder) {
+  const std::lock_guard lock(mutex_);
+  return std::exchange(newly_failed_[folder], {});
 }
 
 void ReferenceStore::recheck() {

@@ -10,7 +10,9 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <span>
+#include <string>
 #include <unordered_map>
 #include <vector>
 
@@ -82,6 +84,8 @@ class ReferenceStore {
   bool contains(const core::Digest& digest) const;
   bool empty() const;
   void set_offline(const std::filesystem::path& folder, bool offline);
+  /// The folder's paths that a read has found changed or gone since the last call.
+  std::set<std::string> take_failed_files(const std::filesystem::path& folder);
   /// `listener` is called when a folder or a file fails or returns. An empty one ends the calls.
   void watch(std::function<void()> listener);
 
@@ -120,6 +124,7 @@ class ReferenceStore {
   std::map<std::filesystem::path, Folder> folders_;
   std::unordered_multimap<core::Digest, Entry> entries_;
   std::map<std::uint64_t, FileVersion> failed_;  ///< by offset: the version that had the wrong bytes, if any
+  std::map<std::filesystem::path, std::set<std::string>> newly_failed_;
 };
 
 }  // namespace kadenza::services::blobs

@@ -30,6 +30,7 @@ constexpr core::Duration kEventDelay = std::chrono::milliseconds(300),
 constexpr core::Duration kOfflineDelay = std::chrono::seconds(3), kRetryDelayMax = std::chrono::minutes(5);
 constexpr core::Duration kWatchedPeriod = std::chrono::hours(1), kUnwatchedPeriod = std::chrono::minutes(5);
 constexpr core::Duration kSampleDelayMin = std::chrono::seconds(10);
+constexpr core::Duration kFailedFilesPeriod = std::chrono::seconds(3);
 /// Another node may have released the holds, by forgetting the folder.
 constexpr core::Duration kHoldsPeriod = std::chrono::days(1);
 /// Sampling the backup takes at most one part in this many of the time.
@@ -84,19 +85,14 @@ FolderProgress Folder::progress() const {
   FolderProgress now = progress_;
   if (now.completed < now.requested || (scanning_ && !now.problem)) now.state = State::kScanning;
   now.counts = state_.counts;
-  now.watching = !state_.remote && state_.watcher.is_complete();
-  if (!state_.watcher.is_complete()) {
-    now.warnings.push_back(
-        core::message("folder_not_watched",
-                      "The system refuses further inotify watches, so only periodic scans find "
-                      "changes. Raise fs.inotify.max_user_watches and restart the node."));
-  }
+  now.watching = !state_.unwatched && state_.watcher.is_complete();
+  if (auto warning = state_.watcher.warning()) now.warnings.push_back(std::move(*warning));
   return now;
 }
 
 core::Duration Folder::scan_period() const {
   if (context_.scan_every) return *context_.scan_every;
-  return state_.remote || !state_.watcher.is_complete() ? kUnwatchedPeriod : kWatchedPeriod;
+  return state_.unwatched || !state_.watcher.is_complete() ? kUnwatchedPeriod : kWatchedPeriod;
 }
 
 void Folder::take_events() {
@@ -126,8 +122,11 @@ Task<void> Folder::run() {
     } else if (now >= holds) {
       co_await hold_files();
     } else {
-      wake_.expires_after(std::min({due_, periodic_, holds}) - now);
+      wake_.expires_after(std::min({due_, periodic_, holds, now + kFailedFilesPeriod}) - now);
       co_await wake_.async_wait(core::kAwaitTuple);
+      const auto failed = co_await queue_failed_files(state_);
+      next_.scope.insert(failed.begin(), failed.end());
+      if (!failed.empty()) scan_by(context_.clock.now() + kEventDelay);
     }
   }
 }

@@ -18,6 +18,7 @@
 #include "core/song_editor.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/held_files.hpp"
+#include "services/folders/hung_paths.hpp"
 #include "services/listeners/parallel.hpp"
 
 namespace kadenza::services::folders {
@@ -40,10 +41,14 @@ std::string normal_path(const std::filesystem::path& path) {
   return text;
 }
 
+/// A mount that hangs must not keep the node from starting.
 std::string real_path(const std::string& path) {
-  std::error_code error;
-  const auto real = std::filesystem::weakly_canonical(path, error);
-  return error ? path : real.string();
+  const auto resolve = [path] {
+    std::error_code error;
+    const auto real = std::filesystem::weakly_canonical(path, error);
+    return error ? path : real.string();
+  };
+  return unless_hung(path, kMountTimeout, resolve).value_or(path);
 }
 
 std::unexpected<core::Error> unknown_folder(const std::string& selector) {
@@ -53,9 +58,10 @@ std::unexpected<core::Error> unknown_folder(const std::string& selector) {
 }
 
 Result<void> check_readable(const AddRequest& request) {
-  const bool readable = ::access((request.path + "/.").c_str(), R_OK | X_OK) == 0;
-  const int error = errno;
-  if (readable) return {};
+  const auto try_it = [inside = request.path + "/."] { return ::access(inside.c_str(), R_OK | X_OK) == 0 ? 0 : errno; };
+  const int error = unless_hung(request.path, kMountTimeout, try_it).value_or(ETIMEDOUT);
+  if (error == 0) return {};
+  if (error == ETIMEDOUT) return core::fail(Errc::kConflict, not_responding(request.path));
   if (error == EACCES) {
     return core::fail(
         Errc::kInvalidArgument,

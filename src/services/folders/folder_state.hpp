@@ -100,7 +100,7 @@ struct FolderState {
   ScanCounts counts;
   std::map<std::string, library::FileSong> unheld;  ///< by path: present files that may lack their holds
   std::uint64_t new_bytes = 0;                      ///< of all files that scans have given the backup to copy
-  bool remote = false;                              ///< on a network file system
+  bool unwatched = false;                           ///< as in Walk
   bool listed = false;                              ///< among the folders of the cluster, since this start
   std::optional<core::Error> taken_over;            ///< as the list of folders last showed
   std::atomic<bool> stopping = false;

@@ -62,10 +62,10 @@ bool ScanProgress::is_settled(const SeenFile& file) const {
   const auto path = folder.absolute(file.path);
   if (stamp_of(path) != file.stamp) return false;
   // A file server's clock may be wrong, and NFS refuses leases.
-  if (folder.remote) return true;
+  if (is_within(file.path, walk.remote)) return true;
   const auto age =
       folder.context.clock.wall_now().time_since_epoch() - std::chrono::nanoseconds(file.stamp.changed_ns);
-  return std::chrono::abs(age) > kOpenFileTimeout || !(folder.watcher.is_open(file.path) || has_writer(path));
+  return std::chrono::abs(age) > kOpenFileTimeout || !has_writer(path).value_or(folder.watcher.is_open(file.path));
 }
 
 void ScanProgress::record(SeenFile file, const core::Error& error) {

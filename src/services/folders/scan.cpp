@@ -16,19 +16,17 @@
 #include <boost/asio/this_coro.hpp>
 
 #include "core/blocking.hpp"
-#include "core/file_system.hpp"
 #include "core/identity.hpp"
 #include "core/ingest/encoding.hpp"
 #include "core/ingest/file_roles.hpp"
 #include "core/ingest/grouping.hpp"
-#include "core/ingest/m3u.hpp"
 #include "core/ingest/name_rules.hpp"
 #include "core/ingest/playlist_files.hpp"
 #include "core/ingest/text.hpp"
-#include "core/smart/rules.hpp"
 #include "core/song_editor.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
+#include "services/folders/folder_playlists.hpp"
 #include "services/folders/group_import.hpp"
 #include "services/folders/held_files.hpp"
 #include "services/listeners/parallel.hpp"
@@ -73,7 +71,7 @@ class Scan : public std::enable_shared_from_this<Scan> {
     if (!walked && walked.error().code != core::Errc::kUnavailable) co_return std::unexpected(walked.error());
     if (!walked) outcome.offline = walked.error().detail;
     if (outcome.offline) co_return outcome;
-    folder_.remote = remote_;
+    if (everything || walked->unwatched) folder_.unwatched = walked->unwatched;
     progress_.walk = std::move(*walked);
     if (!walk_.is_empty() || folder_.list->unsaved() > 0) KADENZA_CO_TRY_VOID(co_await folder_.list.load());
     if (!walk_.is_empty() && !folder_.list.is_complete()) KADENZA_CO_TRY_VOID(co_await check_partial_list());
@@ -96,7 +94,6 @@ class Scan : public std::enable_shared_from_this<Scan> {
  private:
   /// Blocking. Only a walk of everything can tell an empty folder from a deleted album.
   Result<Walk> look(const ScanRequest& request) {
-    remote_ = core::file_system_of(folder_.settings.path).is_remote();
     WalkRequest wanted{folder_.settings.path, folder_.settings.exclude};
     wanted.scope.clear();
     for (const std::string& directory : request.scope) wanted.scope.insert(album_directory(directory));
@@ -191,10 +188,14 @@ class Scan : public std::enable_shared_from_this<Scan> {
     for (const auto& [directory, files] : walk_.changed) {
       for (const WalkedFile& file : files) {
         if (!file.changed || !is_audio_path(file.seen.path)) continue;
+        // inotify reports "touch -c -m" as a write that is never closed.
+        const auto* known = folder_.list->known().find(file.seen.path);
+        if (known != nullptr && known->stamp.size == file.seen.stamp.size)
+          folder_.watcher.assume_closed(file.seen.path);
         ++folder_.counts.files;
         folder_.counts.bytes += file.seen.stamp.size;
         const core::Duration age = now - std::chrono::nanoseconds(file.seen.stamp.changed_ns);
-        wait = std::max(wait, remote_ ? kRemoteSettle : std::min(kLocalSettle, kLocalSettle - age));
+        wait = std::max(wait, is_within(directory, walk_.remote) ? kRemoteSettle : std::min(kLocalSettle, kLocalSettle - age));
       }
     }
     if (wait > core::Duration(0)) co_await context_.timers.sleep_until(context_.clock.now() + wait);
@@ -426,106 +427,16 @@ class Scan : public std::enable_shared_from_this<Scan> {
 
   /// Last, so that a scan which is interrupted still finds a new cover or text changed the next time.
   Task<Result<void>> record_other_files() {
-    std::map<std::string, SeenFile> playlists;
-    if (folder_.counts.added + folder_.counts.existing + folder_.counts.moved > 0) {
-      auto find = [this] { return folder_.cache.files_with(SeenFile::Result::kOpenPlaylist); };
-      KADENZA_CO_TRY(const auto open, co_await core::run_on(context_.blocking, std::move(find)));
-      for (const SeenFile& file : open) {
-        if (!walk_.is_gone(file.path)) playlists[file.path] = file;
-      }
-    }
     for (const auto& [directory, files] : walk_.changed) {
       for (const WalkedFile& file : files) {
         const auto name = core::ingest::name_of(file.seen.path);
-        if (!file.changed || is_audio_path(name)) continue;
-        if (core::ingest::is_playlist_name(name)) {
-          playlists[file.seen.path] = file.seen;
-        } else if (core::ingest::file_kind(name) != core::ingest::FileKind::kUnsupported) {
+        if (!file.changed || is_audio_path(name) || core::ingest::is_playlist_name(name)) continue;
+        if (core::ingest::file_kind(name) != core::ingest::FileKind::kUnsupported) {
           progress_.results.files.push_back(file.seen);
         }
       }
     }
-    // Rules may refer to the other playlists.
-    std::vector<std::pair<std::string, SeenFile>> ordered(playlists.begin(), playlists.end());
-    std::ranges::stable_partition(ordered,
-                                  [](const auto& one) { return !core::ingest::is_nsp_name(one.first); });
-    std::map<std::string, std::size_t> retries;
-    for (std::size_t next = 0; next < ordered.size(); ++next) {
-      SeenFile file = std::move(ordered[next].second);
-      const auto complete = co_await import_playlist(file.path);
-      // It may refer to a smart playlist that comes later.
-      if (!complete && complete.error().detail.id() == "smart_playlist_reference_unknown" &&
-          ++retries[file.path] <= core::smart::kPlaylistDepthMax) {
-        ordered.emplace_back(file.path, file);
-        continue;
-      }
-      file.result = complete && !*complete ? SeenFile::Result::kOpenPlaylist : SeenFile::Result::kOther;
-      if (complete) {
-        progress_.results.files.push_back(std::move(file));
-      } else {
-        auto error = complete.error();
-        // Otherwise every scan would try again all playlists that are over the user's limit.
-        if (error.code == core::Errc::kTooLarge || error.code == core::Errc::kNoSpace)
-          error.code = core::Errc::kInvalidArgument;
-        progress_.record(std::move(file), error);
-      }
-    }
-    co_return Result<void>();
-  }
-
-  /// Playlists from Windows and macOS may spell a path in another case or Unicode form.
-  const core::ingest::KnownFile* first_known(std::vector<std::string> paths) {
-    const auto& known = folder_.list->known();
-    const auto root = folder_.absolute("");
-    std::erase_if(paths, [&root](const std::string& path) { return !path.starts_with(root); });
-    for (std::string& path : paths) {
-      path.erase(0, root.size());
-      if (const auto* file = known.find(path)) return file;
-    }
-    if (!paths.empty() && path_by_normal_form_.empty()) {
-      for (const auto& [path, file] : known.files())
-        path_by_normal_form_.emplace(core::ingest::path_key(path), path);
-    }
-    for (const std::string& path : paths) {
-      const auto found = path_by_normal_form_.find(core::ingest::path_key(path));
-      if (found != path_by_normal_form_.end()) return known.find(found->second);
-    }
-    return nullptr;
-  }
-
-  /// Returns whether every entry is a song.
-  Task<Result<bool>> import_playlist(std::string path) {
-    core::ingest::PlaylistFile playlist;
-    playlist.source = folder_.absolute(path);
-    auto read = [&]() -> Result<std::string> {
-      // The playlists of an export are left to `kadenza import`.
-      if (stamp_of(std::string(core::ingest::folder_of(playlist.source)) + "/personal-data.json")) return "";
-      return read_whole_file(playlist.source, core::ingest::kPlaylistFileBytesMax,
-                             context_.private_directories);
-    };
-    KADENZA_CO_TRY(const auto bytes, co_await core::run_on(context_.disk, std::move(read)));
-    if (bytes.empty()) co_return true;
-    auto owner = progress_.owner;
-    owner.receipt = core::Receipt(true);  // a node that is cut off imports all the same
-    if (core::ingest::is_nsp_name(path)) {
-      playlist.nsp = bytes;
-      KADENZA_CO_TRY_VOID(co_await core::ingest::sync_playlist(context_.listeners, std::move(owner),
-                                                               std::move(playlist), context_.deadline()));
-      co_return true;
-    }
-    KADENZA_CO_TRY(const auto parsed, core::ingest::parse_m3u(core::ingest::unify_text_file(bytes)));
-    playlist.name = display_path(parsed.name);
-    bool complete = true;
-    for (const auto& entry : parsed.entries) {
-      const auto* known = first_known(core::ingest::entry_paths(playlist.source, entry.location));
-      complete = complete && known != nullptr && !known->songs.empty();
-      if (known == nullptr) continue;
-      for (const core::FileIdentity& song : known->songs) playlist.songs.push_back(song.song);
-    }
-    if (playlist.songs.empty()) co_return complete;
-    KADENZA_CO_TRY_VOID(co_await core::ingest::sync_playlist(context_.listeners, std::move(owner),
-                                                             std::move(playlist), context_.deadline()));
-    co_return complete;
+    co_return co_await import_playlists(progress_);
   }
 
   FolderState& folder_;
@@ -533,9 +444,7 @@ class Scan : public std::enable_shared_from_this<Scan> {
   core::Background& workers_;
   ScanProgress progress_;
   const Walk& walk_ = progress_.walk;
-  bool remote_ = false;
   PathSet albums_;                                          ///< the album directories to plan
-  std::map<std::string, std::string> path_by_normal_form_;  ///< filled on first use
   core::Semaphore slots_{kGroupSlots};
   std::set<core::AlbumId> storing_;
   core::Instant next_checkpoint_ = context_.clock.now() + kCheckpointEvery;

@@ -21,6 +21,7 @@ constexpr std::uint32_t kScanCacheKib = 512;
 constexpr const char* kScanCacheSchema = R"(
   PRAGMA journal_mode = WAL;
   PRAGMA synchronous = NORMAL;
+  CREATE TABLE IF NOT EXISTS playlists(path TEXT PRIMARY KEY, entries TEXT NOT NULL);
   CREATE TABLE IF NOT EXISTS directories(path TEXT PRIMARY KEY, mount INTEGER NOT NULL) WITHOUT ROWID;
   CREATE TABLE IF NOT EXISTS files(
     directory TEXT NOT NULL, name TEXT NOT NULL, size INTEGER NOT NULL, modified INTEGER NOT NULL,
@@ -106,6 +107,25 @@ core::Result<std::vector<SeenFile>> ScanCache::files_with(SeenFile::Result resul
   return files;
 }
 
+core::Result<std::optional<std::string>> ScanCache::playlist(const std::string& path) {
+  std::optional<std::string> entries;
+  const auto read = [&](Connection& connection) {
+    Query query(connection, "SELECT entries FROM playlists WHERE path = ?1", path);
+    if (query.step()) entries.emplace(query.text(0));
+  };
+  KADENZA_TRY_VOID(with_connection(read));
+  return entries;
+}
+
+core::Result<std::vector<std::string>> ScanCache::playlist_paths() {
+  std::vector<std::string> paths;
+  const auto read = [&paths](Connection& connection) {
+    for (Query query(connection, "SELECT path FROM playlists"); query.step();) paths.emplace_back(query.text(0));
+  };
+  KADENZA_TRY_VOID(with_connection(read));
+  return paths;
+}
+
 core::Result<void> ScanCache::apply(const Changes& changes) {
   return with_connection([&changes](Connection& connection) {
     SQLite::Transaction transaction(connection.raw());
@@ -126,6 +146,10 @@ core::Result<void> ScanCache::apply(const Changes& changes) {
             file.stamp.size, file.stamp.modified_ns, file.stamp.changed_ns,
             static_cast<std::int32_t>(file.result), file.plan, reason)
           .run();
+    }
+    for (const auto& [path, entries] : changes.playlists) {
+      Query(connection, "DELETE FROM playlists WHERE path = ?1", path).run();
+      if (entries) Query(connection, "INSERT INTO playlists VALUES (?1, ?2)", path, *entries).run();
     }
     transaction.commit();
   });

@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -46,6 +47,7 @@ class ScanCache {
     std::vector<std::string> gone_directories;
     std::vector<SeenFile> files;
     std::vector<std::string> gone_files;
+    std::map<std::string, std::optional<std::string>> playlists;  ///< by path; none deletes one
   };
 
   /// The file is created on first use, and again if it is corrupt.
@@ -57,6 +59,9 @@ class ScanCache {
   /// Sorted by path.
   core::Result<std::vector<SeenFile>> files_in(const std::string& directory);
   core::Result<std::vector<SeenFile>> files_with(SeenFile::Result result);
+  /// The songs that a playlist file's entries had, as import_playlists() encodes them.
+  core::Result<std::optional<std::string>> playlist(const std::string& path);
+  core::Result<std::vector<std::string>> playlist_paths();
   core::Result<void> apply(const Changes& changes);
   /// Deletes the file.
   void clear();

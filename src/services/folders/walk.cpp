@@ -7,16 +7,19 @@
 #include <filesystem>
 #include <memory>
 #include <system_error>
+#include <tuple>
 #include <utility>
 
 #include <dirent.h>
 #include <fcntl.h>
 #include <sys/stat.h>
 
+#include "core/file_system.hpp"
 #include "core/ingest/ignore_rules.hpp"
 #include "core/ingest/name_rules.hpp"
 #include "core/ingest/text.hpp"
 #include "services/folders/file_reader.hpp"
+#include "services/folders/hung_paths.hpp"
 
 namespace kadenza::services::folders {
 namespace {
@@ -39,12 +42,15 @@ struct CloseDirectory {
   void operator()(DIR* directory) const { ::closedir(directory); }
 };
 
+/// May outlive walk_folder(), so it uses the cache and the request's callback only under Watchdog::pin().
 class Walker {
  public:
-  Walker(const WalkRequest& request, ScanCache& cache) : request_(request), cache_(cache) {}
+  Walker(const WalkRequest& request, ScanCache& cache, Watchdog& watchdog, const std::set<std::string>& hung)
+ : request_(request), cache_(cache), watchdog_(watchdog), hung_(hung) {}
 
   core::Result<Walk> run() {
-    KADENZA_TRY(walk_.cached_directories, cache_.directories());
+    KADENZA_TRY(walk_.cached_directories, pinned([this] { return cache_.directories(); }));
+    if (!responds("")) return core::fail(core::Errc::kUnavailable, not_responding(request_.root));
     walk_.scope = request_.scope;
     for (std::string_view above : request_.scope) {
       while (!above.empty()) on_the_way_.emplace(above = core::ingest::folder_of(above));
@@ -53,9 +59,8 @@ class Walker {
     real_root_ = std::filesystem::canonical(request_.root, unknown).string();
     IgnoreRules rules;
     for (const std::string& pattern : request_.exclude) rules = rules.with_exclusion(pattern);
-    pending_.push_back({"", rules, false, 0});
+    pending_.push_back({"", rules, false, 0, real_root_});
     while (!pending_.empty()) {
-      if (request_.stopping != nullptr && *request_.stopping) return core::fail(core::Errc::kCancelled);
       const Directory next = std::move(pending_.back());
       pending_.pop_back();
       KADENZA_TRY_VOID(visit(next));
@@ -74,6 +79,7 @@ class Walker {
     IgnoreRules rules;
     bool linked = false;
     dev_t parent_device = 0;
+    std::string real;  ///< absolute, without links
   };
   struct Entry {
     std::string name;
@@ -86,6 +92,8 @@ class Walker {
 
   void unreachable(const std::string& path, const core::Message& warning) {
     walk_.unreachable.insert(path);
+    // No event tells that a disk is back.
+    if (walk_.cached_directories.contains(path) || hung_.contains(absolute(path))) walk_.unwatched = true;
     if (walk_.warnings.size() < kWalkWarningsMax) walk_.warnings.push_back(warning);
   }
 
@@ -95,7 +103,71 @@ class Walker {
     return {};
   }
 
+  template <class Use>
+  std::invoke_result_t<Use> pinned(const Use& use) {
+    const auto pin = watchdog_.pin();
+    if (!pin || (request_.stopping != nullptr && *request_.stopping)) return core::fail(core::Errc::kCancelled);
+    return use();
+  }
+
+  /// Call before touching a path that may be on another mount.
+  bool responds(const std::string& path) {
+    auto whole = absolute(path);
+    if (hung_.contains(whole)) {
+      unreachable(path, not_responding(whole));
+      return false;
+    }
+    watchdog_.enter(std::move(whole));
+    return true;
+  }
+
+  /// A file server may follow links itself, so that a loop looks like ordinary directories. Device and inode
+  /// alone do not prove one: over NFS, all Btrfs subvolumes have the same.
+  bool repeats_an_ancestor(const Directory& directory, const struct stat& status, const std::vector<Entry>& entries) {
+    ancestors_.resize(directory.path.empty() ? 0 : 1 + static_cast<std::size_t>(std::ranges::count(directory.path, '/')));
+    std::string names;
+    for (const Entry& entry : entries) names.append(entry.name).append("/");
+    ancestors_.emplace_back(status.st_dev, status.st_ino, stamp_from(status), std::move(names));
+    return std::ranges::count(ancestors_, ancestors_.back()) > 1;
+  }
+
+  void note_file_system(const Directory& directory, dev_t device) {
+    const auto [known, is_new] = file_systems_.try_emplace(device);
+    if (is_new) known->second = core::file_system_of(directory.real);
+    if (known->second.is_remote()) walk_.remote.insert(directory.path);
+    if (!known->second.reports_all_changes()) walk_.unwatched = true;
+  }
+
+  /// For what was a mount point or a link. Programs write to a mount point while its disk is away, so it
+  /// need not be empty.
+  core::Result<bool> lacks_its_disk(const Directory& directory, dev_t device, const std::vector<Entry>& entries) {
+    if (entries.empty()) return true;
+    const auto may_be_music = [](const Entry& entry) {
+      return entry.type != DT_REG || core::ingest::file_kind(entry.name) == FileKind::kAudio;
+    };
+    if (directory.linked ? std::ranges::any_of(entries, may_be_music) : device != directory.parent_device) return false;
+    KADENZA_TRY(const auto files, pinned([&] { return cache_.files_in(directory.path); }));
+    const auto prefix = directory.path + '/';
+    const auto child = walk_.cached_directories.lower_bound(prefix);
+    if (files.empty() && (child == walk_.cached_directories.end() || !child->first.starts_with(prefix))) return false;
+    return std::ranges::none_of(entries, [&](const Entry& entry) {
+      const auto path = prefix + entry.name;
+      return walk_.cached_directories.contains(path) || std::ranges::binary_search(files, path, {}, &SeenFile::path);
+    });
+  }
+
+  core::Message broken_link(const std::string& path, int error) const {
+    std::error_code unknown;
+    const auto target = std::filesystem::read_symlink(absolute(path), unknown);
+    if (error != ENOENT) return read_failure(absolute(path), error);
+    return core::message("folder_link_broken",
+                         "{} is a link to {}, which the node cannot see. If that exists, add it as a folder of its "
+                         "own: with “sudo kadenza-add-folder” for the packaged service, or mounted into the container.",
+                         display_path(absolute(path)), display_path(target.native()));
+  }
+
   core::Result<void> visit(const Directory& directory) {
+    if (!responds(directory.path)) return {};
     const std::string whole = absolute(directory.path);
     const std::unique_ptr<DIR, CloseDirectory> stream(::opendir(whole.c_str()));
     if (!stream && errno == ENOENT &&
@@ -106,25 +178,36 @@ class Walker {
     struct stat status {};
     if (!stream || ::fstat(::dirfd(stream.get()), &status) != 0)
       return skip(directory.path, read_failure(whole, errno));
-    if (!entered_.emplace(status.st_dev, status.st_ino).second) return {};
-    if (request_.entering) request_.entering(directory.path);
+    // Links to the folder's own directories are not followed, so only others can be reached twice.
+    if (!is_below(directory.real, real_root_) && !entered_.insert(directory.real).second) return {};
+    if (status.st_dev != directory.parent_device) note_file_system(directory, status.st_dev);
+    const auto announce = [&] {
+      if (request_.entering) request_.entering(directory.path);
+      return core::Result<void>();
+    };
+    KADENZA_TRY_VOID(pinned(announce));
     std::vector<Entry> entries;
     errno = 0;
     while (const dirent* entry = ::readdir(stream.get())) {
       const std::string_view name = entry->d_name;
       if (name != "." && name != "..") entries.push_back({std::string(name), entry->d_type});
+      watchdog_.note_progress();
       errno = 0;
     }
     if (errno != 0) return skip(directory.path, read_failure(whole, errno));
     std::ranges::sort(entries, {}, &Entry::name);
+    if (repeats_an_ancestor(directory, status, entries)) return {};
 
     const auto cached = walk_.cached_directories.find(directory.path);
     const bool is_cached = cached != walk_.cached_directories.end();
-    if (entries.empty() && is_cached && cached->second) {
-      return skip(directory.path, core::message("folder_mount_empty",
-                                                "{} is empty, so its disk seems to be offline. Mount it, or "
-                                                "delete this directory if its files are gone.",
+    if (is_cached && cached->second) {
+      KADENZA_TRY(const bool is_away, lacks_its_disk(directory, status.st_dev, entries));
+      if (is_away) {
+        return skip(directory.path, core::message("folder_mount_empty",
+                                                "{} has none of its files, so its disk seems to be offline. Mount it, or "
+                                                "rename or delete this directory if they are gone.",
                                                 display_path(whole)));
+      }
     }
     const auto rules = rules_in(directory, entries);
     if (!rules) return skip(directory.path, rules.error().detail);
@@ -139,8 +222,12 @@ class Walker {
 
     std::vector<WalkedFile> files;
     const auto first_child = pending_.size();
-    for (const Entry& entry : entries)
-      take(::dirfd(stream.get()), {directory.path, *rules, false, status.st_dev}, entry, files);
+    const Directory parent{directory.path, *rules, false, status.st_dev, directory.real};
+    for (const Entry& entry : entries) {
+      take(::dirfd(stream.get()), parent, entry, files);
+      if (entry.type != DT_REG) watchdog_.enter(whole);
+      watchdog_.note_progress();
+    }
     std::reverse(pending_.begin() + static_cast<std::ptrdiff_t>(first_child), pending_.end());
     return compare(directory.path, is_cached, std::move(files));
   }
@@ -170,6 +257,7 @@ class Walker {
     if (entry.type == DT_DIR) {
       status.st_mode = S_IFDIR;
     } else {
+      if (entry.type != DT_REG && !responds(path)) return;
       readable = ::fstatat(descriptor, entry.name.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0;
       if (!readable && errno == ENOENT) return;
     }
@@ -186,13 +274,14 @@ class Walker {
       return;
     }
     if (!readable) {
-      unreachable(path, read_failure(absolute(path), error));
+      unreachable(path, linked ? broken_link(path, error) : read_failure(absolute(path), error));
       return;
     }
+    std::string real;
     if (linked || is_directory) {
       std::error_code unknown;
-      const auto real =
-          linked ? std::filesystem::canonical(absolute(path), unknown).string() : real_root_ + '/' + path;
+      real =
+          linked ? std::filesystem::canonical(absolute(path), unknown).string() : parent.real + '/' + entry.name;
       // A link to a directory of this folder would give its files a second path.
       const bool is_alias =
           linked && is_directory && (is_below(real, real_root_) || is_below(real_root_, real));
@@ -200,7 +289,7 @@ class Walker {
     }
     if (is_directory) {
       if (is_within(path, walk_.scope) || on_the_way_.contains(path))
-        pending_.push_back({std::move(path), parent.rules, linked, parent.parent_device});
+        pending_.push_back({std::move(path), parent.rules, linked, parent.parent_device, std::move(real)});
     } else if (S_ISREG(status.st_mode)) {
       walk_.has_audio = walk_.has_audio || kind == FileKind::kAudio;
       files.push_back({{std::move(path), stamp_from(status)}, true});
@@ -210,7 +299,7 @@ class Walker {
   core::Result<void> compare(const std::string& directory, bool is_cached, std::vector<WalkedFile> files) {
     std::vector<SeenFile> cached;
     if (is_cached) {
-      KADENZA_TRY(cached, cache_.files_in(directory));
+      KADENZA_TRY(cached, pinned([&] { return cache_.files_in(directory); }));
     }
     bool differs = !is_cached;
     for (SeenFile& old : cached) {
@@ -232,11 +321,15 @@ class Walker {
 
   const WalkRequest& request_;
   ScanCache& cache_;
+  Watchdog& watchdog_;
+  const std::set<std::string>& hung_;
   Walk walk_;
   std::string real_root_;
   PathSet on_the_way_;  ///< directories above the scope
   std::vector<Directory> pending_;
-  std::set<std::pair<dev_t, ino_t>> entered_;
+  std::set<std::string> entered_;  ///< real paths outside the folder
+  std::vector<std::tuple<dev_t, ino_t, core::ingest::FileStamp, std::string>> ancestors_;
+  std::map<dev_t, core::FileSystem> file_systems_;
 };
 
 }  // namespace
@@ -270,7 +363,19 @@ bool Walk::is_gone(std::string_view file) const {
 }
 
 core::Result<Walk> walk_folder(const WalkRequest& request, ScanCache& cache) {
-  return Walker(request, cache).run();
+  // Each further attempt leaves out the path at which the last one hung.
+  constexpr int kAttemptsMax = 8;
+  std::set<std::string> hung;
+  for (int attempt = 0; attempt < kAttemptsMax; ++attempt) {
+    hung.merge(hung_paths());
+    const auto walked = std::make_shared<core::Result<Walk>>();
+    auto work = [request, hung, walked, &cache](Watchdog& watchdog) {
+      *walked = Walker(request, cache, watchdog, hung).run();
+    };
+    if (Watchdog::run(std::move(work), kMountTimeout, request.stopping)) return std::move(*walked);
+    if (request.stopping != nullptr && *request.stopping) return core::fail(core::Errc::kCancelled);
+  }
+  return core::fail(core::Errc::kUnavailable, not_responding(request.root));
 }
 
 }  // namespace kadenza::services::folders

@@ -35,6 +35,23 @@ bool Watcher::is_complete() const {
   return inotify_ && complete_;
 }
 
+std::optional<core::Message> Watcher::warning() const {
+  if (is_complete()) return std::nullopt;
+  if (!inotify_) {
+    return core::message("folder_without_inotify",
+                         "The system refuses further inotify instances, so only periodic scans find "
+                         "changes. Raise fs.inotify.max_user_instances and restart the node.");
+  }
+  return core::message("folder_not_watched",
+                       "The system refuses further inotify watches, so only periodic scans find "
+                       "changes. Raise fs.inotify.max_user_watches and restart the node.");
+}
+
+void Watcher::assume_closed(const std::string& path) {
+  const std::scoped_lock lock(mutex_);
+  open_.erase(path);
+}
+
 bool Watcher::is_open(const std::string& path) const {
   const std::scoped_lock lock(mutex_);
   return open_.contains(path);

@@ -3,10 +3,12 @@
 
 #include <cstddef>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <string>
 #include <unordered_map>
 
+#include "core/error.hpp"
 #include "core/unique_fd.hpp"
 
 namespace kadenza::services::folders {
@@ -28,10 +30,14 @@ class Watcher {
   void watch(const std::string& directory);
   /// False once the system has refused a watch.
   bool is_complete() const;
+  /// Unless it is complete: which limit to raise.
+  std::optional<core::Message> warning() const;
   /// Reads the pending events. Never blocks.
   Changes take();
   /// Whether the file was written to and has not been closed since.
   bool is_open(const std::string& path) const;
+  /// Until the next write.
+  void assume_closed(const std::string& path);
 
  private:
   void note(Changes& changes, const std::string& directory, const std::string& name, unsigned mask);

@@ -3,6 +3,7 @@
 
 #include <filesystem>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -54,6 +55,7 @@ class FileReferences {
   virtual core::Task<core::Result<void>> move(blobs::FolderFile from, blobs::FolderFile to,
                                               core::Digest audio) = 0;
   virtual void set_offline(const std::filesystem::path& folder, bool offline) = 0;
+  virtual std::set<std::string> take_failed_files(const std::filesystem::path& folder) = 0;
   /// Leaves the records as they are.
   virtual core::Task<core::Result<void>> forget(blobs::FolderFile file, core::Digest audio) = 0;
 

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -104,6 +105,8 @@ class InPlaceSongs {
                                                 core::Deadline deadline) = 0;
   /// A folder that is missing, empty or hung is found offline without this call. Not persisted. Never blocks.
   virtual void set_offline(const std::filesystem::path& folder, bool offline) = 0;
+  /// The folder's paths that a read or the scrub has found changed or gone since the last call. Never blocks.
+  virtual std::set<std::string> take_failed_files(const std::filesystem::path& folder) = 0;
 
   /// Whether the cluster has feature level 8. Below it, the next four calls do nothing. Never blocks.
   virtual bool has_holds() const = 0;

@@ -255,6 +255,10 @@ Task<Result<void>> LocalReferences::forget(blobs::FolderFile file, core::Digest 
   co_return co_await core::run_on(waiters(), std::move(work));
 }
 
+std::set<std::string> LocalReferences::take_failed_files(const std::filesystem::path& folder) {
+  return library_.reference_store->take_failed_files(folder);
+}
+
 void LocalReferences::set_offline(const std::filesystem::path& folder, bool offline) {
   library_.reference_store->set_offline(folder, offline);
 }

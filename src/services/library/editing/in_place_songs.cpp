@@ -297,6 +297,9 @@ class FolderSongs final : public InPlaceSongs {
   Task<Result<void>> forget(FolderFile file, core::Digest audio, core::Deadline deadline) override {
     return forget_file(*node_, std::move(file), audio, deadline);
   }
+  std::set<std::string> take_failed_files(const std::filesystem::path& folder) override {
+    return references().take_failed_files(folder);
+  }
   void set_offline(const std::filesystem::path& folder, bool offline) override {
     references().set_offline(folder, offline);
   }

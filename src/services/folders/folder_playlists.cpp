@@ -1,0 +1,245 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/folders/folder_playlists.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <set>
+#include <sstream>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/blocking.hpp"
+#include "core/ingest/encoding.hpp"
+#include "core/ingest/m3u.hpp"
+#include "core/ingest/playlist_files.hpp"
+#include "core/ingest/text.hpp"
+#include "core/sha256.hpp"
+#include "core/smart/rules.hpp"
+#include "services/folders/file_reader.hpp"
+#include "services/folders/group_import.hpp"
+#include "services/listeners/song_table.hpp"
+
+namespace kadenza::services::folders {
+namespace {
+
+using core::Result;
+using core::Task;
+
+/// A song of a playlist file. The entry of a CUE image has several.
+struct ResolvedEntry {
+  std::string location;  ///< hashed
+  core::SongId song;
+};
+using ResolvedEntries = std::vector<ResolvedEntry>;
+
+std::string encode_resolved(const ResolvedEntries& entries) {
+  std::string text;
+  for (const auto& [location, song] : entries) text.append(location).append(" ").append(song.text()).append("\n");
+  return text;
+}
+
+ResolvedEntries decode_resolved(const std::string& text) {
+  ResolvedEntries entries;
+  std::istringstream lines(text);
+  for (std::string location, song; lines >> location >> song;) {
+    if (const auto id = core::SongId::parse(song)) entries.push_back({location, *id});
+  }
+  return entries;
+}
+
+std::vector<core::SongId> resolved_songs(const ResolvedEntries& entries) {
+  std::vector<core::SongId> songs(entries.size());
+  std::ranges::transform(entries, songs.begin(), &ResolvedEntry::song);
+  return songs;
+}
+
+class PlaylistImport {
+ public:
+  explicit PlaylistImport(ScanProgress& scan) : scan_(scan), folder_(scan.folder), context_(scan.folder.context) {}
+
+  Task<Result<void>> run() {
+    auto list_remembered = [this] { return folder_.cache.playlist_paths(); };
+    KADENZA_CO_TRY(gone_, co_await core::run_on(context_.blocking, std::move(list_remembered)));
+    std::erase_if(gone_, [this](const std::string& path) { return !scan_.walk.is_gone(path); });
+    for (const std::string& path : gone_) scan_.results.playlists[path] = std::nullopt;
+    KADENZA_CO_TRY(const auto playlists, co_await files_to_import());
+    // Rules may refer to the other playlists.
+    std::vector<std::pair<std::string, SeenFile>> ordered(playlists.begin(), playlists.end());
+    std::ranges::stable_partition(ordered,
+                                  [](const auto& one) { return !core::ingest::is_nsp_name(one.first); });
+    std::map<std::string, std::size_t> retries;
+    for (std::size_t next = 0; next < ordered.size(); ++next) {
+      SeenFile file = std::move(ordered[next].second);
+      const auto complete = co_await import_playlist(file.path);
+      // It may refer to a smart playlist that comes later.
+      if (!complete && complete.error().detail.id() == "smart_playlist_reference_unknown" &&
+          ++retries[file.path] <= core::smart::kPlaylistDepthMax) {
+        ordered.emplace_back(file.path, file);
+        continue;
+      }
+      file.result = complete && !*complete ? SeenFile::Result::kOpenPlaylist : SeenFile::Result::kOther;
+      if (complete) {
+        scan_.results.files.push_back(std::move(file));
+      } else {
+        auto error = complete.error();
+        // Otherwise every scan would try again all playlists that are over the user's limit.
+        if (error.code == core::Errc::kTooLarge || error.code == core::Errc::kNoSpace)
+          error.code = core::Errc::kInvalidArgument;
+        scan_.record(std::move(file), error);
+      }
+    }
+    co_return Result<void>();
+  }
+
+ private:
+  Task<Result<std::map<std::string, SeenFile>>> files_to_import() {
+    std::map<std::string, SeenFile> playlists;
+    if (folder_.counts.added + folder_.counts.existing + folder_.counts.moved > 0) {
+      auto find = [this] { return folder_.cache.files_with(SeenFile::Result::kOpenPlaylist); };
+      KADENZA_CO_TRY(const auto open, co_await core::run_on(context_.blocking, std::move(find)));
+      for (const SeenFile& file : open) {
+        if (!scan_.walk.is_gone(file.path) && !is_within(file.path, scan_.walk.unreachable)) playlists[file.path] = file;
+      }
+    }
+    for (const auto& [directory, files] : scan_.walk.changed) {
+      for (const WalkedFile& file : files) {
+        if (file.changed && core::ingest::is_playlist_name(core::ingest::name_of(file.seen.path)))
+          playlists[file.seen.path] = file.seen;
+      }
+    }
+    co_return playlists;
+  }
+
+  /// Playlists from Windows and macOS may spell a path in another case or Unicode form.
+  const core::ingest::KnownFile* first_known(std::vector<std::string> paths) {
+    const auto& known = folder_.list->known();
+    const auto root = folder_.absolute("");
+    std::erase_if(paths, [&root](const std::string& path) { return !path.starts_with(root); });
+    for (std::string& path : paths) {
+      path.erase(0, root.size());
+      if (const auto* file = known.find(path)) return file;
+    }
+    if (!paths.empty() && path_by_normal_form_.empty()) {
+      for (const auto& [path, file] : known.files())
+        path_by_normal_form_.emplace(core::ingest::path_key(path), path);
+    }
+    for (const std::string& path : paths) {
+      const auto found = path_by_normal_form_.find(core::ingest::path_key(path));
+      if (found != path_by_normal_form_.end()) return known.find(found->second);
+    }
+    return nullptr;
+  }
+
+  /// Blocking. Fills in what earlier scans knew of the file, and returns its entries of then. A new file
+  /// has those of a vanished one with its name, which it may have been.
+  Result<ResolvedEntries> recall(core::ingest::FolderPlaylist& file) {
+    using core::ingest::name_of;
+    KADENZA_TRY(const auto own, folder_.cache.playlist(file.path));
+    if (own) {
+      auto entries = decode_resolved(*own);
+      file.is_new = false;
+      file.base = resolved_songs(entries);
+      return entries;
+    }
+    KADENZA_TRY(const auto seen, folder_.cache.files_in(std::string(core::ingest::folder_of(file.path))));
+    const auto cached = std::ranges::find(seen, file.path, &SeenFile::path);
+    file.is_new = scan_.walk.is_first() || cached == seen.end() || cached->result == SeenFile::Result::kRetry;
+    const auto has_its_name = [&file](const std::string& path) { return name_of(path) == name_of(file.path); };
+    if (std::ranges::count_if(gone_, has_its_name) != 1) return ResolvedEntries();
+    KADENZA_TRY(const auto moved, folder_.cache.playlist(*std::ranges::find_if(gone_, has_its_name)));
+    return decode_resolved(moved.value_or(""));
+  }
+
+  /// Gives `playlist` the songs of the entries: by their paths, or else as they were `before`.
+  Task<Result<ResolvedEntries>> resolve(const core::ingest::M3u& parsed, const ResolvedEntries& before,
+                                        core::ingest::PlaylistFile& playlist) {
+    constexpr std::size_t kLocationDigits = 16;
+    std::map<std::string, std::vector<core::SongId>> remembered;
+    for (const ResolvedEntry& entry : before) {
+      auto& songs = remembered[entry.location];
+      if (std::ranges::find(songs, entry.song) == songs.end()) songs.push_back(entry.song);
+    }
+    bool& complete = playlist.in_folder->is_complete;
+    ResolvedEntries entries;
+    for (const auto& entry : parsed.entries) {
+      const auto location = core::sha256(entry.location).text().substr(0, kLocationDigits);
+      const auto* known = first_known(core::ingest::entry_paths(playlist.source, entry.location));
+      if (known != nullptr && !known->songs.empty()) {
+        for (const core::FileIdentity& song : known->songs) entries.push_back({location, song.song});
+      } else {
+        complete = false;
+        for (const core::SongId& song : remembered[location]) entries.push_back({location, song});
+      }
+    }
+    listeners::SongTable listed(context_.library);
+    KADENZA_CO_TRY_VOID(co_await listed.load(resolved_songs(entries), context_.deadline()));
+    const auto is_removed = [&listed](const ResolvedEntry& entry) { return listed.find(entry.song) == nullptr; };
+    if (std::erase_if(entries, is_removed) > 0) complete = false;
+    for (ResolvedEntry& entry : entries) entry.song = listed.find(entry.song)->id;
+    playlist.songs = resolved_songs(entries);
+    co_return entries;
+  }
+
+  Task<Result<std::set<std::string>>> other_folders() {
+    if (other_folders_) co_return *other_folders_;
+    KADENZA_CO_TRY(const auto all, co_await file_lists::listed_folders(context_.documents, context_.deadline()));
+    auto& ids = other_folders_.emplace();
+    for (const auto& listed : all) ids.insert(listed.id);
+    ids.erase(folder_.settings.id);
+    co_return ids;
+  }
+
+  /// Returns whether every entry is a song.
+  Task<Result<bool>> import_playlist(std::string path) {
+    core::ingest::PlaylistFile playlist;
+    playlist.source = folder_.absolute(path);
+    auto read = [&]() -> Result<std::string> {
+      // The playlists of an export are left to `kadenza import`.
+      if (stamp_of(std::string(core::ingest::folder_of(playlist.source)) + "/personal-data.json")) return "";
+      return read_whole_file(playlist.source, core::ingest::kPlaylistFileBytesMax, context_.private_directories);
+    };
+    KADENZA_CO_TRY(const auto bytes, co_await core::run_on(context_.disk, std::move(read)));
+    if (bytes.empty()) co_return true;
+    auto& file = playlist.in_folder.emplace();
+    file.folder = folder_.settings.id;
+    file.path = path;
+    KADENZA_CO_TRY(file.other_folders, co_await other_folders());
+    auto read_cache = [&] { return recall(file); };
+    KADENZA_CO_TRY(const auto before, co_await core::run_on(context_.blocking, std::move(read_cache)));
+    ResolvedEntries entries;
+    if (core::ingest::is_nsp_name(path)) {
+      playlist.nsp = bytes;
+    } else {
+      KADENZA_CO_TRY(const auto parsed, core::ingest::parse_m3u(core::ingest::unify_text_file(bytes)));
+      playlist.name = display_path(parsed.name);
+      KADENZA_CO_TRY(entries, co_await resolve(parsed, before, playlist));
+      if (entries.empty()) co_return file.is_complete;
+    }
+    auto owner = scan_.owner;
+    owner.receipt = core::Receipt(true);  // a node that is cut off imports all the same
+    KADENZA_CO_TRY_VOID(
+        co_await core::ingest::sync_playlist(context_.listeners, std::move(owner), playlist, context_.deadline()));
+    scan_.results.playlists[path] = encode_resolved(entries);
+    co_return file.is_complete;
+  }
+
+  ScanProgress& scan_;
+  FolderState& folder_;
+  const Context& context_;
+  std::vector<std::string> gone_;  ///< remembered playlist files that this scan found gone
+  // Filled on first use:
+  std::optional<std::set<std::string>> other_folders_;
+  std::map<std::string, std::string> path_by_normal_form_;
+};
+
+}  // namespace
+
+Task<Result<void>> import_playlists(ScanProgress& scan) {
+  PlaylistImport playlists(scan);
+  co_return co_await playlists.run();
+}
+
+}  // namespace kadenza::services::folders
