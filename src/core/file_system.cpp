@@ -36,7 +36,8 @@ bool FileSystem::is_remote() const {
 
 bool FileSystem::reports_all_changes() const {
   // A fuseblk driver has its disk to itself.
-  return !is_remote() && type != "fuse" && !type.starts_with("fuse.") && type != "virtiofs" && type != "vboxsf";
+  return !is_remote() && type != "fuse" && !type.starts_with("fuse.") && type != "virtiofs" &&
+         type != "vboxsf";
 }
 
 bool FileSystem::lacks_permissions() const {

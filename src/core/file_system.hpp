@@ -10,8 +10,8 @@ namespace kadenza::core {
 struct FileSystem {
   std::string type;  ///< as the kernel names it, such as "ext4"; empty: unknown
 
-  bool is_remote() const;          ///< SQLite's write-ahead log is unsafe there
-  bool lacks_permissions() const;  ///< chmod has no effect there
+  bool is_remote() const;            ///< SQLite's write-ahead log is unsafe there
+  bool lacks_permissions() const;    ///< chmod has no effect there
   bool reports_all_changes() const;  ///< to inotify; false where files can change behind the kernel's back
 };
 

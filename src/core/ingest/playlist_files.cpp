@@ -86,7 +86,8 @@ Task<Result<const MarkedPlaylist*>> playlist_at_path(Listeners& listeners, Princ
   // Release 0.5 marked a folder's playlists as it did uploads.
   const bool has_old_mark = file.in_folder && !file.in_folder->is_new && !file.in_folder->base;
   for (const MarkedPlaylist& one : marked) {
-    if (one.mark.folder == mark.folder || one.mark.file != mark.file || !one.mark.may_be_at(file.source)) continue;
+    if (one.mark.folder == mark.folder || one.mark.file != mark.file || !one.mark.may_be_at(file.source))
+      continue;
     if (one.mark.content == mark.content || (has_old_mark && one.mark.folder.empty())) co_return &one;
     KADENZA_CO_TRY(const auto songs, co_await songs_in_playlist(listeners, who, one.info.id, deadline));
     const std::set<SongId> listed(songs.begin(), songs.end());
@@ -152,7 +153,8 @@ std::vector<std::string> entry_paths(std::string_view playlist, std::string_view
 }
 
 Task<Result<std::optional<PlaylistInfo>>> find_synced_playlist(Listeners& listeners, Principal who,
-                                                               std::string source, std::vector<SongId> songs, Deadline deadline) {
+                                                               std::string source, std::vector<SongId> songs,
+                                                               Deadline deadline) {
   KADENZA_CO_TRY(const auto playlists, co_await listeners.playlists(who, deadline));
   const auto marked = marked_playlists(playlists);
   const auto mark = PlaylistMark::of({}, source);
@@ -184,7 +186,8 @@ Task<Result<SyncedPlaylist>> sync_playlist(Listeners& listeners, Principal who, 
   std::erase_if(playlists, [](const PlaylistInfo& info) { return !info.owned; });
   const auto name = playlist_name(file);
   const auto& in_folder = file.in_folder;
-  auto mark = in_folder ? PlaylistMark::of(in_folder->folder, in_folder->path) : PlaylistMark::of({}, file.source);
+  auto mark =
+      in_folder ? PlaylistMark::of(in_folder->folder, in_folder->path) : PlaylistMark::of({}, file.source);
   mark.content = songs_mark(file.songs, rules);
   auto marked = marked_playlists(playlists);
   std::erase_if(marked, [&in_folder](const MarkedPlaylist& one) {
@@ -226,7 +229,8 @@ Task<Result<SyncedPlaylist>> sync_playlist(Listeners& listeners, Principal who, 
     edit.rules = rules;
     synced.change = SyncedPlaylist::Change::kUpdated;
   }
-  KADENZA_CO_TRY(auto edited, co_await listeners.edit_playlist(who, same->info.id, std::move(edit), deadline));
+  KADENZA_CO_TRY(auto edited,
+                 co_await listeners.edit_playlist(who, same->info.id, std::move(edit), deadline));
   synced.info = std::move(edited.info);
   co_return synced;
 }

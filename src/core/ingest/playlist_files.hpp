@@ -54,7 +54,8 @@ struct SyncedPlaylist {
 
 /// The caller's playlist that sync_playlist() made of the file at `source`, which has `songs`.
 Task<Result<std::optional<PlaylistInfo>>> find_synced_playlist(Listeners& listeners, Principal who,
-                                                               std::string source, std::vector<SongId> songs, Deadline deadline);
+                                                               std::string source, std::vector<SongId> songs,
+                                                               Deadline deadline);
 
 /// Makes a private playlist of the file, or updates the one made earlier, also if the file has moved. Edits
 /// that were made in Kadenza stay until the file's songs or rules change; a library folder's songs are then

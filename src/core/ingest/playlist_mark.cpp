@@ -32,7 +32,8 @@ std::string_view take_mark_field(std::string_view& text) {
 PlaylistMark PlaylistMark::of(std::string folder, std::string_view path) {
   // As release 0.5 spelt the path, so that its marks give the same hash.
   auto text = utf8_name(std::string(path), "");
-  std::ranges::replace_if(text, [](unsigned char c) { return c < ' '; }, ' ');
+  std::ranges::replace_if(
+      text, [](unsigned char c) { return c < ' '; }, ' ');
   while (text.size() > kMarkedPathBytesMax) text.erase(0, std::min(text.find('/', 1), text.size()));
   return {std::string(name_of(text)), std::move(folder), sha256(text).text().substr(0, kMarkPathDigits), {}};
 }

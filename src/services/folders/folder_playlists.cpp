@@ -37,7 +37,8 @@ using ResolvedEntries = std::vector<ResolvedEntry>;
 
 std::string encode_resolved(const ResolvedEntries& entries) {
   std::string text;
-  for (const auto& [location, song] : entries) text.append(location).append(" ").append(song.text()).append("\n");
+  for (const auto& [location, song] : entries)
+    text.append(location).append(" ").append(song.text()).append("\n");
   return text;
 }
 
@@ -58,7 +59,8 @@ std::vector<core::SongId> resolved_songs(const ResolvedEntries& entries) {
 
 class PlaylistImport {
  public:
-  explicit PlaylistImport(ScanProgress& scan) : scan_(scan), folder_(scan.folder), context_(scan.folder.context) {}
+  explicit PlaylistImport(ScanProgress& scan)
+      : scan_(scan), folder_(scan.folder), context_(scan.folder.context) {}
 
   Task<Result<void>> run() {
     auto list_remembered = [this] { return folder_.cache.playlist_paths(); };
@@ -101,7 +103,8 @@ class PlaylistImport {
       auto find = [this] { return folder_.cache.files_with(SeenFile::Result::kOpenPlaylist); };
       KADENZA_CO_TRY(const auto open, co_await core::run_on(context_.blocking, std::move(find)));
       for (const SeenFile& file : open) {
-        if (!scan_.walk.is_gone(file.path) && !is_within(file.path, scan_.walk.unreachable)) playlists[file.path] = file;
+        if (!scan_.walk.is_gone(file.path) && !is_within(file.path, scan_.walk.unreachable))
+          playlists[file.path] = file;
       }
     }
     for (const auto& [directory, files] : scan_.walk.changed) {
@@ -147,7 +150,9 @@ class PlaylistImport {
     KADENZA_TRY(const auto seen, folder_.cache.files_in(std::string(core::ingest::folder_of(file.path))));
     const auto cached = std::ranges::find(seen, file.path, &SeenFile::path);
     file.is_new = scan_.walk.is_first() || cached == seen.end() || cached->result == SeenFile::Result::kRetry;
-    const auto has_its_name = [&file](const std::string& path) { return name_of(path) == name_of(file.path); };
+    const auto has_its_name = [&file](const std::string& path) {
+      return name_of(path) == name_of(file.path);
+    };
     if (std::ranges::count_if(gone_, has_its_name) != 1) return ResolvedEntries();
     KADENZA_TRY(const auto moved, folder_.cache.playlist(*std::ranges::find_if(gone_, has_its_name)));
     return decode_resolved(moved.value_or(""));
@@ -176,7 +181,9 @@ class PlaylistImport {
     }
     listeners::SongTable listed(context_.library);
     KADENZA_CO_TRY_VOID(co_await listed.load(resolved_songs(entries), context_.deadline()));
-    const auto is_removed = [&listed](const ResolvedEntry& entry) { return listed.find(entry.song) == nullptr; };
+    const auto is_removed = [&listed](const ResolvedEntry& entry) {
+      return listed.find(entry.song) == nullptr;
+    };
     if (std::erase_if(entries, is_removed) > 0) complete = false;
     for (ResolvedEntry& entry : entries) entry.song = listed.find(entry.song)->id;
     playlist.songs = resolved_songs(entries);
@@ -185,7 +192,8 @@ class PlaylistImport {
 
   Task<Result<std::set<std::string>>> other_folders() {
     if (other_folders_) co_return *other_folders_;
-    KADENZA_CO_TRY(const auto all, co_await file_lists::listed_folders(context_.documents, context_.deadline()));
+    KADENZA_CO_TRY(const auto all,
+                   co_await file_lists::listed_folders(context_.documents, context_.deadline()));
     auto& ids = other_folders_.emplace();
     for (const auto& listed : all) ids.insert(listed.id);
     ids.erase(folder_.settings.id);
@@ -199,7 +207,8 @@ class PlaylistImport {
     auto read = [&]() -> Result<std::string> {
       // The playlists of an export are left to `kadenza import`.
       if (stamp_of(std::string(core::ingest::folder_of(playlist.source)) + "/personal-data.json")) return "";
-      return read_whole_file(playlist.source, core::ingest::kPlaylistFileBytesMax, context_.private_directories);
+      return read_whole_file(playlist.source, core::ingest::kPlaylistFileBytesMax,
+                             context_.private_directories);
     };
     KADENZA_CO_TRY(const auto bytes, co_await core::run_on(context_.disk, std::move(read)));
     if (bytes.empty()) co_return true;
@@ -220,8 +229,8 @@ class PlaylistImport {
     }
     auto owner = scan_.owner;
     owner.receipt = core::Receipt(true);  // a node that is cut off imports all the same
-    KADENZA_CO_TRY_VOID(
-        co_await core::ingest::sync_playlist(context_.listeners, std::move(owner), playlist, context_.deadline()));
+    KADENZA_CO_TRY_VOID(co_await core::ingest::sync_playlist(context_.listeners, std::move(owner), playlist,
+                                                             context_.deadline()));
     scan_.results.playlists[path] = encode_resolved(entries);
     co_return file.is_complete;
   }

@@ -58,7 +58,9 @@ std::unexpected<core::Error> unknown_folder(const std::string& selector) {
 }
 
 Result<void> check_readable(const AddRequest& request) {
-  const auto try_it = [inside = request.path + "/."] { return ::access(inside.c_str(), R_OK | X_OK) == 0 ? 0 : errno; };
+  const auto try_it = [inside = request.path + "/."] {
+    return ::access(inside.c_str(), R_OK | X_OK) == 0 ? 0 : errno;
+  };
   const int error = unless_hung(request.path, kMountTimeout, try_it).value_or(ETIMEDOUT);
   if (error == 0) return {};
   if (error == ETIMEDOUT) return core::fail(Errc::kConflict, not_responding(request.path));

@@ -65,7 +65,8 @@ bool ScanProgress::is_settled(const SeenFile& file) const {
   if (is_within(file.path, walk.remote)) return true;
   const auto age =
       folder.context.clock.wall_now().time_since_epoch() - std::chrono::nanoseconds(file.stamp.changed_ns);
-  return std::chrono::abs(age) > kOpenFileTimeout || !has_writer(path).value_or(folder.watcher.is_open(file.path));
+  return std::chrono::abs(age) > kOpenFileTimeout ||
+         !has_writer(path).value_or(folder.watcher.is_open(file.path));
 }
 
 void ScanProgress::record(SeenFile file, const core::Error& error) {

@@ -28,7 +28,8 @@ std::string mount_table() {
   std::ifstream file("/proc/self/mountinfo");
   std::string table;
   for (std::string line; std::getline(file, line);) {
-    if (!line.contains(" - tmpfs ") && !line.contains(" - overlay ") && !line.contains(" - nsfs ")) table += line;
+    if (!line.contains(" - tmpfs ") && !line.contains(" - overlay ") && !line.contains(" - nsfs "))
+      table += line;
   }
   return table;
 }
@@ -86,7 +87,8 @@ std::set<std::string> hung_paths() {
 }
 
 core::Message not_responding(const std::string& path) {
-  return core::message("folder_not_responding", "{} does not respond. Check its disk or file server, or mount it again.",
+  return core::message("folder_not_responding",
+                       "{} does not respond. Check its disk or file server, or mount it again.",
                        display_path(path));
 }
 

@@ -50,8 +50,8 @@ core::Message not_responding(const std::string& path);
 
 /// The result of a short `call` about `path`; none if that hangs. `call` must own what it uses. Blocking.
 template <class Call>
-std::optional<std::invoke_result_t<Call>> unless_hung(const std::string& path, std::chrono::milliseconds timeout,
-                                                      Call call) {
+std::optional<std::invoke_result_t<Call>> unless_hung(const std::string& path,
+                                                      std::chrono::milliseconds timeout, Call call) {
   if (hung_paths().contains(path)) return std::nullopt;
   const auto result = std::make_shared<std::optional<std::invoke_result_t<Call>>>();
   auto work = [path, result, owned = std::move(call)](Watchdog& watchdog) {

@@ -195,7 +195,9 @@ class Scan : public std::enable_shared_from_this<Scan> {
         ++folder_.counts.files;
         folder_.counts.bytes += file.seen.stamp.size;
         const core::Duration age = now - std::chrono::nanoseconds(file.seen.stamp.changed_ns);
-        wait = std::max(wait, is_within(directory, walk_.remote) ? kRemoteSettle : std::min(kLocalSettle, kLocalSettle - age));
+        wait =
+            std::max(wait, is_within(directory, walk_.remote) ? kRemoteSettle
+                                                              : std::min(kLocalSettle, kLocalSettle - age));
       }
     }
     if (wait > core::Duration(0)) co_await context_.timers.sleep_until(context_.clock.now() + wait);
@@ -444,7 +446,7 @@ class Scan : public std::enable_shared_from_this<Scan> {
   core::Background& workers_;
   ScanProgress progress_;
   const Walk& walk_ = progress_.walk;
-  PathSet albums_;                                          ///< the album directories to plan
+  PathSet albums_;  ///< the album directories to plan
   core::Semaphore slots_{kGroupSlots};
   std::set<core::AlbumId> storing_;
   core::Instant next_checkpoint_ = context_.clock.now() + kCheckpointEvery;

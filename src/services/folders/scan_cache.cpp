@@ -120,7 +120,8 @@ core::Result<std::optional<std::string>> ScanCache::playlist(const std::string& 
 core::Result<std::vector<std::string>> ScanCache::playlist_paths() {
   std::vector<std::string> paths;
   const auto read = [&paths](Connection& connection) {
-    for (Query query(connection, "SELECT path FROM playlists"); query.step();) paths.emplace_back(query.text(0));
+    for (Query query(connection, "SELECT path FROM playlists"); query.step();)
+      paths.emplace_back(query.text(0));
   };
   KADENZA_TRY_VOID(with_connection(read));
   return paths;

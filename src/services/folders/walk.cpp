@@ -46,7 +46,7 @@ struct CloseDirectory {
 class Walker {
  public:
   Walker(const WalkRequest& request, ScanCache& cache, Watchdog& watchdog, const std::set<std::string>& hung)
- : request_(request), cache_(cache), watchdog_(watchdog), hung_(hung) {}
+      : request_(request), cache_(cache), watchdog_(watchdog), hung_(hung) {}
 
   core::Result<Walk> run() {
     KADENZA_TRY(walk_.cached_directories, pinned([this] { return cache_.directories(); }));
@@ -106,7 +106,8 @@ class Walker {
   template <class Use>
   std::invoke_result_t<Use> pinned(const Use& use) {
     const auto pin = watchdog_.pin();
-    if (!pin || (request_.stopping != nullptr && *request_.stopping)) return core::fail(core::Errc::kCancelled);
+    if (!pin || (request_.stopping != nullptr && *request_.stopping))
+      return core::fail(core::Errc::kCancelled);
     return use();
   }
 
@@ -123,8 +124,10 @@ class Walker {
 
   /// A file server may follow links itself, so that a loop looks like ordinary directories. Device and inode
   /// alone do not prove one: over NFS, all Btrfs subvolumes have the same.
-  bool repeats_an_ancestor(const Directory& directory, const struct stat& status, const std::vector<Entry>& entries) {
-    ancestors_.resize(directory.path.empty() ? 0 : 1 + static_cast<std::size_t>(std::ranges::count(directory.path, '/')));
+  bool repeats_an_ancestor(const Directory& directory, const struct stat& status,
+                           const std::vector<Entry>& entries) {
+    ancestors_.resize(
+        directory.path.empty() ? 0 : 1 + static_cast<std::size_t>(std::ranges::count(directory.path, '/')));
     std::string names;
     for (const Entry& entry : entries) names.append(entry.name).append("/");
     ancestors_.emplace_back(status.st_dev, status.st_ino, stamp_from(status), std::move(names));
@@ -140,19 +143,23 @@ class Walker {
 
   /// For what was a mount point or a link. Programs write to a mount point while its disk is away, so it
   /// need not be empty.
-  core::Result<bool> lacks_its_disk(const Directory& directory, dev_t device, const std::vector<Entry>& entries) {
+  core::Result<bool> lacks_its_disk(const Directory& directory, dev_t device,
+                                    const std::vector<Entry>& entries) {
     if (entries.empty()) return true;
     const auto may_be_music = [](const Entry& entry) {
       return entry.type != DT_REG || core::ingest::file_kind(entry.name) == FileKind::kAudio;
     };
-    if (directory.linked ? std::ranges::any_of(entries, may_be_music) : device != directory.parent_device) return false;
+    if (directory.linked ? std::ranges::any_of(entries, may_be_music) : device != directory.parent_device)
+      return false;
     KADENZA_TRY(const auto files, pinned([&] { return cache_.files_in(directory.path); }));
     const auto prefix = directory.path + '/';
     const auto child = walk_.cached_directories.lower_bound(prefix);
-    if (files.empty() && (child == walk_.cached_directories.end() || !child->first.starts_with(prefix))) return false;
+    if (files.empty() && (child == walk_.cached_directories.end() || !child->first.starts_with(prefix)))
+      return false;
     return std::ranges::none_of(entries, [&](const Entry& entry) {
       const auto path = prefix + entry.name;
-      return walk_.cached_directories.contains(path) || std::ranges::binary_search(files, path, {}, &SeenFile::path);
+      return walk_.cached_directories.contains(path) ||
+             std::ranges::binary_search(files, path, {}, &SeenFile::path);
     });
   }
 
@@ -160,10 +167,11 @@ class Walker {
     std::error_code unknown;
     const auto target = std::filesystem::read_symlink(absolute(path), unknown);
     if (error != ENOENT) return read_failure(absolute(path), error);
-    return core::message("folder_link_broken",
-                         "{} is a link to {}, which the node cannot see. If that exists, add it as a folder of its "
-                         "own: with “sudo kadenza-add-folder” for the packaged service, or mounted into the container.",
-                         display_path(absolute(path)), display_path(target.native()));
+    return core::message(
+        "folder_link_broken",
+        "{} is a link to {}, which the node cannot see. If that exists, run “sudo kadenza-add-folder "
+        "--expose FOLDER” for the packaged service, or mount it into the container.",
+        display_path(absolute(path)), display_path(target.native()));
   }
 
   core::Result<void> visit(const Directory& directory) {
@@ -203,10 +211,11 @@ class Walker {
     if (is_cached && cached->second) {
       KADENZA_TRY(const bool is_away, lacks_its_disk(directory, status.st_dev, entries));
       if (is_away) {
-        return skip(directory.path, core::message("folder_mount_empty",
-                                                "{} has none of its files, so its disk seems to be offline. Mount it, or "
-                                                "rename or delete this directory if they are gone.",
-                                                display_path(whole)));
+        return skip(directory.path,
+                    core::message("folder_mount_empty",
+                                  "{} has none of its files, so its disk seems to be offline. Mount it, or "
+                                  "rename or delete this directory if they are gone.",
+                                  display_path(whole)));
       }
     }
     const auto rules = rules_in(directory, entries);
@@ -280,8 +289,8 @@ class Walker {
     std::string real;
     if (linked || is_directory) {
       std::error_code unknown;
-      real =
-          linked ? std::filesystem::canonical(absolute(path), unknown).string() : parent.real + '/' + entry.name;
+      real = linked ? std::filesystem::canonical(absolute(path), unknown).string()
+                    : parent.real + '/' + entry.name;
       // A link to a directory of this folder would give its files a second path.
       const bool is_alias =
           linked && is_directory && (is_below(real, real_root_) || is_below(real_root_, real));

@@ -51,8 +51,8 @@ struct Walk {
   std::map<std::string, bool> cached_directories;  ///< as before the walk
   ScanCache::Changes structure;                    ///< all but `files`
   PathSet scope, visited;
-  PathSet unreachable;  ///< files and directories that cannot be read, and mount points that are empty
-  PathSet remote;       ///< where network file systems begin
+  PathSet unreachable;     ///< files and directories that cannot be read, and mount points that are empty
+  PathSet remote;          ///< where network file systems begin
   bool unwatched = false;  ///< some part may change, or come back, without an inotify event
   std::vector<core::Message> warnings;
   bool has_audio = false;  ///< among the visited files, or hidden by an exclusion
@@ -63,8 +63,8 @@ struct Walk {
   bool is_empty() const { return changed.empty() && structure.gone_directories.empty(); }
 };
 
-/// Follows links, and enters no directory twice. Gives up on a mount that hangs. kUnavailable if the root cannot be listed; kCancelled; the
-/// cache's errors. Blocking.
+/// Follows links, and enters no directory twice. Gives up on a mount that hangs. kUnavailable if the root
+/// cannot be listed; kCancelled; the cache's errors. Blocking.
 core::Result<Walk> walk_folder(const WalkRequest& request, ScanCache& cache);
 
 }  // namespace kadenza::services::folders

@@ -8,8 +8,8 @@
 
 #include <fmt/format.h>
 
-#include "services/listeners/entry_authors.hpp"
 #include "core/ingest/playlist_mark.hpp"
+#include "services/listeners/entry_authors.hpp"
 #include "services/listeners/fields.hpp"
 
 namespace kadenza::services::listeners {

@@ -92,8 +92,8 @@ class MediaService::Impl {
   /// Does one job and gives the body of its reply.
   core::Task<core::Result<Bytes>> run(JobKind kind, int file, std::string uploader, std::uint32_t pixels,
                                       core::Deadline deadline) {
-    const bool background = kind == JobKind::kAnalyse;
-    auto& slots = background ? background_ : foreground_;
+    const bool background = kind == JobKind::kAnalyse || kind == JobKind::kVerify;
+    auto& slots = kind == JobKind::kVerify ? cuts_ : background ? background_ : foreground_;
     const auto slot = co_await slots.acquire(time_left(deadline));
     if (!slot) co_return std::unexpected(queue_error(slot.error().code));
     // A second time when the media process was just ending, being idle, or was killed, or when a worker that
@@ -244,6 +244,13 @@ core::Task<core::Result<core::DerivedFacts>> MediaService::analyse(int file, cor
   KADENZA_CO_TRY(const auto body, co_await impl_->run(JobKind::kAnalyse, file, {}, 0, deadline));
   auto facts = decode_facts(body);
   co_return co_await impl_->judged(std::move(facts), JobKind::kAnalyse, deadline);
+}
+
+core::Task<core::Result<void>> MediaService::verify(int file, core::Deadline deadline) {
+  KADENZA_CO_TRY(const auto body, co_await impl_->run(JobKind::kVerify, file, {}, 0, deadline));
+  auto facts = decode_facts(body);
+  KADENZA_CO_TRY_VOID(co_await impl_->judged(std::move(facts), JobKind::kProbe, deadline));
+  co_return core::Result<void>();
 }
 
 core::Task<core::Result<core::Image>> MediaService::resize(std::vector<std::uint8_t> image,

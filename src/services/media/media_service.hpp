@@ -89,6 +89,9 @@ class MediaService {
   /// (which is a fact, not an error).
   core::Task<core::Result<core::DerivedFacts>> analyse(int file, core::Deadline deadline);
 
+  /// Decodes a file whole, and a FLAC against the MD5 in its header. Shares the slots of cut().
+  core::Task<core::Result<void>> verify(int file, core::Deadline deadline);
+
   /// Scales a cover down to at most `pixels` wide and high (0, or more than it has: its own size), as JPEG,
   /// or as PNG when it has transparent pixels.
   core::Task<core::Result<core::Image>> resize(std::vector<std::uint8_t> image, std::uint32_t pixels,

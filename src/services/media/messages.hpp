@@ -24,7 +24,8 @@ enum class JobKind : std::uint8_t {
   kFitCover = 4,
   kInspect = 5,
   kCut = 6,
-  kTranscode = 7
+  kTranscode = 7,
+  kVerify = 8
 };
 
 /// Sent by the trusted side only, as it lies in memory.

@@ -295,7 +295,8 @@ Reply import_m3u(Environment& environment, Request& request) {
   if (const std::string source(request.parameter("source").value_or("")); !source.empty()) {
     auto reader = caller(request);
     reader.receipt = core::Receipt(true);  // a node that is cut off imports all the same
-    auto found = co_await core::ingest::find_synced_playlist(listeners, std::move(reader), source, read.songs, deadline);
+    auto found = co_await core::ingest::find_synced_playlist(listeners, std::move(reader), source, read.songs,
+                                                             deadline);
     if (found) synced = std::move(*found);
     deadline = step_deadline(environment);
   }

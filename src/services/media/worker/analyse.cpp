@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "services/media/worker/decoder.hpp"
+#include "services/media/worker/flac_checksum.hpp"
 #include "services/media/worker/jobs.hpp"
 #include "services/media/worker/waveform.hpp"
 
@@ -103,10 +104,9 @@ class Measurement {
 };
 
 /// Decodes everything; gives why the file is damaged, if it is.
-core::Result<void> decode_all(AudioFile& file, Decoder& decoder, Measurement& measurement) {
+core::Result<void> decode_all(AudioFile& file, Decoder& decoder, const Decoder::OnFrame& measure) {
   const Packet packet(av_packet_alloc());
   if (!packet) throw std::bad_alloc();
-  const auto measure = [&](const AVFrame& frame) { measurement.add(frame); };
   double first_failure = 0;
   for (;;) {
     const auto seconds = file.seconds_read();
@@ -132,10 +132,25 @@ core::Result<core::DerivedFacts> analyse(FileSource& source) {
   KADENZA_TRY(const auto file, AudioFile::open(source, container));
   KADENZA_TRY(auto decoder, Decoder::open(*file));
   Measurement measurement;
-  const auto decoded = decode_all(*file, decoder, measurement);
+  const auto decoded = decode_all(*file, decoder, [&](const AVFrame& frame) { measurement.add(frame); });
   auto facts = measurement.facts();
   if (!decoded) facts.damaged = decoded.error().detail;
   return facts;
+}
+
+core::Result<core::DerivedFacts> verify(FileSource& source) {
+  KADENZA_TRY(const auto container, recognise(source));
+  KADENZA_TRY(const auto file, AudioFile::open(source, container));
+  KADENZA_TRY(auto decoder, Decoder::open(*file));
+  FlacChecksum checksum(*file->stream().codecpar);
+  const auto hash = [&](const AVFrame& frame) { checksum.add(frame, decoder.context().bits_per_raw_sample); };
+  KADENZA_TRY_VOID(decode_all(*file, decoder, hash));
+  if (!checksum.matches()) {
+    return core::fail(
+        core::Errc::kDamagedMedia,
+        core::message("audio_checksum_mismatch", "its audio does not match the MD5 in its header"));
+  }
+  return core::DerivedFacts();
 }
 
 }  // namespace kadenza::services::media

@@ -38,12 +38,15 @@ core::Result<Decoder> Decoder::open(const AudioFile& file) {
 void Decoder::decode(const AVPacket* packet, const OnFrame& on_frame) {
   if (packet != nullptr) ++packets_;
   int status = avcodec_send_packet(context_.get(), packet);
+  double seconds = 0;
   while (status >= 0) {
     status = avcodec_receive_frame(context_.get(), frame_.get());
     if (status < 0) break;
     ++frames_;
+    if (frame_->sample_rate > 0) seconds += static_cast<double>(frame_->nb_samples) / frame_->sample_rate;
     on_frame(*frame_);
   }
+  longest_packet_ = std::max(longest_packet_, seconds);
   if (status == AVERROR(ENOMEM)) throw std::bad_alloc();
   const bool failed = status != AVERROR(EAGAIN) && status != AVERROR_EOF;
   if (failed && lenient_ == 0) ++failures_;

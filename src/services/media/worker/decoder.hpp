@@ -28,6 +28,7 @@ class Decoder {
   std::uint64_t failures() const noexcept { return failures_; }
   std::uint64_t packets() const noexcept { return packets_; }
   std::uint64_t frames() const noexcept { return frames_; }
+  double longest_packet_seconds() const noexcept { return longest_packet_; }
 
  private:
   Decoder(CodecContext context, bool lossless);
@@ -35,6 +36,7 @@ class Decoder {
   Frame frame_;
   bool lossless_;
   std::uint64_t packets_ = 0, failures_ = 0, frames_ = 0;
+  double longest_packet_ = 0;
   unsigned lenient_ = 0;  ///< how many further packets may fail
 };
 

@@ -22,6 +22,8 @@ using Emit = std::function<void(std::span<const std::uint8_t>)>;
 /// Emits the FLAC frames and returns the last piece.
 core::Result<CutPiece> cut(FileSource& source, core::ingest::CueRange range, const Emit& emit);
 core::Result<core::DerivedFacts> analyse(FileSource& source);
+/// The facts are empty.
+core::Result<core::DerivedFacts> verify(FileSource& source);
 core::Result<core::Image> resize(FileSource& source, std::uint32_t pixels);
 core::Result<core::Image> resize(std::span<const std::uint8_t> picture, std::uint32_t pixels);
 

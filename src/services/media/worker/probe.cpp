@@ -15,6 +15,7 @@ extern "C" {
 
 #include "core/lyrics.hpp"
 #include "services/media/worker/decoder.hpp"
+#include "services/media/worker/flac_checksum.hpp"
 #include "services/media/worker/jobs.hpp"
 #include "services/media/worker/stated_audio.hpp"
 #include "services/media/worker/tag_stream.hpp"
@@ -74,9 +75,7 @@ class Fingerprint {
     if (!hash_) throw std::bad_alloc();
     av_murmur3_init(hash_.get());
     // FLAC states the MD5 of its samples, which stays when a track is split or compressed again.
-    const AVCodecParameters& codec = *file.stream().codecpar;
-    if (codec.codec_id == AV_CODEC_ID_FLAC && codec.extradata_size == kStreamInfoBytes)
-      std::copy_n(codec.extradata + kStreamInfoBytes - kHashBytes, kHashBytes, stated_.bytes.begin());
+    std::ranges::copy(stated_md5(*file.stream().codecpar), stated_.bytes.begin());
   }
 
   void add(const AVPacket& packet) {
@@ -97,7 +96,6 @@ class Fingerprint {
   }
 
  private:
-  static constexpr int kStreamInfoBytes = 34, kHashBytes = 16;
   std::unique_ptr<AVMurMur3, void (*)(void*)> hash_;
   core::Digest stated_;
 };
@@ -134,14 +132,17 @@ void shorten_to_musepack_header(FileSource& source, core::AudioProperties& prope
 }
 
 /// ASF has the times at which packets begin, and a packet may last seconds. The header knows the end, but a
-/// file that was cut or recorded from a stream has one that is far off.
-void adjust_to_asf_header(FileSource& source, core::AudioProperties& properties) {
+/// file that was cut or recorded from a stream has one that is far off, and so has one with a longer video.
+void adjust_to_asf_header(FileSource& source, const Decoder& decoder, core::AudioProperties& properties) {
   constexpr std::chrono::seconds kPacketMax{3};
   TagStream stream(source);
   const TagLib::ASF::File file(&stream);
   const std::chrono::milliseconds stated(
       file.audioProperties() != nullptr ? file.audioProperties()->lengthInMilliseconds() : 0);
   if (stated.count() <= 0 || std::chrono::abs(stated - properties.duration) >= kPacketMax) return;
+  // The last packet is not counted, and the decoder may hold back as much again.
+  const std::chrono::duration<double> packet(decoder.longest_packet_seconds());
+  if (stated > properties.duration + 2 * packet) return;
   properties.bit_rate = static_cast<std::uint32_t>(
       std::min<std::int64_t>(properties.bit_rate * properties.duration / stated, UINT32_MAX));
   properties.duration = stated;
@@ -167,7 +168,7 @@ core::Result<Probe> probe(FileSource& source) {
   Probe probed;
   probed.properties = file->properties(decoder.context());
   if (container == Container::kMusepack8) shorten_to_musepack_header(source, probed.properties);
-  if (container == Container::kAsf) adjust_to_asf_header(source, probed.properties);
+  if (container == Container::kAsf) adjust_to_asf_header(source, decoder, probed.properties);
   probed.stream = fingerprint.finish();
   auto read = read_tags(source, container, file.get());
   probed.tags = std::move(read.tags);

@@ -79,6 +79,8 @@ Done parse(const Job& job, FileSource& source) try {
     }
     case JobKind::kAnalyse:
       return done(analyse(source));
+    case JobKind::kVerify:
+      return done(verify(source));
     case JobKind::kResize:
       return done(resize(source, job.pixels));
     case JobKind::kFitCover:
