@@ -17,12 +17,12 @@ namespace {
 
 constexpr std::size_t kMarkedPathBytesMax = 1024, kMarkPathDigits = 12, kMarkContentDigits = 8;
 
-/// Cuts a final " #HEX" off `text`, and returns HEX. Empty if there is none.
+/// Cuts a final " #HASH" off `text`, and returns HASH. Empty if there is none.
 std::string_view take_mark_field(std::string_view& text) {
   const auto at = text.rfind(" #");
   if (at == std::string_view::npos) return {};
   const auto field = text.substr(at + 2);
-  if (field.find_first_not_of("0123456789abcdef-") != std::string_view::npos) return {};
+  if (field.find_first_not_of("abcdefghijklmnopqrstuvwxyz234567-") != std::string_view::npos) return {};
   text = text.substr(0, at);
   return field;
 }

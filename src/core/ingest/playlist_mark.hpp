@@ -14,7 +14,7 @@ struct PlaylistMark {
   std::string file;     ///< the file's name
   std::string folder;   ///< the id of its library folder; empty for an upload
   std::string path;     ///< a hash of its path in that folder, or of an upload's absolute path
-  std::string content;  ///< 8 hex digits: a hash of its songs or rules
+  std::string content;  ///< 8 characters: a hash of its songs or rules
 
   /// Without content. `path` may be any bytes.
   static PlaylistMark of(std::string folder, std::string_view path);
