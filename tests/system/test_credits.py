@@ -142,14 +142,15 @@ def test_other_codecs_in_mp4(node, tmp_path, codec, name):
     assert transcoded.ok and len(transcoded.content) > 5000
 
 
-def test_a_wma_file_lasts_as_long_as_its_header_says(node, tmp_path):
+@pytest.mark.parametrize("stated, expected", [(1060, 1060), (2500, pytest.approx(1000, abs=50))])
+def test_a_wma_file_lasts_as_long_as_its_header_says_if_its_last_packet_can(node, tmp_path, stated, expected):
     """Microsoft's encoders write packets of a second and more, whose end only the header has."""
     collection.wav(tmp_path / "a.wav", 1)
     data = bytearray(convert(tmp_path / "a.wav", tmp_path / "a.wma").read_bytes())
     play_duration = data.index(bytes.fromhex("a1dcab8c47a9cf118ee400c00c205365")) + 64
     preroll_ms, = struct.unpack_from("<Q", data, play_duration + 16)
-    struct.pack_into("<Q", data, play_duration, (preroll_ms + 2500) * 10_000)
-    assert node.stored(bytes(data), title="Long Packet", artist="Asf")["duration_ms"] == 2500
+    struct.pack_into("<Q", data, play_duration, (preroll_ms + stated) * 10_000)
+    assert node.stored(bytes(data), title=f"Packet {stated}", artist="Asf")["duration_ms"] == expected
 
 
 def timed_lines(node, song):

@@ -44,6 +44,18 @@ TEST_F(MediaTest, DamageIsAFactNotAnError) {
   }
 }
 
+TEST_F(MediaTest, VerificationDecodesEverythingAndChecksAFlacsMd5) {
+  const auto problem = [this](const char* name) {
+    const auto file = open_file(fixture(name));
+    const auto verified = run(service_.verify(file.get(), soon()));
+    return verified ? std::nullopt : std::optional(verified.error().code);
+  };
+  for (const auto* name : {"tone.flac", "deep.flac", "no-md5.flac", "flac.ogg", "tone.mp3"})
+    EXPECT_EQ(problem(name), std::nullopt) << name;
+  for (const auto* name : {"wrong-md5.flac", "rotten.flac", "cut-tone.mp3"})
+    EXPECT_EQ(problem(name), core::Errc::kDamagedMedia) << name;
+}
+
 // Long enough that the C library wants to know the machine's memory before it sorts the loudness of its
 // blocks.
 TEST_F(MediaTest, ASongOfMinutesIsAnalysedInsideTheSandbox) {
