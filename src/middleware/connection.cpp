@@ -2,6 +2,8 @@
 #include "middleware/connection.hpp"
 
 #include <array>
+#include <tuple>
+#include <vector>
 
 #include <boost/asio/experimental/awaitable_operators.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -15,6 +17,7 @@
 #include <poll.h>
 
 #include "core/await_tuple.hpp"
+#include "middleware/happy_eyeballs.hpp"
 
 namespace kadenza::middleware {
 namespace {
@@ -54,9 +57,19 @@ core::Task<core::Result<void>> connect(boost::beast::tcp_stream& stream,
                                        const tcp::resolver::results_type& targets, const Endpoint& endpoint,
                                        std::chrono::milliseconds limit, Leash* leash) {
   if (leash != nullptr && leash->is_cut()) co_return unreachable(endpoint, "the request was cancelled");
-  const Leash::Hold hold(leash, stream);
-  stream.expires_after(limit);
-  const auto [error, target] = co_await stream.async_connect(targets, core::kAwaitTuple);
+  std::vector<tcp::endpoint> addresses;
+  for (const auto& target : targets) {
+    if (!endpoint.ipv4_only || target.endpoint().address().is_v4()) addresses.push_back(target.endpoint());
+  }
+  boost::system::error_code error;
+  if (addresses.size() == 1) {
+    const Leash::Hold hold(leash, stream);
+    stream.expires_after(limit);
+    const auto connected = co_await stream.async_connect(addresses.front(), core::kAwaitTuple);
+    error = std::get<0>(connected);
+  } else {
+    error = co_await connect_to_first(stream.socket(), addresses, limit, leash);
+  }
   if (!error) co_return core::Result<void>();
   const core::Message why = error == boost::beast::error::timeout
                                 ? core::message("peer_timeout", "it did not respond in time")

@@ -20,7 +20,8 @@ struct Endpoint {
   bool tls = false;
   std::string host;  ///< a name, or an address without brackets
   std::uint16_t port = kDefaultPort;
-  std::string prefix;  ///< of every path, for a node behind a reverse proxy: "" or "/music"
+  std::string prefix;      ///< of every path, for a node behind a reverse proxy: "" or "/music"
+  bool ipv4_only = false;  ///< ignore the IPv6 addresses of a name
 
   std::string url() const;
   /// The Host header's value; `host` in brackets when it is an IPv6 address.
