@@ -6,3 +6,4 @@ kadenza_library(kadenza_services_folders
           folder_playlists.cpp hung_paths.cpp
   LINK kadenza_core kadenza_core_ingest kadenza_core_ingest_library kadenza_services_catalogue kadenza_services_file_lists
        kadenza_services_listeners Boost::json fmt)
+target_sources(kadenza_services_folders PRIVATE access_advice.cpp)

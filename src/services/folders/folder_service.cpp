@@ -16,6 +16,7 @@
 #include "core/log.hpp"
 #include "core/sha256.hpp"
 #include "core/song_editor.hpp"
+#include "services/folders/access_advice.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/held_files.hpp"
 #include "services/folders/hung_paths.hpp"
@@ -64,14 +65,7 @@ Result<void> check_readable(const AddRequest& request) {
   const int error = unless_hung(request.path, kMountTimeout, try_it).value_or(ETIMEDOUT);
   if (error == 0) return {};
   if (error == ETIMEDOUT) return core::fail(Errc::kConflict, not_responding(request.path));
-  if (error == EACCES) {
-    return core::fail(
-        Errc::kInvalidArgument,
-        core::message("folder_forbidden",
-                      "The node's user may not read {}. Give it read access, for the packaged service "
-                      "with “sudo setfacl -R -m u:kadenza:rX,d:u:kadenza:rX PATH”.",
-                      request.path));
-  }
+  if (error == EACCES) return core::fail(Errc::kInvalidArgument, access_advice(request.path));
   if (error == ENOENT && request.visible) {
     return core::fail(
         Errc::kNotFound,
