@@ -328,11 +328,12 @@ std::optional<Response> Connection::refusal_of(const Parser::value_type& head) c
 void Connection::log(unsigned status, std::string_view user, std::chrono::nanoseconds took) const {
   if (!environment_.access_log || !environment_.access_log->should_log(spdlog::level::info)) return;
   const auto& head = parser_->get();
-  const auto line =
-      fmt::format("{} \"{} {}\" {} {} {:.3f} ms user={} id={}", peer_.address().to_string(),
-                  std::string_view(head.method_string()),
-                  redacted(head.target().substr(0, environment_.options.limits.target_bytes)), status,
-                  sent_bytes_, std::chrono::duration<double, std::milli>(took).count(), user, request_id_);
+  const bool hide_searches = !environment_.access_log->should_log(spdlog::level::debug);
+  const auto line = fmt::format(
+      "{} \"{} {}\" {} {} {:.3f} ms user={} id={}", peer_.address().to_string(),
+      std::string_view(head.method_string()),
+      redacted(head.target().substr(0, environment_.options.limits.target_bytes), hide_searches), status,
+      sent_bytes_, std::chrono::duration<double, std::milli>(took).count(), user, request_id_);
   environment_.access_log->log(spdlog::level::info, line);
 }
 

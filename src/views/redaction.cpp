@@ -18,6 +18,7 @@ constexpr std::array<std::string_view, 8> kSecretSuffixes{
     "token=", "password=", "passphrase=", "secret=", "code=", "key=", "auth=", "authorization="};
 /// Subsonic apps send the password, or its hash and salt, with every request.
 constexpr std::array<std::string_view, 3> kSecretNames{"p=", "t=", "s="};
+constexpr std::array<std::string_view, 6> kSearchNames{"q=", "query=", "any=", "artist=", "album=", "title="};
 
 /// Lower case, with every level of percent-encoding removed. Invalid escapes stay.
 std::string fully_decoded(std::string_view text) {
@@ -43,8 +44,10 @@ bool has_secret(std::string_view part) {
 }
 
 /// Appends the path or one parameter.
-void append_redacted(std::string& out, std::string_view part) {
-  if (!has_secret(part)) {
+void append_redacted(std::string& out, std::string_view part, bool hide_searches) {
+  const bool hidden =
+      hide_searches && std::ranges::any_of(kSearchNames, [&](auto key) { return part.starts_with(key); });
+  if (!hidden && !has_secret(part)) {
     out += part;
     return;
   }
@@ -55,7 +58,7 @@ void append_redacted(std::string& out, std::string_view part) {
 
 }  // namespace
 
-std::string redacted(std::string_view raw_target) {
+std::string redacted(std::string_view raw_target, bool hide_searches) {
   std::string out;
   if (!raw_target.starts_with('/')) {  // may be scheme://user:password@host
     if (const auto at = raw_target.substr(0, raw_target.find('?')).rfind('@'); at != std::string_view::npos) {
@@ -70,7 +73,7 @@ std::string redacted(std::string_view raw_target) {
   }
   for (char separator = '?';; separator = '&') {
     const auto end = raw_target.find(separator);
-    append_redacted(out, raw_target.substr(0, end));
+    append_redacted(out, raw_target.substr(0, end), hide_searches);
     if (end == std::string_view::npos) return out;
     out += separator;
     raw_target.remove_prefix(end + 1);

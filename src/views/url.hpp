@@ -37,7 +37,7 @@ bool is_clean_utf8(std::string_view text);
 std::size_t code_points(std::string_view text, std::size_t bytes);
 
 /// The target as it may be logged: credentials are replaced, however they are encoded and whether or not the
-/// target is valid.
-std::string redacted(std::string_view raw_target);
+/// target is valid. `hide_searches` also replaces what people search for.
+std::string redacted(std::string_view raw_target, bool hide_searches = false);
 
 }  // namespace kadenza::views

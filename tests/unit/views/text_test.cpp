@@ -67,6 +67,7 @@ TEST(CodePoints, CountsCharactersNotBytes) {
 
 TEST(Redacted, HidesTokens) {
   EXPECT_EQ(redacted("/a?access_token=secret&b=1"), "/a?access_token=***&b=1");
+  EXPECT_EQ(redacted("/a?q=blues&b=1&query=jazz", true), "/a?q=***&b=1&query=***");
   EXPECT_EQ(redacted("/a?b=1&access_token=secret"), "/a?b=1&access_token=***");
   EXPECT_EQ(redacted("/a?b=1"), "/a?b=1");
   EXPECT_EQ(redacted("/a?access%5Ftoken=XYZ&songs=1"), "/a?access%5Ftoken=***&songs=1");
