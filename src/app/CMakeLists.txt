@@ -10,7 +10,7 @@ target_link_libraries(kadenza PRIVATE
 target_sources(kadenza PRIVATE library_folders.cpp)
 target_link_libraries(kadenza PRIVATE kadenza_services_folders kadenza_services_listeners kadenza_services_transcoding)
 target_link_libraries(kadenza PRIVATE kadenza_distributed_connectivity)
-target_sources(kadenza PRIVATE member_probe.cpp)
+target_sources(kadenza PRIVATE member_probe.cpp systemd.cpp)
 target_sources(kadenza PRIVATE scrobbling.cpp)
 target_link_libraries(kadenza PRIVATE kadenza_services_scrobbling)
 target_sources(kadenza PRIVATE domain/certifier.cpp domain/diagnosis.cpp domain/domain.cpp domain/exposure.cpp domain/lego.cpp

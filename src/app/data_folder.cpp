@@ -2,12 +2,45 @@
 #include "app/data_folder.hpp"
 
 #include <fmt/format.h>
+#include <pwd.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include "core/file_system.hpp"
+#include "interface/stopped_node.hpp"
 
 namespace kadenza::app {
 
+core::Result<void> check_owner(const std::filesystem::path& folder) {
+  const auto owner_of = [](const std::filesystem::path& path) {
+    struct stat status {};
+    return ::stat(path.c_str(), &status) == 0 ? std::optional(status.st_uid) : std::nullopt;
+  };
+  const uid_t self = ::geteuid();
+  if (interface::is_service_folder(folder)) {
+    if (owner_of(interface::kServiceHome).value_or(self) == self) return {};
+    return core::fail(core::Errc::kForbidden,
+                      core::message("data_folder_of_service",
+                                    "{} belongs to the kadenza service. Start that with “sudo systemctl "
+                                    "start kadenza”, or run this command with “sudo -u kadenza”.",
+                                    folder.string()));
+  }
+  // A volume often belongs to somebody else than the node in it, and some file systems make owners up.
+  const uid_t owner = owner_of(folder).value_or(self);
+  const auto disk = core::file_system_of(folder);
+  if (owner == self || disk.lacks_permissions() || disk.is_remote() ||
+      (owner_of(folder / "membership") != owner && owner_of(folder / "accounts") != owner))
+    return {};
+  const passwd* user = ::getpwuid(owner);
+  return core::fail(core::Errc::kForbidden,
+                    core::message("data_folder_of_other_user",
+                                  "The node in {} belongs to the user {}. Run this command as that user, or "
+                                  "change the folder's owner with “chown -R”.",
+                                  folder.string(), user != nullptr ? user->pw_name : std::to_string(owner)));
+}
+
 core::Result<void> prepare_data_folder(const std::filesystem::path& folder) {
+  KADENZA_TRY_VOID(check_owner(folder));
   std::error_code error;
   std::filesystem::create_directories(folder, error);
   if (error) {

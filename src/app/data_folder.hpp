@@ -13,6 +13,10 @@ namespace kadenza::app {
 /// one with something in it may be others' as well, and stays as open as it was. Blocking.
 core::Result<void> prepare_data_folder(const std::filesystem::path& folder);
 
+/// kForbidden if the folder is another user's node, which could not read the files that this process writes.
+/// prepare_data_folder() checks it first.
+core::Result<void> check_owner(const std::filesystem::path& folder);
+
 /// kNotFound unless a node has run in this folder. Creates nothing.
 core::Result<void> check_has_node(const std::filesystem::path& folder);
 

@@ -11,6 +11,8 @@
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 
+#include "app/systemd.hpp"
+
 namespace kadenza::app {
 namespace {
 
@@ -25,18 +27,32 @@ class JsonMessage final : public spdlog::custom_flag_formatter {
   std::unique_ptr<custom_flag_formatter> clone() const override { return std::make_unique<JsonMessage>(); }
 };
 
+/// The syslog priority, which journald reads from "<N>" at the start of a line.
+class JournalPriority final : public spdlog::custom_flag_formatter {
+ public:
+  void format(const spdlog::details::log_msg& message, const std::tm&, spdlog::memory_buf_t& out) override {
+    constexpr std::string_view kFromTraceToCritical = "776432";
+    out.push_back(kFromTraceToCritical.at(static_cast<std::size_t>(message.level)));
+  }
+  std::unique_ptr<custom_flag_formatter> clone() const override {
+    return std::make_unique<JournalPriority>();
+  }
+};
+
 }  // namespace
 
 void set_up_logging(core::log::Level level, interface::LogFormat format) {
   auto logger =
       std::make_shared<spdlog::logger>("kadenza", std::make_shared<spdlog::sinks::stderr_sink_mt>());
   auto formatter = std::make_unique<spdlog::pattern_formatter>();
+  const bool journal = logs_to_journal();
+  std::string pattern = journal ? "<%~>" : "";
   if (format == interface::LogFormat::kJson) {
-    formatter->add_flag<JsonMessage>('*').set_pattern(
-        R"({"time":"%Y-%m-%dT%H:%M:%S.%e%z","level":"%l","logger":"%n","message":%*})");
+    pattern += R"({"time":"%Y-%m-%dT%H:%M:%S.%e%z","level":"%l","logger":"%n","message":%*})";
   } else {
-    formatter->set_pattern("%Y-%m-%d %H:%M:%S.%e %-7l %v");
+    pattern += journal ? "%v" : "%Y-%m-%d %H:%M:%S.%e %-7l %v";
   }
+  formatter->add_flag<JsonMessage>('*').add_flag<JournalPriority>('~').set_pattern(pattern);
   logger->set_formatter(std::move(formatter));
   logger->flush_on(spdlog::level::info);
   spdlog::set_default_logger(std::move(logger));

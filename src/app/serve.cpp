@@ -24,6 +24,7 @@
 #include "app/data_folder.hpp"
 #include "app/logging.hpp"
 #include "app/node.hpp"
+#include "app/systemd.hpp"
 #include "core/log.hpp"
 #include "interface/console.hpp"
 #include "interface/i18n.hpp"
@@ -58,8 +59,11 @@ void announce(Node& node, const std::filesystem::path& data) {
   if (const auto endpoint = node.network_endpoint())
     say(trf("Other nodes reach it at {} (UDP and TCP)", *endpoint));
   if (node.began_cluster()) {
-    say(trf("It has created a new cluster; each further node needs a token: kadenza cluster invite --data {}",
-            data.string()));
+    say(interface::is_service_folder(data) ? interface::tr("It has created a new cluster; each further node "
+                                                           "needs a token: sudo kadenza cluster invite")
+                                           : trf("It has created a new cluster; each further node needs a "
+                                                 "token: kadenza cluster invite --data {}",
+                                                 data.string()));
   }
   show_generated_password(node);
 }
@@ -84,7 +88,7 @@ void report_start(Node& node, const interface::ServeOptions& options, const core
   } else if (started) {
     announce(node, options.data);
   } else {
-    fmt::print(stderr, "kadenza: {}\n",
+    fmt::print(stderr, "{}kadenza: {}\n", logs_to_journal() ? "<3>" : "",
                trf("the node cannot start: {}", interface::translated(started.error().detail)));
     show_generated_password(node);
   }
@@ -146,17 +150,20 @@ int serve(const interface::ServeOptions& options) {
   // There is one way out: the one by which its owner ends it, too.
   Node node(options.threads, [] { ::kill(::getpid(), SIGTERM); });
   const auto started = node.start(options);
-  if (check_has_node(options.data)) interface::record_start(options.data, started);
+  if (check_has_node(options.data) && check_owner(options.data))
+    interface::record_start(options.data, started);
   if (!started) {
     report_start(node, options, started);
     return EXIT_FAILURE;
   }
   wait_for_signals(node, [&] {  // who hears that it is ready may stop it at once
     node.become_ready();
+    notify_systemd("READY=1");
     report_start(node, options, started);
   });
   std::signal(SIGINT, SIG_DFL);
   std::signal(SIGTERM, SIG_DFL);
+  notify_systemd("STOPPING=1");
   core::log::info("stopping: waiting for requests in progress to finish");
   node.stop();
   core::log::info("stopped");

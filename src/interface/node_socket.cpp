@@ -15,6 +15,7 @@
 #include "core/unique_fd.hpp"
 #include "interface/console.hpp"
 #include "interface/i18n.hpp"
+#include "interface/stopped_node.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -27,7 +28,10 @@ constexpr int kVersion = 1;
 constexpr std::size_t kAnswerBytesMax = 64 << 20;
 
 std::unexpected<core::Error> no_node(const std::filesystem::path& data) {
-  if (errno == EACCES || errno == EPERM) {
+  const bool forbidden = errno == EACCES || errno == EPERM;
+  if (const std::string advice = service_advice(data); !advice.empty())
+    return fail(forbidden ? Errc::kForbidden : Errc::kUnavailable, advice);
+  if (forbidden) {
     return fail(Errc::kForbidden,
                 trf("The node in {} runs as another user. Run this command as that user.", data.string()));
   }

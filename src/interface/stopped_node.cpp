@@ -15,11 +15,13 @@
 
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "core/clock.hpp"
 #include "core/message_json.hpp"
 #include "core/plausible_time.hpp"
+#include "interface/i18n.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -61,6 +63,21 @@ std::optional<core::Message> data_disk_problem(const std::filesystem::path& data
                        data.string());
 }
 
+/// Older releases let root run the service's node, which left files that the service cannot read.
+std::optional<core::Message> ownership_problem(const std::filesystem::path& data) {
+  if (!is_service_folder(data)) return std::nullopt;
+  std::error_code error;
+  for (std::filesystem::directory_iterator entry(data, error); !error && entry != end(entry);
+       entry.increment(error)) {
+    struct stat status {};
+    if (::lstat(entry->path().c_str(), &status) != 0 || status.st_uid != 0 || !S_ISREG(status.st_mode))
+      continue;
+    return core::message("data_owned_by_root", "{} belongs to root. Run “sudo chown -R kadenza: {}”.",
+                         entry->path().string(), data.string());
+  }
+  return std::nullopt;
+}
+
 std::optional<core::Message> last_start_error(const std::filesystem::path& data) {
   std::string line;
   std::getline(std::ifstream(data / kStartErrorFile), line);
@@ -71,6 +88,28 @@ std::optional<core::Message> last_start_error(const std::filesystem::path& data)
 }
 
 }  // namespace
+
+bool is_service_folder(const std::filesystem::path& data) {
+  std::error_code unknown;
+  const auto own = std::filesystem::path(kServiceHome) / "node";
+  return ((data / "").lexically_normal() == own / "" || equivalent(data, own, unknown)) &&
+         std::filesystem::exists("/lib/systemd/system/kadenza.service", unknown) &&
+         std::filesystem::exists("/run/systemd/system", unknown);
+}
+
+std::string service_advice(const std::filesystem::path& data) {
+  std::error_code unknown;
+  const auto own = std::filesystem::path(kServiceHome) / "node";
+  const bool unused_default = data.native().ends_with("/.local/share/kadenza") && !exists(data, unknown);
+  if (!is_service_folder(unused_default ? own : data)) return {};
+  if (::access(kServiceHome, X_OK) != 0)
+    return tr("Kadenza is installed as a service. Run this command with sudo.");
+  if (!exists(own / "membership", unknown) && !std::filesystem::exists("/etc/kadenza/configured", unknown))
+    return tr("The kadenza service is not set up. Run “sudo kadenza-setup”.");
+  return tr(
+      "The kadenza service is not running. Start it with “sudo systemctl start kadenza”; “sudo journalctl -u "
+      "kadenza” shows its log.");
+}
 
 void record_start(const std::filesystem::path& data, const core::Result<void>& started) {
   std::error_code ignored;
@@ -86,7 +125,7 @@ std::vector<core::Message> start_problems(const std::filesystem::path& data) {
   std::error_code unknown;
   if (!exists(symlink_status(data / "blobs", unknown)) && !exists(data / "library.db", unknown))
     return problems;
-  for (auto problem : {data_disk_problem(data), audio_problem(data)}) {
+  for (auto problem : {data_disk_problem(data), ownership_problem(data), audio_problem(data)}) {
     if (problem) problems.push_back(std::move(*problem));
   }
   if (!core::is_plausible(core::SystemClock().wall_now()))

@@ -2,12 +2,21 @@
 #pragma once
 
 #include <filesystem>
+#include <string>
 #include <vector>
 
 #include "core/error.hpp"
 #include "core/message.hpp"
 
 namespace kadenza::interface {
+
+inline constexpr const char* kServiceHome = "/var/lib/kadenza";
+
+/// Whether this is the data folder of the Debian package's service, on a machine with systemd.
+bool is_service_folder(const std::filesystem::path& data);
+
+/// What to do when no node answers in `data` and the packaged service is probably meant; otherwise empty.
+std::string service_advice(const std::filesystem::path& data);
 
 /// Keeps the error of a failed start in the data folder, or forgets it after a successful one. Best effort.
 void record_start(const std::filesystem::path& data, const core::Result<void>& started);
