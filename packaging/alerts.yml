@@ -44,3 +44,7 @@ groups:
         expr: kadenza_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         annotations:
           summary: "The HTTPS certificate of {{ $labels.instance }} expires within 14 days. Run kadenza doctor there."
+      - alert: KadenzaDomainCertificateExpiring
+        expr: min(kadenza_domain_certificate_expiry_timestamp_seconds) - time() < 7 * 86400
+        annotations:
+          summary: "The domain's certificate was not renewed and expires within 7 days. Run kadenza doctor."

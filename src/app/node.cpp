@@ -453,7 +453,7 @@ Result<void> Node::Parts::start_control(const interface::ServeOptions& options) 
   });
   const auto known_urls = [this, configured = options.public_url.has_value()] {
     auto known = listening ? public_urls : std::vector<std::string>();
-    const std::string outside = cluster_domain && !configured ? cluster_domain->link_url() : "";
+    const std::string outside = cluster_domain && !configured ? cluster_domain->best_url() : "";
     if (!outside.empty()) known.insert(known.begin(), outside);
     return known;
   };

@@ -5,6 +5,7 @@ find_package(tomlplusplus REQUIRED)
 find_package(Gettext REQUIRED)
 find_package(SQLiteCpp REQUIRED)
 pkg_check_modules(SQLITE3 REQUIRED IMPORTED_TARGET sqlite3)
+pkg_check_modules(QRENCODE REQUIRED IMPORTED_TARGET libqrencode)
 
 kadenza_library(kadenza_interface
   SOURCES account_command.cpp account_options.cpp client_command.cpp cluster_command.cpp command_line.cpp completion.cpp console.cpp doctor_command.cpp get_command.cpp i18n.cpp
@@ -17,13 +18,13 @@ kadenza_library(kadenza_interface
           listening/personal_export.cpp listening/playlist_command.cpp listening/requests.cpp
           upload/batch.cpp upload/change_tracker.cpp upload/folder_scan.cpp upload/report.cpp
           health_command.cpp stopped_node.cpp
-          domain_command.cpp link_scope.cpp scrobble_command.cpp
+          domain_command.cpp link_scope.cpp qr_code.cpp scrobble_command.cpp
           upload/dry_run.cpp upload/file_memory.cpp upload/playlists.cpp upload/folder_groups.cpp upload/planner.cpp upload/retry.cpp upload/sender.cpp upload/upload_cache.cpp
           upload/upload_command.cpp upload/upload_options.cpp upload/watch.cpp
           edit/edit_commands.cpp edit/tag_options.cpp export/sidecars.cpp
           id_prefix.cpp trash/trash_command.cpp trash/trash_files.cpp trash/trash_view.cpp
   LINK kadenza_middleware kadenza_core_ingest_library kadenza_core Boost::json CLI11::CLI11 fmt::fmt tomlplusplus::tomlplusplus
-    kadenza_core_import_readers SQLiteCpp PkgConfig::SQLITE3)
+    kadenza_core_import_readers SQLiteCpp PkgConfig::SQLITE3 PkgConfig::QRENCODE)
 
 # Translations lie where the program looks for them: share/locale beside its bin, built or installed.
 include(GNUInstallDirs)

@@ -126,7 +126,7 @@ ExitCode AccountCommand::link() const {
                        "--server {} --code {}",
                        text_of(answer, "user"), text_of(answer, "server"), text_of(answer, "code"))
                 << '\n';
-    warn_if_local(console, text_of(answer, "url"));
+    explain_link(console, line.data_folder(), text_of(answer, "url"));
   });
 }
 
@@ -168,7 +168,7 @@ ExitCode AccountCommand::invite() const {
     console.out << text_of(answer, "url") << '\n' << std::flush;
     console.err << trf("One person can create an account with it, until {}.", text_of(answer, "expires"))
                 << '\n';
-    warn_if_local(console, text_of(answer, "url"));
+    explain_link(console, line.data_folder(), text_of(answer, "url"));
   });
 }
 

@@ -34,6 +34,7 @@ struct DomainOptions {
   std::optional<std::string> update_url;
   std::optional<std::string> roots_file;
   std::optional<int> propagation_seconds;
+  std::optional<int> port;
 };
 
 core::Result<std::string> read_small_file(const std::string& file) {
@@ -68,6 +69,7 @@ core::Result<boost::json::object> domain_params(const DomainOptions& options, Co
   if (options.provider_url) params["provider_url"] = valid_utf8(*options.provider_url);
   if (options.update_url) params["update_url"] = valid_utf8(*options.update_url);
   if (options.propagation_seconds) params["propagation_seconds"] = *options.propagation_seconds;
+  if (options.port) params["port"] = *options.port;
   if (options.roots_file) {
     KADENZA_TRY(params["trusted_roots"], read_small_file(*options.roots_file));
   }
@@ -159,13 +161,16 @@ void add_domain_set(CommandLine& line, CLI::App& group) {
          "Examples:\n"
          "  kadenza cluster domain set attic.dedyn.io --provider desec --token-file token.txt"));
   set->add_option("NAME", options->name, tr("A name that is used for nothing else"))->required();
-  set->add_option("--provider", options->provider, tr("DNS provider: desec or duckdns"))
+  set->add_option("--provider", options->provider, tr("DNS provider: desec, duckdns or cloudflare"))
       ->type_name(tr("NAME"))
       ->required();
   set->add_option("--token-file", options->token_file,
                   tr("File with the provider's token; - for standard input"))
       ->type_name(tr("FILE"));
   set->add_flag("--yes", options->accept_terms, tr("Agree to the certificate authority's terms"));
+  set->add_option("--port", options->port,
+                  tr("Port on the outside of the routers, such as 443 (default: this node's HTTPS port)"))
+      ->type_name(tr("N"));
   set->add_option("--acme-directory", options->acme_directory, tr("ACME directory (default: Let's Encrypt)"))
       ->type_name("URL");
   set->add_option("--ca", options->roots_file, tr("Roots to trust for the authority and the provider (PEM)"))

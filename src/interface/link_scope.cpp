@@ -8,7 +8,10 @@
 #include <boost/asio/ip/address.hpp>
 #include <boost/url/parse.hpp>
 
+#include "core/loopback.hpp"
 #include "interface/i18n.hpp"
+#include "interface/node_socket.hpp"
+#include "interface/qr_code.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -21,6 +24,21 @@ bool is_private_address(const boost::asio::ip::address& address) {
   return bytes[0] == 10 || (bytes[0] == 172 && (bytes[1] & 0xf0) == 16) ||
          (bytes[0] == 192 && bytes[1] == 168) || (bytes[0] == 169 && bytes[1] == 254) ||
          (bytes[0] == 100 && (bytes[1] & 0xc0) == 64);
+}
+
+const char* link_label(std::string_view works) {
+  if (works == "anywhere") return tr("At home and outside:");
+  if (works == "outside") return tr("Outside this home:");
+  if (works == "ipv6") return tr("Outside this home, in networks with IPv6:");
+  if (works == "untested") return tr("Outside this home, if the router lets it in (not tested):");
+  if (works == "home") return tr("At home:");
+  return tr("At home, after a certificate warning:");
+}
+
+void print_qr_code(Console& console, const std::string& url) {
+  const auto parsed = boost::urls::parse_uri(url);
+  if (console.err_is_terminal && console.colour && parsed && !core::is_loopback(parsed->host_address()))
+    console.err << terminal_qr_code(url, console.width);
 }
 
 }  // namespace
@@ -37,11 +55,30 @@ bool is_local_link(std::string_view url) {
          std::ranges::any_of(kHomeSuffixes, [&](const char* suffix) { return host.ends_with(suffix); });
 }
 
-void warn_if_local(Console& console, std::string_view url) {
-  if (!is_local_link(url)) return;
-  console.err
-      << tr("This link does not work outside this network. For one that does, see “kadenza cluster domain”.")
-      << '\n';
+void explain_link(Console& console, const std::filesystem::path& data, const std::string& url) {
+  auto status = ask_node(data, "domain.show", {}).value_or(boost::json::object());
+  const auto& bases = list_of(status.as_object()["domain"], "links");
+  if (bases.empty() || !url.contains("/#")) {
+    print_qr_code(console, url);
+    if (!is_local_link(url)) return;
+    if (url.starts_with("https://"))
+      console.err << tr("Open it on the same Wi-Fi. Unless the device trusts this node's certificate, its "
+                        "browser warns first.")
+                  << '\n';
+    console.err << tr("This link does not work outside this network. For one that does, see “kadenza cluster "
+                      "domain”.")
+                << '\n';
+    return;
+  }
+  bool has_code = false;
+  for (const auto& base : bases) {
+    const std::string works = text_of(base, "works");
+    const std::string link = text_of(base, "url") + url.substr(url.find("/#"));
+    console.err << link_label(works) << "\n  " << link << '\n';
+    if (has_code || (works != "anywhere" && !works.starts_with("home"))) continue;
+    print_qr_code(console, link);
+    has_code = true;
+  }
 }
 
 }  // namespace kadenza::interface

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <filesystem>
+#include <string>
 #include <string_view>
 
 #include "interface/console.hpp"
@@ -11,7 +13,8 @@ namespace kadenza::interface {
 /// in web/src/api/link_scope.ts.
 bool is_local_link(std::string_view url);
 
-/// Says so on `console.err` if the link does not work from outside.
-void warn_if_local(Console& console, std::string_view url);
+/// Says on `console.err` where an invitation or sign-in link of the node in `data` works, and gives its forms
+/// for other places. A terminal also gets a QR code for a phone in the same home.
+void explain_link(Console& console, const std::filesystem::path& data, const std::string& url);
 
 }  // namespace kadenza::interface

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 
+#include "core/clock.hpp"
 #include "core/error.hpp"
 #include "core/task.hpp"
 #include "views/code_relay.hpp"
@@ -21,6 +23,8 @@ class DomainSource {
 
   /// The domain's URL while it works from outside; otherwise empty. Never blocks.
   virtual std::string link_url() const = 0;
+  /// None without a domain. Never blocks.
+  virtual std::optional<core::WallTime> certificate_end() const = 0;
   virtual NamedCertificate& certificate() = 0;
   virtual CodeRelay& codes() = 0;
 

@@ -133,6 +133,10 @@ core::Result<void> HttpServer::State::listen(const ListenAddress& wanted, tcp::e
   tcp::acceptor socket(binding);
   boost::system::error_code error;
   socket.open(endpoint.protocol(), error);
+  // The package listens on "[::]" too, and must start on a kernel without IPv6.
+  if (error == asio::error::address_family_not_supported && endpoint.address().is_unspecified() &&
+      !addresses.empty())
+    return {};
   if (!error) socket.set_option(asio::socket_base::reuse_address(true), error);
   if (!error && endpoint.protocol() == tcp::v6()) socket.set_option(asio::ip::v6_only(true), error);
   if (!error) socket.bind(endpoint, error);

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Health, readiness, metrics, and the authority that listeners install.
+#include <fmt/format.h>
+
 #include "views/answer.hpp"
+#include "views/domain_source.hpp"
 #include "views/folder_source.hpp"
 #include "views/handlers.hpp"
 #include "views/health_source.hpp"
@@ -54,6 +57,12 @@ core::Task<Response> get_metrics(Environment& environment, Request& request) {
   }
   if (environment.health != nullptr)
     text += metrics_text(environment.health->disk(), environment.health->recent().get());
+  if (const auto end = environment.domain != nullptr ? environment.domain->certificate_end() : std::nullopt) {
+    text += fmt::format(
+        "# HELP {0} When the domain's certificate expires, in seconds since 1970.\n# TYPE {0} gauge\n{0} "
+        "{1}\n",
+        "kadenza_domain_certificate_expiry_timestamp_seconds", std::chrono::system_clock::to_time_t(*end));
+  }
   if (environment.scrobbling != nullptr) text += scrobbling_metrics(*environment.scrobbling);
   auto response =
       text_response(http::status::ok, "text/plain; version=0.0.4; charset=utf-8", std::move(text));

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""Stand-ins for deSEC, DuckDNS, DNS and Let's Encrypt (Debian's pebble), on one host of the test internet."""
+"""Stand-ins for the DNS providers, DNS and Let's Encrypt (Debian's pebble), on one host of the test internet."""
+import hashlib
 import json
 import os
 import socket
@@ -15,9 +16,17 @@ from kadenza import wait_until
 
 DESEC_NAME = "attic.dedyn.io"
 DUCKDNS_NAME = "attic.duckdns.org"
-ZONES = (DESEC_NAME, DUCKDNS_NAME)
+CLOUDFLARE_ZONE, ZONE_ID = "attic.example", "0a" * 16
+CLOUDFLARE_NAME = f"music.{CLOUDFLARE_ZONE}"
+PROVIDERS = {"dedyn.io": "desec", "duckdns.org": "duckdns", "example": "cloudflare"}
+ZONES = (DESEC_NAME, DUCKDNS_NAME, CLOUDFLARE_ZONE)
+API_HOST = "api.example"
 TOKEN = "s3cret-dns-token"
-A, NS, SOA, TXT = 1, 2, 6, 16
+A, NS, SOA, TXT, AAAA = 1, 2, 6, 16, 28
+
+
+def provider_of(name):
+    return next(provider for suffix, provider in PROVIDERS.items() if name.endswith(suffix))
 
 
 def wire_name(name):
@@ -31,8 +40,11 @@ def dns_reply(services, query):
         at += 1 + query[at]
     name, kind = ".".join(labels), struct.unpack_from("!H", query, at + 1)[0]
     answers = []
+    records = services.own_records | services.records
     if kind == A and name not in services.unresolved:
-        answers = [socket.inet_aton(one) for one in services.records.get((name, "A"), [])]
+        answers = [socket.inet_aton(one) for one in records.get((name, "A"), [])]
+    elif kind == AAAA and name not in services.unresolved:
+        answers = [socket.inet_pton(socket.AF_INET6, one) for one in records.get((name, "AAAA"), [])]
     elif kind == TXT:
         answers = [bytes([len(one)]) + one.encode() for one in services.records.get((name, "TXT"), [])]
     elif kind == NS and name in ZONES:
@@ -45,6 +57,10 @@ def dns_reply(services, query):
 
 class TcpServer(socketserver.ThreadingTCPServer):
     daemon_threads = True
+
+
+class DualStackServer(TcpServer):
+    address_family = socket.AF_INET6
 
 
 class DnsOverUdp(socketserver.BaseRequestHandler):
@@ -64,6 +80,10 @@ class Providers(BaseHTTPRequestHandler):
     def log_message(self, *arguments):
         pass
 
+    @property
+    def peer(self):
+        return self.client_address[0].removeprefix("::ffff:")
+
     def do_GET(self):
         services, url = self.server.services, urlsplit(self.path)
         query = {key: values[0] for key, values in parse_qs(url.query, keep_blank_values=True).items()}
@@ -73,6 +93,13 @@ class Providers(BaseHTTPRequestHandler):
             pause = services.retry_after or (b"_acme-challenge" in body and services.pauses and services.pauses.pop())
             if pause:
                 status, text = 429, ""
+            elif not self.headers.get("User-Agent", "").startswith("Kadenza/"):
+                status, text = 403, "no User-Agent"
+            elif url.path == "/cdn-cgi/trace":
+                status, text = 200, f"fl=1\nip={self.peer}\nts=1\n"
+            elif url.path.startswith("/client/v4/"):
+                status, result = self.cloudflare(services, url.path, query, body)
+                text = json.dumps({"result": result} if status == 200 else {"errors": [{"message": result}]})
             elif url.path == "/update":
                 status, text = 200, self.duckdns(services, query)
             else:
@@ -84,21 +111,57 @@ class Providers(BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(text.encode())
 
-    do_PUT = do_GET
+    do_PUT = do_POST = do_GET
 
     def duckdns(self, services, query):
         if query["token"] != services.token or query["domains"] + ".duckdns.org" != DUCKDNS_NAME:
             return "KO"
-        key = (f"_acme-challenge.{DUCKDNS_NAME}", "TXT") if "txt" in query else (DUCKDNS_NAME, "A")
-        value = query.get("txt") or query.get("ip") or self.client_address[0]
-        services.put(key, [] if query.get("clear") else [value])
-        return "OK"
+        if "txt" in query:
+            services.put((f"_acme-challenge.{DUCKDNS_NAME}", "TXT"), [] if query.get("clear") else [query["txt"]])
+            return f"OK\n{query['txt']}\nUPDATED"
+        keys = [(DUCKDNS_NAME, "A"), (DUCKDNS_NAME, "AAAA")]
+        if query.get("clear"):
+            for key in keys:
+                services.put(key, [])
+        elif "ipv6" in query:
+            services.put(keys[1], [query["ipv6"]])
+        else:
+            services.put(keys[0], [query["ip"] or self.peer])
+        return "\n".join(["OK", *("".join(services.records.get(key, [])) for key in keys), "UPDATED"])
+
+    def cloudflare(self, services, path, query, body):
+        if self.headers.get("Authorization") != f"Bearer {services.token}":
+            return 403, "Invalid access token"
+        if path == "/client/v4/zones":
+            return 200, [{"id": ZONE_ID}] if query["name"] == CLOUDFLARE_ZONE else []
+        records = {hashlib.md5(repr((key, value)).encode()).hexdigest(): (key, value)
+                   for key, values in services.records.items() for value in values}
+        call = self.command, path.removeprefix(f"/client/v4/zones/{ZONE_ID}/")
+        if call == ("GET", "dns_records"):
+            return 200, [{"id": id_, "name": name, "content": f'"{value}"' if kind == "TXT" else value}
+                         for id_, ((name, kind), value) in records.items()
+                         if kind == query["type"] and name.endswith(query["name.endswith"])]
+        if call != ("POST", "dns_records/batch"):
+            return 404, "No route for that URI"
+        batch = json.loads(body)
+        for key, value in (records[one["id"]] for one in batch["deletes"]):
+            services.put(key, [other for other in services.records[key] if other != value])
+        for one in batch["posts"]:
+            key, value = (one["name"], one["type"]), one["content"].strip('"')
+            if value in services.records.get(key, []):
+                return 400, "An identical record already exists."
+            services.put(key, [*services.records.get(key, []), value])
+        return 200, {}
 
     def desec(self, services, path, query, body):
         if self.headers.get("Authorization") != f"Token {services.token}":
             return 401, json.dumps({"detail": f"Invalid: {self.headers.get('Authorization')}"})
         if path == "/" and query["hostname"] == DESEC_NAME:
-            services.put((DESEC_NAME, "A"), query.get("myipv4", self.client_address[0]).split(","))
+            # An omitted family gets the connection's address, or is deleted if that is of the other family.
+            for kind, key, separator in (("A", "myipv4", "."), ("AAAA", "myipv6", ":")):
+                value = query.get(key, self.peer)
+                if value != "preserve":
+                    services.put((DESEC_NAME, kind), value.split(",") if separator in value else [])
             return 200, "good"
         if not path.startswith(f"/api/v1/domains/{DESEC_NAME}/"):
             return 404, "{}"
@@ -120,16 +183,19 @@ class Services:
         self.requests, self.retry_after = 0, None
         self.pauses = []  # each is the Retry-After for one change of a challenge at deSEC
         self.unresolved = set()  # names whose addresses DNS does not show
-        self.records = {("ns.example", "A"): [self.address]}
+        self.records = {}
+        # The authoritative name server is silent, as it is behind a router that allows only its own resolver.
+        self.own_records = {("ns.example", "A"): [internet.unused_address()], (API_HOST, "A"): [self.address],
+                            (API_HOST, "AAAA"): [internet.add_ipv6(self.host)]}
         self.own_root, self.issuing_root, key = home / "services.pem", home / "issuing.pem", home / "services.key"
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-                        "-subj", "/CN=services", "-addext", f"subjectAltName=IP:{self.address}", "-keyout", key,
-                        "-out", self.own_root], check=True, capture_output=True)
+                        "-subj", "/CN=services", "-addext", f"subjectAltName=IP:{self.address},DNS:{API_HOST}",
+                        "-keyout", key, "-out", self.own_root], check=True, capture_output=True)
         tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         tls.load_cert_chain(self.own_root, key)
-        self.servers = [self.host.call(kind, (self.address, port), handler) for kind, port, handler in (
-            (socketserver.UDPServer, 53, DnsOverUdp), (TcpServer, 53, DnsOverTcp),
-            (TcpServer, 443, Providers))]
+        self.servers = [self.host.call(socketserver.UDPServer, (self.address, 53), DnsOverUdp),
+                        self.host.call(TcpServer, (self.address, 53), DnsOverTcp),
+                        self.host.call(DualStackServer, ("::", 443), Providers)]
         self.servers[-1].socket = tls.wrap_socket(self.servers[-1].socket, server_side=True)
         for server in self.servers:
             server.services = self
@@ -151,8 +217,8 @@ class Services:
         else:
             self.records.pop(key, None)
 
-    def addresses(self, name):
-        return set(self.records.get((name, "A"), []))
+    def addresses(self, name, kind="A"):
+        return set(self.records.get((name, kind), []))
 
     def manage(self, path):
         return subprocess.run([*self.host.enter, "curl", "--silent", "--fail", "--noproxy", "*",
@@ -163,7 +229,9 @@ class Services:
         return (self.host.home / "pebble.log").read_text().count("Issued certificate serial")
 
     def is_revoked(self, serial):
-        return json.loads(self.manage(f"cert-status-by-serial/{serial}"))["Status"] == "Revoked"
+        """With the reason keyCompromise."""
+        status = json.loads(self.manage(f"cert-status-by-serial/{serial}"))
+        return (status["Status"], status.get("Reason")) == ("Revoked", 1)
 
     def client(self, host):
         host.set_name_server(self.address)
@@ -172,7 +240,7 @@ class Services:
     def options(self):
         """The settings of `kadenza cluster domain set`."""
         return ["--acme-directory", f"https://{self.address}:14000/dir", "--ca", self.own_root, "--provider-url",
-                f"https://{self.address}", "--update-url", f"https://{self.address}", "--propagation-seconds", 1]
+                f"https://{API_HOST}", "--update-url", f"https://{API_HOST}", "--propagation-seconds", 1]
 
     def stop_authority(self):
         self.pebble.kill()
@@ -186,10 +254,10 @@ class Services:
 
 
 class Phone:
-    """A device in its own network that trusts only the test authority."""
+    """A device that trusts only the test authority, by default in its own network."""
 
-    def __init__(self, internet, services):
-        self.host, self.services = services.client(internet.router().host()), services
+    def __init__(self, internet, services, router=None):
+        self.host, self.services = services.client((router or internet.router()).host()), services
 
     def curl(self, url, *options):
         """The body, or None if the request failed."""

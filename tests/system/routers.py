@@ -35,7 +35,7 @@ table inet filter {{
         ct state invalid drop
         ct state {{ established, related }} accept
         ct status dnat accept
-        iifname eth1 oifname eth0 accept
+        iifname eth1 oifname != eth1 accept
     }}
     chain prerouting {{
         type nat hook prerouting priority -100
@@ -57,7 +57,7 @@ class Router:
         self.lan = internet.hosts.lan(subnet=subnet)
         self.box = uplink.host()
         self.box.connect(self.lan)
-        self.daemon = None
+        self.daemon = self.prefix = None
         self.rules = RULES.format(blocked="" if udp else "meta l4proto udp drop",
                                   ports="fully-random" if random_ports else "")
         self.load_rules()
@@ -81,7 +81,29 @@ class Router:
     def host(self):
         host = self.internet.hosts.host(self.lan)
         host.run(f"ip route add default via {self.box.addresses[1]}")
+        if self.prefix:
+            host.ipv6 = f"{self.prefix}{self.lan.ports}"
+            host.run(f"ip address add {host.ipv6}/64 dev eth0 nodad")
+            host.run(f"ip route add default via {self.prefix}1")
         return host
+
+    def offer_ipv6(self, works=True):
+        """Later hosts get a public address, `ipv6`, behind the firewall. Unless it `works`, their packets vanish."""
+        self.prefix = f"2001:db8:{self.lan.number}::"
+        self.box.run(f"ip address add {self.prefix}1/64 dev eth1 nodad")
+        if works:
+            self.set("ipv6/conf/all/forwarding", 1)
+            self.internet.add_ipv6(self.box, self.prefix)
+        return self
+
+    def allow_ipv6(self, host, port):
+        self.box.run(f"nft add rule inet filter forward ip6 daddr {host.ipv6} tcp dport {port} accept")
+
+    def hairpin(self, host, port):
+        """Forwards a port for connections from its own LAN too."""
+        self.box.run(f"nft add rule inet filter prerouting iifname eth1 ip daddr {self.address} tcp dport {port} "
+                     f"dnat ip to {host.addresses[0]}")
+        self.box.run("nft add rule inet filter postrouting iifname eth1 oifname eth1 masquerade")
 
     def forward(self, host, port=RPC_PORT):
         """What an owner sets up by hand."""
@@ -118,7 +140,7 @@ class Router:
                           f"secure_mode={yes[secure]}\nminissdpdsocket={self.box.home}/none\n"
                           "uuid=00000000-0000-4000-8000-000000000001\n"
                           "upnp_table_name=filter\nupnp_nat_table_name=filter\n"
-                          f"allow 1024-65535 {self.lan.subnet}.0/24 1024-65535\ndeny 0-65535 0.0.0.0/0 0-65535\n")
+                          f"allow 443-65535 {self.lan.subnet}.0/24 1024-65535\ndeny 0-65535 0.0.0.0/0 0-65535\n")
         self.start_daemon([*self.box.enter, f"{folder}/usr/sbin/miniupnpd", "-d", "-f", config,
                            "-P", self.box.home / "miniupnpd.pid"])
 
@@ -152,6 +174,7 @@ class Internet:
         self.lan = hosts.lan(subnet=PUBLIC_SUBNET)
         self.routers = []
         self.changes = 0
+        self.ipv6_backbone = None
 
     def host(self):
         host = self.hosts.host(self.lan)
@@ -162,6 +185,23 @@ class Internet:
     @staticmethod
     def add_silent_gateway(host):
         host.run(f"ip neighbour replace {PUBLIC_SUBNET}.254 lladdr 02:00:00:00:00:fe dev eth0")
+
+    def add_ipv6(self, host, prefix=None):
+        """Connects a host to the IPv6 internet, past any carrier-grade NAT, and returns its address.
+
+        A router names the `prefix` of its LAN.
+        """
+        if not self.ipv6_backbone:
+            self.ipv6_backbone = self.hosts.lan(ipv4=False)
+            self.ipv6_backbone.run("sysctl -q net.ipv6.conf.all.forwarding=1")
+            self.ipv6_backbone.run("ip address add 2001:db8::ffff/64 dev switch nodad")
+        host.connect(self.ipv6_backbone)
+        address = f"2001:db8::{self.ipv6_backbone.ports}"
+        host.run(f"ip address add {address}/64 dev {host.interfaces[-1]} nodad")
+        host.run("ip route add default via 2001:db8::ffff")
+        if prefix:
+            self.ipv6_backbone.run(f"ip route add {prefix}/64 via {address}")
+        return address
 
     def unused_address(self):
         self.changes += 1

@@ -6,7 +6,7 @@ from urllib.parse import urlsplit
 
 import pytest
 from disks import problems
-from domains import DESEC_NAME, DUCKDNS_NAME, TOKEN, Phone, Services
+from domains import CLOUDFLARE_NAME, DESEC_NAME, DUCKDNS_NAME, TOKEN, Phone, Services, provider_of
 from fixtures import mp3
 from hosts import HTTP_PORT, RPC_PORT
 from kadenza import wait_until
@@ -34,7 +34,7 @@ def home(internet, mapping=True):
 def set_domain(node, services, name, *options, token=TOKEN):
     file = node.home / "token"
     file.write_text(token + "\n")
-    provider = "duckdns" if name.endswith("duckdns.org") else "desec"
+    provider = provider_of(name)
     return node.cli("cluster", "domain", "set", name, "--provider", provider, "--token-file", file, "--data", node.data,
                     *(options or [*services.options(), "--yes"]), timeout=300)
 
@@ -58,6 +58,9 @@ def test_bad_input_changes_nothing(internet, new_services):
         (DESEC_NAME, "wrong-" + TOKEN, [], "deSEC refused the token"),
         ("other.dedyn.io", TOKEN, [], "not a domain of this deSEC account"),
         ("other.duckdns.org", TOKEN, [], "is not in its account"),
+        (CLOUDFLARE_NAME, "wrong-" + TOKEN, [], "Invalid access token"),
+        ("music.other.example", TOKEN, [], "has no zone that contains"),
+        (DESEC_NAME, TOKEN, [*settings, "--yes", "--port", 0], "1 to 65535"),
         ("https://" + DESEC_NAME, TOKEN, [], "not a domain name"),
         (DESEC_NAME, TOKEN + "&clear=true", [], "not a token"),
         (DUCKDNS_NAME, TOKEN, ["--provider-url", closed, "--yes"], "internet connection"),
@@ -67,7 +70,7 @@ def test_bad_input_changes_nothing(internet, new_services):
         assert result.returncode != 0 and remedy in result.stderr, result.stderr
         assert TOKEN not in result.stdout + result.stderr + node.get("/domain").text
         assert status(node)["domain"] is None
-    assert list(services.records) == [("ns.example", "A")] and services.issued() == 0
+    assert not services.records and services.issued() == 0
     assert TOKEN not in node.log()
 
 
@@ -112,6 +115,47 @@ def test_a_pause_of_the_provider_and_a_resolver_that_lacks_the_new_name(internet
     assert not services.pauses and services.issued() == 1
     wait_until(lambda: operate(second, "account", "invite").stdout.startswith(f"https://{DESEC_NAME}"),
                "links use the name", 120)
+
+
+def test_cloudflare_on_port_443_in_a_home_with_broken_ipv6(internet, new_services):
+    services, router = new_services(), home(internet).offer_ipv6(works=False)
+    others = {(name, "A"): ["11.0.0.99"] for name in (f"my{CLOUDFLARE_NAME}", f"www.{CLOUDFLARE_NAME}")}
+    services.records |= others
+    node = found(services.client(router.host()), *SERVE, "--log-level", "debug")
+    succeeded(set_domain(node, services, CLOUDFLARE_NAME, *services.options(), "--yes", "--port", 443))
+    assert node.log().count("Deactivating auth") == 2 and "Unable to deactivate" not in node.log()
+    links = {link["works"]: link["url"] for link in wait_until(lambda: status(node)["domain"]["links"], "links")}
+    assert links["outside"] == f"https://{CLOUDFLARE_NAME}"
+    assert Phone(internet, services).curl(links["outside"] + "/healthz") == b"ok\n"
+    assert Phone(internet, services, router).curl(links["home"] + "/healthz") == b"ok\n"
+    assert f"At home:\n  {links['home']}/#invite=" in operate(node, "account", "invite").stderr
+    token = json.loads(operate(node, "cluster", "invite", "--json").stdout)
+    assert f"{CLOUDFLARE_NAME}:{RPC_PORT}" in token["addresses"]
+    expires = status(node)["domain"]["certificate"]["expires_ms"] // 1000
+    assert f"kadenza_domain_certificate_expiry_timestamp_seconds {expires}\n" in node.get("/metrics").text
+    operate(node, "cluster", "domain", "remove")
+    assert services.records == others
+
+
+@pytest.mark.timeout(600)
+@pytest.mark.parametrize("name", [DESEC_NAME, pytest.param(DUCKDNS_NAME, marks=pytest.mark.full)])
+def test_an_ipv6_address_is_published_beside_ipv4_while_it_is_reachable(internet, new_services, name):
+    services, router = new_services(), home(internet, mapping=False).offer_ipv6()
+    node = found(services.client(router.host()), *SERVE, "--http", f"[::]:{HTTP_PORT}",
+                 "--advertise", f"{router.address}:{RPC_PORT}")
+    for port in (RPC_PORT, HTTP_PORT):
+        router.forward(node.host, port)
+    succeeded(set_domain(node, services, name))
+    wait_problem(node, "domain_ipv6_firewall")
+    assert (services.addresses(name), services.addresses(name, "AAAA")) == ({router.address}, {node.host.ipv6})
+
+    join(node, services.client(home(internet, mapping=False).offer_ipv6().host()))
+    wait_until(lambda: not services.addresses(name, "AAAA"), "a friend finds the firewall closed", 180)
+    wait_until(lambda: services.addresses(name) == {router.address}, "IPv4 stays")
+    router.allow_ipv6(node.host, HTTP_PORT)
+    wait_until(lambda: services.addresses(name, "AAAA") == {node.host.ipv6}, "the friend finds it open", 180)
+    node.kill()
+    wait_until(lambda: not services.addresses(name, "AAAA"), "the friend removes the dead address", 240)
 
 
 def test_a_forwarded_port_that_nobody_can_test_is_not_called_closed(internet, new_services):
@@ -194,7 +238,7 @@ def test_three_homes_have_one_address_that_outlives_a_node(internet, new_service
     assert services.issued() == 2
 
     operate(nodes[1], "cluster", "domain", "remove")
-    assert list(services.records) == [("ns.example", "A")]
+    assert not services.records
     wait_until(lambda: routers[1].mappings() == [RPC_PORT] * 2, "the HTTPS port is closed")
     for node in nodes:
         assert TOKEN not in node.log() and TOKEN.encode() not in (node.data / "cluster-document").read_bytes()
@@ -252,3 +296,5 @@ def test_renewal_after_expiry_without_the_founder_and_a_failed_renewal(internet,
     wait_until(lambda: "cannot renew the certificate" in second.log(), "the next renewal fails", 180)
     assert "domain_renewal_failed" in problems(second)
     assert status(second)["domain"]["certificate"] == renewed
+    wait_until(lambda: "domain_certificate_expired" in problems(second), "it has expired", 120)
+    assert "works from outside" not in second.cli("doctor", "--data", second.data).stdout

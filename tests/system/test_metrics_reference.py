@@ -6,6 +6,7 @@ from cluster import Cluster
 from kadenza import REPOSITORY, wait_until
 
 ONLY_WITH_HTTPS = "kadenza_tls_certificate_expiry_timestamp_seconds"
+ONLY_WITH_DOMAIN = "kadenza_domain_certificate_expiry_timestamp_seconds"
 REFERENCE = (REPOSITORY / "docs/metrics.md").read_text()
 DOCUMENTED = {name: (kind, set(re.findall(r"`(\w+)`", labels)))
               for name, kind, labels in re.findall(r"^\| `(\w+)` \| (\w+) \|([^|]*)\|", REFERENCE, re.MULTILINE)}
@@ -25,7 +26,7 @@ def test_the_reference_matches_a_node(new_node, next_tune):
         return set(re.findall(r'(\w+)="', "".join(series)))
 
     served = {name: (kind, labels(name)) for name, kind in re.findall(r"^# TYPE (\w+) (\w+)$", text, re.MULTILINE)}
-    assert served | {ONLY_WITH_HTTPS: ("gauge", set())} == DOCUMENTED
+    assert served | {ONLY_WITH_HTTPS: ("gauge", set()), ONLY_WITH_DOMAIN: ("gauge", set())} == DOCUMENTED
 
 
 def test_the_source_and_the_alerts_name_only_documented_metrics():

@@ -8,12 +8,13 @@
 
 #include "app/domain/lego.hpp"
 #include "core/log.hpp"
+#include "distributed/domain/lego_output.hpp"
 
 namespace kadenza::app {
 namespace {
 
 constexpr std::chrono::hours kRevocationRetry{1};
-/// deSEC pauses for up to two minutes after address updates. lego waits five for a challenge.
+/// deSEC pauses for up to two minutes after address updates.
 constexpr std::chrono::seconds kChallengeDelayMax{150};
 
 core::Message hold_message(const domain::Hold& hold) {
@@ -42,34 +43,36 @@ core::Task<core::Result<void>> Certifier::record(domain::Order order) {
 }
 
 core::Task<domain::Outcome<>> Certifier::check_services(domain::Config config) {
-  KADENZA_CO_TRY_VOID(Lego::find());
+  Lego lego(store_, std::nullopt);
+  KADENZA_CO_TRY_VOID(co_await lego.check_version());
   KADENZA_CO_TRY_VOID(co_await web_.fetch_terms(config));
-  const auto call = domain::check_token_call(config);
-  KADENZA_CO_TRY_VOID(co_await web_.call_provider(config, call));
+  const auto dns = web_.provider(config);
+  KADENZA_CO_TRY_VOID(co_await dns->check_token());
   co_return domain::Outcome<>();
 }
 
 core::Task<domain::Outcome<domain::Certificate>> Certifier::validate(domain::Config config,
                                                                      Progress progress) {
   KADENZA_CO_TRY(auto roots, co_await web_.roots_file(config));
+  const auto dns = web_.provider(config);
   int challenges = 0;
   const Lego::OnChallenge publish = [&](std::string value) -> core::Task<domain::Outcome<>> {
-    const auto call = domain::challenge_call(config, value);
-    auto sent = co_await web_.call_provider(config, call);
+    auto sent = co_await dns->set_challenge(value);
     const core::WallTime now = store_.clock.wall_now();
     if (!sent && sent.error().retry_at > now && sent.error().retry_at <= now + kChallengeDelayMax) {
       co_await store_.sleep_for(sent.error().retry_at - now + std::chrono::seconds(1));
-      sent = co_await web_.call_provider(config, call);
+      sent = co_await dns->set_challenge(value);
     }
     KADENZA_CO_TRY_VOID(std::move(sent));
     progress(core::message("domain_step_challenge", "Waiting {} s for DNS challenge {} to propagate.",
                            config.propagation_seconds(), ++challenges));
+    co_await store_.sleep_for(std::chrono::seconds(config.propagation_seconds()));
     co_return domain::Outcome<>();
   };
   Lego lego(store_, std::move(roots));
   auto certificate = co_await lego.order(config, publish);
-  const auto clean_up = domain::challenge_call(config, "");
-  if (challenges > 0) (void)co_await web_.call_provider(config, clean_up);
+  const std::string none;
+  if (challenges > 0) (void)co_await dns->set_challenge(none);
   co_return certificate;
 }
 
@@ -93,7 +96,10 @@ core::Task<core::Result<domain::Certificate>> Certifier::order(domain::Config co
   progress(core::message("domain_step_order", "Ordering a certificate for {}.", config.name()));
   auto certificate = co_await validate(config, std::move(progress));
   attempt.set_outcome(domain::Order::ISSUED);
-  if (!certificate) set_failure(attempt, domain::Order::FAILED, certificate.error());
+  if (!certificate) {
+    const bool counts = !domain::is_authority_busy(certificate.error());
+    set_failure(attempt, counts ? domain::Order::FAILED : domain::Order::NOT_SENT, certificate.error());
+  }
   (void)co_await record(attempt);
   if (!certificate) co_return std::unexpected<core::Error>(certificate.error());
   certificate->set_removals(state->removals);

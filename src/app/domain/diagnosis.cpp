@@ -22,8 +22,7 @@ Finding domain_warning(core::Message detail) {
 void check_domain_certificate(const DomainFacts& facts, std::vector<Finding>& all) {
   const domain::State& state = facts.state;
   const std::string& name = state.config->name();
-  const domain::Certificate* certificate = state.certificate();
-  const core::WallTime end = domain::from_ms(certificate != nullptr ? certificate->not_after_ms() : 0);
+  const core::WallTime end = state.certificate_end();
   if (end <= facts.now) {
     all.push_back(
         domain_finding(Finding::Severity::kError,
@@ -52,21 +51,38 @@ void check_domain_access(const DomainFacts& facts, std::vector<Finding>& all) {
   const domain::Config& config = *facts.state.config;
   const std::string url = domain::https_url(config.name(), config.port());
   if (facts.dns.outside) {
-    all.push_back(domain_finding(Finding::Severity::kOk,
-                                 core::message("domain_reachable", "{} works from outside.", url)));
-  } else if (facts.dns.untested) {
+    if (facts.state.certificate_end() > facts.now) {
+      all.push_back(domain_finding(
+          Finding::Severity::kOk,
+          facts.dns.ipv6_only ? core::message("domain_reachable_ipv6",
+                                              "{} works from outside, but only in networks with IPv6.", url)
+                              : core::message("domain_reachable", "{} works from outside.", url)));
+    }
+  } else if (facts.dns.second_nat) {
     all.push_back(domain_warning(
-        core::message("domain_untested",
-                      "No member in another network can test {}, so links made at home use a local address. "
-                      "Enable UPnP or NAT-PMP on the router (with --port-mapping). Or forward TCP port {}, "
-                      "open that address on a phone with mobile data, and make links there.",
-                      url, config.port())));
+        core::message("domain_second_nat",
+                      "The router has no public IPv4 address (carrier-grade NAT, or a second router), so "
+                      "forwarding a port on it is not enough. Use IPv6, ask your provider for a public "
+                      "address, add a node in another network, or use a VPN such as Tailscale.")));
+  } else if (facts.dns.untested) {
+    all.push_back(domain_warning(core::message(
+        "domain_untested",
+        "No member in another network can test {}. Enable UPnP or NAT-PMP on the router (with "
+        "--port-mapping), or forward TCP port {}, and try it on a phone with mobile data. Behind "
+        "carrier-grade NAT, only IPv6, a node in another network or a VPN such as Tailscale can work.",
+        url, config.port())));
   } else if (facts.dns.complete) {
     all.push_back(domain_warning(core::message(
         "domain_unreachable",
         "No node is known to be reachable at {}, so there is no access from outside. On one member's router, "
-        "enable UPnP or NAT-PMP (with --port-mapping), or forward TCP port {}.",
+        "enable UPnP or NAT-PMP (with --port-mapping), or forward TCP port {}. Behind carrier-grade NAT, "
+        "only IPv6, a node in another network or a VPN such as Tailscale can work.",
         url, config.port())));
+  }
+  if (!facts.dns.outside && !facts.dns.unconfirmed_ipv6.empty()) {
+    all.push_back(domain_warning(core::message(
+        "domain_ipv6_firewall", "For access over IPv6, allow TCP port {} to {} in the router's firewall.",
+        config.port(), facts.dns.unconfirmed_ipv6)));
   }
   if (facts.dns.error) {
     all.push_back(domain_warning(core::message(

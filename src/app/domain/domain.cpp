@@ -53,12 +53,6 @@ boost::json::value describe_setup(const DomainSetup& setup) {
   return shown;
 }
 
-/// The domain's certificate and addresses are for clients on other machines, over IPv4.
-bool serves_domain(const views::BoundAddress& address) {
-  return address.tls && !core::is_loopback(address.host) &&
-         (!address.host.contains(':') || address.host == "::");
-}
-
 }  // namespace
 
 struct Domain::State {
@@ -70,14 +64,16 @@ struct Domain::State {
         web(store),
         certifier(store, web, parts.network),
         exposer(store, web),
-        publisher(store, web, exposer),
-        port_mapping(parts.options.network->port_mapping) {}
+        publisher(store, web, exposer, parts.network),
+        port_mapping(parts.options.network->port_mapping),
+        has_public_url(parts.options.public_url.has_value()) {}
 
   core::Task<void> follow_document();
   core::Task<void> maintain_certificate();
   core::Task<void> publish();
   void install_certificate();
   void show_urls();
+  std::vector<domain::LinkBase> links();
   std::vector<Finding> diagnose();
   boost::json::value describe();
   core::Result<void> check_can_change();
@@ -98,6 +94,7 @@ struct Domain::State {
   PortExposer exposer;
   Publisher publisher;
   const bool port_mapping;
+  const bool has_public_url;
   std::function<void()> urls_changed;  ///< null until the start
   std::string installed_chain;
   std::optional<DomainSetup> setup;
@@ -105,6 +102,8 @@ struct Domain::State {
 
   mutable std::mutex mutex;  ///< guards what follows
   std::string link_url;
+  std::string best_url;
+  std::optional<core::WallTime> certificate_end;
   std::vector<std::string> node_urls;
 };
 
@@ -118,12 +117,20 @@ void Domain::State::install_certificate() {
     core::log::error("the certificate for {} cannot be used: {}", current->name(), used.error().detail);
 }
 
+std::vector<domain::LinkBase> Domain::State::links() {
+  if (has_public_url || store.state()->certificate_end() <= store.clock.wall_now()) return {};
+  return publisher.status().links;
+}
+
 void Domain::State::show_urls() {
   const auto state = store.state();
   const Publisher::Status& status = publisher.status();
   const auto urls = state->config ? status.urls : std::vector<std::string>();
   accounts.set_code_prefix(state->config ? MemberCodeRelay::prefix_of(store.self()) : "");
+  const auto bases = links();
   std::unique_lock lock(mutex);
+  best_url = bases.empty() ? "" : bases.front().url;
+  certificate_end = state->config ? std::optional(state->certificate_end()) : std::nullopt;
   link_url =
       state->config && status.outside ? domain::https_url(state->config->name(), state->config->port()) : "";
   const bool changed = std::exchange(node_urls, urls) != urls;
@@ -183,11 +190,15 @@ boost::json::value Domain::State::describe() {
     shown["certificate"] = {{"expires", domain::time_text(domain::from_ms(current->not_after_ms()))},
                             {"expires_ms", current->not_after_ms()}};
   }
+  auto& bases = shown["links"].emplace_array();
+  for (const domain::LinkBase& base : links())
+    bases.emplace_back(json::object{{"url", base.url}, {"works", base.works}});
   auto& nodes = shown["nodes"].emplace_array();
   const auto view = store.cluster.document().view();
   for (const auto& member : view->members) {
     const auto node = state->nodes.contains(member.id) ? state->nodes.at(member.id) : v1::DomainNode();
-    json::object entry{{"name", member.record.name}, {"reachable", node.reachable()}};
+    json::object entry{{"name", member.record.name},
+                       {"reachable", node.reachable() || node.reachable_ipv6()}};
     entry["urls"] = json::array(node.urls().begin(), node.urls().end());
     nodes.emplace_back(std::move(entry));
   }
@@ -220,6 +231,9 @@ JsonTask Domain::State::begin_setup(boost::json::object params) {
   KADENZA_CO_TRY_VOID(check_can_change());
   const auto state = store.state();
   KADENZA_CO_TRY(domain::Config config, domain::parse_config(params, state->config));
+  // Older nodes would take it for DuckDNS.
+  if (config.provider() == "cloudflare")
+    KADENZA_CO_TRY_VOID(store.cluster.document().view()->require_level(core::kHolds));
   if (!state->config || state->config->name() != config.name()) {
     if (!exposer.listener()) {
       co_return core::fail(core::Errc::kConflict,
@@ -227,7 +241,7 @@ JsonTask Domain::State::begin_setup(boost::json::object params) {
                                          "This node does not serve HTTPS to other machines. Restart it with "
                                          "--http 0.0.0.0:4747 --https, or set the domain on another node."));
     }
-    config.set_port(exposer.listener()->port);
+    if (!config.port_chosen()) config.set_port(exposer.listener()->port);
     config.set_set_by(store.self().text());
   }
   if (!state->config || state->config->token() != config.token()) config.set_removals(state->removals);
@@ -257,9 +271,10 @@ core::Task<core::Result<void>> Domain::State::set_up(domain::Config config) {
     setup->steps.push_back(std::move(step));
   };
   progress(core::message("domain_step_token", "Checking the token with the DNS provider."));
-  const auto check = domain::check_token_call(config);
-  const auto checked = co_await web.call_provider(config, check);
-  if (!checked) co_return std::unexpected<core::Error>(checked.error());
+  const auto dns = web.provider(config);
+  const auto zone = co_await dns->check_token();
+  if (!zone) co_return std::unexpected<core::Error>(zone.error());
+  config.set_zone_id(*zone);
 
   const auto before = store.state();
   const domain::Certificate* held = before->certificate_for(config);
@@ -280,7 +295,14 @@ core::Task<core::Result<void>> Domain::State::set_up(domain::Config config) {
   for (int i = 0; i < kPublishingChecks; ++i) {
     publisher.hurry();
     co_await store.sleep_for(kPublishingCheckInterval);
-    if (publisher.status().outside) break;
+    if (publisher.status().outside) co_return core::Result<void>();
+  }
+  if (const auto& error = publisher.status().error) {
+    co_return core::fail(
+        core::Errc::kUnavailable,
+        core::message("domain_not_published",
+                      "The domain is set, but its addresses are not published yet; the node keeps trying. {}",
+                      *error));
   }
   co_return core::Result<void>();
 }
@@ -327,11 +349,13 @@ void Domain::start(const std::vector<views::BoundAddress>& bound, core::Users& u
                    std::function<void()> urls_changed) {
   State* state = state_.get();
   state->codes.serve(state->accounts, users);
-  std::optional<HttpsListener> listener;
-  if (const auto found = std::ranges::find_if(bound, serves_domain); found != bound.end())
-    listener = HttpsListener{found->host, found->port, state->port_mapping};
-  state->tasks.spawn([state, listener, changed = std::move(urls_changed)] {
-    state->exposer.set_listener(listener);
+  std::vector<HttpsListener> listeners;
+  for (const views::BoundAddress& address : bound) {
+    if (address.tls && !core::is_loopback(address.host))
+      listeners.push_back({address.host, address.port, state->port_mapping});
+  }
+  state->tasks.spawn([state, listeners, changed = std::move(urls_changed)] {
+    state->exposer.set_listeners(listeners);
     state->urls_changed = changed;
     state->tasks.spawn([state] { return state->maintain_certificate(); });
     state->tasks.spawn_restarting([state] { return state->exposer.keep_mapped(); }, state->store.clock,
@@ -356,6 +380,16 @@ std::vector<std::string> Domain::node_urls() const {
 std::string Domain::link_url() const {
   const std::lock_guard lock(state_->mutex);
   return state_->link_url;
+}
+
+std::string Domain::best_url() const {
+  const std::lock_guard lock(state_->mutex);
+  return state_->best_url;
+}
+
+std::optional<core::WallTime> Domain::certificate_end() const {
+  const std::lock_guard lock(state_->mutex);
+  return state_->certificate_end;
 }
 
 views::NamedCertificate& Domain::certificate() {

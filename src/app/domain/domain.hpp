@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -49,9 +50,12 @@ class Domain final : public views::DomainSource {
 
   /// This node's names under the domain, for the failover list.
   std::vector<std::string> node_urls() const;
+  /// For links that answer no request: link_url(), or else an address for this home. May be empty.
+  std::string best_url() const;
   core::Task<std::vector<Finding>> findings();
 
   std::string link_url() const override;
+  std::optional<core::WallTime> certificate_end() const override;
   views::NamedCertificate& certificate() override;
   views::CodeRelay& codes() override;
   core::Task<core::Result<boost::json::value>> show() override;

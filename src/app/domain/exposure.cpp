@@ -3,6 +3,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <fstream>
+#include <iterator>
 
 #include <fmt/format.h>
 
@@ -11,6 +13,7 @@
 #include "core/loopback.hpp"
 #include "distributed/connectivity/addresses.hpp"
 #include "distributed/domain/methods.hpp"
+#include "distributed/domain/publishing.hpp"
 #include "distributed/rpc/udp_socket.hpp"
 
 namespace kadenza::app {
@@ -32,28 +35,76 @@ bool is_public_v4(const std::optional<distributed::kademlia::Endpoint>& endpoint
   return endpoint && endpoint->is_v4() && is_public(*endpoint);
 }
 
+std::vector<std::string> own_ipv6_addresses() {
+  std::ifstream table("/proc/net/if_inet6");
+  return domain::stable_ipv6_addresses(std::string(std::istreambuf_iterator<char>(table), {}));
+}
+
+/// Only a node with IPv6 outside the home's prefix, usually a /56, meets the router's firewall.
+bool can_test_ipv6(const distributed::kademlia::Endpoint& target) {
+  constexpr int kHomePrefixBytes = 7;
+  const auto own = own_ipv6_addresses();
+  return !own.empty() && std::ranges::none_of(own, [&target](const std::string& address) {
+    const auto self = endpoint_at(address, target.port);
+    return self && std::equal(target.address.begin(), target.address.begin() + kHomePrefixBytes,
+                              self->address.begin());
+  });
+}
+
 }  // namespace
+
+std::optional<distributed::kademlia::Endpoint> endpoint_at(const std::string& address, std::uint32_t port) {
+  return distributed::kademlia::Endpoint::parse(address.contains(':') ? fmt::format("[{}]:{}", address, port)
+                                                                      : fmt::format("{}:{}", address, port));
+}
+
+void PortExposer::set_listeners(std::vector<HttpsListener> listeners) {
+  listeners_ = std::move(listeners);
+  std::ranges::stable_partition(listeners_, [](const HttpsListener& one) { return !one.host.contains(':'); });
+  if (!listeners_.empty()) listener_ = listeners_.front();
+}
+
+bool PortExposer::listens_at(const std::string& address, std::uint32_t port) const {
+  return std::ranges::any_of(listeners_, [&](const HttpsListener& one) {
+    return one.port == port &&
+           (one.host == address || one.host == (address.contains(':') ? "::" : "0.0.0.0"));
+  });
+}
+
+std::uint16_t PortExposer::outside_port() const {
+  if (!listener_) return 0;
+  const auto state = store_.state();
+  return state->config && state->config->port_chosen() ? static_cast<std::uint16_t>(state->config->port())
+                                                       : listener_->port;
+}
+
+bool PortExposer::is_behind_second_nat() const {
+  const auto mapped = distributed::kademlia::Endpoint::parse(mapper_ ? mapper_->state().address : "");
+  return mapped && !is_public(*mapped);
+}
 
 core::Task<void> PortExposer::keep_mapped() {
   namespace connectivity = distributed::connectivity;
   core::Instant renew_at{};
+  std::uint16_t external = 0;
   core::Instant reclaim_at = store_.clock.now() + kReclaimPort;
   for (;; co_await store_.sleep_for(std::chrono::seconds(1))) {
     if (!listener_ || !listener_->port_mapping || !store_.state()->config) {
       co_await unmap();
       continue;
     }
+    if (std::exchange(external, outside_port()) != outside_port()) co_await unmap();
     const core::Instant now = store_.clock.now();
     if (!mapper_) {
-      const auto gateways = [port = listener_->port] {
-        return connectivity::home_gateways(port, connectivity::Protocols::kTcp);
+      const auto gateways = [port = listener_->port, external] {
+        return connectivity::home_gateways(port, external, connectivity::Protocols::kTcp);
       };
       mapper_ = std::make_unique<connectivity::PortMapper>(gateways, "forward the HTTPS port by hand");
       renew_at = {};
     }
     if (now < renew_at) continue;
     // The node in the same home that had the domain's port may have gone.
-    const bool reclaim = now >= reclaim_at && locate().port != listener_->port;
+    const bool reclaim = now >= reclaim_at && locate().port != external;
     if (reclaim) reclaim_at = now + kReclaimPort;
     auto renew = [this, reclaim] {
       if (reclaim) mapper_->remove();
@@ -91,11 +142,12 @@ std::string PortExposer::lan_address() const {
 }
 
 Exposure PortExposer::locate() const {
-  const std::uint16_t port = listener_ ? listener_->port : 0;
+  const std::uint16_t port = outside_port();
   const auto mapped = distributed::kademlia::Endpoint::parse(mapper_ ? mapper_->state().address : "");
   if (is_public_v4(mapped)) return {host_of(*mapped), mapped->port, true};
   for (const auto& own : interfaces()) {
-    if (is_public(own)) return {host_of(own), port, true};
+    if (!is_public(own)) continue;
+    return {host_of(own), !listener_ || listens_at(host_of(own), port) ? port : listener_->port, true};
   }
   const auto record = store_.cluster.connectivity().own_record();
   for (const auto& seen : {record.verified, record.observed}) {
@@ -108,13 +160,30 @@ core::Task<Exposure> PortExposer::test() {
   Exposure found = locate();
   if (!listener_) found.reachable = false;
   if (!listener_ || found.address.empty()) co_return found;
-  if (found.address == tested_.address && found.port == tested_.port && store_.clock.now() < test_at_)
-    co_return tested_;
-  found.reachable = co_await ask_members(fmt::format("{}:{}", found.address, found.port));
+  co_return co_await retest(found, ipv4_test_);
+}
+
+core::Task<Exposure> PortExposer::test_ipv6() {
+  const auto state = store_.state();
+  Exposure found;
+  found.port = static_cast<std::uint16_t>(state->config ? state->config->port() : 0);
+  const auto own = own_ipv6_addresses();
+  const auto served = std::ranges::find_if(own, [&](const auto& one) { return listens_at(one, found.port); });
+  if (served == own.end()) co_return found;
+  // Not first-hand: most routers block inbound IPv6.
+  found.address = *served;
+  co_return co_await retest(found, ipv6_test_);
+}
+
+core::Task<Exposure> PortExposer::retest(Exposure found, Test& last) {
+  if (found.address == last.result.address && found.port == last.result.port && store_.clock.now() < last.due)
+    co_return last.result;
+  const auto endpoint = endpoint_at(found.address, found.port);
+  if (endpoint) found.reachable = co_await ask_members(endpoint->text());
   if (!found.reachable && found.first_hand) found.reachable = true;
-  test_at_ =
+  last.due =
       store_.clock.now() + (found.reachable == true ? core::Duration(kRetestReachable) : kRetestOtherwise);
-  tested_ = found;
+  last.result = found;
   co_return found;
 }
 
@@ -135,15 +204,17 @@ core::Task<std::optional<bool>> PortExposer::ask_members(std::string endpoint) {
 
 core::Task<core::Result<v1::DomainProbeReply>> PortExposer::answer(v1::DomainProbeRequest request) {
   const auto endpoint = distributed::kademlia::Endpoint::parse(request.address());
-  if (!is_public_v4(endpoint) || !endpoint->usable())
-    co_return core::fail(core::Errc::kInvalidArgument, "not a public IPv4 address with a port");
+  if (!endpoint || !is_public(*endpoint))
+    co_return core::fail(core::Errc::kInvalidArgument, "not a public address with a port");
   if (store_.state()->certificate() == nullptr) co_return core::fail(core::Errc::kUnavailable, "no domain");
+  if (!endpoint->is_v4() && !can_test_ipv6(*endpoint))
+    co_return core::fail(core::Errc::kUnavailable, "this node has no IPv6 address in another network");
   v1::DomainProbeReply reply;
   const bool reachable = co_await web_.probe(*endpoint);
   reply.set_reachable(reachable);
   // Many routers do not forward connections from their own network.
   const std::string own = locate().address;
-  if (!reachable && (own.empty() || own == host_of(*endpoint)))
+  if (!reachable && endpoint->is_v4() && (own.empty() || own == host_of(*endpoint)))
     co_return core::fail(core::Errc::kUnavailable, "this node may be in the same network");
   co_return reply;
 }

@@ -14,7 +14,7 @@
 
 namespace kadenza::app {
 
-/// This node's HTTPS listener for IPv4 clients on other machines.
+/// An HTTPS listener of this node for clients on other machines.
 struct HttpsListener {
   std::string host;  ///< may be unspecified
   std::uint16_t port = 0;
@@ -23,11 +23,14 @@ struct HttpsListener {
 
 /// Where the internet finds this node's HTTPS port.
 struct Exposure {
-  std::string address = {};  ///< public IPv4 address; empty: unknown
+  std::string address = {};  ///< public; empty: unknown
   std::uint16_t port = 0;
   bool first_hand = false;  ///< the address is from the router or an interface, not from another member
   std::optional<bool> reachable = {};  ///< none: nobody could test it
 };
+
+/// `address` is IPv4 or IPv6, without brackets.
+std::optional<distributed::kademlia::Endpoint> endpoint_at(const std::string& address, std::uint32_t port);
 
 /// Maps the HTTPS port while the cluster has a domain, and has it tested by members in other networks. On the
 /// domain's strand.
@@ -36,7 +39,8 @@ class PortExposer {
   PortExposer(DomainStore& store, DomainWebClient& web) : store_(store), web_(web) {}
 
   /// Before anything else.
-  void set_listener(std::optional<HttpsListener> listener) { listener_ = std::move(listener); }
+  void set_listeners(std::vector<HttpsListener> listeners);
+  /// The first one for IPv4, if there is one.
   const std::optional<HttpsListener>& listener() const { return listener_; }
 
   /// Runs until it is cancelled.
@@ -49,12 +53,25 @@ class PortExposer {
   Exposure locate() const;
   /// With the last test, which is repeated if it is old or the address has changed.
   core::Task<Exposure> test();
+  /// The same for IPv6, where no router translates the port. No address unless this node listens on the
+  /// domain's.
+  core::Task<Exposure> test_ipv6();
+  /// The router's own outside address is private, as behind carrier-grade NAT.
+  bool is_behind_second_nat() const;
   /// This node's address in its home network; empty if it has none.
   std::string lan_address() const;
   /// Serves Domain.Probe.
   core::Task<core::Result<v1::DomainProbeReply>> answer(v1::DomainProbeRequest request);
 
  private:
+  struct Test {
+    Exposure result;
+    core::Instant due{};
+  };
+
+  core::Task<Exposure> retest(Exposure found, Test& last);
+  std::uint16_t outside_port() const;
+  bool listens_at(const std::string& address, std::uint32_t port) const;
   core::Task<std::optional<bool>> ask_members(std::string endpoint);
   std::vector<distributed::kademlia::Endpoint> interfaces() const;
 
@@ -62,8 +79,8 @@ class PortExposer {
   DomainWebClient& web_;
   std::optional<HttpsListener> listener_;
   std::unique_ptr<distributed::connectivity::PortMapper> mapper_;
-  Exposure tested_;
-  core::Instant test_at_{};
+  std::vector<HttpsListener> listeners_;
+  Test ipv4_test_, ipv6_test_;
 };
 
 }  // namespace kadenza::app

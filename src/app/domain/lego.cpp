@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "app/domain/lego.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <chrono>
@@ -39,6 +40,8 @@ namespace {
 
 constexpr std::chrono::minutes kLegoTimeout{18};
 constexpr std::size_t kLegoOutputBytesMax = 64 * 1024;
+constexpr unsigned kSuspendWithinSecondsMin = 3;
+constexpr const char* kKeyCompromise = "1";  ///< RFC 5280, section 5.3.1
 
 std::vector<char*> c_strings(std::vector<std::string>& words) {
   std::vector<char*> pointers;
@@ -68,8 +71,12 @@ class ChildProcess {
   ChildProcess(const ChildProcess&) = delete;
   ChildProcess& operator=(const ChildProcess&) = delete;
   ~ChildProcess() {
-    if (pid_ > 0) ::kill(pid_, SIGKILL);
+    signal(SIGKILL);
     (void)wait();
+  }
+
+  void signal(int number) const {
+    if (pid_ > 0) ::kill(pid_, number);
   }
 
   /// Whether it exited with 0.
@@ -93,7 +100,7 @@ std::string content_of(const std::filesystem::path& file) {
 }  // namespace
 
 struct Lego::Run {
-  std::string name;
+  std::string name;  ///< empty: the command needs no account
   std::string acme_directory;
   std::vector<std::string> arguments;
   std::vector<std::string> environment;
@@ -120,14 +127,18 @@ Lego::~Lego() {
   std::filesystem::remove_all(folder_, ignored);
 }
 
-core::Task<domain::Outcome<>> Lego::run(Run command, OnChallenge on_challenge) {
+core::Task<domain::Outcome<std::string>> Lego::run(Run command, OnChallenge on_challenge) {
   namespace asio = boost::asio;
   using asio::experimental::awaitable_operators::operator||;
   KADENZA_CO_TRY(const auto program, find());
-  // lego insists on an address. Let's Encrypt sends no mail.
-  command.arguments.insert(command.arguments.begin(),
-                           {program.string(), "--path", folder_.string(), "--server", command.acme_directory,
-                            "--email", "kadenza@" + command.name, "--domains", command.name});
+  if (!command.name.empty()) {
+    // lego insists on an address. Let's Encrypt sends no mail.
+    command.arguments.insert(
+        command.arguments.begin(),
+        {"--path", folder_.string(), "--server", command.acme_directory, "--email", "kadenza@" + command.name,
+         "--domains", command.name, "--user-agent", std::string("Kadenza/") + KADENZA_VERSION});
+  }
+  command.arguments.insert(command.arguments.begin(), program.string());
   if (roots_) command.environment.push_back("LEGO_CA_CERTIFICATES=" + roots_->string());
   std::array<int, 2> ends{};
   if (::pipe2(ends.data(), O_CLOEXEC) != 0)
@@ -158,21 +169,35 @@ core::Task<domain::Outcome<>> Lego::run(Run command, OnChallenge on_challenge) {
     if (output.size() > kLegoOutputBytesMax) output.clear();
     output += line;
     const auto value = domain::parse_challenge(line, command.name);
-    if (value && on_challenge) KADENZA_CO_TRY_VOID(co_await on_challenge(*value));
+    if (!value || !on_challenge) continue;
+    child.signal(SIGSTOP);
+    KADENZA_CO_TRY_VOID(co_await on_challenge(*value));
+    child.signal(SIGCONT);
   }
-  if (child.wait() || output.contains("acme:error:alreadyRevoked")) co_return domain::Outcome<>();
+  if (child.wait() || output.contains("acme:error:alreadyRevoked")) co_return output;
   co_return std::unexpected(domain::parse_lego_failure(output + unread, store_.clock.wall_now()));
+}
+
+core::Task<domain::Outcome<>> Lego::check_version() {
+  Run command;
+  command.arguments.emplace_back("--help");
+  OnChallenge none;
+  KADENZA_CO_TRY(const std::string help, co_await run(std::move(command), std::move(none)));
+  KADENZA_CO_TRY_VOID(domain::check_lego_flags(help));
+  co_return domain::Outcome<>();
 }
 
 core::Task<domain::Outcome<domain::Certificate>> Lego::order(domain::Config config,
                                                              OnChallenge on_challenge) {
   Run command{config.name(),
               config.acme_directory(),
-              {"--accept-tos", "--dns", "exec", "run"},
+              {"--accept-tos", "--dns", "exec", "--dns.disable-cp", "run",
+               "--always-deactivate-authorizations", "true"},
               {"EXEC_PATH=/bin/echo", "EXEC_SEQUENCE_INTERVAL=1", "EXEC_PROPAGATION_TIMEOUT=300",
                "LEGO_DISABLE_CNAME_SUPPORT=true",
-               // lego also waits this long before its first query.
-               fmt::format("EXEC_POLLING_INTERVAL={}", config.propagation_seconds())}};
+               // lego sleeps this long after printing a challenge, which is the time to suspend it.
+               fmt::format("EXEC_POLLING_INTERVAL={}",
+                           std::max(config.propagation_seconds(), kSuspendWithinSecondsMin))}};
   if (domain::has_record_sets(config))
     command.arguments.insert(command.arguments.begin(), {"--domains", "*." + config.name()});
   KADENZA_CO_TRY_VOID(co_await run(std::move(command), std::move(on_challenge)));
@@ -184,9 +209,11 @@ core::Task<domain::Outcome<domain::Certificate>> Lego::order(domain::Config conf
 core::Task<domain::Outcome<>> Lego::revoke(domain::Certificate certificate) {
   auto write = [this, &certificate] { return write_certificate(certificate); };
   KADENZA_CO_TRY_VOID(co_await core::run_on(store_.blocking, std::move(write)));
-  Run command{certificate.name(), certificate.acme_directory(), {"revoke", "--keep"}, {}};
+  Run command{
+      certificate.name(), certificate.acme_directory(), {"revoke", "--keep", "--reason", kKeyCompromise}, {}};
   OnChallenge none;
-  co_return co_await run(std::move(command), std::move(none));
+  KADENZA_CO_TRY_VOID(co_await run(std::move(command), std::move(none)));
+  co_return domain::Outcome<>();
 }
 
 core::Result<domain::Certificate> Lego::read_certificate(const domain::Config& config) const {

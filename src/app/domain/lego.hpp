@@ -12,7 +12,7 @@
 namespace kadenza::app {
 
 /// One run of the ACME client lego, in a folder that is deleted afterwards (docs/decisions/acme-client.md).
-/// lego never gets the DNS token: it prints each challenge, and polls DNS until the node has published it.
+/// lego never gets the DNS token: it prints each challenge, and is suspended until `OnChallenge` returns.
 /// The process ends with its coroutine or with the node. One at a time, on the domain's strand.
 class Lego {
  public:
@@ -26,14 +26,18 @@ class Lego {
   Lego& operator=(const Lego&) = delete;
   ~Lego();
 
-  /// Registers a new account and orders a certificate with it. Gives up after 18 minutes.
+  /// Fails if the installed version takes other flags.
+  core::Task<domain::Outcome<>> check_version();
+  /// Registers a new account, orders a certificate with it and deactivates its authorizations. Gives up after
+  /// 18 minutes.
   core::Task<domain::Outcome<domain::Certificate>> order(domain::Config config, OnChallenge on_challenge);
-  /// Also succeeds for a certificate that is revoked already.
+  /// With the reason keyCompromise. Also succeeds for a certificate that is revoked already.
   core::Task<domain::Outcome<>> revoke(domain::Certificate certificate);
 
  private:
   struct Run;
-  core::Task<domain::Outcome<>> run(Run command, OnChallenge on_challenge);
+  /// Returns the end of the output.
+  core::Task<domain::Outcome<std::string>> run(Run command, OnChallenge on_challenge);
   core::Result<domain::Certificate> read_certificate(const domain::Config& config) const;
   core::Result<void> write_certificate(const domain::Certificate& certificate) const;
 

@@ -11,7 +11,9 @@
 #include "app/domain/store.hpp"
 #include "app/domain/web_client.hpp"
 #include "core/message.hpp"
+#include "core/network.hpp"
 #include "distributed/connectivity/addresses.hpp"
+#include "distributed/domain/links.hpp"
 #include "distributed/domain/publishing.hpp"
 
 namespace kadenza::app {
@@ -20,17 +22,18 @@ namespace kadenza::app {
 class Publisher {
  public:
   /// What the last round found.
-  struct Status {
+  struct Status : domain::Access {
     std::vector<std::string> published = {};
-    bool outside = false;                     ///< the name leads to a node that answers
-    std::vector<std::string> urls = {};       ///< of this node, the public one first
-    std::optional<core::Message> error = {};  ///< of the last request to the provider
-    bool untested = false;                    ///< the name may lead to this node, but nobody can tell
-    bool complete = false;                    ///< a round has ended
+    std::vector<std::string> urls = {};  ///< of this node, the public one first
+    std::vector<domain::LinkBase> links = {};
+    std::optional<core::Message> error = {};  ///< of a request to the provider that is still needed
+    std::string unconfirmed_ipv6 = {};        ///< this node's address, unless a member has reached it
+    bool second_nat = false;
+    bool complete = false;  ///< a round has ended
   };
 
-  Publisher(DomainStore& store, DomainWebClient& web, PortExposer& exposer)
-      : store_(store), web_(web), exposer_(exposer), resolver_(store.blocking) {}
+  Publisher(DomainStore& store, DomainWebClient& web, PortExposer& exposer, core::Network& network)
+      : store_(store), web_(web), exposer_(exposer), network_(network), resolver_(store.blocking) {}
 
   /// Runs a round if one is due. Call it every second, one call at a time.
   core::Task<void> tick();
@@ -47,36 +50,56 @@ class Publisher {
     std::string request;
     core::Instant at{};
     core::Duration back_off{};
+    std::optional<core::Message> error;
     bool allows(std::string next, core::Instant now);
+  };
+  /// The name's A or AAAA records.
+  struct Family {
+    domain::RecordType type;
+    std::map<std::string, int> failures = {};  ///< consecutive failed probes, by address
+    std::vector<std::string> written = {};     ///< trusted instead of DNS caches until `written_until`
+    core::Instant written_until{};
+    Retry retry = {};
+    bool answers(const std::string& address) const {
+      return failures.contains(address) && failures.at(address) == 0;
+    }
   };
   /// Valid for one configuration.
   struct Memory {
     std::string config;
     Status status;
-    std::map<std::string, int> failures;  ///< consecutive failed probes, by address
-    std::vector<std::string> written;     ///< trusted instead of DNS caches until `written_until`
-    core::Instant written_until{};
+    Family ipv4{domain::RecordType::kA};
+    Family ipv6{domain::RecordType::kAaaa};
+    bool hairpin = false;
+    core::Instant hairpin_test_at{};
     std::optional<std::vector<std::string>> named;  ///< the addresses for which this node has names
     std::uint64_t named_removals = 0;
     bool displaced = false;  ///< since its last test, this node has put a detected address in place of others
-    Retry addresses, names;
+    Retry names;
   };
 
   core::Task<void> round(domain::Config config);
-  core::Task<std::vector<std::string>> resolve(domain::Config config);
-  core::Task<void> probe(domain::AddressFacts& facts, std::string skipped, std::uint32_t port);
+  /// These two record what they find in `node` and `status`.
+  core::Task<void> publish_ipv4(domain::Config config, v1::DomainNode& node, Status& status);
+  core::Task<void> publish_ipv6(domain::Config config, v1::DomainNode& node, Status& status);
+  core::Task<bool> has_hairpin(std::string address, std::uint32_t port);
+  core::Task<std::vector<std::string>> resolve(domain::Config config, const Family& family);
+  core::Task<void> probe(Family& family, domain::AddressFacts& facts, std::string skipped,
+                         std::uint32_t port);
   /// The plan that the provider has carried out, if any.
-  core::Task<std::optional<domain::AddressPlan>> update_addresses(domain::Config config,
+  core::Task<std::optional<domain::AddressPlan>> update_addresses(domain::Config config, Family& family,
                                                                   domain::AddressFacts& facts);
   core::Task<void> update_names(domain::Config config, std::vector<std::string> addresses);
-  core::Task<bool> change(domain::Config config, domain::HttpCall call, bool eviction);
+  core::Task<bool> note_change(domain::Outcome<> outcome, Retry& retry, bool eviction);
+  std::vector<domain::LinkBase> links_of(const domain::Config& config, const Status& status) const;
   std::vector<std::string> urls_of(const domain::Config& config, const v1::DomainNode& node) const;
   bool is_current(const domain::Config& config) const;
-  void report(const domain::Failure& failure);
+  static void report(Retry& retry, const domain::Failure& failure);
 
   DomainStore& store_;
   DomainWebClient& web_;
   PortExposer& exposer_;
+  core::Network& network_;
   distributed::connectivity::Resolver resolver_;
   Memory memory_;
   core::Instant round_at_{};

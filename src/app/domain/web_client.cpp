@@ -79,8 +79,9 @@ core::Task<core::Result<domain::HttpReply>> DomainWebClient::send(domain::Config
   KADENZA_CO_TRY(auto roots, co_await roots_file(config));
   const std::string target = std::exchange(endpoint.prefix, {}) + call.target;
   middleware::HttpClient client({std::move(roots), {.connect = kServiceTimeout, .idle = kServiceTimeout}});
-  middleware::Request request(call.json.empty() ? http::verb::get : http::verb::put,
-                              target.empty() ? "/" : target);
+  middleware::Request request(http::string_to_verb(call.method), target.empty() ? "/" : target);
+  request.head.set(http::field::user_agent, "Kadenza/" KADENZA_VERSION);
+  endpoint.ipv4_only = call.ipv4_only;
   TextBody body(call.json);
   if (!call.json.empty()) {
     request.body = &body;
@@ -127,11 +128,9 @@ core::Task<domain::Outcome<std::string>> DomainWebClient::call_provider(domain::
   }
 }
 
-core::Task<domain::Outcome<domain::AddressRecords>> DomainWebClient::list_records(domain::Config config) {
-  const auto call = domain::list_records_call(config);
-  KADENZA_CO_TRY(const std::string body, co_await call_provider(config, call));
-  KADENZA_CO_TRY(auto records, domain::parse_records(body));
-  co_return records;
+std::unique_ptr<domain::DnsProvider> DomainWebClient::provider(const domain::Config& config) {
+  return domain::make_provider(
+      config, [this, config](domain::HttpCall call) { return call_provider(config, std::move(call)); });
 }
 
 core::Task<domain::Outcome<std::string>> DomainWebClient::fetch_terms(domain::Config config) {

@@ -22,9 +22,8 @@ class DomainWebClient {
  public:
   explicit DomainWebClient(DomainStore& store) : store_(store) {}
 
-  /// The body of a successful reply. Sends nothing during a Retry-After, and records a new one for all nodes.
-  core::Task<domain::Outcome<std::string>> call_provider(domain::Config config, domain::HttpCall call);
-  core::Task<domain::Outcome<domain::AddressRecords>> list_records(domain::Config config);
+  /// It sends nothing during a Retry-After, and records a new one for all nodes.
+  std::unique_ptr<domain::DnsProvider> provider(const domain::Config& config);
   /// As domain::parse_directory().
   core::Task<domain::Outcome<std::string>> fetch_terms(domain::Config config);
   /// Whether a server at `endpoint` completes a TLS handshake with a certificate for the domain.
@@ -33,6 +32,7 @@ class DomainWebClient {
   core::Task<core::Result<std::optional<std::filesystem::path>>> roots_file(domain::Config config);
 
  private:
+  core::Task<domain::Outcome<std::string>> call_provider(domain::Config config, domain::HttpCall call);
   core::Task<core::Result<domain::HttpReply>> send(domain::Config config, domain::HttpCall call);
 
   DomainStore& store_;

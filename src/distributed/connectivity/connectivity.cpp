@@ -2,6 +2,7 @@
 #include "distributed/connectivity/connectivity.hpp"
 
 #include <algorithm>
+#include <mutex>
 #include <utility>
 
 #include <boost/asio/post.hpp>
@@ -22,7 +23,7 @@ namespace {
 PortMapper::Gateways gateways_for(const Connectivity::Parts& parts) {
   const kademlia::Endpoint local = parts.kademlia.local();
   if (!parts.port_mapping || local.is_loopback()) return nullptr;
-  return [port = local.port] { return home_gateways(port, Protocols::kTcpAndUdp); };
+  return [port = local.port] { return home_gateways(port, port, Protocols::kTcpAndUdp); };
 }
 
 std::optional<core::NodeId> find_issuer(const cluster::View& view, const rpc::Preamble::Value& prefix) {
@@ -66,6 +67,9 @@ struct Connectivity::State {
         tunnel({tasks, book, dialer, relay, parts.peers, parts.kademlia, parts.clock}),
         port_mapper(gateways_for(parts)),
         presence({parts, tasks, book, resolver, dial_back, relay_client, port_mapper}) {}
+
+  std::mutex domain_mutex;  ///< guards the name
+  std::string domain_name;
 
   // In the order of construction: what is below uses what is above it.
   const Parts parts;
@@ -137,7 +141,16 @@ std::vector<std::string> Connectivity::token_addresses() const {
       addresses.insert(addresses.begin() + 1, endpoint->text());
   };
   add_public(state_->presence.record().verified);
-  add_public(kademlia::Endpoint::parse(state_->port_mapper.state().address));
+  const auto mapped = kademlia::Endpoint::parse(state_->port_mapper.state().address);
+  add_public(mapped);
+  if (const std::lock_guard lock(state_->domain_mutex); !state_->domain_name.empty()) {
+    const auto outside =
+        mapped.value_or(state_->presence.record().verified.value_or(state_->parts.kademlia.local()));
+    const std::string named = state_->domain_name + ":" + std::to_string(outside.port);
+    // After the two best, where a long list of interfaces cannot push it out.
+    if (std::ranges::find(addresses, named) == addresses.end())
+      addresses.insert(std::ranges::next(addresses.begin(), 2, addresses.end()), named);
+  }
   const auto relays = state_->relay_client.connected();
   addresses.resize(std::min(addresses.size(), identity::JoinToken::kAddressesMax - relays.size()));
   for (const auto& one : relays)
@@ -151,6 +164,11 @@ AddressRecord Connectivity::own_record() const {
 
 void Connectivity::set_domain_addresses(std::vector<std::string> hosts) {
   state_->dialer.set_domain_addresses(std::move(hosts));
+}
+
+void Connectivity::set_domain_name(std::string name) {
+  const std::lock_guard lock(state_->domain_mutex);
+  state_->domain_name = std::move(name);
 }
 
 bool Connectivity::cut_off() const {

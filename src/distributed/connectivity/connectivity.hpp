@@ -69,6 +69,8 @@ class Connectivity {
   AddressRecord own_record() const;
   /// The IPv4 addresses of the cluster's domain. They are tried for a member whose own addresses fail.
   void set_domain_addresses(std::vector<std::string> hosts);
+  /// Join tokens carry this name, which outlasts a change of address. Empty: none.
+  void set_domain_name(std::string name);
   /// This node is behind NAT and has no relay: no member is reachable.
   bool cut_off() const;
   /// Fills in `connectivity`, and the paths of the members.

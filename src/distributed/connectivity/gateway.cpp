@@ -22,7 +22,8 @@ std::unexpected<core::Error> gateway_error(std::string detail) {
 
 class NatPmpGateway final : public Gateway {
  public:
-  NatPmpGateway(std::uint16_t port, bool udp) : port_(port), udp_(udp), external_port_(port) {}
+  NatPmpGateway(std::uint16_t port, std::uint16_t external, bool udp)
+      : port_(port), udp_(udp), external_port_(external) {}
 
   std::string_view protocol() const override { return "NAT-PMP"; }
 
@@ -79,7 +80,8 @@ class NatPmpGateway final : public Gateway {
 
 class UpnpGateway final : public Gateway {
  public:
-  UpnpGateway(std::uint16_t port, bool udp) : port_(port), udp_(udp) {}
+  UpnpGateway(std::uint16_t port, std::uint16_t external, bool udp)
+      : port_(port), udp_(udp), wanted_port_(external) {}
   UpnpGateway(const UpnpGateway&) = delete;
   UpnpGateway& operator=(const UpnpGateway&) = delete;
   ~UpnpGateway() override { FreeUPNPUrls(&urls_); }
@@ -92,7 +94,7 @@ class UpnpGateway final : public Gateway {
     if (UPNP_GetExternalIPAddress(urls_.controlURL, service(), host.data()) != UPNPCOMMAND_SUCCESS)
       return gateway_error("the router does not report its external address");
     // Another node in the same home may have the port.
-    std::uint16_t external = external_port_.value_or(port_);
+    std::uint16_t external = external_port_.value_or(wanted_port_);
     int result = add("TCP", external, lease);
     for (int tried = 1; result == kConflict && tried < kPortsTried; ++tried)
       result = add("TCP", ++external, lease);
@@ -161,6 +163,7 @@ class UpnpGateway final : public Gateway {
 
   const std::uint16_t port_;
   const bool udp_;
+  const std::uint16_t wanted_port_;
   UPNPUrls urls_{};
   IGDdatas device_{};
   std::array<char, 64> lan_address_{};
@@ -170,11 +173,12 @@ class UpnpGateway final : public Gateway {
 
 }  // namespace
 
-std::vector<std::unique_ptr<Gateway>> home_gateways(std::uint16_t port, Protocols protocols) {
+std::vector<std::unique_ptr<Gateway>> home_gateways(std::uint16_t port, std::uint16_t external_port,
+                                                    Protocols protocols) {
   const bool udp = protocols == Protocols::kTcpAndUdp;
   std::vector<std::unique_ptr<Gateway>> gateways;
-  gateways.push_back(std::make_unique<NatPmpGateway>(port, udp));
-  gateways.push_back(std::make_unique<UpnpGateway>(port, udp));
+  gateways.push_back(std::make_unique<NatPmpGateway>(port, external_port, udp));
+  gateways.push_back(std::make_unique<UpnpGateway>(port, external_port, udp));
   return gateways;
 }
 

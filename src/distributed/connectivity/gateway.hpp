@@ -28,7 +28,8 @@ class Gateway {
 enum class Protocols : std::uint8_t { kTcp, kTcpAndUdp };
 
 /// The default gateway by NAT-PMP (RFC 6886), then a UPnP Internet Gateway Device, which its first map()
-/// searches the LAN for. Nothing is sent until map().
-std::vector<std::unique_ptr<Gateway>> home_gateways(std::uint16_t port, Protocols protocols);
+/// searches the LAN for. Nothing is sent until map(). The router may assign another external port.
+std::vector<std::unique_ptr<Gateway>> home_gateways(std::uint16_t port, std::uint16_t external_port,
+                                                    Protocols protocols);
 
 }  // namespace kadenza::distributed::connectivity

@@ -2,6 +2,7 @@
 #include "distributed/domain/config.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include <boost/json/value.hpp>
@@ -22,6 +23,18 @@ constexpr std::size_t kServiceUrlBytesMax = 512;
 constexpr std::size_t kRootsBytesMax = crdt::kValueBytesMax - 3 * 1024;
 constexpr std::int64_t kPropagationSecondsMax = 240;
 constexpr std::string_view kDuckSuffix = ".duckdns.org";
+
+struct ProviderDefaults {
+  std::string_view name;
+  const char* url;
+  const char* update_url;
+  std::uint32_t propagation_seconds;
+};
+constexpr std::array<ProviderDefaults, 3> kProviders{{
+    {"desec", "https://desec.io", "https://update.dedyn.io", 120},
+    {"duckdns", "https://www.duckdns.org", "", 60},
+    {"cloudflare", "https://api.cloudflare.com", "", 90},
+}};
 
 std::unexpected<core::Error> invalid(core::Message detail) {
   return core::fail(core::Errc::kInvalidArgument, std::move(detail));
@@ -90,20 +103,33 @@ core::Result<void> take_propagation(const boost::json::object& params, Config& c
   return {};
 }
 
+core::Result<void> take_port(const boost::json::object& params, Config& config) {
+  const auto* value = params.if_contains("port");
+  if (value == nullptr) return {};
+  const auto* port = value->if_int64();
+  if (port == nullptr || *port < 1 || *port > 65535)
+    return invalid(core::message("domain_port_invalid", "The port must be 1 to 65535."));
+  config.set_port(static_cast<std::uint32_t>(*port));
+  config.set_port_chosen(true);
+  return {};
+}
+
 }  // namespace
 
 core::Result<Config> parse_config(const boost::json::object& params, const std::optional<Config>& previous) {
   Config config = previous.value_or(Config());
   const std::string provider = text_in(params, "provider");
   const bool duck = provider == "duckdns";
-  if (!duck && provider != "desec")
-    return invalid(core::message("domain_provider_invalid", "The DNS provider must be desec or duckdns."));
+  const auto* defaults = std::ranges::find(kProviders, provider, &ProviderDefaults::name);
+  if (defaults == kProviders.end())
+    return invalid(
+        core::message("domain_provider_invalid", "The DNS provider must be desec, duckdns or cloudflare."));
   if (!previous) config.set_acme_directory("https://acme-v02.api.letsencrypt.org/directory");
   if (provider != config.provider()) {
     config.set_provider(provider);
-    config.set_provider_url(duck ? "https://www.duckdns.org" : "https://desec.io");
-    config.set_update_url(duck ? "" : "https://update.dedyn.io");
-    config.set_propagation_seconds(duck ? 60 : 120);
+    config.set_provider_url(defaults->url);
+    config.set_update_url(defaults->update_url);
+    config.set_propagation_seconds(defaults->propagation_seconds);
   }
   KADENZA_TRY(*config.mutable_name(), domain_name(text_in(params, "name"), duck));
   config.set_token(text_in(params, "token"));
@@ -120,6 +146,7 @@ core::Result<Config> parse_config(const boost::json::object& params, const std::
   KADENZA_TRY_VOID(take_url(params, "acme_directory", *config.mutable_acme_directory()));
   KADENZA_TRY_VOID(take_roots(params, config));
   KADENZA_TRY_VOID(take_propagation(params, config));
+  KADENZA_TRY_VOID(take_port(params, config));
   return config;
 }
 

@@ -17,9 +17,9 @@ namespace kadenza::distributed::domain {
 /// in `previous`, or gets its default. kInvalidArgument; no error repeats the token.
 core::Result<Config> parse_config(const boost::json::object& params, const std::optional<Config>& previous);
 
-/// deSEC has several addresses for a name, and names below it. DuckDNS has one address.
+/// deSEC and Cloudflare have several addresses for a name, and names below it. DuckDNS has one address.
 inline bool has_record_sets(const Config& config) {
-  return config.provider() == "desec";
+  return config.provider() != "duckdns";
 }
 
 /// "https://HOST:PORT", without the port if it is 443.

@@ -40,8 +40,33 @@ std::optional<std::string> parse_challenge(std::string_view line, std::string_vi
   return std::string(value);
 }
 
+core::Result<void> check_lego_flags(std::string_view help) {
+  for (const std::string_view flag : {"--domains", "--dns.disable-cp", "--user-agent"}) {
+    if (help.contains(flag)) continue;
+    return core::fail(
+        core::Errc::kUnavailable,
+        core::message("domain_lego_unsupported",
+                      "The installed lego has no global option {}. Kadenza needs version 4, from 4.9 on. Run "
+                      "“apt install lego”, and remove any other lego from the node's PATH.",
+                      flag));
+  }
+  return {};
+}
+
+bool is_authority_busy(const Failure& failure) {
+  return failure.detail.id() == "domain_authority_busy";
+}
+
 Failure parse_lego_failure(std::string_view output, core::WallTime now) {
   output = without_trailing_space(output);
+  // Let's Encrypt also gives this the type rateLimited.
+  if (output.contains("acme: error: 503") || output.contains("Service busy")) {
+    const core::WallTime until = now + std::chrono::minutes(5);
+    return {{core::Errc::kUnavailable,
+             core::message("domain_authority_busy", "The certificate authority is busy. Try again after {}.",
+                           time_text(until))},
+            until};
+  }
   if (output.contains("acme:error:rateLimited") || output.contains("acme: error: 429")) {
     const core::WallTime until = end_of_rate_limit(output, now);
     return {{core::Errc::kTooManyRequests,
@@ -54,9 +79,9 @@ Failure parse_lego_failure(std::string_view output, core::WallTime now) {
   return {{core::Errc::kUnavailable,
            core::message("domain_order_failed",
                          "No certificate was issued ({}). Check that the name's DNS servers are those of the "
-                         "provider, and that this machine can query them.",
+                         "provider. If they are slow, raise --propagation-seconds.",
                          reason)},
-          output.contains("acme: error: 503") ? now + std::chrono::hours(1) : core::WallTime()};
+          core::WallTime()};
 }
 
 }  // namespace kadenza::distributed::domain

@@ -13,6 +13,13 @@ namespace kadenza::distributed::domain {
 /// The TXT value in a line "… present _acme-challenge.NAME. VALUE", which lego's hook prints.
 std::optional<std::string> parse_challenge(std::string_view line, std::string_view name);
 
+/// Fails unless the output of `lego --help` has the global flags of version 4. Debian's build calls its
+/// version "dev", so the number cannot be checked.
+core::Result<void> check_lego_flags(std::string_view help);
+
+/// An overloaded authority has counted nothing against its limits.
+bool is_authority_busy(const Failure& failure);
+
 /// Why lego failed, from the end of its output. lego drops the Retry-After header, so the time of a rate
 /// limit comes from the error's text, where Let's Encrypt repeats it. Without one it is a day.
 Failure parse_lego_failure(std::string_view output, core::WallTime now);

@@ -2,86 +2,126 @@
 #include "distributed/domain/provider.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <utility>
 
+#include <arpa/inet.h>
 #include <boost/json/parse.hpp>
-#include <boost/json/serialize.hpp>
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include "distributed/domain/config.hpp"
-#include "distributed/kademlia/endpoint.hpp"
+#include "distributed/domain/provider_apis.hpp"
 
 namespace kadenza::distributed::domain {
 namespace {
 
-namespace json = boost::json;
-
-constexpr int kRecordTtl = 3600;  ///< deSEC's minimum outside its dynamic DNS service
-
-HttpCall duckdns_call(const Config& config, std::string_view parameters) {
-  const std::string label = config.name().substr(0, config.name().find('.'));
-  return {config.provider_url(),
-          fmt::format("/update?domains={}&token={}&{}", label, config.token(), parameters)};
+/// Cloudflare's first error, deSEC's detail, or else the body, unless that is a web page.
+std::string provider_reason(const Config& config, const HttpReply& reply) {
+  boost::json::error_code error;
+  const auto json = boost::json::parse(reply.body, error);
+  std::string reason = string_at(json, "/errors/0/message") + string_at(json, "/detail");
+  if (reason.empty() && !reply.body.starts_with('<')) reason = reply.body;
+  for (std::size_t at = 0;
+       !config.token().empty() && (at = reason.find(config.token(), at)) != std::string::npos; at += 3)
+    reason.replace(at, config.token().size(), "***");
+  return reason.empty() ? fmt::format("HTTP {}", reply.status) : excerpt(reason);
 }
 
-HttpCall desec_call(const Config& config, std::string_view path, std::string body = {}) {
-  return {config.provider_url(), fmt::format("/api/v1/domains/{}/{}", config.name(), path),
-          "Token " + config.token(), std::move(body)};
-}
-
-json::object record_set(std::string_view label, std::string_view type,
-                        const std::vector<std::string>& values) {
-  json::object set{{"subname", label}, {"type", type}, {"ttl", kRecordTtl}};
-  set["records"] = json::array(values.begin(), values.end());
-  return set;
-}
-
-bool is_ipv4(const json::value& value) {
-  if (!value.is_string()) return false;
-  const std::string text = std::string(value.get_string()) + ":1";
-  const auto endpoint = kademlia::Endpoint::parse(text);
-  return endpoint && endpoint->is_v4() && endpoint->text() == text;
+core::Error refusal_of(const Config& config, unsigned status, const std::string& reason) {
+  const bool desec = config.provider() == "desec";
+  const bool denied = status == 401 || status == 403;
+  if (desec && denied) {
+    return {core::Errc::kInvalidArgument,
+            core::message("domain_token_refused",
+                          "deSEC refused the token. Create one at desec.io that may change all records of "
+                          "{}, then set the domain again. Its reply: {}",
+                          config.name(), reason)};
+  }
+  if (desec && status == 404) {
+    return {core::Errc::kInvalidArgument, core::message("domain_not_owned",
+                                                        "{} is not a domain of this deSEC account. Create it "
+                                                        "at desec.io, or check its spelling. Its reply: {}",
+                                                        config.name(), reason)};
+  }
+  if (config.provider() == "cloudflare" && denied) {
+    return {core::Errc::kInvalidArgument,
+            core::message("domain_cloudflare_refused",
+                          "Cloudflare refused the token. Create one from the template “Edit zone DNS” for "
+                          "the zone of {}, then set the domain again. Its reply: {}",
+                          config.name(), reason)};
+  }
+  if (status == 400)
+    return {core::Errc::kInvalidArgument,
+            core::message("domain_request_refused", "The DNS provider refused the request. Its reply: {}",
+                          reason)};
+  return {
+      core::Errc::kUnavailable,
+      core::message("domain_provider_failed",
+                    "The DNS provider sent an unexpected response (HTTP {}). Try again later. Its reply: {}",
+                    status, reason)};
 }
 
 }  // namespace
 
-HttpCall check_token_call(const Config& config) {
-  return has_record_sets(config) ? desec_call(config, "") : challenge_call(config, "");
+std::string_view type_name(RecordType type) {
+  return type == RecordType::kA ? "A" : type == RecordType::kAaaa ? "AAAA" : "TXT";
 }
 
-HttpCall challenge_call(const Config& config, std::string_view value) {
-  if (!has_record_sets(config))
-    return duckdns_call(config, value.empty() ? "txt=&clear=true" : fmt::format("txt={}", value));
-  std::vector<std::string> values;
-  if (!value.empty()) values.push_back(fmt::format("\"{}\"", value));
-  json::array sets;
-  sets.emplace_back(record_set("_acme-challenge", "TXT", values));
-  return desec_call(config, "rrsets/", json::serialize(sets));
+std::string string_at(const boost::json::value& json, std::string_view pointer) {
+  boost::json::error_code error;
+  const auto* value = json.find_pointer(pointer, error);
+  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
 }
 
-HttpCall addresses_call(const Config& config, const std::vector<std::string>& addresses) {
-  const std::string list = fmt::format("{}", fmt::join(addresses, ","));
-  if (!has_record_sets(config)) return duckdns_call(config, "ip=" + list);
-  return {
-      config.update_url(),
-      fmt::format("/?hostname={}&myipv6=preserve{}{}", config.name(), list.empty() ? "" : "&myipv4=", list),
-      "Token " + config.token()};
+core::Result<void> add_value(RecordValues& values, RecordType type, std::string text) {
+  if (type == RecordType::kTxt) {
+    std::erase(text, '"');
+  } else {
+    const int family = type == RecordType::kA ? AF_INET : AF_INET6;
+    in6_addr address{};
+    std::array<char, INET6_ADDRSTRLEN> canonical{};
+    if (::inet_pton(family, text.c_str(), &address) != 1) return unreadable_records();
+    text = ::inet_ntop(family, &address, canonical.data(), canonical.size());
+  }
+  values.insert(std::ranges::lower_bound(values, text), text);
+  return {};
 }
 
-HttpCall clear_call(const Config& config) {
-  return duckdns_call(config, "clear=true");
+std::string presentation(RecordType type, const std::string& value) {
+  return type == RecordType::kTxt ? fmt::format("\"{}\"", value) : value;
 }
 
-HttpCall list_records_call(const Config& config) {
-  return desec_call(config, "rrsets/?type=A");
+std::unexpected<core::Error> unreadable_records() {
+  return core::fail(core::Errc::kUnavailable,
+                    core::message("domain_records_unreadable",
+                                  "The DNS provider's list of records cannot be read. Try again later."));
 }
 
-HttpCall put_records_call(const Config& config, const AddressRecords& records) {
-  json::array sets;
-  for (const auto& [label, addresses] : records) sets.emplace_back(record_set(label, "A", addresses));
-  return desec_call(config, "rrsets/", json::serialize(sets));
+std::unexpected<core::Error> DnsProvider::not_stored(RecordType type) const {
+  return core::fail(core::Errc::kUnavailable,
+                    core::message("domain_record_not_stored",
+                                  "The DNS provider accepted the {} record of {}, but now has another. Check "
+                                  "that no router or other program updates this name.",
+                                  type_name(type), config.name()));
+}
+
+core::Task<Outcome<>> DnsProvider::replace(RecordType type, AddressRecords records) {
+  KADENZA_CO_TRY(AddressRecords stored, co_await write(type, records));
+  for (const auto& [label, values] : records) {
+    if (stored[label] != values) co_return not_stored(type);
+  }
+  co_return Outcome<>();
+}
+
+core::Task<Outcome<>> DnsProvider::set_challenge(const std::string& value) {
+  return replace(RecordType::kTxt, {{"_acme-challenge", RecordValues(value.empty() ? 0 : 1, value)}});
+}
+
+std::unique_ptr<DnsProvider> make_provider(const Config& config, DnsProvider::Send send) {
+  if (config.provider() == "cloudflare") return make_cloudflare(config, std::move(send));
+  if (config.provider() == "desec") return make_desec(config, std::move(send));
+  return make_duckdns(config, std::move(send));
 }
 
 Failure provider_busy(core::WallTime until) {
@@ -92,60 +132,20 @@ Failure provider_busy(core::WallTime until) {
 }
 
 Outcome<> check_reply(const Config& config, const HttpReply& reply, core::WallTime now) {
-  const bool desec = has_record_sets(config);
+  const bool duck = !has_record_sets(config);
   const bool success = reply.status / 100 == 2;
-  if (success && (desec || reply.body.starts_with("OK"))) return {};
-  if (!desec && success && reply.body.starts_with("KO")) {
+  if (success && (!duck || reply.body.starts_with("OK"))) return {};
+  if (duck && success && reply.body.starts_with("KO")) {
     return core::fail(core::Errc::kInvalidArgument,
                       core::message("domain_duckdns_refused",
                                     "DuckDNS refused: the token is wrong, or {} is not in its account. Check "
                                     "both at duckdns.org, then set the domain again.",
                                     config.name()));
   }
-  if (desec && (reply.status == 401 || reply.status == 403)) {
-    return core::fail(core::Errc::kInvalidArgument,
-                      core::message("domain_token_refused",
-                                    "deSEC refused the token. Create one at desec.io that may change all "
-                                    "records of {}, then set the domain again.",
-                                    config.name()));
-  }
-  if (desec && reply.status == 404) {
-    return core::fail(core::Errc::kInvalidArgument,
-                      core::message("domain_not_owned",
-                                    "{} is not a domain of this deSEC account. Create it at desec.io, or "
-                                    "check its spelling.",
-                                    config.name()));
-  }
   auto retry_at = parse_retry_after(reply.retry_after, now);
   if (!retry_at && reply.status == 429) retry_at = now + std::chrono::minutes(5);
   if (retry_at) return std::unexpected(provider_busy(*retry_at));
-  return core::fail(core::Errc::kUnavailable,
-                    core::message("domain_provider_failed",
-                                  "The DNS provider sent an unexpected response (HTTP {}). Try again later.",
-                                  reply.status));
-}
-
-core::Result<AddressRecords> parse_records(std::string_view body) {
-  const auto unreadable = [] {
-    return core::fail(core::Errc::kUnavailable,
-                      core::message("domain_records_unreadable",
-                                    "The DNS provider's list of records cannot be read. Try again later."));
-  };
-  json::error_code error;
-  const json::value sets = json::parse(body, error);
-  if (!sets.is_array()) return unreadable();
-  AddressRecords records;
-  for (const json::value& set : sets.get_array()) {
-    const auto* label = set.find_pointer("/subname", error);
-    const auto* values = set.find_pointer("/records", error);
-    if (label == nullptr || !label->is_string() || values == nullptr || !values->is_array() ||
-        !std::ranges::all_of(values->get_array(), is_ipv4))
-      return unreadable();
-    auto& addresses = records[std::string(label->get_string())];
-    for (const json::value& value : values->get_array()) addresses.emplace_back(value.get_string());
-    std::ranges::sort(addresses);
-  }
-  return records;
+  return std::unexpected(refusal_of(config, reply.status, provider_reason(config, reply)));
 }
 
 }  // namespace kadenza::distributed::domain

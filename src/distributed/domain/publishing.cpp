@@ -4,6 +4,11 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <sstream>
+
+#include <linux/if_addr.h>
+
+#include "distributed/domain/provider_apis.hpp"
 
 namespace kadenza::distributed::domain {
 namespace {
@@ -60,6 +65,38 @@ std::optional<AddressPlan> plan_addresses(const AddressFacts& facts) {
   if (std::ranges::is_permutation(plan.addresses, facts.published)) return std::nullopt;
   std::ranges::sort(plan.addresses);
   return plan;
+}
+
+std::optional<AddressPlan> plan_ipv6_addresses(const AddressFacts& facts) {
+  AddressPlan plan;
+  for (const std::string& address : facts.published) {
+    if (address == facts.own || (address == facts.former && !facts.claimed.contains(address))) continue;
+    if (facts.may_evict && facts.dead.contains(address)) {
+      plan.evicts = true;
+    } else {
+      plan.addresses.push_back(address);
+    }
+  }
+  if (!facts.own.empty() && plan.addresses.size() < (facts.single ? 1 : kPublishedMax))
+    plan.addresses.push_back(facts.own);
+  if (std::ranges::is_permutation(plan.addresses, facts.published)) return std::nullopt;
+  std::ranges::sort(plan.addresses);
+  return plan;
+}
+
+std::vector<std::string> stable_ipv6_addresses(std::string_view table) {
+  constexpr unsigned kUnstable = IFA_F_TEMPORARY | IFA_F_DEPRECATED | IFA_F_TENTATIVE | IFA_F_DADFAILED;
+  std::vector<std::string> found;
+  std::istringstream lines{std::string(table)};
+  unsigned flags = 0;
+  for (std::string digits, index, prefix, scope, device;
+       lines >> digits >> index >> prefix >> scope >> std::hex >> flags >> device;) {
+    const bool global_unicast = digits.starts_with('2') || digits.starts_with('3');
+    if (!global_unicast || (flags & kUnstable) != 0) continue;
+    for (std::size_t at = 4; at < digits.size(); at += 5) digits.insert(at, 1, ':');
+    (void)add_value(found, RecordType::kAaaa, digits);
+  }
+  return found;
 }
 
 std::string node_label(const core::NodeId& node, std::string address) {

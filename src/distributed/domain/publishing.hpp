@@ -5,6 +5,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/clock.hpp"
@@ -44,6 +45,13 @@ struct AddressPlan {
 /// addresses that other members claim. If all seem dead it has the provider detect its own, but in place of
 /// another member's only if it was reachable before, and as an eviction.
 std::optional<AddressPlan> plan_addresses(const AddressFacts& facts);
+
+/// The same for AAAA records. There is no detection, and the last address is removed too, because clients try
+/// a dead IPv6 address before a working IPv4 one. An empty plan deletes the record.
+std::optional<AddressPlan> plan_ipv6_addresses(const AddressFacts& facts);
+
+/// The public addresses in the text of /proc/net/if_inet6 that are neither temporary nor deprecated, sorted.
+std::vector<std::string> stable_ipv6_addresses(std::string_view table);
 
 /// A name below the domain that spells its address, "k0a1b2c3d-192-168-1-5". Its record never changes, so no
 /// cache can be stale.

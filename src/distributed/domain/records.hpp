@@ -55,6 +55,10 @@ struct State {
   /// The newest certificate for `wanted`, valid or not; null if there is none.
   const Certificate* certificate_for(const Config& wanted) const;
   const Certificate* certificate() const { return config ? certificate_for(*config) : nullptr; }
+  /// Zero without a certificate.
+  core::WallTime certificate_end() const {
+    return from_ms(certificate() != nullptr ? certificate()->not_after_ms() : 0);
+  }
   const Ledger& ledger_of(const core::NodeId& node) const;
 };
 

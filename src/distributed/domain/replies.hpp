@@ -17,7 +17,9 @@ struct HttpCall {
   std::string base_url;
   std::string target;
   std::string authorization = {};
-  std::string json = {};  ///< empty: GET; otherwise PUT
+  std::string method = "GET";
+  std::string json = {};
+  bool ipv4_only = false;  ///< the service reads this node's address from the connection
 };
 
 struct HttpReply {

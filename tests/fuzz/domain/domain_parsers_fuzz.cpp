@@ -10,7 +10,7 @@
 #include "core/check.hpp"
 #include "distributed/domain/config.hpp"
 #include "distributed/domain/lego_output.hpp"
-#include "distributed/domain/provider.hpp"
+#include "distributed/domain/provider_apis.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace kadenza::distributed::domain;

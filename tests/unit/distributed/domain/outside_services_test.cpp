@@ -8,7 +8,7 @@
 
 #include "distributed/domain/config.hpp"
 #include "distributed/domain/lego_output.hpp"
-#include "distributed/domain/provider.hpp"
+#include "distributed/domain/provider_apis.hpp"
 #include "fixture.hpp"
 
 namespace kadenza::distributed::domain {
@@ -22,10 +22,16 @@ TEST(DomainConfig, KeepsEarlierSettingsAndRefusesWhatCouldChangeARequest) {
   EXPECT_EQ(first.name(), "attic.duckdns.org");
   first.set_acme_directory("https://ca.example/dir");
   EXPECT_EQ(parse_config(good, first)->acme_directory(), "https://ca.example/dir");
-  const boost::json::array bad{
-      {{"name", "a.b.duckdns.org"}},    {{"name", "11.0.0.1"}},   {{"name", "../x.duckdns.org"}},
-      {{"token", "a\r\nHost: b"}},      {{"token", 5}},           {{"provider", "other"}},
-      {{"provider_url", "http://a.b"}}, {{"trusted_roots", "x"}}, {{"propagation_seconds", 0}}};
+  const boost::json::array bad{{{"name", "a.b.duckdns.org"}},
+                               {{"name", "11.0.0.1"}},
+                               {{"name", "../x.duckdns.org"}},
+                               {{"token", "a\r\nHost: b"}},
+                               {{"token", 5}},
+                               {{"provider", "other"}},
+                               {{"provider_url", "http://a.b"}},
+                               {{"trusted_roots", "x"}},
+                               {{"propagation_seconds", 0}},
+                               {{"port", 65536}}};
   for (const auto& change : bad) {
     boost::json::object params = good;
     for (const auto& [key, value] : change.as_object()) params[key] = value;
@@ -77,6 +83,26 @@ TEST(LegoOutput, ARateLimitLastsUntilItsStatedTimeOrADay) {
   const Failure other = parse_lego_failure("[INFO] start\nno TXT \x1b record\n", kStart);
   EXPECT_EQ(other.retry_at, core::WallTime());
   EXPECT_TRUE(other.detail.contains("(no TXT   record)"));
+}
+
+TEST(LegoOutput, AnOverloadedAuthorityIsNotAQuota) {
+  const Failure busy = parse_lego_failure(
+      "acme: error: 503 :: POST :: urn:ietf:params:acme:error:rateLimited :: Service busy; retry later.",
+      kStart);
+  EXPECT_EQ(busy.retry_at, kStart + 5min);
+  EXPECT_TRUE(is_authority_busy(busy));
+}
+
+TEST(LegoOutput, AVersionWithoutGlobalFlagsIsRefused) {
+  EXPECT_TRUE(check_lego_flags("--domains value\n--dns.disable-cp\n--user-agent value"));
+  EXPECT_FALSE(check_lego_flags("COMMANDS:\n run\n certificates\nGLOBAL OPTIONS:\n --help"));
+}
+
+TEST(DomainReplies, ARefusalHasTheProvidersReasonButNotTheToken) {
+  for (const char* body : {R"({"detail":"blocked: secret-token"})",
+                           R"({"errors":[{"message":"blocked: secret-token"}]})", "blocked:\x1bsecret-token"})
+    EXPECT_TRUE(check_reply(attic(), {400, body}, kStart).error().detail.ends_with("reply: blocked: ***"))
+        << body;
 }
 
 }  // namespace

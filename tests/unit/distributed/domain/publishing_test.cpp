@@ -6,6 +6,7 @@
 
 #include <gtest/gtest.h>
 
+#include "distributed/domain/links.hpp"
 #include "fixture.hpp"
 
 namespace kadenza::distributed::domain {
@@ -114,6 +115,34 @@ TEST(Publishing, TheProvidersRetryAfterHoldsAllNodesUnlessItsClockWasWrong) {
   state.ledgers[node(2)].set_provider_retry_at_ms(to_ms(kStart + 2000h));
   EXPECT_EQ(provider_hold(state, kStart), kStart + 2h);
   EXPECT_EQ(provider_hold(state, kStart + 2h), std::nullopt);
+}
+
+TEST(Ipv6Addresses, ANodeReplacesItsOwnAndMayRemoveTheLast) {
+  EXPECT_EQ(plan_ipv6_addresses({}), std::nullopt);
+  EXPECT_EQ(plan_ipv6_addresses({.published = {"a", "b"}, .own = "c", .former = "a"}),
+            (AddressPlan{{"b", "c"}}));
+  EXPECT_EQ(plan_ipv6_addresses({.published = {"a"}, .own = "a", .former = "a"}), std::nullopt);
+  EXPECT_EQ(plan_ipv6_addresses({.published = {"b"}, .own = "a", .single = true}), std::nullopt);
+  EXPECT_EQ(plan_ipv6_addresses({.published = {"b"}, .dead = {"b"}}), std::nullopt);
+  EXPECT_EQ(plan_ipv6_addresses({.published = {"b"}, .dead = {"b"}, .may_evict = true}),
+            AddressPlan{.evicts = true});
+}
+
+TEST(Ipv6Addresses, OnlyStablePublicOnesCount) {
+  EXPECT_EQ(stable_ipv6_addresses("20010db8000000000000000000000001 02 40 00 01 eth0\n"
+                                  "20010db8000000000000000000000002 02 40 00 20 eth0\n"
+                                  "fd000000000000000000000000000003 02 40 00 80 eth0\n"
+                                  "20010db8000000000000000000000004 02 40 00 00 eth0\n"),
+            RecordValues{"2001:db8::4"});
+}
+
+TEST(LinkBases, OneThatIsKnownToWorkComesFirst) {
+  using Bases = std::vector<LinkBase>;
+  EXPECT_EQ(link_bases({.outside = true, .at_home = true}, "d", "n", "a"), (Bases{{"d", "anywhere"}}));
+  EXPECT_EQ(link_bases({.outside = true}, "d", "n", "a"),
+            (Bases{{"d", "outside"}, {"n", "home"}, {"a", "home_untrusted"}}));
+  EXPECT_EQ(link_bases({.untested = true}, "d", "", "a"),
+            (Bases{{"a", "home_untrusted"}, {"d", "untested"}}));
 }
 
 }  // namespace
