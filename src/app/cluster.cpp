@@ -172,6 +172,7 @@ Result<void> Cluster::build() {
                                       .contacts = [this] { return known_contacts(); },
                                       .instance = random_.next(),
                                       .location = addresses().front() + " (" + options_.data.string() + ")"});
+  ledger_ = std::make_unique<cluster::DocumentLedger>(*document_, *exchange_);
   status_ = std::make_unique<ClusterStatus>(*document_, *exchange_);
   membership_ = std::make_unique<enrolment::DocumentMembership>(*document_, options_.blocking,
                                                                 [this] { return exchange_->spread(); });
@@ -206,7 +207,8 @@ Result<void> Cluster::build() {
                                           .show_to_joiners =
                                               [this](identity::Certificate own) {
                                                 identity_->set_joining_certificate(std::move(own));
-                                              }}));
+                                              },
+                                          .ledger = ledger_.get()}));
   web_issuer_ = std::make_unique<enrolment::WebIssuer>(
       enrolment::WebIssuer::Options{.self = self_,
                                     .file = files.web_authority,
@@ -231,7 +233,9 @@ Result<void> Cluster::build() {
       *options_.control, *enrolment_, *membership_, self_,
       {.status = [this] { return status_->describe(); },
        .unreached = [this] { return status_->unreached(); },
-       .check_removal = [this](enrolment::Member member) { return check_removal(std::move(member)); }});
+       .check_removal = [this](enrolment::Member member) { return check_removal(std::move(member)); },
+       .admins = [this] { return admin_names(); },
+       .sign_out_all = [this] { return membership_->sign_out_all(); }});
   const enrolment::CallJson call = [this](kademlia::Contact to, std::string method, std::string request,
                                           core::Deadline deadline) {
     return rpc::call_json(*peers_, to, std::move(method), std::move(request), deadline);
@@ -243,6 +247,14 @@ Result<void> Cluster::build() {
   };
   enrolment::add_rpc_command(*options_.control, *membership_, find_any, call, *options_.clock);
   return {};
+}
+
+boost::json::array Cluster::admin_names() {
+  boost::json::array names;
+  for (const auto& user : cluster::DocumentBook(*document_, *exchange_, account_keys_).users()) {
+    if (user.role == core::Role::kAdmin && !user.disabled) names.emplace_back(user.login());
+  }
+  return names;
 }
 
 enrolment::WebIssuers Cluster::web_issuers() {

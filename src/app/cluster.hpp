@@ -21,6 +21,7 @@
 #include "core/system_timers.hpp"
 #include "core/task.hpp"
 #include "distributed/cluster/document.hpp"
+#include "distributed/cluster/document_ledger.hpp"
 #include "distributed/cluster/exchange.hpp"
 #include "distributed/connectivity/connectivity.hpp"
 #include "distributed/control/control_server.hpp"
@@ -69,6 +70,7 @@ class Cluster {
   distributed::cluster::ClusterExchange& exchange() noexcept { return *exchange_; }
   distributed::control::ControlServer& control() noexcept { return *options_.control; }
   std::shared_ptr<const services::accounts::AccountKeys> account_keys() const { return account_keys_; }
+  services::accounts::InvitationLedger& ledger() noexcept { return *ledger_; }
   ClusterStatus& status() noexcept { return *status_; }
   const std::string& name() const noexcept { return options_.standing.identity.name; }
   /// Who certifies nodes to browsers.
@@ -101,6 +103,8 @@ class Cluster {
   core::Result<void> start();
   core::Task<void> stop();
 
+  /// Before start(), the seeds.
+  std::vector<distributed::kademlia::Contact> known_contacts() const;
   /// Where a member is; from memory or by a lookup.
   core::Task<core::Result<distributed::kademlia::Contact>> find_contact(core::NodeId id,
                                                                         core::Deadline deadline);
@@ -126,7 +130,7 @@ class Cluster {
   core::Task<void> write(distributed::cluster::ClusterDocument::Write change);
   core::Task<void> note_contacts();
   std::vector<std::string> addresses() const;
-  std::vector<distributed::kademlia::Contact> known_contacts() const;
+  boost::json::array admin_names();
   core::Task<std::vector<distributed::kademlia::Contact>> seeds();
 
   Options options_;
@@ -142,6 +146,7 @@ class Cluster {
   std::shared_ptr<distributed::rpc::tls::TlsIdentity> identity_;
   std::unique_ptr<distributed::rpc::PeerConnections> peers_;
   std::unique_ptr<distributed::cluster::ClusterExchange> exchange_;
+  std::unique_ptr<distributed::cluster::DocumentLedger> ledger_;
   std::unique_ptr<ClusterStatus> status_;
   std::shared_ptr<services::accounts::AccountKeys> account_keys_ =
       std::make_shared<services::accounts::AccountKeys>();

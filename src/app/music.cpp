@@ -275,9 +275,12 @@ void Music::Parts::serve_describe() {
         reply.set_capacity_bytes(stores_nothing() ? 0 : options.capacity);
         reply.set_used_bytes(options.local.songs().used_bytes());
         reply.set_search_shards(searcher->state().indexed);
-        const auto documents = member->repair_state().documents;
+        const auto repair = member->repair_state();
+        const auto& documents = repair.documents;
         const bool unreplicated = options.cluster.document().view()->settings.replicas == 1;
-        reply.set_undelivered_documents(unreplicated ? documents.held : documents.surplus);
+        const auto undelivered = unreplicated ? documents.held : documents.surplus;
+        // A draining node keeps the copies that it has delivered.
+        reply.set_undelivered_documents(repair.departure ? documents.unsafe : undelivered);
         reply.set_uptime_ms(static_cast<std::uint64_t>(
             std::chrono::duration_cast<std::chrono::milliseconds>(clock.now() - started).count()));
         co_return reply;

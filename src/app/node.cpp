@@ -30,7 +30,7 @@
 #include "app/domain/domain.hpp"
 #include "app/health_monitor.hpp"
 #include "app/https.hpp"
-#include "app/joining.hpp"
+#include "app/joining/finish.hpp"
 #include "app/library_folders.hpp"
 #include "app/music.hpp"
 #include "app/network.hpp"
@@ -294,12 +294,8 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
   const auto& choice = options.network->cluster;
   KADENZA_TRY(const auto settings, chosen_settings(choice));  // before anything is written
   KADENZA_TRY(auto domains, web_domains(options));
-  const auto has_songs = [&] {
-    const auto totals = wait_for(library->totals(core::Deadline::max()));
-    return !totals || totals->songs > 0 || has_audio_files(options.data);
-  };
-  KADENZA_TRY(auto standing, take_standing(*options.network, options.data, clock, has_songs));
-  KADENZA_TRY_VOID(wait_for(finish_join(options.data, library->documents())));
+  const auto contents = [&] { return wait_for(contents_of(*library, options.data)); };
+  KADENZA_TRY(auto standing, take_standing(*options.network, options.data, clock, contents));
   began_cluster = standing.how == distributed::enrolment::Standing::How::kBegan;
   KADENZA_TRY(network, NodeNetwork::start({.network = *options.network,
                                            .id = standing.key->id(),
@@ -326,6 +322,7 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
   // The founder's configuration file may still have the numbers from before `kadenza cluster replication`.
   if (!agreed->quorum_change.empty()) expected.replicas = expected.write_quorum = std::nullopt;
   KADENZA_TRY_VOID(check_confirmed(expected, agreed->settings));
+  KADENZA_TRY_VOID(wait_for(finish_join(options.data, *library, *cluster, clock)));
   KADENZA_TRY_VOID(open_https(options));
   KADENZA_TRY(music, Music::open({.cluster = *cluster,
                                   .local = *library,
@@ -391,7 +388,7 @@ Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
   const auto first_admin = [this] {
     std::string key;
     for (const auto& user : accounts().book().users()) {
-      const bool is_first = key.empty() || user.name == services::accounts::kFirstUser;
+      const bool is_first = key.empty() || user == accounts().book().host_admin();
       if (user.role == core::Role::kAdmin && !user.disabled && is_first) key = user.key();
     }
     return key;
@@ -458,9 +455,14 @@ Result<void> Node::Parts::start_control(const interface::ServeOptions& options) 
     return known;
   };
   users = std::make_unique<services::accounts::UserManager>(
-      accounts(), services::accounts::UserManager::Config{options.data, known_urls});
+      accounts(), services::accounts::UserManager::Config{options.data, known_urls,
+                                                          cluster ? &cluster->ledger() : nullptr});
   distributed::control::AccountParts account_parts{
       .accounts = accounts(), .users = *users, .urls = known_urls};
+  account_parts.host_admin = [this] {
+    const auto admin = accounts().book().host_admin();
+    return admin ? admin->key() : std::string(services::accounts::kFirstUser);
+  };
   account_parts.check_writable = [this] { return check_writable(); };
   if (cluster) account_parts.unreached = [this] { return cluster->status().unreached(); };
   distributed::control::add_account_commands(control, std::move(account_parts));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "app/saved_cluster.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include <fmt/format.h>
@@ -60,26 +61,29 @@ void repair_seeds(std::vector<distributed::kademlia::Contact>& seeds, const std:
   }
 }
 
-core::Result<void> check_may_leave(const SavedDocument& document, const core::NodeId& self, bool has_songs) {
+core::Result<void> check_may_leave(const SavedDocument& document, const core::NodeId& self) {
   const bool alone = !document || document->members.entries().size() ==
                                       document->members.entries().count(distributed::cluster::key_of(self));
-  if (!alone) {
-    return core::fail(
-        core::Errc::kConflict,
-        core::message("cluster_switch_has_members",
-                      "The join token is from another cluster, and this node's cluster has other members. To "
-                      "stay, start without --join. To move, start without --join, run “kadenza node drain”, "
-                      "then join with an empty data folder."));
-  }
-  if (has_songs) {
-    return core::fail(
-        core::Errc::kConflict,
-        core::message("cluster_switch_has_songs",
-                      "The join token is from another cluster, and this node has songs. To stay, start "
-                      "without --join. To move, start without --join, run “kadenza export DIR”, join with an "
-                      "empty data folder, then run “kadenza upload DIR”."));
-  }
-  return {};
+  if (alone) return {};
+  return core::fail(
+      core::Errc::kConflict,
+      core::message(
+          "cluster_switch_has_members",
+          "The join token is from another cluster, and this node's cluster has other members. Start "
+          "without --join. If the other node is alone, invite it instead. Otherwise make this node "
+          "the only member: run “kadenza node drain” on each other one and “kadenza cluster remove "
+          "NODE --yes” here, then join. To move only this machine, drain and remove it, join with an "
+          "empty data folder, and add your library folders again."));
+}
+
+bool is_removed_issuer(const SavedDocument& document, const core::Digest& authority) {
+  if (!document || document->members.removals().empty()) return false;
+  return std::ranges::none_of(document->members.entries(), [&](const auto& member) {
+    const std::string* listed = document->authorities.find(member.first);
+    if (listed == nullptr) return false;
+    const auto certificate = distributed::identity::Certificate::from_der(*listed);
+    return certificate && certificate->fingerprint() == authority;
+  });
 }
 
 core::Result<void> check_document_present(const std::filesystem::path& data,

@@ -24,8 +24,11 @@ core::Result<SavedDocument> read_saved_document(const std::filesystem::path& dat
 void repair_seeds(std::vector<distributed::kademlia::Contact>& seeds, const std::optional<std::string>& token,
                   const SavedDocument& document);
 
-/// kConflict, with the way to go, unless the node is alone in its cluster and has no songs.
-core::Result<void> check_may_leave(const SavedDocument& document, const core::NodeId& self, bool has_songs);
+/// kConflict, with the way to go, unless the node is alone in its cluster.
+core::Result<void> check_may_leave(const SavedDocument& document, const core::NodeId& self);
+
+/// For an authority that the node has known: whether its issuer has been removed since.
+bool is_removed_issuer(const SavedDocument& document, const core::Digest& authority);
 
 /// kNotFound when a node that knows other members has lost its document: a new one would overwrite the
 /// cluster's settings and the admin's password.

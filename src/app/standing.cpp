@@ -13,7 +13,7 @@
 #include <fmt/format.h>
 
 #include "app/data_folder.hpp"
-#include "app/joining.hpp"
+#include "app/joining/pending.hpp"
 #include "app/machine_addresses.hpp"
 #include "app/saved_cluster.hpp"
 #include "core/log.hpp"
@@ -23,6 +23,7 @@
 #include "distributed/identity/join_token.hpp"
 #include "distributed/rpc/join_call.hpp"
 #include "distributed/rpc/udp_socket.hpp"
+#include "enrolment.pb.h"
 
 namespace kadenza::app {
 namespace {
@@ -115,13 +116,22 @@ std::filesystem::path document_file(const std::filesystem::path& data) {
 
 Result<enrolment::Standing> take_standing(const interface::NetworkOptions& options,
                                           const std::filesystem::path& data, const core::Clock& clock,
-                                          const std::function<bool()>& has_songs) {
+                                          const std::function<Result<LibraryContents>()>& contents) {
   KADENZA_TRY(const auto saved, read_saved_document(data));
+  if (!options.join) KADENZA_TRY_VOID(check_not_joining(data));
   asio::io_context io;
 
-  enrolment::JoinCall call = [&clock, &options](std::string address, core::Digest authority,
-                                                std::string request, core::Deadline deadline) {
-    return join_at(clock, options.listen, std::move(address), authority, std::move(request), deadline);
+  bool brings_library = false;
+  enrolment::JoinCall call = [&](std::string address, core::Digest authority, std::string request,
+                                 core::Deadline deadline) -> core::Task<Result<std::string>> {
+    auto answer =
+        co_await join_at(clock, options.listen, std::move(address), authority, std::move(request), deadline);
+    v1::JoinReply reply;
+    if (brings_library && answer && reply.ParseFromString(*answer)) {
+      KADENZA_CO_TRY(const auto joined, distributed::cluster::ClusterState::decode(reply.document()));
+      KADENZA_CO_TRY_VOID(begin_join(data, saved, joined, clock.wall_now()));
+    }
+    co_return answer;
   };
   enrolment::StartOptions start{
       .folder = data, .join = options.join, .name = options.name, .may_begin = options.bootstrap.empty()};
@@ -129,7 +139,15 @@ Result<enrolment::Standing> take_standing(const interface::NetworkOptions& optio
   start.is_removed = [&](const core::NodeId& self) {
     return saved && saved->members.was_removed(distributed::cluster::key_of(self));
   };
-  start.may_leave = [&](const core::NodeId& self) { return check_may_leave(saved, self, has_songs()); };
+  start.may_leave = [&](const core::NodeId& self) { return check_may_leave(saved, self); };
+  start.is_removed_issuer = [&](const core::Digest& authority) {
+    return is_removed_issuer(saved, authority);
+  };
+  start.before_join = [&]() -> Result<void> {
+    KADENZA_TRY(const auto library, contents());
+    KADENZA_TRY(brings_library, preview_join(data, saved, library));
+    return {};
+  };
   enrolment::SaveDocument save = save_document_in(data, saved);
   std::optional<Result<enrolment::Standing>> standing;
   auto taking = [&]() -> core::Task<void> {
@@ -213,7 +231,16 @@ Result<std::string> recover(const interface::RecoverRequest& request) {
   const enrolment::IdentityFiles files(request.data);
   const core::SystemClock clock;
   const std::string name = request.name.empty() ? enrolment::machine_name() : request.name;
-  const auto save = save_document_in(request.data, read_saved_document(request.data).value_or(std::nullopt));
+  const auto before = read_saved_document(request.data).value_or(std::nullopt);
+  const auto save = [&](std::string_view document) -> Result<void> {
+    KADENZA_TRY(const auto recovered, distributed::cluster::ClusterState::decode(document));
+    if (began_apart(request.data, before, recovered.cluster)) {
+      KADENZA_TRY(auto join, PendingJoin::plan(request.data, before, recovered, clock.wall_now()));
+      join.needs_member = false;
+      KADENZA_TRY_VOID(join.save(request.data));
+    }
+    return save_document_in(request.data, before)(document);
+  };
   KADENZA_TRY(const auto identity, enrolment::recover_cluster(files, request.exported, request.passphrase,
                                                               name, save, clock.wall_now()));
   KADENZA_TRY(const core::NodeId id, identity.certificate.node());

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "app/joining/preview.hpp"
 #include "core/clock.hpp"
 #include "core/error.hpp"
 #include "distributed/cluster/settings.hpp"
@@ -21,10 +22,9 @@ std::filesystem::path document_file(const std::filesystem::path& data);
 
 /// Reads who this node is, or makes it a member (see enrolment::take_standing) and says so in the log.
 /// Blocking, for as long as an issuer takes to answer.
-core::Result<distributed::enrolment::Standing> take_standing(const interface::NetworkOptions& options,
-                                                             const std::filesystem::path& data,
-                                                             const core::Clock& clock,
-                                                             const std::function<bool()>& has_songs);
+core::Result<distributed::enrolment::Standing> take_standing(
+    const interface::NetworkOptions& options, const std::filesystem::path& data, const core::Clock& clock,
+    const std::function<core::Result<LibraryContents>()>& contents);
 
 /// The settings of the cluster that the node begins, or confirms to be a member of. kInvalidArgument with
 /// what does not fit together.

@@ -10,6 +10,7 @@
 #include "core/identity.hpp"
 #include "core/planted_bugs.hpp"
 #include "core/sha256.hpp"
+#include "core/song_owner.hpp"
 #include "core/tag_fields.hpp"
 
 namespace kadenza::core {
@@ -62,6 +63,8 @@ void apply_amendment(const Amendment& amendment, Song& song) {
     song.removed = parse_removal(amendment).date;
   } else if (field == kSourceField && value.starts_with(song.audio.text() + ' ')) {
     song.source = NodeId::parse(std::string_view(value).substr(value.find(' ') + 1));
+  } else if (field == kOwnerField) {
+    song.owner = value;
   } else if (field == kMissingField) {
     song.missing = value == song.audio.text();
   }
@@ -142,6 +145,7 @@ bool applies_to(const Amendment& amendment, const Song& song) {
     if (removal.file && (removal.file != song.audio || removal.stamp < song.stamp)) return false;
   }
   const auto origin = song.overlay ? song.overlay->origin : Origin::of(song);
+  if (amendment.field == kOwnerField) return amendment.origin.first_stored == origin.first_stored;
   return !amendment.recording.differs_from(TrackPosition::of(as_stored(song).tags)) &&
          !amendment.origin.differs_from(origin);
 }
@@ -205,6 +209,14 @@ Song with_source(const Song& row, const std::optional<NodeId>& source) {
   const Amendment amendment{std::string(kSourceField), TrackPosition::of(as_stored(row).tags),
                             current != nullptr ? current->stamp + 1 : 1,
                             row.audio.text() + ' ' + (source ? source->text() : "")};
+  return amended(row, std::span(&amendment, 1));
+}
+
+Song with_owner(const Song& row, std::string owner) {
+  const auto* current = find_amendment(row, kOwnerField);
+  const Amendment amendment{std::string(kOwnerField), TrackPosition::of(as_stored(row).tags),
+                            current != nullptr ? current->stamp + 1 : 1, std::move(owner),
+                            Origin::of(as_stored(row))};
   return amended(row, std::span(&amendment, 1));
 }
 

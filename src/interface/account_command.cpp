@@ -28,6 +28,7 @@ core::Result<std::string> new_password(const AccountOptions& options, Console& c
 /// Asks the node, and shows its answer: as JSON, or by `tell`.
 template <class Tell>
 ExitCode ask(const AccountCommand& command, std::string_view method, json::object params, Tell tell) {
+  if (params.contains("user") && !command.options.user_given) params["default_user"] = true;
   const auto answer = ask_node(command.line.data_folder(), method, std::move(params));
   if (!answer) return failed(command.console, answer.error(), command.line.client.json);
   if (command.line.client.json) {

@@ -12,6 +12,7 @@ class CommandLine;
 /// The arguments of all `kadenza account` commands.
 struct AccountOptions {
   std::string user = "admin";
+  bool user_given = false;  ///< otherwise the node takes the admin of its host
   std::string role = "listener";
   std::string label;
   std::string id;

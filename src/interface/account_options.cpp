@@ -95,7 +95,10 @@ class AccountCommands {
     return added;
   }
 
-  CLI::Option* user(CLI::App& of) { return of.add_option("NAME", options_->user, tr("Name of the user")); }
+  CLI::Option* user(CLI::App& of) {
+    return of.add_option("NAME", options_->user, tr("Name of the user"))
+        ->each([options = options_](const std::string&) { options->user_given = true; });
+  }
 
   CLI::Option* role(CLI::App& of, const char* name) {
     return of.add_option(name, options_->role, tr("The user's role"))

@@ -62,6 +62,26 @@ bool names_loopback(const json::value& address) {
   return parsed && parsed->is_loopback();
 }
 
+void print_remaining_access(const json::value& removal, Console& console) {
+  std::vector<std::string> admins;
+  for (const json::value& name : list_of(removal, "admins")) admins.push_back(printable(name.as_string()));
+  if (admins.empty()) return;  // the running node is of an older release
+  if (removal.at("signed_out") == true) {
+    console.out << tr("All sessions, app passwords, sign-in links, invitations and join tokens have ended.");
+  } else {
+    console.out << trf(
+        "The sessions and invitations that it issued have ended. If you no longer trust its owner, "
+        "sign everybody out:\n  kadenza cluster remove {} --untrusted",
+        text_of(removal, "id"));
+  }
+  console.out << '\n'
+              << trf("Passwords still work, and its owner may know any that was set or used there. Change "
+                     "those of the "
+                     "admins (kadenza account password NAME), or disable their accounts: {}",
+                     fmt::format("{}", fmt::join(admins, ", ")))
+              << '\n';
+}
+
 }  // namespace
 
 ExitCode run_invite(const CommandLine& line, Console& console) {
@@ -131,6 +151,7 @@ ExitCode run_issuer_add(const CommandLine& line, Console& console) {
 ExitCode run_remove(const CommandLine& line, Console& console) {
   json::object params{{"node", line.node}};
   if (line.removal_confirmed) params["confirmed"] = true;
+  if (line.remove->count("--untrusted") > 0) params["untrusted"] = true;
   const auto answer = ask(line, "remove", std::move(params));
   if (!answer) return failed(console, answer.error(), line.client.json);
   if (line.client.json) {
@@ -139,6 +160,7 @@ ExitCode run_remove(const CommandLine& line, Console& console) {
   }
   console.out << trf("{} was removed permanently. The cluster has new keys.", text_of(*answer, "name"))
               << '\n';
+  print_remaining_access(*answer, console);
   for (const json::value& member : list_of(*answer, "unreached")) {
     console.err << trf("{} could not be reached; it gets the new keys when it is back online.",
                        text_of(member, "name"))

@@ -10,12 +10,17 @@
 
 #include "cluster.pb.h"
 #include "core/features.hpp"
+#include "core/users.hpp"
 
 namespace kadenza::distributed::cluster {
 namespace {
 
 constexpr std::string_view kDisabledPrefix = "disabled/";
 constexpr std::string_view kSessionsEndedPrefix = "sessions-ended/";
+constexpr std::string_view kInvitationPrefix = "invitation/";
+constexpr std::string_view kCredentialsEnded = "credentials-ended";
+/// Longer than an invitation or a join token is valid.
+constexpr auto kInvitationMemory = core::kInvitationLifetimeMax + std::chrono::days(30);
 /// Keeps revocations from a clock that ran ahead from ending every new login.
 constexpr std::chrono::hours kNeverStale{1};
 
@@ -78,6 +83,11 @@ void revoke_stale_app_passwords(const ClusterState& local, ClusterState& incomin
   for (const std::string& key : stale) incoming.app_passwords.put(revocation_key(key), "", stamp);
 }
 
+/// A revocation must be later than what it revokes, even if that came from a clock that ran ahead.
+crdt::Stamp revoking(const crdt::LwwMap::Entry& entry, crdt::Stamp stamp) {
+  return {std::max(stamp.time, entry.stamp.time + 1), stamp.writer};
+}
+
 }  // namespace
 
 std::string disabled_key(std::string_view account) {
@@ -113,6 +123,61 @@ bool is_before_epoch(const ClusterState& state, std::string_view token, const Se
   const auto found = state.settings.entries().find(sessions_ended_key(session.user));
   return found != state.settings.entries().end() && session.epoch < found->second.stamp.time &&
          found->second.value != token;
+}
+
+std::string invitation_key(const core::Digest& secret) {
+  return std::string(kInvitationPrefix).append(secret.text());
+}
+
+bool is_live_app_password(const ClusterState& state, std::string_view key) {
+  return state.app_passwords.find(key) != nullptr && !key.ends_with('\0') &&
+         state.app_passwords.find(revocation_key(key)) == nullptr;
+}
+
+crdt::Writer issuer_of(const SessionRecord& session, crdt::Stamp written) {
+  return session.issuer != 0 ? session.issuer : written.writer;
+}
+
+std::set<crdt::Writer> removed_issuers(const ClusterState& state) {
+  std::set<crdt::Writer> removed;
+  for (const auto& [key, stamp] : state.members.removals())
+    removed.insert(crdt::writer_of(*id_of<core::NodeId>(key)));
+  return removed;
+}
+
+void end_sessions_of_issuer(const ClusterState& now, crdt::Writer issuer, crdt::Stamp stamp,
+                            ClusterState& delta) {
+  for (const auto& [token, entry] : now.sessions.entries()) {
+    if (issuer_of(*SessionRecord::decode(*entry.value), entry.stamp) == issuer)
+      delta.sessions.remove(token, revoking(entry, stamp));
+  }
+}
+
+core::Result<void> end_all_credentials(const ClusterState& now, crdt::Stamp stamp, ClusterState& delta) {
+  delta.settings.put(kCredentialsEnded, "", stamp);
+  for (const auto& [token, entry] : now.sessions.entries())
+    delta.sessions.remove(token, revoking(entry, stamp));
+  for (const auto& [key, entry] : now.app_passwords.entries()) {
+    if (!is_live_app_password(now, key)) continue;
+    delta.app_passwords.remove(key, revoking(entry, stamp));
+    delta.app_passwords.put(revocation_key(key), "", revoking(entry, stamp));
+  }
+  if (now.feature_level() < core::kPartitionTolerance) return {};
+  for (const auto& [account, entry] : now.users.entries())
+    delta.settings.put(sessions_ended_key(account), "", stamp);
+  return {};
+}
+
+std::uint64_t credential_epoch(const ClusterState& state) {
+  const auto found = state.settings.entries().find(kCredentialsEnded);
+  return found == state.settings.entries().end() ? 0 : found->second.stamp.time;
+}
+
+void prune_invitations(ClusterState& state, core::WallTime today) {
+  drop_keys_if(state.settings, [&](const std::string& key) {
+    return key.starts_with(kInvitationPrefix) &&
+           state.settings.entries().at(key).stamp.wall() + kInvitationMemory < today;
+  });
 }
 
 void prune_account_entries(ClusterState& state) {

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -28,17 +29,36 @@ std::string sessions_ended_key(std::string_view account);
 inline constexpr std::string_view kAccountSecretPrefix = "secret/";
 /// For AccountBook::secret(). `account` may be empty.
 std::string account_secret_key(std::string_view account, std::string_view name);
+/// For the DocumentLedger.
+std::string invitation_key(const core::Digest& secret);
 
 // Keys in `app_passwords`.
 std::string app_password_key(std::string_view account, std::string_view id);
 /// A value under its own key: a tombstone would lose against a concurrent reseal.
 std::string revocation_key(std::string_view password_key);
+bool is_live_app_password(const ClusterState& state, std::string_view key);
 
 /// What a login records as SessionRecord::epoch; 0 until the account's sessions are first ended.
 std::uint64_t session_epoch(const ClusterState& state, std::string_view account);
 /// Whether the entry at sessions_ended_key() ends this session.
 bool is_before_epoch(const ClusterState& state, std::string_view token, const SessionRecord& session);
 
+/// The node that opened the session, or for one of an older release the node that has last `written` it. The
+/// session ends with that node's removal: its operator can sign in as anybody, and sees the tokens.
+crdt::Writer issuer_of(const SessionRecord& session, crdt::Stamp written);
+std::set<crdt::Writer> removed_issuers(const ClusterState& state);
+/// Writes the end of that node's known sessions into `delta`, for older releases, which know no issuers.
+void end_sessions_of_issuer(const ClusterState& now, crdt::Writer issuer, crdt::Stamp stamp,
+                            ClusterState& delta);
+
+/// A ClusterDocument::Write that ends all sessions, app passwords, sign-in codes, invitations and join
+/// tokens.
+core::Result<void> end_all_credentials(const ClusterState& now, crdt::Stamp stamp, ClusterState& delta);
+/// Changes with each end_all_credentials(); 0 before the first.
+std::uint64_t credential_epoch(const ClusterState& state);
+
+/// For level 8: drops the entries of invitations that have expired.
+void prune_invitations(ClusterState& state, core::WallTime today);
 /// For level 3: drops the entries of removed accounts and revoked app passwords, and the oldest revocations.
 void prune_account_entries(ClusterState& state);
 /// Before `incoming` is merged into `local`: revokes in it what `local` may have revoked and since dropped.

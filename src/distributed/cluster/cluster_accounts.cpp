@@ -18,7 +18,12 @@ Result<std::unique_ptr<ClusterAccounts>> ClusterAccounts::open(Config config) {
   if (alone) {
     services::accounts::AccountKeys its_keys;
     KADENZA_TRY_VOID(services::accounts::load_secrets_key(*config.created_in / "accounts", its_keys));
-    KADENZA_TRY_VOID(book->take_along(*alone, its_keys));
+    const ClusterDocument::Write take_along = [&](const ClusterState&, crdt::Stamp stamp,
+                                                  ClusterState& delta) {
+      put_standalone_accounts(delta, *alone, its_keys, *config.keys, stamp);
+      return Result<void>();
+    };
+    KADENZA_TRY_VOID(config.document->write(take_along));
   } else {
     KADENZA_TRY(accounts->generated_password_, accounts->create_first_user());
   }

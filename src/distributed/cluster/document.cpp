@@ -167,10 +167,13 @@ std::shared_ptr<const View> ClusterDocument::arranged() const {
     view->users[name] = {name, *entry.value, state_.role_of(name), entry.stamp};
   }
   view->renamed = renamed_accounts(state_.users);
+  auto removed = removed_issuers(state_);
+  removed.erase(crdt::writer_of(options_.self));  // a removed node still plays for its own listeners
   for (const auto& [key, entry] : state_.sessions.entries()) {
     const auto session = *SessionRecord::decode(*entry.value);
     const auto user = view->users.find(session.user);
     if (user == view->users.end() || user->second.password != session.password) continue;
+    if (removed.contains(issuer_of(session, entry.stamp))) continue;
     view->sessions[*id_of<core::Digest>(key)] = {session.user, session.expires};
   }
   return view;
@@ -322,6 +325,7 @@ ClusterDocument::Write remove_member(core::NodeId id) {
       return core::fail(Errc::kNotFound, core::message("node_not_member", "This node is not a member."));
     delta.members.remove(key_of(id), stamp);
     delta.authorities.remove(key_of(id), stamp);
+    if (stamp.writer != crdt::writer_of(id)) end_sessions_of_issuer(now, crdt::writer_of(id), stamp, delta);
     // Notes, addresses and the like: their keys end with the id.
     for (const auto& [key, entry] : now.settings.entries()) {
       if (entry.value && (key.ends_with(key_of(id)) || key.ends_with(id.text())))

@@ -12,6 +12,7 @@
 #include "core/planted_bugs.hpp"
 #include "core/sha256.hpp"
 #include "distributed/cluster/account_entries.hpp"
+#include "distributed/cluster/joined_accounts.hpp"
 #include "distributed/cluster/login_names.hpp"
 #include "services/accounts/names.hpp"
 #include "services/accounts/signed_token.hpp"
@@ -49,11 +50,10 @@ auto app_password_records(const ClusterState& state, std::string_view user) {
 }
 
 std::optional<v1::AppPasswordRecord> live_app_password(const ClusterState& state, const std::string& key) {
-  const std::string* value = state.app_passwords.find(key);
-  if (value == nullptr || key.ends_with('\0') || state.app_passwords.find(revocation_key(key)))
-    return std::nullopt;
+  if (!is_live_app_password(state, key)) return std::nullopt;
   v1::AppPasswordRecord record;
-  return record.ParseFromString(*value) ? std::optional(std::move(record)) : std::nullopt;
+  return record.ParseFromString(*state.app_passwords.find(key)) ? std::optional(std::move(record))
+                                                                : std::nullopt;
 }
 
 void put_app_password(ClusterState& delta, const AccountKeys& keys, std::string_view user,
@@ -360,9 +360,14 @@ Result<std::string> DocumentBook::add_session(const StoredUser& checked, std::st
       end_session(state, delta, key_of(std::ranges::min(own, {}, &StoredSession::expires).token), stamp);
     }
     token = services::accounts::signed_token(*keys_, token_subject(state, *account), now);
-    const SessionRecord record{
-        *account, now + Sessions::kLifetime,     view->users.at(*account).password, now,
-        client,   session_epoch(state, *account)};
+    const SessionRecord record{*account,
+                               now + Sessions::kLifetime,
+                               view->users.at(*account).password,
+                               now,
+                               client,
+                               session_epoch(state, *account),
+                               {},
+                               stamp.writer};
     delta.sessions.put(key_of(core::sha256(token)), record.encode(), stamp);
     return {};
   };
@@ -396,6 +401,7 @@ Result<void> DocumentBook::renew_session(const core::Digest& token, core::WallTi
         const core::WallTime later = now + Sessions::kLifetime;
         if (later - record.expires < Sessions::kWorthSaving) return {};  // another request was first
         record.expires = later;
+        record.issuer = issuer_of(record, state.sessions.entries().find(key_of(token))->second.stamp);
         delta.sessions.put(key_of(token), record.encode(), stamp);
         return {};
       });
@@ -489,31 +495,40 @@ core::Task<bool> DocumentBook::replicate() {
   return exchange_.replicate();
 }
 
-Result<void> DocumentBook::take_along(const AccountsData& alone, const AccountKeys& its_keys) {
-  return document_.write([&](const ClusterState&, crdt::Stamp stamp, ClusterState& delta) -> Result<void> {
-    for (const StoredUser& user : alone.users) {
-      put_user(delta, user.name, user, stamp);
-      if (!user.account_id.empty()) delta.settings.put(account_id_key(user.name), user.account_id, stamp);
-    }
-    for (const std::string& name : alone.removed) {
-      if (!delta.users.find(name)) delta.users.remove(name, stamp);
-    }
-    for (const StoredSession& session : alone.sessions) {
-      const SessionRecord record{session.principal.user, session.expires, stamp, session.created,
-                                 session.client};
-      delta.sessions.put(key_of(session.token), record.encode(), stamp);
-    }
-    for (const auto& [user, passwords] : alone.app_passwords) {
-      for (const auto& password : passwords) put_app_password(delta, *keys_, user, password, stamp);
-    }
-    for (const auto& [name, sealed] : alone.secrets) {
-      const auto unsealed =
-          its_keys.unseal(sealed, services::accounts::secret_context(name.first, name.second));
-      const std::string key = account_secret_key(name.first, name.second);
-      if (unsealed) delta.settings.put(key, keys_->seal(unsealed->text, key), stamp);
-    }
-    return {};
-  });
+std::optional<StoredUser> DocumentBook::host_admin() const {
+  const auto view = document_.view();
+  const std::string* own = view->state.settings.find(host_admin_key(document_.self()));
+  const auto brought = own != nullptr ? user(*own) : std::nullopt;
+  return brought ? brought : AccountBook::host_admin();
+}
+
+std::uint64_t DocumentBook::credential_epoch() const {
+  return cluster::credential_epoch(document_.view()->state);
+}
+
+void put_standalone_accounts(ClusterState& delta, const AccountsData& alone, const AccountKeys& its_keys,
+                             const AccountKeys& keys, crdt::Stamp stamp) {
+  for (const StoredUser& user : alone.users) {
+    put_user(delta, user.name, user, stamp);
+    if (!user.account_id.empty()) delta.settings.put(account_id_key(user.name), user.account_id, stamp);
+  }
+  for (const std::string& name : alone.removed) {
+    if (!delta.users.find(name)) delta.users.remove(name, stamp);
+  }
+  for (const StoredSession& session : alone.sessions) {
+    const SessionRecord record{session.principal.user, session.expires, stamp, session.created,
+                               session.client};
+    delta.sessions.put(key_of(session.token), record.encode(), stamp);
+  }
+  for (const auto& [user, passwords] : alone.app_passwords) {
+    for (const auto& password : passwords) put_app_password(delta, keys, user, password, stamp);
+  }
+  for (const auto& [name, sealed] : alone.secrets) {
+    const auto unsealed =
+        its_keys.unseal(sealed, services::accounts::secret_context(name.first, name.second));
+    const std::string key = account_secret_key(name.first, name.second);
+    if (unsealed) delta.settings.put(key, keys.seal(unsealed->text, key), stamp);
+  }
 }
 
 ClusterDocument::Write reseal_app_passwords(std::shared_ptr<const AccountKeys> keys) {

@@ -56,15 +56,20 @@ class DocumentBook final : public services::accounts::AccountBook {
   core::Task<void> spread() override;
   core::Task<bool> replicate() override;
 
-  /// The accounts of a node that was alone. `its_keys` unseal their secrets.
-  core::Result<void> take_along(const services::accounts::AccountsData& alone,
-                                const services::accounts::AccountKeys& its_keys);
+  std::optional<services::accounts::StoredUser> host_admin() const override;
+  std::uint64_t credential_epoch() const override;
 
  private:
   ClusterDocument& document_;
   ClusterExchange& exchange_;
   const std::shared_ptr<const services::accounts::AccountKeys> keys_;
 };
+
+/// Writes the accounts of a standalone node into `delta`. `its_keys` unseal their secrets, and `keys` seal
+/// them.
+void put_standalone_accounts(ClusterState& delta, const services::accounts::AccountsData& alone,
+                             const services::accounts::AccountKeys& its_keys,
+                             const services::accounts::AccountKeys& keys, crdt::Stamp stamp);
 
 /// Seals app passwords again before their key is rotated out. To be written whenever the keys change.
 ClusterDocument::Write reseal_app_passwords(std::shared_ptr<const services::accounts::AccountKeys> keys);

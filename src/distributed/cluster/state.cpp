@@ -133,6 +133,7 @@ std::string SessionRecord::encode() const {
   message.set_created_ms(milliseconds(created));
   message.set_client(client);
   message.set_epoch(epoch);
+  message.set_issuer(issuer);
   return message.SerializeAsString() + unknown;
 }
 
@@ -145,7 +146,8 @@ Result<SessionRecord> SessionRecord::decode(std::string_view bytes) {
                        wall(message.created_ms()),
                        message.client(),
                        message.epoch(),
-                       unknown_fields(message)};
+                       unknown_fields(message),
+                       message.issuer()};
 }
 
 std::string encode_role(core::Role role) {
@@ -281,6 +283,7 @@ void ClusterState::prune(core::WallTime now) {
   for (const std::string& token : ended) sessions.drop(token);
 
   sessions.forget_removals_beyond(kEndedSessionsMax);
+  if (feature_level() >= core::kHolds) prune_invitations(*this, today);
   if (feature_level() >= core::kPartitionTolerance) return prune_account_entries(*this);
   // Older nodes drop these. Keeping them here would make every comparison with such a node differ.
   const core::WallTime forgotten = today - kMemory;

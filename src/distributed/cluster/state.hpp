@@ -57,6 +57,7 @@ struct SessionRecord {
   std::string client = {};
   std::uint64_t epoch = 0;  ///< session_epoch() at the login
   std::string unknown;      ///< encoded fields of later releases
+  crdt::Writer issuer = 0;  ///< the node that opened it; 0 from older releases
 
   std::string encode() const;
   static core::Result<SessionRecord> decode(std::string_view bytes);

@@ -56,7 +56,7 @@ json::value listed(std::string_view name, const std::vector<T>& items) {
 
 Result<core::UserInfo> user_param(const AccountParts& parts, const json::object& params) {
   KADENZA_TRY(const std::string name, text_param(params, "user"));
-  return parts.users.find(name);
+  return parts.users.find(params.contains("default_user") && parts.host_admin ? parts.host_admin() : name);
 }
 
 Result<core::Role> role_param(const json::object& params) {

@@ -19,6 +19,7 @@ struct AccountParts {
   /// The members that lack a change, as `[{id, name}]`; null on a standalone node.
   std::function<core::Task<boost::json::array>()> unreached;
   std::function<core::Result<void>()> check_writable;  ///< why changes are refused
+  std::function<std::string()> host_admin = nullptr;   ///< the user of a command that names none
 };
 
 /// Adds what `kadenza account` asks for (docs/control-socket.md).

@@ -31,8 +31,7 @@ core::Result<void> set_cluster_aside(const std::filesystem::path& folder, const 
         core::message("cluster_files_move_failed", "Cannot move the previous cluster's files to {}: {}.",
                       aside.string(), error.message()));
   }
-  core::log::info("this node leaves its own empty cluster; its keys and users are kept in {}",
-                  aside.string());
+  core::log::info("this node leaves its own cluster, whose keys are kept in {}", aside.string());
   return {};
 }
 

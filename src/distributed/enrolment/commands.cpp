@@ -75,8 +75,8 @@ json::value list(const Membership& membership, const core::NodeId& self, json::o
   return status;
 }
 
-Task<Result<json::value>> remove(Enrolment& enrolment, const Membership& membership, core::NodeId self,
-                                 ClusterReports reports, json::object params) {
+Task<Result<json::object>> remove_member(Enrolment& enrolment, const Membership& membership,
+                                         core::NodeId self, ClusterReports reports, json::object params) {
   KADENZA_CO_TRY(const Member member, member_param(params, membership));
   auto may = co_await enrolment.check_issuer();
   const auto* confirmed = params.if_contains("confirmed");
@@ -102,6 +102,26 @@ Task<Result<json::value>> remove(Enrolment& enrolment, const Membership& members
     answer["warnings"].emplace_array().push_back(
         core::with_message({{"code", "web_authority_copy"}}, warning));
   }
+  co_return answer;
+}
+
+/// With `untrusted`, also takes the id of a node that was removed before.
+Task<Result<json::value>> remove(Enrolment& enrolment, const Membership& membership, core::NodeId self,
+                                 ClusterReports reports, json::object params) {
+  const bool untrusted = params["untrusted"] == true;
+  KADENZA_CO_TRY(const std::string node, text_param(params, "node"));
+  const auto id = core::NodeId::parse(node);
+  json::object answer{{"id", node}, {"name", node}};
+  if (untrusted && id && membership.is_removed(*id)) {
+    KADENZA_CO_TRY_VOID(co_await enrolment.check_issuer());
+    auto behind = co_await reports.unreached();  // which also brings the credentials that they have issued
+    answer["unreached"] = std::move(behind);
+  } else {
+    KADENZA_CO_TRY(answer, co_await remove_member(enrolment, membership, self, reports, std::move(params)));
+  }
+  if (untrusted) KADENZA_CO_TRY_VOID(co_await reports.sign_out_all());
+  answer["signed_out"] = untrusted;
+  answer["admins"] = reports.admins();
   co_return answer;
 }
 

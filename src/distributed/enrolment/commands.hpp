@@ -19,6 +19,9 @@ struct ClusterReports {
   std::function<core::Task<boost::json::array>()> unreached;  ///< members that lack a change
   /// kConflict with what removing this member would lose or endanger.
   std::function<core::Task<core::Result<void>>(Member)> check_removal;
+  std::function<boost::json::array()> admins;  ///< login names
+  /// Ends every credential but the passwords.
+  std::function<core::Task<core::Result<void>>()> sign_out_all;
 };
 
 /// Adds what `kadenza cluster` asks for: invite, members, issuer.add, remove, export. docs/control-socket.md.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/blocking.hpp"
+#include "distributed/cluster/account_entries.hpp"
 
 namespace kadenza::distributed::enrolment {
 
@@ -45,6 +46,10 @@ Task<Result<void>> DocumentMembership::set_authority(core::NodeId id, identity::
 
 Task<Result<void>> DocumentMembership::remove(core::NodeId id) {
   co_return co_await write(cluster::remove_member(id));
+}
+
+Task<Result<void>> DocumentMembership::sign_out_all() {
+  return write(cluster::end_all_credentials);
 }
 
 }  // namespace kadenza::distributed::enrolment

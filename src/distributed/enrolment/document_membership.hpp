@@ -25,6 +25,9 @@ class DocumentMembership final : public Membership {
   core::Task<core::Result<void>> remove(core::NodeId id) override;
   std::string document() const override { return document_.view()->bytes; }
 
+  /// As cluster::end_all_credentials().
+  core::Task<core::Result<void>> sign_out_all();
+
  private:
   core::Task<core::Result<void>> write(cluster::ClusterDocument::Write write);
 

@@ -11,6 +11,7 @@
 #include "core/blocking.hpp"
 #include "core/plausible_time.hpp"
 #include "core/replace_file.hpp"
+#include "core/sha256.hpp"
 #include "distributed/enrolment/first_start.hpp"
 #include "distributed/enrolment/methods.hpp"
 #include "distributed/identity/sealed_backup.hpp"
@@ -156,13 +157,36 @@ Task<Result<identity::JoinToken>> Enrolment::invite(std::string name, std::chron
   auto learnt = co_await learn(std::move(own));
   if (!learnt) co_return std::unexpected(std::move(learnt).error());
   KADENZA_CO_TRY_VOID(certify_for_joiners(*issuer->authority));
-  auto note = [this, name = std::move(name), lifetime, now]() mutable {
-    return invitations_.invite(std::move(name), lifetime, now);
+  auto note = [this, name = std::move(name), lifetime, now]() mutable -> Result<identity::JoinToken::Secret> {
+    KADENZA_TRY(const auto made, invitations_.invite(std::move(name), lifetime, now));
+    if (options_.ledger != nullptr) KADENZA_TRY_VOID(options_.ledger->open(core::sha256(made)));
+    return made;
   };
   auto secret = co_await core::run_on(owner_, std::move(note));
   if (!secret) co_return std::unexpected(std::move(secret).error());
   co_return identity::JoinToken{issuer->authority->certificate().fingerprint(), options_.addresses(), *secret,
                                 std::chrono::floor<std::chrono::seconds>(now + lifetime)};
+}
+
+Task<Result<std::string>> Enrolment::redeem(identity::JoinToken::Secret secret, core::NodeId node,
+                                            core::WallTime now) {
+  const core::Digest hash = core::sha256(secret);
+  auto look = [&] { return options_.ledger != nullptr && invitations_.has(secret); };
+  const bool in_ledger = co_await core::run_on(owner_, std::move(look));
+  if (in_ledger) co_await options_.ledger->refresh(hash);
+  auto take = [&]() -> Result<std::string> {
+    auto name = invitations_.redeem(secret, node, now);
+    if (!name || !in_ledger) return name;
+    if (options_.ledger->is_closed(hash, node.text())) {
+      return fail(Errc::kConflict,
+                  core::message(
+                      "join_token_closed",
+                      "The join token has been used or revoked. Create a new one: kadenza cluster invite."));
+    }
+    KADENZA_TRY_VOID(options_.ledger->close(hash, node.text()));
+    return name;
+  };
+  co_return co_await core::run_on(owner_, std::move(take));
 }
 
 Task<Result<v1::JoinReply>> Enrolment::join(v1::JoinRequest request) {
@@ -188,8 +212,7 @@ Task<Result<v1::JoinReply>> Enrolment::join(v1::JoinRequest request) {
   std::ranges::copy(request.secret(), secret.begin());
   const core::WallTime now = options_.clock->wall_now();
   KADENZA_CO_TRY_VOID(identity::check_clock(now, &issuer->authority->certificate()));
-  auto redeem = [this, secret, node, now] { return invitations_.redeem(secret, node, now); };
-  auto invited = co_await core::run_on(owner_, std::move(redeem));
+  auto invited = co_await redeem(secret, node, now);
   if (!invited) co_return std::unexpected(std::move(invited).error());
 
   auto members = options_.membership->members();

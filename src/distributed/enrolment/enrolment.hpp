@@ -21,6 +21,7 @@
 #include "distributed/identity/node_identity.hpp"
 #include "distributed/peers/handlers.hpp"
 #include "distributed/peers/peers.hpp"
+#include "services/accounts/invitation_ledger.hpp"
 
 namespace kadenza::v1 {
 class JoinReply;
@@ -71,6 +72,7 @@ class Enrolment {
     std::function<void(const identity::NodeIdentity&)> changed;
     /// Given an issuer's certificate from its own authority, which it shows to joining nodes. Any thread.
     std::function<void(identity::Certificate)> show_to_joiners;
+    services::accounts::InvitationLedger* ledger = nullptr;  ///< may be null
   };
 
   /// Reads the invitations. Blocking; as Invitations::open().
@@ -120,6 +122,9 @@ class Enrolment {
   core::Task<core::Result<void>> learn(std::vector<identity::Certificate> known);
   core::Task<core::Result<void>> take_certificate(identity::Certificate certificate,
                                                   std::vector<identity::Certificate> known);
+  /// As Invitations::redeem(), and kConflict for a token that the ledger has closed.
+  core::Task<core::Result<std::string>> redeem(identity::JoinToken::Secret secret, core::NodeId node,
+                                               core::WallTime now);
   core::Task<core::Result<v1::JoinReply>> join(v1::JoinRequest request);
   core::Task<core::Result<v1::RenewReply>> renew(core::NodeId caller, v1::RenewRequest request);
   core::Task<core::Result<void>> renew_at(core::NodeId issuer);

@@ -31,6 +31,12 @@ bool is_from_unknown_issuer(const std::string& token, const NodeIdentity& own) {
                                      &identity::Certificate::fingerprint) == own.authorities.end();
 }
 
+/// Two nodes that have removed each other never hear of their own removal.
+bool is_from_removed_issuer(const StartOptions& options, core::WallTime now) {
+  const auto token = identity::JoinToken::parse(options.join.value_or(""));
+  return token && now < token->expires && options.is_removed_issuer(token->authority);
+}
+
 /// A new key would make a member another node.
 Result<void> check_key_present(const IdentityFiles& files) {
   std::error_code unknown;
@@ -70,13 +76,14 @@ struct TokenJoin {
   const SaveDocument& save_document;
   const core::Clock& clock;
   std::optional<core::Digest> current;  ///< the cluster that the folder belongs to
+  core::NodeId member;                  ///< its id there
 };
 
 /// A node that may not leave its cluster joins only that one again, and does not use up another's token.
 Task<Result<NodeIdentity>> join_as(const TokenJoin& join, const identity::NodeKey& key) {
   const auto token = identity::JoinToken::parse(*join.options.join);
   if (!token) co_return std::unexpected(token.error());
-  const auto may_leave = [&] { return join.options.may_leave(key.id()); };
+  const auto may_leave = [&] { return join.options.may_leave(join.member); };
   const Result<void> free = join.current ? may_leave() : Result<void>();
   JoinCall call = join.call;
   if (join.current) call = leaving_on_success(std::move(call), join.options.folder, *join.current, may_leave);
@@ -110,15 +117,9 @@ Task<Result<NodeIdentity>> join_with_new_key(const TokenJoin& join) {
     KADENZA_TRY_VOID(join.save_document(document));
     return replace_identity(join.files, file);
   };
-  const TokenJoin with_new_key{join.options, join.files, join.name,   join.call,
-                               save,         join.clock, join.current};
-  auto joined = co_await join_as(with_new_key, key);
-  if (joined) co_return joined;
-  co_return fail(joined.error().code,
-                 core::message("rejoin_failed",
-                               "This node was removed from its cluster. To join again it needs a new token "
-                               "(kadenza cluster invite); to run alone, start it without --join. {}",
-                               joined.error().detail));
+  const TokenJoin with_new_key{join.options, join.files, join.name,    join.call,
+                               save,         join.clock, join.current, join.member};
+  co_return co_await join_as(with_new_key, key);
 }
 
 Task<Result<NodeIdentity>> join_with_token(const TokenJoin& join, const identity::NodeKey& key) {
@@ -126,7 +127,13 @@ Task<Result<NodeIdentity>> join_with_token(const TokenJoin& join, const identity
     auto joined = co_await join_as(join, key);
     if (joined || joined.error().detail.id() != "removed_node_cannot_rejoin") co_return joined;
   }
-  co_return co_await join_with_new_key(join);
+  auto joined = co_await join_with_new_key(join);
+  if (joined) co_return joined;
+  co_return fail(joined.error().code,
+                 core::message("rejoin_failed",
+                               "This node was removed from its cluster. To join again it needs a new token "
+                               "(kadenza cluster invite); to run alone, start it without --join. {}",
+                               joined.error().detail));
 }
 
 }  // namespace
@@ -153,10 +160,17 @@ Task<Result<Standing>> take_standing(StartOptions options, JoinCall call, SaveDo
   Standing::How how = Standing::How::kMember;
   const bool needs_token = options.join && (!identity || options.is_removed(key->id()) ||
                                             is_from_unknown_issuer(*options.join, *identity));
-  if (needs_token || (options.join && !usable(*identity, now))) {
+  const bool reunites = !needs_token && is_from_removed_issuer(options, now);
+  if (needs_token && options.may_leave(key->id())) {
+    KADENZA_CO_TRY_VOID(identity::JoinToken::parse(*options.join));
+    KADENZA_CO_TRY_VOID(options.before_join());
+  }
+  if (needs_token || reunites || (options.join && !usable(*identity, now))) {
     const auto current = identity ? identity->cluster : options.saved_cluster;
-    const TokenJoin join{options, files, name, call, save_document, clock, current};
-    auto joined = co_await join_with_token(join, *key);
+    const TokenJoin join{options, files, name, call, save_document, clock, current, key->id()};
+    // Only an unused token admits a new key, so the token of the first start cannot undo a removal.
+    auto joining = reunites ? join_with_new_key(join) : join_with_token(join, *key);
+    auto joined = co_await std::move(joining);
     if (joined) {
       identity = std::move(*joined);
       how = Standing::How::kJoined;
@@ -164,6 +178,9 @@ Task<Result<Standing>> take_standing(StartOptions options, JoinCall call, SaveDo
       key = std::make_shared<const identity::NodeKey>(std::move(joined_key));
     } else if (needs_token) {
       co_return std::unexpected(std::move(joined).error());
+    } else if (reunites) {
+      core::log::warn("this node stays apart from the removed node that issued its join token: {}",
+                      joined.error().detail);
     } else {
       // The token of the first start may still be in the configuration.
       core::log::info("the join token did not renew the expired certificate: {}", joined.error().detail);

@@ -41,12 +41,16 @@ struct StartOptions {
   std::function<core::Result<void>(const core::NodeId&)> may_leave = [](const core::NodeId&) {
     return core::Result<void>();
   };
+  /// Whether the folder's cluster document no longer lists the issuer with this authority.
+  std::function<bool(const core::Digest&)> is_removed_issuer = [](const core::Digest&) { return false; };
+  /// Called before a node that is free to change its cluster uses the token. An error ends the start.
+  std::function<core::Result<void>()> before_join = [] { return core::Result<void>(); };
 };
 
 /// Reads the node's identity. A node that has none joins with the token, or begins a cluster of its own. A
 /// member uses a token only if it does not know the token's issuer or its certificate has expired. A removed
-/// node uses it to join under a new id. Errors say what to do; nothing is half done, or the next start goes
-/// on.
+/// node, or one that has removed the issuer, uses it to join under a new id. Errors say what to do; nothing
+/// is half done, or the next start goes on.
 core::Task<core::Result<Standing>> take_standing(StartOptions options, JoinCall call,
                                                  SaveDocument save_document, const core::Clock& clock);
 

@@ -104,6 +104,10 @@ core::Result<JoinToken::Secret> Invitations::invite(std::string name, std::chron
   return secret;
 }
 
+bool Invitations::has(const JoinToken::Secret& secret) const {
+  return std::ranges::count(all_, core::sha256(secret), &Invitation::secret_hash) > 0;
+}
+
 core::Result<std::string> Invitations::redeem(const JoinToken::Secret& secret, const core::NodeId& node,
                                               core::WallTime now) {
   const auto found = std::ranges::find(all_, core::sha256(secret), &Invitation::secret_hash);

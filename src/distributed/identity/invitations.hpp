@@ -34,6 +34,7 @@ class Invitations {
   /// expired; kConflict: another node took it.
   core::Result<std::string> redeem(const JoinToken::Secret& secret, const core::NodeId& node,
                                    core::WallTime now);
+  bool has(const JoinToken::Secret& secret) const;
 
  private:
   struct Invitation {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -14,6 +15,9 @@
 #include "services/accounts/sessions.hpp"
 
 namespace kadenza::services::accounts {
+
+/// The user that the first start creates.
+inline constexpr std::string_view kFirstUser = "admin";
 
 struct StoredUser {
   std::string name;  ///< at creation
@@ -54,6 +58,8 @@ class AccountBook {
   virtual std::optional<StoredUser> user(std::string_view name) const = 0;
   /// Whom a login with this name can mean: the user who has it, then those who were renamed from it.
   virtual std::vector<StoredUser> users_called(std::string_view name) const = 0;
+  /// As whom the commands on this node's host act. A library that has joined a cluster keeps its own.
+  virtual std::optional<StoredUser> host_admin() const { return user(kFirstUser); }
   /// The keys of the accounts that were removed. They are never used again.
   virtual std::vector<std::string> removed_accounts() const = 0;
   /// Chooses the account id. kConflict when the name is taken, or in a cluster was that of a removed user.
@@ -76,6 +82,9 @@ class AccountBook {
   virtual core::Result<void> remove_other_sessions(std::string_view user, const core::Digest& kept) = 0;
   /// Writes down that the session was used; check() said that this is worth it.
   virtual core::Result<void> renew_session(const core::Digest& token, core::WallTime now) = 0;
+
+  /// Changes when everybody is signed out, which also ends the sign-in codes.
+  virtual std::uint64_t credential_epoch() const { return 0; }
 
   /// With their secrets. One that this node cannot unseal has an empty secret.
   virtual std::vector<core::AppPassword> app_passwords(std::string_view user) const = 0;

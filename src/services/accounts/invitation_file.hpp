@@ -2,6 +2,7 @@
 #pragma once
 
 #include <filesystem>
+#include <string_view>
 #include <vector>
 
 #include "core/error.hpp"
@@ -9,6 +10,8 @@
 #include "core/users.hpp"
 
 namespace kadenza::services::accounts {
+
+inline constexpr std::string_view kInvitationsFile = "account-invitations";
 
 /// An account invitation as it is stored: the code's SHA-256, never the code.
 struct StoredInvitation {

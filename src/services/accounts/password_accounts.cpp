@@ -54,6 +54,7 @@ struct OneTimeCode {
   core::Digest hash;
   core::Principal principal;
   core::Instant expires{};
+  std::uint64_t epoch = 0;  ///< AccountBook::credential_epoch()
 };
 
 }  // namespace
@@ -265,7 +266,8 @@ core::Task<core::Result<core::Session>> PasswordAccounts::redeem(std::string cod
     const std::lock_guard lock(state->mutex);
     const auto found = std::ranges::find(state->codes, hash, &OneTimeCode::hash);
     if (found != state->codes.end()) {
-      if (found->expires > state->config.clock->now()) principal = found->principal;
+      if (found->expires > state->config.clock->now() && found->epoch == state->book->credential_epoch())
+        principal = found->principal;
       state->codes.erase(found);
     }
   }
@@ -301,7 +303,8 @@ core::Task<core::Result<std::string>> PasswordAccounts::one_time_code(core::Prin
   if (std::cmp_greater_equal(std::ranges::count_if(codes, is_theirs), kCodesPerUserMax)) {
     codes.erase(std::ranges::find_if(codes, is_theirs));
   }
-  codes.push_back({core::sha256(code), std::move(principal), now + kCodeLifetime});
+  codes.push_back(
+      {core::sha256(code), std::move(principal), now + kCodeLifetime, state_->book->credential_epoch()});
   co_return code;
 }
 
@@ -325,8 +328,9 @@ core::Result<core::Principal> PasswordAccounts::authenticate(std::string_view to
   }
   const core::Digest hash = core::sha256(token);
   if (hash == state_->local_token_hash) {
-    const auto first = state_->book->user(kFirstUser);
-    return core::Principal{std::string(kFirstUser), core::Role::kAdmin, first ? first->account_id : ""};
+    const auto first = state_->book->host_admin();
+    return core::Principal{std::string(kFirstUser), core::Role::kAdmin, first ? first->account_id : "",
+                           first ? first->renamed_to : ""};
   }
   auto session = state_->book->check(token, hash, state_->config.clock->wall_now());
   if (!session) {

@@ -15,9 +15,6 @@
 
 namespace kadenza::services::accounts {
 
-/// The user that the first start creates, and whom the local token stands for.
-inline constexpr std::string_view kFirstUser = "admin";
-
 core::Error account_disabled();
 
 /// Log-ins by name and password, over a book of users and sessions.

@@ -24,7 +24,6 @@ using core::Task;
 
 namespace {
 
-constexpr std::string_view kInvitationsFile = "account-invitations";
 constexpr std::size_t kInvitationsMax = 256;
 constexpr std::size_t kInvitationCodeBytes = 20;
 
@@ -220,6 +219,7 @@ std::vector<StoredInvitation> UserManager::usable_invitations() const {
   lock.unlock();
   std::erase_if(usable, [this](const StoredInvitation& stored) {
     if (stored.invitation.expires <= now()) return true;
+    if (config_.ledger != nullptr && config_.ledger->is_closed(stored.code, {})) return true;
     if (stored.invitation.created_by.empty()) return false;
     const auto creator = book_.user(stored.invitation.created_by);
     return !creator || creator->disabled || creator->role != core::Role::kAdmin;
@@ -228,6 +228,18 @@ std::vector<StoredInvitation> UserManager::usable_invitations() const {
 }
 
 Result<void> UserManager::store_invitations(std::vector<StoredInvitation> invitations) {
+  if (config_.ledger != nullptr) {
+    const auto lacks = [](const std::vector<StoredInvitation>& all, const StoredInvitation& one) {
+      return std::ranges::count(all, one.code, &StoredInvitation::code) == 0;
+    };
+    for (const auto& old : invitations_) {
+      if (lacks(invitations, old) && old.invitation.expires > now())
+        KADENZA_TRY_VOID(config_.ledger->close(old.code, {}));
+    }
+    for (const auto& added : invitations) {
+      if (lacks(invitations_, added)) KADENZA_TRY_VOID(config_.ledger->open(added.code));
+    }
+  }
   KADENZA_TRY_VOID(save_invitations(config_.directory / kInvitationsFile, invitations));
   const std::lock_guard lock(mutex_);
   invitations_ = std::move(invitations);
@@ -289,7 +301,9 @@ Task<Result<void>> UserManager::revoke_invitation(std::string id) {
                   core::message("invitation_not_found", "This node has no pending invitation with this id."));
     return store_invitations(std::move(all));
   };
-  co_return co_await core::run_on(writer_, std::move(work));
+  KADENZA_CO_TRY_VOID(co_await core::run_on(writer_, std::move(work)));
+  co_await book_.spread();
+  co_return Result<void>();
 }
 
 Result<core::Invitation> UserManager::find_invitation(std::string_view code) const {
@@ -321,6 +335,7 @@ Task<Result<core::Session>> UserManager::accept_invitation(std::string code, std
                                                            std::string password, std::string client,
                                                            core::Receipt receipt) {
   KADENZA_CO_TRY_VOID(find_invitation(code));  // strangers do not get to queue for the writer
+  if (config_.ledger != nullptr) co_await config_.ledger->refresh(core::sha256(code));
   StoredUser created;
   Write work = [&]() -> Result<void> {
     KADENZA_TRY(created, create_invited(code, name, password));

@@ -12,6 +12,7 @@
 
 #include "core/users.hpp"
 #include "services/accounts/invitation_file.hpp"
+#include "services/accounts/invitation_ledger.hpp"
 #include "services/accounts/password_accounts.hpp"
 
 namespace kadenza::services::accounts {
@@ -24,6 +25,7 @@ class UserManager final : public core::Users {
     std::filesystem::path directory;  ///< the file `account-invitations` in it belongs to this object
     /// Where listeners reach this node, for invitation links; none while it starts. Thread-safe.
     std::function<std::vector<std::string>()> urls;
+    InvitationLedger* ledger = nullptr;  ///< outlives it; null on a standalone node
   };
 
   /// Blocking. `accounts` must outlive it. Unreadable invitations are logged and dropped.
@@ -73,6 +75,7 @@ class UserManager final : public core::Users {
   core::Task<core::Result<void>> write(Write work, core::Receipt receipt);
   core::WallTime now() const { return accounts_.config().clock->wall_now(); }
   std::vector<StoredInvitation> usable_invitations() const;
+  /// Also brings the ledger up to date with those that come and go.
   core::Result<void> store_invitations(std::vector<StoredInvitation> invitations);
   /// Makes the end of invitations final once their creator may not invite.
   void drop_ended_invitations();

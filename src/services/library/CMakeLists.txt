@@ -7,7 +7,7 @@ kadenza_library(kadenza_services_copies HOT
 
 kadenza_library(kadenza_services_editing
   SOURCES editing/artist_picture.cpp editing/editing.cpp editing/editor.cpp editing/filed_upload.cpp editing/in_place_songs.cpp
-          editing/conflicts.cpp editing/maintenance.cpp editing/matching.cpp copy_count.cpp
+          editing/conflicts.cpp editing/joined_rows.cpp editing/maintenance.cpp editing/matching.cpp copy_count.cpp
           holds/alternates.cpp holds/expiry.cpp holds/folder_holds.cpp holds/library_trash.cpp
   LINK kadenza_core kadenza_core_ingest kadenza_services_catalogue kadenza_services_formats)
 

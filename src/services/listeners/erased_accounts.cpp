@@ -29,8 +29,11 @@ std::string user_suffix(std::string_view user, std::string_view account_id) {
   return user_document("", who);
 }
 
+}  // namespace
+
 std::set<std::string> fixed_subjects() {
-  std::set<std::string> subjects{"annotations", "bookmarks", "playlists", "queue", "shares", kImportLease};
+  std::set<std::string> subjects{"annotations", "bookmarks", "deleted-playlists", "playlists",
+                                 "queue",       "shares",    kImportLease};
   core::ItemRef item;
   for (unsigned last = 0; last <= UINT8_MAX; ++last) {
     item.id.bytes.back() = static_cast<std::uint8_t>(last);
@@ -40,8 +43,6 @@ std::set<std::string> fixed_subjects() {
   for (std::size_t part = 0; part < kJournalParts; ++part) subjects.insert(journal_part(part));
   return subjects;
 }
-
-}  // namespace
 
 ErasedAccounts::ErasedAccounts(std::vector<std::string> keys) : keys_(std::move(keys)) {
   const auto subjects = fixed_subjects();

@@ -14,6 +14,9 @@
 
 namespace kadenza::services::listeners {
 
+/// The subjects of user_document(), except the months of plays.
+std::set<std::string> fixed_subjects();
+
 /// Recognises the personal data of removed accounts in stored documents, which carry no names. It matches
 /// whole account keys, so another account with the same name is never affected. Immutable.
 class ErasedAccounts {

@@ -1,26 +1,23 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
-#include <cstddef>
-#include <functional>
+#include <map>
 #include <string>
 
 #include "core/error.hpp"
-#include "core/ids.hpp"
 #include "core/task.hpp"
 #include "services/documents/document_store.hpp"
 
 namespace kadenza::services::listeners {
 
-/// Keeps a document's bytes elsewhere, durably.
-using SaveDocument = std::function<core::Result<void>(const core::DocumentId&, const std::string& state)>;
+/// New account keys by old ones; empty for a removed account.
+using MovedAccounts = std::map<std::string, std::string>;
 
-/// For a node that brings documents into another cluster, before it replicates any. Their ids depend on user
-/// names only, so they would merge into the data of that cluster's users, and their tombstones would erase
-/// it. Moves all out of `store`, except the radio stations and the live data of `kept_account`. Returns how
-/// many it moved; after an error, each document is in the store or saved.
-core::Task<core::Result<std::size_t>> set_aside_foreign(documents::DocumentStore& store,
-                                                        std::string kept_account, SaveDocument save);
+/// For a node that brings documents into another cluster, before it replicates any. Their ids depend on
+/// account keys, so they would merge into the data of that cluster's users, and their tombstones would erase
+/// it. Moves each account's data to its new key, and drops tombstones, the share policy and the data of
+/// removed accounts. Documents of no account stay. Can be repeated after an error.
+core::Task<core::Result<void>> move_personal_data(documents::DocumentStore& store, MovedAccounts accounts);
 
 /// For a node whose cluster document was replaced, before it replicates anything. The removal of a user may
 /// have gone with the old document, and then its tombstones must not reach the other nodes. Those nodes erase
