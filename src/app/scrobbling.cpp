@@ -57,7 +57,8 @@ class ScrobbleWeb final : public services::scrobbling::Web {
     middleware::Request request(call.body.empty() ? http::verb::get : http::verb::post, call.path);
     request.repeatable = false;
     request.head.keep_alive(false);
-    request.head.set(http::field::user_agent, "Kadenza/" KADENZA_VERSION);
+    const std::string contact = call.contact.empty() ? "" : " ( " + call.contact + " )";
+    request.head.set(http::field::user_agent, "Kadenza/" KADENZA_VERSION + contact);
     if (!call.authorization.empty()) request.head.set(http::field::authorization, call.authorization);
     middleware::TextBody body(call.body);
     if (!call.body.empty()) {

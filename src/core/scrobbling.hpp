@@ -48,6 +48,8 @@ struct ScrobbleStatus {
   std::optional<WallTime> retry_at = {};
   std::optional<WallTime> last_sent = {};  ///< since the node started, like `discarded`
   std::uint64_t discarded = 0;             ///< refused by the service, or dropped from a full queue
+  std::size_t set_aside = 0;               ///< plays that keep failing; not in `waiting`
+  std::vector<Message> failures = {};      ///< some of those and the last refused play, each with its reason
 };
 
 /// What administrators see of a service.
@@ -56,11 +58,12 @@ struct ScrobbleSettings {
   std::string url = {};
   std::string approval_url = {};  ///< Last.fm only, like `has_api_key`
   bool has_api_key = false;
+  std::string contact = {};  ///< for the User-Agent; ListenBrainz only
 };
 
 /// Absent members stay as they are. An empty text restores the default.
 struct ScrobbleSettingsChange {
-  std::optional<std::string> url = {}, approval_url = {}, api_key = {}, api_secret = {};
+  std::optional<std::string> url = {}, approval_url = {}, api_key = {}, api_secret = {}, contact = {};
 };
 
 /// Last.fm's first step: the user opens `url`, and then connects with `token`.

@@ -25,7 +25,7 @@ namespace {
 
 struct ScrobbleOptions {
   std::string service;
-  std::optional<std::string> url, approval_url, api_key;
+  std::optional<std::string> url, approval_url, api_key, contact;
   bool from_stdin = false;
 };
 
@@ -81,6 +81,7 @@ class ScrobbleCommand {
     boost::json::object body;
     if (options_.url) body["url"] = valid_utf8(*options_.url);
     if (options_.approval_url) body["approval_url"] = valid_utf8(*options_.approval_url);
+    if (options_.contact) body["contact"] = valid_utf8(*options_.contact);
     if (options_.api_key) {
       body["api_key"] = valid_utf8(*options_.api_key);
       body["api_secret"] = "";
@@ -92,6 +93,8 @@ class ScrobbleCommand {
     KADENZA_CO_TRY(const auto answer, co_await call(client, Verb::patch, path, boost::json::serialize(body)));
     if (print_json(answer)) co_return core::Result<void>();
     console_.out << printable(text_in(answer, "name")) << ": " << printable(text_in(answer, "url")) << '\n';
+    if (const auto contact = text_in(answer, "contact"); !contact.empty())
+      console_.out << "  " << trf("Contact: {}", printable(contact)) << '\n';
     if (const auto* has_key = answer.get_object().if_contains("has_api_key")) {
       console_.out << "  " << trf("Approval page: {}", printable(text_in(answer, "approval_url"))) << "\n  "
                    << (*has_key == true ? tr("The API key is set.") : tr("No API key is set.")) << '\n';
@@ -173,6 +176,9 @@ class ScrobbleCommand {
     if (const auto time = text_in(item, "last_sent"); !time.empty()) detail(trf("Last sent: {}", time));
     if (const auto count = number_in(item, "discarded"); count > 0)
       detail(trf("Plays refused or dropped: {}", count));
+    if (const auto count = number_in(item, "set_aside"); count > 0)
+      detail(trf("Plays set aside and retried every hour: {}", count));
+    for (const auto& failure : list_in(item, "failures")) detail(translated(core::message_in(failure)));
   }
 
   const CommandLine& line_;
@@ -220,6 +226,8 @@ void add_scrobble_command(CommandLine& line) {
         ->type_name(type);
   };
   setting("--url", options->url, tr("Base URL of the service's API"), "URL");
+  setting("--contact", options->contact, tr("Email address or URL at which ListenBrainz can reach you"),
+          tr("TEXT"));
   setting("--approval-url", options->approval_url, tr("Page on which Last.fm users allow access"), "URL");
   setting("--api-key", options->api_key, tr("Last.fm API key; prompts for its secret"), tr("TEXT"));
   configure->add_flag("--stdin", options->from_stdin, tr("Read the secret from standard input"));

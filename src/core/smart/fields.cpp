@@ -70,6 +70,19 @@ Texts performers_of(const Song& song) {
   return names;
 }
 
+/// The tag joins them.
+Texts artist_ids_of(const Song& song) {
+  Texts ids(1);
+  for (const char c : song.tags.musicbrainz_artist) {
+    if (c == ';') {
+      ids.emplace_back();
+    } else if (c != ' ') {
+      ids.back() += c;
+    }
+  }
+  return ids;
+}
+
 double date_added_of(const Song& song) {
   return static_cast<double>(date_added(song).time_since_epoch().count());
 }
@@ -109,7 +122,7 @@ constexpr auto kSmartFields = std::to_array<Field>({
     text_field("sortalbumartist", text_tag<&Tags::album_artist_sort>),
     text_field("mbz_recording_id", text_tag<&Tags::musicbrainz_recording>),
     text_field("mbz_album_id", text_tag<&Tags::musicbrainz_release>),
-    text_field("mbz_artist_id", text_tag<&Tags::musicbrainz_artist>),
+    text_field("mbz_artist_id", artist_ids_of),
     text_field("mbz_album_artist_id", text_tag<&Tags::musicbrainz_album_artist>),
     text_field("filetype",
                [](const Song& song) { return Texts{std::string(file_extension(song.properties.format))}; }),

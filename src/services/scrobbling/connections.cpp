@@ -15,6 +15,7 @@ namespace kadenza::services::scrobbling {
 namespace {
 
 constexpr std::string_view kForAll;
+constexpr const char* kMaintainers = "maintainers@kadenza.example";  ///< as in packaging/debian/control
 constexpr std::size_t kConnectionIdBytes = 5;
 constexpr std::size_t kRemoteUserBytesMax = 64;
 
@@ -32,8 +33,11 @@ std::string audience_of(const ServiceConfig& config) {
 
 core::Result<ServiceConfig> Connections::config(Service service) const {
   KADENZA_TRY(const auto url, book_.secret(kForAll, secret_name(service, "url")));
-  if (service == Service::kListenBrainz)
-    return ServiceConfig{.url = url.value_or("https://api.listenbrainz.org")};
+  if (service == Service::kListenBrainz) {
+    KADENZA_TRY(const auto contact, book_.secret(kForAll, secret_name(service, "contact")));
+    return ServiceConfig{.url = url.value_or(std::string(kListenBrainzUrl)),
+                         .contact = contact.value_or(kMaintainers)};
+  }
   KADENZA_TRY(const auto approval_url, book_.secret(kForAll, secret_name(service, "approval-url")));
   KADENZA_TRY(const auto api, book_.secret(kForAll, secret_name(service, "api")));
   const auto pair = parse_json(api.value_or(""));
@@ -48,6 +52,7 @@ core::Result<void> Connections::configure(Service service, const core::ScrobbleS
                             text.empty() ? std::nullopt : std::optional(text));
   };
   if (change.url) KADENZA_TRY_VOID(put("url", *change.url));
+  if (change.contact) KADENZA_TRY_VOID(put("contact", *change.contact));
   if (change.approval_url) KADENZA_TRY_VOID(put("approval-url", *change.approval_url));
   if (!change.api_key || !change.api_secret) return {};
   const boost::json::object pair{{"key", *change.api_key}, {"secret", *change.api_secret}};
@@ -71,6 +76,13 @@ core::Result<std::optional<Connection>> Connections::find(Service service, std::
     found.problem = core::message("scrobble_token_rejected",
                                   "{} no longer accepts your authorization. Connect again to resume.",
                                   core::display_name(service));
+    const auto reason = book_.secret(account, secret_name(service, "reason")).value_or(std::nullopt);
+    if (reason && reason->starts_with(found.grant_id)) {
+      found.problem = core::message(
+          "scrobble_rejected_with_reason",
+          "{} refuses your plays: “{}”. They wait until you have resolved this and reconnected.",
+          core::display_name(service), reason->substr(found.grant_id.size()));
+    }
   } else {
     found.token = text_of(stored, "token");
   }
@@ -94,7 +106,9 @@ core::Result<void> Connections::disconnect(Service service, std::string_view acc
 }
 
 core::Result<void> Connections::note_rejected(Service service, std::string_view account,
-                                              const std::string& grant_id) {
+                                              const std::string& grant_id, const std::string& reason) {
+  if (!reason.empty())
+    KADENZA_TRY_VOID(book_.put_secret(account, secret_name(service, "reason"), grant_id + reason));
   return book_.put_secret(account, secret_name(service, "rejected"), grant_id);
 }
 

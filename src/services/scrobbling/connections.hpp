@@ -40,7 +40,8 @@ class Connections {
                              const Grant& grant);
   core::Result<void> disconnect(Service service, std::string_view account);
   /// Stops every node from using this grant. A newer one is not affected.
-  core::Result<void> note_rejected(Service service, std::string_view account, const std::string& grant_id);
+  core::Result<void> note_rejected(Service service, std::string_view account, const std::string& grant_id,
+                                   const std::string& reason);
 
   /// As in AccountBook.
   core::Task<bool> replicate() { return book_.replicate(); }

@@ -21,6 +21,7 @@ using Form = std::map<std::string, std::string>;
 enum LastFmError : std::uint8_t {
   kAuthenticationFailed = 4,
   kInvalidParameters = 6,
+  kOperationFailed = 8,
   kInvalidSession = 9,
   kInvalidApiKey = 10,
   kInvalidSignature = 13,
@@ -68,10 +69,12 @@ void add_track(Form& form, const Track& track, const std::string& suffix) {
   const auto add = [&](const char* name, std::string value) {
     if (!value.empty()) form[name + suffix] = std::move(value);
   };
-  add("artist", track.artist);
+  // Last.fm has one artist for a track, and would create a page for "Heron; Otter".
+  const auto first_of = [](const std::string& artists) { return artists.substr(0, artists.find("; ", 1)); };
+  add("artist", first_of(track.artist));
   add("track", track.title);
   add("album", track.album);
-  add("albumArtist", track.album_artist);
+  add("albumArtist", first_of(track.album_artist));
   add("mbid", track.recording_mbid);
   add("duration", std::to_string(std::chrono::floor<std::chrono::seconds>(track.duration).count()));
   if (track.number > 0) add("trackNumber", std::to_string(track.number));
@@ -101,6 +104,8 @@ class LastFm final : public Protocol {
     return !track.artist.empty() && !track.title.empty() && track.duration > std::chrono::seconds(30);
   }
 
+  std::size_t batch_size(const ServiceConfig&) const override { return kListensPerRequest; }
+
   HttpCall submit(const ServiceConfig& config, std::string_view token,
                   std::span<const Listen> listens) const override {
     Form form;
@@ -125,12 +130,15 @@ class LastFm final : public Protocol {
     using enum Verdict::Kind;
     const auto body = parse_json(reply.body);
     const auto error = number_of(body, "error");
-    if (error == kInvalidSession) return {.kind = kUnauthorized};
-    if (error == kInvalidParameters) return {.kind = kRefused};
     const auto& scrobbles = member_of(body, "scrobbles");
     if (reply.status != 200 || !(scrobbles.is_object() || member_of(body, "nowplaying").is_object())) {
-      const bool limited = error == kRateLimitExceeded || reply.status == 429;
-      return {.kind = limited ? kRateLimited : kFailed, .problem = lastfm_problem(reply, error)};
+      Verdict failure{.problem = lastfm_problem(reply, error), .reason = text_of(body, "message")};
+      if (reply.status == 429) failure.kind = kRateLimited;
+      if (error == kRateLimitExceeded) failure.kind = kAccountLimited;
+      if (error == kInvalidSession) failure.kind = kUnauthorized;
+      if (error == kInvalidParameters) failure.kind = kRefused;
+      if (error == kOperationFailed) failure.kind = kSuspect;
+      return failure;
     }
     Verdict result{.kind = kDelivered};
     const auto& listed = member_of(scrobbles, "scrobble");

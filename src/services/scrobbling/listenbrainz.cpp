@@ -14,6 +14,12 @@ class ListenBrainz final : public Protocol {
  public:
   bool takes(const Track& track) const override { return !track.artist.empty() && !track.title.empty(); }
 
+  /// Maloja stops at the first play of a batch that it already has, and still answers "ok". Another node or
+  /// app may have sent that play, so no batch is safe on a server that only imitates ListenBrainz.
+  std::size_t batch_size(const ServiceConfig& config) const override {
+    return config.url == kListenBrainzUrl ? kListensPerRequest : 1;
+  }
+
   HttpCall submit(const ServiceConfig& config, std::string_view token,
                   std::span<const Listen> listens) const override {
     boost::json::array payload;
@@ -38,14 +44,22 @@ class ListenBrainz final : public Protocol {
     // A captive portal or a proxy answers with any status, but not in JSON.
     if (const auto body = parse_json(reply.body); body.is_object()) {
       if (reply.status == 200 && text_of(body, "status") == "ok") return {.kind = kDelivered};
-      if (reply.status == 400) return {.kind = kRefused};
-      if (reply.status == 401) return {.kind = kUnauthorized};
+      Verdict result{.problem = unexpected_reply(kService, reply.status), .reason = text_of(body, "error")};
+      if (reply.status == 400) result.kind = kRefused;
+      if (reply.status == 401) result.kind = kUnauthorized;
+      if (reply.status == 409) result.kind = kTimeTaken;
+      if (reply.status == 413 || reply.status == 422 || reply.status == 500) result.kind = kSuspect;
+      return result;
     }
-    return {.kind = kFailed, .problem = unexpected_reply(kService, reply.status)};
+    return {.kind = reply.status == 500 ? kSuspect : kFailed,
+            .problem = unexpected_reply(kService, reply.status)};
   }
 
   HttpCall log_in(const ServiceConfig& config, std::string_view token) const override {
-    return {.base_url = config.url, .path = "/1/validate-token", .authorization = authorization(token)};
+    return {.base_url = config.url,
+            .path = "/1/validate-token",
+            .authorization = authorization(token),
+            .contact = config.contact};
   }
 
   core::Result<Grant> grant(const HttpReply& reply, std::string_view token) const override {
@@ -76,7 +90,8 @@ class ListenBrainz final : public Protocol {
     if (!track.isrc.empty()) info["isrc"] = track.isrc;
     if (!track.recording_mbid.empty()) info["recording_mbid"] = track.recording_mbid;
     if (!track.release_mbid.empty()) info["release_mbid"] = track.release_mbid;
-    if (!track.artist_mbid.empty()) info["artist_mbids"].emplace_array().emplace_back(track.artist_mbid);
+    if (!track.artist_mbids.empty())
+      info["artist_mbids"] = boost::json::array(track.artist_mbids.begin(), track.artist_mbids.end());
     boost::json::object metadata{{"artist_name", track.artist}, {"track_name", track.title}};
     if (!track.album.empty()) metadata["release_name"] = track.album;
     metadata["additional_info"] = std::move(info);
@@ -90,8 +105,8 @@ class ListenBrainz final : public Protocol {
     boost::json::object body;
     body["listen_type"] = type;
     body["payload"] = std::move(payload);
-    return {config.url, "/1/submit-listens", authorization(token), "application/json",
-            boost::json::serialize(body)};
+    return {config.url,         "/1/submit-listens",          authorization(token),
+            "application/json", boost::json::serialize(body), config.contact};
   }
 };
 

@@ -23,6 +23,18 @@ bool is_credential(std::string_view text) {
          std::ranges::all_of(text, [](char c) { return c > ' ' && c <= '~'; });
 }
 
+std::string quotable(std::string reason, const ServiceConfig& config, std::string_view token) {
+  constexpr std::size_t kReasonBytesMax = 240;
+  for (const std::string_view secret : {token, std::string_view(config.api_key)}) {
+    if (secret.empty()) continue;
+    for (auto at = reason.find(secret); at < kReasonBytesMax; at = reason.find(secret, at + 1))
+      reason.replace(at, secret.size(), secret.size(), '*');
+  }
+  std::ranges::replace_if(
+      reason, [](unsigned char c) { return c < ' '; }, ' ');
+  return clipped(reason, kReasonBytesMax);
+}
+
 core::Message unexpected_reply(Service service, unsigned status) {
   return core::message(
       "scrobble_unexpected_reply",

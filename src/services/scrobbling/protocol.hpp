@@ -20,15 +20,17 @@ using Service = core::ScrobbleService;
 
 /// Last.fm's limit.
 inline constexpr std::size_t kListensPerRequest = 50;
+inline constexpr std::string_view kListenBrainzUrl = "https://api.listenbrainz.org";
 
 struct ServiceConfig {
   std::string url = {};  ///< without a trailing slash
-  std::string approval_url = {}, api_key = {}, api_secret = {};
+  std::string approval_url = {}, api_key = {}, api_secret = {}, contact = {};
 };
 
 /// A POST if it has a body, else a GET.
 struct HttpCall {
   std::string base_url = {}, path = {}, authorization = {}, content_type = {}, body = {};
+  std::string contact = {};  ///< for the User-Agent
 };
 
 struct HttpReply {
@@ -46,20 +48,24 @@ class Web {
   virtual core::Result<void> check_url(std::string_view url) const = 0;
 };
 
-/// What a reply to submitted plays means. Messages never quote a reply, which may repeat a token.
+/// What a reply to submitted plays means.
 struct Verdict {
   enum class Kind : std::uint8_t {
     kDelivered,     ///< see `listens`
     kRefused,       ///< at least one play is invalid, and none was taken
     kUnauthorized,  ///< the token is no longer valid
-    kRateLimited,
-    kFailed,  ///< worth a retry
+    kRateLimited,   ///< for the whole node
+    kAccountLimited,
+    kTimeTaken,  ///< the service has another play in that second
+    kSuspect,    ///< the service's own error, which one of the plays may have caused
+    kFailed,     ///< worth a retry
   };
   enum class Fate : std::uint8_t { kAccepted, kIgnored, kOverDailyLimit };
 
   Kind kind = Kind::kFailed;
   std::vector<Fate> listens = {};  ///< in order; missing ones were accepted
-  core::Message problem = {};      ///< for kRateLimited and kFailed
+  core::Message problem = {};      ///< from kRateLimited on
+  std::string reason = {};         ///< in the service's words, which may repeat a token: see quotable()
 };
 
 struct Grant {
@@ -73,6 +79,7 @@ class Protocol {
   virtual ~Protocol() = default;
 
   virtual bool takes(const Track& track) const = 0;
+  virtual std::size_t batch_size(const ServiceConfig& config) const = 0;
   virtual HttpCall submit(const ServiceConfig& config, std::string_view token,
                           std::span<const Listen> listens) const = 0;
   virtual HttpCall now_playing(const ServiceConfig& config, std::string_view token,
@@ -98,6 +105,9 @@ core::Result<core::ScrobbleApproval> lastfm_approval(const ServiceConfig& config
 std::chrono::seconds requested_pause(const HttpReply& reply);
 /// 1 to 128 printable ASCII characters without spaces, which are safe in a header field.
 bool is_credential(std::string_view text);
+
+/// A service's own words on one line of at most 240 bytes, without the credentials that were sent to it.
+std::string quotable(std::string reason, const ServiceConfig& config, std::string_view token);
 
 core::Message unexpected_reply(Service service, unsigned status);
 core::Message rate_limited(Service service);

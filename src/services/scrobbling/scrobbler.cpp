@@ -35,6 +35,13 @@ std::set<core::Play> plays_since(const core::Annotations& annotations, core::Wal
   }
 }
 
+/// Maloja keeps one play for each second, and a Subsonic app may report several without times.
+void spread_over_seconds(std::vector<Listen>& listens) {
+  std::ranges::stable_sort(listens, {}, &Listen::started);
+  for (std::size_t i = listens.size(); i-- > 1;)
+    listens[i - 1].started = std::min(listens[i - 1].started, listens[i].started - std::chrono::seconds(1));
+}
+
 core::Result<void> normalise_url(const Web& web, std::optional<std::string>& url) {
   if (!url || url->empty()) return {};
   if (url->size() > kServiceUrlBytesMax) {
@@ -170,6 +177,7 @@ Scrobbler::Async<> Scrobbler::add_plays(core::Principal who, std::vector<core::P
     listens.push_back({std::move(one.track), std::chrono::floor<std::chrono::seconds>(started)});
   }
   if (listens.empty()) co_return stored;
+  spread_over_seconds(listens);
   const auto enqueue_all = [&] {
     for (const Target& target : targets) enqueue(account, target, listens);
   };
@@ -301,17 +309,26 @@ Scrobbler::Async<> Scrobbler::disconnect(core::Principal who, Service service) {
 core::Result<core::ScrobbleSettings> Scrobbler::settings(Service service) const {
   // Without the key they read as empty, so that an administrator can enter them again.
   const auto config = connections_.config(service).value_or(ServiceConfig());
-  return core::ScrobbleSettings{service, config.url, config.approval_url, !config.api_key.empty()};
+  return core::ScrobbleSettings{service, config.url, config.approval_url, !config.api_key.empty(),
+                                config.contact};
 }
 
 Scrobbler::Async<> Scrobbler::configure(core::Principal who, Service service,
                                         core::ScrobbleSettingsChange change) {
-  if (!change.url && !change.approval_url && !change.api_key && !change.api_secret)
+  if (!change.url && !change.approval_url && !change.api_key && !change.api_secret && !change.contact)
     co_return core::Result<void>();
   if (service != Service::kLastFm && (change.approval_url || change.api_key || change.api_secret)) {
+    co_return core::fail(core::Errc::kInvalidArgument,
+                         core::message("listenbrainz_has_only_url",
+                                       "ListenBrainz has only two settings, its URL and a contact."));
+  }
+  if (change.contact && !change.contact->empty() &&
+      (service != Service::kListenBrainz || !is_credential(*change.contact))) {
     co_return core::fail(
         core::Errc::kInvalidArgument,
-        core::message("listenbrainz_has_only_url", "ListenBrainz has only one setting, its URL."));
+        core::message(
+            "scrobble_contact_invalid",
+            "Only ListenBrainz takes a contact: an email address or URL of at most 128 ASCII characters."));
   }
   KADENZA_CO_TRY_VOID(normalise_url(parts_.web, change.url));
   KADENZA_CO_TRY_VOID(normalise_url(parts_.web, change.approval_url));

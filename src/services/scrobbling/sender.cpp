@@ -19,6 +19,16 @@ constexpr std::chrono::seconds kUnstatedPause{60};  ///< for a rate limit that n
 constexpr std::chrono::hours kDailyLimitRetry{1};
 constexpr std::chrono::seconds kAnnouncementLifetime{30};
 constexpr std::chrono::seconds kDiskRetry{60};
+constexpr std::chrono::hours kSetAsideRetry{1};
+constexpr unsigned kAttemptsBeforeSetAside = 3;
+constexpr std::chrono::seconds kLongestShift{120};
+constexpr std::size_t kFailuresShown = 10;
+
+core::Message failure_of(const Queue::Entry& entry, const Verdict& verdict) {
+  const Track& track = entry.listen->track;
+  return core::message("scrobble_play_failed", "“{}” by {} was not accepted. {}", track.title, track.artist,
+                       verdict.problem);
+}
 
 }  // namespace
 
@@ -49,7 +59,8 @@ bool Sender::may_send(const std::string& account, const Connection& connection) 
 
 std::optional<Sender::Turn> Sender::next_turn() {
   std::vector<std::string> accounts;
-  for (const auto& entry : parts_.queue.waiting()) {
+  const auto waiting = parts_.queue.waiting();
+  for (const auto& entry : waiting) {
     if (entry.first.first == service_) accounts.push_back(entry.first.second);
   }
   std::ranges::rotate(accounts, std::ranges::upper_bound(accounts, last_account_));
@@ -58,10 +69,20 @@ std::optional<Sender::Turn> Sender::next_turn() {
   for (const std::string& account : accounts) {
     const auto found = parts_.connections.find(service_, account);
     if (!found || (*found && !may_send(account, **found))) continue;
-    if (!*found) users_.erase(account);  // and its turn discards the plays
+    Turn turn{.account = account};
+    if (*found) {
+      User& user = users_[account];
+      if (user.backoff.grant_id != (*found)->grant_id) user.set_aside.clear();
+      const auto is_due = [this](const auto& play) { return play.second.until <= parts_.clock.now(); };
+      turn.set_aside = user.set_aside.size();
+      if (waiting.at({service_, account}) <= turn.set_aside && std::ranges::none_of(user.set_aside, is_due))
+        continue;
+      turn.batch = user.send_singly > 0 ? 1 : protocol_of(service_).batch_size((*found)->config);
+    } else {
+      users_.erase(account);  // and its turn discards the plays
+    }
     last_account_ = account;
-    const bool singly = *found && users_[account].send_singly > 0;
-    return Turn{.account = account, .batch = singly ? 1 : kListensPerRequest};
+    return turn;
   }
   // After the plays, because a play ends the announcement at the service.
   for (auto& [account, user] : users_) {
@@ -86,8 +107,8 @@ core::Task<void> Sender::send_announcement(Turn turn) {
 
 core::Task<void> Sender::send_plays(Turn turn) {
   const Queue::Key key(service_, turn.account);
-  const auto read = [&] { return parts_.queue.front(key, turn.batch); };
-  const auto entries = co_await core::run_on(parts_.blocking, read);
+  const auto read = [&] { return parts_.queue.front(key, turn.batch + turn.set_aside); };
+  auto entries = co_await core::run_on(parts_.blocking, read);
   if (!entries) {
     core::log::warn("cannot read the scrobbling queue: {}", entries.error().detail);
     next_request_ = parts_.clock.now() + kDiskRetry;
@@ -97,6 +118,7 @@ core::Task<void> Sender::send_plays(Turn turn) {
   const auto found = parts_.connections.find(service_, turn.account);
   if (!found) co_return;
   const std::optional<Connection>& connection = *found;
+  if (connection) entries = choose(turn, std::move(*entries));
   std::vector<Listen> listens;
   for (const Queue::Entry& entry : *entries) {
     if (connection && entry.listen && (entry.connection.empty() || entry.connection == connection->id)) {
@@ -111,6 +133,24 @@ core::Task<void> Sender::send_plays(Turn turn) {
   settle(turn.account, *connection, *entries, verdict);
 }
 
+std::vector<Queue::Entry> Sender::choose(const Turn& turn, std::vector<Queue::Entry> front) {
+  const std::lock_guard lock(mutex_);
+  User& user = users_[turn.account];
+  std::vector<Queue::Entry> chosen, due;
+  for (Queue::Entry& entry : front) {
+    if (entry.listen && entry.id == user.attempts.id) entry.listen->started += user.attempts.shift;
+    const auto aside = user.set_aside.find(entry.id);
+    if (aside == user.set_aside.end()) {
+      if (chosen.size() < turn.batch) chosen.push_back(std::move(entry));
+    } else if (due.empty() && aside->second.until <= parts_.clock.now()) {
+      due.push_back(std::move(entry));
+    }
+  }
+  if (!chosen.empty()) return chosen;
+  if (due.empty()) user.set_aside.clear();  // the one that was due has left the queue
+  return due;
+}
+
 core::Task<Verdict> Sender::request(std::string account, Connection connection, HttpCall call) {
   const auto reply = co_await parts_.web.send(std::move(call));
   next_request_ = parts_.clock.now() + kRequestSpacing;
@@ -118,12 +158,17 @@ core::Task<Verdict> Sender::request(std::string account, Connection connection, 
   if (reply) {
     note_reply(connection.config.url, *reply);
     verdict = protocol_of(service_).verdict(*reply);
+    verdict.reason = quotable(std::move(verdict.reason), connection.config, connection.token);
+    // Kadenza's own message names the remedy.
+    if (!verdict.reason.empty() && verdict.problem.id() != "lastfm_api_key_rejected")
+      verdict.problem = core::message("scrobble_service_says", "{} answered: “{}”",
+                                      core::display_name(service_), verdict.reason);
   } else {
     verdict.problem = unreachable(service_, reply.error());
   }
   if (verdict.kind == Verdict::Kind::kUnauthorized) {
     const auto note = [&] {
-      return parts_.connections.note_rejected(service_, account, connection.grant_id);
+      return parts_.connections.note_rejected(service_, account, connection.grant_id, verdict.reason);
     };
     const auto noted = co_await core::run_on(parts_.blocking, note);
     if (noted) {
@@ -137,6 +182,21 @@ core::Task<Verdict> Sender::request(std::string account, Connection connection, 
   co_return verdict;
 }
 
+bool Sender::work_around(User& user, const std::vector<Queue::Entry>& sent, const Verdict& verdict) const {
+  const bool time_taken = verdict.kind == Verdict::Kind::kTimeTaken;
+  user.send_singly = std::max(user.send_singly, sent.size());
+  if (sent.size() > 1) return time_taken;
+  const Queue::Entry& entry = sent.front();
+  if (user.attempts.id != entry.id) user.attempts = {.id = entry.id};
+  if (time_taken && ++user.attempts.shift <= kLongestShift) return true;
+  const bool again = user.set_aside.contains(entry.id);
+  if (again || time_taken || ++user.attempts.failures >= kAttemptsBeforeSetAside) {
+    user.set_aside[entry.id] = {parts_.clock.now() + kSetAsideRetry, failure_of(entry, verdict)};
+    user.attempts = {};
+  }
+  return again;
+}
+
 void Sender::settle(const std::string& account, const Connection& connection,
                     const std::vector<Queue::Entry>& sent, const Verdict& verdict) {
   const std::lock_guard lock(mutex_);
@@ -146,6 +206,7 @@ void Sender::settle(const std::string& account, const Connection& connection,
   user.backoff = {.grant_id = connection.grant_id};
   const auto finish = [&](const Queue::Entry& entry, bool accepted) {
     finished_.push_back(entry.id);
+    user.set_aside.erase(entry.id);
     if (user.send_singly > 0) --user.send_singly;
     if (accepted) {
       ++counts_.sent;
@@ -156,14 +217,21 @@ void Sender::settle(const std::string& account, const Connection& connection,
     }
   };
 
-  if (verdict.kind == Verdict::Kind::kFailed) {
+  const bool suspect = verdict.kind == Verdict::Kind::kSuspect || verdict.kind == Verdict::Kind::kTimeTaken;
+  const bool limited = verdict.kind == Verdict::Kind::kAccountLimited;
+  if (suspect && work_around(user, sent, verdict)) return;
+  if (suspect || limited || verdict.kind == Verdict::Kind::kFailed) {
     if (failures == 0) core::log::warn("plays of {} are waiting: {}", account, verdict.problem);
     user.backoff.failures = failures + 1;
-    user.backoff.until = now + std::min(kFirstRetry * (1 << std::min(failures, 8U)), kLongestRetry);
+    const int factor = 1 << std::min(failures, 8U);
+    user.backoff.until =
+        now + (limited ? std::min<std::chrono::seconds>(kUnstatedPause * factor, kDailyLimitRetry)
+                       : std::min(kFirstRetry * factor, kLongestRetry));
     user.backoff.problem = verdict.problem;
   } else if (verdict.kind == Verdict::Kind::kRefused && sent.size() > 1) {
     user.send_singly = sent.size();
   } else if (verdict.kind == Verdict::Kind::kRefused) {
+    user.last_refusal = failure_of(sent.front(), verdict);
     finish(sent.front(), false);
   } else if (verdict.kind == Verdict::Kind::kDelivered) {
     for (std::size_t i = 0; i < sent.size(); ++i) {
@@ -204,6 +272,7 @@ void Sender::announce(const std::string& account, Track track, core::Duration re
 void Sender::note_dropped(const std::string& account, std::size_t count) {
   const std::lock_guard lock(mutex_);
   users_[account].discarded += count;
+  users_[account].set_aside.clear();  // they are the oldest
   counts_.dropped += count;
 }
 
@@ -213,9 +282,11 @@ bool Sender::is_paused(const std::string& url) const {
 }
 
 void Sender::note_reply(const std::string& url, const HttpReply& reply) {
+  const auto kind = protocol_of(service_).verdict(reply).kind;
+  if (kind == Verdict::Kind::kAccountLimited) return;
   auto pause = requested_pause(reply);
   if (pause.count() == 0) {
-    if (protocol_of(service_).verdict(reply).kind != Verdict::Kind::kRateLimited) return;
+    if (kind != Verdict::Kind::kRateLimited) return;
     pause = kUnstatedPause;
   }
   const core::Instant until = parts_.clock.now() + pause;
@@ -232,6 +303,12 @@ void Sender::describe(const std::string& account, const Connection& connection,
   if (const auto user = users_.find(account); user != users_.end()) {
     status.last_sent = user->second.last_sent;
     status.discarded = user->second.discarded;
+    status.set_aside = std::min(user->second.set_aside.size(), status.waiting);
+    status.waiting -= status.set_aside;
+    for (const auto& [id, play] : user->second.set_aside) {
+      if (status.failures.size() < kFailuresShown) status.failures.push_back(play.failure);
+    }
+    if (!user->second.last_refusal.empty()) status.failures.push_back(user->second.last_refusal);
     if (user->second.backoff.grant_id == connection.grant_id) backoff = user->second.backoff;
   }
   if (status.waiting == 0 || connection.token.empty()) return;

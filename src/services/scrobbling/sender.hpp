@@ -24,8 +24,13 @@ namespace kadenza::services::scrobbling {
 /// one step() may run at once.
 ///
 /// A play leaves the queue when the service has taken or refused it, or when its connection is gone. So a
-/// lost reply can send it twice, and nothing loses it. A rate limit pauses the whole service; any other
-/// failure delays only that user, so that one account cannot block the others.
+/// lost reply can send it twice, and nothing loses it. The node's rate limit pauses the whole service; any
+/// other failure delays only that user, so that one account cannot block the others.
+///
+/// Nor can one play block the others. After an error that a play may have caused, the batch goes singly. A
+/// play whose second is taken moves to the next; the same steps after a restart end at the copy that the
+/// service has. A play that keeps failing is set aside: it stays in the queue, and is tried hourly when no
+/// other waits.
 class Sender {
  public:
   /// The references outlive it.
@@ -60,9 +65,22 @@ class Sender {
     core::Instant until{};
     core::Message problem = {};
   };
+  struct SetAside {
+    core::Instant until{};
+    core::Message failure = {};
+  };
+  /// Of the play that was last sent singly.
+  struct Attempts {
+    std::int64_t id = 0;
+    unsigned failures = 0;
+    std::chrono::seconds shift{0};
+  };
   struct User {
     Backoff backoff;
-    std::size_t send_singly = 0;  ///< plays left of a refused batch
+    std::size_t send_singly = 0;  ///< plays left of a failed batch
+    Attempts attempts;
+    std::map<std::int64_t, SetAside> set_aside;  ///< by Queue::Entry::id
+    core::Message last_refusal;
     std::optional<core::WallTime> last_sent;
     std::uint64_t discarded = 0;
     Track playing;
@@ -73,6 +91,7 @@ class Sender {
     std::string account = {};
     std::optional<Track> announcement = {};
     std::size_t batch = kListensPerRequest;
+    std::size_t set_aside = 0;
   };
 
   std::optional<Turn> next_turn();
@@ -80,9 +99,13 @@ class Sender {
   bool may_send(const std::string& account, const Connection& connection) const;
   core::Task<void> send_announcement(Turn turn);
   core::Task<void> send_plays(Turn turn);
+  /// What to send of the front of the queue.
+  std::vector<Queue::Entry> choose(const Turn& turn, std::vector<Queue::Entry> front);
   core::Task<Verdict> request(std::string account, Connection connection, HttpCall call);
   void settle(const std::string& account, const Connection& connection, const std::vector<Queue::Entry>& sent,
               const Verdict& verdict);
+  /// Needs `mutex_`. False if the user's plays should back off.
+  bool work_around(User& user, const std::vector<Queue::Entry>& sent, const Verdict& verdict) const;
   core::Task<void> remove_finished();
 
   const Service service_;

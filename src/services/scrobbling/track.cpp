@@ -1,25 +1,19 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/scrobbling/track.hpp"
 
+#include <algorithm>
 #include <cctype>
 #include <cstddef>
 
 #include <boost/json/serialize.hpp>
+#include <fmt/format.h>
 
+#include "core/ingest/text.hpp"
+#include "core/path_tags.hpp"
 #include "services/scrobbling/json.hpp"
 
 namespace kadenza::services::scrobbling {
 namespace {
-
-/// ListenBrainz takes 10,240 bytes for a whole listen.
-constexpr std::size_t kTagBytesMax = 1000;
-
-std::string clipped(const std::string& text) {
-  if (text.size() <= kTagBytesMax) return text;
-  std::size_t end = kTagBytesMax;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80U) --end;
-  return text.substr(0, end);
-}
 
 /// ListenBrainz refuses a whole listen for one malformed id.
 std::string uuid_or_empty(const std::string& text) {
@@ -32,33 +26,59 @@ std::string uuid_or_empty(const std::string& text) {
   return text;
 }
 
+/// Taggers join them with ";" or "/".
+std::vector<std::string> uuids_in(const std::string& text) {
+  std::vector<std::string> ids;
+  for (std::size_t begin = 0; begin < text.size();) {
+    const auto end = std::min(text.find_first_of(";/, ", begin), text.size());
+    if (auto id = uuid_or_empty(text.substr(begin, end - begin)); !id.empty()) ids.push_back(std::move(id));
+    begin = end + 1;
+  }
+  return ids;
+}
+
+std::string known_artist(const std::string& name) {
+  const auto lower = core::ingest::lower_ascii(name),
+             unknown = core::ingest::lower_ascii(core::kUnknownArtist);
+  return lower == unknown || lower == '[' + unknown + ']' || lower == "[unknown]" ? std::string()
+                                                                                  : clipped(name);
+}
+
 }  // namespace
+
+std::string clipped(const std::string& text, std::size_t bytes_max) {
+  if (text.size() <= bytes_max) return text;
+  std::size_t end = bytes_max;
+  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80U) --end;
+  return text.substr(0, end);
+}
 
 Track Track::of(const core::Song& song) {
   const core::Tags& tags = song.tags;
-  return {.artist = clipped(tags.artist),
+  return {.artist = known_artist(tags.artist),
           .title = clipped(tags.title),
           .album = clipped(tags.album),
-          .album_artist = clipped(tags.album_artist),
+          .album_artist = known_artist(tags.album_artist),
           .isrc = clipped(tags.isrc),
           .recording_mbid = uuid_or_empty(tags.musicbrainz_recording),
           .release_mbid = uuid_or_empty(tags.musicbrainz_release),
-          .artist_mbid = uuid_or_empty(tags.musicbrainz_artist),
+          .artist_mbids = uuids_in(clipped(tags.musicbrainz_artist)),
           .number = tags.track,
           .duration = song.properties.duration};
 }
 
 std::string Track::encode() const {
-  return boost::json::serialize(boost::json::object{{"artist", artist},
-                                                    {"title", title},
-                                                    {"album", album},
-                                                    {"album_artist", album_artist},
-                                                    {"isrc", isrc},
-                                                    {"recording_mbid", recording_mbid},
-                                                    {"release_mbid", release_mbid},
-                                                    {"artist_mbid", artist_mbid},
-                                                    {"number", number},
-                                                    {"duration_ms", duration.count()}});
+  return boost::json::serialize(
+      boost::json::object{{"artist", artist},
+                          {"title", title},
+                          {"album", album},
+                          {"album_artist", album_artist},
+                          {"isrc", isrc},
+                          {"recording_mbid", recording_mbid},
+                          {"release_mbid", release_mbid},
+                          {"artist_mbid", fmt::format("{}", fmt::join(artist_mbids, ";"))},
+                          {"number", number},
+                          {"duration_ms", duration.count()}});
 }
 
 std::optional<Track> Track::decode(std::string_view text) {
@@ -71,7 +91,7 @@ std::optional<Track> Track::decode(std::string_view text) {
                .isrc = text_of(stored, "isrc"),
                .recording_mbid = text_of(stored, "recording_mbid"),
                .release_mbid = text_of(stored, "release_mbid"),
-               .artist_mbid = text_of(stored, "artist_mbid"),
+               .artist_mbids = uuids_in(text_of(stored, "artist_mbid")),
                .number = static_cast<std::uint16_t>(number_of(stored, "number")),
                .duration = std::chrono::milliseconds(number_of(stored, "duration_ms"))};
 }

@@ -6,19 +6,24 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/song.hpp"
 
 namespace kadenza::services::scrobbling {
 
+/// Cut between characters. The default suits a tag: ListenBrainz takes 10,240 bytes for a whole listen.
+std::string clipped(const std::string& text, std::size_t bytes_max = 1000);
+
 /// What the services are told about a song. Queued plays hold a copy, so they outlast the song's removal.
 struct Track {
   std::string artist = {}, title = {}, album = {}, album_artist = {}, isrc = {};
-  std::string recording_mbid = {}, release_mbid = {}, artist_mbid = {};  ///< well-formed or empty
+  std::string recording_mbid = {}, release_mbid = {};  ///< well-formed or empty
+  std::vector<std::string> artist_mbids = {};
   std::uint16_t number = 0;
   std::chrono::milliseconds duration{0};
 
-  /// Texts are cut to 1,000 bytes.
+  /// Texts are cut to 1,000 bytes. An unknown artist is empty.
   static Track of(const core::Song& song);
 
   std::string encode() const;

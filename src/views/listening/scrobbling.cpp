@@ -40,6 +40,9 @@ JsonWriter& write_scrobble_status(JsonWriter& json, const core::ScrobbleStatus& 
   write_service(json.begin_object(), status.service, status.url);
   json.member("state", kStates[static_cast<std::size_t>(status.state)]).member("user", status.remote_user);
   json.member("waiting", status.waiting).member("discarded", status.discarded);
+  json.member("set_aside", status.set_aside).key("failures").begin_array();
+  for (const auto& failure : status.failures) write_message(json.begin_object(), failure).end_object();
+  json.end_array();
   write_time(json, "last_sent", status.last_sent);
   write_time(json, "retry_at", status.retry_at);
   json.key("problem");
@@ -53,6 +56,7 @@ JsonWriter& write_scrobble_status(JsonWriter& json, const core::ScrobbleStatus& 
 
 JsonWriter& write_scrobble_settings(JsonWriter& json, const core::ScrobbleSettings& settings) {
   write_service(json.begin_object(), settings.service, settings.url);
+  if (settings.service == core::ScrobbleService::kListenBrainz) json.member("contact", settings.contact);
   if (settings.service == core::ScrobbleService::kLastFm)
     json.member("approval_url", settings.approval_url).member("has_api_key", settings.has_api_key);
   return json.end_object();
@@ -111,14 +115,16 @@ Reply get_scrobble_settings(Environment& environment, Request&) {
 }
 
 Reply patch_scrobble_settings(Environment& environment, Request& request) {
-  static constexpr std::array<std::string_view, 4> kMembers{"url", "approval_url", "api_key", "api_secret"};
+  static constexpr std::array<std::string_view, 5> kMembers{"url", "approval_url", "api_key", "api_secret",
+                                                            "contact"};
   KADENZA_CO_TRY(auto* scrobbling, scrobbling_of(environment));
   KADENZA_CO_TRY(const auto service, service_argument(request));
   KADENZA_CO_TRY(const auto body, co_await read_members(environment, request, kMembers));
   JsonInput input;
   core::ScrobbleSettingsChange change{input.text(body.object, "url"), input.text(body.object, "approval_url"),
                                       input.text(body.object, "api_key"),
-                                      input.text(body.object, "api_secret")};
+                                      input.text(body.object, "api_secret"),
+                                      input.text(body.object, "contact")};
   KADENZA_CO_TRY_VOID(input.result());
   KADENZA_CO_TRY_VOID(co_await scrobbling->configure(caller(request), service, std::move(change)));
   KADENZA_CO_TRY(const auto settings, scrobbling->settings(service));
