@@ -291,6 +291,9 @@ Result<std::vector<SortKey>> sort_keys_in(std::string_view text, bool reversed) 
     if (descending || name.starts_with('+')) name = trim(name.substr(1));
     SortKey& key = keys.emplace_back();
     if (lower_ascii(name) == "random") continue;
+    // Kadenza keeps no file times. The date added gives nearly the same order.
+    if (lower_ascii(name) == "datemodified") name = "dateadded";
+    if (lower_ascii(name) == "albumdatemodified") name = "albumdateadded";
     KADENZA_TRY(key.field, known_field(name));
     key.descending = descending != reversed;
   }
@@ -434,12 +437,7 @@ Result<Nsp> parse_nsp(std::string_view text, std::span<const PlaylistInfo> playl
     } else if (key == "refreshdelay") {
       KADENZA_TRY(file.rules.refresh_delay, delay_in(value));
     } else {
-      return fail(
-          Errc::kInvalidArgument,
-          core::message(
-              "smart_member_unknown", "A smart playlist has no setting “{}”. Use one of: {}.",
-              excerpt(member.key()),
-              "all, any, name, comment, public, sort, order, limit, limitPercent, offset, refreshDelay"));
+      file.unknown_setting = excerpt(member.key());
     }
   }
   if (groups != 1) {
@@ -459,6 +457,14 @@ std::string to_json(const Rules& rules) {
 
 Result<std::string> canonical_rules(std::string_view text, std::span<const PlaylistInfo> playlists) {
   KADENZA_TRY(const auto file, parse_nsp(text, playlists));
+  if (!file.unknown_setting.empty()) {
+    return fail(
+        Errc::kInvalidArgument,
+        core::message(
+            "smart_member_unknown", "A smart playlist has no setting “{}”. Use one of: {}.",
+            file.unknown_setting,
+            "all, any, name, comment, public, sort, order, limit, limitPercent, offset, refreshDelay"));
+  }
   return to_json(file.rules);
 }
 

@@ -17,16 +17,17 @@ struct Nsp {
   std::string comment;
   bool is_public = false;
   Rules rules;
+  std::string unknown_setting = {};  ///< one of those that were ignored, as Navidrome ignores them
 };
 
-/// kInvalidArgument names the first unknown field, operator or member, since dropping it would change the
+/// kInvalidArgument names the first unknown field or operator, since dropping it would change the
 /// playlist; kTooLarge beyond the limits of rules.hpp. A reference to a playlist by name or path is looked up
 /// in `playlists`; one by id needs only the form of a PlaylistId.
 Result<Nsp> parse_nsp(std::string_view text, std::span<const PlaylistInfo> playlists = {});
 
 /// Canonical: equal rules give equal text, and parse_nsp() reads it back unchanged.
 std::string to_json(const Rules& rules);
-/// Both steps: what PlaylistEdit::rules takes and Playlist::rules returns.
+/// Both steps: what PlaylistEdit::rules takes and Playlist::rules returns. It refuses an unknown setting.
 Result<std::string> canonical_rules(std::string_view text, std::span<const PlaylistInfo> playlists = {});
 
 /// A file for people to read, with one rule a line.

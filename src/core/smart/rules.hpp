@@ -15,7 +15,7 @@ namespace kadenza::core::smart {
 
 inline constexpr std::size_t kNspBytesMax = 100U << 10U;
 inline constexpr std::size_t kRulesBytesMax = 64U << 10U;  ///< as canonical JSON
-inline constexpr std::size_t kRulesMax = 300;              ///< groups count too
+inline constexpr std::size_t kRulesMax = 1'000;            ///< groups count too
 inline constexpr std::size_t kGroupDepthMax = 6;           ///< what fits the nesting limit of a request body
 inline constexpr std::size_t kSortKeysMax = 8;
 inline constexpr std::size_t kPlaylistDepthMax = 4;        ///< of playlists that refer to playlists

@@ -96,7 +96,20 @@ Result<void> prepare_smart_edit(PlaylistEdit& edit, core::FeatureLevel level) {
   if (edit.visibility == Visibility::kCollaborative) edit.visibility = Visibility::kShared;
   if (!edit.rules) return {};
   KADENZA_TRY(edit.rules, core::smart::canonical_rules(*edit.rules));
-  if (level >= core::kHolds || edit.rules->size() <= crdt::kValueBytesMax) return {};
+  if (level >= core::kHolds) return {};
+  constexpr std::size_t kOlderRulesMax = 300;
+  KADENZA_TRY(const auto file, core::smart::parse_nsp(*edit.rules));
+  std::size_t count = 0;
+  file.rules.root.visit([&count](const core::smart::Rule& rule) { count += rule.rules.size(); });
+  if (count > kOlderRulesMax) {
+    return core::fail(
+        core::Errc::kTooLarge,
+        core::message(
+            "smart_many_rules_need_upgrade",
+            "Nodes of older releases cannot read more than {} rules. Use fewer, or upgrade all nodes.",
+            kOlderRulesMax));
+  }
+  if (edit.rules->size() <= crdt::kValueBytesMax) return {};
   return core::fail(core::Errc::kTooLarge, core::message("smart_rules_need_upgrade",
                                                          "Nodes of older releases cannot read rules of over "
                                                          "{} bytes. Use fewer rules, or upgrade all nodes.",
