@@ -14,8 +14,8 @@
 namespace kadenza::core::importing {
 namespace {
 
-constexpr std::array<std::string_view, 6> kSourceNames{"kadenza", "navidrome", "subsonic",
-                                                       "itunes",  "spotify",   "exportify"};
+constexpr std::array<std::string_view, 7> kSourceNames{"kadenza", "navidrome", "subsonic",    "itunes",
+                                                       "spotify", "exportify", "listenbrainz"};
 constexpr std::size_t kPathBytesMax = 4096;
 constexpr std::size_t kRulesBytesMax = 256U << 10U;  ///< more than a smart playlist may have
 
@@ -83,6 +83,7 @@ Result<void> History::add(SavedPlaylist playlist) {
   take_text(playlist.name, kNameBytesMax);
   take_text(playlist.comment, kCommentBytesMax);
   take_text(playlist.key, kNameBytesMax);
+  take_text(playlist.file, kPathBytesMax);
   if (ingest::trim(playlist.name).empty()) playlist.name = "Playlist";
   take_text(playlist.rules, kRulesBytesMax);
   references_ += playlist.songs.size();
@@ -113,6 +114,10 @@ std::unexpected<Error> too_much_history() {
                     "An import is limited to {} songs, {} plays and playlist entries, {} playlists and "
                     "{} MiB of names. Import the data in parts.",
                     kEntriesMax, kReferencesMax, kListsMax, kTextBytesMax >> 20U));
+}
+
+WallTime date_added_on_server(WallTime created, WallTime first_song, WallTime album) {
+  return created > std::max(first_song, album) + std::chrono::days(1) ? created : album;
 }
 
 std::optional<WallTime> parse_time(std::string_view text) {

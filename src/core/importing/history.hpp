@@ -22,7 +22,16 @@ inline constexpr std::size_t kReferencesMax = 5'000'000;  ///< single plays and 
 inline constexpr std::size_t kListsMax = 20'000;          ///< playlists, bookmarks and stations together
 inline constexpr std::size_t kTextBytesMax = 128U << 20U;
 
-enum class Source : std::uint8_t { kKadenza, kNavidrome, kSubsonic, kItunes, kSpotify, kExportify };
+/// kExportify stands for any CSV file.
+enum class Source : std::uint8_t {
+  kKadenza,
+  kNavidrome,
+  kSubsonic,
+  kItunes,
+  kSpotify,
+  kExportify,
+  kListenBrainz
+};
 std::string_view to_string(Source source);
 std::optional<Source> parse_source(std::string_view name);
 
@@ -37,7 +46,13 @@ struct Track {
   std::uint16_t track = 0, disc = 0, year = 0;
   std::chrono::milliseconds duration{0};
   std::uint64_t size = 0;
+  /// From a streaming history, which has no durations: the length of a stream. The song is at least as long,
+  /// unless the listener rewound.
+  std::uint32_t streamed_ms = 0;
+  bool streamed_whole = false;  ///< several streams had this length, so it is the song's
 
+  /// Of a collection, as opposed to a streaming service or a list of names.
+  bool is_file() const { return size > 0 || !path.empty() || id; }
   /// For people: "Artist - Title".
   std::string label() const;
 };
@@ -62,8 +77,9 @@ struct SavedPlaylist {
   std::string name, comment;
   Visibility visibility = Visibility::kPrivate;
   std::vector<EntryIndex> songs;
-  std::string rules;  ///< of a smart playlist, as in an .nsp file
-  std::string key;    ///< by which the rules of other playlists refer to it
+  std::string rules;      ///< of a smart playlist, as in an .nsp file; `songs` are its current ones
+  std::string key;        ///< by which the rules of other playlists refer to it
+  std::string file = {};  ///< the path or name of the M3U or .nsp file from which the source made it
 };
 
 struct SavedBookmark {
@@ -72,13 +88,19 @@ struct SavedBookmark {
   std::string comment;
 };
 
+/// A part of the source that is not imported as it is.
+struct Skipped {
+  Message name, reason;
+};
+
 /// One user's data from any source. What is added is cut to Kadenza's text limits and made valid UTF-8; it
 /// fails with kTooLarge over the limits above, and with kInvalidArgument for an index that is not a song's.
 /// One owner.
 class History {
  public:
   Source source = Source::kKadenza;
-  PlayQueue queue;  ///< only of Kadenza's export, with its ids
+  PlayQueue queue;               ///< only of Kadenza's export, with its ids
+  std::vector<Skipped> skipped;  ///< by the readers
 
   Result<EntryIndex> add(Entry entry);
   Result<void> add_play(EntryIndex song, WallTime time);
@@ -106,6 +128,10 @@ class History {
 
 /// The error for any of the limits above.
 std::unexpected<Error> too_much_history();
+
+/// The date added of a song on a server. Its own `created` is that of a scan, often years after the album's
+/// date, so it counts only if the song came later than the album's `first_song`.
+WallTime date_added_on_server(WallTime created, WallTime first_song, WallTime album);
 
 /// RFC 3339 and its common variants: a space for the T, no seconds, no zone (UTC), or Go's "+0100 CET".
 std::optional<WallTime> parse_time(std::string_view text);

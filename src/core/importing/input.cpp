@@ -5,10 +5,13 @@
 #include <array>
 #include <fstream>
 #include <memory>
+#include <new>
 #include <utility>
 
 #include <archive.h>
 #include <archive_entry.h>
+#include <boost/interprocess/streams/bufferstream.hpp>
+#include <zlib.h>
 
 #include "core/ingest/encoding.hpp"
 #include "core/ingest/text.hpp"
@@ -20,14 +23,14 @@ namespace {
 constexpr std::size_t kHeadBytes = 16U << 10U;
 constexpr std::size_t kBlockBytes = 128U << 10U;
 
-Message shown_name(const std::string& name) {
+Message name_for_messages(const std::string& name) {
   return name.empty() ? core::message("import_unnamed_file", "The file") : Message(name);
 }
 
 std::unexpected<Error> unreadable(const std::string& name, const Message& why) {
   return fail(Errc::kInvalidArgument,
               core::message("import_file_damaged", "{} cannot be read: {}. Export or download it again.",
-                            shown_name(name), why));
+                            name_for_messages(name), why));
 }
 
 Message archive_problem(archive& from) {
@@ -63,7 +66,36 @@ Result<void> refuse_other_archive(Input& file, const std::string& name) {
                 core::message("import_archive_unsupported",
                               "{} is packed with {}, which Kadenza does not read. Unpack it and import the "
                               "files, or pack them as a ZIP file.",
-                              shown_name(name), std::string(format)));
+                              name_for_messages(name), std::string(format)));
+  }
+  return {};
+}
+
+/// libarchive ignores gzip's checksum, so a flipped bit would import other names and numbers. Passes any
+/// other file, and one that exceeds the limit, which reading it reports.
+Result<void> check_gzip(std::istream& in, const std::string& name) {
+  constexpr int kGzipOnly = 15 + 16, kFirstByte = 0x1F;
+  z_stream stream{};
+  if (in.peek() != kFirstByte) return {};
+  if (inflateInit2(&stream, kGzipOnly) != Z_OK) throw std::bad_alloc();
+  const std::unique_ptr<z_stream, int (*)(z_stream*)> guard(&stream, inflateEnd);
+  std::string packed(kBlockBytes, '\0'), unpacked(kBlockBytes, '\0');
+  int status = Z_OK;
+  for (std::uint64_t total = 0; total <= kUnpackedBytesMax; total += unpacked.size() - stream.avail_out) {
+    if (stream.avail_in == 0) {
+      stream.avail_in = static_cast<uInt>(in.read(packed.data(), std::ssize(packed)).gcount());
+      stream.next_in = reinterpret_cast<Bytef*>(packed.data());
+    }
+    if (status == Z_STREAM_END) {
+      if (stream.avail_in == 0 || *stream.next_in != kFirstByte) break;  // no further member
+      inflateReset(&stream);
+    }
+    stream.next_out = reinterpret_cast<Bytef*>(unpacked.data());
+    stream.avail_out = static_cast<uInt>(unpacked.size());
+    status = inflate(&stream, Z_NO_FLUSH);
+    if (status != Z_OK && status != Z_STREAM_END)
+      return unreadable(plain_name(name),
+                        core::message("import_gzip_damaged", "the gzip file is damaged or incomplete"));
   }
   return {};
 }
@@ -110,6 +142,10 @@ Result<void> visit_archive(const std::function<int(archive*)>& open, std::string
 Input::Input(archive& from, std::string name, std::uint64_t size, std::uint64_t& bytes_left)
     : from_(from), name_(std::move(name)), size_(size), bytes_left_(bytes_left) {}
 
+Message Input::shown_name() const {
+  return name_for_messages(name_);
+}
+
 std::unexpected<Error> Input::damaged(const Message& why) const {
   return unreadable(name_, why);
 }
@@ -118,7 +154,7 @@ std::unexpected<Error> Input::over(std::uint64_t bytes_max) const {
   return fail(Errc::kTooLarge,
               core::message("import_file_too_large",
                             "{} exceeds the limit of {} MiB after unpacking. Import the data in parts.",
-                            shown_name(name_), bytes_max >> 20U));
+                            name_for_messages(name_), bytes_max >> 20U));
 }
 
 Result<void> Input::fill(std::size_t bytes) {
@@ -158,6 +194,8 @@ Result<std::string> Input::all(std::size_t bytes_max) {
 
 Result<void> visit_files(std::string_view bytes, const std::string& name, const Visitor& visit) {
   if (bytes.empty()) return {};
+  boost::interprocess::ibufferstream in(bytes.data(), bytes.size());
+  KADENZA_TRY_VOID(check_gzip(in, name));
   const auto open = [bytes](archive* to) { return archive_read_open_memory(to, bytes.data(), bytes.size()); };
   return visit_archive(open, bytes, bytes.size(), name, visit);
 }
@@ -167,6 +205,8 @@ Result<void> visit_files(const std::filesystem::path& file, const Visitor& visit
   const auto size = file_size(file, error);
   if (error) return unreadable(plain_name(file.native()), error.message());
   if (size == 0) return {};
+  std::ifstream in(file, std::ios::binary);
+  KADENZA_TRY_VOID(check_gzip(in, file.native()));
   std::string start(4, '\0');
   std::ifstream(file, std::ios::binary).read(start.data(), std::ssize(start));
   const auto open = [&file](archive* to) {

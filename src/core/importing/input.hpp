@@ -25,6 +25,8 @@ class Input {
 
   /// Without folders; UTF-8. May be empty.
   const std::string& name() const { return name_; }
+  /// For messages; never empty.
+  Message shown_name() const;
   /// The first 16 KiB. Only before anything is read.
   Result<std::string_view> head();
   /// The next bytes, valid until the next call; empty at the end.
@@ -48,8 +50,8 @@ class Input {
 
 using Visitor = std::function<Result<void>(Input& file)>;
 
-/// Visits each file of a ZIP archive, or else the file itself; gzip is undone. Nothing is written to
-/// disk. Stops at the first error.
+/// Visits each file of a ZIP archive, or else the file itself; gzip is checked and undone. Nothing is written
+/// to disk. Stops at the first error.
 Result<void> visit_files(std::string_view bytes, const std::string& name, const Visitor& visit);
 Result<void> visit_files(const std::filesystem::path& file, const Visitor& visit);
 

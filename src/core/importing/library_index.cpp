@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <cstdlib>
+#include <functional>
 #include <tuple>
 
 #include "core/identity.hpp"
@@ -15,6 +16,8 @@ namespace {
 
 /// Sources round durations to seconds, and encoders pad.
 constexpr std::int64_t kSameDurationMs = 2'000;
+/// For the only song of its artist and title, on another album.
+constexpr std::int64_t kCloseDurationMs = 5'000;
 /// Masters of one recording differ in their silence; beyond this it is another recording.
 constexpr std::int64_t kSimilarDurationMs = 10'000;
 /// A key that so many songs share, such as "Track 1" by "Unknown Artist", identifies none.
@@ -28,6 +31,7 @@ enum class KeyKind : std::uint8_t {
   kRecording,
   kIsrc,
   kByArtist,
+  kRelated,  ///< the base title with each credited name
   kOnAlbum,
   kAlbum,
   kArtist
@@ -41,8 +45,9 @@ std::uint64_t text_hash(std::string_view text) {
 }
 
 std::uint64_t name_hash(std::string_view name) {
-  const auto key = key_of(name);
-  return text_hash(key.empty() ? normalise(name) : key);
+  auto words = words_of(name);
+  if (words.size() > 1) std::erase(words, "and");  // "&" is punctuation
+  return text_hash(words.empty() ? normalise(name) : joined(words));
 }
 
 std::uint64_t bytes_hash(const std::array<std::uint8_t, 32>& bytes) {
@@ -68,6 +73,7 @@ struct LibraryIndex::Fit {
   bool position = false, duration = false, year = false;
   // Both sides say, and disagree:
   bool other_album = false, other_position = false, other_duration = false, other_recording = false;
+  bool other_length = false;   ///< by kCloseDurationMs, also judging by the streams
   bool other_version = false;  ///< only one of them is called live, a demo or the like
 
   /// An equal duration may be chance.
@@ -75,8 +81,13 @@ struct LibraryIndex::Fit {
     if (size) return false;
     return other_version || (other_album && is_generic_title(words_of(importing::plain_title(track.title))));
   }
+  /// Tags are exact enough for a stricter rule than a path and a label.
+  bool contradicts(const Track& track) const {
+    return is_unsure(track) || (other_length && !plain_album && !size);
+  }
   auto rank() const {
-    return std::tuple(size, plain_title, plain_album, position, album, duration, title, year);
+    return std::tuple(size, plain_title, plain_album, position, album, !other_version, duration,
+                      !other_length, title, year);
   }
 };
 
@@ -93,7 +104,14 @@ LibraryIndex::Facts LibraryIndex::facts_of(const Track& track) {
   facts.track = track.track;
   facts.disc = track.disc;
   facts.year = track.year;
-  facts.versions = versions_in(words_of(track.title + ' ' + track.album));
+  facts.streamed_ms = track.streamed_ms;
+  facts.streamed_whole = track.streamed_whole;
+  const auto base = base_title(title);
+  facts.base_title = base == title ? facts.plain_title : name_hash(base);
+  // The song "Alive" is no live version, and neither is the single of that name.
+  facts.title_versions = versions_in(title.substr(base.size()));
+  facts.versions = facts.title_versions;
+  if (facts.plain_album != facts.base_title) facts.versions |= versions_in(album);
   return facts;
 }
 
@@ -123,8 +141,13 @@ void LibraryIndex::add(const Song& song) {
   artists.insert(artists.end(), tags.artists.begin(), tags.artists.end());
   if (tags.listed_artist() != kVariousArtists) artists.push_back(tags.listed_artist());
   for (auto artist = artists.begin(); artist != artists.end(); ++artist) {
-    if (std::find(artists.begin(), artist, *artist) == artist)
-      add_key(index_key(KeyKind::kByArtist, facts.plain_title, artist_hash(*artist)));
+    if (std::find(artists.begin(), artist, *artist) != artist) continue;
+    const auto whole = artist_hash(*artist);
+    add_key(index_key(KeyKind::kByArtist, facts.plain_title, whole));
+    add_key(index_key(KeyKind::kRelated, facts.base_title, whole));
+    for (const auto name : credited_names(*artist)) {
+      if (name != *artist) add_key(index_key(KeyKind::kRelated, facts.base_title, artist_hash(name)));
+    }
   }
 }
 
@@ -135,6 +158,8 @@ void LibraryIndex::add(const Album& album) {
   Facts& facts = rows_.emplace_back(facts_of(track));
   facts.id = {album.id.bytes};
   add_key(index_key(KeyKind::kAlbum, facts.plain_album, artist_hash(album.artist)));
+  if (const auto names = credited_names(album.artist); names.size() > 1)
+    add_key(index_key(KeyKind::kAlbum, facts.plain_album, artist_hash(names.front())));
   for (const auto& artist : album.artists)
     add_key(index_key(KeyKind::kAlbum, facts.plain_album, artist_hash(artist)));
 }
@@ -186,6 +211,12 @@ LibraryIndex::Fit LibraryIndex::fit(const Facts& wanted, std::uint32_t row) cons
   result.duration = timed && apart <= kSameDurationMs;
   result.other_duration = timed && !result.duration;
   result.other_recording = timed && apart > kSimilarDurationMs;
+  result.other_length = timed && apart > kCloseDurationMs;
+  if (!timed && wanted.streamed_ms > 0 && song.duration_ms > 0) {
+    const auto excess = std::int64_t{wanted.streamed_ms} - song.duration_ms;
+    result.duration = std::abs(excess) <= kSameDurationMs;
+    result.other_length = (wanted.streamed_whole ? std::abs(excess) : excess) > kCloseDurationMs;
+  }
   result.other_version = wanted.versions != song.versions && !result.plain_album;
   // A bare title says nothing by itself: a live album has it too, while a remaster of the original does not.
   result.title = same(wanted.title, song.title) &&
@@ -260,18 +291,84 @@ LibraryIndex::Rows LibraryIndex::likely_rows(const Facts& wanted, const Rows& of
     if (const auto one = fit(wanted, row); one.position && one.duration) likely.push_back(row);
   }
   for (const auto row : rows_of(index_key(KeyKind::kSize, wanted.size))) {
-    if (const auto one = fit(wanted, row); one.plain_title && one.duration) likely.push_back(row);
+    // Navidrome's API appends the subtitle to the title.
+    if (wanted.base_title != 0 && rows_[row].base_title == wanted.base_title && fit(wanted, row).duration)
+      likely.push_back(row);
   }
   return likely;
 }
 
-Found LibraryIndex::by_names(const Track& track, const Facts& wanted) const {
-  const auto of_artist = by_artist(track, wanted);
-  const auto likely = likely_rows(wanted, of_artist);
-  if (likely.empty()) return doubtful(of_artist);
-  auto found = best_of(wanted, likely);
-  if (found.id && fit(wanted, found.position).is_unsure(track)) return doubtful(likely);
+/// The songs that share the base title and any credited name with the track.
+LibraryIndex::Rows LibraryIndex::related_rows(const Track& track, const Facts& wanted) const {
+  auto names = credited_names(track.artist);
+  if (names.size() != 1) names.emplace_back(track.artist);
+  Rows rows;
+  for (const auto name : names) {
+    const auto more = rows_of(index_key(KeyKind::kRelated, wanted.base_title, artist_hash(name)));
+    rows.insert(rows.end(), more.begin(), more.end());
+  }
+  return rows;
+}
+
+/// The songs of this artist and title. Spotify names one artist, so "Heron" also finds "Heron & Otter",
+/// unless Heron has the song alone too. Credits that merely overlap need the album or the duration as well.
+LibraryIndex::Rows LibraryIndex::namesakes(const Track& track, const Facts& wanted) const {
+  auto rows = by_artist(track, wanted);
+  const bool alone = !rows.empty();
+  if (!alone) {
+    rows = rows_of(index_key(KeyKind::kRelated, wanted.base_title, artist_hash(track.artist)));
+    std::erase_if(rows, [&](std::uint32_t row) { return rows_[row].plain_title != wanted.plain_title; });
+  }
+  for (const auto row : related_rows(track, wanted)) {
+    const auto one = fit(wanted, row);
+    if (one.plain_title && (one.plain_album || (one.duration && !alone))) rows.push_back(row);
+  }
+  std::ranges::sort(rows);
+  rows.erase(std::ranges::unique(rows).begin(), rows.end());
+  return rows;
+}
+
+/// For titles that differ in an addition such as "Radio Edit" or "Live at Leeds". If only one side has it,
+/// the same album and duration make a match; on a live album, where it says nothing new, the album does.
+/// Other songs of the same kind of version are candidates.
+Found LibraryIndex::by_base_title(const Track& track, const Facts& wanted) const {
+  Rows likely, possible;
+  for (const auto row : related_rows(track, wanted)) {
+    const Facts& song = rows_[row];
+    if (song.versions != wanted.versions && song.title_versions != wanted.title_versions) continue;
+    const auto one = fit(wanted, row);
+    possible.insert(one.plain_album || one.duration ? possible.begin() : possible.end(), row);
+    const bool one_is_bare = song.plain_title == song.base_title || wanted.plain_title == wanted.base_title;
+    const bool only_says_live = (song.title_versions | wanted.title_versions) == versions_in("live");
+    if (one_is_bare && one.plain_album && !one.other_position && !one.other_length &&
+        (one.duration || only_says_live))
+      likely.push_back(row);
+  }
+  if (likely.empty()) return doubtful(possible);
+  auto found = best_of(wanted, std::move(likely));
+  found.other_release = found.id.has_value();
   return found;
+}
+
+/// A streaming service names whichever release it has, so the artist's only song of that title matches on any
+/// album, unless its length or kind of version says otherwise. A collection's file needs the same duration.
+Found LibraryIndex::by_names(const Track& track, const Facts& wanted) const {
+  auto of_artist = namesakes(track, wanted);
+  auto likely = likely_rows(wanted, of_artist);
+  if (likely.empty()) {
+    auto retitled = by_base_title(track, wanted);
+    if (retitled.id || of_artist.empty()) return retitled;
+    for (const auto row : of_artist) {
+      const auto one = fit(wanted, row);
+      if (!track.is_file() && !one.plain_album && !one.contradicts(track)) likely.push_back(row);
+    }
+  }
+  auto found = best_of(wanted, likely);
+  if (found.id ? !fit(wanted, found.position).contradicts(track) : !likely.empty()) return found;
+  of_artist.insert(of_artist.end(), likely.begin(), likely.end());
+  std::ranges::stable_sort(of_artist, std::greater(),
+                           [&](std::uint32_t row) { return fit(wanted, row).rank(); });
+  return doubtful(of_artist);
 }
 
 /// The songs that tags would match, and those that only the guessed album or number speaks against.
@@ -280,12 +377,12 @@ LibraryIndex::Rows LibraryIndex::by_guess(const Guess& guess, const Facts& wante
   auto rows = likely_rows(wanted, of_artist);
   rows.insert(rows.end(), of_artist.begin(), of_artist.end());
   if (guess.names_no_artist) {
-    const auto namesakes = std::ranges::count(rows_, wanted.plain_title, &Facts::plain_title);
+    const auto same_titles = std::ranges::count(rows_, wanted.plain_title, &Facts::plain_title);
     for (std::uint32_t row = 0; row < rows_.size(); ++row) {
       const auto one = fit(wanted, row);
       const bool placed = one.plain_album && (one.position || one.duration);
       const bool agrees = wanted.duration_ms > 0 ? one.duration : guess.bare || one.plain_album;
-      if (one.plain_title && (placed || (namesakes == 1 && agrees))) rows.push_back(row);
+      if (one.plain_title && (placed || (same_titles == 1 && agrees))) rows.push_back(row);
     }
   }
   std::erase_if(rows, [&](std::uint32_t row) {

@@ -17,7 +17,7 @@ inline constexpr std::size_t kCandidatesMax = 3;
 /// The result for one entry: found, ambiguous (only `candidates`) or missing (neither).
 struct Found {
   std::optional<Digest> id;
-  std::vector<Digest> candidates = {};
+  std::vector<Digest> candidates = {};  ///< the likeliest first
   bool other_release = false;  ///< the same recording, as far as one can tell, but not in the same place
   bool wants_hash = false;     ///< another song has the size of its file, so the file's hash could decide
   std::uint32_t position = 0;  ///< of `id`, in the order in which it was added to the index
@@ -52,11 +52,14 @@ class LibraryIndex {
   using Rows = std::vector<std::uint32_t>;
   struct Facts {
     Digest id;
-    Hash title = 0, plain_title = 0, album = 0, plain_album = 0;
+    Hash title = 0, plain_title = 0, base_title = 0, album = 0, plain_album = 0;
     std::uint64_t size = 0;
     std::int64_t duration_ms = 0;
     std::uint16_t track = 0, disc = 0, year = 0;
-    std::uint8_t versions = 0;  ///< versions_in() its title and album
+    std::uint8_t title_versions = 0;  ///< versions_in() the additions to its title
+    std::uint8_t versions = 0;        ///< and in its album
+    std::uint32_t streamed_ms = 0;
+    bool streamed_whole = false;
   };
   struct Fit;
 
@@ -68,6 +71,9 @@ class LibraryIndex {
   Found doubtful(const Rows& rows) const;
   Rows by_path(const Track& track, const Facts& wanted) const;
   Rows by_artist(const Track& track, const Facts& wanted) const;
+  Rows related_rows(const Track& track, const Facts& wanted) const;
+  Rows namesakes(const Track& track, const Facts& wanted) const;
+  Found by_base_title(const Track& track, const Facts& wanted) const;
   Rows likely_rows(const Facts& wanted, const Rows& of_artist) const;
   Rows by_guess(const Guess& guess, const Facts& wanted) const;
   Found by_names(const Track& track, const Facts& wanted) const;

@@ -61,10 +61,32 @@ void drop_taken_releases(const History& history, std::vector<Found>& found) {
   }
   for (std::size_t i = 0; i < found.size(); ++i) {
     const Entry& entry = history.entries()[i];
-    const bool is_file = entry.size > 0 || !entry.path.empty() || entry.id;
-    if (is_file && found[i].other_release && taken.contains(*found[i].id)) found[i].id.reset();
+    if (entry.is_file() && found[i].other_release && taken.contains(*found[i].id)) found[i].id.reset();
   }
 }
+
+/// Spotify's short history has no albums, but its liked songs and playlists have them.
+class AlbumHints {
+ public:
+  explicit AlbumHints(const History& history) {
+    for (const Entry& entry : history.entries()) {
+      if (entry.streamed_ms == 0 || entry.album.empty()) continue;
+      const auto [known, is_new] = albums_.try_emplace({entry.artist, entry.title}, entry.album);
+      if (!is_new && known->second != entry.album) known->second = {};
+    }
+  }
+
+  /// With the album that all other entries of its artist and title name, if it has none.
+  Track completed(Track track) const {
+    if (const auto known = albums_.find({track.artist, track.title});
+        known != albums_.end() && track.album.empty())
+      track.album = known->second;
+    return track;
+  }
+
+ private:
+  std::map<std::pair<std::string_view, std::string_view>, std::string_view> albums_;
+};
 
 }  // namespace
 
@@ -188,9 +210,10 @@ Task<Result<std::vector<Found>>> Matcher::find_all(const History& history) {
   if (songs) KADENZA_CO_TRY_VOID(co_await index_songs(index, paths));
   if (others) KADENZA_CO_TRY_VOID(co_await index_albums_and_artists(index));
   index.seal();
+  const AlbumHints hints(history);
   for (std::size_t i = 0; i < found.size(); ++i) {
     if (i % kEntriesPerStep == 0) co_await yield();
-    if (!found[i].id) found[i] = index.find(entries[i], entries[i].kind);
+    if (!found[i].id) found[i] = index.find(hints.completed(entries[i]), entries[i].kind);
   }
   drop_taken_releases(history, found);
   co_return found;

@@ -2,7 +2,9 @@
 #pragma once
 
 #include <cstddef>
+#include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "core/importing/history.hpp"
@@ -19,9 +21,7 @@ struct Report {
   struct Ambiguous {
     std::string name;
     std::vector<std::string> candidates;
-  };
-  struct Skipped {
-    Message name, reason;
+    std::vector<std::string> codes;  ///< one for each candidate, for Choices
   };
 
   std::size_t tracks = 0, matched = 0;
@@ -30,8 +30,18 @@ struct Report {
   std::size_t dates_added = 0, bookmarks = 0, radio_stations = 0;
   std::vector<std::string> unmatched;
   std::vector<Ambiguous> ambiguous;
-  std::vector<Skipped> skipped;         ///< refused by a limit or a feature level; the rest was imported
-  std::vector<EntryIndex> hash_wanted;  ///< Found::wants_hash
+  std::size_t unmatched_count = 0, ambiguous_count = 0;  ///< also beyond kListedMax
+  std::vector<std::string> unknown_codes;                ///< of Choices
+  std::vector<Skipped> skipped;                          ///< the rest was imported
+  std::vector<EntryIndex> hash_wanted;                   ///< Found::wants_hash
+};
+
+/// The user's answers to uncertain matches, which the journal keeps. A code names a track of the source
+/// together with one candidate, and overrides kAll.
+struct Choices {
+  static constexpr std::string_view kAll =
+      "all";  ///< accepts each track's first candidate, or refuses every one
+  std::set<std::string, std::less<>> accepted, refused;
 };
 
 struct MergeRequest {
@@ -40,6 +50,10 @@ struct MergeRequest {
   Timers& timers;
   bool dry_run = false;
   bool restore = false;  ///< also add what the user removed after an earlier import
+  Choices choices = {};
+  /// Somebody other than `who` reads the report. It then counts as for an empty account, because "nothing
+  /// new" would tell what the user has starred and played.
+  bool on_behalf = false;
 };
 
 /// Adds what the user lacks and removes nothing: their own data wins, and a second run changes nothing. So an

@@ -21,11 +21,20 @@ using Vocabulary = std::span<const std::string_view>;
 // An addition is neutral if it has one marker, and otherwise only fillers and years.
 constexpr std::array<std::string_view, 8> kTitleMarkers{
     "remaster", "remastered", "remasterizado", "remasterizada", "remasterise", "explicit", "bonus", "album"};
-constexpr std::array<std::string_view, 9> kAlbumMarkers{
-    "deluxe", "expanded", "edition", "reissue", "single", "ep", "special", "anniversary", "edicion"};
-constexpr std::array<std::string_view, 8> kFillers{"version", "digital", "digitally", "track",
-                                                   "tracks",  "super",   "limited",   "in"};
+constexpr std::array<std::string_view, 11> kAlbumMarkers{"extended", "soundtrack",  "deluxe", "expanded",
+                                                         "edition",  "reissue",     "single", "ep",
+                                                         "special",  "anniversary", "edicion"};
+constexpr std::array<std::string_view, 11> kFillers{"original", "motion",    "picture", "version",
+                                                    "digital",  "digitally", "track",   "tracks",
+                                                    "super",    "limited",   "in"};
 constexpr std::array<std::string_view, 3> kGuestWords{"feat", "ft", "featuring"};
+constexpr std::array<std::string_view, 6> kScreenWords{"soundtrack", "picture", "film",
+                                                       "movie",      "series",  "musical"};
+// Next to these, "live" is the verb.
+constexpr std::array<std::string_view, 10> kBeforeVerb{"to",   "long", "i",    "we",   "you",
+                                                       "they", "let",  "will", "only", "wanna"};
+constexpr std::array<std::string_view, 7> kAfterVerb{"through", "forever", "like", "your",
+                                                     "my",      "it",      "life"};
 
 enum VersionBit : std::uint8_t {
   kLiveBit = 1,
@@ -34,7 +43,11 @@ enum VersionBit : std::uint8_t {
   kRemixBit = 8,
   kNoVoiceBit = 16
 };
-constexpr std::array<std::pair<std::string_view, VersionBit>, 18> kVersionWords{{
+constexpr std::array<std::pair<std::string_view, VersionBit>, 22> kVersionWords{{
+    {"concerts", kLiveBit},
+    {"concierto", kLiveBit},
+    {"bbc", kLiveBit},
+    {"bootleg", kLiveBit},
     {"live", kLiveBit},
     {"alive", kLiveBit},
     {"unplugged", kLiveBit},
@@ -65,7 +78,13 @@ bool has_word(Vocabulary words, std::string_view word) {
 
 bool is_neutral(std::string_view addition, Vocabulary more_markers) {
   const auto words = words_of(addition);
-  if (words.size() > 1 && has_word(kGuestWords, words.front())) return true;
+  if (words.size() > 1 && versions_in(addition) == 0) {
+    if (has_word(kGuestWords, words.front()) || words.front() == "with") return true;
+    if (joined(words) == "originalmix" || (!more_markers.empty() && words.back() == "edition")) return true;
+    const auto is_screen = [](const std::string& word) { return has_word(kScreenWords, word); };
+    if (words.front() == "from")
+      return addition.contains('"') || addition.contains("“") || std::ranges::any_of(words, is_screen);
+  }
   const auto is_marker = [more_markers](const std::string& word) {
     return has_word(kTitleMarkers, word) || has_word(more_markers, word);
   };
@@ -75,13 +94,29 @@ bool is_neutral(std::string_view addition, Vocabulary more_markers) {
 }
 
 std::string_view without_additions(std::string_view name, Vocabulary more_markers) {
-  while (true) {
+  for (bool after_remaster = false;;) {
     name = ingest::trim(name);
     const bool bracketed = name.ends_with(')') || name.ends_with(']');
-    const auto at = bracketed ? name.find_last_of("([") : name.rfind(" - ");
-    if (at == 0 || at == std::string_view::npos || !is_neutral(name.substr(at), more_markers)) return name;
+    auto at = bracketed ? name.find_last_of("([") : name.rfind(" - ");
+    for (const std::string_view guest : {" feat. ", " Feat. ", " ft. ", " Ft. "}) {
+      if (at == std::string_view::npos) at = name.rfind(guest);
+    }
+    if (at == 0 || at == std::string_view::npos) return name;
+    // A year by itself may name another recording, but not in "Lantern - 2009 - Remaster".
+    const auto key = key_of(name.substr(at));
+    const bool is_year = key.size() == 4 && key.find_first_not_of("0123456789") == std::string::npos;
+    if (!(after_remaster && is_year) && !is_neutral(name.substr(at), more_markers)) return name;
+    after_remaster = key.starts_with("remaster");
     name = name.substr(0, at);
   }
+}
+
+/// "Long Live the King", "Live Through This", "STAY.LIVE.NOW"
+bool is_live_a_verb(std::string_view text, const Words& words, std::size_t at) {
+  const std::string next = at + 1 < words.size() ? words[at + 1] : "";
+  if (next == "at" || next == "in" || next == "from") return false;
+  if ((at > 0 && has_word(kBeforeVerb, words[at - 1])) || has_word(kAfterVerb, next)) return true;
+  return next >= "a" && ingest::lower_ascii(text).contains("live." + next);
 }
 
 Words ascii_words(std::string_view text) {
@@ -141,11 +176,18 @@ std::string_view plain_album(std::string_view album) {
   return without_additions(album, kAlbumMarkers);
 }
 
-std::uint8_t versions_in(const Words& words) {
+std::string_view base_title(std::string_view title) {
+  title = plain_title(title);
+  return ingest::trim(title.substr(0, std::min(title.find_first_of("([{<", 1), title.find(" - ", 1))));
+}
+
+std::uint8_t versions_in(std::string_view text) {
+  const auto words = words_of(text);
   unsigned versions = 0;
-  for (const std::string& word : words) {
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    if (words[i] == "live" && is_live_a_verb(text, words, i)) continue;
     for (const auto& [name, bit] : kVersionWords) {
-      if (word == name) versions |= bit;
+      if (words[i] == name) versions |= bit;
     }
   }
   return static_cast<std::uint8_t>(versions);
@@ -165,6 +207,27 @@ std::string_view first_artist(std::string_view artists) {
        {";", " feat. ", " feat ", " ft. ", " featuring ", " (feat", " • ", " / "})
     end = std::min(end, lower.find(separator));
   return artists.substr(0, end);
+}
+
+std::vector<std::string_view> credited_names(std::string_view artists) {
+  constexpr std::size_t kNamesMax = 8;
+  const auto lower = ingest::lower_ascii(artists);
+  std::vector<std::string_view> names;
+  for (std::size_t begin = 0; begin < artists.size() && names.size() < kNamesMax;) {
+    std::size_t end = artists.size(), next = end;
+    for (const std::string_view separator :
+         {";", ",", "/", " & ", " + ", " • ", " and ", " y ", " x ", " with ", " vs. ", " vs ", " feat. ",
+          " feat ", " ft. ", " ft ", " featuring ", " (feat. "}) {
+      if (const auto at = lower.find(separator, begin); at < end) {
+        end = at;
+        next = at + separator.size();
+      }
+    }
+    const auto name = ingest::trim(artists.substr(begin, end - begin));
+    if (!name.empty() && ingest::lower_ascii(name) != "the") names.push_back(name);
+    begin = next;
+  }
+  return names;
 }
 
 std::string artist_key(std::string_view artist) {

@@ -22,12 +22,16 @@ std::string key_of(std::string_view text);
 std::string_view plain_title(std::string_view title);
 /// Also without " (Deluxe Edition)" and the like.
 std::string_view plain_album(std::string_view album);
-/// A bit for each kind of version that the words name: live, demo, acoustic, remix, instrumental.
-std::uint8_t versions_in(const Words& words);
+/// Without any addition: "Moss" of "Moss (Live) - Mono".
+std::string_view base_title(std::string_view title);
+/// A bit for each kind of version that the text names: live, demo, acoustic, remix, instrumental.
+std::uint8_t versions_in(std::string_view text);
 /// "Intro", "Track 3", "II. Allegro": one artist has many of them.
 bool is_generic_title(const Words& title);
 /// "Ana" of "Ana feat. Ben" and of "Ana; Ben".
 std::string_view first_artist(std::string_view artists);
+/// The names that a credit may consist of, at most eight: "Ana", "Ben" and "Cy" of "Ana, Ben & Cy".
+std::vector<std::string_view> credited_names(std::string_view artists);
 /// Equal for "The Gulls" and "Gulls, The", and for "Ana & Ben" and "Ana and Ben".
 std::string artist_key(std::string_view artist);
 

@@ -6,11 +6,11 @@
 #include <unordered_map>
 #include <utility>
 
-#include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 #include <zlib.h>
 
 #include "core/check.hpp"
+#include "core/importing/json_lines.hpp"
 #include "core/json_input.hpp"
 
 namespace kadenza::core::importing {
@@ -19,7 +19,6 @@ namespace {
 namespace json = boost::json;
 
 constexpr unsigned kLinesVersion = 1;
-constexpr std::size_t kLineBytesMax = 4U << 20U;
 constexpr std::array<std::pair<std::string_view, ItemKind>, 3> kKindNames{
     {{"song", ItemKind::kSong}, {"album", ItemKind::kAlbum}, {"artist", ItemKind::kArtist}}};
 constexpr std::array<std::pair<std::string_view, Visibility>, 3> kVisibilityNames{
@@ -66,6 +65,8 @@ Entry entry_in(JsonInput& input, const json::object& object, ItemKind kind) {
   entry.disc = small("disc");
   entry.duration = input.duration(object, "duration_ms");
   entry.size = input.number(object, "size", INT64_MAX).value_or(0);
+  entry.streamed_ms = static_cast<std::uint32_t>(input.number(object, "streamed_ms", UINT32_MAX).value_or(0));
+  entry.streamed_whole = input.flag(object, "streamed_whole").value_or(false);
   entry.added = input.time(JsonInput::member(object, "added"), "added");
   for (const auto& play : input.list(object, "plays")) {
     if (const auto time = input.time(&play, "plays")) entry.plays.push_back(*time);
@@ -86,6 +87,7 @@ SavedPlaylist playlist_in(JsonInput& input, const json::object& object) {
   playlist.name = input.text(object, "name").value_or("");
   playlist.comment = input.text(object, "comment").value_or("");
   playlist.key = input.text(object, "id").value_or("");
+  playlist.file = input.text(object, "file").value_or("");
   const auto visibility = input.text(object, "visibility").value_or("private");
   for (const auto& [name, value] : kVisibilityNames) {
     if (name == visibility) playlist.visibility = value;
@@ -157,6 +159,8 @@ json::object line_of(const Entry& entry) {
   number("year", entry.year);
   number("duration_ms", entry.duration.count());
   number("size", entry.size);
+  number("streamed_ms", entry.streamed_ms);
+  if (entry.streamed_whole) line.emplace("streamed_whole", true);
   number("rating", entry.rating);
   number("added", milliseconds(entry.added));
   if (entry.starred) {
@@ -247,31 +251,10 @@ Result<void> read_backup(const json::object& file, History& history) {
 
 Result<void> read_lines(Input& file, History& history) {
   JsonInput input;
-  std::string pending;
-  std::size_t number = 0;
-  const auto bad_line = [&](const std::string& why) {
-    return file.damaged(core::message("import_line_problem", "line {}: {}", number, why));
-  };
-  for (bool more = true; more;) {
-    KADENZA_TRY(const auto block, file.next());
-    more = !block.empty();
-    pending += more ? block : "\n";
-    std::size_t begin = 0;
-    for (auto end = pending.find('\n'); end != std::string::npos; end = pending.find('\n', begin)) {
-      const auto text = std::string_view(pending).substr(begin, end - begin);
-      begin = end + 1;
-      ++number;
-      if (text.empty()) continue;
-      boost::system::error_code error;
-      const auto line = json::parse(text, error);
-      if (error) return bad_line(error.message());
-      if (line.is_object()) KADENZA_TRY_VOID(read_line(input, line.get_object(), history));
-      KADENZA_TRY_VOID(input.result());
-    }
-    pending.erase(0, begin);
-    if (pending.size() > kLineBytesMax) return too_much_history();
-  }
-  return {};
+  return read_json_lines(file, [&](const json::value& line) -> Result<void> {
+    if (line.is_object()) KADENZA_TRY_VOID(read_line(input, line.get_object(), history));
+    return input.result();
+  });
 }
 
 std::string write_lines(const History& history) {
@@ -285,6 +268,7 @@ std::string write_lines(const History& history) {
                       {"comment", playlist.comment},
                       {"visibility", name_in(kVisibilityNames, playlist.visibility)}};
     line["songs"] = json::array(playlist.songs.begin(), playlist.songs.end());
+    if (!playlist.file.empty()) line["file"] = playlist.file;
     if (!playlist.rules.empty()) line["rules"] = playlist.rules;
     lines.add(line);
   }

@@ -8,7 +8,9 @@
 #include <boost/json/memory_resource.hpp>
 #include <boost/json/parser.hpp>
 
+#include "core/importing/csv.hpp"
 #include "core/importing/itunes.hpp"
+#include "core/importing/json_lines.hpp"
 #include "core/importing/own_formats.hpp"
 #include "core/ingest/encoding.hpp"
 #include "core/ingest/text.hpp"
@@ -46,6 +48,7 @@ std::unexpected<Error> incomplete_backup() {
 Source source_of(Format format) {
   if (format == Format::kPlist) return Source::kItunes;
   if (format == Format::kSpotifyJson) return Source::kSpotify;
+  if (format == Format::kListenBrainz) return Source::kListenBrainz;
   return format == Format::kCsv ? Source::kExportify : Source::kKadenza;
 }
 
@@ -63,9 +66,13 @@ Format recognise(std::string_view head) {
     };
     if (names(kBackupFormat)) return Format::kBackup;
     if (names(kLinesFormat)) return Format::kLines;
+    if (ListenBrainzReader::is_json_head(text)) return Format::kListenBrainz;
     return SpotifyReader::is_json_head(text) ? Format::kSpotifyJson : Format::kUnknown;
   }
-  return SpotifyReader::is_csv_head(text) && !head.starts_with("%PDF") ? Format::kCsv : Format::kUnknown;
+  const auto json = text.substr(std::min({text.find("\n{"), text.find("\n["), text.size()}));
+  if (SpotifyReader::is_json_head(json) || ListenBrainzReader::is_json_head(json))
+    return Format::kPrefixedJson;
+  return is_csv_head(text) && !head.starts_with("%PDF") ? Format::kCsv : Format::kUnknown;
 }
 
 Result<bool> Reader::read_json(Input& file, Format format) {
@@ -86,6 +93,14 @@ Result<bool> Reader::read_json(Input& file, Format format) {
     return too_much_history();
   }
   std::string().swap(text);
+  if (format == Format::kListenBrainz && tree.is_array()) {
+    bool any = false;
+    for (const auto& record : tree.get_array()) {
+      KADENZA_TRY(const bool known, listenbrainz_.read(record));
+      any = any || known;
+    }
+    return any;
+  }
   const auto* declared = tree.is_object() ? tree.get_object().if_contains("format") : nullptr;
   if (declared == nullptr || !declared->is_string() || declared->get_string() != kBackupFormat)
     return spotify_.read_json(tree);
@@ -94,19 +109,44 @@ Result<bool> Reader::read_json(Input& file, Format format) {
   return true;
 }
 
+/// JSON Lines, or one array in older exports.
+Result<bool> Reader::read_listens(Input& file) {
+  KADENZA_TRY(const auto head, file.head());
+  if (head.find('[') < head.find('{')) return read_json(file, Format::kListenBrainz);
+  bool any = false;
+  const auto take = [&](const boost::json::value& record) -> Result<void> {
+    KADENZA_TRY(const bool known, listenbrainz_.read(record));
+    any = any || known;
+    return {};
+  };
+  KADENZA_TRY_VOID(read_json_lines(file, take));
+  return any;
+}
+
 Result<bool> Reader::read_as(Input& file, Format format) {
   if (format == Format::kPlist) return read_itunes(file, history_);
+  if (format == Format::kListenBrainz) return read_listens(file);
   if (format == Format::kLines) {
     has_own_file_ = true;
     KADENZA_TRY_VOID(read_lines(file, history_));
-  } else if (format == Format::kCsv) {
-    KADENZA_TRY(auto text, file.all(kImportBytesMax));
-    text = ingest::unify_text_file(text);
-    KADENZA_TRY_VOID(spotify_.read_csv(text, file));
-  } else {
-    return read_json(file, format);
+    return true;
   }
-  return true;
+  if (format == Format::kPrefixedJson) {
+    history_.skipped.push_back(
+        {file.shown_name(), core::message("import_text_before_json",
+                                          "It has other text above its JSON data. Delete those lines.")});
+    return false;
+  }
+  if (format != Format::kCsv) return read_json(file, format);
+  KADENZA_TRY(auto text, file.all(kImportBytesMax));
+  text = ingest::unify_text_file(text);
+  const auto explained = history_.skipped.size();
+  KADENZA_TRY(const bool has_songs, read_csv(text, file, entries_));
+  if (!has_songs && history_.skipped.size() == explained)
+    history_.skipped.push_back(
+        {file.shown_name(),
+         core::message("import_csv_no_titles", "No row has a song title. Check its title column.")});
+  return has_songs;
 }
 
 Result<void> Reader::read(Input& file) {
@@ -124,7 +164,10 @@ Result<void> Reader::read(Input& file) {
   const bool had_own_file = std::exchange(has_own_file_, false);
   const auto is_counted = [](const Entry& entry) { return entry.play_count > 0; };
   const bool had_counts = format == Format::kPlist && std::ranges::any_of(history_.entries(), is_counted);
+  const auto skipped = history_.skipped.size();
   KADENZA_TRY(const bool known, read_as(file, format));
+  if (known || history_.skipped.size() > skipped) ++recognised_;
+  if (history_.skipped.size() > kListsMax) return too_much_history();
   if (known && found_ && (had_own_file || has_own_file_)) {
     return fail(Errc::kInvalidArgument,
                 core::message("import_several_exports",
@@ -145,12 +188,20 @@ Result<void> Reader::read(Input& file) {
 }
 
 Result<History> Reader::finish() {
+  spotify_.finish();
+  KADENZA_TRY_VOID(listenbrainz_.finish());
   if (found_) return std::move(history_);
+  if (!history_.skipped.empty()) {
+    const auto& [name, reason] = history_.skipped.front();
+    return fail(Errc::kInvalidArgument,
+                core::message("import_file_unusable", "{} was not imported. {}", name, reason));
+  }
   return fail(
       Errc::kInvalidArgument,
       core::message("import_unknown_format",
                     "Found nothing to import. Kadenza reads its own personal-data.json, the Library.xml of "
-                    "iTunes or Apple Music, Spotify's data export and Exportify's CSV files, also in a ZIP "
+                    "iTunes or Apple Music, the exports of Spotify and ListenBrainz, and CSV files with the "
+                    "columns Title and Artist, also in a ZIP "
                     "file. Save a spreadsheet as CSV, and import M3U files as playlists."));
 }
 

@@ -7,6 +7,7 @@
 
 #include "core/importing/history.hpp"
 #include "core/importing/input.hpp"
+#include "core/importing/listenbrainz.hpp"
 #include "core/importing/spotify.hpp"
 
 namespace kadenza::core::importing {
@@ -19,6 +20,8 @@ enum class Format : std::uint8_t {
   kLines,
   kPlist,
   kSpotifyJson,
+  kListenBrainz,
+  kPrefixedJson,  ///< one of those two, below other text
   kCsv,
   kSqlite,
   kSqliteLog
@@ -37,16 +40,22 @@ class Reader {
 
   /// Errors: kInvalidArgument, kTooLarge.
   Result<void> read(Input& file);
-  /// kInvalidArgument if no file was of a known format.
+  /// How many files so far were imported, or listed in History::skipped.
+  std::size_t recognised() const { return recognised_; }
+  /// kInvalidArgument if no file had anything to import.
   Result<History> finish();
 
  private:
   /// False if the file is something else after all.
   Result<bool> read_json(Input& file, Format format);
+  Result<bool> read_listens(Input& file);
   Result<bool> read_as(Input& file, Format format);
 
   History history_;
-  SpotifyReader spotify_{history_};
+  UniqueEntries entries_{history_};
+  SpotifyReader spotify_{entries_};
+  ListenBrainzReader listenbrainz_{entries_};
+  std::size_t recognised_ = 0;
   bool found_ = false, has_own_file_ = false;
 };
 

@@ -3,9 +3,9 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
+#include <tuple>
 #include <utility>
-
-#include <fmt/format.h>
 
 #include "core/ingest/m3u.hpp"
 #include "core/json_input.hpp"
@@ -50,27 +50,27 @@ Entry local_song(std::string uri) {
   return song;
 }
 
+/// Streams that ran to the end have the same length, and those that were cut short hardly ever do. So the
+/// most frequent length is the song's. If none repeats, the longest is a lower bound. `lengths` is sorted.
+std::pair<std::uint32_t, bool> likely_length(const std::vector<std::uint32_t>& lengths) {
+  constexpr std::uint32_t kJitterMs = 100;
+  std::size_t most = 0;
+  std::uint32_t length = 0;
+  for (std::size_t first = 0, last = 0; last < lengths.size(); ++last) {
+    while (lengths[last] - lengths[first] > kJitterMs) ++first;
+    if (last - first < most) continue;
+    most = last - first;
+    length = lengths[last];
+  }
+  return {length, most > 0};
+}
+
 }  // namespace
 
 bool SpotifyReader::is_json_head(std::string_view head) {
   constexpr std::array<std::string_view, 6> kMembers{R"("playlists")", R"("tracks")",   R"("albums")",
                                                      R"("artists")",   R"("msPlayed")", R"("ms_played")"};
   return std::ranges::any_of(kMembers, [head](std::string_view name) { return head.contains(name); });
-}
-
-Result<EntryIndex> SpotifyReader::add_once(Entry entry) {
-  const auto key = std::hash<std::string>()(
-      fmt::format("{}\n{}\n{}\n{}\n{}\n{}", static_cast<int>(entry.kind), entry.title, entry.artist,
-                  entry.album, entry.track, entry.duration.count()));
-  if (const auto found = known_.find(key); found != known_.end()) {
-    Entry& known = history_[found->second];
-    known.starred = known.starred || entry.starred;
-    if (!known.starred_at) known.starred_at = entry.starred_at;
-    return found->second;
-  }
-  KADENZA_TRY(const auto index, history_.add(std::move(entry)));
-  known_.emplace(key, index);
-  return index;
 }
 
 Result<bool> SpotifyReader::read_streams(const boost::json::array& streams) {
@@ -85,7 +85,8 @@ Result<bool> SpotifyReader::read_streams(const boost::json::array& streams) {
     if (!end || song.title.empty()) continue;
     found = true;
     if (played < kShortestStream) continue;
-    KADENZA_TRY(const auto index, add_once(std::move(song)));
+    KADENZA_TRY(const auto index, entries_.add(std::move(song)));
+    streams_[index].push_back(static_cast<std::uint32_t>(played.count()));
     KADENZA_TRY_VOID(history_.add_play(index, *end - played));
   }
   return found;
@@ -104,7 +105,7 @@ Result<void> SpotifyReader::read_playlist(const boost::json::object& saved) {
                                            : first_text(*item, {"localTrack"}));
     }
     if (song.title.empty()) continue;
-    KADENZA_TRY(playlist.songs.emplace_back(), add_once(std::move(song)));
+    KADENZA_TRY(playlist.songs.emplace_back(), entries_.add(std::move(song)));
   }
   if (playlist.songs.empty()) return {};
   return history_.add(std::move(playlist));
@@ -120,7 +121,7 @@ Result<void> SpotifyReader::read_library(const boost::json::object& library) {
       entry.starred = true;
       if (kind == ItemKind::kAlbum) entry.title = std::exchange(entry.album, {});
       if (kind == ItemKind::kArtist) entry.artist = first_text(*saved, {"name"});
-      if (!entry.label().empty()) KADENZA_TRY_VOID(add_once(std::move(entry)));
+      if (!entry.label().empty()) KADENZA_TRY_VOID(entries_.add(std::move(entry)));
     }
   }
   return {};
@@ -130,11 +131,29 @@ Result<bool> SpotifyReader::read_json(const boost::json::value& file) {
   if (file.is_array()) return read_streams(file.get_array());
   const auto* object = file.if_object();
   if (object == nullptr) return false;
-  const auto before = std::pair(history_.entries().size(), history_.playlists().size());
+  const auto before = entries_.calls();
   for (const auto* playlist : JsonInput().objects(*object, "playlists"))
     KADENZA_TRY_VOID(read_playlist(*playlist));
   KADENZA_TRY_VOID(read_library(*object));
-  return before != std::pair(history_.entries().size(), history_.playlists().size());
+  return before != entries_.calls();
+}
+
+void SpotifyReader::finish() {
+  // Each entry by itself: the two histories list the same streams, which would look like repeats.
+  std::map<std::pair<std::string_view, std::string_view>, const Entry*> without_album;
+  for (auto& [index, lengths] : streams_) {
+    Entry& song = history_[index];
+    std::ranges::sort(lengths);
+    std::tie(song.streamed_ms, song.streamed_whole) = likely_length(lengths);
+    if (song.album.empty()) without_album.try_emplace({song.artist, song.title}, &song);
+  }
+  for (EntryIndex index = 0; index < history_.entries().size(); ++index) {
+    Entry& song = history_[index];
+    const auto streamed = without_album.find({song.artist, song.title});
+    if (song.kind != ItemKind::kSong || song.streamed_ms > 0 || streamed == without_album.end()) continue;
+    song.streamed_ms = streamed->second->streamed_ms;
+    song.streamed_whole = streamed->second->streamed_whole;
+  }
 }
 
 }  // namespace kadenza::core::importing

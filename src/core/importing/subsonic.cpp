@@ -45,6 +45,9 @@ Entry subsonic_entry(ItemKind kind, const boost::json::object& item) {
   entry.year = static_cast<std::uint16_t>(number("year", UINT16_MAX));
   entry.added = parse_time(attribute(item, "created"));
   if (kind == ItemKind::kAlbum) entry.title = attribute(item, "name");
+  for (const std::string_view name : {"album", "title"}) {  // of a folder
+    if (kind == ItemKind::kAlbum && entry.title.empty()) entry.title = attribute(item, name);
+  }
   if (kind != ItemKind::kSong) return entry;
   entry.title = attribute(item, "title");
   entry.album = attribute(item, "album");
@@ -61,10 +64,13 @@ Entry subsonic_entry(ItemKind kind, const boost::json::object& item) {
 
 }  // namespace
 
-Result<EntryIndex> SubsonicReader::add(ItemKind kind, const boost::json::object& item, bool starred) {
+Result<EntryIndex> SubsonicReader::add(ItemKind kind, const boost::json::object& item,
+                                       std::string_view list) {
   auto entry = subsonic_entry(kind, item);
-  entry.starred = entry.starred || starred;
+  entry.starred = entry.starred || list.starts_with("starred");
   auto key = std::pair(kind, attribute(item, "id").substr(0, kNameBytesMax));
+  // getStarred lists albums and artists as folders, which Airsonic numbers separately.
+  if (list == "starred" && kind != ItemKind::kSong) key.second += " folder";
   if (const auto found = known_.find(key); found != known_.end()) {
     Entry& known = history_[found->second];
     known.starred = known.starred || entry.starred;
@@ -72,13 +78,9 @@ Result<EntryIndex> SubsonicReader::add(ItemKind kind, const boost::json::object&
     if (known.rating == 0) known.rating = entry.rating;
     return found->second;
   }
-  // The server orders "recently added" by the album's own date, and Kadenza by that of its latest song.
-  const auto album = known_.find(std::pair(ItemKind::kAlbum, attribute(item, "albumId")));
-  if (kind == ItemKind::kSong && album != known_.end()) {
-    const auto added = history_[album->second].added;
-    if (added && *added > WallTime()) entry.added = std::min(*added, entry.added.value_or(*added));
-  }
   KADENZA_TRY(const auto index, history_.add(std::move(entry)));
+  const auto album = known_.find(std::pair(ItemKind::kAlbum, attribute(item, "albumId")));
+  if (kind == ItemKind::kSong && album != known_.end()) album_songs_[album->second].push_back(index);
   ++counts_[kind];
   if (!key.second.empty()) known_.emplace(std::move(key), index);
   return index;
@@ -89,27 +91,32 @@ Result<void> SubsonicReader::read_playlist(const boost::json::object& saved) {
   playlist.name = attribute(saved, "name");
   playlist.key = attribute(saved, "id") + ' ' + server_;
   playlist.comment = attribute(saved, "comment");
+  constexpr std::string_view kFromFile = "Auto-imported from '";  // Navidrome's
+  if (playlist.comment.starts_with(kFromFile) && playlist.comment.ends_with('\''))
+    playlist.file = playlist.comment.substr(kFromFile.size(), playlist.comment.size() - kFromFile.size() - 1);
   if (attribute(saved, "public") == "true") playlist.visibility = Visibility::kShared;
   for (const auto* song : children(saved, "entry")) {
-    KADENZA_TRY(playlist.songs.emplace_back(), add(ItemKind::kSong, *song, false));
+    KADENZA_TRY(playlist.songs.emplace_back(), add(ItemKind::kSong, *song));
   }
   return history_.add(std::move(playlist));
 }
 
 Result<void> SubsonicReader::read(const boost::json::object& response) {
+  const auto type = normalise(attribute(response, "type"));
+  counts_all_users_ = type.empty() || type.starts_with("airsonic");
   using List = std::pair<std::string_view, ItemKind>;
-  for (const std::string_view parent : {"searchResult3", "albumList2", "album", "starred2"}) {
+  for (const std::string_view parent : {"searchResult3", "albumList2", "album", "starred", "starred2"}) {
     for (const auto& [name, kind] : {List{"song", ItemKind::kSong}, List{"album", ItemKind::kAlbum},
                                      List{"artist", ItemKind::kArtist}}) {
       for (const auto* item : grandchildren(response, parent, name)) {
-        if (attribute(*item, "isVideo") != "true") KADENZA_TRY_VOID(add(kind, *item, parent == "starred2"));
+        if (attribute(*item, "isVideo") != "true") KADENZA_TRY_VOID(add(kind, *item, parent));
       }
     }
   }
   for (const auto* playlist : children(response, "playlist")) KADENZA_TRY_VOID(read_playlist(*playlist));
   for (const auto* saved : grandchildren(response, "bookmarks", "bookmark")) {
     for (const auto* song : children(*saved, "entry")) {
-      KADENZA_TRY(const auto index, add(ItemKind::kSong, *song, false));
+      KADENZA_TRY(const auto index, add(ItemKind::kSong, *song));
       const std::chrono::milliseconds position(parse_count(attribute(*saved, "position"), UINT32_MAX));
       KADENZA_TRY_VOID(history_.add(SavedBookmark{index, position, attribute(*saved, "comment")}));
     }
@@ -119,6 +126,28 @@ Result<void> SubsonicReader::read(const boost::json::object& response) {
         {}, attribute(*saved, "name"), attribute(*saved, "streamUrl"), attribute(*saved, "homePageUrl")}));
   }
   return {};
+}
+
+void SubsonicReader::finish(bool server_play_counts) {
+  for (const auto& [album, songs] : album_songs_) {
+    const auto date = history_[album].added.value_or(WallTime());
+    if (date <= WallTime()) continue;
+    auto first = WallTime::max();
+    for (const EntryIndex song : songs) first = std::min(first, history_[song].added.value_or(date));
+    for (const EntryIndex song : songs) {
+      const auto created = history_[song].added.value_or(date);
+      history_[song].added = std::min(created, date_added_on_server(created, first, date));
+    }
+  }
+  if (!counts_all_users_ || server_play_counts) return;
+  bool any = false;
+  for (EntryIndex index = 0; index < history_.entries().size(); ++index)
+    any = std::exchange(history_[index].play_count, 0) > 0 || any;
+  if (!any) return;
+  history_.skipped.push_back({core::message("import_part_counts", "Play counts"),
+                              core::message("import_counts_of_server",
+                                            "This server counts the plays of all its users together. To take "
+                                            "them as yours, add --server-play-counts.")});
 }
 
 std::vector<std::string> SubsonicReader::album_ids() const {

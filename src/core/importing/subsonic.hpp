@@ -21,9 +21,12 @@ class SubsonicReader {
   explicit SubsonicReader(History& history, std::string server = {})
       : history_(history), server_(std::move(server)) {}
 
-  /// `response` is the content of "subsonic-response" for search3, getAlbumList2, getAlbum, getStarred2,
-  /// getPlaylist, getBookmarks or getInternetRadioStations.
+  /// `response` is the content of "subsonic-response" for search3, getAlbumList2, getAlbum, getStarred,
+  /// getStarred2, getPlaylist, getBookmarks or getInternetRadioStations.
   Result<void> read(const boost::json::object& response);
+  /// After the last response. Subsonic and Airsonic count the plays of all users together, so their counts
+  /// are left out unless `server_play_counts` is set.
+  void finish(bool server_play_counts);
   /// Of the different items so far.
   std::size_t count(ItemKind kind) { return counts_[kind]; }
   std::vector<std::string> album_ids() const;
@@ -31,13 +34,15 @@ class SubsonicReader {
   static std::vector<std::string> playlist_ids(const boost::json::object& response, std::string_view user);
 
  private:
-  Result<EntryIndex> add(ItemKind kind, const boost::json::object& item, bool starred);
+  Result<EntryIndex> add(ItemKind kind, const boost::json::object& item, std::string_view list = {});
   Result<void> read_playlist(const boost::json::object& saved);
 
   History& history_;
   const std::string server_;
   std::map<std::pair<ItemKind, std::string>, EntryIndex> known_;  ///< by the server's id
   std::map<ItemKind, std::size_t> counts_;
+  std::map<EntryIndex, std::vector<EntryIndex>> album_songs_;
+  bool counts_all_users_ = false;
 };
 
 }  // namespace kadenza::core::importing

@@ -4,6 +4,8 @@
 #include <chrono>
 #include <utility>
 
+#include <fmt/format.h>
+
 #include "core/importing/own_formats.hpp"
 #include "interface/i18n.hpp"
 #include "interface/listening/requests.hpp"
@@ -25,8 +27,15 @@ core::Task<core::Result<boost::json::value>> HistorySender::post(std::string byt
                                                                  bool dry_run) {
   auto target =
       user.empty() ? "/api/v1/me/import" : "/api/v1/users/" + middleware::percent_encoded(user) + "/import";
-  if (dry_run) target += "?dry_run=true";
-  if (restore_) target += dry_run ? "&restore=true" : "?restore=true";
+  const auto add = [&target](std::string_view name, const std::string& value) {
+    if (!value.empty())
+      target +=
+          fmt::format("{}{}={}", target.contains('?') ? '&' : '?', name, middleware::percent_encoded(value));
+  };
+  if (dry_run) add("dry_run", "true");
+  if (options_.restore) add("restore", "true");
+  add("accept", fmt::format("{}", fmt::join(options_.accepted, ",")));
+  add("refuse", fmt::format("{}", fmt::join(options_.refused, ",")));
   middleware::TextBody body(std::move(bytes));
   co_return co_await post_body(client_, std::move(target), body, kImportTimeout);
 }
@@ -72,7 +81,7 @@ core::Task<core::Result<boost::json::value>> HistorySender::send(core::importing
   if (identify(history) && hash_files) KADENZA_CO_TRY_VOID(co_await hash_wanted(history));
   auto lines = core::importing::write_lines(history);
   history = core::importing::History();
-  auto report = co_await post(std::move(lines), std::move(user), dry_run_);
+  auto report = co_await post(std::move(lines), std::move(user), options_.dry_run);
   if (!report && report.error().detail.id() == "incomplete_personal_export") {
     co_return core::fail(core::Errc::kConflict, tr("This node has no dry run and imports only Kadenza's own "
                                                    "exports. Upgrade it to version 0.5 or later."));

@@ -4,6 +4,8 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include <boost/json/value.hpp>
 
@@ -18,8 +20,12 @@ namespace kadenza::interface {
 /// thread.
 class HistorySender {
  public:
-  HistorySender(middleware::Client& client, bool dry_run, bool restore)
-      : client_(client), dry_run_(dry_run), restore_(restore) {}
+  struct Options {
+    bool dry_run = false, restore = false;
+    std::vector<std::string> accepted, refused;  ///< as in core::importing::Choices
+  };
+  HistorySender(middleware::Client& client, Options options)
+      : client_(client), options_(std::move(options)) {}
 
   /// Not for a dry run.
   core::Task<core::Result<boost::json::value>> send_backup(std::string bytes);
@@ -36,7 +42,7 @@ class HistorySender {
   core::Task<core::Result<void>> hash_wanted(core::importing::History& history);
 
   middleware::Client& client_;
-  const bool dry_run_, restore_;
+  const Options options_;
   std::optional<FileMemory> memory_;            ///< loaded on first use
   std::map<std::string, core::Digest> hashes_;  ///< by path
 };

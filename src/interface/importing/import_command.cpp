@@ -19,10 +19,12 @@
 namespace kadenza::interface {
 namespace {
 
-struct ImportOptions {
+constexpr std::size_t kChoicesMax = 500;  ///< what fits in a URL
+
+struct ImportOptions : HistorySender::Options {
   std::vector<std::string> sources, mappings;
   std::string user;
-  bool password_from_stdin = false, dry_run = false, restore = false;
+  bool password_from_stdin = false, server_play_counts = false;
 };
 
 bool is_server_url(const std::string& source) {
@@ -51,14 +53,15 @@ core::Task<core::Result<boost::json::value>> import_source(middleware::Client& c
                                                            const ImportOptions& options,
                                                            const std::optional<SubsonicLogin>& login,
                                                            ImportFiles& files) {
-  HistorySender sender(client, options.dry_run, options.restore);
+  HistorySender sender(client, options);
   if (files.backup) co_return co_await sender.send_backup(std::move(*files.backup));
   if (files.navidrome)
     co_return co_await import_navidrome(client, sender, *files.navidrome, options.mappings);
   if (login) {
     // Reading the server can take minutes, which a missing login would waste.
     KADENZA_CO_TRY_VOID(co_await client.fetch("/api/v1/session"));
-    KADENZA_CO_TRY(files.history, co_await fetch_subsonic(*login));
+    KADENZA_CO_TRY(files.history, co_await fetch_subsonic(*login, options.server_play_counts));
+    files.skipped = files.history->skipped;
   }
   co_return co_await sender.send(std::move(*files.history), "", true);
 }
@@ -66,6 +69,11 @@ core::Task<core::Result<boost::json::value>> import_source(middleware::Client& c
 ExitCode run_import(const CommandLine& line, const ImportOptions& options, Console& console) {
   const auto login = subsonic_login(options, console);
   if (!login) return misused(console, login.error(), line.client.json);
+  if (options.accepted.size() + options.refused.size() > kChoicesMax) {
+    const core::Error error{core::Errc::kInvalidArgument,
+                            trf("Give at most {} codes at a time, or “all”.", kChoicesMax)};
+    return misused(console, error, line.client.json);
+  }
   ImportFiles files;
   if (!*login) {
     if (const auto read = files.read(options.sources, options.dry_run); !read)
@@ -82,6 +90,7 @@ ExitCode run_import(const CommandLine& line, const ImportOptions& options, Conso
   };
   const auto ended = run_writing_client(line.client, console, send);
   if (!ended) return failed(console, ended.error(), line.client.json);
+  add_skipped(result, files.skipped);
   if (line.client.json) {
     console.out << boost::json::serialize(result) << '\n';
   } else {
@@ -107,11 +116,18 @@ void add_import_command(CommandLine& line) {
          "  kadenza import my_spotify_data.zip"));
   command
       ->add_option("PATH", options->sources,
-                   tr("An export of Kadenza, iTunes, Spotify or Exportify, a navidrome.db, or the URL of a "
+                   tr("An export of Kadenza, iTunes, Spotify or ListenBrainz, a CSV file, a navidrome.db, or "
+                      "the URL of a "
                       "Subsonic server"))
       ->required();
   command->add_flag("--dry-run", options->dry_run, tr("Show what would be added and what is not found"));
   command->add_flag("--restore", options->restore, tr("Also add what was removed after an earlier import"));
+  const auto add_choice = [command](const char* name, std::vector<std::string>& codes, const char* help) {
+    command->add_option(name, codes, help)->type_name(tr("CODE"))->delimiter(',')->allow_extra_args(false);
+  };
+  add_choice("--accept", options->accepted,
+             tr("Accept an uncertain match; “all” takes the first candidate of each"));
+  add_choice("--refuse", options->refused, tr("Refuse an uncertain match, or “all” of them"));
   command
       ->add_option("--map", options->mappings,
                    tr("Import Navidrome's user OLD into the account NEW; OLD= skips the user"))
@@ -121,6 +137,8 @@ void add_import_command(CommandLine& line) {
       ->type_name(tr("NAME"));
   command->add_flag("--password-stdin", options->password_from_stdin,
                     tr("Read the password from standard input"));
+  command->add_flag("--server-play-counts", options->server_play_counts,
+                    tr("Import play counts that the server keeps for all users together"));
   line.add_client_options(*command);
   line.add_unreplicated_flag(*command);
   line.on_run(*command, [&line, options](Console& console) { return run_import(line, *options, console); });

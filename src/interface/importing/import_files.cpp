@@ -11,6 +11,7 @@
 
 #include "core/importing/reader.hpp"
 #include "core/ingest/name_rules.hpp"
+#include "interface/console.hpp"
 #include "interface/i18n.hpp"
 #include "interface/listening/personal_export.hpp"
 #include "middleware/file_body.hpp"
@@ -27,7 +28,9 @@ ImportPaths files_near(const std::filesystem::path& folder) {
   std::filesystem::recursive_directory_iterator entry(
       folder, std::filesystem::directory_options::skip_permission_denied, error);
   for (; !error && entry != std::filesystem::recursive_directory_iterator(); entry.increment(error)) {
-    if (entry.depth() > 0) entry.disable_recursion_pending();
+    // ListenBrainz has listens/YEAR/MONTH.jsonl.
+    if (entry.depth() > 0 && entry->path().parent_path().filename() != "listens")
+      entry.disable_recursion_pending();
     if (entry->is_regular_file(unreadable)) files.push_back(entry->path());
   }
   std::ranges::sort(files);
@@ -35,7 +38,7 @@ ImportPaths files_near(const std::filesystem::path& folder) {
 }
 
 core::Result<ImportPaths> importable_files(const std::filesystem::path& path) {
-  constexpr std::array<std::string_view, 3> kExtensions{".json", ".csv", ".xml"};
+  constexpr std::array<std::string_view, 4> kExtensions{".json", ".jsonl", ".csv", ".xml"};
   std::error_code error;
   if (!is_directory(path, error)) {
     KADENZA_TRY_VOID(middleware::FileBody::open(path, {}));
@@ -120,6 +123,7 @@ core::Result<void> ImportFiles::read(const std::vector<std::string>& paths, bool
   };
   for (const auto& path : paths) {
     KADENZA_TRY(const auto files, importable_files(path));
+    const auto before = exclusive + reader.recognised();
     for (const auto& file : files) {
       if (is_database_file(file)) {
         ++exclusive;
@@ -128,6 +132,9 @@ core::Result<void> ImportFiles::read(const std::vector<std::string>& paths, bool
         KADENZA_TRY_VOID(core::importing::visit_files(file, visit));
       }
     }
+    if (exclusive + reader.recognised() == before && !path.ends_with("-wal") && !path.ends_with("-shm"))
+      skipped.push_back({valid_utf8(path),
+                         core::message("import_file_unknown", "It has no data that Kadenza can import.")});
   }
   auto others = reader.finish();
   if (exclusive + (others ? 1 : 0) > 1) {
@@ -135,6 +142,11 @@ core::Result<void> ImportFiles::read(const std::vector<std::string>& paths, bool
         core::Errc::kInvalidArgument,
         tr("A navidrome.db or personal-data.json cannot be imported together with other data. Name "
            "one file at a time."));
+  }
+  if (others) {
+    skipped.insert(skipped.end(), others->skipped.begin(), others->skipped.end());
+  } else if (reader.recognised() > 0) {
+    return std::unexpected(others.error());
   }
   if (!database.empty()) {
     KADENZA_TRY(navidrome, NavidromeDatabase::open(database));

@@ -28,6 +28,9 @@ class ImportFiles {
   std::unique_ptr<NavidromeDatabase> navidrome;
   std::optional<core::importing::History> history;
 
+  /// Also each path that held nothing to import. Other files in a folder or an archive are not listed.
+  std::vector<core::importing::Skipped> skipped;
+
  private:
   std::filesystem::path unpacked_;  ///< a private folder for a database from an archive
 };

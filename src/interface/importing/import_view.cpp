@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "interface/importing/import_view.hpp"
 
+#include <algorithm>
 #include <span>
 #include <string_view>
 
@@ -19,19 +20,27 @@ void print_import_names(std::span<const boost::json::value> names, std::string_v
 }
 
 void print_import_lists(const boost::json::value& report, Console& console) {
+  const auto total = [&report](const std::string& list) {
+    return std::max<std::uint64_t>(number_in(report, list + "_count"), list_in(report, list).size());
+  };
   if (const auto unmatched = list_in(report, "unmatched"); !unmatched.empty()) {
-    console.out << trf("Not in the library: {}. Add them, then run this command again.", unmatched.size())
+    console.out << trf("Not in the library: {}. Add them, then run this command again.", total("unmatched"))
                 << '\n';
     print_import_names(unmatched, "  ", console);
   }
   if (const auto ambiguous = list_in(report, "ambiguous"); !ambiguous.empty()) {
-    console.out
-        << trf("Left out because the match is uncertain: {}. Correct the tags, then run this command again.",
-               ambiguous.size())
-        << '\n';
+    console.out << trf("Left out because the match is uncertain: {}. Run this command again with --accept "
+                       "CODE or --refuse CODE; CODE may be “all”.",
+                       total("ambiguous"))
+                << '\n';
     for (const auto& one : ambiguous) {
       console.out << "  " << printable(text_in(one, "name")) << '\n';
-      print_import_names(list_in(one, "candidates"), "    ? ", console);
+      const std::span<const boost::json::value> candidates = list_in(one, "candidates"),
+                                                codes = list_in(one, "codes");
+      for (std::size_t i = 0; i < candidates.size(); ++i) {
+        const auto code = i < codes.size() && codes[i].is_string() ? printable(codes[i].get_string()) : "?";
+        print_import_names(candidates.subspan(i, 1), "    " + code + "  ", console);
+      }
     }
   }
   for (const auto& one : list_in(report, "skipped")) {
@@ -60,7 +69,21 @@ void print_import_report(const boost::json::value& report, Console& console) {
                        count("smart_playlists"), count("play_counts"), count("dates_added"))
                 << '\n';
   }
+  if (const auto* other = report.get_object().if_contains("on_behalf"); other != nullptr && *other == true)
+    console.out << tr("These numbers include what the user already had, which is private.") << '\n';
   print_import_lists(report, console);
+}
+
+/// Each user of a database gets all codes, so a code is wrong only if no report knows it.
+void print_unknown_codes(const boost::json::value& report, std::span<const boost::json::value> users,
+                         Console& console) {
+  for (const auto& code : list_in(report, "unknown_codes")) {
+    const auto lacks_it = [&code](const boost::json::value& user) {
+      return std::ranges::count(list_in(user, "unknown_codes"), code) > 0;
+    };
+    if (code.is_string() && std::ranges::all_of(users, lacks_it))
+      console.err << trf("No uncertain match has the code {}.", printable(code.get_string())) << '\n';
+  }
 }
 
 void print_navidrome_import(const boost::json::value& result, const boost::json::value& library,
@@ -89,12 +112,25 @@ void print_navidrome_import(const boost::json::value& result, const boost::json:
 
 }  // namespace
 
+void add_skipped(boost::json::value& result, std::span<const core::importing::Skipped> skipped) {
+  auto* library = result.get_object().if_contains("library");
+  for (const auto& [name, reason] : skipped) {
+    boost::json::object item{{"name", std::string_view(name)}, {"reason", std::string_view(reason)}};
+    if (!name.id().empty()) item["name_id"] = name.id();
+    auto& list = (library != nullptr ? *library : result).get_object()["skipped"];
+    (list.is_array() ? list.get_array() : list.emplace_array())
+        .emplace_back(core::with_message(std::move(item), reason));
+  }
+}
+
 void print_import(const boost::json::value& result, bool dry_run, Console& console) {
-  if (const auto* library = result.get_object().if_contains("library")) {
+  const auto* library = result.get_object().if_contains("library");
+  if (library != nullptr) {
     print_navidrome_import(result, *library, console);
   } else {
     print_import_report(result, console);
   }
+  print_unknown_codes(library != nullptr ? *library : result, list_in(result, "users"), console);
   if (dry_run) console.out << tr("This was a dry run: nothing was changed.") << '\n';
 }
 

@@ -125,13 +125,22 @@ class NavidromeDatabase::Tables {
   }
   static constexpr int kCreatedColumn = 11, kMissingColumn = 12, kAlbumColumn = 13;
 
-  /// By id. They give Navidrome's "recently added", and are often years before a song's `created_at`, which
-  /// is the time of its first scan.
-  std::unordered_map<std::string, core::WallTime> album_dates() {
-    std::unordered_map<std::string, core::WallTime> dates;
+  struct AlbumDates {
+    core::WallTime album;
+    std::optional<core::WallTime> first_song;
+  };
+  /// By id.
+  std::unordered_map<std::string, AlbumDates> album_dates() {
+    std::unordered_map<std::string, AlbumDates> dates;
     for (auto row = select("album", {"id", "created_at"}); row.executeStep();) {
       const auto time = time_in_column(row.getColumn(1));
-      if (time && *time > core::WallTime()) dates.emplace(row.getColumn(0).getString(), *time);
+      if (time && *time > core::WallTime()) dates[row.getColumn(0).getString()].album = *time;
+    }
+    for (auto row = select("media_file", {"album_id", "created_at"}); row.executeStep();) {
+      const auto known = dates.find(row.getColumn(0).getString());
+      const auto time = time_in_column(row.getColumn(1));
+      if (known != dates.end() && time)
+        known->second.first_song = std::min(*time, known->second.first_song.value_or(*time));
     }
     return dates;
   }
@@ -258,7 +267,7 @@ class NavidromeDatabase::UserReader {
 
   core::Result<void> read_playlists() {
     const bool by_id = tables_.columns_of("playlist").contains("owner_id");  // since October 2021
-    auto row = tables_.select("playlist", {"id", "name", "comment", "public", "rules"},
+    auto row = tables_.select("playlist", {"id", "name", "comment", "public", "rules", "path"},
                               by_id ? "owner_id" : "owner", "rowid");
     auto track = tables_.select("playlist_tracks", {"media_file_id"}, "playlist_id", "id");
     for (row.bind(1, by_id ? user_ : user_name_); row.executeStep();) {
@@ -269,8 +278,9 @@ class NavidromeDatabase::UserReader {
       if (flag_in_column(row.getColumn(3))) playlist.visibility = core::Visibility::kShared;
       playlist.rules = row.getColumn(4).getString();
       if (playlist.rules == "null" || playlist.rules == "{}") playlist.rules.clear();
+      playlist.file = row.getColumn(5).getString();
       track.reset();
-      for (track.bind(1, playlist.key); playlist.rules.empty() && track.executeStep();) {
+      for (track.bind(1, playlist.key); track.executeStep();) {
         KADENZA_TRY(const auto song, entry_of("media_file", track.getColumn(0).getString()));
         if (song) playlist.songs.push_back(*song);
       }
@@ -333,7 +343,11 @@ core::Result<core::importing::History> NavidromeDatabase::library() {
       auto song = tables_->song_of(row);
       song.added = time_in_column(row.getColumn(Tables::kCreatedColumn));
       const auto album = album_dates.find(row.getColumn(Tables::kAlbumColumn).getString());
-      if (album != album_dates.end() && !song.album.empty()) song.added = album->second;
+      if (album != album_dates.end() && !song.album.empty()) {
+        const auto& [date, first_song] = album->second;
+        song.added =
+            core::importing::date_added_on_server(song.added.value_or(date), first_song.value_or(date), date);
+      }
       KADENZA_TRY_VOID(history.add(std::move(song)));
     }
     for (auto row = tables_->select("radio", {"name", "stream_url", "home_page_url"}); row.executeStep();) {

@@ -54,16 +54,18 @@ class SubsonicFetch {
   SubsonicFetch(middleware::Endpoint endpoint, SubsonicLogin login)
       : endpoint_(std::move(endpoint)), login_(std::move(login)), http_(http_config()) {}
 
-  core::Task<core::Result<core::importing::History>> run() {
+  core::Task<core::Result<core::importing::History>> run(bool server_play_counts) {
     history_.source = core::importing::Source::kSubsonic;
     KADENZA_CO_TRY_VOID(co_await log_in());
     KADENZA_CO_TRY_VOID(co_await read_songs());
     KADENZA_CO_TRY_VOID(co_await read("getStarred2", ""));
+    KADENZA_CO_TRY_VOID(if_supported(co_await read("getStarred", "")));
     KADENZA_CO_TRY(const auto playlists, co_await call("getPlaylists", ""));
     const auto ids = core::importing::SubsonicReader::playlist_ids(playlists, login_.user);
     for (const auto& id : ids) KADENZA_CO_TRY_VOID(co_await read("getPlaylist", id_parameter(id)));
     KADENZA_CO_TRY_VOID(if_supported(co_await read("getBookmarks", "")));
     KADENZA_CO_TRY_VOID(if_supported(co_await read("getInternetRadioStations", "")));
+    reader_.finish(server_play_counts);
     co_return std::move(history_);
   }
 
@@ -165,10 +167,11 @@ class SubsonicFetch {
 
 }  // namespace
 
-core::Task<core::Result<core::importing::History>> fetch_subsonic(SubsonicLogin login) {
+core::Task<core::Result<core::importing::History>> fetch_subsonic(SubsonicLogin login,
+                                                                  bool server_play_counts) {
   KADENZA_CO_TRY(auto endpoint, subsonic_endpoint(login.url));
   SubsonicFetch fetch(std::move(endpoint), std::move(login));
-  auto history = co_await fetch.run();
+  auto history = co_await fetch.run(server_play_counts);
   // "Forbidden" would be taken for a missing login to Kadenza.
   if (!history && history.error().code == core::Errc::kForbidden)
     history.error().code = core::Errc::kInvalidArgument;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "views/listening/import.hpp"
 
+#include <set>
+#include <sstream>
 #include <utility>
 
 #include <boost/asio/thread_pool.hpp>
@@ -25,18 +27,25 @@ void write_texts(JsonWriter& json, std::string_view name, const std::vector<std:
   json.end_array();
 }
 
-std::string report_json(const importing::Report& report, importing::Source source, bool dry_run) {
+std::string report_json(const importing::Report& report, importing::Source source,
+                        const importing::MergeRequest& request) {
   JsonWriter json;
-  json.begin_object().member("source", to_string(source)).member("dry_run", dry_run);
+  json.begin_object()
+      .member("source", to_string(source))
+      .member("dry_run", request.dry_run)
+      .member("on_behalf", request.on_behalf);
   json.member("tracks", report.tracks).member("matched", report.matched);
   json.member("playlists", report.playlists).member("smart_playlists", report.smart_playlists);
   json.member("stars", report.stars).member("ratings", report.ratings).member("plays", report.plays);
   json.member("play_counts", report.play_counts).member("dates_added", report.dates_added);
   json.member("bookmarks", report.bookmarks).member("radio_stations", report.radio_stations);
+  json.member("unmatched_count", report.unmatched_count).member("ambiguous_count", report.ambiguous_count);
+  write_texts(json, "unknown_codes", report.unknown_codes);
   write_texts(json, "unmatched", report.unmatched);
   json.key("ambiguous").begin_array();
   for (const auto& one : report.ambiguous) {
     write_texts(json.begin_object().member("name", one.name), "candidates", one.candidates);
+    write_texts(json, "codes", one.codes);
     json.end_object();
   }
   json.end_array().key("skipped").begin_array();
@@ -46,7 +55,7 @@ std::string report_json(const importing::Report& report, importing::Source sourc
     write_message(json, one.reason).end_object();
   }
   json.end_array();
-  if (dry_run) {
+  if (request.dry_run) {
     json.key("hash_wanted").begin_array();
     for (const auto index : report.hash_wanted) json.value(index);
     json.end_array();
@@ -69,9 +78,27 @@ core::Result<bool> import_flag(Request& request, std::string_view name) {
                     fmt::format("The parameter {} must be true or false.", name));
 }
 
+core::Result<importing::Choices> import_choices(Request& request) {
+  const auto codes_in = [&request](std::string_view name) {
+    std::set<std::string, std::less<>> codes;
+    std::istringstream list{std::string(request.parameter(name).value_or(""))};
+    for (std::string code; std::getline(list, code, ',');) codes.insert(code);
+    return codes;
+  };
+  importing::Choices choices{codes_in("accept"), codes_in("refuse")};
+  for (const auto& code : choices.accepted) {
+    if (!choices.refused.contains(code)) continue;
+    return core::fail(
+        core::Errc::kInvalidArgument,
+        core::message("import_choice_conflict", "“{}” cannot be both accepted and refused.", code));
+  }
+  return choices;
+}
+
 Reply import_for(Environment& environment, Request& request, core::Principal who) {
   KADENZA_CO_TRY(const bool dry_run, import_flag(request, "dry_run"));
   KADENZA_CO_TRY(const bool restore, import_flag(request, "restore"));
+  KADENZA_CO_TRY(auto choices, import_choices(request));
   KADENZA_CO_TRY(auto body, co_await read_body(environment, request, importing::kImportBytesMax));
   const auto turn = co_await environment.budgets.imports.acquire(environment.options.timeouts.call);
   if (!turn) co_return std::unexpected(overloaded());
@@ -82,10 +109,12 @@ Reply import_for(Environment& environment, Request& request, core::Principal who
   auto& listeners = *environment.listeners;
   auto& journal = dynamic_cast<importing::Journal&>(listeners);  // it is stored with the other personal data
   core::SystemTimers timers;
-  const importing::MergeRequest merging{std::move(who), environment.clock, timers, dry_run, restore};
+  const bool on_behalf = who.key() != caller(request).key();
+  const importing::MergeRequest merging{std::move(who), environment.clock,  timers,   dry_run,
+                                        restore,        std::move(choices), on_behalf};
   KADENZA_CO_TRY(const auto report,
                  co_await importing::merge(std::move(history), matcher, listeners, journal, merging));
-  co_return json_response(report_json(report, source, dry_run));
+  co_return json_response(report_json(report, source, merging));
 }
 
 Reply import_own(Environment& environment, Request& request) {
@@ -114,12 +143,12 @@ std::vector<Route> import_routes() {
        "/api/v1/me/import",
        Access::kLogIn,
        handle<import_own>,
-       {"dry_run", "name", "restore"}},
+       {"dry_run", "name", "restore", "accept", "refuse"}},
       {http::verb::post,
        "/api/v1/users/{name}/import",
        Access::kAdmin,
        handle<import_for_user>,
-       {"dry_run", "restore"}},
+       {"dry_run", "restore", "accept", "refuse"}},
   };
 }
 
