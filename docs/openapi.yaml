@@ -1244,10 +1244,12 @@ paths:
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/me/import:
     post:
-      summary: Import personal data from Kadenza, iTunes, Spotify or Exportify
+      summary: Import personal data from Kadenza, iTunes, Spotify, ListenBrainz or a CSV file
       parameters:
         - { name: dry_run, in: query, description: "Change nothing. Nodes before version 0.5 ignore it, but refuse a body that is compressed with gzip.", schema: { type: boolean, default: false } }
         - { name: restore, in: query, description: "Also add what the user removed after an earlier import.", schema: { type: boolean, default: false } }
+        - { name: accept, in: query, description: "Up to 500 `codes` of uncertain matches, separated by commas. `all` takes the first candidate of the rest.", schema: { type: string } }
+        - { name: refuse, in: query, description: "Codes of candidates not to offer again, or `all`.", schema: { type: string } }
         - { name: name, in: query, description: "The file's name, which names the playlist of a CSV file.", schema: { type: string } }
       requestBody:
         required: true
@@ -1267,6 +1269,8 @@ paths:
         - { name: name, in: path, required: true, schema: { type: string } }
         - { name: dry_run, in: query, description: "Change nothing. Nodes before version 0.5 ignore it, but refuse a body that is compressed with gzip.", schema: { type: boolean, default: false } }
         - { name: restore, in: query, description: "Also add what the user removed after an earlier import.", schema: { type: boolean, default: false } }
+        - { name: accept, in: query, description: "Up to 500 `codes` of uncertain matches, separated by commas. `all` takes the first candidate of the rest.", schema: { type: string } }
+        - { name: refuse, in: query, description: "Codes of candidates not to offer again, or `all`.", schema: { type: string } }
       requestBody:
         required: true
         description: At most 64 MiB, recognised by content. See docs/importing.md.
@@ -1996,7 +2000,7 @@ components:
         album_artist_sort: { type: string }
         disc_subtitle: { type: string }
         musicbrainz_release: { type: string }
-        musicbrainz_artist: { type: string }
+        musicbrainz_artist: { type: string, description: "Several ids are separated by semicolons." }
         musicbrainz_album_artist: { type: string }
         title_qualifier: { type: string }
         album_qualifier: { type: string }
@@ -2402,6 +2406,8 @@ components:
         user: { type: string, description: "The name at the service; may be empty." }
         waiting: { type: integer }
         discarded: { type: integer, description: "Plays that the service refused or the queue dropped, since the node started." }
+        set_aside: { type: integer, description: "Plays that keep failing and are retried hourly. Not in `waiting`." }
+        failures: { type: array, description: "Up to ten of those, and the last refused play.", items: { $ref: "#/components/schemas/Message" } }
         last_sent: { type: [string, "null"], format: date-time }
         retry_at: { type: [string, "null"], format: date-time }
         problem: { oneOf: [{ $ref: "#/components/schemas/Message" }, { type: "null" }] }
@@ -2419,21 +2425,24 @@ components:
         name: { type: string }
         url: { type: string }
         approval_url: { type: string, description: Last.fm only. }
+        contact: { type: string, description: ListenBrainz only. }
         has_api_key: { type: boolean, description: Last.fm only. }
     ScrobbleSettingsChange:
       type: object
-      description: An absent member stays; an empty one is reset. ListenBrainz has only `url`. Key and secret go together.
+      description: An absent member stays; an empty one is reset. ListenBrainz has only `url` and `contact`. Key and secret go together.
       properties:
         url: { type: string, maxLength: 256 }
         approval_url: { type: string, maxLength: 256 }
         api_key: { type: string, maxLength: 128 }
         api_secret: { type: string, maxLength: 128 }
+        contact: { type: string, maxLength: 128 }
     ImportReport:
       type: object
       description: The numbers from `playlists` on count what was added, or would be. Each list has at most 50,000 items.
       required: [playlists, stars, ratings, plays, bookmarks, radio_stations, unmatched]
       properties:
-        source: { type: string, enum: [kadenza, navidrome, subsonic, itunes, spotify, exportify] }
+        source: { type: string, enum: [kadenza, navidrome, subsonic, itunes, spotify, exportify, listenbrainz], description: "`exportify` is any CSV file." }
+        on_behalf: { type: boolean, description: "The import is for another user, so it is reported as if their account were empty." }
         dry_run: { type: boolean }
         tracks: { type: integer, minimum: 0 }
         matched: { type: integer, minimum: 0 }
@@ -2447,7 +2456,10 @@ components:
         bookmarks: { type: integer, minimum: 0 }
         radio_stations: { type: integer, minimum: 0 }
         unmatched: { type: array, items: { type: string } }
-        ambiguous: { type: array, items: { type: object, required: [name, candidates], properties: { name: { type: string }, candidates: { type: array, items: { type: string } } } } }
+        ambiguous: { type: array, items: { type: object, required: [name, candidates], properties: { name: { type: string }, candidates: { type: array, items: { type: string } }, codes: { type: array, description: "One for each candidate.", items: { type: string } } } } }
+        unmatched_count: { type: integer, minimum: 0 }
+        ambiguous_count: { type: integer, minimum: 0 }
+        unknown_codes: { type: array, description: "Those of `accept` and `refuse` that no candidate has.", items: { type: string } }
         skipped: { type: array, description: "Parts that a limit, a rule or the feature level refused.", items: { type: object, required: [name, reason], properties: { name: { type: string }, name_id: { type: string }, reason: { type: string }, detail: { type: string }, message_id: { type: string }, message_args: { type: array, items: {} } } } }
         hash_wanted: { type: array, description: "Only in a dry run, and not limited. Positions of the songs whose file hash could decide their match.", items: { type: integer, minimum: 0 } }
     RadioStation:

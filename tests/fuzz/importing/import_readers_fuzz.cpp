@@ -51,6 +51,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (!response.is_object()) return 0;
   History history;
   (void)SubsonicReader::playlist_ids(response.get_object(), "ana");
-  if (SubsonicReader(history).read(response.get_object())) check_history(history);
+  SubsonicReader reader(history);
+  if (!reader.read(response.get_object())) return 0;
+  reader.finish(false);
+  check_history(history);
   return 0;
 }

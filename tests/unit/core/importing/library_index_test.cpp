@@ -36,6 +36,9 @@ class ImportMatching : public testing::Test {
     add("tour", wanted("Tide", "The Gulls", "On Stage", 190, 8));
     add("intro", wanted("Intro", "The Gulls", "Studio", 60, 1));
     add("marks", wanted("???", "!!!", "", 50));
+    add("pier", wanted("Pier (feat. Vole)", "Heron, Otter & Vole", "Gravel (Extended Edition)", 210, 1));
+    add("lantern", wanted("Lantern", "Heron", "STAY.LIVE.NOW", 120, 2));
+    add("ferry", wanted("Ferry", "Heron", "The Best of Heron", 240, 3));
     index_.seal();
     index_.add_path("Gulls/Stage/07.mp3", SongId{sha256("live").bytes});
     index_.add_path("CD1/01.mp3", SongId{sha256("first").bytes});
@@ -138,6 +141,38 @@ TEST_F(ImportMatching, WantsAHashOnlyIfItCouldChangeTheResult) {
     track.size = size;
     EXPECT_EQ(index_.find(track, ItemKind::kSong).wants_hash, wants) << size;
   }
+}
+
+TEST_F(ImportMatching, ReadsNamesAsSpotifyWritesThem) {
+  EXPECT_EQ(find(wanted("Pier (with Vole)", "Heron", "Gravel", 218)), "pier");
+  EXPECT_EQ(find(wanted("Pier", "Otter")), "pier");
+  EXPECT_EQ(find(wanted("Pier", "Heron & Stoat", "Duets")), "?");
+  for (const char* title : {"Lantern", "Lantern - From \"Some Film\"", "Lantern - 2009 - Remaster"})
+    EXPECT_EQ(find(wanted(title, "Heron")), "lantern") << title;
+  for (const char* title : {"Lantern - 2009", "Lantern - Radio Edit"})
+    EXPECT_EQ(find(wanted(title, "Heron")), "?") << title;
+  EXPECT_EQ(find(wanted("Rust - Live", "The Gulls", "Live at Leeds")), "concert");
+}
+
+TEST_F(ImportMatching, TakesTheOnlySongOfItsNameUnlessItsLengthDisagrees) {
+  auto track = wanted("Ferry", "Heron", "Debut");
+  EXPECT_EQ(find(track), "ferry");
+  track.streamed_ms = 100'000;
+  EXPECT_EQ(find(track), "ferry");
+  track.streamed_whole = true;
+  EXPECT_EQ(find(track), "?");
+  track = wanted("Lantern", "Heron");
+  track.streamed_ms = 180'000;
+  EXPECT_EQ(find(track), "?");
+  track = wanted("Tide", "The Gulls");
+  track.streamed_ms = 150'400;
+  EXPECT_EQ(find(track), "remaster");
+}
+
+TEST_F(ImportMatching, KnowsAFileWhoseSubtitleTheServerAppended) {
+  auto track = wanted("Harbour (Live)", "The Gulls", "On Stage (Japan)", 260);
+  track.size = 1002;
+  EXPECT_EQ(find(track), "live");
 }
 
 }  // namespace

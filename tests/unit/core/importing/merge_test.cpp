@@ -56,6 +56,8 @@ class ImportMerge : public testing::LocalLibraryTest<SystemClock> {
   using Lists = std::multimap<std::string, std::vector<std::string>>;
   struct Options {
     bool dry_run = false, restore = false;
+    Choices choices = {};
+    bool on_behalf = false;
   };
   static constexpr Deadline kNoDeadline = Deadline::max();
 
@@ -93,10 +95,11 @@ class ImportMerge : public testing::LocalLibraryTest<SystemClock> {
   }
 
   /// Returns what was added, and keeps the rest in `report_`.
-  Counts import_file(const std::string& content, Options options) {
+  Counts import_file(const std::string& content, const Options& options) {
     Matcher matcher({*library_, [] { return kNoDeadline; }});
-    report_ = must(merge(read_history(content, "").value(), matcher, *listeners_, *listeners_,
-                         {who_, clock_, timers_, options.dry_run, options.restore}));
+    report_ = must(
+        merge(read_history(content, "").value(), matcher, *listeners_, *listeners_,
+              {who_, clock_, timers_, options.dry_run, options.restore, options.choices, options.on_behalf}));
     Counts counts{{"playlists", report_.playlists},
                   {"smart_playlists", report_.smart_playlists},
                   {"stars", report_.stars},
@@ -110,7 +113,7 @@ class ImportMerge : public testing::LocalLibraryTest<SystemClock> {
     return counts;
   }
   /// In the format in which the command sends it.
-  Counts run(const Export& data, Options options) {
+  Counts run(const Export& data, const Options& options) {
     History history;
     history.source = data.source;
     for (const auto& entry : data.entries) EXPECT_TRUE(history.add(entry));
@@ -483,6 +486,85 @@ TEST_F(ImportMerge, AnExportedSongIsNotTakenForANamesakeOfAnotherLength) {
   noon.duration = 1s;
   EXPECT_EQ(run({.source = Source::kKadenza, .entries = {noon}}), (Counts{{"ratings", 1}}));
   EXPECT_EQ(report_.matched, 1U);
+}
+
+TEST_F(ImportMerge, AReportForSomebodyElseDoesNotDependOnWhatTheUserHas) {
+  auto [data, all] = everything();
+  who_ = {"ana", Role::kListener};
+  all.erase("dates_added");
+  all.erase("radio_stations");
+  run(data);
+  remove("Smart");
+  mark({.item = item_of(data.entries[0]), .rating = 1});
+  data.entries[0].rating = 5;
+  for (const bool dry_run : {true, false}) {
+    EXPECT_EQ(run(data, {.dry_run = dry_run, .on_behalf = true}), all);
+    EXPECT_THAT(report_.skipped, IsEmpty());
+  }
+  EXPECT_EQ(playlists(), (Lists{{"Mix", {"Noon", "Dawn"}}}));
+}
+
+TEST_F(ImportMerge, ARatingFollowsTheSourceUntilTheUserChangesIt) {
+  auto dawn = stored("Dawn"), noon = stored("Noon");
+  dawn.rating = noon.rating = 4;
+  run({.entries = {dawn, noon}});
+  mark({.item = item_of(noon), .rating = 2});
+  dawn.rating = noon.rating = 5;
+  EXPECT_EQ(run({.entries = {dawn, noon}}), (Counts{{"ratings", 1}}));
+  EXPECT_EQ(report_.skipped.at(0).reason.id(), "import_ratings_kept");
+  EXPECT_EQ(annotation(dawn).rating, 5);
+  EXPECT_EQ(annotation(noon).rating, 2);
+}
+
+TEST_F(ImportMerge, RemembersWhichUncertainMatchesWereAcceptedAndRefused) {
+  Export data{.playlists = {{.name = "Mix", .songs = {0, 1, 2}}}};
+  for (const std::string title : {"A", "B", "C"}) {
+    stored(title);
+    data.entries.push_back(named(title + " - Radio Edit"));
+  }
+  run(data, {.dry_run = true, .choices = {.refused = {"all"}}});
+  run(data);
+  ASSERT_EQ(report_.ambiguous_count, 3U);
+  run(data, {.choices = {{report_.ambiguous[2].codes.at(0), "typo"}, {report_.ambiguous[1].codes.at(0)}}});
+  EXPECT_THAT(report_.unknown_codes, ElementsAre("typo"));
+  EXPECT_THAT(run(data), IsEmpty());
+  EXPECT_EQ(report_.ambiguous_count, 1U);
+  run(data, {.choices = {.accepted = {"all"}}});
+  EXPECT_EQ(playlists(), (Lists{{"Mix", {"A", "C"}}}));
+  EXPECT_THAT(report_.unmatched, ElementsAre("Ana Ruiz - B - Radio Edit"));
+  run(data, {.restore = true});
+  EXPECT_EQ(report_.ambiguous_count, 1U);
+}
+
+TEST_F(ImportMerge, RulesThatKadenzaLacksLeaveAnOrdinaryPlaylist) {
+  const Export data{
+      .entries = {stored("Dawn"), stored("Noon")},
+      .playlists = {
+          {.name = "Rest", .rules = R"({"all": [{"notInPlaylist": {"id": "calm"}}]})"},
+          {.name = "Calm", .songs = {1}, .rules = R"({"all": [{"is": {"mood": "calm"}}]})", .key = "calm"}}};
+  EXPECT_EQ(run(data), (Counts{{"playlists", 1}, {"smart_playlists", 1}}));
+  EXPECT_THAT(report_.skipped.at(0).reason, HasSubstr("ordinary playlist"));
+  EXPECT_THAT(run(data), IsEmpty());
+  EXPECT_EQ(playlists(), (Lists{{"Calm", {"Noon"}}, {"Rest", {"Dawn"}}}));
+}
+
+TEST_F(ImportMerge, NavidromesNewIdsDoubleNothing) {
+  Export data{.entries = {stored("Dawn")},
+              .playlists = {{.name = "A", .songs = {0}, .key = "0f8a5c2e-1b3d-4e6f-8a9b-0c1d2e3f4a5b"},
+                            {.name = "B", .songs = {0}, .key = "Zx3kQ9mB7vLp2RtY8wNc4H"}}};
+  run(data);
+  remove("A");
+  edit("B", {.name = "Renamed"});
+  data.playlists[0].key = "0tk7avDh5ZQHNMAiJKHpmX";
+  data.playlists[1].key = "3ghnhbNOFSFQuh0qgMpKwJ";
+  EXPECT_THAT(run(data), IsEmpty());
+}
+
+TEST_F(ImportMerge, APlayThatKadenzaScrobbledDoesNotComeBack) {
+  auto noon = stored("Noon");
+  must(listeners_->add_plays(who_, {{id_of(noon), kLongAgo + 3min}}, kNoDeadline));
+  noon.plays = {kLongAgo, kLongAgo + 1h + 3min, kLongAgo + 1h};
+  EXPECT_EQ(run({.source = Source::kListenBrainz, .entries = {noon}}), (Counts{{"plays", 2}}));
 }
 
 }  // namespace

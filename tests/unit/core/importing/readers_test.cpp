@@ -40,11 +40,11 @@ TEST(ImportDurations, MayHaveASpreadsheetsSpacesAndUnit) {
   }
 }
 
-TEST(ImportSubsonicDates, ASongIsNotNewerThanItsAlbum) {
+TEST(ImportSubsonicDates, ASongHasItsAlbumsDateUnlessItCameLater) {
   const auto response = boost::json::parse(R"({
     "albumList2": {"album": [{"id": "a", "name": "A", "created": "2015-01-01T00:00:00Z"}]},
     "searchResult3": {"song": [{"id": "1", "albumId": "a", "created": "2024-01-01T00:00:00Z"},
-                               {"id": "2", "albumId": "a", "created": "2011-01-01T00:00:00Z"}]}})");
+                               {"id": "2", "albumId": "a", "created": "2020-01-01T00:00:00Z"}]}})");
   History history;
   SubsonicReader reader(history);
   for (const char* list : {"albumList2", "searchResult3"}) {
@@ -52,9 +52,10 @@ TEST(ImportSubsonicDates, ASongIsNotNewerThanItsAlbum) {
     page[list] = response.at(list);
     ASSERT_TRUE(reader.read(page).has_value());
   }
+  reader.finish(false);
   ASSERT_EQ(history.entries().size(), 3U);
-  EXPECT_TRUE(history.entries()[1].added == parse_time("2015-01-01T00:00:00Z"));
-  EXPECT_TRUE(history.entries()[2].added == parse_time("2011-01-01T00:00:00Z"));
+  EXPECT_TRUE(history.entries()[1].added == parse_time("2024-01-01T00:00:00Z"));
+  EXPECT_TRUE(history.entries()[2].added == parse_time("2015-01-01T00:00:00Z"));
 }
 
 TEST(ImportTimes, HaveManyForms) {
@@ -145,6 +146,64 @@ TEST(ImportReaders, RefuseAnIndexThatIsNoSong) {
       labels_in(
           "{\"format\":\"kadenza-history\"}\n{\"type\":\"album\"}\n{\"type\":\"playlist\",\"songs\":[0]}"),
       Labels{"import_unknown_song"});
+}
+
+TEST(ImportReaders, TakeAirsonicsStarredFoldersButNotItsSharedPlayCounts) {
+  const auto response = boost::json::parse(R"({"albumList2": {"album": {"id": "1", "name": "Other"}},
+    "starred": {"song": {"id": "2", "title": "Pier", "playCount": 9},
+                "album": {"id": "1", "title": "2001 Gravel", "album": "Gravel", "artist": "Heron"}}})");
+  for (const bool wanted : {false, true}) {
+    History history;
+    SubsonicReader reader(history);
+    ASSERT_TRUE(reader.read(response.get_object()));
+    reader.finish(wanted);
+    ASSERT_EQ(history.entries().size(), 3U);
+    EXPECT_FALSE(history[0].starred);
+    EXPECT_EQ(std::tuple(history[2].label(), history[2].starred), std::tuple("Heron - Gravel", true));
+    EXPECT_EQ(history[1].play_count, wanted ? 9U : 0U);
+    EXPECT_EQ(history.skipped.empty(), wanted);
+  }
+}
+
+TEST(ImportReaders, TakeAnyTableWithTitleAndArtist) {
+  EXPECT_EQ(labels_in("Track;ARTIST;Title;Length\n7;Heron, Jr.;Pier;3:35\n"),
+            Labels{"Heron, Jr. - Pier 215000"});
+  const auto library = read_history(
+                           "Track name,Artist name,Playlist name,Type\nPier,Heron,Favorite Songs,Favorite\n"
+                           "Pier,Heron,Road,Playlist\nMoss,Heron,Home,Playlist\n",
+                           "")
+                           .value();
+  EXPECT_TRUE(library.entries().at(0).starred);
+  ASSERT_EQ(library.playlists().size(), 2U);
+  EXPECT_EQ(library.playlists()[1].name, "Home");
+}
+
+TEST(ImportReaders, TakeThePlaysOfLastFmAndListenBrainz) {
+  const std::string listen = R"({"listened_at":1612096440.000000,"recording_msid":"m",)"
+                             R"("track_metadata":{"artist_name":"Heron","track_name":"Pier"}})";
+  for (const auto& file :
+       Labels{"Heron,Gravel,Pier,31 Jan 2021 12:34\n", "uts,utc_time,artist,track\n1612096440,,Heron,Pier\n",
+              listen, '[' + listen + ']'}) {
+    const auto history = read_history(file, "").value();
+    EXPECT_EQ(history.entries().at(0).label(), "Heron - Pier");
+    EXPECT_EQ(history.entries().at(0).plays, std::vector{*parse_time("2021-01-31 12:34")}) << file;
+    EXPECT_TRUE(history.playlists().empty());
+  }
+  EXPECT_TRUE(read_history("{\"score\":1,\"recording_msid\":\"m\"}\n" + listen, "").value()[0].starred);
+}
+
+TEST(ImportReaders, SayWhyAFileGivesNothing) {
+  for (const char* file : {"# mine\n{\"tracks\":[{\"track\":\"Pier\",\"uri\":\"spotify:track:1\"}]}",
+                           "Title,Artist\n,Heron\n", "Title,Artist,Played at\nPier,Heron,01/02/2020 03:04\n"})
+    EXPECT_EQ(labels_in(file), Labels{"import_file_unusable"}) << file;
+}
+
+TEST(ImportReaders, CheckTheChecksumOfGzip) {
+  auto packed = write_lines(History());
+  EXPECT_EQ(labels_in(packed + packed), Labels());
+  EXPECT_EQ(labels_in(packed.substr(0, packed.size() - 1)), Labels{"import_file_damaged"});
+  ++packed[packed.size() - 8];
+  EXPECT_EQ(labels_in(packed), Labels{"import_file_damaged"});
 }
 
 }  // namespace

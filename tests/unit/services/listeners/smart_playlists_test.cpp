@@ -360,7 +360,7 @@ TEST(Nsp, RefusesWhatItCannotKeepByName) {
       {std::string(50'000, '['), "limits"},
   };
   for (const auto& [text, error] : cases) {
-    const auto file = core::smart::parse_nsp(text);
+    const auto file = core::smart::canonical_rules(text);
     ASSERT_FALSE(file) << text;
     EXPECT_THAT(std::string(file.error().detail), ::testing::HasSubstr(error));
   }

@@ -58,6 +58,7 @@ struct FakeWeb final : Web {
     if (call.body.empty()) return HttpReply{200, R"({"valid":true,"user_name":"remote"})"};
     if (call.authorization == "Token broken") return HttpReply{500, "{}"};
     if (call.body.contains("invalid")) return HttpReply{400, "{}"};
+    if (!poison.empty() && call.body.contains(poison)) return HttpReply{500, R"({"error":"Database error"})"};
     const auto body = parse_json(call.body);
     for (const auto& listen : member_of(body, "payload").as_array()) {
       (text_of(body, "listen_type") == "playing_now" ? playing : listens)
@@ -68,6 +69,7 @@ struct FakeWeb final : Web {
 
   const core::Clock& clock;
   bool down = false;
+  std::string poison;
   std::deque<HttpReply> scripted;
   std::vector<HttpCall> calls;
   std::vector<core::Instant> times;
@@ -395,6 +397,59 @@ TEST_F(Scrobbling, LastFmKeepsWhatIsOverTheDailyLimitAndSkipsShortSongs) {
   EXPECT_TRUE(web.calls[2].body.contains("track%5B0%5D=tomorrow"));
   EXPECT_EQ(node->counts(Service::kLastFm).sent, 2U);
   EXPECT_EQ(node->counts(Service::kLastFm).refused, 1U);
+}
+
+TEST_F(Scrobbling, APlayThatKeepsFailingIsSetAsideAndSentLater) {
+  web.poison = "cursed";
+  play(ana, {"a", "cursed", "c"});
+  pass(120s);
+  EXPECT_EQ(web.listens, (Titles{"a", "c"}));
+  EXPECT_EQ(status().waiting, 0U);
+  EXPECT_EQ(status().set_aside, 1U);
+  const auto failure = status().failures.at(0);
+  EXPECT_TRUE(failure.contains("cursed") && failure.contains("Database error")) << failure;
+  web.calls.clear();
+  clock.elapsed += 1h;
+  pass(60s);
+  EXPECT_EQ(web.calls.size(), 1U);
+  web.poison.clear();
+  clock.elapsed += 1h;
+  pass(2s);
+  EXPECT_EQ(web.listens, (Titles{"a", "c", "cursed"}));
+  EXPECT_TRUE(status().failures.empty());
+}
+
+TEST_F(Scrobbling, EveryNodeShowsTheServicesReasonWithoutTheToken) {
+  web.scripted.push_back({401, R"({"error":"Verify the email of ana-token"})"});
+  play(ana, {"a"});
+  pass(2s);
+  const auto problem = start("other.db")->status(ana, kBrainz).problem.value();
+  EXPECT_TRUE(problem.contains("Verify the email of ***")) << problem;
+}
+
+TEST_F(Scrobbling, LastFmsLimitForOneAccountDelaysNoOther) {
+  connect_lastfm();
+  web.scripted = {
+      {200, R"({"session":{"key":"other"}})"}, {429, R"({"error":29})"}, {200, R"({"scrobbles":{}})"}};
+  ASSERT_TRUE(run(node->connect(bo, Service::kLastFm, "approved", "")));
+  play(ana, {"a"});
+  play(bo, {"b"});
+  pass(30s, Service::kLastFm);
+  EXPECT_EQ(node->counts(Service::kLastFm).sent, 1U);
+  EXPECT_EQ(status(Service::kLastFm).waiting, 1U);
+}
+
+TEST(ScrobbleTrack, NamesItsArtistsAsEachServiceExpects) {
+  const std::string first = "0f8a5c2e-1b3d-4e6f-8a9b-0c1d2e3f4a5b", second = "1" + first.substr(1);
+  core::Song song;
+  song.tags.title = "Pier";
+  song.tags.artist = "Heron; Otter";
+  song.tags.musicbrainz_artist = first + "; " + second;
+  const Track track = Track::decode(Track::of(song).encode()).value();
+  EXPECT_TRUE(lastfm().now_playing({}, "", track).body.contains("artist=Heron&"));
+  EXPECT_TRUE(listenbrainz().now_playing({}, "", track).body.contains(first + "\",\"" + second));
+  song.tags.artist = "Unknown Artist";
+  EXPECT_FALSE(listenbrainz().takes(Track::of(song)));
 }
 
 TEST(ScrobbleProblem, AnUntrustedCertificateHasARemedyForNodes) {
