@@ -370,6 +370,10 @@ core::MusicLibrary& Music::library() {
   return *parts_->library;
 }
 
+void Music::evict(const core::Song& row) {
+  parts_->cache->remove(row.id, row.audio);
+}
+
 services::library::InPlaceSongs& Music::in_place() {
   return *parts_->in_place;
 }

@@ -72,6 +72,8 @@ class Music {
 
   core::MusicLibrary& library();
   services::library::InPlaceSongs& in_place();
+  /// Drops what was cached of this row's file while it played through this node. Blocking; any thread.
+  void evict(const core::Song& row);
   core::Network& network();
   /// On any thread.
   core::Task<core::Result<core::LibraryHealth>> check_health();

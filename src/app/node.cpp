@@ -202,6 +202,7 @@ struct Node::Parts {
   core::SystemTimers folder_timers;
   std::unique_ptr<LibraryFolders> folders;
   std::unique_ptr<services::transcoding::SandboxTranscoder> transcoder;
+  std::atomic<bool> has_transcoder = false;  ///< the folders start before it
   std::unique_ptr<Https> https;
   std::optional<Ballast> ballast;
   std::unique_ptr<HealthMonitor> health;
@@ -416,6 +417,16 @@ Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
                                      .first_admin = first_admin,
                                      .on_held = [this] { folders_held = true; }};
   if (music) context.check_caught_up = [this] { return music->check_caught_up(); };
+  context.scrub_every = options.scrub_every;
+  context.users = [this] {
+    std::vector<std::string> keys;
+    for (const auto& user : accounts().book().users()) keys.push_back(user.key());
+    return keys;
+  };
+  context.evict = [this](const core::Song& row) {
+    if (music) music->evict(row);
+    if (has_transcoder) transcoder->evict(row.audio);
+  };
   KADENZA_TRY(auto service, services::folders::FolderService::open(std::move(context), options.folders));
   folders = std::make_unique<LibraryFolders>(std::move(service));
   folders->add_commands(control);
@@ -527,6 +538,7 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
                         blocking.get_executor(), options.data, check_level});
   dependencies.scrobbling = &scrobbling->scrobbler();
   dependencies.transcoder = transcoder.get();
+  has_transcoder = true;
   dependencies.users = users.get();
   if (cluster) {
     dependencies.invite_node = [this](std::string name,

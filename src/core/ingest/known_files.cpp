@@ -69,6 +69,12 @@ struct KnownFileReader {
     return taken;
   }
 
+  Digest digest() {
+    Digest read;
+    std::ranges::copy(bytes(Digest::kBytes), read.bytes.begin());
+    return read;
+  }
+
   FileIdentity identity() {
     KnownFileReader fields{bytes()};
     FileIdentity read;
@@ -88,6 +94,43 @@ std::uint64_t index_key(const Id<Tag>& id) {
   return key;
 }
 
+FileIdentity as_applied(const KnownFile& file, FileIdentity identity) {
+  if (file.applied != Digest{}) identity.file = file.applied;
+  return identity;
+}
+
+std::string folder_fields(const KnownFile& file) {
+  std::string out;
+  for (const WallTime time : {file.since, file.until})
+    put_number(out, static_cast<std::uint64_t>(time.time_since_epoch().count()));
+  put_number(out, file.changes);
+  put_number(out, static_cast<std::uint64_t>(file.gap));
+  put_id(out, file.applied);
+  put_number(out, file.suspect ? static_cast<std::uint64_t>(file.suspect->kind) : 0);
+  if (!file.suspect) return out;
+  const FileStamp& stamp = file.suspect->stamp;
+  for (const auto number : {stamp.size, stamp.modified_ns, stamp.changed_ns}) put_number(out, number);
+  put_id(out, file.suspect->hash);
+  put_number(out, file.suspect->has_good_copy ? 1 : 0);
+  return out;
+}
+
+/// Fields that an earlier release did not write read as zero.
+void read_folder_fields(KnownFileReader in, KnownFile& file) {
+  for (auto* time : {&file.since, &file.until}) *time = WallTime(std::chrono::milliseconds(in.number()));
+  file.changes = static_cast<std::uint32_t>(in.number());
+  file.gap = static_cast<KnownFile::Gap>(in.number());
+  file.applied = in.digest();
+  const auto kind = in.number();
+  if (kind == 0) return;
+  Damage damage{static_cast<Damage::Kind>(kind)};
+  for (auto* number : {&damage.stamp.size, &damage.stamp.modified_ns, &damage.stamp.changed_ns})
+    *number = in.number();
+  damage.hash = in.digest();
+  damage.has_good_copy = in.number() != 0;
+  file.suspect = damage;
+}
+
 }  // namespace
 
 std::string encode_known_file(const KnownFile& file) {
@@ -97,7 +140,10 @@ std::string encode_known_file(const KnownFile& file) {
            static_cast<std::uint64_t>(file.duration.count()), file.deleted ? 1U : 0U, file.songs.size()})
     put_number(out, number);
   for (const FileIdentity& identity : file.songs) put_identity(out, identity);
-  if (file.hash != Digest{}) put_id(out, file.hash);
+  const auto more = folder_fields(file);
+  const bool has_more = more.find_first_not_of('\0') != std::string::npos;
+  if (has_more || file.hash != Digest{}) put_id(out, file.hash);
+  if (has_more) put_bytes(out, more);
   return out;
 }
 
@@ -109,8 +155,9 @@ std::optional<KnownFile> decode_known_file(std::string_view bytes) {
   file.duration = std::chrono::milliseconds(in.number());
   file.deleted = (in.number() & 1U) != 0;
   for (auto count = in.number(); count > 0 && in.valid; --count) file.songs.push_back(in.identity());
-  if (auto appended = in; !in.rest.empty())
-    std::ranges::copy(appended.bytes(Digest::kBytes), file.hash.bytes.begin());
+  auto appended = in;
+  file.hash = appended.digest();
+  read_folder_fields({appended.bytes()}, file);
   return in.valid ? std::optional(std::move(file)) : std::nullopt;
 }
 
@@ -150,6 +197,7 @@ void KnownFiles::index(Entry entry, bool add) {
     if (identity.stream != Digest{}) update(by_stream_, index_key(identity.stream));
   }
   if (entry->second.hash != Digest{}) update(by_song_, index_key(entry->second.hash));
+  if (entry->second.suspect) update(by_song_, index_key(entry->second.suspect->hash));
   if (entry->second.songs.size() == 1)
     update(by_duration_, static_cast<std::uint64_t>(entry->second.duration.count()));
 }
@@ -172,7 +220,7 @@ void KnownFiles::erase(std::string_view path) {
 std::vector<PreviousFile> KnownFiles::same_path(std::string_view path) const {
   std::vector<PreviousFile> found;
   if (const KnownFile* file = find(path)) {
-    for (const FileIdentity& identity : file->songs) found.push_back({Relation::kSamePath, identity});
+    for (const FileIdentity& identity : file->songs) found.push_back({Relation::kSamePath, as_applied(*file, identity)});
   }
   return found;
 }
@@ -186,7 +234,7 @@ std::vector<PreviousFile> KnownFiles::previous(std::string_view path, const Dige
     const auto gone = other == path ? std::nullopt : is_gone(other, file);
     for (const FileIdentity& identity : file.songs) {
       if (gone.has_value() && identity.stream == stream)
-        found.push_back({*gone ? Relation::kVanished : Relation::kPresent, identity});
+        found.push_back({*gone ? Relation::kVanished : Relation::kPresent, as_applied(file, identity)});
     }
   }
   return found;
@@ -220,9 +268,19 @@ std::vector<std::string> KnownFiles::paths_of(const SongId& song) const {
   const auto key = index_key(song);
   for (auto at = by_song_.lower_bound({key, nullptr}); at != by_song_.end() && at->first == key; ++at) {
     const auto& [path, file] = *at->second;
-    if (file.hash.bytes == song.bytes ||
+    if (file.hash.bytes == song.bytes || (file.suspect && file.suspect->hash.bytes == song.bytes) ||
         std::ranges::find(file.songs, song, &FileIdentity::song) != file.songs.end())
       paths.push_back(path);
+  }
+  return paths;
+}
+
+std::vector<std::string> KnownFiles::paths_with(const Digest& stream) const {
+  std::vector<std::string> paths;
+  const auto key = index_key(stream);
+  for (auto at = by_stream_.lower_bound({key, nullptr}); at != by_stream_.end() && at->first == key; ++at) {
+    const auto& [path, file] = *at->second;
+    if (std::ranges::count(file.songs, stream, &FileIdentity::stream) > 0) paths.push_back(path);
   }
   return paths;
 }

@@ -25,13 +25,41 @@ struct FileStamp {
   friend bool operator==(const FileStamp&, const FileStamp&) = default;
 };
 
+/// A change to a file of a library folder that looks like damage rather than an edit.
+struct Damage {
+  /// Values are stored; never renumber.
+  enum class Kind : std::uint8_t { kUnparsable = 1, kUndecodable = 2, kShorter = 3, kSameTime = 4 };
+
+  Kind kind = Kind::kUnparsable;
+  FileStamp stamp = {};  ///< of the changed file
+  Digest hash = {};      ///< likewise
+  /// The rest of the entry describes the good version. False: no node had that, so it describes this one.
+  bool has_good_copy = true;
+
+  friend bool operator==(const Damage&, const Damage&) = default;
+};
+
 struct KnownFile {
+  /// Why the file on disk is not backed up. Values are stored; never renumber.
+  enum class Gap : std::uint8_t { kNone = 0, kTooLarge = 1, kUnreadable = 2 };
+
   FileStamp stamp;
   std::vector<FileIdentity> songs;  ///< from UploadOutcome::source; one for each track of a CUE image
   std::chrono::milliseconds duration{0};
   bool deleted = false;     ///< it has vanished, and is remembered for a move or a restore
   std::uint32_t shard = 0;  ///< of a replicated list, from 1; not encoded
   Digest hash = {};         ///< of a CUE image or a file without songs in a library folder; otherwise zero
+
+  // Only in library folders.
+  WallTime since{};  ///< the scan that found this version at this path; zero if unknown
+  WallTime until{};  ///< the scan that found it deleted or replaced; zero if present or unknown
+  std::uint32_t changes = 0;  ///< the versions that came before it in quick succession
+  Gap gap = Gap::kNone;       ///< the entry describes an earlier version, if it has a hash or songs
+  Digest applied = {};        ///< the version that its song has, if it changed while the song was removed
+  std::optional<Damage> suspect = {};
+
+  /// An empty file needs no hold: its entry is its backup.
+  bool is_empty() const { return stamp.size == 0 && gap == Gap::kNone; }
 
   friend bool operator==(const KnownFile&, const KnownFile&) = default;
 };
@@ -43,7 +71,7 @@ std::optional<KnownFile> decode_known_file(std::string_view bytes);
 std::string encode_previous_file(const PreviousFile& file);
 std::optional<PreviousFile> decode_previous_file(std::string_view text);
 
-/// Known files by path, which may be any bytes. About 600 bytes a file. One thread.
+/// Known files by path, which may be any bytes. About 750 bytes a file. One thread.
 class KnownFiles {
  public:
   using Files = std::map<std::string, KnownFile, std::less<>>;
@@ -70,8 +98,10 @@ class KnownFiles {
   std::vector<PreviousFile> previous(std::string_view path, std::chrono::milliseconds duration,
                                      const TagPrint& tags, const IsGone& is_gone) const;
   /// The paths that became this song. Those that are gone have moved if another path has just become it.
-  /// Given a KnownFile::hash, the paths that have it.
+  /// Given a KnownFile::hash or Damage::hash, the paths that have it.
   std::vector<std::string> paths_of(const SongId& song) const;
+  /// The paths with this audio, whatever their tags.
+  std::vector<std::string> paths_with(const Digest& stream) const;
 
  private:
   using Entry = const Files::value_type*;

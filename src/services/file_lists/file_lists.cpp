@@ -9,6 +9,8 @@
 
 #include <fmt/format.h>
 
+#include "services/file_lists/shards.hpp"
+
 namespace kadenza::services::file_lists {
 namespace {
 
@@ -16,27 +18,12 @@ using core::Result;
 using core::Task;
 using core::ingest::KnownFile;
 using listeners::Document;
-using listeners::NextStamp;
 using listeners::Store;
-using Fields = std::map<std::string, std::optional<std::string>>;  ///< none: remove it
 
 constexpr std::string_view kFoldersDocument = "library-folders";
-/// Leaves room for entries to grow when their files are retagged.
-constexpr std::size_t kShardBytes = documents::kDocumentBytesMax / 4;
-constexpr std::size_t kEntryOverheadBytes = 32;
+constexpr std::string_view kLeftOutField = "left_out";
 
-Task<Result<void>> write_fields(Store& store, std::string name, Fields fields, core::Deadline deadline) {
-  Store::Change change = [&fields](Document& document, const NextStamp& next) -> Result<void> {
-    for (const auto& [key, value] : fields)
-      value ? document.fields.put(key, *value, next()) : document.fields.remove(key, next());
-    return {};
-  };
-  Store::Fallback fallback;
-  fallback.receipt = core::Receipt(true);
-  KADENZA_CO_TRY_VOID(
-      co_await store.edit_available(std::move(name), std::move(change), std::move(fallback), deadline));
-  co_return Result<void>();
-}
+}  // namespace
 
 std::string index_name(std::string_view folder_id) {
   return fmt::format("folder-files/{}", folder_id);
@@ -45,22 +32,6 @@ std::string index_name(std::string_view folder_id) {
 std::string shard_name(std::string_view folder_id, std::uint32_t shard) {
   return fmt::format("{}/{}", index_name(folder_id), shard);
 }
-
-std::uint32_t shard_count(const Document& index) {
-  std::uint32_t count = 0;
-  for (const auto& [key, entry] : index.fields.entries()) {
-    std::uint32_t shard = 0;
-    std::from_chars(key.data(), key.data() + key.size(), shard);
-    count = std::max(count, shard);
-  }
-  return count;
-}
-
-std::size_t entry_bytes(std::string_view path, std::string_view value) {
-  return path.size() + value.size() + kEntryOverheadBytes;
-}
-
-}  // namespace
 
 Task<Result<std::vector<ListedFolder>>> listed_folders(Store& store, core::Deadline deadline) {
   std::string name(kFoldersDocument);
@@ -103,22 +74,40 @@ Task<Result<bool>> visit_files(Store& store, std::string folder_id, FileVisitor 
     complete = complete && read.complete;
     for (const auto& field : read.document.fields.entries()) {
       if (!field.second.value) continue;
-      if (const auto file = core::ingest::decode_known_file(*field.second.value)) visit(field.first, *file);
+      auto file = core::ingest::decode_known_file(*field.second.value);
+      if (!file) continue;
+      file->shard = shard;
+      visit(field.first, *file);
     }
   }
   co_return complete;
 }
 
+Task<Result<std::uint64_t>> left_out(Store& store, std::string folder_id, core::Deadline deadline) {
+  KADENZA_CO_TRY(const auto index, co_await store.read(index_name(folder_id), deadline));
+  const auto& fields = index.document.fields.entries();
+  const auto count = fields.find(std::string(kLeftOutField));
+  co_return count == fields.end() ? 0 : leading_number(count->second.value.value_or(""));
+}
+
+Task<Result<void>> set_left_out(Store& store, std::string_view folder_id, std::uint64_t files, core::Deadline deadline) {
+  Fields fields{{std::string(kLeftOutField), std::to_string(files)}};
+  return write_fields(store, index_name(folder_id), std::move(fields), deadline);
+}
+
 Task<Result<bool>> FileList::load(core::Deadline deadline) {
   KADENZA_CO_TRY(const auto index, co_await store_.read(index_name(id_), deadline));
   bool complete = index.complete;
+  if (was_complete_ && !complete) co_return false;
   announced_shards_ = std::max(announced_shards_, shard_count(index.document));
   shards_ = std::max(shards_, announced_shards_);
   for (std::uint32_t shard = 1; shard <= announced_shards_; ++shard) {
     KADENZA_CO_TRY(const auto read, co_await store_.read(shard_name(id_, shard), deadline));
     complete = complete && read.complete;
+    if (was_complete_ && !complete) break;  // it may be older than what is in memory
     take_shard(shard, read.document);
   }
+  was_complete_ = was_complete_ || complete;
   co_return complete;
 }
 
@@ -127,12 +116,20 @@ void FileList::take_shard(std::uint32_t shard, const Document& document) {
   if (shard == shards_) last_shard_bytes_ = std::max(last_shard_bytes_, document.live_bytes());
   for (const auto& [path, entry] : document.fields.entries()) {
     auto file = entry.value ? core::ingest::decode_known_file(*entry.value) : std::nullopt;
-    if (!file || unsaved_.contains({shard, path})) continue;
-    if (const KnownFile* other = known_.find(path); other != nullptr && other->shard != shard) {
+    if (unsaved_.contains({shard, path})) continue;
+    const KnownFile* other = known_.find(path);
+    if (!entry.value && other != nullptr && other->shard == shard) {
+      merged_.push_back(path);
+      known_.erase(path);
+    }
+    if (!file) continue;
+    if (other != nullptr && other->shard != shard) {
       unsaved_.emplace(std::min(shard, other->shard), path);
       if (other->shard > shard) continue;
     }
     file->shard = shard;
+    if (other != nullptr && *other == *file) continue;
+    if (was_complete_) merged_.push_back(path);
     known_.put(path, std::move(*file));
   }
 }

@@ -38,6 +38,14 @@ core::Task<core::Result<void>> list_folder(listeners::Store& store, ListedFolder
 core::Task<core::Result<void>> unlist_folder(listeners::Store& store, std::string id,
                                              core::Deadline deadline);
 
+/// The documents of a list. Shards count from 1, as KnownFile::shard does.
+std::string index_name(std::string_view folder_id);
+std::string shard_name(std::string_view folder_id, std::uint32_t shard);
+
+/// How many of the folder's files are not listed because of their type or place. Excluded ones do not count.
+core::Task<core::Result<std::uint64_t>> left_out(listeners::Store& store, std::string folder_id, core::Deadline deadline);
+core::Task<core::Result<void>> set_left_out(listeners::Store& store, std::string_view folder_id, std::uint64_t files, core::Deadline deadline);
+
 using FileVisitor = std::function<void(const std::string& path, const core::ingest::KnownFile& file)>;
 /// Passes the saved files of a folder to `visit`, with one shard in memory at a time. If a path comes twice,
 /// the later entry counts. False if too few nodes answered, so that files may be missing.
@@ -53,6 +61,8 @@ class FileList {
 
   /// Reads all shards; unsaved changes win. False if too few nodes answered, so that files may be missing.
   core::Task<core::Result<bool>> load(core::Deadline deadline);
+  /// The paths whose entries have been changed by loads after the first complete one, since the last call.
+  std::vector<std::string> take_merged() { return std::exchange(merged_, {}); }
 
   const std::string& id() const { return id_; }
   const core::ingest::KnownFiles& known() const { return known_; }
@@ -73,6 +83,8 @@ class FileList {
   std::set<std::pair<std::uint32_t, std::string>> unsaved_;  ///< shard and path
   std::uint32_t shards_ = 0, announced_shards_ = 0;
   std::size_t last_shard_bytes_ = 0;
+  bool was_complete_ = false;
+  std::vector<std::string> merged_;
 };
 
 }  // namespace kadenza::services::file_lists

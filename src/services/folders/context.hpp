@@ -38,6 +38,11 @@ struct Context {
   std::vector<std::string> private_directories;  ///< canonical paths of the data and audio folders
   std::string node;                              ///< this node's name
   std::optional<std::chrono::seconds> scan_every;
+  std::optional<std::chrono::seconds> scrub_every = {};  ///< none: never
+  /// The core::owner_key() of every account.
+  std::function<std::vector<std::string>()> users = [] { return std::vector<std::string>(); };
+  /// Clears this node's caches of a row's file. Blocking.
+  std::function<void(const core::Song& row)> evict = [](const core::Song&) {};
   std::function<std::string()> first_admin;  ///< a core::owner_key(); empty if the node knows none yet
   /// Called when the listed files that this node stores have their holds, so that the trash may expire.
   std::function<void()> on_held = [] {};

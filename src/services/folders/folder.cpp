@@ -13,10 +13,12 @@
 
 #include "core/await_tuple.hpp"
 #include "core/blocking.hpp"
+#include "core/ingest/text.hpp"
 #include "core/log.hpp"
 #include "core/song_editor.hpp"
 #include "services/folders/held_files.hpp"
 #include "services/folders/lost_references.hpp"
+#include "services/folders/scrub.hpp"
 
 namespace kadenza::services::folders {
 namespace {
@@ -60,6 +62,7 @@ Folder::Folder(const Context& context, const FolderSettings& settings)
 
 void Folder::start() {
   background_.spawn_restarting([this] { return run(); }, context_.clock, context_.timers);
+  background_.spawn_restarting([this] { return scrub(); }, context_.clock, context_.timers);
   if (state_.watcher.descriptor() >= 0) background_.spawn([this] { return follow_events(); });
 }
 
@@ -74,6 +77,28 @@ std::uint64_t Folder::request_scan(bool full, bool release_copies) {
   release_ = release_ || release_copies;
   scan_by(context_.clock.now());
   return ++progress_.requested;
+}
+
+void Folder::read_again(const std::string& path) {
+  state_.reread.insert(path);
+  next_.scope.emplace(core::ingest::folder_of(path));
+  scan_by(context_.clock.now() + kEventDelay);
+}
+
+Task<void> Folder::scrub() {
+  constexpr std::chrono::milliseconds kDelayMin(200), kDelayMax(10'000);
+  constexpr int kStepsPerPeriod = 8;
+  const std::optional<std::chrono::milliseconds> period = context_.scrub_every;
+  const auto delay = period ? std::clamp(*period / kStepsPerPeriod, kDelayMin, kDelayMax) : kDelayMax;
+  while (!state_.stopping) {
+    co_await context_.timers.sleep_until(context_.clock.now() + delay);
+    if (progress_.problem || scanning_) continue;
+    const auto restored = co_await files_of_restored_songs(state_);
+    for (const std::string& path : restored) read_again(path);
+    if (!period) continue;
+    const auto changed = co_await scrub_folder(state_, *period);
+    for (const std::string& path : changed.value_or(std::vector<std::string>())) read_again(path);
+  }
 }
 
 void Folder::scan_by(core::Instant when) {
@@ -124,9 +149,7 @@ Task<void> Folder::run() {
     } else {
       wake_.expires_after(std::min({due_, periodic_, holds, now + kFailedFilesPeriod}) - now);
       co_await wake_.async_wait(core::kAwaitTuple);
-      const auto failed = co_await queue_failed_files(state_);
-      next_.scope.insert(failed.begin(), failed.end());
-      if (!failed.empty()) scan_by(context_.clock.now() + kEventDelay);
+      for (const std::string& path : context_.in_place.take_failed_files(state_.settings.path)) read_again(path);
     }
   }
 }
@@ -201,6 +224,7 @@ Task<void> Folder::scan_once() {
   }
   progress_.last_scan = context_.clock.wall_now();
   if (everything || !outcome->warnings.empty()) progress_.warnings = outcome->warnings;
+  progress_.unreadable = std::max<std::uint64_t>(outcome->unreadable, everything ? 0 : progress_.unreadable);
   next_.scope.insert(outcome->unsettled.begin(), outcome->unsettled.end());
   if (!outcome->unsettled.empty()) scan_by(now + kUnsettledDelay);
   if (state_.new_bytes > bytes_before && !std::exchange(sampling_, true))

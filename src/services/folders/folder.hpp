@@ -25,6 +25,7 @@ struct FolderProgress {
   std::optional<core::Message> problem;  ///< of kOffline and kWaiting
   std::vector<core::Message> warnings;
   bool watching = false;
+  std::uint64_t unreadable = 0;  ///< directories and links whose files the scans cannot see
   std::uint64_t requested = 0, completed = 0;  ///< scans that somebody asked for
   std::optional<core::WallTime> last_scan;
   ScanCounts counts;
@@ -61,6 +62,8 @@ class Folder {
 
   /// FolderProgress::completed reaches the result when a scan that began after this call has ended.
   std::uint64_t request_scan(bool full, bool release_copies);
+  /// Has a scan read this file soon, even if its stamp is unchanged.
+  void read_again(const std::string& path);
   FolderProgress progress() const;
   core::Task<core::Result<FolderCoverage>> coverage(bool with_files);
   FolderState& state() { return state_; }
@@ -71,6 +74,7 @@ class Folder {
   core::Task<core::Result<ScanOutcome>> scan_as_owner(ScanRequest request);
   core::Task<void> hold_files();
   core::Task<core::Result<void>> release_copies();
+  core::Task<void> scrub();
   core::Task<void> follow_events();
   core::Task<void> sample_backup();
   void take_events();

@@ -18,8 +18,9 @@
 #include "core/ingest/text.hpp"
 #include "core/sha256.hpp"
 #include "core/smart/rules.hpp"
+#include "services/folders/backup_rules.hpp"
 #include "services/folders/file_reader.hpp"
-#include "services/folders/group_import.hpp"
+#include "services/folders/scan_progress.hpp"
 #include "services/listeners/song_table.hpp"
 
 namespace kadenza::services::folders {
@@ -109,7 +110,7 @@ class PlaylistImport {
     }
     for (const auto& [directory, files] : scan_.walk.changed) {
       for (const WalkedFile& file : files) {
-        if (file.changed && core::ingest::is_playlist_name(core::ingest::name_of(file.seen.path)))
+        if (file.changed && core::ingest::is_playlist_name(core::ingest::name_of(file.seen.path)) && !is_hidden_path(file.seen.path) && !scan_.skipped.contains(file.seen.path))
           playlists[file.seen.path] = file.seen;
       }
     }

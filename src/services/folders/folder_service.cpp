@@ -17,6 +17,8 @@
 #include "core/sha256.hpp"
 #include "core/song_editor.hpp"
 #include "services/folders/access_advice.hpp"
+#include "core/trash.hpp"
+#include "services/folders/damage.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/held_files.hpp"
 #include "services/folders/hung_paths.hpp"
@@ -132,6 +134,7 @@ void FolderService::start() {
   }
   background_.spawn([this] { return release_unconfigured(); });
   background_.spawn([this] { return hold_listed_files(context_); });
+  background_.spawn([this] { return evict_erased_files(context_); });
 }
 
 Task<void> FolderService::stop() {
@@ -199,6 +202,7 @@ Task<Result<FoundFolder>> FolderService::find(std::string selector, bool reload)
         Errc::kConflict,
         core::message("folder_ambiguous", "Several folders match. Give an id from “kadenza folder list”."));
   }
+  if (reload) found.front().list->invalidate();
   KADENZA_CO_TRY_VOID(co_await found.front().list->load());
   if (!found.front().local) foreign_ = found.front();
   co_return found.front();
@@ -278,7 +282,7 @@ Task<Result<FolderSettings>> FolderService::settings_for(AddRequest request) {
   if (settings.id.empty()) settings.id = new_id(request.path);
   settings.path = request.path;
   settings.removed = false;
-  settings.refused_files = true;
+  settings.companions = true;
   KADENZA_CO_TRY(const auto owner,
                  folder_owner(context_, request.owner.empty() ? settings.owner : request.owner));
   settings.owner = core::owner_key(owner);
@@ -290,6 +294,7 @@ Task<Result<FolderSettings>> FolderService::settings_for(AddRequest request) {
         core::message("folder_exclusion_limit", "Give at most {} exclusions, or use a .kadenzaignore file.",
                       kExclusionsMax));
   }
+  settings.all_files = request.all_files.value_or(settings.all_files);
   settings.guess = request.guess.value_or(settings.guess);
   settings.encoding = request.encoding.value_or(settings.encoding);
   if (!settings.encoding.empty()) KADENZA_CO_TRY_VOID(core::ingest::check_encoding(settings.encoding));
@@ -321,25 +326,40 @@ Task<Result<std::shared_ptr<Folder>>> FolderService::add(AddRequest request) {
   };
   KADENZA_CO_TRY_VOID(co_await core::run_on(context_.disk, std::move(check)));
   KADENZA_CO_TRY(const auto settings, co_await settings_for(request));
-  KADENZA_CO_TRY_VOID(co_await store(settings));
 
-  std::shared_ptr<Folder> folder;
   bool full = false;
-  if (const auto running = folders_.find(settings.path); running != folders_.end()) folder = running->second;
-  if (folder && folder->state().settings != settings) {
+  if (const auto running = folders_.find(settings.path); running != folders_.end()) {
+    const auto folder = running->second;
     const FolderSettings& old = folder->state().settings;
+    if (old == settings) {
+      folder->request_scan(false, request.release_copies);
+      co_return folder;
+    }
     full = old.guess != settings.guess || old.encoding != settings.encoding || old.owner != settings.owner ||
-           old.epoch != settings.epoch || old.refused_files != settings.refused_files;
+           old.epoch != settings.epoch;
+  }
+  KADENZA_CO_TRY(const auto folder, co_await reconfigure(settings));
+  folder->request_scan(full, request.release_copies);
+  if (!stopped_) folder->start();
+  co_return folder;
+}
+
+/// Stores the settings, and replaces the folder at their path with one that has yet to be started.
+Task<Result<std::shared_ptr<Folder>>> FolderService::reconfigure(FolderSettings settings) {
+  KADENZA_CO_TRY_VOID(co_await store(settings));
+  if (const auto running = folders_.find(settings.path); running != folders_.end()) {
+    const auto folder = running->second;
+    FolderState& old = folder->state();
     co_await folder->stop();
     (void)co_await context_.in_place.flush();
-    (void)co_await folder->state().list.save();
-    folder.reset();
+    (void)co_await old.list.save();
+    auto reconsider = [&old] {
+      if (!old.cache.retry_other_files()) old.cache.clear();
+    };
+    if (old.settings.companions != settings.companions || old.settings.all_files != settings.all_files)
+      co_await core::run_on(context_.blocking, std::move(reconsider));
   }
-  const bool is_new = !folder;
-  if (is_new) folder = folders_[settings.path] = std::make_shared<Folder>(context_, settings);
-  folder->request_scan(full, request.release_copies);
-  if (is_new && !stopped_) folder->start();
-  co_return folder;
+  co_return folders_[settings.path] = std::make_shared<Folder>(context_, settings);
 }
 
 /// The cache goes first: if this is interrupted, the next scan references the files again.
@@ -425,27 +445,88 @@ Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forg
     while (!is_foreign && !list->known().files().empty())
       list->erase(std::string(list->known().files().begin()->first));
     KADENZA_CO_TRY_VOID(co_await list.save());
+    const file_lists::VersionFilter all = [](const std::string&, const core::ingest::KnownFile&) { return true; };
+    if (!is_foreign)
+      KADENZA_CO_TRY_VOID(co_await file_lists::drop_versions(context_.documents, found.listed.id, all, context_.deadline()));
     KADENZA_CO_TRY_VOID(co_await save(std::move(registry)));
   }
   co_return found.listed;
 }
 
-Task<Result<std::set<core::SongId>>> FolderService::songs_of_other_folders(std::string id) {
-  KADENZA_CO_TRY(const auto listed,
-                 co_await file_lists::listed_folders(context_.documents, context_.deadline()));
-  std::set<core::SongId> songs;
-  for (const ListedFolder& folder : listed) {
-    const auto own = std::ranges::find(registry_, folder.id, &FolderSettings::id);
-    if (folder.id == id || (own != registry_.end() && own->removed)) continue;
-    SharedFileList list(context_, folder.id);
-    KADENZA_CO_TRY_VOID(co_await list.load());
-    if (!list.is_complete()) co_return incomplete_list();
-    for (const auto& [path, file] : list->known().files()) {
-      if (file.deleted) continue;
-      for (const core::FileIdentity& song : file.songs) songs.insert(song.song);
-    }
+Task<Result<PruneRequest>> FolderService::prune_request(std::string id, std::string owner, bool with_copies) {
+  KADENZA_CO_TRY_VOID(co_await context_.check_caught_up());
+  PruneRequest request;
+  request.folder = id;
+  request.with_copies = with_copies;
+  KADENZA_CO_TRY(request.owner, folder_owner(context_, owner));
+  std::set<std::string> ignored{id};
+  for (const FolderSettings& folder : registry_) {
+    if (folder.removed) ignored.insert(folder.id);
   }
-  co_return songs;
+  // A song that still has a copy stays until the last folder that holds it gives it up.
+  KADENZA_CO_TRY(request.in_other_folders, co_await songs_of_folders(context_, std::move(ignored), with_copies));
+  co_return request;
+}
+
+/// kConflict, with the folder's problem, if the scan could not run.
+Task<Result<void>> FolderService::scan_now(std::shared_ptr<Folder> folder) {
+  const auto ticket = folder->request_scan(false, false);
+  while (folder->progress().completed < ticket && !stopped_)
+    co_await context_.timers.sleep_until(context_.clock.now() + kScanPollDelay);
+  if (stopped_) co_return core::fail(Errc::kCancelled);
+  if (const auto problem = folder->progress().problem) co_return core::fail(Errc::kConflict, *problem);
+  co_return Result<void>();
+}
+
+Task<Result<std::shared_ptr<Folder>>> FolderService::find_local(std::string selector) {
+  KADENZA_CO_TRY_VOID(select(selector));
+  KADENZA_CO_TRY(const auto found, co_await find(selector, true));
+  if (!found.local) co_return unknown_folder(selector);
+  KADENZA_CO_TRY_VOID(co_await found.local->state().list.load());
+  co_return found.local;
+}
+
+Task<Result<std::uint64_t>> FolderService::accept(std::string selector, std::string path) {
+  KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
+  KADENZA_CO_TRY(auto folder, co_await find_local(selector));
+  auto settings = folder->state().settings;
+  std::uint64_t count = std::erase(settings.erased, path);
+  if (count > 0) {
+    KADENZA_CO_TRY(folder, co_await reconfigure(settings));
+    if (!stopped_) folder->start();
+  } else {
+    count = accept_changes(folder->state(), path);
+  }
+  KADENZA_CO_TRY_VOID(co_await scan_now(folder));
+  co_return count;
+}
+
+Task<Result<Erased>> FolderService::erase(std::string selector, std::string path, bool dry_run) {
+  KADENZA_CO_TRY(const auto turn, co_await changing_.acquire(kChangeTimeout));
+  if (path.empty()) {
+    co_return core::fail(Errc::kInvalidArgument,
+                         core::message("folder_erase_everything",
+                                       "Name a file or directory in the folder. To give up all of it, run “kadenza folder remove --forget”."));
+  }
+  KADENZA_CO_TRY_VOID(context_.library.editor()->trash().check_expiry());
+  KADENZA_CO_TRY(auto folder, co_await find_local(selector));
+  if (folder->state().taken_over) co_return std::unexpected(*folder->state().taken_over);
+  if (!folder->state().list.is_complete()) co_return incomplete_list();
+  auto settings = folder->state().settings;
+  KADENZA_CO_TRY(auto request, co_await prune_request(settings.id, settings.owner, true));
+  request.within = path;
+  request.dry_run = true;
+  auto erased = co_await erase_files(folder->state(), request);
+  if (dry_run || !erased) co_return erased;
+
+  if (std::ranges::count(settings.erased, path) == 0) settings.erased.push_back(path);
+  KADENZA_CO_TRY(folder, co_await reconfigure(settings));
+  request.dry_run = false;
+  erased = incomplete_list();
+  (void)co_await folder->state().list.load();
+  if (folder->state().list.is_complete()) erased = co_await erase_files(folder->state(), request);
+  if (!stopped_) folder->start();
+  co_return erased;
 }
 
 Task<Result<Pruned>> FolderService::prune(std::string selector, bool with_copies, bool dry_run) {
@@ -461,25 +542,18 @@ Task<Result<Pruned>> FolderService::prune(std::string selector, bool with_copies
                       display_path(found.listed.root), found.listed.node));
   }
   if (found.local) {
-    const auto ticket = found.local->request_scan(false, false);
-    while (found.local->progress().completed < ticket && !stopped_)
-      co_await context_.timers.sleep_until(context_.clock.now() + kScanPollDelay);
-    if (stopped_) co_return core::fail(Errc::kCancelled);
-    if (const auto problem = found.local->progress().problem) {
+    const auto scanned = co_await scan_now(found.local);
+    if (!scanned) {
       co_return core::fail(
           Errc::kConflict,
           core::message("folder_prune_offline",
                         "{} Nothing was removed. If the folder is gone for good, run “kadenza folder "
                         "remove” first.",
-                        *problem));
+                        scanned.error().detail));
     }
   }
-  PruneRequest request;
-  request.folder = found.listed.id;
-  KADENZA_CO_TRY(request.owner, folder_owner(context_, found.listed.owner));
-  KADENZA_CO_TRY(request.in_other_folders, co_await songs_of_other_folders(found.listed.id));
+  KADENZA_CO_TRY(auto request, co_await prune_request(found.listed.id, found.listed.owner, with_copies));
   request.whole_folder = !found.local;
-  request.with_copies = with_copies;
   request.dry_run = dry_run;
   co_return co_await prune_list(context_, *found.list, std::move(request));
 }

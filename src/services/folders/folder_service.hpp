@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "core/semaphore.hpp"
+#include "services/folders/erase.hpp"
 #include "services/folders/folder.hpp"
 #include "services/folders/folder_backup.hpp"
 #include "services/folders/prune.hpp"
@@ -23,6 +24,7 @@ struct AddRequest {
   std::optional<std::vector<std::string>> exclude = {};  ///< none: as before
   std::optional<std::string> encoding = {};              ///< likewise
   std::optional<bool> guess = {};                        ///< likewise
+  std::optional<bool> all_files = {};  ///< likewise
   bool release_copies = false;
   bool visible = false;  ///< the caller sees the directory
 };
@@ -62,6 +64,11 @@ class FolderService {
   /// Scans first, so that a file which has moved or returned does not count as deleted. kConflict if the
   /// folder is offline.
   core::Task<core::Result<Pruned>> prune(std::string selector, bool with_copies, bool dry_run);
+  /// Takes the suspect and postponed files within the relative `path` as edits, and lets an erased `path` be
+  /// read again. Returns their number after a scan. kConflict if the folder is offline.
+  core::Task<core::Result<std::uint64_t>> accept(std::string selector, std::string path);
+  /// Excludes the relative `path`, and deletes its backup at once. The file itself is not touched.
+  core::Task<core::Result<Erased>> erase(std::string selector, std::string path, bool dry_run);
 
  private:
   explicit FolderService(Context context);
@@ -73,7 +80,10 @@ class FolderService {
   void launch(const FolderSettings& settings);
   core::Task<core::Result<void>> release(std::shared_ptr<Folder> folder);
   core::Task<void> release_unconfigured();
-  core::Task<core::Result<std::set<core::SongId>>> songs_of_other_folders(std::string id);
+  core::Task<core::Result<std::shared_ptr<Folder>>> find_local(std::string selector);
+  core::Task<core::Result<std::shared_ptr<Folder>>> reconfigure(FolderSettings settings);
+  core::Task<core::Result<void>> scan_now(std::shared_ptr<Folder> folder);
+  core::Task<core::Result<PruneRequest>> prune_request(std::string id, std::string owner, bool with_copies);
   std::string new_id(const std::string& path) const;
 
   const Context context_;

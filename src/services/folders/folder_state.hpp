@@ -8,9 +8,11 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "core/semaphore.hpp"
 #include "services/file_lists/file_lists.hpp"
+#include "services/file_lists/versions.hpp"
 #include "services/folders/context.hpp"
 #include "services/folders/registry.hpp"
 #include "services/folders/scan_cache.hpp"
@@ -22,13 +24,16 @@ namespace kadenza::services::folders {
 struct ScanCounts {
   std::uint64_t files = 0, files_done = 0, bytes = 0, bytes_done = 0;  ///< of new and changed audio files
   std::uint64_t added = 0, existing = 0, updated = 0, moved = 0, deleted = 0, refused = 0, unsettled = 0;
-  std::uint64_t released_bytes = 0;
+  std::uint64_t released_bytes = 0, suspect = 0;
 };
 
 /// The file list keeps a song that another one has displaced from its path under a key that is no path, so
 /// that a move can still find it and prune can remove it.
 inline std::string displaced_key(const std::string& path, const core::SongId& song) {
   return path + '\0' + song.text();
+}
+inline std::string_view path_of_key(std::string_view key) {
+  return key.substr(0, key.find('\0'));
 }
 inline bool is_displaced(std::string_view key) {
   return key.find('\0') != std::string_view::npos;
@@ -50,19 +55,16 @@ class SharedFileList {
   /// False while nodes that may hold parts of the list are offline.
   bool is_complete() const { return complete_; }
 
-  core::Task<core::Result<void>> load() {
-    if (complete_) co_return core::Result<void>();
-    KADENZA_CO_TRY(const auto turn, co_await busy_.acquire(std::chrono::hours(1)));
-    if (complete_) co_return core::Result<void>();
-    KADENZA_CO_TRY(complete_, co_await list_.load(context_.deadline()));
-    co_return core::Result<void>();
-  }
+  /// Reads it again once it is old, and soon after a start: a node that was restored from a backup may
+  /// receive entries from the others at any time.
+  core::Task<core::Result<void>> load();
+  /// Has the next load() read it again.
+  void invalidate() { fresh_until_ = {}; }
+  core::Task<core::Result<void>> save();
 
-  core::Task<core::Result<void>> save() {
-    KADENZA_CO_TRY(const auto turn, co_await busy_.acquire(std::chrono::hours(1)));
-    if (list_.unsaved() == 0) co_return core::Result<void>();
-    co_return co_await list_.save(context_.deadline());
-  }
+  /// As those of FileList, but they date the entry, and keep the one that it replaces as a version.
+  void put(const std::string& path, core::ingest::KnownFile file, core::WallTime now);
+  void erase(const std::string& path, core::WallTime now);
 
   /// What the online nodes have of the list, as a restore last found it.
   struct Survey {
@@ -73,8 +75,13 @@ class SharedFileList {
   Survey& survey() { return survey_; }
 
  private:
+  void keep_version(const std::string& path, core::ingest::KnownFile file, core::WallTime now);
+
   const Context& context_;
   file_lists::FileList list_;
+  std::vector<file_lists::Version> versions_;  ///< not saved yet
+  const core::Instant created_ = context_.clock.now();
+  core::Instant fresh_until_{};
   core::Semaphore busy_{1};
   bool complete_ = false;
   Survey survey_;
@@ -103,6 +110,15 @@ struct FolderState {
   bool unwatched = false;                           ///< as in Walk
   bool listed = false;                              ///< among the folders of the cluster, since this start
   std::optional<core::Error> taken_over;            ///< as the list of folders last showed
+  std::optional<std::uint64_t> left_out;  ///< as last saved since this start
+
+  std::set<std::string> reread;  ///< paths that the next scan reads, whatever their stamps
+  /// By path: suspect versions that the next scan takes as edits. One without a good copy stays flagged.
+  std::map<std::string, core::ingest::Damage> admitted;
+  bool unconfirmed_suspects = false;  ///< it is not known whether all of them have a good copy
+  std::set<std::string> postponed;    ///< paths that change too often, and wait for their next backup
+  std::set<std::string> hurried;      ///< those whose owner does not want to wait
+  std::map<std::string, core::SongId> changed_while_removed;  ///< the paths with KnownFile::applied
   std::atomic<bool> stopping = false;
 };
 

@@ -2,22 +2,18 @@
 #include "services/folders/group_import.hpp"
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <utility>
 
 #include <fmt/format.h>
 
+#include "core/amendments.hpp"
 #include "core/blocking.hpp"
 #include "core/ingest/file_roles.hpp"
-#include "core/ingest/name_rules.hpp"
-#include "core/ingest/playlist_files.hpp"
 #include "core/ingest/text.hpp"
 #include "core/sha256.hpp"
 #include "core/song_editor.hpp"
-#include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
-#include "services/folders/held_files.hpp"
 #include "services/listeners/parallel.hpp"
 
 namespace kadenza::services::folders {
@@ -32,21 +28,6 @@ using core::ingest::KnownFile;
 constexpr std::uint64_t kHeadBytes = 32U << 10U, kTailBytes = 4U << 10U, kMoreBytes = 64U << 10U;
 constexpr std::uint64_t kImagePieceBytes = 1U << 20U;
 constexpr std::size_t kPicturesKeptMax = 4;
-constexpr std::uint64_t kReadingUnitsMax = 16;
-/// A file that is open for writing, such as a finished torrent, is read when it has been unchanged this long.
-constexpr auto kOpenFileTimeout = std::chrono::minutes(10);
-constexpr auto kFileTimeout = std::chrono::hours(6);
-
-/// Whether reading the same bytes again would fail again.
-bool is_lasting(const core::Error& error) {
-  constexpr std::array kCodes{Errc::kUnsupportedMedia, Errc::kDamagedMedia, Errc::kMissingTags,
-                              Errc::kInvalidArgument};
-  return std::ranges::find(kCodes, error.code) != kCodes.end();
-}
-
-bool is_about_the_file(const core::Error& error) {
-  return is_lasting(error) || error.code == Errc::kTooLarge || error.code == Errc::kForbidden;
-}
 
 /// The range to read next: more in each round, and backwards from the end, where parsers search that way.
 core::ByteRange widened(core::ByteRange missing, std::uint64_t size, std::size_t round) {
@@ -57,82 +38,6 @@ core::ByteRange widened(core::ByteRange missing, std::uint64_t size, std::size_t
 }
 
 }  // namespace
-
-bool ScanProgress::is_settled(const SeenFile& file) const {
-  const auto path = folder.absolute(file.path);
-  if (stamp_of(path) != file.stamp) return false;
-  // A file server's clock may be wrong, and NFS refuses leases.
-  if (is_within(file.path, walk.remote)) return true;
-  const auto age =
-      folder.context.clock.wall_now().time_since_epoch() - std::chrono::nanoseconds(file.stamp.changed_ns);
-  return std::chrono::abs(age) > kOpenFileTimeout ||
-         !has_writer(path).value_or(folder.watcher.is_open(file.path));
-}
-
-void ScanProgress::record(SeenFile file, const core::Error& error) {
-  // A file that is too large or unreadable may be accepted after a change of settings.
-  file.result = is_lasting(error) ? SeenFile::Result::kRefused : SeenFile::Result::kRetry;
-  file.reason = error.detail.empty() ? core::Message(std::string(core::to_string(error.code))) : error.detail;
-  if (is_about_the_file(error)) {
-    ++folder.counts.refused;
-  } else {
-    failure = {error.code, core::message("folder_file_failed", "{} will be retried: {}",
-                                         display_path(file.path), file.reason)};
-  }
-  const bool is_backed_up = is_lasting(error) && folder.settings.refused_files && file.stamp.size > 0 &&
-                            !core::ingest::is_playlist_name(core::ingest::name_of(file.path));
-  (is_backed_up ? refused : results.files).push_back(std::move(file));
-}
-
-void ScanProgress::record_unsettled(SeenFile file) {
-  ++folder.counts.unsettled;
-  unsettled.emplace(core::ingest::folder_of(file.path));
-  file.result = SeenFile::Result::kRetry;
-  file.reason = core::message("folder_file_unsettled", "it is being written");
-  results.files.push_back(std::move(file));
-}
-
-Task<Result<void>> ScanProgress::retire(std::string path, KnownFile successor) {
-  const auto next = held_file(successor);
-  std::optional<KnownFile> old;
-  if (const auto* known = folder.list->known().find(path)) old = *known;
-  if (old) {
-    const auto kept = next.value_or(library::FileSong()).audio;
-    KADENZA_CO_TRY_VOID(co_await forget_references(folder, path, *old, kept));
-  }
-  if (!old || old->deleted || old->songs.empty() || successor.songs.empty() ||
-      old->songs.front().stream != successor.songs.front().stream)
-    listed.insert(path);
-  if (old) old->deleted = true;
-  if (!next && successor.songs.empty()) {
-    if (old) folder.list->put(path, *old);
-    co_return Result<void>();
-  }
-  list_file(folder, path, successor);
-  if (!old) co_return Result<void>();
-  auto displaced = *old;
-  std::erase_if(displaced.songs, [this](const core::FileIdentity& was) {
-    return !folder.list->known().paths_of(was.song).empty();
-  });
-  if (!displaced.songs.empty())
-    folder.list->put(displaced_key(path, displaced.songs.front().song), displaced);
-  co_return co_await release_overwritten(folder, std::move(path), std::move(*old), std::move(successor));
-}
-
-Task<void> ScanProgress::list_refused() {
-  auto files = std::exchange(refused, {});
-  for (SeenFile& file : files) {
-    const auto* known = folder.list->known().find(file.path);
-    if (known == nullptr || known->songs.empty()) {
-      const auto hash = co_await hash_file(folder, file.path, file.stamp);
-      Result<void> done;
-      const KnownFile entry{.stamp = file.stamp, .hash = hash.value_or(core::Digest())};
-      if (hash) done = co_await retire(file.path, entry);
-      if (!hash || !done) file.result = SeenFile::Result::kRetry;
-    }
-    results.files.push_back(std::move(file));
-  }
-}
 
 GroupImport::GroupImport(ScanProgress& scan, std::vector<WalkedFile> files, std::size_t audio, bool partial)
     : scan_(scan),
@@ -288,10 +193,7 @@ Task<void> GroupImport::store() {
     const core::Error unused{Errc::kInvalidArgument,
                              core::message("folder_file_unused", "other files of its folder have its songs")};
     const auto& error = input_.files[index].facts.error;
-    Result<void> retired;
-    KnownFile nothing;
-    if (error) retired = co_await scan_.retire(file.seen.path, std::move(nothing));
-    scan_.record(file.seen, retired ? error.value_or(unused) : retired.error());
+    scan_.record(file.seen, error.value_or(unused));
   }
 }
 
@@ -301,34 +203,35 @@ Task<void> GroupImport::store_file(std::size_t index, std::vector<const Song*> s
   const auto planned = plan_hash(songs);
   if (folder_.stopping || (!changed && planned == file.plan)) co_return;
   file.plan = planned;
-  const auto units = std::min((file.stamp.size >> 20U) + 1, kReadingUnitsMax);
-  const auto slot = co_await scan_.reading.acquire(std::chrono::days(7), units);
+  const auto slot = co_await scan_.start_reading(file);
   if (!slot || folder_.stopping) co_return;
 
   const Song& first = *songs.front();
+  // Also an unchanged file that is read for its new cover: it may have rotted.
+  auto checked = co_await scan_.damage.open(folder_, file, core::owner_key(scan_.owner));
   Result<KnownFile> added;
-  if (first.cut) {
-    added = co_await add_image(file, std::move(songs));
-  } else if (first.error) {
-    added = std::unexpected(*first.error);
+  if (checked && checked->suspect) {
+    added = *checked->suspect;
+  } else if (first.cut && (checked || checked.error().code == Errc::kTooLarge)) {
+    const auto hash = checked ? std::exchange(checked->opened, nullptr)->audio() : core::Digest();
+    added = co_await add_image(file, hash, std::move(songs));
+  } else if (first.error || !checked) {
+    added = std::unexpected(checked ? *first.error : checked.error());
   } else {
-    added = co_await add_in_place(file, first, false);
+    added = co_await add_in_place(file, first, *checked->opened, false);
   }
+  if (checked) checked->opened.reset();
   Result<void> retired;
-  if (added) {
-    retired = co_await scan_.retire(file.path, *added);
-  } else if (is_lasting(added.error())) {
-    KnownFile nothing;
-    retired = co_await scan_.retire(file.path, std::move(nothing));
-  }
+  if (added) retired = co_await scan_.retire(file.path, *added);
   if (!retired) added = std::unexpected(retired.error());
   if (changed) {
     ++folder_.counts.files_done;
     folder_.counts.bytes_done += file.stamp.size;
   }
   if (added) {
-    file.result = SeenFile::Result::kSong;
-    file.reason = {};
+    folder_.counts.suspect += added->suspect ? 1 : 0;
+    file.result = added->suspect ? SeenFile::Result::kRefused : SeenFile::Result::kSong;
+    file.reason = added->suspect ? damage_reason(*added->suspect) : core::Message();
     scan_.results.files.push_back(std::move(file));
     co_return;
   }
@@ -407,24 +310,38 @@ void GroupImport::count(const core::UploadOutcome& outcome, bool moved, bool rew
   if (outcome.added || rewritten) folder_.new_bytes += outcome.song.size;
 }
 
-Task<Result<KnownFile>> GroupImport::add_in_place(const SeenFile& file, const Song& song, bool restore) {
+/// Takes away a cover or lyrics that the song had from its own file, or from one beside it. Not while those
+/// files are outside the backup, nor in the first scan after a restore: the library may have the only copy.
+Task<Result<void>> GroupImport::drop_deleted_sidecars(library::InPlaceFile& opened, const core::UploadOutcome& outcome, const core::FileIdentity& was) {
+  const core::Song& song = outcome.song;
+  if (!folder_.settings.companions || scan_.walk.is_first() || song.audio != opened.audio()) co_return Result<void>();
+  std::vector<std::string> fields;
+  const auto note = [&](std::string_view field, const std::optional<core::Digest>& content) {
+    if (content && was.tags.has(field, content->text()) && outcome.source.tags.has(field, "")) fields.emplace_back(field);
+  };
+  note(core::kCoverField, song.cover);
+  note(core::kLyricsField, song.lyrics);
+  for (const std::string& field : fields)
+    KADENZA_CO_TRY_VOID(co_await opened.detach(song.id, field, scan_.owner.role == core::Role::kAdmin));
+  co_return Result<void>();
+}
+
+Task<Result<KnownFile>> GroupImport::add_in_place(const SeenFile& file, const Song& song, library::InPlaceFile& opened, bool restore) {
   const auto deadline = context_.clock.now() + kFileTimeout;
   KADENZA_CO_TRY(auto overrides, co_await overrides_for(song));
   overrides.restore = restore;
-  KADENZA_CO_TRY(const auto opened, co_await context_.in_place.open(folder_.file(file.path),
-                                                                    core::owner_key(scan_.owner), deadline));
-  KADENZA_CO_TRY(const auto examined, co_await opened->examine(overrides, deadline));
+  KADENZA_CO_TRY(const auto examined, co_await opened.examine(overrides, deadline));
   const core::Song& found = examined.record.song;
   if (found.size != file.stamp.size)
     co_return core::fail(Errc::kConflict, core::message("folder_file_unsettled", "it is being written"));
   const auto previous = co_await previous_files(file.path, found.stream.value_or(core::Digest()));
   overrides.previous = previous;
-  KADENZA_CO_TRY(auto outcome, co_await opened->add(std::move(overrides), deadline));
+  KADENZA_CO_TRY(auto outcome, co_await opened.add(std::move(overrides), deadline));
 
   // A file that returns after a prune brings its song back. A first scan leaves removed songs alone.
   const bool has_returned = previous.empty() && !scan_.walk.is_first();
   if (outcome.song.removed && has_returned && !restore) {
-    auto restored = co_await add_in_place(file, song, true);
+    auto restored = co_await add_in_place(file, song, opened, true);
     if (restored) co_return restored;
   }
   bool moved = false, rewritten = false;
@@ -432,10 +349,10 @@ Task<Result<KnownFile>> GroupImport::add_in_place(const SeenFile& file, const So
     if (was.relation == core::PreviousFile::Relation::kPresent || was.identity.song != outcome.song.id)
       continue;
     moved = moved || was.relation == core::PreviousFile::Relation::kVanished;
-    if (was.identity.file == opened->audio() || outcome.song.audio != was.identity.file ||
+    if (was.identity.file == opened.audio() || outcome.song.audio != was.identity.file ||
         outcome.song.removed)
       continue;
-    KADENZA_CO_TRY(outcome.song, co_await opened->replace(outcome.song.id, was.identity.file,
+    KADENZA_CO_TRY(outcome.song, co_await opened.replace(outcome.song.id, was.identity.file,
                                                           scan_.owner.role == core::Role::kAdmin, deadline));
     rewritten = true;
   }
@@ -443,14 +360,24 @@ Task<Result<KnownFile>> GroupImport::add_in_place(const SeenFile& file, const So
   const bool was_uploaded = outcome.same_audio && outcome.song.owner == core::owner_key(scan_.owner) &&
                             !outcome.song.source && !context_.in_place.is_referenced(outcome.song.audio);
   if ((outcome.song.missing || was_uploaded) && !outcome.song.removed &&
-      outcome.song.audio != opened->audio()) {
-    KADENZA_CO_TRY(outcome.song, co_await opened->replace(outcome.song.id, outcome.song.audio,
+      outcome.song.audio != opened.audio()) {
+    KADENZA_CO_TRY(outcome.song, co_await opened.replace(outcome.song.id, outcome.song.audio,
                                                           scan_.owner.role == core::Role::kAdmin, deadline));
-    rewritten = outcome.song.audio == opened->audio();
+    rewritten = outcome.song.audio == opened.audio();
   }
   count(outcome, moved, rewritten);
   KnownFile known;
   known.stamp = file.stamp;
+  for (const core::PreviousFile& was : previous) {
+    if (was.relation == core::PreviousFile::Relation::kPresent || was.identity.song != outcome.song.id) continue;
+    if (!outcome.song.removed) {
+      KADENZA_CO_TRY_VOID(co_await drop_deleted_sidecars(opened, outcome, was.identity));
+    } else if (was.identity.file != opened.audio() || was.identity.tags != outcome.source.tags) {
+      known.applied = was.identity.file;
+      outcome.source.tags = was.identity.tags;
+    }
+    break;
+  }
   known.songs.push_back(std::move(outcome.source));
   known.duration = std::max(found.properties.duration, std::chrono::milliseconds(1));
   co_return known;
@@ -472,6 +399,7 @@ Task<Result<core::UploadOutcome>> GroupImport::add_track(const SeenFile& file, s
   const auto deadline = context_.clock.now() + kFileTimeout;
   const auto owner = core::owner_key(scan_.owner);
   KADENZA_CO_TRY(auto overrides, co_await overrides_for(track));
+  overrides.receipt = core::Receipt(true);  // like a file in place, it needs no other node
   const core::Digest unknown_stream;
   overrides.previous = co_await previous_files(file.path, unknown_stream);
   KADENZA_CO_TRY(auto tags, core::checked_tags(overrides.apply_to({})));
@@ -484,12 +412,11 @@ Task<Result<core::UploadOutcome>> GroupImport::add_track(const SeenFile& file, s
 }
 
 /// Tracks have no file to refer to, so they are stored as uploads are.
-Task<Result<KnownFile>> GroupImport::add_image(const SeenFile& file, std::vector<const Song*> tracks) {
-  const auto hash = co_await hash_file(folder_, file.path, file.stamp);
-  if (!hash && hash.error().code != Errc::kTooLarge) co_return std::unexpected(hash.error());
+Task<Result<KnownFile>> GroupImport::add_image(const SeenFile& file, core::Digest hash, std::vector<const Song*> tracks) {
   KADENZA_CO_TRY(const auto image, co_await receive_image(file));
   KnownFile known;
-  known.hash = hash.value_or(core::Digest());
+  known.hash = hash;
+  if (hash == core::Digest{}) known.gap = KnownFile::Gap::kTooLarge;
   known.stamp = file.stamp;
   std::optional<core::Error> error;
   for (const Song* track : tracks) {

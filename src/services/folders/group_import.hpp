@@ -10,35 +10,10 @@
 
 #include "core/ingest/library_plan.hpp"
 #include "core/semaphore.hpp"
-#include "services/folders/folder_state.hpp"
+#include "services/folders/scan_progress.hpp"
 #include "services/folders/walk.hpp"
 
 namespace kadenza::services::folders {
-
-/// What the groups of one scan share.
-struct ScanProgress {
-  FolderState& folder;
-  core::Principal owner;
-  Walk walk = {};
-  ScanCache::Changes results = {};     ///< for the cache, once the references and the file list are durable
-  PathSet unsettled = {};              ///< directories with files that are still being written
-  PathSet listed = {};                 ///< the paths that have got other audio than they had
-  std::vector<SeenFile> refused = {};  ///< audio files that wait for list_refused()
-  std::optional<core::Error> failure = {};  ///< the last one that a retry may fix
-  /// Bounds the files that are read at once, and their megabytes: a spinning disk is slow with many.
-  core::Semaphore reading{48};
-
-  /// Whether a changed file may be read. Otherwise it is left for a later scan. Blocking; any thread.
-  bool is_settled(const SeenFile& file) const;
-  void record(SeenFile file, const core::Error& error);
-  void record_unsettled(SeenFile file);
-
-  /// Puts `successor` in the place of what the list has at `path`. Without songs and hash it stands for a
-  /// file that is no longer valid audio, whose last good version stays restorable.
-  core::Task<core::Result<void>> retire(std::string path, core::ingest::KnownFile successor);
-  /// Lists the refused files for the backup, except at the paths of such good versions.
-  core::Task<void> list_refused();
-};
 
 /// Brings the library up to date with one album folder. Call read(), plan() and store() in this order, on
 /// the context's strand. A file's error is recorded in the scan and does not stop the others.
@@ -65,9 +40,9 @@ class GroupImport {
   std::uint64_t plan_hash(const std::vector<const Song*>& songs) const;
 
   core::Task<void> store_file(std::size_t index, std::vector<const Song*> songs);
-  core::Task<core::Result<core::ingest::KnownFile>> add_in_place(const SeenFile& file, const Song& song,
-                                                                 bool restore);
-  core::Task<core::Result<core::ingest::KnownFile>> add_image(const SeenFile& file,
+  core::Task<core::Result<core::ingest::KnownFile>> add_in_place(const SeenFile& file, const Song& song, library::InPlaceFile& opened, bool restore);
+  core::Task<core::Result<void>> drop_deleted_sidecars(library::InPlaceFile& opened, const core::UploadOutcome& outcome, const core::FileIdentity& was);
+  core::Task<core::Result<core::ingest::KnownFile>> add_image(const SeenFile& file, core::Digest hash,
                                                               std::vector<const Song*> tracks);
   core::Task<core::Result<std::string>> receive_image(const SeenFile& file);
   core::Task<core::Result<core::UploadOutcome>> add_track(const SeenFile& file, std::string image,

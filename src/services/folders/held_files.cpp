@@ -33,8 +33,16 @@ constexpr auto kHashTimeout = std::chrono::hours(6);
 constexpr core::Duration kListRetryMin = std::chrono::seconds(2), kListRetryMax = std::chrono::minutes(1);
 
 bool needs_hold(const KnownFile& entry, const library::FileSong& file) {
-  const auto held = held_file(entry);
-  return held && held->id == file.id && held->audio == file.audio;
+  return std::ranges::any_of(holds_of(entry), [&file](const library::FileSong& held) {
+    return held.id == file.id && held.audio == file.audio;
+  });
+}
+
+/// Notes what the folder has to do for a present file between scans.
+void queue_work(FolderState& folder, const std::string& path, const KnownFile& file) {
+  if (const auto held = file_on_disk(file); held && file.gap == KnownFile::Gap::kNone) folder.unheld[path] = *held;
+  if (file.suspect && file.suspect->has_good_copy) folder.unconfirmed_suspects = true;
+  if (file.applied != core::Digest{} && !file.songs.empty() && !file.suspect) folder.changed_while_removed[path] = file.songs.front().song;
 }
 
 /// Returns how many folders there are.
@@ -65,9 +73,24 @@ Task<Result<std::size_t>> hold_all_lists(const Context& context) {
 
 }  // namespace
 
-void list_file(FolderState& folder, const std::string& path, KnownFile file) {
-  if (const auto held = held_file(file)) folder.unheld[path] = *held;
-  folder.list->put(path, std::move(file));
+std::optional<library::FileSong> file_on_disk(const KnownFile& file) {
+  const auto& damage = file.suspect;
+  if (!damage || !damage->has_good_copy) return held_file(file);
+  if (damage->stamp.size == 0) return std::nullopt;
+  return library::FileSong{{damage->hash.bytes}, damage->hash, damage->stamp.size};
+}
+
+std::vector<library::FileSong> holds_of(const KnownFile& file) {
+  std::vector<library::FileSong> holds;
+  for (const auto& one : {held_file(file), file_on_disk(file)}) {
+    if (one && (holds.empty() || holds.front().audio != one->audio)) holds.push_back(*one);
+  }
+  return holds;
+}
+
+void list_file(FolderState& folder, const std::string& path, KnownFile file, core::WallTime now) {
+  queue_work(folder, path, file);
+  folder.list.put(path, std::move(file), now);
 }
 
 Task<Result<core::Digest>> hash_file(FolderState& folder, std::string path, core::ingest::FileStamp stamp) {
@@ -83,7 +106,7 @@ Task<Result<core::Digest>> hash_file(FolderState& folder, std::string path, core
 
 Task<Result<void>> forget_references(FolderState& folder, std::string path, KnownFile file,
                                      core::Digest kept) {
-  const auto held = held_file(file);
+  const auto held = file_on_disk(file);
   if (file.deleted || !held || held->audio == kept) co_return Result<void>();
   folder.unheld.erase(path);
   co_return co_await folder.context.in_place.forget(folder.file(path), held->audio,
@@ -99,17 +122,18 @@ bool is_listed_elsewhere(const core::ingest::KnownFiles& known, const std::strin
 
 Task<Result<void>> release_overwritten(FolderState& folder, std::string path, KnownFile old,
                                        KnownFile successor) {
-  const auto file = held_file(old), next = held_file(successor);
-  if (!file || !next || needs_hold(successor, *file) ||
-      is_listed_elsewhere(folder.list->known(), path, *file))
-    co_return Result<void>();
   core::Release release{.cause = core::Release::Cause::kOverwritten,
                         .by = folder.settings.owner,
                         .host = folder.context.node,
-                        .successor = core::Hold{next->id, folder.settings.id}.id(next->audio),
                         .modified_ns = old.stamp.modified_ns,
-                        .path = std::move(path)};
-  co_return co_await folder.context.in_place.release(folder.settings.id, *file, std::move(release));
+                        .path = path};
+  if (const auto next = held_file(successor)) release.successor = core::Hold{next->id, folder.settings.id}.id(next->audio);
+  const auto files = holds_of(old);
+  for (const library::FileSong& file : files) {
+    if (needs_hold(successor, file) || is_listed_elsewhere(folder.list->known(), path, file)) continue;
+    KADENZA_CO_TRY_VOID(co_await folder.context.in_place.release(folder.settings.id, file, release));
+  }
+  co_return Result<void>();
 }
 
 Task<Result<bool>> queue_all_holds(FolderState& folder) {
@@ -128,9 +152,9 @@ Task<Result<bool>> queue_all_holds(FolderState& folder) {
   std::set<std::string> images;
   // Not through the folder's own list, which an unchanged folder need not have in memory.
   file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {
-    const auto held = held_file(file);
-    if (!file.deleted && held) folder.unheld[path] = *held;
-    if (!file.deleted && !held) images.insert(path);
+    if (file.deleted) return;
+    queue_work(folder, path, file);
+    if (!held_file(file) && !file.songs.empty() && file.gap == KnownFile::Gap::kNone) images.insert(path);
   };
   KADENZA_CO_TRY_VOID(co_await folder.list.save());
   KADENZA_CO_TRY(const bool complete, co_await file_lists::visit_files(context.documents, folder.settings.id,
@@ -141,9 +165,10 @@ Task<Result<bool>> queue_all_holds(FolderState& folder) {
     if (listed == nullptr || listed->deleted) continue;
     KnownFile image = *listed;
     const auto hash = co_await hash_file(folder, path, image.stamp);
-    if (!hash) continue;  // a scan will read it
-    image.hash = *hash;
-    list_file(folder, path, std::move(image));
+    if (!hash && hash.error().code != Errc::kTooLarge) continue;  // a scan will read it
+    if (!hash) image.gap = KnownFile::Gap::kTooLarge;
+    image.hash = hash.value_or(core::Digest());
+    list_file(folder, path, std::move(image), context.clock.wall_now());
   }
   KADENZA_CO_TRY_VOID(co_await folder.list.save());
   co_return complete;

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "services/folders/folder_state.hpp"
 
@@ -11,8 +13,13 @@
 /// the context's strand.
 namespace kadenza::services::folders {
 
+/// As held_file(), but the damaged version of a suspect file.
+std::optional<library::FileSong> file_on_disk(const core::ingest::KnownFile& file);
+/// Both of them.
+std::vector<library::FileSong> holds_of(const core::ingest::KnownFile& file);
+
 /// Lists a present file and queues its hold. The list must be loaded.
-void list_file(FolderState& folder, const std::string& path, core::ingest::KnownFile file);
+void list_file(FolderState& folder, const std::string& path, core::ingest::KnownFile file, core::WallTime now);
 /// Hashes a file that is no song's audio. kConflict if it no longer has `stamp`.
 core::Task<core::Result<core::Digest>> hash_file(FolderState& folder, std::string path,
                                                  core::ingest::FileStamp stamp);

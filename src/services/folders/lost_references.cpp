@@ -71,27 +71,4 @@ core::Task<core::Result<bool>> queue_unreferenced_files(FolderState& folder) {
   co_return complete;
 }
 
-core::Task<std::set<std::string>> queue_failed_files(FolderState& folder) {
-  std::set<std::string> parents;
-  if (folder.stopping) co_return parents;
-  const auto failed = folder.context.in_place.take_failed_files(folder.settings.path);
-  if (failed.empty()) co_return parents;
-  for (const std::string& path : failed) parents.emplace(core::ingest::folder_of(path));
-  auto queue = [&]() -> core::Result<void> {
-    ScanCache::Changes changes;
-    for (const std::string& parent : parents) {
-      KADENZA_TRY(const auto files, folder.cache.files_in(parent));
-      for (const SeenFile& file : files) {
-        if (!failed.contains(file.path)) continue;
-        changes.files.push_back({file.path, file.stamp, SeenFile::Result::kRetry, 0,
-                                 core::message("folder_file_queued", "it will be read again")});
-      }
-    }
-    return folder.cache.apply(changes);
-  };
-  // The scan reports a cache that fails.
-  (void)co_await core::run_on(folder.context.blocking, std::move(queue));
-  co_return parents;
-}
-
 }  // namespace kadenza::services::folders

@@ -9,6 +9,7 @@
 #include "core/song_editor.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/held_files.hpp"
+#include "services/folders/walk.hpp"
 #include "services/listeners/parallel.hpp"
 
 namespace kadenza::services::folders {
@@ -16,19 +17,21 @@ namespace {
 
 constexpr std::size_t kPrunedSongsListedMax = 1000, kPruneWarningsMax = 10;
 
-using ListedFiles = std::vector<std::pair<std::string, core::ingest::KnownFile>>;
+struct DroppedFile {
+  std::string path;
+  std::uint64_t modified_ns = 0;
+  library::FileSong held;
+};
 
 /// Gives each release its file's path and modification time.
-core::Task<core::Result<void>> release_files(const Context& context, std::string folder, ListedFiles files,
+core::Task<core::Result<void>> release_files(const Context& context, std::string folder, std::vector<DroppedFile> files,
                                              core::Release release, bool own) {
-  listeners::IndexedJob release_one = [&](std::size_t index) -> core::Task<core::Result<void>> {
-    const auto& entry = files[index];
-    const auto held = held_file(entry.second);
-    if (!held || is_displaced(entry.first)) co_return core::Result<void>();
+  std::erase_if(files, [](const DroppedFile& file) { return is_displaced(file.path); });
+  listeners::IndexedJob release_one = [&](std::size_t index) {
     auto named = release;
-    named.path = entry.first;
-    named.modified_ns = entry.second.stamp.modified_ns;
-    co_return co_await context.in_place.release(folder, *held, std::move(named), own);
+    named.path = files[index].path;
+    named.modified_ns = files[index].modified_ns;
+    return context.in_place.release(folder, files[index].held, std::move(named), own);
   };
   co_return co_await listeners::in_parallel(files.size(), std::move(release_one));
 }
@@ -39,7 +42,10 @@ core::Task<core::Result<void>> release_folder(const Context& context, SharedFile
                                               file_lists::ListedFolder folder, bool own) {
   const core::Release release{
       .cause = core::Release::Cause::kForgotten, .by = own ? folder.owner : "", .host = context.node};
-  ListedFiles files(list->known().files().begin(), list->known().files().end());
+  std::vector<DroppedFile> files;
+  for (const auto& [path, file] : list->known().files()) {
+    for (const auto& held : holds_of(file)) files.push_back({path, file.stamp.modified_ns, held});
+  }
   KADENZA_CO_TRY_VOID(co_await release_files(context, folder.id, std::move(files), release, own));
   // A hold may have reached the other nodes without its entry.
   co_return co_await context.in_place.release_all(folder.id, release, own);
@@ -52,11 +58,12 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
     const auto exists = [&](const std::string& path) { return !list->known().find(path)->deleted; };
     return !request.whole_folder && std::ranges::any_of(list->known().paths_of(song), exists);
   };
+  const PathSet scope{request.within};
   std::vector<std::string> paths;
   std::vector<library::FileSong> songs, files;
   std::set<core::SongId> tracks;  // of CUE images, which are stored as uploads are
   for (const auto& [path, file] : list->known().files()) {
-    if (!file.deleted && !request.whole_folder) continue;
+    if ((!file.deleted && !request.whole_folder) || !is_within(path_of_key(path), scope)) continue;
     paths.push_back(path);
     files.push_back(held_file(file).value_or(library::FileSong()));
     for (const core::FileIdentity& song : file.songs) {
@@ -67,7 +74,11 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
   KADENZA_CO_TRY(const auto backup, co_await context.in_place.backup(songs, request.folder, files));
 
   Pruned pruned;
-  std::set<core::SongId> seen, kept;
+  if (!request.dry_run) KADENZA_CO_TRY_VOID(co_await follow_copies(context, list, paths));
+  std::set<core::SongId> candidates, seen, kept, gone;
+  for (const library::FileSong& song : songs) candidates.insert(song.id);
+  // Before the removals, which hide playlist entries.
+  KADENZA_CO_TRY(pruned.in_use, co_await uses_of(context, std::move(candidates)));
   const auto keep = [&](const core::Song& song, const core::Message& why) {
     if (pruned.warnings.size() < kPruneWarningsMax)
       pruned.warnings.push_back(core::message("folder_prune_failed", "“{}” stays: {}", song.tags.title, why));
@@ -109,12 +120,14 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
       }
     }
     ++pruned.removed;
+    gone.insert(id);
     if (pruned.songs.size() < kPrunedSongsListedMax) pruned.songs.push_back(std::move(*song));
     co_return core::Result<void>();
   };
   KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(songs.size(), std::move(prune)));
+  std::erase_if(pruned.in_use, [&gone](const SongUse& use) { return !gone.contains(use.song.id); });
 
-  ListedFiles dropped;
+  std::vector<DroppedFile> dropped;
   for (std::size_t i = 0; i < paths.size(); ++i) {
     const auto* file = list->known().find(paths[i]);
     const auto is_kept = [&kept](const core::FileIdentity& song) { return kept.contains(song.song); };
@@ -125,8 +138,10 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
     if (has_copy && !request.with_copies) continue;
     if (has_copy && backup.files[i].held) ++pruned.released;
     if (request.dry_run) continue;
-    if (!is_listed_elsewhere(list->known(), paths[i], files[i])) dropped.emplace_back(paths[i], *file);
-    list->erase(paths[i]);
+    for (const auto& held : holds_of(*file)) {
+      if (!is_listed_elsewhere(list->known(), paths[i], held)) dropped.push_back({paths[i], file->stamp.modified_ns, held});
+    }
+    list.erase(paths[i], context.clock.wall_now());
   }
   if (request.dry_run) co_return pruned;
   const core::Release release{

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "services/folders/folder_state.hpp"
+#include "services/folders/song_uses.hpp"
 
 /// The two ways in which a person moves a folder's files to the trash. On the context's strand; the list must
 /// be loaded.
@@ -19,12 +20,14 @@ struct PruneRequest {
   bool with_copies = false;
   bool dry_run = false;
   std::set<core::SongId> in_other_folders = {};
+  std::string within = {};  ///< only this file or directory
 };
 
 struct Pruned {
   std::uint64_t removed = 0, kept = 0;  ///< songs
   std::uint64_t released = 0;           ///< files with a copy that went to the trash
   std::vector<core::Song> songs;        ///< the first 1,000 of the removed ones
+  std::vector<SongUse> in_use;  ///< the removed ones with stars or playlist entries
   std::vector<core::Message> warnings;
 };
 

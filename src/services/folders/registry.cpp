@@ -7,6 +7,7 @@
 #include <system_error>
 #include <utility>
 
+#include <boost/algorithm/hex.hpp>
 #include <boost/json/parse.hpp>
 #include <boost/json/serialize.hpp>
 
@@ -31,8 +32,14 @@ core::Result<std::vector<FolderSettings>> load_registry(const std::filesystem::p
       folder.encoding = entry.at("encoding").as_string();
       if (const auto* epoch = entry.as_object().if_contains("epoch"))
         folder.epoch = epoch->to_number<std::uint64_t>();
-      const auto* refused_files = entry.as_object().if_contains("refused_files");
-      folder.refused_files = refused_files != nullptr && refused_files->as_bool();
+      const auto* companions = entry.as_object().if_contains("companions");
+      folder.companions = companions != nullptr && companions->as_bool();
+      const auto* all_files = entry.as_object().if_contains("all_files");
+      folder.all_files = all_files != nullptr && all_files->as_bool();
+      if (const auto* erased = entry.as_object().if_contains("erased")) {
+        for (const auto& path : erased->as_array())
+          folder.erased.push_back(boost::algorithm::unhex(std::string(path.as_string())));
+      }
       folder.guess = entry.at("guess").as_bool();
       folder.configured = entry.at("configured").as_bool();
       folder.removed = entry.at("removed").as_bool();
@@ -56,7 +63,10 @@ core::Result<void> save_registry(const std::filesystem::path& file,
                               {"owner", folder.owner},    {"encoding", folder.encoding},
                               {"guess", folder.guess},    {"configured", folder.configured},
                               {"removed", folder.removed}};
-    entry["refused_files"] = folder.refused_files;
+    entry["companions"] = folder.companions;
+    entry["all_files"] = folder.all_files;
+    auto& erased = entry["erased"].emplace_array();
+    for (const std::string& path : folder.erased) erased.emplace_back(boost::algorithm::hex(path));
     entry["epoch"] = folder.epoch;
     entry["exclude"] = boost::json::array(folder.exclude.begin(), folder.exclude.end());
     entries.emplace_back(std::move(entry));

@@ -23,7 +23,10 @@ struct FolderSettings {
   std::string encoding;
   std::uint64_t epoch = 0;  ///< as ListedFolder::epoch
   bool guess = true;
-  bool refused_files = true;  ///< are backed up too; an upgrade alone must not send more files to friends
+  /// Companions, hidden and refused files are backed up too. An upgrade alone must not send them to friends.
+  bool companions = true;
+  bool all_files = false;
+  std::vector<std::string> erased = {};  ///< relative paths, any bytes; unlike `exclude`, no `add` replaces them
   bool configured = false;    ///< it comes and goes with `serve.folder`
   bool removed = false;       ///< remembered, so that adding the path again continues its file list
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstddef>
 #include <optional>
 #include <vector>
 
@@ -19,6 +20,7 @@ struct ScanOutcome {
   std::optional<core::Message> offline;  ///< why; nothing was changed
   std::vector<core::Message> warnings;
   PathSet unsettled;    ///< directories to look at again soon
+  std::size_t unreadable = 0;  ///< as Walk::unreachable
   bool failed = false;  ///< some files need a retry
 };
 

@@ -24,11 +24,12 @@ namespace kadenza::services::folders {
 struct SeenFile {
   /// Values are stored; never renumber.
   enum class Result : std::uint8_t {
-    kOther = 0,         ///< not audio
+    kOther = 0,         ///< left out of the backup by rule
     kSong = 1,          ///< in the folder's file list
     kRefused = 2,       ///< until it changes
     kRetry = 3,         ///< the next scan reads it again
     kOpenPlaylist = 4,  ///< a playlist with entries that are not songs yet
+    kListed = 5,  ///< no song, but in the file list
   };
 
   std::string path;  ///< relative to the folder; any bytes
@@ -63,6 +64,12 @@ class ScanCache {
   core::Result<std::optional<std::string>> playlist(const std::string& path);
   core::Result<std::vector<std::string>> playlist_paths();
   core::Result<void> apply(const Changes& changes);
+  core::Result<std::uint64_t> count(SeenFile::Result result);
+  /// Has the next scan look again at every file that is no song.
+  core::Result<void> retry_other_files();
+  /// How far the scrub has come; zero before its start.
+  core::Result<core::WallTime> scrubbed_until();
+  core::Result<void> set_scrubbed_until(core::WallTime time);
   /// Deletes the file.
   void clear();
 

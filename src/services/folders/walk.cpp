@@ -18,6 +18,7 @@
 #include "core/ingest/ignore_rules.hpp"
 #include "core/ingest/name_rules.hpp"
 #include "core/ingest/text.hpp"
+#include "services/folders/backup_rules.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/hung_paths.hpp"
 
@@ -218,12 +219,15 @@ class Walker {
                                   display_path(whole)));
       }
     }
+    if (entries.empty() && !directory.path.empty()) walk_.empty_directories.insert(directory.path);
     const auto rules = rules_in(directory, entries);
     if (!rules) return skip(directory.path, rules.error().detail);
     if (rules->ignores_everything()) {
       walk_.has_audio = true;
-      entries.clear();
+      std::erase_if(entries, [this](const Entry& entry) { return !request_.hidden || !is_ignore_file(entry.name); });
     }
+    if (!directory.path.empty() && std::ranges::binary_search(entries, kCacheTagName, std::less<>(), &Entry::name))
+      entries.clear();
     const bool mount = !directory.path.empty() && !entries.empty() &&
                        (directory.linked || status.st_dev != directory.parent_device);
     if (!is_cached || cached->second != mount) walk_.structure.directories[directory.path] = mount;
@@ -275,11 +279,12 @@ class Walker {
     const int error = errno;
     const bool is_directory = readable && S_ISDIR(status.st_mode);
     const auto kind = core::ingest::file_kind(entry.name);
-    if (is_directory ? core::ingest::is_hidden_folder(entry.name)
-                     : kind == FileKind::kHidden || kind == FileKind::kMetadata)
-      return;
-    if (parent.rules.ignores(path, is_directory)) {
-      walk_.has_audio = walk_.has_audio || is_directory || kind == FileKind::kAudio;
+    const bool hidden = is_directory ? core::ingest::is_hidden_folder(entry.name)
+                                     : kind == FileKind::kHidden || kind == FileKind::kMetadata;
+    if ((hidden && (!request_.hidden || !readable)) || stays_on_host(path, is_directory)) return;
+    const bool is_rule = !is_directory && is_ignore_file(entry.name);
+    if ((!is_rule && parent.rules.ignores(path, is_directory)) || request_.erased.contains(path)) {
+      walk_.has_audio = walk_.has_audio || (is_directory && !hidden) || kind == FileKind::kAudio;
       return;
     }
     if (!readable) {
@@ -300,7 +305,7 @@ class Walker {
       if (is_within(path, walk_.scope) || on_the_way_.contains(path))
         pending_.push_back({std::move(path), parent.rules, linked, parent.parent_device, std::move(real)});
     } else if (S_ISREG(status.st_mode)) {
-      walk_.has_audio = walk_.has_audio || kind == FileKind::kAudio;
+      walk_.has_audio = walk_.has_audio || is_song_path(path);
       files.push_back({{std::move(path), stamp_from(status)}, true});
     }
   }
@@ -366,6 +371,7 @@ bool Walk::is_gone(std::string_view file) const {
   if (is_within(file, unreachable)) return false;
   const auto directory = core::ingest::folder_of(file);
   if (!visited.contains(directory)) return is_within(directory, scope);
+  if (file.ends_with('/')) return !empty_directories.contains(directory);
   const auto listing = changed.find(directory);
   const auto path_of = [](const WalkedFile& one) { return std::string_view(one.seen.path); };
   return listing != changed.end() && !std::ranges::binary_search(listing->second, file, {}, path_of);

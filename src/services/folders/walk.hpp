@@ -36,6 +36,8 @@ struct WalkRequest {
   bool full = false;                                  ///< treat every file as changed
   std::function<void(const std::string& directory)> entering = {};
   const std::atomic<bool>* stopping = nullptr;
+  bool hidden = false;  ///< also hidden files and directories, except those that never leave the host
+  PathSet erased = {};  ///< excluded by their exact paths
 };
 
 struct WalkedFile {
@@ -51,6 +53,7 @@ struct Walk {
   std::map<std::string, bool> cached_directories;  ///< as before the walk
   ScanCache::Changes structure;                    ///< all but `files`
   PathSet scope, visited;
+  PathSet empty_directories;  ///< the file list has them with a slash at the end
   PathSet unreachable;     ///< files and directories that cannot be read, and mount points that are empty
   PathSet remote;          ///< where network file systems begin
   bool unwatched = false;  ///< some part may change, or come back, without an inotify event

@@ -19,6 +19,8 @@ class IncomingFile : public IncomingSong {
   virtual std::vector<core::Digest> chunks() const = 0;
   /// Refers to the file without storing a record, as commit() does with one.
   virtual core::Task<core::Result<void>> refer() = 0;
+  /// As in InPlaceFile.
+  virtual core::Task<core::Result<void>> verify_audio(core::Deadline deadline) = 0;
 
   bool is_in_place() const final { return true; }
   core::Task<core::Result<void>> write(std::span<const std::uint8_t> /*bytes*/,

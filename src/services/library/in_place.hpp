@@ -31,6 +31,10 @@ class InPlaceFile {
   /// only once, whichever calls follow.
   virtual core::Task<core::Result<ExaminedSong>> examine(core::TagOverrides overrides,
                                                          core::Deadline deadline) = 0;
+  /// Decodes all of its audio. kDamagedMedia if that fails.
+  virtual core::Task<core::Result<void>> verify_audio(core::Deadline deadline) = 0;
+  /// Clears core::kCoverField or core::kLyricsField of a song, if the owner may edit it.
+  virtual core::Task<core::Result<void>> detach(core::SongId id, std::string field, bool by_admin) = 0;
   /// As core::Upload::finish(), but needs no other node. The song may keep another file; below
   /// feature level 8, this one is then not referenced.
   virtual core::Task<core::Result<core::UploadOutcome>> add(core::TagOverrides overrides,
@@ -122,6 +126,8 @@ class InPlaceSongs {
                                                  bool own = true) = 0;
   /// The same for every hold of the folder that is still active.
   virtual core::Task<core::Result<void>> release_all(std::string folder, core::Release release, bool own) = 0;
+  /// The songs, holds and attachments in this node's catalogue that name these bytes, even expired ones.
+  virtual core::Task<core::Result<std::vector<core::Song>>> rows_with(core::Digest file) = 0;
 
   /// Lists the files of every node, so call it once for a whole folder, and not more than every few seconds.
   virtual core::Task<core::Result<Backup>> backup(std::vector<FileSong> songs, std::string folder = {},

@@ -142,6 +142,13 @@ class LocalReferences::File final : public IncomingFile {
     co_return co_await core::run_on(library_.folder_files.waiters(), std::move(work));
   }
 
+  Task<Result<void>> verify_audio(core::Deadline deadline) override {
+    auto verified = co_await library_.media.verify(opened_.file.get(), deadline);
+    auto check = [this] { return check_unchanged(); };
+    KADENZA_CO_TRY_VOID(co_await core::run_on(library_.folder_files.waiters(), std::move(check)));
+    co_return verified;
+  }
+
   Task<Result<void>> refer() override {
     auto work = [this]() -> Result<void> {
       KADENZA_TRY_VOID(library_.reference_store->add({info_.digest, info_.size, place_}));

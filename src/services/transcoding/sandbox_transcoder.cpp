@@ -66,6 +66,14 @@ SandboxTranscoder::SandboxTranscoder(Options options)
       slots_(options_.slots),
       anonymous_slots_(std::max<std::size_t>(options_.slots / 2, 1), kSlotsPerVisitorMax) {}
 
+void SandboxTranscoder::evict(const core::Digest& audio) {
+  const core::Song song{.audio = audio};
+  for (const core::Encoding& encoding : core::kEncodings) {
+    for (auto kbit = encoding.kbit_min; kbit <= encoding.kbit_max; ++kbit)
+      cache_->erase(*cache_key(song, {&encoding, kbit}));
+  }
+}
+
 std::unique_ptr<core::CachedTranscode> SandboxTranscoder::cached(const core::Song& song,
                                                                  const core::TranscodeRequest& request) {
   const auto key = cache_key(song, request);

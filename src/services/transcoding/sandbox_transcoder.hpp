@@ -38,6 +38,9 @@ class SandboxTranscoder final : public core::Transcoder {
   /// Blocking.
   explicit SandboxTranscoder(Options options);
 
+  /// Deletes the cached transcodes of this file. Blocking.
+  void evict(const core::Digest& audio);
+
   std::unique_ptr<core::CachedTranscode> cached(const core::Song& song,
                                                 const core::TranscodeRequest& request) override;
   core::Task<core::Result<std::unique_ptr<core::AudioStream>>> start(core::Song song,

@@ -80,6 +80,11 @@ std::optional<TranscodeCache::File> TranscodeCache::open(const core::Digest& key
   return File{std::move(file), entry->size, entry->digest};
 }
 
+void TranscodeCache::erase(const core::Digest& key) {
+  const std::lock_guard lock(mutex_);
+  if (const auto found = index_.find(key); found != index_.end()) evict_locked(found->second);
+}
+
 TranscodeCache::Writer::Writer(std::shared_ptr<TranscodeCache> cache, const core::Digest& key)
     : cache_(std::move(cache)), key_(key) {}
 

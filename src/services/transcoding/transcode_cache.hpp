@@ -52,6 +52,7 @@ class TranscodeCache : public std::enable_shared_from_this<TranscodeCache> {
   TranscodeCache(std::filesystem::path folder, std::uint64_t capacity);
 
   std::optional<File> open(const core::Digest& key);
+  void erase(const core::Digest& key);
 
  private:
   struct Entry {

@@ -171,6 +171,17 @@ class OpenedFile final : public InPlaceFile {
     co_return examined;
   }
 
+  Task<Result<void>> verify_audio(core::Deadline deadline) override { return file_->verify_audio(deadline); }
+
+  Task<Result<void>> detach(core::SongId id, std::string field, bool by_admin) override {
+    KADENZA_CO_TRY(auto row, co_await find_row(node_->editing(), id));
+    const core::Principal by{owner_, by_admin ? core::Role::kAdmin : core::Role::kUploader};
+    if (!row || !check_permission(*row, by)) co_return Result<void>();
+    const core::TagValues values{{std::move(field), ""}};
+    row = with_amendments(node_->editing(), *row, values);
+    co_return co_await publish_one(node_->editing(), std::move(*row));
+  }
+
   Task<Result<UploadOutcome>> add(core::TagOverrides overrides, core::Deadline deadline) override {
     if (overrides.follow) {
       KADENZA_CO_TRY(overrides.previous, co_await with_files_of_other_folders(overrides, deadline));
@@ -316,6 +327,9 @@ class FolderSongs final : public InPlaceSongs {
   }
   Task<Result<void>> release(std::string folder, FileSong song, core::Release release, bool own) override {
     return release_hold(node_->editing(), std::move(folder), song, std::move(release), own);
+  }
+  Task<Result<std::vector<Song>>> rows_with(core::Digest file) override {
+    return rows_with_audio(node_->editing(), file);
   }
   Task<Result<void>> release_all(std::string folder, core::Release release, bool own) override {
     return release_holds(node_->editing(), std::move(folder), std::move(release), own);

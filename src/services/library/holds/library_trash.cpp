@@ -48,7 +48,12 @@ Task<Result<std::optional<core::TrashEntry>>> entry_of(const Editing& editing, S
   }
   const auto& song = entry.song;
   if (!entry.folder.empty()) {
+    // The same bytes may have passed to another hold of the folder, as when an image loses its CUE sheet.
     if (!release) co_return std::nullopt;
+    if (release->successor) {
+      KADENZA_CO_TRY(const auto next, co_await find_row(editing, *release->successor));
+      if (next && next->audio == row.audio && core::is_active_hold(*next)) co_return std::nullopt;
+    }
     const auto self = editing.replication.node();
     entry.foreign = self && release->folder_node != self &&
                     (!release->folder_node || editing.replication.is_member(*release->folder_node));

@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/folders/damage.hpp"
+
+#include <chrono>
+#include <cstddef>
+#include <utility>
+#include <vector>
+
+#include "core/blocking.hpp"
+#include "core/ingest/text.hpp"
+#include "core/log.hpp"
+#include "services/folders/backup_rules.hpp"
+#include "services/folders/coverage.hpp"
+#include "services/folders/file_reader.hpp"
+#include "services/folders/scan_progress.hpp"
+
+namespace kadenza::services::folders {
+namespace {
+
+using core::ingest::Damage;
+using core::Result;
+using core::Task;
+using core::ingest::KnownFile;
+
+/// Succeeds for valid audio, whatever its tags.
+Task<Result<library::ExaminedSong>> examine_audio(const Context& context, library::InPlaceFile& opened) {
+  core::TagOverrides overrides;
+  overrides.title = overrides.artist = "unknown";
+  return opened.examine(std::move(overrides), context.clock.now() + kFileTimeout);
+}
+
+/// The stream hash of FLAC is the MD5 in its header, padded with zeros, which damaged frames do not change.
+bool is_only_stated(const core::Digest& stream) {
+  return stream.bytes.back() == 0;
+}
+
+/// A CUE image is at least as long as its tracks.
+Task<Result<std::chrono::milliseconds>> least_duration(const Context& context, const KnownFile& file) {
+  auto duration = file.duration;
+  if (!is_cue_image(file)) co_return duration;
+  core::LookupRequest lookup;
+  for (const core::FileIdentity& track : file.songs) lookup.songs.push_back(track.song);
+  KADENZA_CO_TRY(const auto found, co_await context.library.lookup(std::move(lookup), context.deadline()));
+  for (std::size_t i = 0; i < found.songs.size(); ++i) {
+    if (found.songs[i] && found.songs[i]->stream == file.songs[i].stream) duration += found.songs[i]->properties.duration;
+  }
+  co_return duration;
+}
+
+bool have_same_size_and_time(const core::ingest::FileStamp& a, const core::ingest::FileStamp& b) {
+  return a.size == b.size && a.modified_ns == b.modified_ns;
+}
+
+void admit(FolderState& folder, const std::string& path, Damage damage, bool stays_flagged) {
+  damage.has_good_copy = !stays_flagged;
+  folder.admitted[path] = damage;
+  folder.reread.insert(path);
+}
+
+}  // namespace
+
+core::Message damage_reason(const Damage& damage) {
+  switch (damage.kind) {
+    case Damage::Kind::kUnparsable:
+      return core::message("folder_damage_unparsable", "it is no longer valid audio");
+    case Damage::Kind::kUndecodable:
+      return core::message("folder_damage_undecodable", "its audio no longer decodes correctly");
+    case Damage::Kind::kShorter:
+      return core::message("folder_damage_shorter", "its audio has become shorter");
+    case Damage::Kind::kSameTime:
+      break;
+  }
+  return core::message("folder_damage_same_time", "its content changed, but its modification time did not");
+}
+
+DamageCheck::DamageCheck(const core::ingest::KnownFiles& known, const Walk& walk) {
+  const auto note = [this](const KnownFile& file) {
+    if (const auto held = held_file(file)) (file.songs.empty() ? plain_files_ : song_files_).insert(held->audio);
+    for (const core::FileIdentity& song : file.songs) streams_.insert(song.stream);
+    if (file.suspect && file.suspect->has_good_copy) suspects_.emplace(file.suspect->hash, file);
+  };
+  for (const auto& [directory, files] : walk.changed) {
+    for (const WalkedFile& file : files) {
+      if (const auto* entry = file.changed ? known.find(file.seen.path) : nullptr) note(*entry);
+    }
+  }
+  for (const auto& [path, file] : known.files()) {
+    if (!file.deleted && !walk.is_gone(path)) continue;
+    note(file);
+    if (!file.deleted) gone_[{std::string(core::ingest::name_of(path)), file.stamp.size, file.stamp.modified_ns}] = path;
+    if (!is_displaced(path) && !is_cue_image(file) && !file.songs.empty()) gone_streams_[file.songs.front().stream] = path;
+  }
+}
+
+Task<std::optional<KnownFile>> DamageCheck::earlier_version(FolderState& folder, const SeenFile& file,
+                                                            library::InPlaceFile& opened) const {
+  const auto& known = folder.list->known();
+  const KnownFile* entry = known.find(file.path);
+  // A suspect file takes its good version along. Bytes that are not audio, such as zeros, may be anybody's.
+  if (const auto moved = suspects_.find(opened.audio()); moved != suspects_.end()) {
+    const Damage& damage = *moved->second.suspect;
+    const bool is_audio = damage.kind != Damage::Kind::kUnparsable && !moved->second.songs.empty();
+    if (have_same_size_and_time(damage.stamp, file.stamp) && (entry == nullptr || is_audio)) co_return moved->second;
+  }
+  if (entry != nullptr) co_return *entry;
+  const auto namesake = gone_.find({std::string(core::ingest::name_of(file.path)), file.stamp.size, file.stamp.modified_ns});
+  if (namesake != gone_.end()) {
+    entry = known.find(namesake->second);
+  } else if (!gone_streams_.empty() && is_song_path(file.path)) {
+    const auto examined = co_await examine_audio(folder.context, opened);
+    const auto stream = examined ? examined->record.song.stream : std::nullopt;
+    if (stream && gone_streams_.contains(*stream)) entry = known.find(gone_streams_.at(*stream));
+  }
+  if (entry == nullptr) co_return std::nullopt;
+  co_return *entry;
+}
+
+Task<Result<DamageCheck::Kind>> DamageCheck::compare_audio(const Context& context, const KnownFile& good,
+                                                           const SeenFile& file, library::InPlaceFile& opened) const {
+  const auto examined = co_await examine_audio(context, opened);
+  if (!examined && !is_lasting(examined.error())) co_return std::unexpected(examined.error());
+  if (!examined) co_return Kind(Damage::Kind::kUnparsable);
+  const core::Song& found = examined->record.song;
+  const bool is_known = found.stream && (found.stream == good.songs.front().stream || streams_.contains(*found.stream));
+  const bool stated = found.stream && is_only_stated(*found.stream);
+  if (is_known && !stated) co_return Kind();
+
+  const bool same_time = file.stamp.modified_ns == good.stamp.modified_ns;
+  const auto decoded = co_await opened.verify_audio(context.clock.now() + kFileTimeout);
+  if (!decoded && !is_lasting(decoded.error())) co_return std::unexpected(decoded.error());
+  if (!decoded && is_known && !same_time && !good.suspect) {
+    const auto facts = co_await context.library.derived_facts(good.songs.front().song, context.deadline());
+    if (facts && facts->damaged) co_return Kind();  // a retag of a file that never decoded
+  }
+  if (!decoded) co_return Kind(Damage::Kind::kUndecodable);
+  if (is_known) co_return Kind();
+  KADENZA_CO_TRY(const auto duration, co_await least_duration(context, good));
+  if (found.properties.duration + core::kSameAudioTolerance < duration) co_return Kind(Damage::Kind::kShorter);
+  // The list has no stream hash of an image, but one that matches its own MD5 has not rotted.
+  if (is_cue_image(good) && stated) co_return Kind();
+  if (good.suspect) co_return Kind(good.suspect->kind);  // a retag does not clear it
+  co_return same_time ? Kind(Damage::Kind::kSameTime) : Kind();
+}
+
+Task<Result<DamageCheck::Checked>> DamageCheck::open(FolderState& folder, SeenFile file, std::string owner) const {
+  const Context& context = folder.context;
+  Checked checked;
+  KADENZA_CO_TRY(checked.opened, co_await context.in_place.open(folder.file(file.path), std::move(owner),
+                                                                context.clock.now() + kFileTimeout));
+  const auto hash = checked.opened->audio();
+  const auto admitted = folder.admitted.find(file.path);
+  if (song_files_.contains(hash) || (admitted != folder.admitted.end() && admitted->second.hash == hash)) co_return checked;
+  auto good = co_await earlier_version(folder, file, *checked.opened);
+  const auto held = good ? held_file(*good) : std::nullopt;
+  if (!held || held->audio == hash || (good->suspect && !good->suspect->has_good_copy)) co_return checked;
+
+  Kind kind;
+  if (good->suspect && good->suspect->hash == hash) {
+    kind = good->suspect->kind;
+  } else if (!good->songs.empty()) {
+    KADENZA_CO_TRY(kind, co_await compare_audio(context, *good, file, *checked.opened));
+  } else if (!plain_files_.contains(hash) && (good->suspect || have_same_size_and_time(good->stamp, file.stamp))) {
+    kind = Damage::Kind::kSameTime;
+  }
+  if (!kind) co_return checked;
+  auto look = [&] { return stamp_of(folder.absolute(file.path)); };
+  const auto stamp = co_await core::run_on(context.disk, std::move(look));
+  if (stamp != file.stamp)
+    co_return core::fail(core::Errc::kConflict, core::message("folder_file_unsettled", "it is being written"));
+  const Damage damage{*kind, file.stamp, hash};
+  if (!good->suspect)
+    core::log::warn("{} seems damaged: {}", display_path(folder.absolute(file.path)), damage_reason(damage));
+  good->suspect = damage;
+  good->deleted = false;
+  good->gap = KnownFile::Gap::kNone;
+  checked.suspect = std::move(good);
+  co_return checked;
+}
+
+Task<Result<void>> confirm_suspects(FolderState& folder) {
+  KADENZA_CO_TRY_VOID(co_await folder.list.load());
+  std::vector<std::pair<std::string, Damage>> suspects;
+  std::vector<library::FileSong> good;
+  for (const auto& [path, file] : folder.list->known().files()) {
+    const auto held = held_file(file);
+    if (file.deleted || !held || !file.suspect || !file.suspect->has_good_copy) continue;
+    suspects.emplace_back(path, *file.suspect);
+    good.push_back(*held);
+  }
+  const std::vector<library::FileSong> no_songs;
+  KADENZA_CO_TRY(const auto backup, co_await folder.context.in_place.backup(no_songs, folder.settings.id, std::move(good)));
+  if (!backup.complete) co_return Result<void>();  // a node that is offline may have them
+  for (std::size_t i = 0; i < suspects.size(); ++i) {
+    if (!backup.files[i].readable_as) admit(folder, suspects[i].first, suspects[i].second, true);
+  }
+  folder.unconfirmed_suspects = false;
+  co_return Result<void>();
+}
+
+std::uint64_t accept_changes(FolderState& folder, const std::string& path) {
+  const PathSet scope{path};
+  std::uint64_t count = 0;
+  for (const auto& [listed, file] : folder.list->known().files()) {
+    if (file.deleted || (!file.suspect && !folder.postponed.contains(listed)) || !is_within(listed, scope)) continue;
+    if (file.suspect) admit(folder, listed, *file.suspect, false);
+    folder.hurried.insert(listed);
+    ++count;
+  }
+  return count;
+}
+
+}  // namespace kadenza::services::folders

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <tuple>
+
+#include "services/folders/folder_state.hpp"
+#include "services/folders/walk.hpp"
+
+/// Tells damage from edits, so that damage never replaces a good copy. On the context's strand.
+///
+/// A song's file is *suspect* if it no longer parses, or if its audio changed and it now fails to decode, is
+/// shorter, or kept its modification time. Any other file is suspect if its bytes changed under the same size
+/// and time. The entry then goes on describing the good version, and KnownFile::suspect the file on disk; the
+/// folder holds both. That ends when the good audio is back, when the owner accepts the change, or when it
+/// turns out that no node has the good version. The last two go through FolderState::admitted.
+namespace kadenza::services::folders {
+
+core::Message damage_reason(const core::ingest::Damage& damage);
+
+/// Compares the files of one scan with what the list had before it, also across renames.
+class DamageCheck {
+ public:
+  struct Checked {
+    std::unique_ptr<library::InPlaceFile> opened;    ///< the very bytes that were checked
+    std::optional<core::ingest::KnownFile> suspect;  ///< the entry to list instead of importing the file
+  };
+
+  DamageCheck() = default;
+  DamageCheck(const core::ingest::KnownFiles& known, const Walk& walk);
+
+  /// Fails as InPlaceSongs::open() does, and with kConflict if the file no longer has its stamp.
+  core::Task<core::Result<Checked>> open(FolderState& folder, SeenFile file, std::string owner) const;
+
+ private:
+  using Kind = std::optional<core::ingest::Damage::Kind>;
+
+  core::Task<std::optional<core::ingest::KnownFile>> earlier_version(FolderState& folder, const SeenFile& file,
+                                                                     library::InPlaceFile& opened) const;
+  core::Task<core::Result<Kind>> compare_audio(const Context& context, const core::ingest::KnownFile& good,
+                                               const SeenFile& file, library::InPlaceFile& opened) const;
+
+  // Of the entries whose files have changed or gone, and so may be at another path now.
+  std::set<core::Digest> song_files_, plain_files_, streams_;
+  std::map<core::Digest, core::ingest::KnownFile> suspects_;  ///< by the damaged version's hash
+  /// The paths that have gone in this scan, by name, size and modification time, and by their audio.
+  std::map<std::tuple<std::string, std::uint64_t, std::uint64_t>, std::string> gone_;
+  std::map<core::Digest, std::string> gone_streams_;
+};
+
+/// Asks the nodes for the good versions of the suspect files, and admits and queues the files that have none.
+core::Task<core::Result<void>> confirm_suspects(FolderState& folder);
+/// Admits and queues the suspect and postponed files within `path`, and counts them. The list must be loaded.
+std::uint64_t accept_changes(FolderState& folder, const std::string& path);
+
+}  // namespace kadenza::services::folders

@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <vector>
+
+#include "services/folders/scan_progress.hpp"
+
+namespace kadenza::services::folders {
+
+/// Lists the files that are no songs and belong in the backup: companions, playlists, and hidden, refused and
+/// empty files. Call it after the albums, whose songs should be searchable first. Returns the files that are
+/// suspect or need another try; the scan has the results of the others. On the context's strand.
+core::Task<core::Result<std::vector<SeenFile>>> list_plain_files(ScanProgress& scan);
+
+}  // namespace kadenza::services::folders

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/semaphore.hpp"
+#include "services/folders/damage.hpp"
+#include "services/folders/folder_state.hpp"
+#include "services/folders/walk.hpp"
+
+namespace kadenza::services::folders {
+
+/// For hashing, decoding or storing one file.
+inline constexpr auto kFileTimeout = std::chrono::hours(6);
+
+/// Whether reading the same bytes again would fail again.
+bool is_lasting(const core::Error& error);
+/// Also if the file is too large or unreadable, rather than the node unable to work.
+bool is_about_the_file(const core::Error& error);
+
+/// What the steps of one scan share. On the context's strand.
+struct ScanProgress {
+  FolderState& folder;
+  core::Principal owner;
+  Walk walk = {};
+  core::WallTime time = {};  ///< dates all its changes, so that no moment shows half a rename
+  DamageCheck damage = {};
+  ScanCache::Changes results = {};     ///< for the cache, once the references and the file list are durable
+  PathSet unsettled = {};              ///< directories with files that are still being written
+  PathSet skipped = {};                ///< changed files that this scan does not read
+  PathSet listed = {};                 ///< the paths that have got other audio than they had
+  std::vector<SeenFile> refused = {};  ///< audio files that wait for list_plain_files()
+  /// Released last: such a file may turn up under another name, and no file could take its good hold again.
+  std::vector<file_lists::Version> replaced_suspects = {};
+  std::optional<core::Error> failure = {};  ///< the last one that a retry may fix
+  /// Bounds the files that are read at once, and their megabytes: a spinning disk is slow with many.
+  core::Semaphore reading{48};
+
+  core::Task<core::Result<core::Semaphore::Permit>> start_reading(const SeenFile& file);
+  /// Whether a changed file may be read. Otherwise it is left for a later scan. Blocking; any thread.
+  bool is_settled(const SeenFile& file) const;
+  void record(SeenFile file, const core::Error& error);
+  void record_unsettled(SeenFile file);
+
+  /// Puts `successor` in the place of what the list has at `path`, which goes to the trash.
+  core::Task<core::Result<void>> retire(std::string path, core::ingest::KnownFile successor);
+  /// What the list has at `path` is no longer there. It stays restorable until it is pruned.
+  core::Task<core::Result<void>> mark_deleted(std::string path);
+  /// Makes the results so far durable.
+  core::Task<core::Result<void>> checkpoint();
+
+}  // namespace kadenza::services::folders

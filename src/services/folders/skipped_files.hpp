@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+
+#include "services/folders/scan_progress.hpp"
+
+/// Chooses the changed files that a scan leaves for later (ScanProgress::skipped). On the context's strand.
+namespace kadenza::services::folders {
+
+/// Every version that is backed up stays for 30 days. So after ten versions in quick succession, a path gets
+/// a further one only a day after the last, provided that another node stores that one.
+core::Task<core::Result<void>> postpone_restless_files(ScanProgress& scan);
+
+/// For a node that has not caught up with the others, and so cannot tell whether a file is new or changed.
+/// Leaves only those whose entries and songs it has, so that they play meanwhile.
+core::Task<void> skip_unknown_files(ScanProgress& scan);
+
+}  // namespace kadenza::services::folders

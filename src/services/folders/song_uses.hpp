@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "services/folders/folder_state.hpp"
+
+/// Who depends on the songs of a folder: listeners and other folders. On the context's strand.
+namespace kadenza::services::folders {
+
+struct SongUse {
+  core::Song song;
+  std::uint32_t stars = 0, playlist_entries = 0;
+};
+
+/// Those of `songs` that any user has starred or put in a playlist.
+core::Task<core::Result<std::vector<SongUse>>> uses_of(const Context& context, std::set<core::SongId> songs);
+
+/// The songs of the files in all folders but `ignored`. kUnavailable if a list is incomplete.
+core::Task<core::Result<std::set<core::SongId>>> songs_of_folders(const Context& context, std::set<std::string> ignored, bool with_deleted);
+
+/// A copy that is tagged for another album becomes a song of its own. If its original is deleted later, it was
+/// a move after all, so everybody's stars, ratings and playlist entries pass to the copy. Not if the original
+/// song was uploaded or has another file. `deleted` are paths of the loaded list. May be repeated.
+core::Task<core::Result<void>> follow_copies(const Context& context, SharedFileList& list, std::vector<std::string> deleted);
+
+}  // namespace kadenza::services::folders
