@@ -220,7 +220,8 @@ void KnownFiles::erase(std::string_view path) {
 std::vector<PreviousFile> KnownFiles::same_path(std::string_view path) const {
   std::vector<PreviousFile> found;
   if (const KnownFile* file = find(path)) {
-    for (const FileIdentity& identity : file->songs) found.push_back({Relation::kSamePath, as_applied(*file, identity)});
+    for (const FileIdentity& identity : file->songs)
+      found.push_back({Relation::kSamePath, as_applied(*file, identity)});
   }
   return found;
 }

@@ -51,8 +51,8 @@ struct KnownFile {
   Digest hash = {};         ///< of a CUE image or a file without songs in a library folder; otherwise zero
 
   // Only in library folders.
-  WallTime since{};  ///< the scan that found this version at this path; zero if unknown
-  WallTime until{};  ///< the scan that found it deleted or replaced; zero if present or unknown
+  WallTime since{};           ///< the scan that found this version at this path; zero if unknown
+  WallTime until{};           ///< the scan that found it deleted or replaced; zero if present or unknown
   std::uint32_t changes = 0;  ///< the versions that came before it in quick succession
   Gap gap = Gap::kNone;       ///< the entry describes an earlier version, if it has a hash or songs
   Digest applied = {};        ///< the version that its song has, if it changed while the song was removed

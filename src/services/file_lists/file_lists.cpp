@@ -90,7 +90,8 @@ Task<Result<std::uint64_t>> left_out(Store& store, std::string folder_id, core::
   co_return count == fields.end() ? 0 : leading_number(count->second.value.value_or(""));
 }
 
-Task<Result<void>> set_left_out(Store& store, std::string_view folder_id, std::uint64_t files, core::Deadline deadline) {
+Task<Result<void>> set_left_out(Store& store, std::string_view folder_id, std::uint64_t files,
+                                core::Deadline deadline) {
   Fields fields{{std::string(kLeftOutField), std::to_string(files)}};
   return write_fields(store, index_name(folder_id), std::move(fields), deadline);
 }

@@ -43,8 +43,10 @@ std::string index_name(std::string_view folder_id);
 std::string shard_name(std::string_view folder_id, std::uint32_t shard);
 
 /// How many of the folder's files are not listed because of their type or place. Excluded ones do not count.
-core::Task<core::Result<std::uint64_t>> left_out(listeners::Store& store, std::string folder_id, core::Deadline deadline);
-core::Task<core::Result<void>> set_left_out(listeners::Store& store, std::string_view folder_id, std::uint64_t files, core::Deadline deadline);
+core::Task<core::Result<std::uint64_t>> left_out(listeners::Store& store, std::string folder_id,
+                                                 core::Deadline deadline);
+core::Task<core::Result<void>> set_left_out(listeners::Store& store, std::string_view folder_id,
+                                            std::uint64_t files, core::Deadline deadline);
 
 using FileVisitor = std::function<void(const std::string& path, const core::ingest::KnownFile& file)>;
 /// Passes the saved files of a folder to `visit`, with one shard in memory at a time. If a path comes twice,

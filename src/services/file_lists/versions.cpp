@@ -10,8 +10,8 @@
 
 #include <fmt/format.h>
 
-#include "core/song_editor.hpp"
 #include "core/sha256.hpp"
+#include "core/song_editor.hpp"
 #include "services/file_lists/shards.hpp"
 
 namespace kadenza::services::file_lists {
@@ -35,7 +35,8 @@ std::string encode_version(Version version) {
   return version.path + '\0' + core::ingest::encode_known_file(version.file);
 }
 
-Task<Result<bool>> drop_from_shard(Store& store, std::string name, const VersionFilter& matches, core::Deadline deadline) {
+Task<Result<bool>> drop_from_shard(Store& store, std::string name, const VersionFilter& matches,
+                                   core::Deadline deadline) {
   KADENZA_CO_TRY(const auto read, co_await store.read(name, deadline));
   Fields dropped;
   for (const auto& [key, entry] : read.document.fields.entries()) {
@@ -59,7 +60,8 @@ Task<Result<void>> drop_old_shards(Store& store, std::string name, const listene
     if (!shard.second.value || next == shards.end()) continue;
     const core::WallTime ended(std::chrono::milliseconds(leading_number(next->second.value.value_or(""))));
     if (now - ended < kVersionLifetime) continue;
-    KADENZA_CO_TRY(const bool complete, co_await drop_from_shard(store, name + '/' + shard.first, all, deadline));
+    KADENZA_CO_TRY(const bool complete,
+                   co_await drop_from_shard(store, name + '/' + shard.first, all, deadline));
     if (complete) dropped.emplace(shard.first, std::nullopt);
   }
   if (dropped.empty()) co_return Result<void>();
@@ -68,7 +70,8 @@ Task<Result<void>> drop_old_shards(Store& store, std::string name, const listene
 
 }  // namespace
 
-Task<Result<void>> add_versions(Store& store, std::string folder_id, std::vector<Version> versions, core::Deadline deadline) {
+Task<Result<void>> add_versions(Store& store, std::string folder_id, std::vector<Version> versions,
+                                core::Deadline deadline) {
   const auto name = versions_index(folder_id);
   KADENZA_CO_TRY(const auto index, co_await store.read(name, deadline));
   std::uint32_t shard = shard_count(index.document);
@@ -93,24 +96,28 @@ Task<Result<void>> add_versions(Store& store, std::string folder_id, std::vector
       bytes += entry_bytes(key, value);
       fields.emplace(std::move(key), std::move(value));
     }
-    KADENZA_CO_TRY_VOID(co_await write_fields(store, name + '/' + std::to_string(shard), std::move(fields), deadline));
+    KADENZA_CO_TRY_VOID(
+        co_await write_fields(store, name + '/' + std::to_string(shard), std::move(fields), deadline));
   }
   co_return co_await drop_old_shards(store, name, index.document, now, deadline);
 }
 
-Task<Result<bool>> drop_versions(Store& store, std::string folder_id, VersionFilter matches, core::Deadline deadline) {
+Task<Result<bool>> drop_versions(Store& store, std::string folder_id, VersionFilter matches,
+                                 core::Deadline deadline) {
   const auto name = versions_index(folder_id);
   KADENZA_CO_TRY(const auto index, co_await store.read(name, deadline));
   bool complete = index.complete;
   for (const auto& shard : index.document.fields.entries()) {
     if (!shard.second.value) continue;
-    KADENZA_CO_TRY(const bool whole, co_await drop_from_shard(store, name + '/' + shard.first, matches, deadline));
+    KADENZA_CO_TRY(const bool whole,
+                   co_await drop_from_shard(store, name + '/' + shard.first, matches, deadline));
     complete = complete && whole;
   }
   co_return complete;
 }
 
-Task<Result<bool>> visit_versions(Store& store, std::string folder_id, FileVisitor visit, core::Deadline deadline) {
+Task<Result<bool>> visit_versions(Store& store, std::string folder_id, FileVisitor visit,
+                                  core::Deadline deadline) {
   VersionFilter none = [visit = std::move(visit)](const std::string& path, const KnownFile& file) {
     visit(path, file);
     return false;
@@ -118,7 +125,8 @@ Task<Result<bool>> visit_versions(Store& store, std::string folder_id, FileVisit
   return drop_versions(store, std::move(folder_id), std::move(none), deadline);
 }
 
-Task<Result<Snapshot>> files_at(Store& store, std::string folder_id, core::WallTime time, core::Deadline deadline) {
+Task<Result<Snapshot>> files_at(Store& store, std::string folder_id, core::WallTime time,
+                                core::Deadline deadline) {
   Snapshot snapshot;
   const FileVisitor take = [&](const std::string& path, const KnownFile& file) {
     // A key with a NUL is a displaced song, whose file is among the versions.

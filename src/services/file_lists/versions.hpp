@@ -21,19 +21,19 @@ struct Version {
 core::Task<core::Result<void>> add_versions(listeners::Store& store, std::string folder_id,
                                             std::vector<Version> versions, core::Deadline deadline);
 /// In no particular order. False if too few nodes answered, so that some may be missing.
-core::Task<core::Result<bool>> visit_versions(listeners::Store& store, std::string folder_id, FileVisitor visit,
-                                              core::Deadline deadline);
+core::Task<core::Result<bool>> visit_versions(listeners::Store& store, std::string folder_id,
+                                              FileVisitor visit, core::Deadline deadline);
 using VersionFilter = std::function<bool(const std::string& path, const core::ingest::KnownFile& file)>;
 /// Deletes those that match. False as above.
-core::Task<core::Result<bool>> drop_versions(listeners::Store& store, std::string folder_id, VersionFilter matches,
-                                             core::Deadline deadline);
+core::Task<core::Result<bool>> drop_versions(listeners::Store& store, std::string folder_id,
+                                             VersionFilter matches, core::Deadline deadline);
 
 struct Snapshot {
   core::ingest::KnownFiles::Files files;  ///< none is marked as deleted
   bool complete = true;
 };
 /// The folder as its last scan before `time` left it. Empty before its first scan.
-core::Task<core::Result<Snapshot>> files_at(listeners::Store& store, std::string folder_id, core::WallTime time,
-                                            core::Deadline deadline);
+core::Task<core::Result<Snapshot>> files_at(listeners::Store& store, std::string folder_id,
+                                            core::WallTime time, core::Deadline deadline);
 
 }  // namespace kadenza::services::file_lists

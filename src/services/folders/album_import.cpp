@@ -2,8 +2,6 @@
 #include "services/folders/album_import.hpp"
 
 #include <algorithm>
-#include <boost/asio/cancellation_state.hpp>
-#include <boost/asio/this_coro.hpp>
 #include <chrono>
 #include <cstddef>
 #include <map>
@@ -11,6 +9,9 @@
 #include <string>
 #include <utility>
 #include <vector>
+
+#include <boost/asio/cancellation_state.hpp>
+#include <boost/asio/this_coro.hpp>
 
 #include "core/blocking.hpp"
 #include "core/ingest/file_roles.hpp"
@@ -37,7 +38,8 @@ bool is_sidecar_path(std::string_view path) {
 
 class AlbumImport : public std::enable_shared_from_this<AlbumImport> {
  public:
-  AlbumImport(std::shared_ptr<ScanProgress> scan, core::Background& workers) : scan_(std::move(scan)), workers_(workers) {}
+  AlbumImport(std::shared_ptr<ScanProgress> scan, core::Background& workers)
+      : scan_(std::move(scan)), workers_(workers) {}
 
   Task<Result<void>> run() {
     auto gather = [this] { return related_files(); };
@@ -116,17 +118,17 @@ class AlbumImport : public std::enable_shared_from_this<AlbumImport> {
     for (const core::ingest::FileGroup& group : groups) {
       if (!albums_.contains(group.folder)) continue;
       const auto is_changed = [&sidecars](std::size_t index) { return sidecars[index]->changed; };
-      const bool whole =
-          group.audio.size() <= kReplannedFilesMax || lost_sidecars_.contains(group.folder) || std::ranges::any_of(group.sidecars, is_changed);
+      const bool whole = group.audio.size() <= kReplannedFilesMax || lost_sidecars_.contains(group.folder) ||
+                         std::ranges::any_of(group.sidecars, is_changed);
       std::vector<WalkedFile> files;
       for (const std::size_t index : group.audio) {
-        if ((whole || audio[index]->changed) && !scan_->skipped.contains(audio[index]->seen.path)) files.push_back(*audio[index]);
+        if ((whole || audio[index]->changed) && !scan_->skipped.contains(audio[index]->seen.path))
+          files.push_back(*audio[index]);
       }
       const std::size_t songs = files.size();
       if (songs == 0) continue;
       for (const std::size_t index : group.sidecars) files.push_back(*sidecars[index]);
-      auto one =
-          std::make_shared<GroupImport>(*scan_, std::move(files), songs, songs < group.audio.size());
+      auto one = std::make_shared<GroupImport>(*scan_, std::move(files), songs, songs < group.audio.size());
       KADENZA_CO_TRY_VOID(co_await import_group(std::move(one), std::min(songs, kSlotsPerGroupMax)));
       if (context_.clock.now() < next_checkpoint_) continue;
       KADENZA_CO_TRY_VOID(co_await scan_->checkpoint());
@@ -157,8 +159,8 @@ class AlbumImport : public std::enable_shared_from_this<AlbumImport> {
   }
 
   struct StoreJob {
-    StoreJob(std::shared_ptr<AlbumImport> of, std::shared_ptr<GroupImport> files, std::vector<core::AlbumId> names,
-             core::Semaphore::Permit slots)
+    StoreJob(std::shared_ptr<AlbumImport> of, std::shared_ptr<GroupImport> files,
+             std::vector<core::AlbumId> names, core::Semaphore::Permit slots)
         : owner(std::move(of)), group(std::move(files)), albums(std::move(names)), permit(std::move(slots)) {}
 
     std::shared_ptr<AlbumImport> owner;

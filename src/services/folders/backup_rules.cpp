@@ -15,21 +15,26 @@ namespace kadenza::services::folders {
 namespace {
 
 constexpr auto kCompanionExtensions = std::to_array<std::string_view>(
-    {".accurip", ".avif", ".bmp", ".crc", ".cue", ".elrc", ".ffp", ".gif", ".heic", ".jfif", ".jpeg", ".jpg", ".jxl", ".log", ".lrc", ".md", ".md5",
-     ".nfo", ".par2", ".pdf", ".png", ".sfv", ".sha1", ".sha256", ".sha512", ".srt", ".st5", ".tif", ".tiff", ".toc", ".ttml", ".txt", ".webp"});
-constexpr auto kChecksumNames = std::to_array<std::string_view>({"md5sums", "sha1sums", "sha256sums", "sha512sums"});
+    {".accurip", ".avif",   ".bmp",    ".crc", ".cue", ".elrc", ".ffp",  ".gif",  ".heic", ".jfif", ".jpeg",
+     ".jpg",     ".jxl",    ".log",    ".lrc", ".md",  ".md5",  ".nfo",  ".par2", ".pdf",  ".png",  ".sfv",
+     ".sha1",    ".sha256", ".sha512", ".srt", ".st5", ".tif",  ".tiff", ".toc",  ".ttml", ".txt",  ".webp"});
+constexpr auto kChecksumNames =
+    std::to_array<std::string_view>({"md5sums", "sha1sums", "sha256sums", "sha512sums"});
 /// Besides those that are imported.
-constexpr auto kOtherPlaylistExtensions = std::to_array<std::string_view>({".asx", ".fpl", ".pls", ".wpl", ".xspf"});
+constexpr auto kOtherPlaylistExtensions =
+    std::to_array<std::string_view>({".asx", ".fpl", ".pls", ".wpl", ".xspf"});
 constexpr auto kHostDirectories = std::to_array<std::string_view>(
-    {".@__thumb", ".appledb", ".appledouble", ".cache", ".documentrevisions-v100", ".dropbox.cache", ".fseventsd", ".gnupg", ".recycle", ".snap",
-     ".snapshot", ".snapshots", ".spotlight-v100", ".ssh", ".stversions", ".sync", ".temporaryitems", ".thumbnails", ".zfs"});
+    {".@__thumb", ".appledb", ".appledouble", ".cache", ".documentrevisions-v100", ".dropbox.cache",
+     ".fseventsd", ".gnupg", ".recycle", ".snap", ".snapshot", ".snapshots", ".spotlight-v100", ".ssh",
+     ".stversions", ".sync", ".temporaryitems", ".thumbnails", ".zfs"});
 
 }  // namespace
 
 bool stays_on_host(std::string_view path, bool is_directory) {
   const auto name = core::ingest::name_of(path);
   if (!is_directory) return name.ends_with(".damaged") || name.starts_with(".kadenza-restore-");
-  if (!name.starts_with('.')) return core::ingest::is_hidden_folder(name) || path.ends_with(".local/share/Trash");
+  if (!name.starts_with('.'))
+    return core::ingest::is_hidden_folder(name) || path.ends_with(".local/share/Trash");
   const auto lower = core::ingest::lower_ascii(name);
   return lower.starts_with(".trash") || std::ranges::count(kHostDirectories, lower) > 0;
 }
@@ -49,7 +54,8 @@ bool is_hidden_path(std::string_view path) {
 }
 
 bool is_song_path(std::string_view path) {
-  return core::ingest::file_kind(core::ingest::name_of(path)) == core::ingest::FileKind::kAudio && !is_hidden_path(path);
+  return core::ingest::file_kind(core::ingest::name_of(path)) == core::ingest::FileKind::kAudio &&
+         !is_hidden_path(path);
 }
 
 bool has_audio_name(std::string_view path) {
@@ -73,7 +79,8 @@ void MusicDirectories::note(std::string_view file) {
 
 bool MusicDirectories::contains(std::string_view directory) const {
   const auto parent = core::ingest::folder_of(directory);
-  return with_audio_.contains(directory) || above_.contains(directory) || (!parent.empty() && with_audio_.contains(parent));
+  return with_audio_.contains(directory) || above_.contains(directory) ||
+         (!parent.empty() && with_audio_.contains(parent));
 }
 
 bool is_backed_up(const FolderSettings& settings, const SeenFile& file, bool near_music) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/folders/damage.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <utility>
@@ -17,9 +18,9 @@
 namespace kadenza::services::folders {
 namespace {
 
-using core::ingest::Damage;
 using core::Result;
 using core::Task;
+using core::ingest::Damage;
 using core::ingest::KnownFile;
 
 /// Succeeds for valid audio, whatever its tags.
@@ -42,7 +43,8 @@ Task<Result<std::chrono::milliseconds>> least_duration(const Context& context, c
   for (const core::FileIdentity& track : file.songs) lookup.songs.push_back(track.song);
   KADENZA_CO_TRY(const auto found, co_await context.library.lookup(std::move(lookup), context.deadline()));
   for (std::size_t i = 0; i < found.songs.size(); ++i) {
-    if (found.songs[i] && found.songs[i]->stream == file.songs[i].stream) duration += found.songs[i]->properties.duration;
+    if (found.songs[i] && found.songs[i]->stream == file.songs[i].stream)
+      duration += found.songs[i]->properties.duration;
   }
   co_return duration;
 }
@@ -75,7 +77,8 @@ core::Message damage_reason(const Damage& damage) {
 
 DamageCheck::DamageCheck(const core::ingest::KnownFiles& known, const Walk& walk) {
   const auto note = [this](const KnownFile& file) {
-    if (const auto held = held_file(file)) (file.songs.empty() ? plain_files_ : song_files_).insert(held->audio);
+    if (const auto held = held_file(file))
+      (file.songs.empty() ? plain_files_ : song_files_).insert(held->audio);
     for (const core::FileIdentity& song : file.songs) streams_.insert(song.stream);
     if (file.suspect && file.suspect->has_good_copy) suspects_.emplace(file.suspect->hash, file);
   };
@@ -87,8 +90,10 @@ DamageCheck::DamageCheck(const core::ingest::KnownFiles& known, const Walk& walk
   for (const auto& [path, file] : known.files()) {
     if (!file.deleted && !walk.is_gone(path)) continue;
     note(file);
-    if (!file.deleted) gone_[{std::string(core::ingest::name_of(path)), file.stamp.size, file.stamp.modified_ns}] = path;
-    if (!is_displaced(path) && !is_cue_image(file) && !file.songs.empty()) gone_streams_[file.songs.front().stream] = path;
+    if (!file.deleted)
+      gone_[{std::string(core::ingest::name_of(path)), file.stamp.size, file.stamp.modified_ns}] = path;
+    if (!is_displaced(path) && !is_cue_image(file) && !file.songs.empty())
+      gone_streams_[file.songs.front().stream] = path;
   }
 }
 
@@ -100,10 +105,12 @@ Task<std::optional<KnownFile>> DamageCheck::earlier_version(FolderState& folder,
   if (const auto moved = suspects_.find(opened.audio()); moved != suspects_.end()) {
     const Damage& damage = *moved->second.suspect;
     const bool is_audio = damage.kind != Damage::Kind::kUnparsable && !moved->second.songs.empty();
-    if (have_same_size_and_time(damage.stamp, file.stamp) && (entry == nullptr || is_audio)) co_return moved->second;
+    if (have_same_size_and_time(damage.stamp, file.stamp) && (entry == nullptr || is_audio))
+      co_return moved->second;
   }
   if (entry != nullptr) co_return *entry;
-  const auto namesake = gone_.find({std::string(core::ingest::name_of(file.path)), file.stamp.size, file.stamp.modified_ns});
+  const auto namesake =
+      gone_.find({std::string(core::ingest::name_of(file.path)), file.stamp.size, file.stamp.modified_ns});
   if (namesake != gone_.end()) {
     entry = known.find(namesake->second);
   } else if (!gone_streams_.empty() && is_song_path(file.path)) {
@@ -116,12 +123,14 @@ Task<std::optional<KnownFile>> DamageCheck::earlier_version(FolderState& folder,
 }
 
 Task<Result<DamageCheck::Kind>> DamageCheck::compare_audio(const Context& context, const KnownFile& good,
-                                                           const SeenFile& file, library::InPlaceFile& opened) const {
+                                                           const SeenFile& file,
+                                                           library::InPlaceFile& opened) const {
   const auto examined = co_await examine_audio(context, opened);
   if (!examined && !is_lasting(examined.error())) co_return std::unexpected(examined.error());
   if (!examined) co_return Kind(Damage::Kind::kUnparsable);
   const core::Song& found = examined->record.song;
-  const bool is_known = found.stream && (found.stream == good.songs.front().stream || streams_.contains(*found.stream));
+  const bool is_known =
+      found.stream && (found.stream == good.songs.front().stream || streams_.contains(*found.stream));
   const bool stated = found.stream && is_only_stated(*found.stream);
   if (is_known && !stated) co_return Kind();
 
@@ -135,21 +144,24 @@ Task<Result<DamageCheck::Kind>> DamageCheck::compare_audio(const Context& contex
   if (!decoded) co_return Kind(Damage::Kind::kUndecodable);
   if (is_known) co_return Kind();
   KADENZA_CO_TRY(const auto duration, co_await least_duration(context, good));
-  if (found.properties.duration + core::kSameAudioTolerance < duration) co_return Kind(Damage::Kind::kShorter);
+  if (found.properties.duration + core::kSameAudioTolerance < duration)
+    co_return Kind(Damage::Kind::kShorter);
   // The list has no stream hash of an image, but one that matches its own MD5 has not rotted.
   if (is_cue_image(good) && stated) co_return Kind();
   if (good.suspect) co_return Kind(good.suspect->kind);  // a retag does not clear it
   co_return same_time ? Kind(Damage::Kind::kSameTime) : Kind();
 }
 
-Task<Result<DamageCheck::Checked>> DamageCheck::open(FolderState& folder, SeenFile file, std::string owner) const {
+Task<Result<DamageCheck::Checked>> DamageCheck::open(FolderState& folder, SeenFile file,
+                                                     std::string owner) const {
   const Context& context = folder.context;
   Checked checked;
   KADENZA_CO_TRY(checked.opened, co_await context.in_place.open(folder.file(file.path), std::move(owner),
                                                                 context.clock.now() + kFileTimeout));
   const auto hash = checked.opened->audio();
   const auto admitted = folder.admitted.find(file.path);
-  if (song_files_.contains(hash) || (admitted != folder.admitted.end() && admitted->second.hash == hash)) co_return checked;
+  if (song_files_.contains(hash) || (admitted != folder.admitted.end() && admitted->second.hash == hash))
+    co_return checked;
   auto good = co_await earlier_version(folder, file, *checked.opened);
   const auto held = good ? held_file(*good) : std::nullopt;
   if (!held || held->audio == hash || (good->suspect && !good->suspect->has_good_copy)) co_return checked;
@@ -159,14 +171,16 @@ Task<Result<DamageCheck::Checked>> DamageCheck::open(FolderState& folder, SeenFi
     kind = good->suspect->kind;
   } else if (!good->songs.empty()) {
     KADENZA_CO_TRY(kind, co_await compare_audio(context, *good, file, *checked.opened));
-  } else if (!plain_files_.contains(hash) && (good->suspect || have_same_size_and_time(good->stamp, file.stamp))) {
+  } else if (!plain_files_.contains(hash) &&
+             (good->suspect || have_same_size_and_time(good->stamp, file.stamp))) {
     kind = Damage::Kind::kSameTime;
   }
   if (!kind) co_return checked;
   auto look = [&] { return stamp_of(folder.absolute(file.path)); };
   const auto stamp = co_await core::run_on(context.disk, std::move(look));
   if (stamp != file.stamp)
-    co_return core::fail(core::Errc::kConflict, core::message("folder_file_unsettled", "it is being written"));
+    co_return core::fail(core::Errc::kConflict,
+                         core::message("folder_file_unsettled", "it is being written"));
   const Damage damage{*kind, file.stamp, hash};
   if (!good->suspect)
     core::log::warn("{} seems damaged: {}", display_path(folder.absolute(file.path)), damage_reason(damage));
@@ -179,20 +193,37 @@ Task<Result<DamageCheck::Checked>> DamageCheck::open(FolderState& folder, SeenFi
 
 Task<Result<void>> confirm_suspects(FolderState& folder) {
   KADENZA_CO_TRY_VOID(co_await folder.list.load());
-  std::vector<std::pair<std::string, Damage>> suspects;
+  std::map<std::string, KnownFile> suspects;
+  std::vector<std::string> paths;
   std::vector<library::FileSong> good;
-  for (const auto& [path, file] : folder.list->known().files()) {
-    const auto held = held_file(file);
-    if (file.deleted || !held || !file.suspect || !file.suspect->has_good_copy) continue;
-    suspects.emplace_back(path, *file.suspect);
+  // The version before a retag that was never copied is good too. It does not expire while it is the last.
+  const file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& version) {
+    const auto suspect = suspects.find(path);
+    const auto held = held_file(version);
+    if (suspect == suspects.end() || !held || version.hash != suspect->second.hash ||
+        !std::ranges::equal(version.songs, suspect->second.songs, {}, &core::FileIdentity::stream,
+                            &core::FileIdentity::stream))
+      return;
+    paths.push_back(path);
     good.push_back(*held);
+  };
+  for (const auto& [path, file] : folder.list->known().files()) {
+    if (file.deleted || !file.suspect || !file.suspect->has_good_copy) continue;
+    suspects.emplace(path, file);
+    note(path, file);
   }
+  const Context& context = folder.context;
+  KADENZA_CO_TRY(
+      const bool all_versions,
+      co_await file_lists::visit_versions(context.documents, folder.settings.id, note, context.deadline()));
   const std::vector<library::FileSong> no_songs;
-  KADENZA_CO_TRY(const auto backup, co_await folder.context.in_place.backup(no_songs, folder.settings.id, std::move(good)));
-  if (!backup.complete) co_return Result<void>();  // a node that is offline may have them
-  for (std::size_t i = 0; i < suspects.size(); ++i) {
-    if (!backup.files[i].readable_as) admit(folder, suspects[i].first, suspects[i].second, true);
+  KADENZA_CO_TRY(const auto backup,
+                 co_await context.in_place.backup(no_songs, folder.settings.id, std::move(good)));
+  if (!all_versions || !backup.complete) co_return Result<void>();  // a node that is offline may have them
+  for (std::size_t i = 0; i < paths.size(); ++i) {
+    if (backup.files[i].readable_as) suspects.erase(paths[i]);
   }
+  for (const auto& [path, file] : suspects) admit(folder, path, *file.suspect, true);
   folder.unconfirmed_suspects = false;
   co_return Result<void>();
 }
@@ -201,7 +232,8 @@ std::uint64_t accept_changes(FolderState& folder, const std::string& path) {
   const PathSet scope{path};
   std::uint64_t count = 0;
   for (const auto& [listed, file] : folder.list->known().files()) {
-    if (file.deleted || (!file.suspect && !folder.postponed.contains(listed)) || !is_within(listed, scope)) continue;
+    if (file.deleted || (!file.suspect && !folder.postponed.contains(listed)) || !is_within(listed, scope))
+      continue;
     if (file.suspect) admit(folder, listed, *file.suspect, false);
     folder.hurried.insert(listed);
     ++count;

@@ -40,7 +40,8 @@ class DamageCheck {
  private:
   using Kind = std::optional<core::ingest::Damage::Kind>;
 
-  core::Task<std::optional<core::ingest::KnownFile>> earlier_version(FolderState& folder, const SeenFile& file,
+  core::Task<std::optional<core::ingest::KnownFile>> earlier_version(FolderState& folder,
+                                                                     const SeenFile& file,
                                                                      library::InPlaceFile& opened) const;
   core::Task<core::Result<Kind>> compare_audio(const Context& context, const core::ingest::KnownFile& good,
                                                const SeenFile& file, library::InPlaceFile& opened) const;

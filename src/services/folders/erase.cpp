@@ -56,7 +56,8 @@ Task<Result<void>> announce_erased(const Context& context, const std::set<core::
   for (const auto& [key, entry] : read.document.fields.entries()) {
     if (entry.value) earlier.emplace(entry.stamp, key);
   }
-  for (const auto room = kErasedRememberedMax - fields.size(); earlier.size() > room; earlier.erase(earlier.begin()))
+  for (const auto room = kErasedRememberedMax - fields.size(); earlier.size() > room;
+       earlier.erase(earlier.begin()))
     fields.emplace(earlier.begin()->second, std::nullopt);
   co_return co_await file_lists::write_fields(context.documents, name, std::move(fields), context.deadline());
 }
@@ -82,8 +83,9 @@ class Erasure {
     file_lists::VersionFilter erased = [this](const std::string& path, const KnownFile& file) {
       return is_target(path) || is_earlier_name(file);
     };
-    KADENZA_CO_TRY(result_.complete, co_await file_lists::drop_versions(context_.documents, request_.folder,
-                                                                        std::move(erased), context_.deadline()));
+    KADENZA_CO_TRY(result_.complete,
+                   co_await file_lists::drop_versions(context_.documents, request_.folder, std::move(erased),
+                                                      context_.deadline()));
     co_return result_;
   }
 
@@ -94,7 +96,8 @@ class Erasure {
   bool is_earlier_name(const KnownFile& version) const {
     const auto held = held_file(version);
     return held && ids_.contains(held->id) &&
-           std::ranges::all_of(folder_.list->known().paths_of(held->id), [this](const auto& path) { return is_target(path); });
+           std::ranges::all_of(folder_.list->known().paths_of(held->id),
+                               [this](const auto& path) { return is_target(path); });
   }
 
   void take(const KnownFile& file) {
@@ -118,12 +121,15 @@ class Erasure {
     for (const auto& [path, file] : folder_.list->known().files()) note(path, file);
     // The second pass finds the earlier names of what the first one found.
     for (int pass = 0; pass < 2; ++pass) {
-      KADENZA_CO_TRY(const bool complete, co_await file_lists::visit_versions(context_.documents, request_.folder, note, context_.deadline()));
+      KADENZA_CO_TRY(const bool complete,
+                     co_await file_lists::visit_versions(context_.documents, request_.folder, note,
+                                                         context_.deadline()));
       if (!complete) co_return incomplete_list();
     }
     if (found) co_return Result<void>();
     co_return core::fail(core::Errc::kNotFound,
-                         core::message("folder_erase_not_listed", "The backup does not have {}. See “kadenza folder status --files”.",
+                         core::message("folder_erase_not_listed",
+                                       "The backup does not have {}. See “kadenza folder status --files”.",
                                        display_path(folder_.absolute(request_.within))));
   }
 
@@ -149,7 +155,9 @@ class Erasure {
       if (file.songs.empty() || !is_within(path, nearby)) continue;
       for (const std::string& hash : plain) {
         if (!file.songs.front().tags.has(core::kCoverField, hash)) continue;
-        name(core::message("folder_erase_cover", "The song of {} keeps a copy of its first cover until the song is erased.", shown));
+        name(core::message("folder_erase_cover",
+                           "The song of {} keeps a copy of its first cover until the song is erased.",
+                           shown));
       }
     }
   }
@@ -181,18 +189,28 @@ class Erasure {
       if (!request_.dry_run) co_return co_await context_.in_place.release(request_.folder, file, release);
     } else if (hold && !hold->folder.empty()) {
       const auto other = std::ranges::find(folders_, hold->folder, &file_lists::ListedFolder::id);
-      const auto node = other != folders_.end() ? other->node : core::release_of(row).value_or(core::Release()).host;
-      name(core::message("folder_erase_other_folder", "The folder {} of the node {} has the same file. Erase it there too.", hold->folder, node));
+      const auto node =
+          other != folders_.end() ? other->node : core::release_of(row).value_or(core::Release()).host;
+      name(core::message("folder_erase_other_folder",
+                         "The folder {} of the node {} has the same file. Erase it there too.", hold->folder,
+                         node));
     } else if (is_own_song && row.removed) {
       doomed_.push_back(row.id);
     } else if (row.removed || core::release_of(row)) {
-      name(core::message("folder_erase_in_trash", "The trash has the same file as {}. See “kadenza trash empty”.", row.id.text()));
+      name(core::message("folder_erase_in_trash",
+                         "The trash has the same file as {}. See “kadenza trash empty”.", row.id.text()));
     } else if (hold) {
-      name(core::message("folder_erase_alternate", "The song {} keeps it as an alternate. See “kadenza song show” and “kadenza trash list”.", hold->song.text()));
+      name(core::message(
+          "folder_erase_alternate",
+          "The song {} keeps it as an alternate. See “kadenza song show” and “kadenza trash list”.",
+          hold->song.text()));
     } else if (row.attachment) {
-      name(core::message("folder_erase_attachment", "The library keeps it as a cover or lyrics until no song has used it for 30 days."));
+      name(core::message("folder_erase_attachment",
+                         "The library keeps it as a cover or lyrics until no song has used it for 30 days."));
     } else if (!request_.dry_run) {
-      name(core::message("folder_erase_song", "The song “{}” ({}) still plays it. Remove the song and empty the trash.", row.tags.title, row.id.text()));
+      name(core::message("folder_erase_song",
+                         "The song “{}” ({}) still plays it. Remove the song and empty the trash.",
+                         row.tags.title, row.id.text()));
     }
     co_return Result<void>();
   }
@@ -201,8 +219,10 @@ class Erasure {
     const core::Principal on_host{"", core::Role::kAdmin};
     while (!doomed_.empty() && result_.complete) {
       std::vector<core::SongId> page;
-      for (; !doomed_.empty() && page.size() < core::kPageLimitMax; doomed_.pop_back()) page.push_back(doomed_.back());
-      KADENZA_CO_TRY(const auto emptied, co_await context_.library.editor()->trash().empty(std::move(page), on_host, context_.deadline()));
+      for (; !doomed_.empty() && page.size() < core::kPageLimitMax; doomed_.pop_back())
+        page.push_back(doomed_.back());
+      KADENZA_CO_TRY(const auto emptied, co_await context_.library.editor()->trash().empty(
+                                             std::move(page), on_host, context_.deadline()));
       for (const auto& skipped : emptied.skipped) {
         if (skipped.reason.id() == "trash_entry_unknown") continue;  // it went with another one
         result_.complete = false;
@@ -241,7 +261,8 @@ Task<void> evict_erased_files(const Context& context) {
     if (!read) continue;
     for (const auto& field : read->document.fields.entries()) {
       const auto file = field.second.value ? core::Digest::parse(field.first) : std::nullopt;
-      if (file && std::exchange(evicted[field.first], field.second.stamp) != field.second.stamp) co_await evict_file(context, *file);
+      if (file && std::exchange(evicted[field.first], field.second.stamp) != field.second.stamp)
+        co_await evict_file(context, *file);
     }
   }
 }

@@ -16,8 +16,8 @@ struct Erased {
 };
 
 /// Erases `request.within`: prunes it, and empties its versions and songs from the trash. Unless it is a dry
-/// run, the path must be excluded and no scan be running. The list must be complete. kNotFound if it has never
-/// had the path.
+/// run, the path must be excluded and no scan be running. The list must be complete. kNotFound if it has
+/// never had the path.
 core::Task<core::Result<Erased>> erase_files(FolderState& folder, PruneRequest request);
 
 /// Keeps clearing this node's caches of the files that other nodes have erased.

@@ -149,7 +149,8 @@ Task<void> Folder::run() {
     } else {
       wake_.expires_after(std::min({due_, periodic_, holds, now + kFailedFilesPeriod}) - now);
       co_await wake_.async_wait(core::kAwaitTuple);
-      for (const std::string& path : context_.in_place.take_failed_files(state_.settings.path)) read_again(path);
+      for (const std::string& path : context_.in_place.take_failed_files(state_.settings.path))
+        read_again(path);
     }
   }
 }

@@ -25,7 +25,7 @@ struct FolderProgress {
   std::optional<core::Message> problem;  ///< of kOffline and kWaiting
   std::vector<core::Message> warnings;
   bool watching = false;
-  std::uint64_t unreadable = 0;  ///< directories and links whose files the scans cannot see
+  std::uint64_t unreadable = 0;                ///< directories and links whose files the scans cannot see
   std::uint64_t requested = 0, completed = 0;  ///< scans that somebody asked for
   std::optional<core::WallTime> last_scan;
   ScanCounts counts;

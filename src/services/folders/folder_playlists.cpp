@@ -110,7 +110,8 @@ class PlaylistImport {
     }
     for (const auto& [directory, files] : scan_.walk.changed) {
       for (const WalkedFile& file : files) {
-        if (file.changed && core::ingest::is_playlist_name(core::ingest::name_of(file.seen.path)) && !is_hidden_path(file.seen.path) && !scan_.skipped.contains(file.seen.path))
+        if (file.changed && core::ingest::is_playlist_name(core::ingest::name_of(file.seen.path)) &&
+            !is_hidden_path(file.seen.path) && !scan_.skipped.contains(file.seen.path))
           playlists[file.seen.path] = file.seen;
       }
     }

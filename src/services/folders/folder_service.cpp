@@ -16,8 +16,8 @@
 #include "core/log.hpp"
 #include "core/sha256.hpp"
 #include "core/song_editor.hpp"
-#include "services/folders/access_advice.hpp"
 #include "core/trash.hpp"
+#include "services/folders/access_advice.hpp"
 #include "services/folders/damage.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/held_files.hpp"
@@ -445,9 +445,12 @@ Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forg
     while (!is_foreign && !list->known().files().empty())
       list->erase(std::string(list->known().files().begin()->first));
     KADENZA_CO_TRY_VOID(co_await list.save());
-    const file_lists::VersionFilter all = [](const std::string&, const core::ingest::KnownFile&) { return true; };
+    const file_lists::VersionFilter all = [](const std::string&, const core::ingest::KnownFile&) {
+      return true;
+    };
     if (!is_foreign)
-      KADENZA_CO_TRY_VOID(co_await file_lists::drop_versions(context_.documents, found.listed.id, all, context_.deadline()));
+      KADENZA_CO_TRY_VOID(
+          co_await file_lists::drop_versions(context_.documents, found.listed.id, all, context_.deadline()));
     KADENZA_CO_TRY_VOID(co_await save(std::move(registry)));
   }
   co_return found.listed;
@@ -464,7 +467,8 @@ Task<Result<PruneRequest>> FolderService::prune_request(std::string id, std::str
     if (folder.removed) ignored.insert(folder.id);
   }
   // A song that still has a copy stays until the last folder that holds it gives it up.
-  KADENZA_CO_TRY(request.in_other_folders, co_await songs_of_folders(context_, std::move(ignored), with_copies));
+  KADENZA_CO_TRY(request.in_other_folders,
+                 co_await songs_of_folders(context_, std::move(ignored), with_copies));
   co_return request;
 }
 
@@ -506,7 +510,8 @@ Task<Result<Erased>> FolderService::erase(std::string selector, std::string path
   if (path.empty()) {
     co_return core::fail(Errc::kInvalidArgument,
                          core::message("folder_erase_everything",
-                                       "Name a file or directory in the folder. To give up all of it, run “kadenza folder remove --forget”."));
+                                       "Name a file or directory in the folder. To give up all of it, run "
+                                       "“kadenza folder remove --forget”."));
   }
   KADENZA_CO_TRY_VOID(context_.library.editor()->trash().check_expiry());
   KADENZA_CO_TRY(auto folder, co_await find_local(selector));

@@ -24,7 +24,7 @@ struct AddRequest {
   std::optional<std::vector<std::string>> exclude = {};  ///< none: as before
   std::optional<std::string> encoding = {};              ///< likewise
   std::optional<bool> guess = {};                        ///< likewise
-  std::optional<bool> all_files = {};  ///< likewise
+  std::optional<bool> all_files = {};                    ///< likewise
   bool release_copies = false;
   bool visible = false;  ///< the caller sees the directory
 };

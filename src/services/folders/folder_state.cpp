@@ -43,7 +43,8 @@ Task<Result<void>> SharedFileList::save() {
   KADENZA_CO_TRY(const auto turn, co_await busy_.acquire(kListTurnTimeout));
   // First, so that a crash loses no version.
   if (const auto count = std::ssize(versions_); count > 0) {
-    KADENZA_CO_TRY_VOID(co_await file_lists::add_versions(context_.documents, list_.id(), versions_, context_.deadline()));
+    KADENZA_CO_TRY_VOID(
+        co_await file_lists::add_versions(context_.documents, list_.id(), versions_, context_.deadline()));
     versions_.erase(versions_.begin(), versions_.begin() + count);
   }
   co_return co_await list_.save(context_.deadline());

@@ -110,7 +110,7 @@ struct FolderState {
   bool unwatched = false;                           ///< as in Walk
   bool listed = false;                              ///< among the folders of the cluster, since this start
   std::optional<core::Error> taken_over;            ///< as the list of folders last showed
-  std::optional<std::uint64_t> left_out;  ///< as last saved since this start
+  std::optional<std::uint64_t> left_out;            ///< as last saved since this start
 
   std::set<std::string> reread;  ///< paths that the next scan reads, whatever their stamps
   /// By path: suspect versions that the next scan takes as edits. One without a good copy stays flagged.

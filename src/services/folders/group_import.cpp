@@ -312,12 +312,16 @@ void GroupImport::count(const core::UploadOutcome& outcome, bool moved, bool rew
 
 /// Takes away a cover or lyrics that the song had from its own file, or from one beside it. Not while those
 /// files are outside the backup, nor in the first scan after a restore: the library may have the only copy.
-Task<Result<void>> GroupImport::drop_deleted_sidecars(library::InPlaceFile& opened, const core::UploadOutcome& outcome, const core::FileIdentity& was) {
+Task<Result<void>> GroupImport::drop_deleted_sidecars(library::InPlaceFile& opened,
+                                                      const core::UploadOutcome& outcome,
+                                                      const core::FileIdentity& was) {
   const core::Song& song = outcome.song;
-  if (!folder_.settings.companions || scan_.walk.is_first() || song.audio != opened.audio()) co_return Result<void>();
+  if (!folder_.settings.companions || scan_.walk.is_first() || song.audio != opened.audio())
+    co_return Result<void>();
   std::vector<std::string> fields;
   const auto note = [&](std::string_view field, const std::optional<core::Digest>& content) {
-    if (content && was.tags.has(field, content->text()) && outcome.source.tags.has(field, "")) fields.emplace_back(field);
+    if (content && was.tags.has(field, content->text()) && outcome.source.tags.has(field, ""))
+      fields.emplace_back(field);
   };
   note(core::kCoverField, song.cover);
   note(core::kLyricsField, song.lyrics);
@@ -326,7 +330,8 @@ Task<Result<void>> GroupImport::drop_deleted_sidecars(library::InPlaceFile& open
   co_return Result<void>();
 }
 
-Task<Result<KnownFile>> GroupImport::add_in_place(const SeenFile& file, const Song& song, library::InPlaceFile& opened, bool restore) {
+Task<Result<KnownFile>> GroupImport::add_in_place(const SeenFile& file, const Song& song,
+                                                  library::InPlaceFile& opened, bool restore) {
   const auto deadline = context_.clock.now() + kFileTimeout;
   KADENZA_CO_TRY(auto overrides, co_await overrides_for(song));
   overrides.restore = restore;
@@ -353,7 +358,7 @@ Task<Result<KnownFile>> GroupImport::add_in_place(const SeenFile& file, const So
         outcome.song.removed)
       continue;
     KADENZA_CO_TRY(outcome.song, co_await opened.replace(outcome.song.id, was.identity.file,
-                                                          scan_.owner.role == core::Role::kAdmin, deadline));
+                                                         scan_.owner.role == core::Role::kAdmin, deadline));
     rewritten = true;
   }
   // The owner uploaded this file before a retag. It takes the upload's place, so that it can be restored.
@@ -362,14 +367,15 @@ Task<Result<KnownFile>> GroupImport::add_in_place(const SeenFile& file, const So
   if ((outcome.song.missing || was_uploaded) && !outcome.song.removed &&
       outcome.song.audio != opened.audio()) {
     KADENZA_CO_TRY(outcome.song, co_await opened.replace(outcome.song.id, outcome.song.audio,
-                                                          scan_.owner.role == core::Role::kAdmin, deadline));
+                                                         scan_.owner.role == core::Role::kAdmin, deadline));
     rewritten = outcome.song.audio == opened.audio();
   }
   count(outcome, moved, rewritten);
   KnownFile known;
   known.stamp = file.stamp;
   for (const core::PreviousFile& was : previous) {
-    if (was.relation == core::PreviousFile::Relation::kPresent || was.identity.song != outcome.song.id) continue;
+    if (was.relation == core::PreviousFile::Relation::kPresent || was.identity.song != outcome.song.id)
+      continue;
     if (!outcome.song.removed) {
       KADENZA_CO_TRY_VOID(co_await drop_deleted_sidecars(opened, outcome, was.identity));
     } else if (was.identity.file != opened.audio() || was.identity.tags != outcome.source.tags) {
@@ -412,7 +418,8 @@ Task<Result<core::UploadOutcome>> GroupImport::add_track(const SeenFile& file, s
 }
 
 /// Tracks have no file to refer to, so they are stored as uploads are.
-Task<Result<KnownFile>> GroupImport::add_image(const SeenFile& file, core::Digest hash, std::vector<const Song*> tracks) {
+Task<Result<KnownFile>> GroupImport::add_image(const SeenFile& file, core::Digest hash,
+                                               std::vector<const Song*> tracks) {
   KADENZA_CO_TRY(const auto image, co_await receive_image(file));
   KnownFile known;
   known.hash = hash;

@@ -40,8 +40,11 @@ class GroupImport {
   std::uint64_t plan_hash(const std::vector<const Song*>& songs) const;
 
   core::Task<void> store_file(std::size_t index, std::vector<const Song*> songs);
-  core::Task<core::Result<core::ingest::KnownFile>> add_in_place(const SeenFile& file, const Song& song, library::InPlaceFile& opened, bool restore);
-  core::Task<core::Result<void>> drop_deleted_sidecars(library::InPlaceFile& opened, const core::UploadOutcome& outcome, const core::FileIdentity& was);
+  core::Task<core::Result<core::ingest::KnownFile>> add_in_place(const SeenFile& file, const Song& song,
+                                                                 library::InPlaceFile& opened, bool restore);
+  core::Task<core::Result<void>> drop_deleted_sidecars(library::InPlaceFile& opened,
+                                                       const core::UploadOutcome& outcome,
+                                                       const core::FileIdentity& was);
   core::Task<core::Result<core::ingest::KnownFile>> add_image(const SeenFile& file, core::Digest hash,
                                                               std::vector<const Song*> tracks);
   core::Task<core::Result<std::string>> receive_image(const SeenFile& file);

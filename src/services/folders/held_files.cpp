@@ -40,9 +40,11 @@ bool needs_hold(const KnownFile& entry, const library::FileSong& file) {
 
 /// Notes what the folder has to do for a present file between scans.
 void queue_work(FolderState& folder, const std::string& path, const KnownFile& file) {
-  if (const auto held = file_on_disk(file); held && file.gap == KnownFile::Gap::kNone) folder.unheld[path] = *held;
+  if (const auto held = file_on_disk(file); held && file.gap == KnownFile::Gap::kNone)
+    folder.unheld[path] = *held;
   if (file.suspect && file.suspect->has_good_copy) folder.unconfirmed_suspects = true;
-  if (file.applied != core::Digest{} && !file.songs.empty() && !file.suspect) folder.changed_while_removed[path] = file.songs.front().song;
+  if (file.applied != core::Digest{} && !file.songs.empty() && !file.suspect)
+    folder.changed_while_removed[path] = file.songs.front().song;
 }
 
 /// Returns how many folders there are.
@@ -127,7 +129,8 @@ Task<Result<void>> release_overwritten(FolderState& folder, std::string path, Kn
                         .host = folder.context.node,
                         .modified_ns = old.stamp.modified_ns,
                         .path = path};
-  if (const auto next = held_file(successor)) release.successor = core::Hold{next->id, folder.settings.id}.id(next->audio);
+  if (const auto next = held_file(successor))
+    release.successor = core::Hold{next->id, folder.settings.id}.id(next->audio);
   const auto files = holds_of(old);
   for (const library::FileSong& file : files) {
     if (needs_hold(successor, file) || is_listed_elsewhere(folder.list->known(), path, file)) continue;

@@ -19,7 +19,8 @@ std::optional<library::FileSong> file_on_disk(const core::ingest::KnownFile& fil
 std::vector<library::FileSong> holds_of(const core::ingest::KnownFile& file);
 
 /// Lists a present file and queues its hold. The list must be loaded.
-void list_file(FolderState& folder, const std::string& path, core::ingest::KnownFile file, core::WallTime now);
+void list_file(FolderState& folder, const std::string& path, core::ingest::KnownFile file,
+               core::WallTime now);
 /// Hashes a file that is no song's audio. kConflict if it no longer has `stamp`.
 core::Task<core::Result<core::Digest>> hash_file(FolderState& folder, std::string path,
                                                  core::ingest::FileStamp stamp);

@@ -21,10 +21,12 @@ using core::Result;
 using core::Task;
 using core::ingest::KnownFile;
 
-/// Notes in the list that a file cannot be backed up, so that a restore can name it. An earlier version stays.
+/// Notes in the list that a file cannot be backed up, so that a restore can name it. An earlier version
+/// stays.
 void list_gap(ScanProgress& scan, const SeenFile& file, KnownFile::Gap gap) {
   KnownFile entry{.stamp = file.stamp};
-  if (const auto* known = scan.folder.list->known().find(file.path); known != nullptr && (held_file(*known) || !known->songs.empty())) {
+  if (const auto* known = scan.folder.list->known().find(file.path);
+      known != nullptr && (held_file(*known) || !known->songs.empty())) {
     if (known->stamp.size == file.stamp.size && known->stamp.modified_ns == file.stamp.modified_ns) return;
     entry = *known;
     entry.deleted = false;
@@ -34,14 +36,16 @@ void list_gap(ScanProgress& scan, const SeenFile& file, KnownFile::Gap gap) {
 }
 
 /// A file that is not `wanted` is only checked for damage.
-Task<Result<std::optional<core::ingest::Damage>>> list_plain_file(ScanProgress& scan, SeenFile file, bool wanted) {
+Task<Result<std::optional<core::ingest::Damage>>> list_plain_file(ScanProgress& scan, SeenFile file,
+                                                                  bool wanted) {
   FolderState& folder = scan.folder;
   KADENZA_CO_TRY(const auto slot, co_await scan.start_reading(file));
   KADENZA_CO_TRY(auto checked, co_await scan.damage.open(folder, file, core::owner_key(scan.owner)));
   const auto hash = std::exchange(checked.opened, nullptr)->audio();
   auto check = [&] { return scan.is_settled(file); };
   const bool settled = co_await core::run_on(folder.context.disk, std::move(check));
-  if (!settled) co_return core::fail(Errc::kConflict, core::message("folder_file_unsettled", "it is being written"));
+  if (!settled)
+    co_return core::fail(Errc::kConflict, core::message("folder_file_unsettled", "it is being written"));
 
   const auto* known = folder.list->known().find(file.path);
   const bool is_same = known != nullptr && held_file(*known).value_or(library::FileSong()).audio == hash;
@@ -86,7 +90,8 @@ Task<Result<std::vector<SeenFile>>> plain_candidates(ScanProgress& scan, const M
   auto read = [&scan] { return scan.folder.cache.files_with(SeenFile::Result::kOther); };
   KADENZA_CO_TRY(auto left_out, co_await core::run_on(scan.folder.context.blocking, std::move(read)));
   for (SeenFile& file : left_out) {
-    if (!changed.contains(file.path) && !scan.walk.is_gone(file.path) && !is_within(file.path, scan.walk.unreachable) &&
+    if (!changed.contains(file.path) && !scan.walk.is_gone(file.path) &&
+        !is_within(file.path, scan.walk.unreachable) &&
         is_backed_up(scan.folder.settings, file, music.contains(core::ingest::folder_of(file.path))))
       files.push_back(std::move(file));
   }
@@ -122,7 +127,8 @@ Task<Result<std::vector<SeenFile>>> list_plain_files(ScanProgress& scan) {
     SeenFile& file = files[index];
     const auto* known = folder.list->known().find(file.path);
     const bool is_listed = known != nullptr && !known->deleted;
-    const bool wanted = is_backed_up(folder.settings, file, music.contains(core::ingest::folder_of(file.path)));
+    const bool wanted =
+        is_backed_up(folder.settings, file, music.contains(core::ingest::folder_of(file.path)));
     Result<std::optional<core::ingest::Damage>> damage;
     if (wanted || is_listed) damage = co_await list_plain_file(scan, file, wanted);
     if (damage && !*damage) {

@@ -24,8 +24,9 @@ struct DroppedFile {
 };
 
 /// Gives each release its file's path and modification time.
-core::Task<core::Result<void>> release_files(const Context& context, std::string folder, std::vector<DroppedFile> files,
-                                             core::Release release, bool own) {
+core::Task<core::Result<void>> release_files(const Context& context, std::string folder,
+                                             std::vector<DroppedFile> files, core::Release release,
+                                             bool own) {
   std::erase_if(files, [](const DroppedFile& file) { return is_displaced(file.path); });
   listeners::IndexedJob release_one = [&](std::size_t index) {
     auto named = release;
@@ -139,7 +140,8 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
     if (has_copy && backup.files[i].held) ++pruned.released;
     if (request.dry_run) continue;
     for (const auto& held : holds_of(*file)) {
-      if (!is_listed_elsewhere(list->known(), paths[i], held)) dropped.push_back({paths[i], file->stamp.modified_ns, held});
+      if (!is_listed_elsewhere(list->known(), paths[i], held))
+        dropped.push_back({paths[i], file->stamp.modified_ns, held});
     }
     list.erase(paths[i], context.clock.wall_now());
   }

@@ -27,7 +27,7 @@ struct Pruned {
   std::uint64_t removed = 0, kept = 0;  ///< songs
   std::uint64_t released = 0;           ///< files with a copy that went to the trash
   std::vector<core::Song> songs;        ///< the first 1,000 of the removed ones
-  std::vector<SongUse> in_use;  ///< the removed ones with stars or playlist entries
+  std::vector<SongUse> in_use;          ///< the removed ones with stars or playlist entries
   std::vector<core::Message> warnings;
 };
 

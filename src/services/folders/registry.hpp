@@ -26,9 +26,10 @@ struct FolderSettings {
   /// Companions, hidden and refused files are backed up too. An upgrade alone must not send them to friends.
   bool companions = true;
   bool all_files = false;
-  std::vector<std::string> erased = {};  ///< relative paths, any bytes; unlike `exclude`, no `add` replaces them
-  bool configured = false;    ///< it comes and goes with `serve.folder`
-  bool removed = false;       ///< remembered, so that adding the path again continues its file list
+  std::vector<std::string> erased =
+      {};                   ///< relative paths, any bytes; unlike `exclude`, no `add` replaces them
+  bool configured = false;  ///< it comes and goes with `serve.folder`
+  bool removed = false;     ///< remembered, so that adding the path again continues its file list
 
   friend bool operator==(const FolderSettings&, const FolderSettings&) = default;
 };

@@ -52,9 +52,13 @@ class Scan : public std::enable_shared_from_this<Scan> {
     const bool unmounted = co_await seems_unmounted(progress_, request.full);
     if (unmounted) {
       const std::string& root = folder_.settings.path;
-      outcome.offline = walk_.has_audio ? core::message("folder_only_strays",
-                                      "{} has none of its songs, so its disk seems to be offline. If you replaced them, run “kadenza folder scan --full”.", root)
-                                        : core::message("folder_empty", "{} has no music, so its disk seems to be offline.", root);
+      outcome.offline =
+          walk_.has_audio
+              ? core::message("folder_only_strays",
+                              "{} has none of its songs, so its disk seems to be offline. If you replaced "
+                              "them, run “kadenza folder scan --full”.",
+                              root)
+              : core::message("folder_empty", "{} has no music, so its disk seems to be offline.", root);
       co_return outcome;
     }
     context_.in_place.set_offline(folder_.settings.path, false);
@@ -161,7 +165,8 @@ class Scan : public std::enable_shared_from_this<Scan> {
   Task<Result<void>> finish() {
     for (SeenFile& file : progress_.results.files) {
       const auto* known = folder_.list->known().find(file.path);
-      if (file.result == SeenFile::Result::kOther && known != nullptr && !known->deleted) file.result = SeenFile::Result::kListed;
+      if (file.result == SeenFile::Result::kOther && known != nullptr && !known->deleted)
+        file.result = SeenFile::Result::kListed;
     }
     progress_.results.directories = walk_.structure.directories;
     progress_.results.gone_directories = walk_.structure.gone_directories;
@@ -170,7 +175,8 @@ class Scan : public std::enable_shared_from_this<Scan> {
     auto count = [this] { return folder_.cache.count(SeenFile::Result::kOther); };
     KADENZA_CO_TRY(const auto left_out, co_await core::run_on(context_.blocking, std::move(count)));
     if (left_out == folder_.left_out) co_return Result<void>();
-    KADENZA_CO_TRY_VOID(co_await file_lists::set_left_out(context_.documents, folder_.settings.id, left_out, context_.deadline()));
+    KADENZA_CO_TRY_VOID(co_await file_lists::set_left_out(context_.documents, folder_.settings.id, left_out,
+                                                          context_.deadline()));
     folder_.left_out = left_out;
     co_return Result<void>();
   }
@@ -190,7 +196,9 @@ class Scan : public std::enable_shared_from_this<Scan> {
         ++folder_.counts.files;
         folder_.counts.bytes += file.seen.stamp.size;
         const core::Duration age = now - std::chrono::nanoseconds(file.seen.stamp.changed_ns);
-        wait = std::max(wait, is_within(directory, walk_.remote) ? kRemoteSettle : std::min(kLocalSettle, kLocalSettle - age));
+        wait =
+            std::max(wait, is_within(directory, walk_.remote) ? kRemoteSettle
+                                                              : std::min(kLocalSettle, kLocalSettle - age));
       }
     }
     if (wait > core::Duration(0)) co_await context_.timers.sleep_until(context_.clock.now() + wait);
@@ -209,7 +217,11 @@ Task<Result<void>> queue_rereads(FolderState& folder, PathSet& scope) {
   for (const std::string& path : std::exchange(folder.reread, {})) {
     if (is_displaced(path) || path.ends_with('/')) continue;
     scope.emplace(core::ingest::folder_of(path));
-    changes.files.push_back({path, {}, SeenFile::Result::kRetry, 0, core::message("folder_file_queued", "it will be read again")});
+    changes.files.push_back({path,
+                             {},
+                             SeenFile::Result::kRetry,
+                             0,
+                             core::message("folder_file_queued", "it will be read again")});
   }
   if (changes.files.empty()) co_return Result<void>();
   auto write = [&]() -> Result<void> {
@@ -224,7 +236,8 @@ Task<Result<void>> queue_rereads(FolderState& folder, PathSet& scope) {
   co_return co_await core::run_on(folder.context.blocking, std::move(write));
 }
 
-Task<Result<ScanOutcome>> scan_pass(FolderState& folder, core::Principal owner, ScanRequest request, core::Background& workers) {
+Task<Result<ScanOutcome>> scan_pass(FolderState& folder, core::Principal owner, ScanRequest request,
+                                    core::Background& workers) {
   KADENZA_CO_TRY_VOID(co_await queue_rereads(folder, request.scope));
   const auto scan = std::make_shared<Scan>(folder, std::move(owner), workers);
   co_return co_await scan->run(std::move(request));

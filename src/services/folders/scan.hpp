@@ -19,9 +19,9 @@ struct ScanRequest {
 struct ScanOutcome {
   std::optional<core::Message> offline;  ///< why; nothing was changed
   std::vector<core::Message> warnings;
-  PathSet unsettled;    ///< directories to look at again soon
+  PathSet unsettled;           ///< directories to look at again soon
   std::size_t unreadable = 0;  ///< as Walk::unreachable
-  bool failed = false;  ///< some files need a retry
+  bool failed = false;         ///< some files need a retry
 };
 
 /// One scan: walks the folder, imports what changed and notes what vanished.

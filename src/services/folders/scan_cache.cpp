@@ -101,7 +101,8 @@ core::Result<std::vector<SeenFile>> ScanCache::files_in(const std::string& direc
 core::Result<std::uint64_t> ScanCache::count(SeenFile::Result result) {
   std::uint64_t files = 0;
   const auto read = [&](Connection& connection) {
-    Query query(connection, "SELECT count(*) FROM files WHERE result = ?1", static_cast<std::int32_t>(result));
+    Query query(connection, "SELECT count(*) FROM files WHERE result = ?1",
+                static_cast<std::int32_t>(result));
     if (query.step()) files = static_cast<std::uint64_t>(query.integer(0));
   };
   KADENZA_TRY_VOID(with_connection(read));
@@ -111,7 +112,8 @@ core::Result<std::uint64_t> ScanCache::count(SeenFile::Result result) {
 core::Result<void> ScanCache::retry_other_files() {
   return with_connection([](Connection& connection) {
     Query(connection, "UPDATE files SET changed = changed - 1 WHERE result != ?1",
-          static_cast<std::int32_t>(SeenFile::Result::kSong)).run();
+          static_cast<std::int32_t>(SeenFile::Result::kSong))
+        .run();
   });
 }
 

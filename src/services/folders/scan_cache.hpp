@@ -29,7 +29,7 @@ struct SeenFile {
     kRefused = 2,       ///< until it changes
     kRetry = 3,         ///< the next scan reads it again
     kOpenPlaylist = 4,  ///< a playlist with entries that are not songs yet
-    kListed = 5,  ///< no song, but in the file list
+    kListed = 5,        ///< no song, but in the file list
   };
 
   std::string path;  ///< relative to the folder; any bytes

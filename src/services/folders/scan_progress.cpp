@@ -47,7 +47,8 @@ bool ScanProgress::is_settled(const SeenFile& file) const {
   if (is_within(file.path, walk.remote)) return true;
   const auto age =
       folder.context.clock.wall_now().time_since_epoch() - std::chrono::nanoseconds(file.stamp.changed_ns);
-  return std::chrono::abs(age) > kOpenFileTimeout || !has_writer(path).value_or(folder.watcher.is_open(file.path));
+  return std::chrono::abs(age) > kOpenFileTimeout ||
+         !has_writer(path).value_or(folder.watcher.is_open(file.path));
 }
 
 void ScanProgress::record(SeenFile file, const core::Error& error) {
@@ -60,7 +61,8 @@ void ScanProgress::record(SeenFile file, const core::Error& error) {
     failure = {error.code, core::message("folder_file_failed", "{} will be retried: {}",
                                          display_path(file.path), file.reason)};
   }
-  (is_about_the_file(error) && has_audio_name(file.path) ? refused : results.files).push_back(std::move(file));
+  (is_about_the_file(error) && has_audio_name(file.path) ? refused : results.files)
+      .push_back(std::move(file));
 }
 
 void ScanProgress::record_unsettled(SeenFile file) {
@@ -94,7 +96,8 @@ Task<Result<void>> ScanProgress::retire(std::string path, KnownFile successor) {
   });
   if (!displaced.songs.empty())
     folder.list->put(displaced_key(path, displaced.songs.front().song), displaced);
-  if (!old->suspect) co_return co_await release_overwritten(folder, std::move(path), std::move(*old), std::move(successor));
+  if (!old->suspect)
+    co_return co_await release_overwritten(folder, std::move(path), std::move(*old), std::move(successor));
   replaced_suspects.push_back({std::move(path), std::move(*old)});
   co_return Result<void>();
 }

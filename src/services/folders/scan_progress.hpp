@@ -51,5 +51,6 @@ struct ScanProgress {
   core::Task<core::Result<void>> mark_deleted(std::string path);
   /// Makes the results so far durable.
   core::Task<core::Result<void>> checkpoint();
+};
 
 }  // namespace kadenza::services::folders

@@ -35,11 +35,13 @@ Task<Result<std::vector<std::string>>> scrub_folder(FolderState& folder, std::ch
     if ((held->audio.bytes[0] + kSlices - first % kSlices) % kSlices < count) due[path] = held->audio;
   };
   if (count > 0)
-    KADENZA_CO_TRY_VOID(co_await file_lists::visit_files(context.documents, folder.settings.id, std::move(note), context.deadline()));
+    KADENZA_CO_TRY_VOID(co_await file_lists::visit_files(context.documents, folder.settings.id,
+                                                         std::move(note), context.deadline()));
   std::vector<std::string> changed;
   for (const auto& file : due) {
     const auto began = context.clock.now();
-    auto opened = co_await context.in_place.open(folder.file(file.first), folder.settings.owner, began + kFileTimeout);
+    auto opened =
+        co_await context.in_place.open(folder.file(file.first), folder.settings.owner, began + kFileTimeout);
     if (!opened || std::exchange(*opened, nullptr)->audio() != file.second) changed.push_back(file.first);
     co_await context.timers.sleep_until(context.clock.now() + (context.clock.now() - began));
   }

@@ -14,7 +14,8 @@ namespace kadenza::services::folders {
 ///
 /// `period` is cut into slices, and a file's hash chooses its slice, so all that a restart must remember is
 /// one time. A node that was off catches up, by at most one period. The disk stays idle half of the time.
-core::Task<core::Result<std::vector<std::string>>> scrub_folder(FolderState& folder, std::chrono::milliseconds period);
+core::Task<core::Result<std::vector<std::string>>> scrub_folder(FolderState& folder,
+                                                                std::chrono::milliseconds period);
 
 /// The paths of the files that changed while their songs were removed, and whose songs have been restored.
 core::Task<std::vector<std::string>> files_of_restored_songs(FolderState& folder);

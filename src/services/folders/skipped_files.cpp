@@ -32,8 +32,9 @@ Task<Result<void>> postpone_restless_files(ScanProgress& scan) {
     folder.postponed.insert(file.path);
     scan.skipped.insert(file.path);
     file.result = SeenFile::Result::kRetry;
-    file.reason = core::message("folder_file_postponed",
-                                "it keeps changing, so it is read once a day; “kadenza folder accept” reads it now");
+    file.reason =
+        core::message("folder_file_postponed",
+                      "it keeps changing, so it is read once a day; “kadenza folder accept” reads it now");
     scan.results.files.push_back(std::move(file));
   };
   std::vector<SeenFile> restless;
@@ -45,8 +46,8 @@ Task<Result<void>> postpone_restless_files(ScanProgress& scan) {
       const bool was_postponed = folder.postponed.erase(file.seen.path) > 0;
       const auto held = held_file(*known);
       if (folder.hurried.erase(file.seen.path) > 0 || !held || known->deleted || known->suspect ||
-          known->changes < kQuickChangesMax || std::chrono::abs(scan.time - known->since) >= kRestlessPeriod ||
-          !is_rewritten(*known, file.seen))
+          known->changes < kQuickChangesMax ||
+          std::chrono::abs(scan.time - known->since) >= kRestlessPeriod || !is_rewritten(*known, file.seen))
         continue;
       if (was_postponed) {
         postpone(file.seen);
@@ -58,10 +59,12 @@ Task<Result<void>> postpone_restless_files(ScanProgress& scan) {
   }
   if (restless.empty()) co_return Result<void>();
   const std::vector<library::FileSong> no_songs;
-  KADENZA_CO_TRY(const auto backup, co_await folder.context.in_place.backup(no_songs, folder.settings.id, last));
+  KADENZA_CO_TRY(const auto backup,
+                 co_await folder.context.in_place.backup(no_songs, folder.settings.id, last));
   for (std::size_t i = 0; i < restless.size(); ++i) {
     if (backup.files[i].copies == 0) continue;
-    KADENZA_CO_TRY_VOID(co_await folder.context.in_place.forget(folder.file(restless[i].path), last[i].audio, folder.context.deadline()));
+    KADENZA_CO_TRY_VOID(co_await folder.context.in_place.forget(folder.file(restless[i].path), last[i].audio,
+                                                                folder.context.deadline()));
     postpone(restless[i]);
   }
   co_return Result<void>();

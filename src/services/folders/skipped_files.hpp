@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
-
 #include "services/folders/scan_progress.hpp"
 
 /// Chooses the changed files that a scan leaves for later (ScanProgress::skipped). On the context's strand.

@@ -22,7 +22,8 @@ using Heirs = std::map<core::SongId, core::SongId>;
 std::vector<core::Principal> enabled_users(const Context& context) {
   std::vector<core::Principal> users;
   for (const std::string& key : context.users()) {
-    if (auto user = context.accounts.principal_of(key)) users.emplace_back(std::move(*user)).receipt = core::Receipt(true);
+    if (auto user = context.accounts.principal_of(key))
+      users.emplace_back(std::move(*user)).receipt = core::Receipt(true);
   }
   return users;
 }
@@ -47,18 +48,22 @@ std::optional<core::SongId> heir_of(const core::ingest::KnownFiles& known, const
 }
 
 Task<Result<void>> pass_marks(const Context& context, core::Principal user, const Heirs& heirs) {
-  KADENZA_CO_TRY(const auto notes, co_await context.listeners.current_annotations(user, false, context.deadline()));
+  KADENZA_CO_TRY(const auto notes,
+                 co_await context.listeners.current_annotations(user, false, context.deadline()));
   std::vector<core::Mark> given, taken;
   for (const auto& [from, to] : heirs) {
     const auto old = notes->of(core::ItemRef::of(from));
     const auto heir = core::ItemRef::of(to);
-    if (old.rating > 0 && notes->of(heir).rating == 0) given.push_back({heir, std::nullopt, old.rating, std::nullopt});
+    if (old.rating > 0 && notes->of(heir).rating == 0)
+      given.push_back({heir, std::nullopt, old.rating, std::nullopt});
     if (!old.starred) continue;
     given.push_back({heir, true, std::nullopt, old.starred});
     taken.push_back({core::ItemRef::of(from), false, std::nullopt, std::nullopt});
   }
-  if (!given.empty()) KADENZA_CO_TRY_VOID(co_await context.listeners.mark(user, std::move(given), context.deadline()));
-  if (!taken.empty()) KADENZA_CO_TRY_VOID(co_await context.listeners.mark(user, std::move(taken), context.deadline()));
+  if (!given.empty())
+    KADENZA_CO_TRY_VOID(co_await context.listeners.mark(user, std::move(given), context.deadline()));
+  if (!taken.empty())
+    KADENZA_CO_TRY_VOID(co_await context.listeners.mark(user, std::move(taken), context.deadline()));
   co_return Result<void>();
 }
 
@@ -66,7 +71,8 @@ Task<Result<void>> pass_marks(const Context& context, core::Principal user, cons
 Task<Result<void>> pass_entries(const Context& context, core::Principal user, const Heirs& heirs) {
   KADENZA_CO_TRY(const auto playlists, co_await own_playlists(context, user));
   for (const core::PlaylistInfo& info : playlists) {
-    KADENZA_CO_TRY(const auto playlist, co_await context.listeners.playlist(user, info.id, context.deadline()));
+    KADENZA_CO_TRY(const auto playlist,
+                   co_await context.listeners.playlist(user, info.id, context.deadline()));
     for (std::size_t i = 0; i < playlist.entries.size(); ++i) {
       const auto heir = heirs.find(playlist.entries[i].song.id);
       if (heir == heirs.end()) continue;
@@ -74,7 +80,8 @@ Task<Result<void>> pass_entries(const Context& context, core::Principal user, co
       edit.remove_entries.push_back(playlist.entries[i].id);
       edit.add.push_back(heir->second);
       edit.add_at = i;
-      KADENZA_CO_TRY_VOID(co_await context.listeners.edit_playlist(user, info.id, std::move(edit), context.deadline()));
+      KADENZA_CO_TRY_VOID(
+          co_await context.listeners.edit_playlist(user, info.id, std::move(edit), context.deadline()));
     }
   }
   co_return Result<void>();
@@ -86,13 +93,15 @@ Task<Result<std::vector<SongUse>>> uses_of(const Context& context, std::set<core
   std::map<core::SongId, SongUse> by_id;
   const auto users = songs.empty() ? std::vector<core::Principal>() : enabled_users(context);
   for (const core::Principal& user : users) {
-    KADENZA_CO_TRY(const auto notes, co_await context.listeners.current_annotations(user, false, context.deadline()));
+    KADENZA_CO_TRY(const auto notes,
+                   co_await context.listeners.current_annotations(user, false, context.deadline()));
     for (const core::SongId& id : songs) {
       if (notes->of(core::ItemRef::of(id)).starred) ++by_id[id].stars;
     }
     KADENZA_CO_TRY(const auto playlists, co_await own_playlists(context, user));
     for (const core::PlaylistInfo& info : playlists) {
-      KADENZA_CO_TRY(const auto playlist, co_await context.listeners.playlist(user, info.id, context.deadline()));
+      KADENZA_CO_TRY(const auto playlist,
+                     co_await context.listeners.playlist(user, info.id, context.deadline()));
       for (const core::PlaylistEntry& entry : playlist.entries) {
         if (songs.contains(entry.song.id)) ++by_id[entry.song.id].playlist_entries;
       }
@@ -108,8 +117,10 @@ Task<Result<std::vector<SongUse>>> uses_of(const Context& context, std::set<core
   co_return uses;
 }
 
-Task<Result<std::set<core::SongId>>> songs_of_folders(const Context& context, std::set<std::string> ignored, bool with_deleted) {
-  KADENZA_CO_TRY(const auto folders, co_await file_lists::listed_folders(context.documents, context.deadline()));
+Task<Result<std::set<core::SongId>>> songs_of_folders(const Context& context, std::set<std::string> ignored,
+                                                      bool with_deleted) {
+  KADENZA_CO_TRY(const auto folders,
+                 co_await file_lists::listed_folders(context.documents, context.deadline()));
   std::set<core::SongId> songs;
   const file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {
     if (is_displaced(path) || (file.deleted && !with_deleted)) return;
@@ -117,13 +128,15 @@ Task<Result<std::set<core::SongId>>> songs_of_folders(const Context& context, st
   };
   for (const auto& folder : folders) {
     if (ignored.contains(folder.id)) continue;
-    KADENZA_CO_TRY(const bool complete, co_await file_lists::visit_files(context.documents, folder.id, note, context.deadline()));
+    KADENZA_CO_TRY(const bool complete,
+                   co_await file_lists::visit_files(context.documents, folder.id, note, context.deadline()));
     if (!complete) co_return incomplete_list();
   }
   co_return songs;
 }
 
-Task<Result<void>> follow_copies(const Context& context, SharedFileList& list, std::vector<std::string> deleted) {
+Task<Result<void>> follow_copies(const Context& context, SharedFileList& list,
+                                 std::vector<std::string> deleted) {
   Heirs heirs;
   for (const std::string& path : deleted) {
     const KnownFile* file = list->known().find(path);

@@ -20,11 +20,14 @@ struct SongUse {
 core::Task<core::Result<std::vector<SongUse>>> uses_of(const Context& context, std::set<core::SongId> songs);
 
 /// The songs of the files in all folders but `ignored`. kUnavailable if a list is incomplete.
-core::Task<core::Result<std::set<core::SongId>>> songs_of_folders(const Context& context, std::set<std::string> ignored, bool with_deleted);
+core::Task<core::Result<std::set<core::SongId>>> songs_of_folders(const Context& context,
+                                                                  std::set<std::string> ignored,
+                                                                  bool with_deleted);
 
-/// A copy that is tagged for another album becomes a song of its own. If its original is deleted later, it was
-/// a move after all, so everybody's stars, ratings and playlist entries pass to the copy. Not if the original
-/// song was uploaded or has another file. `deleted` are paths of the loaded list. May be repeated.
-core::Task<core::Result<void>> follow_copies(const Context& context, SharedFileList& list, std::vector<std::string> deleted);
+/// A copy that is tagged for another album becomes a song of its own. If its original is deleted later, it
+/// was a move after all, so everybody's stars, ratings and playlist entries pass to the copy. Not if the
+/// original song was uploaded or has another file. `deleted` are paths of the loaded list. May be repeated.
+core::Task<core::Result<void>> follow_copies(const Context& context, SharedFileList& list,
+                                             std::vector<std::string> deleted);
 
 }  // namespace kadenza::services::folders

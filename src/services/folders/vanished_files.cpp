@@ -29,47 +29,47 @@ using core::ingest::KnownFile;
 /// New audio files are strays if at least this many have gone for each.
 constexpr std::size_t kGonePerStray = 3;
 
-  /// The present file that a deleted one has become: one with its bytes, or one with its audio that came in
-  /// the scan in which it vanished. Any other is a file of its own, and does not end the deleted one's
-  /// backup.
-  std::optional<KnownFile> moved_to(const ScanProgress& scan, const std::string& path,
-                                                  const KnownFile& file, bool just_now) {
-    const auto& known = scan.folder.list->known();
-    const auto held = held_file(file);
-    const auto has_its_audio = [&file](const KnownFile& other) {
-      return std::ranges::all_of(file.songs, [&other](const core::FileIdentity& was) {
-        return std::ranges::find(other.songs, was.stream, &core::FileIdentity::stream) != other.songs.end();
-      });
-    };
-    const auto key = file.songs.empty() ? core::SongId{file.hash.bytes} : file.songs.front().song;
-    for (const std::string& candidate : known.paths_of(key)) {
-      const auto& other = *known.find(candidate);
-      if (other.deleted || !has_its_audio(other)) continue;
-      const auto theirs = held_file(other);
-      const bool retagged = just_now && scan.listed.contains(candidate);
-      if (!held || is_displaced(path) || retagged || (theirs && theirs->audio == held->audio)) return other;
-    }
-    return std::nullopt;
+/// The present file that a deleted one has become: one with its bytes, or one with its audio that came in
+/// the scan in which it vanished. Any other is a file of its own, and does not end the deleted one's
+/// backup.
+std::optional<KnownFile> moved_to(const ScanProgress& scan, const std::string& path, const KnownFile& file,
+                                  bool just_now) {
+  const auto& known = scan.folder.list->known();
+  const auto held = held_file(file);
+  const auto has_its_audio = [&file](const KnownFile& other) {
+    return std::ranges::all_of(file.songs, [&other](const core::FileIdentity& was) {
+      return std::ranges::find(other.songs, was.stream, &core::FileIdentity::stream) != other.songs.end();
+    });
+  };
+  const auto key = file.songs.empty() ? core::SongId{file.hash.bytes} : file.songs.front().song;
+  for (const std::string& candidate : known.paths_of(key)) {
+    const auto& other = *known.find(candidate);
+    if (other.deleted || !has_its_audio(other)) continue;
+    const auto theirs = held_file(other);
+    const bool retagged = just_now && scan.listed.contains(candidate);
+    if (!held || is_displaced(path) || retagged || (theirs && theirs->audio == held->audio)) return other;
   }
+  return std::nullopt;
+}
 
-  /// Has the next scan read the other files of a song whose file is gone, so that one of them can take over.
-  Task<Result<void>> promote_other_rips(ScanProgress& scan, core::FileIdentity gone) {
-    if (scan.folder.context.in_place.is_referenced(gone.file)) co_return Result<void>();
-    core::LookupRequest lookup;
-    lookup.songs.push_back(gone.song);
-    KADENZA_CO_TRY(const auto found,
-                   co_await scan.folder.context.library.lookup(std::move(lookup), scan.folder.context.deadline()));
-    if (!found.songs.front() || found.songs.front()->audio != gone.file) co_return Result<void>();
-    const auto& known = scan.folder.list->known();
-    for (const std::string& path : known.paths_of(gone.song)) {
-      const auto& other = *known.find(path);
-      if (other.deleted) continue;
-      scan.unsettled.emplace(core::ingest::folder_of(path));
-      scan.results.files.push_back({path, other.stamp, SeenFile::Result::kRetry, 0,
-                                         core::message("folder_file_queued", "it will be read again")});
-    }
-    co_return Result<void>();
+/// Has the next scan read the other files of a song whose file is gone, so that one of them can take over.
+Task<Result<void>> promote_other_rips(ScanProgress& scan, core::FileIdentity gone) {
+  if (scan.folder.context.in_place.is_referenced(gone.file)) co_return Result<void>();
+  core::LookupRequest lookup;
+  lookup.songs.push_back(gone.song);
+  KADENZA_CO_TRY(const auto found, co_await scan.folder.context.library.lookup(
+                                       std::move(lookup), scan.folder.context.deadline()));
+  if (!found.songs.front() || found.songs.front()->audio != gone.file) co_return Result<void>();
+  const auto& known = scan.folder.list->known();
+  for (const std::string& path : known.paths_of(gone.song)) {
+    const auto& other = *known.find(path);
+    if (other.deleted) continue;
+    scan.unsettled.emplace(core::ingest::folder_of(path));
+    scan.results.files.push_back({path, other.stamp, SeenFile::Result::kRetry, 0,
+                                  core::message("folder_file_queued", "it will be read again")});
   }
+  co_return Result<void>();
+}
 
 }  // namespace
 
@@ -126,7 +126,8 @@ Task<Result<void>> forget_vanished(ScanProgress& scan) {
   }
   const auto followed = co_await follow_copies(folder.context, folder.list, std::move(vanished));
   if (!followed)
-    core::log::info("{}: stars and playlists follow copied files at the next prune: {}", folder.settings.path, followed.error().detail);
+    core::log::info("{}: stars and playlists follow copied files at the next prune: {}", folder.settings.path,
+                    followed.error().detail);
   co_return Result<void>();
 }
 

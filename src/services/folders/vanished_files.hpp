@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
-
 #include "services/folders/scan_progress.hpp"
 
-/// What a scan concludes from files that are no longer there. On the context's strand; the list must be loaded.
+/// What a scan concludes from files that are no longer there. On the context's strand; the list must be
+/// loaded.
 namespace kadenza::services::folders {
 
 /// Whether the folder looks like a mount point without its disk: every song's file is gone, none has moved or
 /// been excluded, and at most a few strays are there instead. With `trust_strays`, those count as its music.
 core::Task<bool> seems_unmounted(const ScanProgress& scan, bool trust_strays);
 
-/// Marks the files that the walk missed as deleted, and takes those that have only moved off the list. Call it
-/// when the present files have been listed.
+/// Marks the files that the walk missed as deleted, and takes those that have only moved off the list. Call
+/// it when the present files have been listed.
 core::Task<core::Result<void>> forget_vanished(ScanProgress& scan);
 
 }  // namespace kadenza::services::folders

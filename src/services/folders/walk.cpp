@@ -224,9 +224,11 @@ class Walker {
     if (!rules) return skip(directory.path, rules.error().detail);
     if (rules->ignores_everything()) {
       walk_.has_audio = true;
-      std::erase_if(entries, [this](const Entry& entry) { return !request_.hidden || !is_ignore_file(entry.name); });
+      std::erase_if(entries,
+                    [this](const Entry& entry) { return !request_.hidden || !is_ignore_file(entry.name); });
     }
-    if (!directory.path.empty() && std::ranges::binary_search(entries, kCacheTagName, std::less<>(), &Entry::name))
+    if (!directory.path.empty() &&
+        std::ranges::binary_search(entries, kCacheTagName, std::less<>(), &Entry::name))
       entries.clear();
     const bool mount = !directory.path.empty() && !entries.empty() &&
                        (directory.linked || status.st_dev != directory.parent_device);

@@ -54,9 +54,9 @@ struct Walk {
   ScanCache::Changes structure;                    ///< all but `files`
   PathSet scope, visited;
   PathSet empty_directories;  ///< the file list has them with a slash at the end
-  PathSet unreachable;     ///< files and directories that cannot be read, and mount points that are empty
-  PathSet remote;          ///< where network file systems begin
-  bool unwatched = false;  ///< some part may change, or come back, without an inotify event
+  PathSet unreachable;        ///< files and directories that cannot be read, and mount points that are empty
+  PathSet remote;             ///< where network file systems begin
+  bool unwatched = false;     ///< some part may change, or come back, without an inotify event
   std::vector<core::Message> warnings;
   bool has_audio = false;  ///< among the visited files, or hidden by an exclusion
 

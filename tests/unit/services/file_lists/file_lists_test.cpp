@@ -14,6 +14,7 @@
 #include "core/tag_fields.hpp"
 #include "services/documents/codec.hpp"
 #include "services/documents/edit.hpp"
+#include "services/file_lists/versions.hpp"
 
 namespace kadenza::services::file_lists {
 namespace {
@@ -178,6 +179,30 @@ TEST(FileList, FoldersAreListedOnlyWithProof) {
   EXPECT_EQ(finished(listed_folders(store, kNoDeadline)).value(), std::vector{folder});
   store.hidden = "library-folders";
   EXPECT_FALSE(finished(listed_folders(store, kNoDeadline)));
+}
+
+TEST(FileList, VersionsFillSeveralShardsAndOldShardsAreDropped) {
+  MemoryStore store;
+  const auto day = [](int number) { return core::WallTime(std::chrono::days(number)); };
+  const auto add = [&](int files, int until) {
+    KnownFile file = file_of("x");
+    file.deleted = true;
+    file.since = day(until - 1);
+    file.until = day(until);
+    std::vector<Version> versions;
+    while (files-- > 0) versions.push_back({long_path(files), file});
+    ASSERT_TRUE(finished(add_versions(store, "f", versions, kNoDeadline)));
+  };
+  const auto count = [&](int at) {
+    return finished(files_at(store, "f", day(at), kNoDeadline))->files.size();
+  };
+  add(600, 10);
+  add(200, 45);
+  EXPECT_EQ(count(9), 600U);
+  EXPECT_EQ(count(10), 0U);
+  add(1, 200);
+  EXPECT_EQ(count(9), 0U);
+  EXPECT_EQ(count(199), 1U);
 }
 
 TEST(KnownFiles, TellsAMovedFileFromOneThatStillExists) {

@@ -13,6 +13,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -22,10 +23,13 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "core/holds.hpp"
 #include "core/random.hpp"
+#include "core/sha256.hpp"
 #include "core/song_editor.hpp"
 #include "core/system_timers.hpp"
 #include "services/folders/folder_service.hpp"
+#include "services/library/row_store.hpp"
 #include "services/listeners/local_store.hpp"
 #include "services/listeners/stored_listeners.hpp"
 #include "support/fake_library.hpp"
@@ -145,6 +149,8 @@ class FolderFixture : public testing::LocalLibraryTest<core::SystemClock> {
                     .private_directories = {std::filesystem::canonical(folder_.path())},
                     .node = "node",
                     .scan_every = std::nullopt,
+                    .users = [this] { return Names{admin_.key()}; },
+                    .evict = [this](const core::Song& row) { evicted_.insert(row.audio); },
                     .first_admin = [this] { return admin_.key(); }};
     service_ = FolderService::open(std::move(context), configured).value();
     service_->start();
@@ -218,6 +224,7 @@ class FolderFixture : public testing::LocalLibraryTest<core::SystemClock> {
                           {"moved", counts.moved},
                           {"deleted", counts.deleted},
                           {"refused", counts.refused},
+                          {"suspect", counts.suspect},
                           {"unsettled", counts.unsettled}});
   }
   struct PruneOptions {
@@ -227,7 +234,7 @@ class FolderFixture : public testing::LocalLibraryTest<core::SystemClock> {
     return must(service_->prune(or_default(root), options.all, options.dry_run));
   }
   Pruned prune() { return prune(PruneOptions()); }
-  /// Files by the names of docs/library-folders.md#status.
+  /// Files by the names of docs/folder-backup.md.
   Counts coverage(const Path& root = {}) {
     const auto found = must(folder(root).coverage(false));
     Counts counts;
@@ -240,6 +247,33 @@ class FolderFixture : public testing::LocalLibraryTest<core::SystemClock> {
     std::map<std::string, FileCoverage> by_path;
     for (const auto& file : found.files) by_path.emplace(file.path, file.state);
     return by_path;
+  }
+  using Files = std::multiset<core::Digest>;
+
+  static core::Digest hash(const Tune& tune) { return core::sha256(tune.bytes()); }
+  /// Until the folder's active holds are on exactly these files.
+  void await_holds(const Files& expected) {
+    const auto query = catalogue::RowQuery::of(catalogue::RowQuery::By::kFolderHolds,
+                                               core::sha256(folder().state().settings.id));
+    run_until([&] {
+      Files held;
+      for (const auto& hold : must(library_->rows().find(query))) {
+        if (core::is_active_hold(hold)) held.insert(hold.audio);
+      }
+      return held == expected;
+    });
+  }
+  const core::ingest::KnownFile& entry(const std::string& path) {
+    return folder().state().list->known().files().at(path);
+  }
+  /// The present files of the list.
+  Names listed() {
+    must(folder().state().list.load());
+    Names paths;
+    for (const auto& [path, file] : folder().state().list->known().files()) {
+      if (!file.deleted) paths.push_back(path);
+    }
+    return paths;
   }
 
   // ---- the library
@@ -301,6 +335,7 @@ class FolderFixture : public testing::LocalLibraryTest<core::SystemClock> {
   const testing::TemporaryFolder home_;
   const Path music_ = home_.path() / "Music";
   std::atomic<bool> has_holds_ = true;  ///< the cluster has feature level 8
+  std::set<core::Digest> evicted_;
   FolderTime time_;
   testing::FakeAccounts accounts_;
   core::SeededRandom random_{1};

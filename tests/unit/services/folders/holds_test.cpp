@@ -26,9 +26,6 @@ namespace {
 
 class Holds : public FolderFixture {
  protected:
-  using Files = std::multiset<core::Digest>;
-
-  static core::Digest hash(const Tune& tune) { return core::sha256(tune.bytes()); }
   core::Trash& trash() { return library_->editor()->trash(); }
   std::vector<core::TrashEntry> entries() { return must(trash().list(admin_, {}, kNoDeadline)).items; }
   Names causes() {
@@ -75,18 +72,6 @@ class Holds : public FolderFixture {
     auto record = must(incoming->examine({}, kNoDeadline)).record;
     record.song.first_stored = loser.first_stored - std::chrono::seconds(1);
     ASSERT_TRUE(must(incoming->commit(record, std::nullopt, library::OnConflict::kMerge, kNoDeadline)).added);
-  }
-  /// Until the folder's active holds are on exactly these files.
-  void await_holds(const Files& expected) {
-    const auto query = library::RowQuery::of(library::RowQuery::By::kFolderHolds,
-                                             core::sha256(folder().state().settings.id));
-    run_until([&] {
-      Files held;
-      for (const auto& hold : must(library_->rows().find(query))) {
-        if (core::is_active_hold(hold)) held.insert(hold.audio);
-      }
-      return held == expected;
-    });
   }
 
   const Tune first_{1, "Pier"}, second_{2, "Pier"}, third_{3, "Pier"}, other_{4, "Moss"};
@@ -214,11 +199,11 @@ TEST_F(Holds, AFolderHoldsOtherRipsAndRefusedAudioButNoOtherFile) {
   write("b/live.tta", "a format that is not supported");
   write("b/broken.mp3", "no audio");
   write("b/empty.mp3", "");
-  write("b/letter.txt", "private");
+  write("b/letter.odt", "private");
   add();
   await_holds(
       {hash(first_), hash(copy), core::sha256(read("b/live.tta")), core::sha256(read("b/broken.mp3"))});
-  EXPECT_EQ(coverage(), (Counts{{"pending", 4}, {"not_covered", 2}}));
+  EXPECT_EQ(coverage(), (Counts{{"pending", 5}, {"not_covered", 1}}));
 }
 
 TEST_F(Holds, AFolderKeepsADeletedFileOfARemovedSongUntilItIsPruned) {

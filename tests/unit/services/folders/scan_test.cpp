@@ -44,7 +44,7 @@ TEST_F(FolderScan, ReadsANewFolderInPlace) {
   EXPECT_EQ(song("One 2").owner, "admin");
   EXPECT_TRUE(plays("One 2", one[1]));
   EXPECT_EQ(library_->songs().used_bytes(), 0U);
-  EXPECT_EQ(coverage(), (Counts{{"pending", 3}, {"not_covered", 1}}));
+  EXPECT_EQ(coverage(), (Counts{{"pending", 4}}));
 }
 
 TEST_F(FolderScan, ReadsUnchangedFilesOnlyInAFullScan) {
@@ -278,7 +278,7 @@ TEST_F(FolderScan, ExcludedAndHiddenFilesAreNeitherReadNorCounted) {
   write_album("Private/Diary", "Diary", 1);
   write("Private/.ndignore", "");
   EXPECT_EQ(add({.exclude = Names{"Demos"}}), (Counts{{"added", 1}}));
-  EXPECT_THAT(files(), ElementsAre(Key("One/01.mp3")));
+  EXPECT_THAT(files(), ElementsAre(Key("One/01.mp3"), Key("Private/.ndignore")));
 
   EXPECT_EQ(add({.exclude = Names{"One"}}), (Counts{{"added", 1}, {"deleted", 1}}));
   EXPECT_THAT(titles(), ElementsAre("Demos 1", "One 1"));
@@ -327,6 +327,67 @@ TEST_F(FolderScan, AppliesLyricsAndCoversThatComeLater) {
   EXPECT_THAT(must(library_->lyrics(song("One 1").id, kNoDeadline)), HasSubstr("later"));
   const auto cover = must(library_->cover(song("One 2").id, 0, kNoDeadline)).bytes;
   EXPECT_EQ(std::string(cover.begin(), cover.end()), kPng);
+
+  erase("Ana/One/01.lrc");
+  erase("Ana/One/cover.png");
+  scan();
+  EXPECT_FALSE(song("One 1").lyrics);
+  EXPECT_FALSE(song("One 2").cover);
+  write("Ana/One/cover.png", kPng);
+  scan();
+  EXPECT_TRUE(song("One 2").cover);
+}
+
+TEST_F(FolderScan, AStrayFileInAnEmptyMountPointDeletesNothing) {
+  write_album("One", "One", 3);
+  add({.exclude = Names{"Incoming"}});
+  fs::rename(music_, home_.path() / "unplugged");
+  for (const auto* stray : {"Incoming/new.mp3", "new.mp3"}) {
+    write(stray, Tune{99, "Stray"});
+    EXPECT_THAT(scan(), IsEmpty());
+    EXPECT_EQ(folder().progress().state, State::kOffline);
+  }
+  EXPECT_EQ(scan(music_, true), (Counts{{"added", 1}, {"deleted", 3}}));
+}
+
+TEST_F(FolderScan, StarsAndEntriesPassToARetaggedCopyAndAPruneNamesTheRest) {
+  const auto one = write_album("One", "One", 3);
+  add();
+  core::PlaylistEdit mix;
+  mix.name = "Mix";
+  for (const auto* title : {"One 1", "One 2"}) {
+    mix.add.push_back(song(title).id);
+    must(listeners_->mark(admin_, {{core::ItemRef::of(mix.add.back()), true, {}, {}}}, kNoDeadline));
+  }
+  must(listeners_->create_playlist(admin_, mix, kNoDeadline));
+  write("Uno/01.mp3", one[0].with("TALB", "Uno").with("TIT2", "Copy"));
+  EXPECT_EQ(scan(), (Counts{{"added", 1}}));
+  erase("One");
+  scan();
+  EXPECT_THAT(playlists(), ElementsAre(Pair("Mix", ElementsAre("Copy", "One 2"))));
+
+  const auto pruned = prune();
+  EXPECT_EQ(pruned.removed, 3U);
+  ASSERT_EQ(pruned.in_use.size(), 1U);
+  EXPECT_EQ(pruned.in_use[0].song.tags.title, "One 2");
+  EXPECT_EQ(pruned.in_use[0].stars, 1U);
+  EXPECT_EQ(pruned.in_use[0].playlist_entries, 1U);
+  EXPECT_THAT(titles_of(must(listeners_->select(admin_, {}, kNoDeadline)).songs), ElementsAre("Copy"));
+}
+
+TEST_F(FolderScan, ARetagOfARemovedSongIsAppliedWhenItIsRestored) {
+  const auto tune = write_album("One", "One")[0];
+  const auto id = upload(tune).id;
+  add();
+  must(library_->editor()->correct({id, core::Correction::Remove(), admin_}, kNoDeadline));
+  for (const auto* title : {"First", "Second"}) {
+    write("One/01.mp3", tune.with("TIT2", title));
+    scan();
+  }
+  must(library_->editor()->correct({id, core::Correction::Restore(), admin_}, kNoDeadline));
+  scan();
+  EXPECT_EQ(song("Second").id, id);
+  EXPECT_TRUE(plays("Second", tune.with("TIT2", "Second")));
 }
 
 TEST_F(FolderScan, ImportsPlaylistsOnceAndLeavesThoseOfAnExport) {

@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include <chrono>
+#include <filesystem>
+#include <map>
+#include <string>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "folder_fixture.hpp"
+#include "services/file_lists/versions.hpp"
+
+namespace kadenza::services::folders {
+namespace {
+
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+using ::testing::IsEmpty;
+using ::testing::UnorderedElementsAreArray;
+
+class FolderContents : public FolderFixture {
+ protected:
+  using Tree = std::map<std::string, core::Digest>;
+
+  std::string id() { return folder().state().settings.id; }
+  std::uint64_t left_out() { return must(file_lists::left_out(*store_, id(), kNoDeadline)); }
+  Tree on_disk() const {
+    Tree tree;
+    for (const auto& file : std::filesystem::recursive_directory_iterator(music_)) {
+      if (file.is_regular_file())
+        tree[file.path().lexically_relative(music_)] = core::sha256(read(file.path()));
+    }
+    return tree;
+  }
+  Tree at(core::WallTime time) {
+    Tree tree;
+    for (const auto& [path, file] : must(file_lists::files_at(*store_, id(), time, kNoDeadline)).files)
+      tree[path] = held_file(file).value().audio;
+    return tree;
+  }
+  /// A time between the last scan and the next.
+  core::WallTime moment() {
+    const auto now = time_.wall_now();
+    run_until([&] { return time_.wall_now() > now; });
+    return now;
+  }
+};
+
+TEST_F(FolderContents, AreChosenByTypeAndPlace) {
+  Names wanted{"root.mp3", "Ana/One/CD1/01.mp3", ".hack/01.mp3", "Ana/.02.mp3"};
+  for (const auto& path : wanted) write(path, Tune{path.size(), path});
+  for (const auto* path : {"Ana/artist.JPG", "Ana/One/CD1/rip.log", "Ana/One/Scans/booklet.pdf",
+                           ".hack/notes.txt", "Lists/Old/mix.pls", "Other/Far/live.tta", ".ndignore"})
+    write(wanted.emplace_back(path), "secret.txt");
+  write(wanted.emplace_back("Ana/One/.nomedia"), "");
+  std::filesystem::create_directory(music_ / wanted.emplace_back("Ana/Two/"));
+  const Names rest{"Documents/taxes.pdf", "Ana/One/video.mkv", "Ana/One/.DS_Store"};
+  for (const auto& path : rest) write(path, path);
+  for (const auto* path :
+       {"Ana/secret.txt", ".Trash-1000/01.mp3", "Ana/@eaDir/cover.jpg", ".snapshots/1/01.mp3",
+        "Thumbs/CACHEDIR.TAG", "Thumbs/01.mp3", ".ssh/id_ed25519", "Ana/01.mp3.damaged"})
+    write(path, "stays here");
+  add();
+  EXPECT_THAT(titles(), ElementsAre("Ana/One/CD1/01.mp3", "root.mp3"));
+  EXPECT_THAT(listed(), UnorderedElementsAreArray(wanted));
+  EXPECT_EQ(left_out(), rest.size());
+
+  add({.all_files = true});
+  auto all = wanted;
+  all.insert(all.end(), rest.begin(), rest.end());
+  EXPECT_THAT(listed(), UnorderedElementsAreArray(all));
+  EXPECT_EQ(left_out(), 0U);
+  add({.all_files = false});
+  EXPECT_THAT(listed(), UnorderedElementsAreArray(wanted));
+}
+
+TEST_F(FolderContents, ACompanionFollowsTheMusicThatArrivesAfterIt) {
+  write("Ana/One/Scans/front.tif", "picture");
+  std::filesystem::create_directory(music_ / "Ben");
+  add();
+  EXPECT_THAT(listed(), ElementsAre("Ben/"));
+  write_album("Ana/One", "One", 1);
+  write_album("Ben", "Two", 1);
+  scan();
+  EXPECT_THAT(listed(), ElementsAre("Ana/One/01.mp3", "Ana/One/Scans/front.tif", "Ben/01.mp3"));
+}
+
+TEST_F(FolderContents, AFolderOfAnEarlierReleaseSendsNothingNewUntilItIsAddedAgain) {
+  write_album("One", "One", 1);
+  for (const auto* path : {"One/diary.txt", "One/live.tta", ".hack/01.mp3"}) write(path, path);
+  stop();
+  ASSERT_TRUE(save_registry(folder_.path() / "folders/folders.json",
+                            {{.id = "old", .path = music_, .owner = "admin", .companions = false}}));
+  start();
+  scan();
+  EXPECT_THAT(listed(), ElementsAre("One/01.mp3"));
+  add();
+  EXPECT_THAT(listed(), ElementsAre(".hack/01.mp3", "One/01.mp3", "One/diary.txt", "One/live.tta"));
+}
+
+TEST_F(FolderContents, AFileOverTheSizeLimitIsListedAsNotBackedUp) {
+  write_album("One", "One", 1);
+  const Names large{"One/booklet.pdf", "One/opera.wav"};
+  for (const auto& path : large) {
+    write(path, "");
+    std::filesystem::resize_file(music_ / path, 5ULL << 30U);
+  }
+  add();
+  for (const auto& path : large) EXPECT_EQ(entry(path).gap, core::ingest::KnownFile::Gap::kTooLarge) << path;
+}
+
+TEST_F(FolderContents, EveryEarlierStateCanBeListed) {
+  std::map<core::WallTime, Tree> states{{moment(), {}}};
+  const auto note = [&] {
+    scan();
+    states[moment()] = on_disk();
+  };
+  const auto one = write_album("One", "One", 3);
+  write("One/rip.log", "first");
+  add();
+  note();
+  write("One/01.mp3", one[1]);
+  write("One/02.mp3", one[0]);
+  write("One/rip.log", "second");
+  note();
+  move("One/02.mp3", "One/01.mp3");
+  note();
+  move("One", "Uno");
+  note();
+  erase("Uno/03.mp3");
+  note();
+  write("Uno/03.mp3", one[2].with("TCON", "Folk"));
+  erase("Uno/rip.log");
+  note();
+  prune({.all = true});
+  restart();
+  for (const auto& [time, tree] : states) EXPECT_EQ(at(time), tree);
+}
+
+TEST_F(FolderContents, EntriesThatArriveFromOtherNodesAreMerged) {
+  write_album("One", "One");
+  add();
+  file_lists::FileList theirs(*store_, id());
+  must(theirs.load(kNoDeadline));
+  theirs.put("Later/rip.log", {.stamp = {1, 2, 3}, .hash = core::sha256(std::string("x"))});
+  theirs.erase("One/02.mp3");
+  must(theirs.save(kNoDeadline));
+  must(service_->find(music_, true));
+  scan();
+  EXPECT_TRUE(entry("Later/rip.log").deleted);
+  EXPECT_THAT(listed(), ElementsAre("One/01.mp3", "One/02.mp3"));
+}
+
+TEST_F(FolderContents, AnErasedFileLeavesWithItsVersionsAndStaysOut) {
+  const auto one = write_album("One", "One");
+  const auto retagged = one[1].with("TCON", "Diary");
+  const std::string path = "One/caf\xE9 [1].mp3";
+  add();
+  const auto before = moment();
+  erase("One/02.mp3");
+  write(path, retagged);
+  scan();
+  EXPECT_EQ(must(service_->erase(music_, path, true)).files, 2U);
+  EXPECT_THAT(titles(), ElementsAre("One 1", "One 2"));
+  EXPECT_THAT(must(service_->erase(music_, path, false)).still_held, IsEmpty());
+  EXPECT_THAT(evicted_, ::testing::UnorderedElementsAre(hash(one[1]), hash(retagged)));
+  restart();
+  add({.exclude = Names{"Demos"}});
+  EXPECT_THAT(titles(), ElementsAre("One 1"));
+  EXPECT_EQ(at(before), (Tree{{"One/01.mp3", hash(one[0])}}));
+  await_holds({hash(one[0])});
+  EXPECT_EQ(await(service_->erase(music_, "One/03.mp3", false)).error().code, core::Errc::kNotFound);
+
+  EXPECT_EQ(must(service_->accept(music_, path)), 1U);
+  EXPECT_TRUE(plays("One 2", retagged));
+}
+
+TEST_F(FolderContents, ErasingNamesTheOtherHoldersAndLeavesThem) {
+  const auto one = write_album("One", "One");
+  upload(one[0]);
+  write("Spare/02.mp3", one[1]);
+  add();
+  await_holds({hash(one[0]), hash(one[1])});
+  EXPECT_THAT(
+      must(service_->erase(music_, "One", false)).still_held,
+      ::testing::UnorderedElementsAre(HasSubstr("Spare/02.mp3"), HasSubstr("One 1"), HasSubstr("One 2")));
+  await_holds({hash(one[1])});
+  EXPECT_TRUE(plays("One 1", one[0]));
+  EXPECT_TRUE(plays("One 2", one[1]));
+}
+
+}  // namespace
+}  // namespace kadenza::services::folders
