@@ -493,8 +493,8 @@ void CommandLine::add_members_and_issuers() {
   add_node(*remove);
   remove->add_flag("--yes", removal_confirmed,
                    tr("Remove it even if data would be lost or no majority is online"));
-  remove->add_flag("--untrusted",
-                   tr("Also end everybody's sessions, app passwords, invitations and join tokens"));
+  remove->add_flag("--untrusted")
+      ->description(tr("Also end everybody's sessions, app passwords, invitations and join tokens"));
   add_node_options(*remove);
 }
 
