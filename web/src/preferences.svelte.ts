@@ -9,13 +9,14 @@ interface Stored {
   volume: number;
   muted: boolean;
   levelling: boolean;
+  autoplay: boolean;
   quality: Quality;
   qualityOnMobileOnly: boolean;
 }
 
 const key = 'kadenza.preferences';
 const defaults: Stored = {
-  language: null, theme: 'auto', volume: 1, muted: false, levelling: true, quality: 'original', qualityOnMobileOnly: false,
+  language: null, theme: 'auto', volume: 1, muted: false, levelling: true, autoplay: true, quality: 'original', qualityOnMobileOnly: false,
 };
 
 /** What this browser's listener chose. */
@@ -65,6 +66,12 @@ class Preferences {
   }
   set qualityOnMobileOnly(qualityOnMobileOnly: boolean) {
     this.#keep({ qualityOnMobileOnly });
+  }
+  get autoplay() {
+    return this.#stored.autoplay;
+  }
+  set autoplay(autoplay: boolean) {
+    this.#keep({ autoplay });
   }
   get levelling() {
     return this.#stored.levelling;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // Accounts, sessions, invitations and administration.
-import { get, request } from './client';
+import { get, items, request } from './client';
 import type { ResponseOf, Role, Schemas, Session } from './types';
 
 export type User = Schemas['User'];
@@ -15,7 +15,6 @@ export type NodeHealth = LibraryHealth['nodes'][number];
 export const roles: Role[] = ['listener', 'uploader', 'admin'];
 export const passwordLengthMin = 8;
 
-const items = async <T>(path: string) => (await get<{ items: T[] }>(path)).items;
 const userPath = (name: string) => `/users/${encodeURIComponent(name)}`;
 
 export const checkInvitation = (code: string) =>
@@ -38,6 +37,8 @@ export const users = () => items<User>('/users');
 export const changeUser = (name: string, changes: { role?: Role; disabled?: boolean; password?: string }) =>
   request<User>('PATCH', userPath(name), changes);
 export const deleteUser = (name: string) => request<void>('DELETE', userPath(name));
+export const sharesOf = (name: string) => items<Schemas['Share']>(`${userPath(name)}/shares`);
+export const revokeShareOf = (name: string, id: string) => request<void>('DELETE', `${userPath(name)}/shares/${id}`);
 
 export const invitations = () => items<Invitation>('/invitations');
 export const invite = (role: Role, label: string) =>

@@ -9,6 +9,7 @@ export class ApiError extends Error {
     readonly status: number,
     readonly detail: string,
     readonly retryAfterS: number | null = null,
+    readonly problem: Partial<api.Problem> = {},
   ) {
     super(detail);
   }
@@ -20,10 +21,14 @@ export class ApiError extends Error {
 /** Who is logged in; kept by the session. On a share page nobody is, and `share` is the token of the link. */
 export const access = { token: '', share: '', refused: (async () => {}) as (token: string) => Promise<void> };
 
-/** Answers a GET request from downloaded songs while no node is reachable; undefined if it cannot. */
+/** Set by library/connection. */
 export const offline = {
-  answer: (() => undefined) as (path: string, query: Query) => unknown,
-  reachable: (() => {}) as (reachable: boolean) => void,
+  /** Answers a GET request from the downloads or with `ask`. */
+  read: (_path: string, _query: Query, ask: () => Promise<unknown>) => ask(),
+  /** Hears the outcome of a request, and when it began (`performance.now()`). */
+  reachable: (() => {}) as (reachable: boolean, began: number) => void,
+  /** The listener has turned on offline mode. */
+  chosen: (): boolean => false,
 };
 
 /** Hears whether each change reached enough nodes. */
@@ -38,6 +43,7 @@ export async function problemOf(response: Response): Promise<ApiError> {
     response.status,
     serverText({ detail: response.statusText, ...problem }),
     Number.isFinite(retryAfter) ? retryAfter : null,
+    problem,
   );
 }
 
@@ -48,15 +54,17 @@ export async function request<T>(method: string, path: string, body?: object, si
   if (token) headers.Authorization = `Bearer ${token}`;
   if (body) headers['Content-Type'] = body instanceof Blob ? body.type || 'application/octet-stream' : 'application/json';
   if (method !== 'GET') headers.Prefer = 'respond-async';
+  if (token && offline.chosen() && (method === 'GET' || path !== '/session')) throw new ApiError('unreachable', 0, 'offline mode');
+  const began = performance.now();
   let response: Response;
   try {
     response = await fetch(`api/v1${path}`, { method, headers, signal, body: body instanceof Blob ? body : JSON.stringify(body) });
   } catch (error) {
     if (signal?.aborted) throw error;
-    offline.reachable(false);
+    offline.reachable(false, began);
     throw new ApiError('unreachable', 0, String(error));
   }
-  offline.reachable(true);
+  offline.reachable(true, began);
   // A log-in is refused for the password or code that it brings, not for who is logged in.
   if (response.status === 401 && token && path !== '/session') {
     await access.refused(token);
@@ -64,7 +72,7 @@ export async function request<T>(method: string, path: string, body?: object, si
     if (method === 'GET' && access.token && access.token !== token) return request(method, path, body, signal);
   }
   if (!response.ok) throw await problemOf(response);
-  if (method !== 'GET' && !path.startsWith('/playlists/preview')) replication.report(response.headers.get('Kadenza-Replicated') !== 'false');
+  if (method !== 'GET' && !/^\/(playlists\/preview|uploads\/)/.test(path)) replication.report(response.headers.get('Kadenza-Replicated') !== 'false');
   return response.status === 204 ? (undefined as T) : ((await response.json()) as T);
 }
 
@@ -82,14 +90,24 @@ export function withQuery(path: string, query: Query): string {
 export async function get<T>(path: string, query: Query = {}, signal?: AbortSignal): Promise<T> {
   if (access.share && path.startsWith('/songs/')) return get(`/shared${path}`, { ...query, token: access.share }, signal);
   if (access.share && !path.startsWith('/shared')) throw new ApiError('forbidden', 403, 'A share link does not cover this.');
-  try {
-    return await request<T>('GET', withQuery(path, query), undefined, signal);
-  } catch (error) {
-    const local = error instanceof ApiError && error.unreachable ? await offline.answer(path, query) : undefined;
-    if (local === undefined) throw error;
-    return local as T;
+  return offline.read(path, query, () => getFromNode(withQuery(path, query), signal)) as Promise<T>;
+}
+
+const catchUpAttempts = 10;
+
+/** Never answers from the downloads. Waits for a node that has just started or woken. */
+export async function getFromNode<T>(path: string, signal?: AbortSignal): Promise<T> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await request<T>('GET', path, undefined, signal);
+    } catch (error) {
+      if (!(error instanceof ApiError) || error.problem.message_id !== 'node_catching_up' || attempt === catchUpAttempts) throw error;
+      await new Promise((done) => setTimeout(done, 1000 * (error.retryAfterS ?? 2)));
+    }
   }
 }
+
+export const items = async <T>(path: string, query: Query = {}) => (await get<{ items: T[] }>(path, query)).items;
 
 /** `start` matters only to the first page, and older nodes refuse it. */
 const paged = (query: Query): Query => (query.cursor ? { ...query, start: null } : query);
@@ -139,11 +157,16 @@ export const audioPath = (id: string, transcoding: Query | null) => `/songs/${id
 export const audioUrl = (song: api.Song, transcoding: Query | null = null) =>
   mediaUrl(audioPath(song.id, transcoding), { ...transcoding, v: song.audio_hash });
 /** Finds out why a media element could not load a song. */
-export async function probeAudio(song: api.Song, query: Query | null): Promise<'served' | 'refused' | 'unreachable'> {
+export async function probeAudio(song: api.Song, query: Query | null): Promise<'served' | 'refused' | 'unreachable' | { offlineNodes: string }> {
+  const began = performance.now();
   const { token } = access;
   const response = await fetch(audioUrl(song, query), { headers: query ? {} : { Range: 'bytes=0-0' } }).catch(() => null);
+  if (response?.status === 503) {
+    const { message_id, message_args = [] } = (await problemOf(response)).problem;
+    return message_id === 'song_node_offline' ? { offlineNodes: serverText(message_args[0] ?? '') } : 'unreachable';
+  }
   void response?.body?.cancel();
-  if (!response) offline.reachable(false);
+  if (!response) offline.reachable(false, began);
   if (response?.status === 401) {
     await access.refused(token);
     return 'unreachable';

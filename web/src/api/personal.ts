@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // A listener's own data: playlists, favourites, ratings, plays, queue and share links.
-import { get, request, withQuery } from './client';
+import { get, items, request, withQuery } from './client';
 import type { Album, Artist, Page, ResponseOf, Schemas, Song } from './types';
 
 export type Visibility = Schemas['Visibility'];
@@ -18,8 +18,11 @@ export const playlist = (id: string, limit?: number) => get<Playlist>(`/playlist
 export const createPlaylist = (details: PlaylistChanges) =>
   request<PlaylistInfo>('POST', '/playlists?entries=0', details);
 export const changePlaylist = (id: string, changes: PlaylistChanges) =>
-  request<PlaylistInfo>('PATCH', `/playlists/${id}?entries=0`, changes);
+  request<Schemas['Playlist']>('PATCH', `/playlists/${id}?entries=0`, changes);
 export const deletePlaylist = (id: string) => request<void>('DELETE', `/playlists/${id}`);
+export const restorePlaylist = (id: string) => request<Playlist>('POST', `/playlists/${id}/restore`);
+export const deletedPlaylists = () => items<PlaylistInfo>('/me/deleted-playlists');
+export const playlistRemovals = (id: string) => items<Schemas['PlaylistRemoval']>(`/playlists/${id}/removals`);
 export const importPlaylist = (name: string, file: Blob) =>
   request<ImportedPlaylist>('POST', withQuery('/playlists/import', { name }), file);
 export const importNsp = (file: File) =>
@@ -77,8 +80,18 @@ export async function ranked<K extends Kind>(
   const { items, more } = await get<{ items: Kinds[K][]; more: boolean }>(`/me/${kind}`, { order, offset, limit });
   return { items, next: more ? String(offset + limit) : null, partial: false };
 }
-export const similar = async (kind: Kind, id: string, limit: number) =>
-  (await get<{ items: Song[] }>(`/${kind}/${id}/similar`, { limit })).items;
+export const similar = (kind: Kind | 'playlists', id: string, limit: number) =>
+  items<Song>(`/${kind}/${id}/similar`, { limit });
+export const similarArtists = (id: string, limit: number) => items<Artist>(`/artists/${id}/similar-artists`, { limit });
+export const topSongs = (id: string, limit: number) => items<Song>(`/artists/${id}/top`, { limit });
+export const unplayedAlbums = (limit: number) => items<Album>('/me/unplayed-albums', { limit });
+
+export const nowPlaying = () => items<ResponseOf<'/api/v1/now-playing', 'get'>['items'][number]>('/now-playing');
+export const reportPlaying = (song: string, position_ms: number, client: string) =>
+  request<void>('PUT', '/me/now-playing', { song, position_ms, client });
+export const reportStopped = (client: string) => request<void>('DELETE', withQuery('/me/now-playing', { client }));
+export const privacy = () => get<Schemas['Privacy']>('/me/privacy');
+export const setPrivacy = (wanted: Schemas['Privacy']) => request<void>('PUT', '/me/privacy', wanted);
 
 export interface Play {
   song: string;
@@ -98,4 +111,7 @@ export const shares = async () => (await get<{ items: Share[] }>('/shares')).ite
 export const createShare = (item: ShareItem, description: string, expires: number | null) =>
   request<Share>('POST', '/shares', { items: [item], description, expires });
 export const deleteShare = (id: string) => request<void>('DELETE', `/shares/${id}`);
+export type SharePolicy = Schemas['SharePolicy'];
+export const sharePolicy = () => get<SharePolicy>('/share-policy');
+export const setSharePolicy = (policy: SharePolicy) => request<void>('PUT', '/share-policy', policy);
 export const shared = (token: string) => get<Shared>('/shared', { token });

@@ -20,6 +20,3 @@ export const serviceSettings = async (): Promise<ServiceSettings[]> =>
   (await get<{ items: ServiceSettings[] }>('/scrobbling-services')).items;
 export const configure = ({ service }: ServiceSettings, change: SettingsChange): Promise<ServiceSettings> =>
   request('PATCH', `/scrobbling-services/${service}`, change);
-
-export const reportPlaying = (song: string, positionMs: number, client: string): Promise<void> =>
-  request('PUT', '/me/now-playing', { song, position_ms: positionMs, client });

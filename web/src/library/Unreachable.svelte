@@ -6,17 +6,18 @@
   import { middleware } from '../middleware.svelte';
   import { current } from '../router.svelte';
   import { setting } from '../storage/database';
-  import { connection } from './connection.svelte';
+  import { connection, setOfflineMode } from './connection.svelte';
   import { otherNodes } from './other_nodes';
 
   const others = setting('nodes').then((known = []) => otherNodes(known, ownNode));
   const page = $derived(current().path + (current().query.size > 0 ? `?${current().query}` : ''));
 </script>
 
-{t(connection.online ? 'state.node_down' : 'state.offline')}
+{t(connection.offlineMode ? 'offline.on' : connection.online ? 'state.node_down' : 'state.offline')}
 {#if !middleware.missing}{t('state.downloads_only')} <a href="kept">{t('nav.kept')}</a>{/if}
+{#if connection.offlineMode}· <button onclick={() => setOfflineMode(false)}>{t('offline.leave')}</button>{/if}
 {#await others then nodes}
-  {#if connection.online && nodes.length > 0}
+  {#if connection.online && !connection.offlineMode && nodes.length > 0}
     <span class="nodes">
       {t('state.other_nodes')}
       {#each nodes as { url, name }, index (index)}
@@ -33,7 +34,8 @@
     gap: 6px 14px;
     overflow-wrap: anywhere;
   }
-  a {
+  a,
+  button {
     text-decoration: underline;
   }
 </style>

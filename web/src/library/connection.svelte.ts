@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-import { offline, replication, type Query } from '../api/client';
+import { untrack } from 'svelte';
+
+import { ApiError, offline, replication, request, type Query } from '../api/client';
 import type { Ranking } from '../api/personal';
 import { t } from '../i18n/index.svelte';
 import { middleware } from '../middleware.svelte';
 import { annotations } from '../personal/annotations.svelte';
 import { downloadedPlaylists } from '../playlists/downloaded.svelte';
+import { setSetting, setting } from '../storage/database';
+import { keptDetails } from '../storage/kept';
 import { toast } from '../ui/toasts.svelte';
 import { kept } from './kept.svelte';
 import { offlineAnswer, offlineRanking } from './offline';
@@ -12,47 +16,125 @@ import { offlineAnswer, offlineRanking } from './offline';
 /**
  * Whether the last request reached a node, and whether the last change reached enough of them. While no node is
  * reachable, the library is served from the downloads. `online` is whether the device has a network at all.
- * `stale` is whether pages may still show such an answer.
+ * `stale` is whether pages may still show such an answer. `offlineMode` is the switch that keeps the player off the network.
  */
-export const connection = $state({ reachable: true, replicated: true, online: true, stale: false });
+export const connection = $state({ reachable: true, replicated: true, online: true, stale: false, offlineMode: false });
+
+const silenceMs = 600;
+const silenceMaxMs = 10_000;
+const slowLinkMs = 60_000;
+let heardAt = 0;
+let pingedAt = -Infinity;
+/** After a false alarm, the link gets more time for a while. */
+let slowLink = { allowedMs: 0, until: 0 };
 
 /** What to do about a request that reached no node. */
 export function unreachableAdvice(): string {
+  if (connection.offlineMode) return t('offline.on');
   const advice = t(connection.online ? 'state.unreachable.node' : 'state.unreachable.device');
   return kept.songs.length > 0 && !middleware.missing ? `${advice} ${t('state.unreachable.downloads')}` : advice;
 }
 
 async function answer(path: string, query: Query): Promise<unknown> {
-  const [, kind, id] = path.split('/');
+  const [, kind, id, below] = path.split('/');
+  if (below === 'top') return answer('/songs', { artist: id });
+  if (below) return undefined;
   const songs = kept.songs.map(({ song }) => song);
   if (kind === 'me' && (id === 'songs' || id === 'albums' || id === 'artists') && songs.length > 0 && !query.offset) {
     await annotations.restored;
     return offlineRanking(songs, id, query.order as Ranking, (one) => annotations.of(id, one));
   }
+  // An album's page also lists the songs that are still missing.
+  if (kind === 'albums' && id) return offlineAnswer([...songs, ...kept.missing], path, query);
   if (kind !== 'playlists') return offlineAnswer(songs, path, query);
   const items = downloadedPlaylists.mine.map((playlist) => ({
     ...playlist,
     owned: false,
     editable: false,
-    entries: playlist.entries.filter(({ song }) => kept.has(song.id)),
   }));
   if (id) return items.find((playlist) => playlist.id === id);
   return items.length > 0 ? { items } : undefined;
 }
 
+/** The lyrics or waveform of a downloaded song. */
+async function storedDetail(path: string): Promise<unknown> {
+  const [, kind, id, part] = path.split('/');
+  if (kind !== 'songs' || (part !== 'lyrics' && part !== 'waveform') || !kept.has(id)) return undefined;
+  return (await keptDetails(id).catch(() => undefined))?.[part];
+}
+
+/**
+ * Whether the network has gone silent before `asking` settles. Dropped packets cause no error for half a minute. A
+ * cheap second request tells them from a slow query: any response counts as a sign of life.
+ */
+async function fallsSilent(asking: Promise<unknown>): Promise<boolean> {
+  const settled = asking.then(
+    () => true,
+    () => true,
+  );
+  const settlesIn = (ms: number) => Promise.race([settled, new Promise((done) => setTimeout(done, ms))]);
+  for (;;) {
+    const since = performance.now();
+    const allowedMs = since < slowLink.until ? slowLink.allowedMs : silenceMs;
+    if (await settlesIn(allowedMs / 4)) return false;
+    if (pingedAt < since && heardAt <= since) {
+      pingedAt = performance.now();
+      request('GET', '/session').catch(() => {});
+    }
+    if (await settlesIn((allowedMs * 3) / 4)) return false;
+    if (heardAt <= since) return true;
+  }
+}
+
+async function read(path: string, query: Query, ask: () => Promise<unknown>): Promise<unknown> {
+  if (untrack(() => kept.songs.length + kept.missing.length) === 0) return ask();
+  const detail = await storedDetail(path);
+  if (detail) return detail;
+  const asking = connection.reachable ? ask() : null;
+  if (asking && !(await fallsSilent(asking))) {
+    try {
+      return await asking;
+    } catch (error) {
+      if (!(error instanceof ApiError && error.unreachable)) throw error;
+    }
+  }
+  const local = await answer(path, query);
+  if (local === undefined) return asking ?? ask();
+  [connection.reachable, connection.stale] = [false, true];
+  return local;
+}
+
+function noteOutcome(reached: boolean, began: number): void {
+  const now = performance.now();
+  // A request from before the network returned may time out long after.
+  if (!reached && began < heardAt) return;
+  if (reached && !connection.reachable && 3 * (now - began) > silenceMs)
+    slowLink = { allowedMs: Math.min(silenceMaxMs, 3 * (now - began)), until: now + slowLinkMs };
+  if (reached) heardAt = now;
+  connection.reachable = reached && !connection.offlineMode;
+}
+
+function followDevice(): void {
+  connection.online = navigator.onLine;
+  connection.reachable = connection.online && !connection.offlineMode;
+}
+
+export async function setOfflineMode(on: boolean): Promise<void> {
+  await setSetting('offlineMode', on);
+  middleware.sessionChanged();
+  connection.offlineMode = on;
+  connection.stale ||= !on;
+  followDevice();
+}
+
 export async function startOffline(): Promise<void> {
-  offline.reachable = (reachable) => (connection.reachable = reachable);
-  offline.answer = async (path, query) => {
-    const local = await answer(path, query);
-    if (local !== undefined) connection.stale = true;
-    return local;
-  };
+  Object.assign(offline, { read, reachable: noteOutcome, chosen: () => untrack(() => connection.offlineMode) });
   replication.report = (replicated) => {
     // The notice at the top of the page may have scrolled out of view.
     if (connection.replicated && !replicated) toast(t('state.unreplicated'));
     connection.replicated = replicated;
   };
-  const followDevice = () => (connection.reachable = connection.online = navigator.onLine);
+  connection.offlineMode = (await setting('offlineMode').catch(() => false)) ?? false;
   followDevice();
   addEventListener('online', followDevice);
   addEventListener('offline', followDevice);

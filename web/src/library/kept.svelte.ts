@@ -1,43 +1,55 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import { SvelteMap } from 'svelte/reactivity';
 
-import { audioPath, coverUrl, downloadUrl } from '../api/client';
+import { getFromNode, offline, type ApiError } from '../api/client';
 import type { Playlist } from '../api/personal';
 import type { Song } from '../api/types';
 import { t } from '../i18n/index.svelte';
 import { middleware } from '../middleware.svelte';
-import { downloadTranscoding, type Transcoding } from '../player/transcoding';
 import { downloadedPlaylists } from '../playlists/downloaded.svelte';
-import { keptSongs, putKept, removeKept, setSetting, setting, type KeptSong } from '../storage/database';
-import { putBytes, removeBytes } from '../storage/kept';
+import { keptSongs, putKept, removeKept, setSetting, setting, updateSetting, type KeptSong } from '../storage/database';
+import { removeBytes } from '../storage/kept';
 import { toast } from '../ui/toasts.svelte';
-import { hashOf } from './base32';
-import { isPlayable, withFlacLength } from './playable';
-import { transfer } from './transfer';
 
-const coverPixels = 768;
 /** After this many failures in a row the connection is taken to be down. */
 const failuresMax = 3;
+const retryMinMs = 15_000;
+const retryMaxMs = 30 * 60_000;
 
 function explainMissingWorker(): void {
   toast(t('kept.off'), { label: t('kept.why'), run: async () => (await import('../router.svelte')).go('/certificate') });
 }
 
-/** The songs kept in this browser for the time without a network. */
+/**
+ * The songs kept in this browser for the time without a network. A wish for a song is stored before its download
+ * begins, and stays until the song is here, is cancelled or has left the library. One loop works through the wishes.
+ */
 class Kept {
   songs = $state.raw<KeptSong[]>([]);
   /** Songs that are being fetched, with the share that is here. */
   readonly fetching = new SvelteMap<string, number>();
   #byId = $derived(new Map(this.songs.map((kept) => [kept.id, kept])));
-  #transfers = new Map<string, AbortController>();
+  readonly #wanted = new SvelteMap<string, Song>();
+  /** Wanted, and not here in any version. */
+  readonly missing = $derived([...this.#wanted.values()].filter(({ id }) => !this.has(id)));
+  /** Whether the loop is at work. Otherwise the missing songs wait for a retry. */
+  running = $state(false);
+  #transfer: { id: string; controller: AbortController } | null = null;
+  /** Songs that the running loop has tried. */
+  readonly #tried = new Set<string>();
+  /** Songs whose failure the listener has been told. */
+  readonly #reported = new Set<string>();
+  #retry: ReturnType<typeof setTimeout> | undefined;
+  #retryMs = retryMinMs;
   #converted = new Set<string>();
   /** These songs go with the last downloaded playlist that has them. */
   #playlistOnly = $state.raw<ReadonlySet<string>>(new Set());
 
   async start(): Promise<void> {
-    const [songs, playlistOnly] = await Promise.all([keptSongs(), setting('playlistOnly')]).catch(() => []);
+    const [songs, playlistOnly, wanted] = await Promise.all([keptSongs(), setting('playlistOnly'), setting('wanted')]).catch(() => []);
     this.songs = songs ?? [];
     this.#playlistOnly = new Set(playlistOnly);
+    for (const song of wanted ?? []) if (this.#lacksAudio(song)) this.#wanted.set(song.id, song);
   }
 
   has(id: string): boolean {
@@ -46,6 +58,17 @@ class Kept {
 
   get(id: string): KeptSong | undefined {
     return this.#byId.get(id);
+  }
+
+  isMissing(id: string): boolean {
+    return this.#wanted.has(id) && !this.has(id);
+  }
+
+  /** Whether the song has newer audio than its download, or another cover or lyrics. */
+  isOutdated(song: Song): boolean {
+    const here = this.get(song.id)?.song;
+    if (here?.audio_hash !== song.audio_hash) return !!here && (song.generation ?? 0) > (here.generation ?? 0);
+    return here.cover_hash !== song.cover_hash || here.lyrics_hash !== song.lyrics_hash;
   }
 
   get bytes(): number {
@@ -58,7 +81,7 @@ class Kept {
 
   async keep(songs: Song[]): Promise<void> {
     if (middleware.missing) return explainMissingWorker();
-    await Promise.all([this.#mark(songs.map(({ id }) => id), false), this.#fetchMissing(songs)]);
+    await Promise.all([this.#mark(songs.map(({ id }) => id), false), this.#want(songs)]);
   }
 
   /** Removes downloads, except those that a downloaded playlist needs. */
@@ -70,8 +93,8 @@ class Kept {
   async keepPlaylist(playlist: Playlist): Promise<void> {
     if (middleware.missing) return explainMissingWorker();
     const songs = playlist.entries.map(({ song }) => song);
-    const added = songs.map(({ id }) => id).filter((id) => !this.has(id) && !this.fetching.has(id));
-    await Promise.all([downloadedPlaylists.put(playlist), this.#mark(added, true), this.#dropUnneeded(), this.#fetchMissing(songs)]);
+    const added = songs.map(({ id }) => id).filter((id) => !this.has(id) && !this.#wanted.has(id));
+    await Promise.all([downloadedPlaylists.put(playlist), this.#mark(added, true), this.#dropUnneeded(), this.#want(songs)]);
   }
 
   async releasePlaylist(id: string): Promise<void> {
@@ -89,43 +112,109 @@ class Kept {
     return this.drop([...this.#playlistOnly].filter((id) => !needed.has(id)));
   }
 
-  /** Fetches songs one after the other; each original is checked against the hash that names its audio. */
-  async #fetchMissing(songs: Song[], convert = false): Promise<void> {
+  #lacksAudio(song: Song): boolean {
+    const here = this.get(song.id);
+    return here?.song.audio_hash !== song.audio_hash || (this.#converted.has(song.id) && !here.transcodedBytes);
+  }
+
+  async #want(songs: Song[]): Promise<void> {
+    const added = songs.filter((song) => this.#lacksAudio(song)).map((song) => $state.snapshot(song));
+    if (added.length === 0) return;
     void navigator.storage?.persist?.();
-    const wanted = songs.filter((song) => (convert || this.get(song.id)?.song.audio_hash !== song.audio_hash) && !this.fetching.has(song.id));
-    for (const song of wanted) this.fetching.set(song.id, 0);
-    let kept = 0;
-    let failures = 0;
-    for (const song of wanted) {
-      if (!this.fetching.has(song.id)) continue;
-      const controller = new AbortController();
-      this.#transfers.set(song.id, controller);
-      try {
-        if (failures >= failuresMax) continue;
-        await this.#fetch(song, downloadTranscoding(song, convert), controller.signal);
-        kept += 1;
-        failures = 0;
-      } catch (error) {
-        if (controller.signal.aborted) continue;
-        const full = (error as Error).name === 'QuotaExceededError';
-        failures += full ? failuresMax : 1;
-        toast(full ? t('kept.full') : t('kept.failed', { title: song.title }));
-      } finally {
-        this.#transfers.delete(song.id);
-        this.fetching.delete(song.id);
-      }
+    for (const song of added) {
+      this.#wanted.set(song.id, song);
+      this.#tried.delete(song.id);
     }
-    if (kept > 0) toast(t('kept.done', { n: kept }));
+    await this.#storeWishes(added, new Set(added.map(({ id }) => id)));
+    void this.resume();
+  }
+
+  /** Keeps the wishes of other tabs. On a full disk they last only as long as the page. */
+  async #storeWishes(added: Song[], removed: ReadonlySet<string>): Promise<void> {
+    const open = (song: Song) => !removed.has(song.id) && this.#lacksAudio(song);
+    await updateSetting('wanted', (stored = []) => [...stored.filter(open), ...added]).catch(() => {});
+  }
+
+  #unfinished(): Song[] {
+    return [...this.#wanted.values(), ...this.songs.filter(({ hasDetails }) => !hasDetails).map(({ song }) => song)];
+  }
+
+  /** Downloads what is missing, one song after the other. What fails is retried with growing pauses. */
+  async resume(): Promise<void> {
+    if (this.running || middleware.missing || this.#unfinished().length === 0) return;
+    this.running = true;
+    clearTimeout(this.#retry);
+    this.#tried.clear();
+    let arrived = 0;
+    for (let failures = 0; failures < failuresMax && !offline.chosen(); ) {
+      const song = this.#unfinished().find(({ id }) => !this.#tried.has(id));
+      if (!song) break;
+      this.#tried.add(song.id);
+      const isNew = !this.has(song.id);
+      failures = (await this.#attempt(song)) ? 0 : failures + 1;
+      if (isNew && this.has(song.id)) arrived += 1;
+    }
+    this.running = false;
+    if (arrived > 0 && this.missing.length === 0) toast(t('kept.done', { n: arrived }));
+    if (arrived > 0) this.#retryMs = retryMinMs;
+    this.#retry = setTimeout(() => void this.resume(), this.#retryMs);
+    this.#retryMs = Math.min(retryMaxMs, 2 * this.#retryMs);
+    await this.#storeWishes([], new Set());
+  }
+
+  /** Ends the running transfer. Its wish stays. */
+  interrupt(): void {
+    this.#transfer?.controller.abort();
+  }
+
+  async #attempt(song: Song): Promise<boolean> {
+    const { id } = song;
+    const controller = new AbortController();
+    this.#transfer = { id, controller };
+    try {
+      const { downloadAudio, downloadDetails } = await import('./download');
+      const needsAudio = this.#wanted.has(id);
+      const transcodedBytes = needsAudio
+        ? await downloadAudio(song, this.#converted.has(id), controller.signal, (share) => this.fetching.set(id, share))
+        : this.get(id)?.transcodedBytes;
+      const hasDetails = await downloadDetails(song);
+      controller.signal.throwIfAborted();
+      await this.#put({ id, song, keptAt: Date.now(), transcodedBytes, hasDetails });
+      if (!this.#lacksAudio(this.#wanted.get(id) ?? song)) this.#wanted.delete(id);
+      return needsAudio || hasDetails;
+    } catch (error) {
+      if (!this.has(id)) await removeBytes(id).catch(() => {});
+      if (!controller.signal.aborted) await this.#failed(song, error as Error);
+      return controller.signal.aborted;
+    } finally {
+      this.#transfer = null;
+      this.fetching.delete(id);
+    }
+  }
+
+  async #failed(song: Song, { name }: Error): Promise<void> {
+    if (!this.#reported.has(song.id)) toast(name === 'QuotaExceededError' ? t('kept.full') : t('kept.failed', { title: song.title }));
+    this.#reported.add(song.id);
+    // It may have been replaced or removed since the wish.
+    const now = await getFromNode<Song>(`/songs/${song.id}`).catch((error: ApiError) => (error.status === 404 ? null : song));
+    if (!this.#wanted.delete(song.id)) return;
+    // At the end, so that a few songs of an offline node do not hold up the rest.
+    if (now) this.#wanted.set(song.id, now);
+    if (now?.audio_hash !== song.audio_hash) await this.#storeWishes(now ? [now] : [], new Set([song.id]));
+  }
+
+  async #put(one: KeptSong): Promise<void> {
+    this.songs = [...this.songs.filter(({ id }) => id !== one.id), one];
+    await putKept(one);
   }
 
   /** Follows an edit of a downloaded song. */
   async refresh(song: Song): Promise<void> {
     const before = this.get(song.id);
     if (!before) return;
-    if (before.song.audio_hash !== song.audio_hash) return this.#fetchMissing([song]);
-    const one = { ...before, song };
-    await putKept(one);
-    this.songs = this.songs.map((kept) => (kept === before ? one : kept));
+    if (before.song.audio_hash !== song.audio_hash) return this.#want([song]);
+    await this.#put({ ...before, song, hasDetails: before.hasDetails && !this.isOutdated(song) });
+    void this.resume();
   }
 
   /** Replaces a downloaded original that the browser turned out not to play. Tries once per page load. */
@@ -133,38 +222,20 @@ class Kept {
     const download = this.get(song.id);
     if (!download || download.transcodedBytes || this.#converted.has(song.id)) return;
     this.#converted.add(song.id);
-    await this.#fetchMissing([song], true);
+    await this.#want([song]);
   }
 
   /** Removes downloads and cancels those in progress. */
   async drop(ids: string[]): Promise<void> {
     for (const id of ids) {
-      this.fetching.delete(id);
-      this.#transfers.get(id)?.abort();
+      this.#wanted.delete(id);
+      if (this.#transfer?.id === id) this.interrupt();
     }
+    if (ids.length > 0) await this.#storeWishes([], new Set(ids));
     const dropped = new Set(ids.filter((id) => this.has(id)));
     for (const id of dropped) await Promise.all([removeKept(id), removeBytes(id)]);
     await this.#mark(ids, false);
     this.songs = this.songs.filter((kept) => !dropped.has(kept.id));
-  }
-
-  async #fetch(song: Song, transcoding: Transcoding | null, signal: AbortSignal): Promise<void> {
-    const expected = transcoding?.bitrate ? (transcoding.bitrate * song.duration_ms) / 8 : song.size;
-    let audio = await transfer({
-      url: async () => downloadUrl(await middleware.liveNode(), audioPath(song.id, transcoding), transcoding ?? {}),
-      size: transcoding ? null : song.size,
-      signal,
-      onprogress: (bytes) => signal.aborted || this.fetching.set(song.id, Math.min(1, bytes / expected)),
-    });
-    if (!transcoding && (await hashOf(audio)) !== song.audio_hash) throw new Error('these are not the bytes of the song');
-    if (!transcoding && !(await isPlayable(song, audio))) return this.#fetch(song, downloadTranscoding(song, true), signal);
-    if (transcoding?.format === 'flac') audio = await withFlacLength(audio, song.duration_ms);
-    const cover = song.cover_hash ? await fetch(coverUrl(song.id, coverPixels, song.cover_hash)).catch(() => null) : null;
-    signal.throwIfAborted();
-    await putBytes(song.id, new Response(audio, { headers: { 'Content-Type': audio.type } }), cover?.ok ? cover : null);
-    const one = { id: song.id, song: $state.snapshot(song), keptAt: Date.now(), transcodedBytes: transcoding ? audio.size : undefined };
-    await putKept(one);
-    this.songs = [...this.songs.filter((kept) => kept.id !== song.id), one];
   }
 }
 

@@ -3,6 +3,7 @@
   import Domain from '../admin/Domain.svelte';
   import Folders from '../admin/Folders.svelte';
   import Health from '../admin/Health.svelte';
+  import Shares from '../admin/Shares.svelte';
   import Trash from '../admin/Trash.svelte';
   import Users from '../admin/Users.svelte';
   import { t } from '../i18n/index.svelte';
@@ -13,7 +14,7 @@
 
 <PageTitle title={t('nav.admin')} />
 {#if session.isAdmin}
-  <div class="panels"><Users /><Folders /><Trash /><Domain /><Services /><Health /></div>
+  <div class="panels"><Users /><Folders /><Trash /><Shares /><Domain /><Services /><Health /></div>
 {:else}
   <p class="panel">{t('problem.forbidden')}</p>
 {/if}

@@ -4,9 +4,11 @@
   import { Answer } from '../api/pager.svelte';
   import AlbumArtists from '../credits/AlbumArtists.svelte';
   import AlbumCredits from '../credits/AlbumCredits.svelte';
+  import MoreBy from '../credits/MoreBy.svelte';
   import EditItems from '../edit/EditItems.svelte';
   import { joined, songCount, span } from '../format';
   import { t } from '../i18n/index.svelte';
+  import DownloadStatus from '../library/DownloadStatus.svelte';
   import { movements } from '../library/works';
   import Favorite from '../personal/Favorite.svelte';
   import Rating from '../personal/Rating.svelte';
@@ -40,6 +42,7 @@
       <EditItems item={album} />
     </SongsActions>
   </Hero>
+  <DownloadStatus {songs} />
   <States partial={album.partial} reason="row_limit" />
   {#each discs as disc (disc)}
     {@const subtitle = songs.find((song) => (song.disc ?? 1) === disc)?.disc_subtitle}
@@ -56,6 +59,7 @@
     </ol>
   {/each}
   <AlbumCredits {album} />
+  <MoreBy {album} />
 {:else}
   <States loading error={answer.error} retry={answer.load} {skeleton} />
 {/if}

@@ -3,15 +3,17 @@
   import Radio from '@lucide/svelte/icons/radio';
   import * as api from '../api/client';
   import { Answer } from '../api/pager.svelte';
+  import { similarArtists, topSongs } from '../api/personal';
   import type { Album } from '../api/types';
   import { firstYear } from '../credits/credits';
   import { albumCount, joined, songCount } from '../format';
   import { t } from '../i18n/index.svelte';
   import Favorite from '../personal/Favorite.svelte';
   import { startRadio } from '../personal/radio';
-  import { inArtistOrder, playArtist, playQuery } from '../player/lists';
+  import { playArtist, playQuery } from '../player/lists';
   import { player } from '../player/player.svelte';
   import AlbumCard from '../ui/AlbumCard.svelte';
+  import ArtistCard from '../ui/ArtistCard.svelte';
   import Grid from '../ui/Grid.svelte';
   import Hero from '../ui/Hero.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
@@ -22,13 +24,15 @@
 
   let { id }: { id: string } = $props();
 
-  const queuedMax = 200;
-  const shownSongs = 8;
+  const queuedMax = 50;
+  const shownSongs = 5;
+  const similarMax = 12;
 
   const answer = new Answer(() => api.artist(id));
-  const songs = new Answer(() => api.songs({ artist: id, order: 'newest', limit: queuedMax }));
+  const songs = new Answer(() => topSongs(id, queuedMax));
+  const similar = new Answer(() => similarArtists(id, similarMax));
   const artist = $derived(answer.value);
-  const mine = $derived(artist && songs.value ? inArtistOrder(artist, songs.value.items) : []);
+  const mine = $derived(songs.value ?? []);
 </script>
 
 {#snippet skeleton()}<SkeletonGrid count={6} />{/snippet}
@@ -47,21 +51,27 @@
     <PageTitle title={artist.name} inline />
     <p class="muted">{joined(artist.album_count > 0 && albumCount(artist.album_count), songCount(artist.song_count))}</p>
     <div class="actions">
-      <PlayButtons disabled={mine.length === 0} onplay={(shuffled) => (shuffled ? playQuery({ artist: id }, true) : playArtist(artist))} />
-      <button class="icon" aria-label={t('radio.start')} title={t('radio.start')} onclick={() => startRadio('artists', artist.id, mine[Math.floor(Math.random() * mine.length)])}><Radio size={21} /></button>
+      <PlayButtons disabled={artist.song_count === 0} onplay={(shuffled) => (shuffled ? playQuery({ artist: id }, true) : playArtist(artist))} />
+      <button class="icon" aria-label={t('radio.start')} title={t('radio.start')} onclick={() => startRadio('artists', artist.id)}><Radio size={21} /></button>
       <Favorite kind="artists" id={artist.id} />
     </div>
   </Hero>
   <States partial={artist.partial} reason="row_limit" />
-  {@render shelf(t('nav.albums'), artist.albums)}
-  {@render shelf(t('artist.appears_on'), artist.appears_on)}
   {#if mine.length > 0}
     <section>
-      <h2>{t('nav.songs')}</h2>
-      <ol aria-label={t('nav.songs')}>
+      <h2>{t('artist.top')}</h2>
+      <ol aria-label={t('artist.top')}>
         {#each mine.slice(0, shownSongs) as song, index (song.id)}<li><SongRow {song} onplay={() => player.playSongs(mine, index)} /></li>{/each}
       </ol>
       {#if mine.length > shownSongs}<a class="chip" href="songs?artist={id}&name={encodeURIComponent(artist.name)}">{t('artist.all_songs')}</a>{/if}
+    </section>
+  {/if}
+  {@render shelf(t('nav.albums'), artist.albums)}
+  {@render shelf(t('artist.appears_on'), artist.appears_on)}
+  {#if similar.value?.length}
+    <section>
+      <h2>{t('artist.similar')}</h2>
+      <Grid row small>{#each similar.value as other (other.id)}<ArtistCard artist={other} />{/each}</Grid>
     </section>
   {/if}
 {:else}

@@ -1,21 +1,23 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
 <script lang="ts">
   import Dices from '@lucide/svelte/icons/dices';
-  import Upload from '@lucide/svelte/icons/arrow-up-from-line';
   import * as api from '../api/client';
   import { Answer } from '../api/pager.svelte';
   import { ranked } from '../api/personal';
   import { joined, songCount, span } from '../format';
+  import FromFriends from '../home/FromFriends.svelte';
+  import Listening from '../home/Listening.svelte';
   import { t } from '../i18n/index.svelte';
   import ContinueQueue from '../personal/ContinueQueue.svelte';
   import { player } from '../player/player.svelte';
   import { remember } from '../router.svelte';
-  import { session } from '../session.svelte';
   import AlbumCard from '../ui/AlbumCard.svelte';
   import Grid from '../ui/Grid.svelte';
   import Hero from '../ui/Hero.svelte';
+  import Lazy from '../ui/Lazy.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
   import PlayButtons from '../ui/PlayButtons.svelte';
+  import Section from '../ui/Section.svelte';
   import SkeletonGrid from '../ui/SkeletonGrid.svelte';
   import States from '../ui/States.svelte';
   import { toast } from '../ui/toasts.svelte';
@@ -48,7 +50,6 @@
 <ContinueQueue />
 
 {#snippet skeleton()}<div class="hero"></div><SkeletonGrid count={6} row />{/snippet}
-{#snippet remedy()}{#if session.mayUpload}<a class="button primary" href="upload"><Upload size={18} /> {t('home.upload')}</a>{/if}{/snippet}
 
 {#if first}
   <Hero song={first.cover_song} version={first.cover_hash} seed={first.id} href="album/{first.id}">
@@ -60,41 +61,31 @@
   </Hero>
 {/if}
 
-<States loading={!newest.value} error={newest.error} retry={newest.load} partial={newest.value?.partial}
-  empty={newest.value?.items.length === 0} nothing={t('home.empty')} {skeleton} {remedy} />
+<States loading={!newest.value} error={newest.error} retry={newest.load} partial={newest.value?.partial} {skeleton} />
+{#if newest.value?.items.length === 0}<Lazy load={() => import('../home/NoAlbums.svelte')} />{/if}
+{#if newest.value}<Listening />{/if}
 
 {#each played as { order, answer } (order)}
   {#if newest.value && answer.value && answer.value.items.length > (order === 'recent' ? 0 : 3)}
-    <section>
-      <div class="head"><h2>{t(`order.${order}`)}</h2><a class="chip" href="history?kind=albums&order={order}">{t('home.all')}</a></div>
+    <Section title={t(`order.${order}`)} href="history?kind=albums&order={order}">
       <Grid row>{#each answer.value.items as album (album.id)}<AlbumCard {album} />{/each}</Grid>
-    </section>
+    </Section>
   {/if}
 {/each}
 {#if newest.value && newest.value.items.length > 1}
-  <section>
-    <div class="head"><h2>{t('home.newest')}</h2><a class="chip" href="albums">{t('home.all')}</a></div>
+  <Section title={t('home.newest')} href="albums">
     <Grid row>{#each newest.value.items.slice(1) as album (album.id)}<AlbumCard {album} />{/each}</Grid>
-  </section>
+  </Section>
 {/if}
+{#if newest.value}<FromFriends />{/if}
 {#if random.value && random.value.items.length > 1}
-  <section>
-    <div class="head"><h2>{t('home.random')}</h2><button class="chip" onclick={roll}><Dices size={16} />&nbsp; {t('home.others')}</button></div>
+  <Section title={t('home.random')}>
+    {#snippet action()}<button class="chip" onclick={roll}><Dices size={16} />&nbsp; {t('home.others')}</button>{/snippet}
     <Grid row>{#each random.value.items as album (album.id)}<AlbumCard {album} />{/each}</Grid>
-  </section>
+  </Section>
 {/if}
 
 <style>
-  section {
-    margin-top: 40px;
-  }
-  .head {
-    margin-bottom: 16px;
-    display: flex;
-    align-items: center;
-    justify-content: space-between;
-    gap: 12px;
-  }
   h2 a:hover {
     text-decoration: none;
   }

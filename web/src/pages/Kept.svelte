@@ -5,8 +5,10 @@
   import type { Song } from '../api/types';
   import { bytes, joined, songCount } from '../format';
   import { t } from '../i18n/index.svelte';
+  import DownloadStatus from '../library/DownloadStatus.svelte';
   import { kept } from '../library/kept.svelte';
   import { albumsOf, inAlbumOrder, matches } from '../library/offline';
+  import OfflineSwitch from '../library/OfflineSwitch.svelte';
   import { middleware } from '../middleware.svelte';
   import { player } from '../player/player.svelte';
   import { downloadedPlaylists } from '../playlists/downloaded.svelte';
@@ -21,14 +23,18 @@
   import VirtualList from '../ui/VirtualList.svelte';
 
   let words = $state('');
-  const all = $derived(inAlbumOrder(kept.songs.map(({ song }) => song)));
+  const all = $derived(inAlbumOrder([...kept.songs.map(({ song }) => song), ...kept.missing]));
   const songs = $derived(all.filter((song) => matches(words, song.title, song.artist, song.album)));
   const albums = $derived(albumsOf(all).filter((album) => matches(words, album.title, album.artist)));
   const playlists = $derived(downloadedPlaylists.mine.filter(({ name }) => matches(words, name)));
 
+  function progress(wanted: Song[]): string | undefined {
+    const n = wanted.filter(({ id }) => kept.has(id)).length;
+    return n < wanted.length ? t('kept.progress', { n, of: wanted.length }) : undefined;
+  }
   const removeAll = () =>
     confirmAction(t('kept.drop_all'), t('kept.drop_all.why'), t('action.remove'), () =>
-      Promise.all([kept.drop([...kept.fetching.keys(), ...all.map(({ id }) => id)]), downloadedPlaylists.clear()]));
+      Promise.all([kept.drop(all.map(({ id }) => id)), downloadedPlaylists.clear()]));
 </script>
 
 <Shelf />
@@ -37,21 +43,23 @@
 </PageTitle>
 {#if middleware.missing}
   <p class="panel">{t('kept.off')} <a href="certificate">{t('kept.why')}</a></p>
-{:else if all.length === 0 && kept.fetching.size === 0}
+{:else if all.length === 0}
   <States empty nothing={t('kept.empty')} />
 {:else}
-  <p class="muted sum">{joined(songCount(all.length), bytes(kept.bytes), kept.fetching.size > 0 && t('kept.under_way', { n: kept.fetching.size }))}</p>
+  <p class="muted sum">{joined(songCount(kept.songs.length), bytes(kept.bytes))}</p>
+  <DownloadStatus songs={all} />
+  <OfflineSwitch />
   <div class="toolbar">
     <input class="input" type="search" aria-label={t('kept.filter')} placeholder={t('kept.filter')} bind:value={words} />
     <button class="chip" onclick={removeAll}>{t('kept.drop_all')}</button>
   </div>
   {#if playlists.length > 0}
     <h2>{t('nav.playlists')}</h2>
-    <Grid>{#each playlists as playlist (playlist.id)}<PlaylistCard {playlist} />{/each}</Grid>
+    <Grid>{#each playlists as playlist (playlist.id)}<PlaylistCard {playlist} detail={progress(playlist.entries.map(({ song }) => song))} />{/each}</Grid>
   {/if}
   {#if albums.length > 0}
     <h2>{t('nav.albums')}</h2>
-    <Grid>{#each albums as album (album.id)}<AlbumCard {album} />{/each}</Grid>
+    <Grid>{#each albums as album (album.id)}<AlbumCard {album} detail={progress(album.songs) ?? joined(songCount(album.song_count), album.artist)} />{/each}</Grid>
   {/if}
   {#if songs.length > 0}
     <h2>{t('nav.songs')}</h2>
@@ -65,6 +73,9 @@
 <style>
   .sum {
     margin: -14px 0 14px;
+  }
+  .toolbar {
+    margin-top: 14px;
   }
   .input {
     max-width: 340px;

@@ -3,14 +3,16 @@
   import FileDown from '@lucide/svelte/icons/file-down';
   import ListChecks from '@lucide/svelte/icons/list-checks';
   import Pencil from '@lucide/svelte/icons/pencil';
+  import History from '@lucide/svelte/icons/rotate-ccw';
   import Trash from '@lucide/svelte/icons/trash';
   import { untrack } from 'svelte';
   import { ApiError } from '../api/client';
   import { Answer } from '../api/pager.svelte';
   import * as api from '../api/personal';
   import { joined, songCount, span } from '../format';
-  import { t } from '../i18n/index.svelte';
+  import { language, t } from '../i18n/index.svelte';
   import { connection } from '../library/connection.svelte';
+  import DownloadStatus from '../library/DownloadStatus.svelte';
   import { kept } from '../library/kept.svelte';
   import { saveFile } from '../library/save_file';
   import { player } from '../player/player.svelte';
@@ -18,6 +20,8 @@
   import Entries from '../playlists/Entries.svelte';
   import { refreshPlaylists } from '../playlists/listed.svelte';
   import { reorder } from '../playlists/reorder';
+  import { undoDeletion, undoRemoval } from '../playlists/restore';
+  import { orders, viewOf, type Order } from '../playlists/view';
   import { go } from '../router.svelte';
   import { session } from '../session.svelte';
   import { attempt } from '../ui/attempt';
@@ -27,6 +31,7 @@
   import SkeletonRows from '../ui/SkeletonRows.svelte';
   import SongsActions from '../ui/SongsActions.svelte';
   import States from '../ui/States.svelte';
+  import { toast } from '../ui/toasts.svelte';
 
   let { id }: { id: string } = $props();
 
@@ -36,6 +41,9 @@
   const answer = new Answer(read);
   const playlist = $derived(answer.value ?? head);
   const songs = $derived(answer.value?.entries.map(({ song }) => song) ?? []);
+  let words = $state('');
+  let order = $state<Order>('custom');
+  const shown = $derived(viewOf(playlist?.entries ?? [], words, order, language()));
   /** `nextKey` of a queue made from the head. It gets the rest too, unless other songs have been queued since. */
   let headQueued: number | null = null;
   let editing = $state(false);
@@ -51,17 +59,13 @@
     if (first && first.entries.length !== headLength) return first;
     head = first;
     const whole = await api.playlist(playlistId);
-    if (headQueued === player.queue.nextKey)
-      player.add(
-        whole.entries.slice(headLength).map(({ song }) => song),
-        'last',
-      );
+    if (headQueued === player.queue.nextKey) player.append(whole.entries.slice(headLength).map(({ song }) => song));
     headQueued = null;
     return whole;
   }
   function play(index: number) {
     player.playSongs(
-      playlist!.entries.map(({ song }) => song),
+      shown.map(({ song }) => song),
       index,
     );
     if (!answer.value) headQueued = player.queue.nextKey;
@@ -81,7 +85,15 @@
     const playlistId = id;
     const duration_ms = entries.reduce((sum, { song }) => sum + song.duration_ms, 0);
     answer.value = { ...playlist!, entries, song_count: entries.length, duration_ms };
-    saving = saving.then(async () => (await attempt(() => api.changePlaylist(playlistId, changes))) || answer.load());
+    async function save() {
+      const { removal } = await api.changePlaylist(playlistId, changes);
+      if (!removal) return;
+      toast(t('playlist.removed', { n: changes.remove!.length }), {
+        label: t('action.undo'),
+        run: () => undoRemoval(playlistId, removal),
+      });
+    }
+    saving = saving.then(async () => (await attempt(save)) || answer.load());
   }
   function move(ids: ReadonlySet<string>, before: number) {
     const { entries, moves } = reorder(playlist!.entries, ids, before);
@@ -96,8 +108,13 @@
   }
   function deleteIt(name: string) {
     confirmAction(t('action.delete_named', { name }), t('playlist.delete.why'), t('action.delete'), async () => {
-      await api.deletePlaylist(id);
-      await kept.releasePlaylist(id);
+      const [playlistId, downloaded] = [id, downloadedPlaylists.has(id)];
+      await api.deletePlaylist(playlistId);
+      await kept.releasePlaylist(playlistId);
+      toast(t('playlist.deleted', { name }), {
+        label: t('action.undo'),
+        run: () => undoDeletion(playlistId, downloaded),
+      });
       refreshPlaylists();
       go('/playlists', { replace: true });
     });
@@ -125,7 +142,12 @@
         playlist.song_count > 0 && span(playlist.duration_ms),
       )}
     </p>
-    <SongsActions {songs} name={playlist.name} item={{ type: 'playlist', id }} {playlist}>
+    <SongsActions
+      songs={answer.value ? shown.map(({ song }) => song) : []}
+      name={playlist.name}
+      item={{ type: 'playlist', id }}
+      {playlist}
+    >
       {#snippet icons()}
         <button
           class="icon narrow"
@@ -152,14 +174,42 @@
           ><Pencil size={18} /> {t('playlist.edit')}</button
         >
       {/if}
+      {#if playlist.editable}
+        <button role="menuitem" onclick={() => openDialog(import('../playlists/RemovalsDialog.svelte'), { id })}>
+          <History size={18} />
+          {t('playlist.removals')}
+        </button>
+      {/if}
       {#if playlist.owned || session.isAdmin}
         <button role="menuitem" onclick={() => deleteIt(playlist.name)}><Trash size={18} /> {t('action.delete')}</button
         >
       {/if}
     </SongsActions>
   </Hero>
+  <DownloadStatus {songs} />
+  {#if playlist.entries.length > 1 || words}
+    <div class="view">
+      <input
+        class="input"
+        type="search"
+        aria-label={t('playlist.filter')}
+        placeholder={t('playlist.filter')}
+        disabled={!answer.value}
+        bind:value={words}
+      />
+      <select class="input" aria-label={t('order.label')} disabled={!answer.value} bind:value={order}>
+        {#each orders.filter((one) => one !== 'newest' || !playlist.smart) as one (one)}<option value={one}
+            >{t(`order.${one}`)}</option
+          >{/each}
+      </select>
+    </div>
+  {/if}
+  <States empty={shown.length === 0 && songs.length > 0} nothing={t('search.nothing', { words })} />
   <Entries
-    entries={playlist.entries}
+    entries={shown}
+    movable={shown === playlist.entries}
+    showsAuthors={playlist.visibility === 'collaborative' ||
+      playlist.entries.some(({ added_by }) => added_by && added_by !== playlist.owner)}
     label={playlist.name}
     editable={playlist.editable && answer.value !== null}
     {editing}
@@ -181,6 +231,12 @@
 {/if}
 
 <style>
+  .view {
+    display: grid;
+    grid-template-columns: minmax(0, 300px) minmax(0, 200px);
+    gap: 8px;
+    margin-bottom: 10px;
+  }
   p {
     overflow-wrap: anywhere;
   }

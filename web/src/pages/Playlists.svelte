@@ -2,19 +2,24 @@
 <script lang="ts">
   import Plus from '@lucide/svelte/icons/plus';
   import { Answer } from '../api/pager.svelte';
-  import { importNsp, importPlaylist, type ImportedPlaylist } from '../api/personal';
+  import { deletedPlaylists, importNsp, importPlaylist, type ImportedPlaylist } from '../api/personal';
+  import { date, joined, songCount } from '../format';
   import { t } from '../i18n/index.svelte';
   import { readPlaylists } from '../playlists/listed.svelte';
   import PlaylistCard from '../playlists/PlaylistCard.svelte';
+  import { undoDeletion } from '../playlists/restore';
   import { attempt } from '../ui/attempt';
   import { openDialog } from '../ui/dialogs.svelte';
   import Grid from '../ui/Grid.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
   import Panel from '../ui/Panel.svelte';
+  import Records from '../ui/Records.svelte';
+  import Section from '../ui/Section.svelte';
   import SkeletonGrid from '../ui/SkeletonGrid.svelte';
   import States from '../ui/States.svelte';
 
   const answer = new Answer(readPlaylists);
+  const deleted = new Answer(deletedPlaylists);
   let input: HTMLInputElement;
   let imported = $state.raw<ImportedPlaylist[]>([]);
 
@@ -72,6 +77,22 @@
   nothing={t('playlist.none')}
   {skeleton}
 />
+{#if deleted.value?.length}
+  <Section title={t('playlist.recently_deleted')}>
+    <div class="panel">
+      <Records
+        answer={deleted}
+        name={({ name }) => name}
+        detail={({ smart, song_count, changed }) =>
+          joined(smart ? t('smart.badge') : songCount(song_count), date(changed))}
+      >
+        {#snippet actions({ id })}
+          <button class="chip" onclick={() => undoDeletion(id)}>{t('removed.restore')}</button>
+        {/snippet}
+      </Records>
+    </div>
+  </Section>
+{/if}
 
 <style>
   li {

@@ -3,11 +3,14 @@
 <script lang="ts">
   import * as api from '../api/client';
   import type { ApiError } from '../api/client';
-  import { Pager } from '../api/pager.svelte';
+  import { Answer, Pager } from '../api/pager.svelte';
   import type { Match, SearchResults, Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
+  import { matches } from '../library/offline';
   import { shownName } from '../network/members';
   import { player } from '../player/player.svelte';
+  import { readPlaylists } from '../playlists/listed.svelte';
+  import PlaylistCard from '../playlists/PlaylistCard.svelte';
   import { current } from '../router.svelte';
   import AlbumCard from '../ui/AlbumCard.svelte';
   import ArtistCard from '../ui/ArtistCard.svelte';
@@ -70,7 +73,18 @@
   });
   // An upload between two pages can shift a song into both.
   const songs = $derived([...new Map([...(results?.songs ?? []), ...(more?.items ?? [])].map((song) => [song.id, song])).values()]);
-  const empty = $derived(results !== null && results.songs.length + results.albums.length + results.artists.length === 0);
+
+  // Playlists and genres are few, so they are read once and matched here.
+  const namesShown = 14;
+  const genresMax = 5_000;
+  const allPlaylists = new Answer(readPlaylists);
+  const allGenres = new Pager((cursor) => api.genres({ limit: 500, cursor }));
+  $effect(() => {
+    if (!allGenres.error && allGenres.items.length < genresMax) void allGenres.more();
+  });
+  const playlists = $derived((allPlaylists.value ?? []).filter(({ name, owner }) => matches(searched, name, owner)).slice(0, namesShown));
+  const genres = $derived(allGenres.items.filter(({ name }) => matches(searched, name)).slice(0, namesShown));
+  const count = $derived(results ? results.songs.length + results.albums.length + results.artists.length + playlists.length + genres.length : 0);
 </script>
 
 <PageTitle title={words ? t('search.for', { words }) : t('search.label')} hidden />
@@ -81,8 +95,8 @@
 {:else if error}
   <States {error} retry={() => (attempt += 1)} />
 {:else if results}
-  <States partial={results.partial || more?.partial} reason={results.partial_reason} {empty} nothing={t('search.nothing', { words })} />
-  <p class="hidden" role="status">{t('search.found', { n: results.songs.length + results.albums.length + results.artists.length })}</p>
+  <States partial={results.partial || more?.partial} reason={results.partial_reason} empty={count === 0} nothing={t('search.nothing', { words })} />
+  <p class="hidden" role="status">{t('search.found', { n: count })}</p>
   {#if results.artists.length > 0}
     <section>
       <h2>{t('nav.artists')}</h2>
@@ -93,6 +107,18 @@
     <section>
       <h2>{t('nav.albums')}</h2>
       <Grid row small>{#each results.albums as album (album.id)}<AlbumCard {album} />{/each}</Grid>
+    </section>
+  {/if}
+  {#if playlists.length > 0}
+    <section>
+      <h2>{t('nav.playlists')}</h2>
+      <Grid row small>{#each playlists as playlist (playlist.id)}<PlaylistCard {playlist} />{/each}</Grid>
+    </section>
+  {/if}
+  {#if genres.length > 0}
+    <section>
+      <h2>{t('nav.genres')}</h2>
+      <div class="toolbar">{#each genres as { name } (name)}<a class="chip" href="genre/{encodeURIComponent(name)}"><span class="cut">{name}</span></a>{/each}</div>
     </section>
   {/if}
   {#if results.songs.length > 0}
@@ -119,6 +145,9 @@
 <style>
   section {
     margin: 16px 0 22px;
+  }
+  .chip {
+    max-width: 100%;
   }
   h2 {
     margin-bottom: 14px;

@@ -4,8 +4,10 @@
   import * as api from '../api/client';
   import { signInLink } from '../api/links';
   import { Answer } from '../api/pager.svelte';
+  import { privacy, setPrivacy } from '../api/personal';
   import { bytes, joined, songCount, span } from '../format';
   import { language, languages, speak, t, type Language } from '../i18n/index.svelte';
+  import OfflineSwitch from '../library/OfflineSwitch.svelte';
   import { middleware } from '../middleware.svelte';
   import { player } from '../player/player.svelte';
   import { connectionType } from '../player/transcoding';
@@ -15,6 +17,7 @@
   import Choice from '../ui/Choice.svelte';
   import CopyField from '../ui/CopyField.svelte';
   import PageTitle from '../ui/PageTitle.svelte';
+  import Switch from '../ui/Switch.svelte';
 
   const themes: Theme[] = ['auto', 'dark', 'light'];
   const keys = [
@@ -23,6 +26,7 @@
   ] as const;
 
   const totals = new Answer(api.totals);
+  const visible = new Answer(privacy);
   const qualities = ['original', 'high', 'normal', 'low'] as const;
   let link = $state.raw<{ url: string; minutes: number } | null>(null);
 
@@ -47,8 +51,13 @@
   </section>
   <section class="panel">
     <h2>{t('settings.sound')}</h2>
-    <label class="check"><input type="checkbox" checked={preferences.levelling} onchange={(event) => player.setLevelling(event.currentTarget.checked)} />
-      <span>{t('settings.levelling')}<small class="muted">{t('settings.levelling.why')}</small></span></label>
+    <Switch label={t('settings.autoplay')} about={t('settings.autoplay.why')} checked={preferences.autoplay} onchange={(on) => player.setAutoplay(on)} />
+    <Switch label={t('settings.levelling')} about={t('settings.levelling.why')} checked={preferences.levelling} onchange={(on) => player.setLevelling(on)} />
+    {#if visible.value}
+      <Switch label={t('settings.show_playing')} about={t('settings.show_playing.why')} checked={visible.value.show_playing}
+        onchange={(show_playing) => attempt(() => setPrivacy({ show_playing }).then(visible.load))} />
+    {/if}
+    {#if !middleware.missing}<OfflineSwitch />{/if}
     <label class="field">{t('settings.quality')}
       <select class="input" bind:value={preferences.quality}>
         {#each qualities as quality (quality)}<option value={quality}>{t(`settings.quality.${quality}`)}</option>{/each}
@@ -90,10 +99,6 @@
   }
   h2 {
     font-size: 19px;
-  }
-  small {
-    display: block;
-    font-size: 14px;
   }
   .small {
     font-size: 13.5px;

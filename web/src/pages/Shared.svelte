@@ -45,7 +45,7 @@
   // Cued without sound, so that the controls are there from the start.
   $effect(() => {
     const all = songs;
-    untrack(() => player.add(all, 'last'));
+    untrack(() => player.append(all));
   });
 </script>
 

@@ -33,7 +33,8 @@
 
 <Entrance title={t('sign_up.button')}>
   {#if invitation.value}
-    <p>{t('sign_up.welcome')}</p>
+    {@const name = invitation.value.invited_by}
+    <p>{name ? t('sign_up.invited_by', { name }) : t('sign_up.welcome')}</p>
     <form onsubmit={submit}>
       <label class="field"
         >{t('sign_in.user')}

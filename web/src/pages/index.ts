@@ -38,6 +38,7 @@ const lazyPages: Record<string, Load> = {
   '/playlist/{id}/rules': () => import('./SmartPlaylist.svelte'),
   '/favorites': () => import('./Ranked.svelte'),
   '/history': () => import('./Ranked.svelte'),
+  '/stations': () => import('./Stations.svelte'),
   '/kept': () => import('./Kept.svelte'),
   '/upload': () => import('./Upload.svelte'),
   '/network': () => import('./Network.svelte'),

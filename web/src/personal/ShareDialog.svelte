@@ -1,6 +1,7 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
 <script lang="ts">
-  import { createShare, type ShareItem } from '../api/personal';
+  import { Answer } from '../api/pager.svelte';
+  import { createShare, sharePolicy, type ShareItem } from '../api/personal';
   import { shareLink } from '../api/links';
   import { t } from '../i18n/index.svelte';
   import CopyField from '../ui/CopyField.svelte';
@@ -9,7 +10,11 @@
   let { item, name }: { item: ShareItem; name: string } = $props();
 
   const dayMs = 86_400_000;
-  let days = $state(30);
+  const policy = new Answer(sharePolicy);
+  const off = $derived(policy.value?.enabled === false);
+  const longest = $derived(policy.value?.max_days ?? 0);
+  const choices = $derived([...[1, 7, 30].filter((n) => !longest || n < longest), longest]);
+  let days = $derived(Math.min(30, longest || 30));
   let link = $state('');
 
   async function run() {
@@ -19,15 +24,15 @@
   }
 </script>
 
-<Dialog title={t('share.named', { name })} action={link ? undefined : t('settings.device.make')} {run}>
-  <p>{t('share.about')}</p>
+<Dialog title={t('share.named', { name })} action={link || off ? undefined : t('settings.device.make')} {run}>
+  <p>{t(off ? 'share.off' : 'share.about')}</p>
   {#if link}
     <CopyField label={t('share.link')} value={link} qr />
-  {:else}
+  {:else if !off}
     <label class="field"
       >{t('share.expires')}
       <select class="input" bind:value={days}>
-        {#each [1, 7, 30, 0] as n (n)}<option value={n}>{n ? t('share.days', { n }) : t('share.never')}</option>{/each}
+        {#each choices as n (n)}<option value={n}>{n ? t('share.days', { n }) : t('share.never')}</option>{/each}
       </select></label
     >
   {/if}

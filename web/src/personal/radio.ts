@@ -1,19 +1,22 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-import { similar, type Kind } from '../api/personal';
 import type { Song } from '../api/types';
 import { t } from '../i18n/index.svelte';
+import { radioSongs } from '../player/continuation';
 import { player } from '../player/player.svelte';
+import type { RadioSeed } from '../player/queue';
 import { attempt, Explained } from '../ui/attempt';
+import { toast } from '../ui/toasts.svelte';
 
-const songCount = 100;
-
-/** Plays songs similar to a song or an artist. `first` starts at once, inside the user's gesture. */
-export function startRadio(kind: Kind, id: string, first?: Song): void {
-  if (first) player.playSongs([first]);
-  void attempt(async () => {
-    const songs = (await similar(kind, id, songCount)).filter((song) => song.id !== first?.id);
+/** Plays similar songs without end. `first` starts at once, or goes on if it is the current song. */
+export function startRadio(kind: RadioSeed['kind'], id: string, first?: Song): void {
+  if (first && first.id !== player.song?.id) player.playSongs([first]);
+  else if (first && !player.playing) player.play();
+  const radio = { kind, id };
+  const loading = radioSongs({ entries: [], radio }).then((found) => {
+    const songs = found.filter((song) => song.id !== player.song?.id);
     if (songs.length === 0) throw new Explained(t('radio.none'));
-    if (!first) player.playSongs(songs);
-    else if (player.song === first) player.add(songs, 'last');
+    if (player.playing) toast(t('radio.follows'));
+    return songs;
   });
+  void attempt(() => player.playRadio(radio, loading));
 }

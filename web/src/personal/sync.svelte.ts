@@ -3,12 +3,13 @@
 import { untrack } from 'svelte';
 
 import { deviceName } from '../account/device';
-import { savedQueue, saveQueue, type SavedQueue } from '../api/personal';
+import { reportPlaying, reportStopped, savedQueue, saveQueue, type SavedQueue } from '../api/personal';
 import { connection } from '../library/connection.svelte';
+import { startDownloadSync } from '../library/download_sync.svelte';
 import { learnNodes } from '../library/other_nodes';
 import { player } from '../player/player.svelte';
-import { announce } from '../scrobbling/now_playing';
 import { session } from '../session.svelte';
+import { station } from '../stations/station.svelte';
 import { closeDialog } from '../ui/dialogs.svelte';
 import { annotations } from './annotations.svelte';
 import { PlayCounter, recordPlay, sendPlays } from './plays';
@@ -57,6 +58,8 @@ function writeQueue(): void {
 export function startSync(user: string): void {
   const counter = new PlayCounter();
   let wasPlaying = false;
+  let reported = false;
+  startDownloadSync();
 
   function refresh() {
     if (!document.hidden) void Promise.all([session.refresh(), learnNodes(), readQueue(), sendChanges()]);
@@ -70,6 +73,7 @@ export function startSync(user: string): void {
     });
     return () => {
       annotations.close();
+      station.stop();
       player.close();
       closeDialog();
       elsewhere = null;
@@ -89,8 +93,11 @@ export function startSync(user: string): void {
   const playingSong = $derived(player.playing ? player.entry?.song.id : undefined);
   $effect(() => {
     const song = playingSong;
-    if (!song) return;
-    const timer = setTimeout(() => connection.reachable && announce(user, song, player.timeS, client()), saveDelayMs);
+    const timer = setTimeout(() => {
+      if (!connection.reachable || (!song && !reported)) return;
+      reported = !!song;
+      (song ? reportPlaying(song, Math.round(player.timeS * 1000), client()) : reportStopped(client())).catch(() => {});
+    }, saveDelayMs);
     return () => clearTimeout(timer);
   });
   // Only a device that plays saves its queue, so opening the player does not overwrite another's.

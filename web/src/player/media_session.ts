@@ -6,10 +6,10 @@ import type { Player } from './player.svelte';
 const session = globalThis.navigator?.mediaSession as MediaSession | undefined;
 const skipS = 10;
 
-export function connect(player: Player): void {
-  const on = (action: MediaSessionAction, handler: MediaSessionActionHandler) => {
+export function connect(player: Pick<Player, 'play' | 'pause' | 'stop'> & Partial<Pick<Player, 'next' | 'previous' | 'seek' | 'timeS'>>): void {
+  const on = (action: MediaSessionAction, handler?: MediaSessionActionHandler) => {
     try {
-      session?.setActionHandler(action, handler);
+      session?.setActionHandler(action, handler ?? null);
     } catch {
       // An action that this browser does not know.
     }
@@ -17,14 +17,20 @@ export function connect(player: Player): void {
   on('play', () => player.play());
   on('pause', () => player.pause());
   on('stop', () => player.stop());
-  on('nexttrack', () => player.next());
-  on('previoustrack', () => player.previous());
-  on('seekto', ({ seekTime }) => player.seek(seekTime ?? 0));
-  on('seekbackward', ({ seekOffset }) => player.seek(player.timeS - (seekOffset ?? skipS)));
-  on('seekforward', ({ seekOffset }) => player.seek(player.timeS + (seekOffset ?? skipS)));
+  on('nexttrack', player.next?.bind(player));
+  on('previoustrack', player.previous?.bind(player));
+  const seek = player.seek?.bind(player);
+  on('seekto', seek && (({ seekTime }) => seek(seekTime ?? 0)));
+  on('seekbackward', seek && (({ seekOffset }) => seek(player.timeS! - (seekOffset ?? skipS))));
+  on('seekforward', seek && (({ seekOffset }) => seek(player.timeS! + (seekOffset ?? skipS))));
 }
 
-export function showSong({ song }: Player): void {
+export function showStation(title: string): void {
+  if (session) session.metadata = new MediaMetadata({ title });
+  session?.setPositionState?.();
+}
+
+export function showSong({ song }: Pick<Player, 'song'>): void {
   if (!session || !song) return;
   const { title, artist, album } = song;
   const artwork = song.cover_hash
@@ -37,11 +43,11 @@ export function showNothing(): void {
   if (session) [session.metadata, session.playbackState] = [null, 'none'];
 }
 
-export function showState({ playing }: Player): void {
+export function showState({ playing }: Pick<Player, 'playing'>): void {
   if (session) session.playbackState = playing ? 'playing' : 'paused';
 }
 
-export function showPosition({ durationS, timeS }: Player): void {
+export function showPosition({ durationS, timeS }: Pick<Player, 'durationS' | 'timeS'>): void {
   if (session && durationS > 0)
     session.setPositionState?.({ duration: durationS, position: Math.min(timeS, durationS), playbackRate: 1 });
 }

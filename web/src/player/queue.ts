@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 // What is played, in which order. Pure: every function returns a new queue.
 import type { Query } from '../api/client';
+import type { Kind } from '../api/personal';
 import type { Song } from '../api/types';
 
 export type Repeat = 'off' | 'all' | 'one';
@@ -9,6 +10,16 @@ export interface Entry {
   /** Tells apart the same song twice. */
   key: number;
   song: Song;
+  /**
+   * Missing for the songs of the album or list that plays. Chosen entries after the current one are "Up next": they
+   * keep their order and play first, whatever happens to the list. Radio entries come last.
+   */
+  origin?: 'chosen' | 'radio';
+}
+
+export interface RadioSeed {
+  kind: Kind | 'playlists';
+  id: string;
 }
 
 /** The part of a list that is not loaded yet: a query of /songs, and where it goes on. */
@@ -31,11 +42,13 @@ export interface Queue {
   unshuffled: number[] | null;
   nextKey: number;
   rest: Rest | null;
+  /** Set by "Start radio". */
+  radio: RadioSeed | null;
 }
 
 export type Random = () => number;
 
-export const emptyQueue: Queue = { entries: [], index: -1, repeat: 'off', unshuffled: null, nextKey: 1, rest: null };
+export const emptyQueue: Queue = { entries: [], index: -1, repeat: 'off', unshuffled: null, nextKey: 1, rest: null, radio: null };
 /** As long as the longest playlist. */
 export const lengthMax = 10_000;
 export const restPageSize = 200;
@@ -55,19 +68,35 @@ function spliced<T>(items: readonly T[], at: number, without: number, added: T[]
   return [...items.slice(0, at), ...added, ...items.slice(at + without)];
 }
 
-function entriesFor(queue: Queue, songs: Song[]): Entry[] {
-  return songs.map((song, index) => ({ key: queue.nextKey + index, song }));
+function entriesFor(queue: Queue, songs: Song[], origin?: Entry['origin']): Entry[] {
+  return songs.map((song, index) => ({ key: queue.nextKey + index, song, origin }));
+}
+
+const keysOf = (entries: Entry[]): number[] => entries.map(({ key }) => key);
+
+const pending = (queue: Queue, origin: Entry['origin']): Entry[] => queue.entries.slice(queue.index + 1).filter((entry) => entry.origin === origin);
+
+export const upNext = (queue: Queue): Entry[] => pending(queue, 'chosen');
+
+/** The list alone. Chosen and radio songs that have had their turn count as part of it. */
+const listOf = (queue: Queue): Entry[] =>
+  queue.entries.flatMap((entry, at) => (!entry.origin ? [entry] : at <= queue.index ? [{ key: entry.key, song: entry.song }] : []));
+
+/** Plays the entry `key` of `list`, then Up next, the rest of the list, and the radio. */
+function arranged(queue: Queue, list: Entry[], key: number | undefined): Queue {
+  const index = list.findIndex((entry) => entry.key === key);
+  return { ...queue, entries: [...spliced(list, index + 1, 0, upNext(queue)), ...pending(queue, 'radio')], index };
 }
 
 /** The whole list, also the part before the letter that `start` jumped to. */
 export const inRandomOrder = (query: Query, random: Random): Query =>
   ({ ...query, start: null, order: 'random', seed: Math.floor(random() * 1e6) });
 
-/** Replaces what was queued by these songs, beginning with the one at `index`. */
+/** Replaces the list by these songs, beginning with the one at `index`. Up next stays. */
 export function playAll(queue: Queue, songs: Song[], index: number, random: Random, rest: Rest | null = null): Queue {
   const from = Math.max(0, Math.min(index - lengthMax / 2, songs.length - lengthMax));
   const entries = entriesFor(queue, songs.slice(from, from + lengthMax));
-  const replaced = { ...queue, entries, index: index - from, unshuffled: null, nextKey: queue.nextKey + entries.length, rest };
+  const replaced = { ...arranged(withoutRadio(queue), entries, entries[index - from]?.key), unshuffled: null, nextKey: queue.nextKey + entries.length, rest };
   return queue.unshuffled ? shuffle(replaced, random) : replaced;
 }
 
@@ -85,23 +114,58 @@ export const upcoming = (queue: Queue): number => queue.entries.length - queue.i
 /** Appends a page of the queue's rest, without the songs that it has already. */
 export function extend(queue: Queue, songs: Song[], cursor: string | null): Queue {
   const queued = new Set(queue.entries.map(({ song }) => song.id));
-  const longer = add(queue, songs.filter(({ id }) => !queued.has(id)), 'last');
+  const longer = append(queue, songs.filter(({ id }) => !queued.has(id)));
   return { ...longer, rest: queue.rest && cursor !== null ? { ...queue.rest, cursor } : null };
 }
 
-/** Puts songs behind the one that plays, or at the end. */
-export function add(before: Queue, songs: Song[], where: 'next' | 'last'): Queue {
-  const queue = withRoom(before, songs.length);
-  const added = entriesFor(queue, songs.slice(0, Math.max(0, lengthMax - queue.entries.length)));
-  const at = where === 'next' ? queue.index + 1 : queue.entries.length;
+/** Puts entries after the index `after`. Once shuffle is turned off they follow the same entry, or come `last`. */
+function inserted(queue: Queue, after: number, added: Entry[], last: boolean): Queue {
+  const { entries, unshuffled } = queue;
   return {
     ...queue,
-    entries: spliced(queue.entries, at, 0, added),
+    entries: spliced(entries, after + 1, 0, added),
     index: queue.index < 0 && added.length > 0 ? 0 : queue.index,
-    unshuffled: queue.unshuffled && [...queue.unshuffled, ...added.map((entry) => entry.key)],
+    unshuffled: unshuffled && spliced(unshuffled, last ? unshuffled.length : unshuffled.indexOf(entries[after]?.key) + 1, 0, keysOf(added)),
     nextKey: queue.nextKey + added.length,
   };
 }
+
+/** Puts songs first or last in Up next, which has room even when the list is full. */
+export function add(before: Queue, songs: Song[], where: 'next' | 'last'): Queue {
+  const queue = withRoom(before, songs.length);
+  const chosen = upNext(queue);
+  const after = where === 'last' && chosen.length > 0 ? queue.entries.indexOf(chosen.at(-1)!) : queue.index;
+  return inserted(queue, after, entriesFor(queue, songs.slice(0, Math.max(0, lengthMax - chosen.length)), 'chosen'), false);
+}
+
+/** Continues the list or the radio. */
+export function append(before: Queue, songs: Song[], origin?: 'radio'): Queue {
+  const queue = withRoom(origin ? before : withoutRadio(before), songs.length);
+  const room = Math.max(0, lengthMax + upNext(queue).length - queue.entries.length);
+  return inserted(queue, queue.entries.length - 1, entriesFor(queue, songs.slice(0, room), origin), true);
+}
+
+export function withoutRadio(queue: Queue): Queue {
+  return { ...queue, entries: queue.entries.filter(({ origin }, at) => at <= queue.index || origin !== 'radio'), radio: null };
+}
+
+/** The radio takes the place of the rest of the list. The current song and Up next stay. */
+export function startRadio(queue: Queue, radio: RadioSeed, songs: Song[]): Queue {
+  const entries = [...queue.entries.slice(0, queue.index + 1), ...upNext(queue)];
+  return append({ ...queue, entries, radio, rest: null, repeat: 'off', unshuffled: null }, songs, 'radio');
+}
+
+/** Goes to any entry. Up next comes along. */
+export function pick(queue: Queue, key: number): Queue {
+  const chosen = upNext(queue).filter((entry) => entry.key !== key);
+  const carried = new Set(chosen);
+  const others = queue.entries.flatMap((entry, at) => (carried.has(entry) ? [] : at <= queue.index && entry.origin ? [{ ...entry, origin: undefined }] : [entry]));
+  const index = others.findIndex((entry) => entry.key === key);
+  return index < 0 ? queue : { ...queue, entries: spliced(others, index + 1, 0, chosen), index };
+}
+
+/** Next and Previous. When the list repeats, the chosen songs that were played do not return to Up next. */
+export const step = (queue: Queue, index: number): Queue => (index < queue.index - 1 ? pick(queue, queue.entries[index].key) : { ...queue, index });
 
 /** Without one entry; when it is the one that plays, its follower takes its place. */
 export function remove(queue: Queue, key: number): Queue {
@@ -117,26 +181,26 @@ export function move(queue: Queue, from: number, to: number): Queue {
   if (!entry || to < 0 || to >= queue.entries.length) return queue;
   const playing = currentEntry(queue);
   const entries = spliced(spliced(queue.entries, from, 1), to, 0, [entry]);
-  return { ...queue, entries, index: playing ? entries.indexOf(playing) : -1 };
+  const index = playing ? entries.indexOf(playing) : -1;
+  // It joins the part that it is dropped in. On the border of its own part, it stays in that.
+  const [above, below] = [to - 1 === index ? 'chosen' : entries[to - 1]?.origin, (entries[to + 1] ?? entries[to - 1])?.origin];
+  if (to > index && entry.origin !== above && entry.origin !== below) entries[to] = { ...entry, origin: below };
+  return { ...queue, entries, index };
 }
 
 /** Only what plays remains. */
 export function clear(queue: Queue): Queue {
   const playing = currentEntry(queue);
-  return { ...queue, entries: playing ? [playing] : [], index: playing ? 0 : -1, unshuffled: null, rest: null };
+  return { ...queue, entries: playing ? [playing] : [], index: playing ? 0 : -1, unshuffled: null, rest: null, radio: null };
 }
 
 /** The songs to come in any order; what plays goes first, so that all the others come. */
 export function shuffle(queue: Queue, random: Random): Queue {
-  const playing = currentEntry(queue);
-  const others = shuffled(
-    queue.entries.filter((entry) => entry !== playing),
-    random,
-  );
+  const key = currentEntry(queue)?.key;
+  const list = listOf(queue);
+  const others = shuffled(list.filter((entry) => entry.key !== key), random);
   return {
-    ...queue,
-    entries: playing ? [playing, ...others] : others,
-    index: playing ? 0 : -1,
+    ...arranged(queue, [...list.filter((entry) => entry.key === key), ...others], key),
     unshuffled: queue.entries.map((entry) => entry.key),
     rest: queue.rest && queue.rest.query.order !== 'random' ? { query: inRandomOrder(queue.rest.query, random), cursor: null } : queue.rest,
   };
@@ -145,9 +209,8 @@ export function shuffle(queue: Queue, random: Random): Queue {
 export function unshuffle(queue: Queue): Queue {
   if (!queue.unshuffled) return queue;
   const order = new Map(queue.unshuffled.map((key, index) => [key, index]));
-  const playing = currentEntry(queue);
-  const entries = [...queue.entries].sort((a, b) => (order.get(a.key) ?? 0) - (order.get(b.key) ?? 0));
-  return { ...queue, entries, index: playing ? entries.indexOf(playing) : -1, unshuffled: null };
+  const list = listOf(queue).sort((a, b) => (order.get(a.key) ?? 0) - (order.get(b.key) ?? 0));
+  return { ...arranged(queue, list, currentEntry(queue)?.key), unshuffled: null };
 }
 
 /** Where the queue goes when a song ends by itself; null: it stops. */

@@ -4,8 +4,9 @@
   import { Answer } from '../api/pager.svelte';
   import { changePlaylist, createPlaylist, playlist } from '../api/personal';
   import type { Song } from '../api/types';
-  import { songCount } from '../format';
+  import { joined, songCount } from '../format';
   import { t } from '../i18n/index.svelte';
+  import { syncDownloads } from '../library/download_sync.svelte';
   import { current, reloadPage } from '../router.svelte';
   import Dialog from '../ui/Dialog.svelte';
   import SkeletonRows from '../ui/SkeletonRows.svelte';
@@ -38,6 +39,7 @@
     const changed = await (target ? changePlaylist(target, { add: ids }) : createPlaylist({ name, songs: ids }));
     toast(t('playlist.added', { name: changed.name }));
     if (!target) refreshPlaylists();
+    else void syncDownloads();
     if (current().path === `/playlist/${target}`) reloadPage();
   }
 </script>
@@ -80,7 +82,9 @@
     {#each answer.value?.filter(({ editable }) => editable) ?? [] as one (one.id)}
       <label class="check"
         ><input type="radio" name="playlist" value={one.id} bind:group={target} />
-        <span class="cut">{one.name} <span class="muted">· {songCount(one.song_count)}</span></span></label
+        <span class="cut"
+          >{one.name} <span class="muted">· {joined(!one.owned && one.owner, songCount(one.song_count))}</span></span
+        ></label
       >
     {/each}
     <States loading={!answer.value} error={answer.error} retry={answer.load} {skeleton} />

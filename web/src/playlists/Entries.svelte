@@ -21,13 +21,16 @@
     entries: PlaylistEntry[];
     label: string;
     editable: boolean;
+    /** False while the entries are filtered or sorted. */
+    movable: boolean;
+    showsAuthors: boolean;
     /** Narrow screens show the checkboxes and handles only while editing. */
     editing: boolean;
     onplay: (index: number) => void;
     onmove: (ids: ReadonlySet<string>, before: number) => void;
     onremove: (ids: string[]) => void;
   }
-  let { entries, label, editable, editing, onplay, onmove, onremove }: Props = $props();
+  let { entries, label, editable, movable, showsAuthors, editing, onplay, onmove, onremove }: Props = $props();
 
   const rowHeight = 60;
   const edge = $derived(
@@ -118,7 +121,7 @@
   onpointercancel={() => (drag = null)}
 >
   <VirtualList items={entries} {rowHeight} {label}>
-    {#snippet row({ id, song }: PlaylistEntry, index: number)}
+    {#snippet row({ id, song, added_by }: PlaylistEntry, index: number)}
       <div class="entry" class:lifted={selected.has(id) || drag?.ids.has(id)}>
         <label class="check tool">
           <input
@@ -128,8 +131,13 @@
             onclick={(event) => select(event, index)}
           />
         </label>
-        <SongRow {song} onplay={() => onplay(index)} onremove={editable ? () => remove([id]) : undefined} />
-        {#if editable}
+        <SongRow
+          {song}
+          addedBy={showsAuthors ? added_by : undefined}
+          onplay={() => onplay(index)}
+          onremove={editable ? () => remove([id]) : undefined}
+        />
+        {#if editable && movable}
           <button
             class="icon handle tool"
             aria-label={t('playlist.move', { title: song.title })}

@@ -3,21 +3,16 @@
   import type { PlaylistInfo } from '../api/personal';
   import { joined, songCount } from '../format';
   import { t } from '../i18n/index.svelte';
-  import { session } from '../session.svelte';
   import Cover from '../ui/Cover.svelte';
 
-  let { playlist }: { playlist: PlaylistInfo } = $props();
+  let { playlist, detail }: { playlist: PlaylistInfo; detail?: string } = $props();
 </script>
 
 <a href="playlist/{playlist.id}">
   <Cover song={playlist.cover_song} seed={playlist.id} size={220} />
   <span class="name cut">{playlist.name}</span>
   <span class="muted cut"
-    >{joined(
-      playlist.smart && t('smart.badge'),
-      songCount(playlist.song_count),
-      playlist.owner !== session.current?.user && playlist.owner,
-    )}</span
+    >{detail ?? joined(playlist.owner, playlist.smart && t('smart.badge'), songCount(playlist.song_count))}</span
   >
 </a>
 

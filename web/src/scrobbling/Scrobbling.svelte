@@ -8,7 +8,6 @@
   import { confirmAction, openDialog } from '../ui/dialogs.svelte';
   import Panel from '../ui/Panel.svelte';
   import Records from '../ui/Records.svelte';
-  import { forgetConnections } from './now_playing';
 
   const pollMs = 5000;
   const services = new Answer(scrobblers);
@@ -38,7 +37,6 @@
   }
 
   function changed(): Promise<void> {
-    forgetConnections();
     return services.load();
   }
   function remove(one: Scrobbler): void {

@@ -2,6 +2,7 @@
   What plays, at the lower edge of every page. -->
 <script lang="ts">
   import ChevronUp from '@lucide/svelte/icons/chevron-up';
+  import ListMusic from '@lucide/svelte/icons/list-music';
   import { access } from '../api/client';
   import { clock } from '../format';
   import { t } from '../i18n/index.svelte';
@@ -15,7 +16,7 @@
   import SleepMenu from './SleepMenu.svelte';
   import Volume from './Volume.svelte';
 
-  let { onopen }: { onopen: () => void } = $props();
+  let { onopen, onqueue, queueShown }: { onopen: () => void; onqueue?: () => void; queueShown?: boolean } = $props();
 
   const song = $derived(player.song!);
   let hue = $state<number | null>(null);
@@ -47,6 +48,7 @@
   </div>
   <div class="more">
     {#if !access.share}<Favorite kind="songs" id={song.id} /><SleepMenu />{/if}
+    {#if onqueue}<button class="icon" aria-label={t('queue.label')} title={t('queue.label')} aria-pressed={queueShown} onclick={onqueue}><ListMusic size={20} /></button>{/if}
     <Volume />
     <button class="icon" aria-label={t('player.open')} title={t('player.open')} onclick={onopen}><ChevronUp size={22} /></button>
   </div>

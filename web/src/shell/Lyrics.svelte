@@ -6,6 +6,7 @@
   import { Answer } from '../api/pager.svelte';
   import type { Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
+  import { connection } from '../library/connection.svelte';
   import { player } from '../player/player.svelte';
   import SkeletonRows from '../ui/SkeletonRows.svelte';
   import States from '../ui/States.svelte';
@@ -14,7 +15,9 @@
 
   /** After the listener scrolls, the lyrics stay put for this long. */
   const handsOffMs = 4_000;
-  const answer = new Answer(() => lyrics(untrack(() => song.id)));
+  const answer = new Answer(async () =>
+    untrack(() => (song.lyrics_hash || connection.reachable ? lyrics(song.id) : { synced: false, lines: [] })),
+  );
   const lines = $derived(answer.value?.lines ?? []);
   const active = $derived(
     answer.value?.synced ? lines.filter(({ start_ms }) => (start_ms ?? 0) <= player.timeS * 1000).length - 1 : -1,

@@ -16,6 +16,7 @@
   import { windowOf } from '../ui/window';
 
   const rowHeight = 56;
+  const headingHeight = 36;
   const spare = 6;
   const playedShown = 3;
   /** Dragging this near the edge of the scrolling panel scrolls it. */
@@ -35,6 +36,9 @@
   const shown = $derived(windowOf(top, viewHeight, rowHeight, entries.length - from, spare));
   const left = $derived(entries.slice(player.queue.index + 1));
   const leftMs = $derived(left.reduce((sum, entry) => sum + entry.song.duration_ms, 0));
+  /** The rows at which Up next, the list and the radio begin. */
+  const headings = $derived(left.flatMap(({ origin }, at) => (at === 0 || origin !== left[at - 1].origin ? [player.queue.index + 1 + at] : [])));
+  const topOf = (at: number) => (at - from) * rowHeight + headings.filter((heading) => heading <= at).length * headingHeight;
   const indexOf = (key: number) => entries.findIndex((entry) => entry.key === key);
 
   function look() {
@@ -71,7 +75,8 @@
   }
   function follow(y: number) {
     if (!drag) return;
-    const row = Math.floor((y - list.getBoundingClientRect().top) / rowHeight);
+    const offset = y - list.getBoundingClientRect().top;
+    const row = Math.floor((offset - headings.filter((at) => topOf(at) <= offset).length * headingHeight) / rowHeight);
     drag = { ...drag, y, to: Math.max(from, Math.min(entries.length - 1, from + row)) };
   }
   function scrollAtEdges(panel: Element) {
@@ -108,22 +113,23 @@
 <svelte:window onscrollcapture={look} onresize={look} />
 
 <div class="head">
-  <span class="muted">{left.length > 0 ? joined(t('queue.left'), songCount(left.length), player.queue.rest ? t('queue.more') : span(leftMs)) : t('queue.none_left')}</span>
+  <span class="muted">{left.length > 0 ? joined(songCount(left.length), player.queue.rest ? t('queue.more') : span(leftMs)) : t('queue.none_left')}</span>
   <span class="toolbar">
     {#if from > 0}<button class="chip" onclick={() => (showsPlayed = true)}>{t('queue.played')}</button>{/if}
     <button class="chip" onclick={() => openDialog(import('../playlists/AddDialog.svelte'), { songs: entries.map(({ song }) => song) })}>{t('playlist.add')}</button>
     {#if left.length > 0}<button class="chip" onclick={() => player.clear()}>{t('queue.clear')}</button>{/if}
   </span>
 </div>
-<ol bind:this={list} aria-label={t('queue.label')} style:height="{(entries.length - from) * rowHeight}px"
+<ol bind:this={list} aria-label={t('queue.label')} style:height="{topOf(entries.length)}px"
   onpointermove={(event) => follow(event.clientY)} onpointerup={drop} onpointercancel={() => (drag = null)}>
   {#each entries.slice(from + shown.first, from + shown.last) as entry, index (entry.key)}
     {@const at = from + shown.first + index}
     {@const playing = at === player.queue.index}
     {@const moved = drag?.to === at ? at - indexOf(drag.key) : 0}
-    <li aria-setsize={entries.length} aria-posinset={at + 1} style:height="{rowHeight}px" style:top="{(at - from) * rowHeight}px"
+    <li aria-setsize={entries.length} aria-posinset={at + 1} style:height="{rowHeight}px" style:top="{topOf(at)}px"
       class:dim={at < player.queue.index || (!connection.reachable && !kept.has(entry.song.id))}
       class:lifted={drag?.key === entry.key} class:before={moved < 0} class:after={moved > 0}>
+      {#if headings.includes(at)}<h3>{t(`queue.part.${entry.origin ?? 'list'}`)}</h3>{/if}
       <span class="cover">
         <Cover song={entry.song.cover_hash ? entry.song.id : null} version={entry.song.cover_hash} seed={entry.song.album_id ?? entry.song.artist_id} size={42} --cover-radius="7px" />
         {#if playing}<span class="mark"><Playing paused={!player.playing} /></span>{/if}
@@ -154,7 +160,14 @@
     min-height: 36px;
     margin-bottom: 8px;
   }
+  h3 {
+    position: absolute;
+    inset: auto 8px calc(100% + 6px);
+    font-size: 15px;
+    pointer-events: none;
+  }
   ol {
+    container-type: inline-size;
     position: relative;
     overflow-anchor: none;
     user-select: none;
@@ -239,7 +252,7 @@
       opacity: 1;
     }
   }
-  @media (max-width: 480px) {
+  @container (max-width: 440px) {
     li {
       grid-template-columns: 42px minmax(0, 1fr) auto;
     }

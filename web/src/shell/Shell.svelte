@@ -9,10 +9,14 @@
   import { player } from '../player/player.svelte';
   import { closeOnBack, refreshPage } from '../router.svelte';
   import { session } from '../session.svelte';
+  import { station } from '../stations/station.svelte';
   import { currentDialog } from '../ui/dialogs.svelte';
+  import Lazy from '../ui/Lazy.svelte';
+  import { roomy } from '../ui/screen';
   import Toasts from '../ui/Toasts.svelte';
   import Dock from './Dock.svelte';
   import NowPlaying from './NowPlaying.svelte';
+  import QueuePanel from './QueuePanel.svelte';
   import Sidebar from './Sidebar.svelte';
   import Tabs from './Tabs.svelte';
   import TopBar from './TopBar.svelte';
@@ -21,6 +25,8 @@
 
   let { children }: { children: Snippet } = $props();
   let open = $state(false);
+  let queueWanted = $state(false);
+  const queueShown = $derived(queueWanted && roomy.current && player.song !== null);
   const dialog = $derived(currentDialog());
 
   startSync(session.originalName!);
@@ -44,13 +50,15 @@
 <a class="skip button" href="#main" onclick={(event) => { event.preventDefault(); document.getElementById('main')?.focus(); }}>{t('nav.skip')}</a>
 <WindowTitle />
 <Sidebar />
-<div class="side">
+<div class="side" class:beside={queueShown}>
   <TopBar />
   {#if !connection.reachable}<p class="offline" role="status"><Unreachable /></p>
   {:else if !connection.replicated}<p class="offline" role="status">{t('state.unreplicated')}</p>{/if}
-  <main id="main" tabindex="-1" class:docked={player.song}>{@render children()}</main>
+  <main id="main" tabindex="-1" class:docked={player.song || station.current}>{@render children()}</main>
 </div>
-{#if player.song}<Dock onopen={() => (open = true)} />{/if}
+{#if queueShown}<QueuePanel onclose={() => (queueWanted = false)} />{/if}
+{#if station.current}<Lazy load={() => import('../stations/StationDock.svelte')} />
+{:else if player.song}<Dock onopen={() => (open = true)} {queueShown} onqueue={roomy.current ? () => (queueWanted = !queueWanted) : undefined} />{/if}
 <Tabs />
 {#if open && player.song}<NowPlaying onclose={() => (open = false)} />{/if}
 {#if dialog}{#key dialog}<dialog.Dialog {...dialog.props} />{/key}{/if}
@@ -60,6 +68,10 @@
   .side {
     margin-left: var(--sidebar);
     min-width: 0;
+  }
+  .beside {
+    margin-right: var(--queue);
+    --gutter: 24px;
   }
   main {
     max-width: 1480px;

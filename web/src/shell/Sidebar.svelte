@@ -35,11 +35,12 @@
   {/each}
   {#if listed.length > 0}
     <ul class="playlists" aria-label={t('nav.playlists')}>
-      {#each listed as { id, name, cover_song } (id)}
+      {#each listed as { id, name, owner, cover_song } (id)}
         <li>
           <a href="playlist/{id}" title={name} aria-current={current().path === `/playlist/${id}` ? 'page' : undefined}>
             <span class="cover"><Cover song={cover_song} seed={id} size={22} --cover-radius="5px" /></span>
             <span class="cut">{name}</span>
+            {#if owner !== session.current?.user}<small class="cut">{owner}</small>{/if}
           </a>
         </li>
       {/each}
@@ -48,6 +49,12 @@
 </nav>
 
 <style>
+  small {
+    flex: none;
+    max-width: 40%;
+    margin-left: auto;
+    font-weight: 400;
+  }
   nav {
     position: fixed;
     inset: 0 auto 0 0;

@@ -9,6 +9,7 @@ import ListMusic from '@lucide/svelte/icons/list-music';
 import Mic from '@lucide/svelte/icons/mic-vocal';
 import Music from '@lucide/svelte/icons/music';
 import Orbit from '@lucide/svelte/icons/orbit';
+import Radio from '@lucide/svelte/icons/radio';
 import Shapes from '@lucide/svelte/icons/shapes';
 import Shield from '@lucide/svelte/icons/shield';
 
@@ -20,6 +21,7 @@ export const library = [
   { path: '/artists', label: 'nav.artists', icon: Mic, also: ['/artist/'] },
   { path: '/songs', label: 'nav.songs', icon: Music, also: [] },
   { path: '/genres', label: 'nav.genres', icon: Shapes, also: ['/genre/'] },
+  { path: '/stations', label: 'nav.stations', icon: Radio, also: [] },
   favorites,
   { path: '/history', label: 'nav.history', icon: History, also: [] },
   { path: '/kept', label: 'nav.kept', icon: CloudOff, also: [] },

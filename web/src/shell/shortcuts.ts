@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 import { player } from '../player/player.svelte';
+import { station } from '../stations/station.svelte';
 
 const seekS = 5;
 const volumeStep = 0.05;
@@ -26,7 +27,7 @@ export function shortcuts(event: KeyboardEvent, actions: { nowPlaying: () => voi
     m: () => player.toggleMute(),
     f: actions.nowPlaying,
   };
-  if (!onControl) keys[' '] = () => player.toggle();
+  if (!onControl) keys[' '] = () => (station.current ? station : player).toggle();
   // Arrows scroll the page up and down unless something plays.
   if (!player.song || onControl) delete keys.ArrowUp, delete keys.ArrowDown;
   const action = keys[event.key.length === 1 ? event.key.toLowerCase() : event.key];

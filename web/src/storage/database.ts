@@ -10,6 +10,8 @@ export interface KeptSong {
   keptAt: number;
   /** Size of a transcoded download; missing for the original file. */
   transcodedBytes?: number;
+  /** Whether the cover and the lyrics of `song` are stored too. */
+  hasDetails?: boolean;
 }
 
 /** A node that answered once, as the worker remembers it. */
@@ -27,6 +29,9 @@ interface Settings {
   playlists: KeptPlaylist[];
   /** Ids of the songs that were downloaded only as part of a playlist. */
   playlistOnly: string[];
+  /** Songs whose download was asked for. Some may have arrived since. */
+  wanted: Song[];
+  offlineMode: boolean;
   session: Session;
   nodes: RememberedNode[];
   /** By user, as JSON. */

@@ -18,8 +18,9 @@
     album: Pick<Album, 'id' | 'title' | 'artist' | 'artist_id' | 'year' | 'cover_song' | 'cover_hash'> & { highlights?: Highlight[] };
     /** Under the title, instead of the artist. */
     detail?: string;
+    addedBy?: string | null;
   }
-  let { album, detail }: Props = $props();
+  let { album, detail, addedBy }: Props = $props();
 
   const title = $derived(album.title || t('album.none'));
   const songs = async () => (await albumOf(album.id)).songs;
@@ -46,6 +47,7 @@
   {:else}
     <a class="muted cut" href="artist/{album.artist_id}"><Highlighted text={album.artist} field="artist" highlights={album.highlights} /></a>
   {/if}
+  {#if addedBy}<span class="muted cut">{t('credits.added_by', { name: addedBy })}</span>{/if}
   <Menu label={t('song.more', { title })} context>
     {#snippet heading()}<Subject {title} detail={album.artist} song={album.cover_song} version={album.cover_hash} seed={album.id} />{/snippet}
     <button role="menuitem" onclick={play}><Play size={18} /> {t('album.play_button')}</button>

@@ -25,7 +25,7 @@
     if (playlist) return downloadedPlaylists.has(playlist.id) ? songs : [];
     return songs.filter(({ id }) => item || !kept.isPlaylistOnly(id));
   });
-  const pending = $derived(own.filter(({ id }) => kept.fetching.has(id)));
+  const pending = $derived(own.filter(({ id }) => kept.isMissing(id)));
   const done = $derived(songs.length > 0 && own.length === songs.length && own.every(({ id }) => kept.has(id)));
   const label = $derived(t(pending.length > 0 ? 'kept.cancel' : done ? 'kept.drop' : 'kept.keep'));
   const about = $derived(pending.length > 0 || done ? undefined : t('kept.keep.about'));

@@ -2,7 +2,9 @@
   One song of a list: a click plays it. -->
 <script lang="ts">
   import Download from '@lucide/svelte/icons/circle-check-big';
+  import Waiting from '@lucide/svelte/icons/circle-arrow-down';
   import Heart from '@lucide/svelte/icons/heart';
+  import User from '@lucide/svelte/icons/circle-user-round';
   import type { Snippet } from 'svelte';
   import type { Highlight, Song } from '../api/types';
   import { clock } from '../format';
@@ -25,12 +27,14 @@
     showAlbum?: boolean;
     /** The title without the name of the work, which a heading shows. */
     shortTitle?: string;
+    /** Who put it into the playlist that shows it. */
+    addedBy?: string;
     /** Offers to remove the song from the playlist that shows it. */
     onremove?: () => void;
     /** Instead of the heart and the menu, which need an account. */
     actions?: Snippet;
   }
-  let { song, onplay, lead = 'cover', showAlbum = true, shortTitle, onremove, actions }: Props = $props();
+  let { song, onplay, lead = 'cover', showAlbum = true, shortTitle, addedBy, onremove, actions }: Props = $props();
 
   const current = $derived(player.song?.id === song.id);
   const starred = $derived(annotations.of('songs', song.id).starred !== null);
@@ -49,7 +53,8 @@
   <span class="names">
     <button class="title" aria-label={t('song.play', { title: song.title, artist: song.artist })}
       aria-current={current || undefined} onclick={onplay}><span class="clamp"><Highlighted text={shortTitle ?? song.title} field="title" highlights={song.highlights} /></span></button>
-    <span class="artist muted cut">{#if song.missing}<strong title={t('song.missing.why')}>{t('song.missing')}</strong>{' · '}{/if}<ArtistLinks {song} /></span>
+    <span class="byline muted"><span class="artist cut">{#if song.missing}<strong title={t('song.missing.why')}>{t('song.missing')}</strong>{' · '}{/if}<ArtistLinks {song} /></span>
+      {#if addedBy}<span class="adder cut" title={t('credits.added_by', { name: addedBy })}><User size={13} role="img" aria-label={t('credits.filter')} /> {addedBy}</span>{/if}</span>
   </span>
   {#if showAlbum}
     <span class="album muted cut">
@@ -58,7 +63,8 @@
   {/if}
   <span class="marks">
     {#if kept.has(song.id)}<Download size={16} role="img" aria-label={t('kept.is')} />
-    {:else if kept.fetching.has(song.id)}<span class="muted figures">{Math.floor(kept.fetching.get(song.id)! * 100)}%</span>{/if}
+    {:else if kept.fetching.has(song.id)}<span class="muted figures">{Math.floor(kept.fetching.get(song.id)! * 100)}%</span>
+    {:else if kept.isMissing(song.id)}<Waiting class="muted" size={16} role="img" aria-label={t('kept.missing')} />{/if}
   </span>
   {#if !actions}
     <button class="icon heart" aria-label={t('favorites.named', { title: song.title })} aria-pressed={starred}
@@ -100,6 +106,7 @@
   }
   .names {
     display: grid;
+    grid-template-columns: minmax(0, 1fr);
     flex: 5;
     min-width: 0;
     justify-items: start;
@@ -127,8 +134,18 @@
   .current .title {
     color: var(--accent-text);
   }
-  .artist {
+  .byline {
+    display: flex;
+    gap: 10px;
+    min-width: 0;
     font-size: 14px;
+  }
+  .adder {
+    display: flex;
+    align-items: center;
+    flex: none;
+    gap: 3px;
+    max-width: 90px;
   }
   .artist,
   .album a,

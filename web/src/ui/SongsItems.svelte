@@ -5,10 +5,12 @@
   import ListEnd from '@lucide/svelte/icons/list-end';
   import ListPlus from '@lucide/svelte/icons/list-plus';
   import ListStart from '@lucide/svelte/icons/list-start';
+  import Radio from '@lucide/svelte/icons/radio';
   import Share from '@lucide/svelte/icons/share-2';
   import type { ShareItem } from '../api/personal';
   import type { Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
+  import { startRadio } from '../personal/radio';
   import { player } from '../player/player.svelte';
   import { attempt } from './attempt';
   import { openDialog } from './dialogs.svelte';
@@ -41,6 +43,10 @@
 <button role="menuitem" onclick={() => queue('next')}><ListStart size={18} /> {t('queue.play_next')}</button>
 <button role="menuitem" onclick={() => queue('last')}><ListEnd size={18} /> {t('queue.add')}</button>
 <button role="menuitem" onclick={addToPlaylist}><ListPlus size={18} /> {t('playlist.add')}</button>
+<button role="menuitem" onclick={() => startRadio(`${item.type}s`, item.id)}>
+  <Radio size={18} />
+  {t('radio.start')}
+</button>
 <button role="menuitem" onclick={() => openDialog(import('../personal/ShareDialog.svelte'), { item, name })}>
   <Share size={18} />
   {t('share.action')}

@@ -8,3 +8,6 @@ export const sideways = new MediaQuery('(max-height: 500px) and (min-width: 560p
 
 /** The sidebar is shown. */
 export const wide = new MediaQuery('(min-width: 900px)');
+
+/** The queue fits beside the page. */
+export const roomy = new MediaQuery('(min-width: 1200px)');

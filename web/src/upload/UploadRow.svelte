@@ -44,6 +44,7 @@
       <button class="icon" aria-label={t('upload.retry', { name: upload.file.name })} onclick={() => uploads.retry(upload)}><RotateCcw size={18} /></button>
     {/if}
   </div>
+  {#if !upload.replicated}<p class="why warn">{t('upload.unreplicated')}</p>{/if}
   {#if upload.why}<p class="why">{upload.why}</p>{/if}
   {#each upload.warnings as warning, index (index)}<p class="why warn">{warning}</p>{/each}
   {#if upload.outcome === 'differs'}

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-import { access, ApiError, findUploaded } from '../api/client';
+import { access, ApiError, findUploaded, replication } from '../api/client';
 import type { Problem, Uploaded } from '../api/types';
 import { serverText } from '../i18n/server';
 import { hashOf } from '../library/base32';
@@ -24,8 +24,11 @@ export class Refused extends ApiError {
   readonly guess: Tags;
 }
 
+/** `replicated` is false while too few nodes have it. */
+export type Sent = Uploaded & { replicated?: boolean };
+
 /** What became of the same file earlier, when it need not be sent again; null: send it. */
-export async function sentBefore(file: File, query: URLSearchParams, signal: AbortSignal): Promise<Uploaded | null> {
+export async function sentBefore(file: File, query: URLSearchParams, signal: AbortSignal): Promise<Sent | null> {
   if (!globalThis.crypto?.subtle || file.size < askedBytesMin || file.size > askedBytesMax) return null;
   try {
     const { song } = await findUploaded(await hashOf(file), query, signal);
@@ -41,26 +44,34 @@ export async function sentBefore(file: File, query: URLSearchParams, signal: Abo
  * song that is there already stays what it is.
  */
 export const send = (node: string, body: Blob, query: URLSearchParams, signal: AbortSignal, onprogress: (bytes: number) => void) =>
-  post<Uploaded>(`${node}/api/v1/${isPlanned(query) ? 'uploads/songs' : 'songs'}?${query}`, body, signal, onprogress, query.has('artist_picture_bytes') ? 'PUT' : 'POST');
+  post<Sent>(`${node}/api/v1/${isPlanned(query) ? 'uploads/songs' : 'songs'}?${query}`, body, signal, onprogress, query.has('artist_picture_bytes') ? 'PUT' : 'POST');
 
 /** A node of the previous release would take a cover in front of the audio for part of it; it lacks the other route. */
 const isPlanned = (query: URLSearchParams) => ['cover_bytes', 'lyrics_bytes', 'image', 'match'].some((name) => query.has(name));
 
-export function post<T>(url: string, body: Blob, signal: AbortSignal, onprogress: (bytes: number) => void, method = 'POST'): Promise<T> {
+export function post<T>(url: string, body: Blob, signal: AbortSignal, onprogress: (bytes: number) => void, method = 'POST', prefer = true): Promise<T> {
   return new Promise((resolve, reject) => {
     signal.throwIfAborted();
     const request = new XMLHttpRequest();
     request.open(method, url);
     request.setRequestHeader('Authorization', `Bearer ${access.token}`);
     request.setRequestHeader('Content-Type', 'application/octet-stream');
+    if (prefer) request.setRequestHeader('Prefer', 'respond-async');
     request.responseType = 'json';
-    request.upload.onprogress = (event) => onprogress(event.loaded);
+    let sent = 0;
+    request.upload.onprogress = (event) => onprogress((sent = event.loaded));
     request.onload = () => {
       const answer = request.response as T | Problem | null;
-      if (request.status === 200 || request.status === 201) resolve(answer as T);
+      const replicated = request.getResponseHeader('Kadenza-Replicated') !== 'false';
+      if (!replicated) replication.report(false);
+      if (request.status === 200 || request.status === 201) resolve({ ...answer, replicated } as T);
       else reject(new Refused((answer as Problem | null) ?? {}, request.status));
     };
-    request.onerror = () => reject(new ApiError('unreachable', 0, ''));
+    request.onerror = () => {
+      // The CORS policy of older releases refuses the header Prefer.
+      if (prefer && sent === 0 && !url.startsWith(`${location.origin}/`)) resolve(post(url, body, signal, onprogress, method, false));
+      else reject(new ApiError('unreachable', 0, ''));
+    };
     request.onabort = () => reject(new DOMException('cancelled', 'AbortError'));
     signal.addEventListener('abort', () => request.abort(), { once: true });
     request.send(body);

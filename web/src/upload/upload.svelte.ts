@@ -40,6 +40,7 @@ export class Upload {
   sent = $state(0);
   song = $state.raw<Song | null>(null);
   searchable = $state(true);
+  replicated = $state(true);
   why = $state('');
   warnings = $state.raw<string[]>([]);
   differences = $state.raw<string[]>([]);

@@ -13,7 +13,7 @@ import { Images } from './images';
 import { isPicture, isSidecarText } from './names';
 import { groupByFolder, planFolder, type Plan, type PlanOptions } from './plan';
 import { playlistsAmong, syncPlaylists } from './playlists';
-import { Refused, send, sentBefore, worthRetry } from './send';
+import { Refused, send, sentBefore, worthRetry, type Sent } from './send';
 import { rememberSource, saveSources } from './sources';
 import { Speed } from './speed';
 import { Upload, type Batch, type Outcome } from './upload.svelte';
@@ -197,7 +197,7 @@ class Uploads {
         const answer = (await this.#known(upload)) ?? (await this.#sendSomewhere(upload));
         if (answer.source && !upload.planned!.cut) rememberSource(upload.found, answer.source);
         const warnings = [...upload.warnings, ...(answer.warning_messages ?? []).map(serverText).filter((text) => !upload.warnings.includes(text))];
-        Object.assign(upload, { song: answer.song, searchable: answer.searchable, differences: answer.differences ?? [], warnings, outcome: outcomeOf(answer) });
+        Object.assign(upload, { song: answer.song, searchable: answer.searchable, replicated: answer.replicated ?? true, differences: answer.differences ?? [], warnings, outcome: outcomeOf(answer) });
       } catch (error) {
         this.#settle(upload, error);
       }
@@ -205,7 +205,7 @@ class Uploads {
   }
 
   /** The answer without an upload, if the library has this very file and lacks nothing that its folder adds. */
-  async #known(upload: Upload): Promise<Uploaded | null> {
+  async #known(upload: Upload): Promise<Sent | null> {
     const { cut, cover, lyrics, artist_picture, match } = upload.planned!;
     if (cut || upload.consent || match === 'exact' || artist_picture !== undefined) return null;
     const known = await sentBefore(upload.file, upload.request().query, upload.controller.signal);
@@ -230,7 +230,7 @@ class Uploads {
   }
 
   /** To the best node; to the next when it cannot, and after a pause to the first again. */
-  async #sendSomewhere(upload: Upload): Promise<Uploaded> {
+  async #sendSomewhere(upload: Upload): Promise<Sent> {
     const { file, planned, controller: { signal } } = upload;
     for (let attempt = 0; ; attempt += 1) {
       const nodes = await middleware.nodes();

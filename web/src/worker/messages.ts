@@ -2,7 +2,7 @@
 // What the page and its worker tell each other.
 
 export type ToWorker =
-  | { type: 'session' } // somebody logged in or out
+  | { type: 'session' } // somebody logged in or out, or switched offline mode
   | { type: 'claim' } // the page has no controller
   | { type: 'keep-alive' } // restarts the browser's idle timer
   | { type: 'nodes' }; // asks for FromWorker's "nodes"

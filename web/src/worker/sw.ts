@@ -4,7 +4,7 @@
 // the page itself, and the songs kept by the listener, for the time when no node can be reached.
 import type { Network } from '../api/types';
 import { setSetting, setting } from '../storage/database';
-import { keptAudio, keptCover } from '../storage/kept';
+import { keptAudio, keptCover, keptDetails } from '../storage/kept';
 import { askNodes, withoutRefusedPrefer, type Ask } from './forward';
 import type { FromWorker, ToWorker } from './messages';
 import { addressesIn, NodeBook } from './node_book';
@@ -25,8 +25,10 @@ const fetcher = withoutRefusedPrefer((url, init) => fetch(url, init), worker.loc
 
 /** What is remembered from before this worker was started; browsers stop workers whenever they like. */
 let token = '';
+let offlineMode = false;
 async function remember(): Promise<void> {
   token = (await setting('session'))?.token ?? '';
+  offlineMode = token !== '' && ((await setting('offlineMode')) ?? false);
   book.learn((await setting('nodes')) ?? []);
 }
 let remembering: Promise<void> | undefined;
@@ -69,6 +71,7 @@ async function learn(): Promise<void> {
   if (performance.now() - learntAt < learnEveryMs) return;
   learntAt = performance.now();
   await remembered();
+  if (offlineMode) return;
   const answered = await askNodes(book, fetcher, { path: '/api/v1/network', method: 'GET', headers: authorised({}) });
   if (answered?.response.ok) await take((await answered.response.json()) as Network);
 }
@@ -130,13 +133,18 @@ async function audio(request: Request, id: string): Promise<Response> {
 }
 
 async function relayed(request: Request, id: string): Promise<Response> {
+  if (offlineMode) return Response.error();
   const onSource = (node: string) => void tell({ type: 'source', song: id, node });
   return (await relay(book, fetcher, await askOf(request), { onSource })) ?? Response.error();
 }
 
 async function cover(request: Request, id: string): Promise<Response> {
-  const answered = await askNodes(book, fetcher, await askOf(request));
-  return answered?.response ?? (await keptCover(id)) ?? Response.error();
+  // A download that renews the cover asks with "reload".
+  const kept = request.cache === 'reload' ? undefined : await keptCover(id);
+  const version = new URL(request.url).searchParams.get('v');
+  if (kept && (!version || version === ((await keptDetails(id))?.coverHash ?? version))) return kept;
+  const answered = offlineMode ? undefined : await askNodes(book, fetcher, await askOf(request));
+  return answered?.response ?? kept ?? Response.error();
 }
 
 async function api(request: Request): Promise<Response> {
@@ -149,7 +157,7 @@ async function api(request: Request): Promise<Response> {
 
 async function answer(request: Request, path: string): Promise<Response> {
   await remembered();
-  probe();
+  if (!offlineMode) probe();
   const song = /^\/api\/v1\/songs\/([a-z2-7]{52})\/(audio|transcode|cover)$/.exec(path);
   if (request.method === 'GET' && song?.[2] === 'audio') return audio(request, song[1]);
   if (request.method === 'GET' && song?.[2] === 'transcode') return relayed(request, song[1]);

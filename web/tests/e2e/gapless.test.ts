@@ -32,7 +32,7 @@ afterAll(async () => {
 
 async function play(album: string, sampleRate: number, short = true): Promise<Page> {
   const { page } = await visitor(browser, { bypassCSP: true });
-  await page.addInitScript(() => localStorage.setItem('kadenza.preferences', '{"levelling":false}'));
+  await page.addInitScript(() => localStorage.setItem('kadenza.preferences', '{"levelling":false,"autoplay":false}'));
   await signIn(page, node, `/album/${album}`);
   await page.evaluate(record, { sampleRate, tapUrl: `data:text/javascript,${encodeURIComponent(tapModule)}` });
   if (short) await page.evaluate(bufferFirst);

@@ -73,7 +73,7 @@ beforeAll(async () => {
     () => firefox.evaluate(() => !!navigator.serviceWorker.controller && !!document.querySelector('#main')),
     60_000,
   );
-  await firefox.evaluate(() => localStorage.setItem('kadenza.preferences', '{"levelling":false}'));
+  await firefox.evaluate(() => localStorage.setItem('kadenza.preferences', '{"levelling":false,"autoplay":false}'));
 });
 afterAll(async () => {
   await firefox.stop();
@@ -161,7 +161,7 @@ it('resumes a download that ends early, and does not keep one that stays short',
 
   transfers = [];
   resumable = true;
-  await firefox.click('Download');
+  await firefox.goto(`${url}/album/${song.album_id}`);
   await until('the download', isDownloaded);
   expect(await storedHash()).toBe(sha256(long));
   expect(transfers.map(({ bytes }) => bytes)).toEqual([cutAfter, cutAfter, long.length - 2 * cutAfter]);

@@ -332,6 +332,41 @@ it('loads a long list as it plays, and plays each song once', async () => {
   expect(played.sort()).toEqual(all.map(({ id }) => id).sort());
 });
 
+const similarAre = (ids: string) =>
+  vi.stubGlobal('fetch', async (url: string) =>
+    url.includes('/similar') ? Response.json({ items: [...ids].map((id) => song(id)) }) : new Response('{}', { status: 404 }));
+
+it.each([[false, 'abc'], [true, 'abcxyaxyax']])('with autoplay %s, plays %s', async (autoplay, expected) => {
+  similarAre('axy');
+  player.setAutoplay(autoplay);
+  let played = '';
+  while (player.playing && played.length < 10) {
+    played += player.song!.id;
+    active().end();
+    await vi.advanceTimersByTimeAsync(lookMs);
+  }
+  expect(played).toBe(expected);
+});
+
+it('starts a radio without restarting the song', async () => {
+  await comeTo(10);
+  await player.playRadio({ kind: 'songs', id: 'a' }, Promise.resolve([song('x')]));
+  expect([asked, active().currentTime]).toEqual([['a'], 10]);
+  player.next();
+  expect(heard()).toEqual(['x']);
+});
+
+it('skips the songs of an offline node at once, and stops after a whole queue of them', async () => {
+  vi.stubGlobal('fetch', async () => Response.json({ message_id: 'song_node_offline', message_args: ['attic'] }, { status: 503 }));
+  player.cycleRepeat();
+  for (const id of 'abc') {
+    expect(heard()).toEqual([id]);
+    active().fail(4);
+    await vi.advanceTimersByTimeAsync(1_000);
+  }
+  expect([heard(), player.trouble]).toEqual([[], 'node_offline']);
+});
+
 it('does not let a list that loads slowly replace a later choice', async () => {
   const slow = player.playWhenLoaded(Promise.resolve({ songs: [song('slow')] }), false);
   player.playSongs([song('later')]);

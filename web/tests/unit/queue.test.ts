@@ -16,6 +16,37 @@ const ids = (queue: queues.Queue) => queue.entries.map((entry) => entry.song.id)
 const playing = (queue: queues.Queue) => queues.currentEntry(queue)?.song.id;
 const started = queues.playAll(queues.emptyQueue, songs, 1, never);
 
+describe('Up next', () => {
+  const chosen = queues.add(started, [song('x'), song('y')], 'last');
+  const upNext = (queue: queues.Queue) => queues.upNext(queue).map((entry) => entry.song.id).join('');
+
+  it('plays first after shuffling, another album, a radio or a jump', () => {
+    const mixed = queues.shuffle(chosen, dice());
+    expect(ids(mixed)).toMatch(/^bxy....$/);
+    expect(ids(queues.unshuffle(mixed))).toBe('abxycde');
+    expect(ids(queues.playAll(chosen, [song('p'), song('q')], 0, never))).toBe('pxyq');
+    expect(ids(queues.playAll(mixed, [song('p'), song('q')], 1, dice()))).toBe('qxyp');
+    expect(ids(queues.startRadio(chosen, { kind: 'songs', id: 'b' }, [song('r')]))).toBe('abxyr');
+    expect(ids(queues.pick(chosen, chosen.entries[5].key))).toBe('abcdxye');
+  });
+
+  it('loses a song once it has played, also when the list repeats', () => {
+    expect(upNext(queues.step(chosen, 2))).toBe('y');
+    expect(upNext(queues.step({ ...chosen, index: 6 }, 0))).toBe('');
+  });
+
+  it('gains and loses songs by dragging', () => {
+    expect(upNext(queues.move(chosen, 6, 3))).toBe('xey');
+    expect(upNext(queues.move(chosen, 2, 3))).toBe('yx');
+    expect(upNext(queues.move(chosen, 2, 5))).toBe('y');
+  });
+
+  it('has room while the longest playlist plays', () => {
+    const full = queues.playAll(queues.emptyQueue, Array(queues.lengthMax).fill(song('a')), 0, never);
+    expect(upNext(queues.add(full, [song('x')], 'last'))).toBe('x');
+  });
+});
+
 describe('the queue', () => {
   it('begins with the chosen song and knows what follows', () => {
     expect(ids(started)).toBe('abcde');
@@ -34,7 +65,7 @@ describe('the queue', () => {
     const many = Array.from({ length: 10_000 }, (_, index) => song(String(index)));
     const queue = queues.playAll(queues.emptyQueue, many, 9_000, never);
     expect(queue.entries[0].song.id).toBe('0');
-    const longer = queues.add(queue, [song('new')], 'last');
+    const longer = queues.append(queue, [song('new')]);
     expect([longer.entries.length, playing(longer), longer.entries.at(-1)!.song.id]).toEqual([10_000, '9000', 'new']);
   });
 
@@ -64,7 +95,8 @@ describe('the queue', () => {
   it('takes songs in next or last, with keys of their own', () => {
     const next = queues.add(started, [song('x')], 'next');
     expect(ids(next)).toBe('abxcde');
-    expect(ids(queues.add(started, [song('x')], 'last'))).toBe('abcdex');
+    expect(ids(queues.add(next, [song('y')], 'last'))).toBe('abxycde');
+    expect(ids(queues.add(next, [song('y')], 'next'))).toBe('abyxcde');
     expect(new Set(next.entries.map((entry) => entry.key)).size).toBe(6);
     expect(queues.add(queues.emptyQueue, [song('x')], 'last').index).toBe(0);
   });
@@ -91,7 +123,7 @@ describe('the queue', () => {
     expect(mixed.index).toBe(0);
     expect([...ids(mixed)].sort().join('')).toBe('abcde');
     expect(ids(mixed)).not.toBe('bacde');
-    const back = queues.unshuffle(queues.add(mixed, [song('x')], 'last'));
+    const back = queues.unshuffle(queues.append(mixed, [song('x')]));
     expect(ids(back)).toBe('abcdex');
     expect(playing(back)).toBe('b');
   });

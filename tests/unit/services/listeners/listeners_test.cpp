@@ -216,6 +216,46 @@ TEST_F(ListenersTest, AFullMonthOfPlaysFitsItsDocument) {
   EXPECT_EQ(run(other.listeners.annotations(ana, kNever))->of(ItemRef::of(song)).plays, 16'001U);
 }
 
+TEST_F(ListenersTest, AFullPlaylistComesBackAfterBeingClearedAndDeletedFor30Days) {
+  const auto songs = add_songs(core::kPlaylistSongsMax);
+  const auto full = create(songs);
+  core::PlaylistEdit clear, undo;
+  clear.replace.emplace();
+  undo.restore = run(one.listeners.edit_playlist(ana, full.info.id, clear, kNever)).value().removal;
+  ASSERT_TRUE(run(one.listeners.remove_playlist(ana, full.info.id, kNever)));
+
+  clock.elapsed += core::kPlaylistRetention - 1h;
+  const auto id = run(other.listeners.restore_playlist(ana, full.info.id, kNever)).value().info.id;
+  EXPECT_EQ(titles(run(other.listeners.edit_playlist(ana, id, undo, kNever))), titles(full));
+  clock.elapsed += 1h;
+  EXPECT_EQ(run(other.listeners.edit_playlist(ana, id, undo, kNever)).error().code, Errc::kNotFound);
+
+  ASSERT_TRUE(run(one.listeners.remove_playlist(ana, id, kNever)));
+  EXPECT_EQ(run(one.listeners.deleted_playlists(ana, kNever)).value().at(0).song_count, songs.size());
+  clock.elapsed += core::kPlaylistRetention;
+  EXPECT_EQ(run(one.listeners.restore_playlist(ana, id, kNever)).error().code, Errc::kNotFound);
+  ASSERT_TRUE(run(one.listeners.remove_playlist(ana, create({}).info.id, kNever)));
+  for (const auto& [document, state] : documents.states()) EXPECT_LT(state.size(), 10'000U);
+}
+
+TEST_F(ListenersTest, ACollaboratorCannotFlushTheRemovalsOfAPlaylist) {
+  const auto songs = add_songs(4);
+  const auto id = create({songs[0]}).info.id;
+  core::PlaylistEdit open, flood;
+  open.visibility = core::Visibility::kCollaborative;
+  ASSERT_TRUE(run(one.listeners.edit_playlist(ana, id, open, kNever)));
+  const core::Principal ben{"ben"};
+  for (std::size_t i = 1; i < songs.size(); ++i) {
+    clock.elapsed += 1h;
+    flood.replace.emplace(core::kPlaylistSongsMax, songs[i]);
+    ASSERT_TRUE(run(one.listeners.edit_playlist(ben, id, flood, kNever)));
+  }
+  flood.replace->clear();
+  EXPECT_EQ(run(one.listeners.edit_playlist(ben, id, flood, kNever)).error().code, Errc::kTooLarge);
+  EXPECT_EQ(run(one.listeners.playlist_removals(ana, id, kNever)).value().back().songs.at(0).id, songs[0]);
+  EXPECT_TRUE(run(one.listeners.edit_playlist(ana, id, flood, kNever)));
+}
+
 TEST_F(ListenersTest, LinksAndNowPlayingExpire) {
   const auto song = add_songs(1).front();
   const auto share = run(one.listeners.create_share(ana, {ItemRef::of(song)}, {}, kNever)).value();

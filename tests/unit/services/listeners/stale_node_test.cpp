@@ -156,6 +156,17 @@ TEST_F(StaleNode, TwoReordersByRemovingEveryIndexDoNotDoubleThePlaylist) {
   EXPECT_EQ(entries[1].song.id, song);
 }
 
+TEST_F(StaleNode, TwoRestoresOfADeletedPlaylistGiveOne) {
+  const auto id = create(ana, Visibility::kPrivate).value().info.id;
+  ASSERT_TRUE(call(one.listeners.remove_playlist(ana, id, kForever)));
+  heal();
+  for (Node* node : {&one, &other}) ASSERT_TRUE(call(node->listeners.restore_playlist(ana, id, kForever)));
+  heal();
+  const auto all = listed(one, ana);
+  ASSERT_EQ(all.size(), 1U);
+  EXPECT_EQ(call(one.listeners.playlist(ana, all[0].id, kForever)).value().entries.size(), 2U);
+}
+
 TEST_F(StaleNode, RemovesMarksAndBookmarksThatItNeverSaw) {
   mark(one, song, true, 5);
   ASSERT_TRUE(call(one.listeners.save_bookmarks(ana, {{song, 1s, "", {}, {}}}, kForever)));

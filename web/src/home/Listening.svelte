@@ -1,0 +1,73 @@
+<!-- SPDX-License-Identifier: AGPL-3.0-or-later
+  What the other users are playing. -->
+<script lang="ts">
+  import { Answer } from '../api/pager.svelte';
+  import { nowPlaying } from '../api/personal';
+  import { t } from '../i18n/index.svelte';
+  import { connection } from '../library/connection.svelte';
+  import { player } from '../player/player.svelte';
+  import { session } from '../session.svelte';
+  import Cover from '../ui/Cover.svelte';
+  import Section from '../ui/Section.svelte';
+
+  const refreshMs = 20_000;
+  const answer = new Answer(nowPlaying);
+  const friends = $derived(
+    (answer.value ?? [])
+      .filter(({ user, paused }) => !paused && user !== session.current?.user)
+      .filter(({ user }, at, all) => all.findIndex((one) => one.user === user) === at),
+  );
+
+  $effect(() => {
+    const timer = setInterval(() => document.hidden || !connection.reachable || answer.load(), refreshMs);
+    return () => clearInterval(timer);
+  });
+</script>
+
+{#if friends.length > 0 && !answer.error}
+  <Section title={t('home.listening')}>
+    <ul>
+      {#each friends as { user, song } (user)}
+        <li>
+          <button
+            class="panel"
+            title={t('song.play', { title: song.title, artist: song.artist })}
+            onclick={() => player.playSongs([song])}
+          >
+            <Cover
+              song={song.cover_hash ? song.id : null}
+              version={song.cover_hash}
+              seed={song.album_id ?? song.artist_id}
+              size={52}
+              --cover-radius="8px"
+            />
+            <span class="names">
+              <strong class="cut">{user}</strong>
+              <span class="muted cut">{song.title} · {song.artist}</span>
+            </span>
+          </button>
+        </li>
+      {/each}
+    </ul>
+  </Section>
+{/if}
+
+<style>
+  ul {
+    display: grid;
+    grid-template-columns: repeat(auto-fill, minmax(260px, 1fr));
+    gap: 10px;
+  }
+  button {
+    display: grid;
+    grid-template-columns: 52px minmax(0, 1fr);
+    align-items: center;
+    gap: 12px;
+    width: 100%;
+    padding: 10px;
+    text-align: start;
+  }
+  .names {
+    display: grid;
+  }
+</style>

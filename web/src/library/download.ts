@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// Fetches and stores what a song needs offline. Loaded with the first download.
+import { ApiError, audioPath, coverUrl, downloadUrl, getFromNode, problemOf } from '../api/client';
+import type { DerivedFacts, Lyrics, Song } from '../api/types';
+import { middleware } from '../middleware.svelte';
+import { downloadTranscoding } from '../player/transcoding';
+import { keptDetails, putAudio, putDetails } from '../storage/kept';
+import { hashOf } from './base32';
+import { isPlayable, withFlacLength } from './playable';
+import { transfer } from './transfer';
+
+const coverPixels = 768;
+const detailsTimeoutMs = 60_000;
+
+/** An original is checked against its hash. Resolves to the size of the audio if it was transcoded. */
+export async function downloadAudio(
+  song: Song,
+  convert: boolean,
+  signal: AbortSignal,
+  onprogress: (share: number) => void,
+): Promise<number | undefined> {
+  const transcoding = downloadTranscoding(song, convert);
+  const expected = transcoding?.bitrate ? (transcoding.bitrate * song.duration_ms) / 8 : song.size;
+  let audio = await transfer({
+    url: async () => downloadUrl(await middleware.liveNode(), audioPath(song.id, transcoding), transcoding ?? {}),
+    size: transcoding ? null : song.size,
+    signal,
+    onprogress: (bytes) => signal.aborted || onprogress(Math.min(1, bytes / expected)),
+  });
+  if (!transcoding && (await hashOf(audio)) !== song.audio_hash) throw new Error('these are not the bytes of the song');
+  if (!transcoding && !(await isPlayable(song, audio))) return downloadAudio(song, true, signal, onprogress);
+  if (transcoding?.format === 'flac') audio = await withFlacLength(audio, song.duration_ms);
+  signal.throwIfAborted();
+  await putAudio(song.id, audio);
+  return transcoding ? audio.size : undefined;
+}
+
+/** Stores what it gets of the cover, lyrics and waveform. Resolves to false if asking again later may bring more. */
+export async function downloadDetails({ id, cover_hash, lyrics_hash }: Song): Promise<boolean> {
+  const signal = AbortSignal.timeout(detailsTimeoutMs);
+  let complete = true;
+  const lacking = (error: unknown) => void (complete &&= error instanceof ApiError && error.status === 404);
+  async function readCover(): Promise<Response> {
+    const response = await fetch(coverUrl(id, coverPixels, cover_hash), { cache: 'reload', signal });
+    if (!response.ok) throw await problemOf(response);
+    return new Response(await response.blob());
+  }
+  const [cover, lyrics, waveform] = await Promise.all([
+    cover_hash ? readCover().catch(lacking) : undefined,
+    lyrics_hash ? getFromNode<Lyrics>(`/songs/${id}/lyrics`, signal).catch(lacking) : undefined,
+    getFromNode<DerivedFacts>(`/songs/${id}/waveform`, signal).catch(lacking),
+  ]);
+  const before = complete ? undefined : await keptDetails(id);
+  const coverHash = cover ? cover_hash : before?.coverHash;
+  await putDetails(id, { coverHash, lyrics: lyrics ?? before?.lyrics, waveform: waveform ?? before?.waveform }, cover);
+  return complete;
+}

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// Resumes downloads, and keeps downloaded playlists up to date, whenever a node is reachable.
+import { untrack } from 'svelte';
+
+import { getFromNode, type ApiError } from '../api/client';
+import type { Playlist, PlaylistInfo } from '../api/personal';
+import { downloadedPlaylists } from '../playlists/downloaded.svelte';
+import { connection } from './connection.svelte';
+import { kept } from './kept.svelte';
+
+const followEveryMs = 5 * 60_000;
+
+async function follow(stored: Playlist): Promise<void> {
+  const path = `/playlists/${stored.id}`;
+  try {
+    const { changed, song_count, duration_ms } = await getFromNode<PlaylistInfo>(`${path}?entries=0`);
+    // A random smart playlist differs at every read, so it is renewed only when its length changes or it is opened.
+    const redrawn = JSON.stringify(stored.rules?.sort ?? '').includes('random');
+    if (
+      changed === stored.changed &&
+      song_count === stored.song_count &&
+      (redrawn || duration_ms === stored.duration_ms)
+    )
+      return;
+    const playlist = await getFromNode<Playlist>(path);
+    if (downloadedPlaylists.has(stored.id)) await kept.keepPlaylist(playlist);
+  } catch (error) {
+    if ((error as ApiError).problem?.message_id === 'playlist_not_found') await kept.releasePlaylist(stored.id);
+  }
+}
+
+export async function syncDownloads(): Promise<void> {
+  void kept.resume();
+  for (const playlist of downloadedPlaylists.mine) await follow(playlist);
+}
+
+/** Call from the component that lives as long as the user is signed in. */
+export function startDownloadSync(): void {
+  $effect(() => {
+    if (connection.offlineMode) kept.interrupt();
+    if (!connection.reachable) return;
+    untrack(() => void syncDownloads());
+    const timer = setInterval(syncDownloads, followEveryMs);
+    return () => clearInterval(timer);
+  });
+}

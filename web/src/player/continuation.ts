@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// What follows the loaded songs: the next page of a long list, then radio.
+import { access, ApiError, songs as songPage } from '../api/client';
+import { similar } from '../api/personal';
+import type { Song } from '../api/types';
+import { preferences } from '../preferences.svelte';
+import * as queues from './queue';
+
+/** With fewer songs to come, the next page of a long list is loaded. */
+const upcomingMin = 100;
+const candidateCount = 100;
+const batchSize = 15;
+const seedsTried = 3;
+
+/**
+ * The next songs of a radio. It starts from its seed, or from what the listener chose, so that it does not drift, and
+ * then from its latest songs. When all that fits has been played, the songs heard longest ago return.
+ */
+export async function radioSongs({ entries, radio }: Pick<queues.Queue, 'entries' | 'radio'>): Promise<Song[]> {
+  const heardAt = new Map(entries.map(({ song }, at) => [song.id, at]));
+  const own = entries.filter(({ origin }) => origin !== 'radio').slice(-1);
+  const ids = [...new Set([...own, ...entries.slice(-seedsTried).reverse()].map(({ song }) => song.id))];
+  const seeds = [...(radio ? [radio] : []), ...ids.map((id) => ({ kind: 'songs' as const, id }))];
+  const heard = new Map<string, Song>();
+  for (const { kind, id } of seeds.slice(0, seedsTried)) {
+    const songs = await similar(kind, id, candidateCount).catch((error: unknown) => {
+      if (error instanceof ApiError && error.status === 404 && entries.length > 0) return [];
+      throw error;
+    });
+    const fresh = songs.filter((song) => !heardAt.has(song.id));
+    if (fresh.length > 0) return fresh.slice(0, batchSize);
+    for (const song of songs) heard.set(song.id, song);
+  }
+  // An album that resembles only itself ends.
+  if (!radio && !entries.some(({ origin }) => origin === 'radio')) return [];
+  const oldest = [...heard.values()].sort((a, b) => heardAt.get(a.id)! - heardAt.get(b.id)!);
+  return oldest.slice(0, Math.min(batchSize, Math.ceil(oldest.length / 2)));
+}
+
+const wantsRadio = (queue: queues.Queue): boolean =>
+  (queue.radio !== null || preferences.autoplay) &&
+  !access.share &&
+  !queue.rest &&
+  queue.repeat === 'off' &&
+  queue.index >= 0 &&
+  queues.upcoming(queue) === 0;
+
+/** Extends a queue in the background, and drops an answer that no longer fits it. After a failure, call again. */
+export class Continuation {
+  #page: { rest: queues.Rest; done: Promise<void> } | null = null;
+  #radio: { after: number; done: Promise<void> } | null = null;
+
+  constructor(
+    private readonly read: () => queues.Queue,
+    private readonly write: (queue: queues.Queue) => void,
+  ) {}
+
+  async refill(): Promise<void> {
+    const queue = this.read();
+    if (queue.rest && queues.upcoming(queue) < upcomingMin) return this.loadPage();
+    if (!wantsRadio(queue)) return;
+    const after = queue.entries.at(-1)!.key;
+    if (this.#radio?.after !== after) this.#radio = { after, done: this.#appendRadio(after) };
+    return this.#radio.done;
+  }
+
+  async loadPage(): Promise<void> {
+    const { rest } = this.read();
+    if (!rest || queues.upcoming(this.read()) + queues.restPageSize >= queues.lengthMax) return;
+    if (this.#page?.rest !== rest) this.#page = { rest, done: this.#appendPage(rest) };
+    return this.#page.done;
+  }
+
+  async #appendPage(rest: queues.Rest): Promise<void> {
+    const page = await songPage({ ...rest.query, limit: queues.restPageSize, cursor: rest.cursor }).catch(
+      (error: unknown) => (error instanceof ApiError && error.status === 400 ? { items: [], next: null } : null),
+    );
+    if (this.#page?.rest === rest) this.#page = null;
+    if (!page || rest !== this.read().rest) return;
+    this.write(queues.extend(this.read(), page.items, page.next));
+    await this.refill();
+  }
+
+  async #appendRadio(after: number): Promise<void> {
+    const songs = await radioSongs(this.read()).catch(() => []);
+    if (this.#radio?.after === after) this.#radio = null;
+    const queue = this.read();
+    if (songs.length > 0 && wantsRadio(queue) && queue.entries.at(-1)!.key === after)
+      this.write(queues.append(queue, songs, 'radio'));
+  }
+}

@@ -1,0 +1,364 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+import type { DerivedFacts, Song } from '../api/types';
+import { kept } from '../library/kept.svelte';
+import { preferences } from '../preferences.svelte';
+import { Deck, type Mode } from './deck';
+import { factsOf } from './facts';
+import { Leveller } from './leveller';
+import * as media from './media_session';
+import type { Entry } from './queue';
+import { Recovery, type Failure } from './recovery';
+
+const watchMs = 200;
+/** How long before its end the next song is fetched. */
+const prefetchS = 30;
+/** Below this the start of the next song is set by a timer of its own. */
+const handoverS = 1;
+/** Playback that gets neither data nor further for this long is reloaded: a stopped worker reports no error. */
+const stallMs = 12_000;
+/** A stream that ends this long before the song does was cut off. */
+const cutOffS = 3;
+const volumeRampS = 0.015;
+
+export type Trouble = 'none' | 'reconnecting' | Failure['trouble'];
+
+/** Says what to play, and hears what became of it. */
+export interface Source {
+  entry(): Entry | null;
+  /** What to join to the end of an entry; null for nothing. */
+  following(after: Entry | null): Entry | null;
+  /** Whether the entry has a neighbour from the same album. */
+  inAlbum(key: number | null): boolean;
+  /** This entry has begun, by `begin()` or as the following one. */
+  entered(key: number): void;
+  /** The entry has ended, and no other was joined to it. */
+  ended(): void;
+  started(): void;
+  sounding(): void;
+  paused(): void;
+  /** A few times a second while a song is loaded. */
+  tick(): void;
+  /** These two return whether another entry plays instead. */
+  skip(failure: Failure): boolean;
+  skipToDownload(): boolean;
+}
+
+/** The sound of this device: two decks that take turns, without a gap. It knows no queue. */
+export class Playback {
+  playing = $state(false);
+  waiting = $state(false);
+  timeS = $state(0);
+  durationS = $state(0);
+  bufferedS = $state(0);
+  trouble = $state<Trouble>('none');
+  facts = $state.raw<DerivedFacts | null>(null);
+
+  #context: AudioContext | null = null;
+  #output: GainNode | null = null;
+  #decks: Deck[] = [];
+  #active = 0;
+  readonly #leveller = new Leveller();
+  #watch: ReturnType<typeof setInterval> | undefined;
+  #handover: ReturnType<typeof setTimeout> | undefined;
+  /** From a call of play() to the first sound, as measured. */
+  #startLatencyS = 0.02;
+  #progressAt = 0;
+  #cutOffAtS: number | null = null;
+  readonly #recovery = new Recovery({
+    reload: (mode) => this.#reload(mode),
+    giveUp: (failure) => this.#giveUp(failure),
+    skipToDownload: () =>
+      this.timeS === 0 && (!kept.has(this.song!.id) || this.#deck!.fellBack) && this.source.skipToDownload(),
+  });
+
+  constructor(private readonly source: Source) {}
+
+  get song(): Song | null {
+    return this.source.entry()?.song ?? null;
+  }
+
+  play(): void {
+    const entry = this.source.entry();
+    if (!entry) return;
+    if (!this.#deck?.holds(entry.key) || this.trouble !== 'none') return this.begin(this.timeS);
+    this.playing = true;
+    void this.#context?.resume();
+    this.#startElement(this.#deck);
+  }
+
+  pause(): void {
+    this.playing = false;
+    this.waiting = false;
+    this.#handover = void clearTimeout(this.#handover);
+    this.#recovery.reset();
+    for (const deck of this.#decks) deck.element.pause();
+    this.source.paused();
+    media.showState(this);
+  }
+
+  /** Pauses at the beginning of the current song, if there is one. */
+  stop(): void {
+    this.pause();
+    for (const deck of this.#decks) deck.unload();
+    this.timeS = 0;
+    this.durationS = (this.song?.duration_ms ?? 0) / 1000;
+    this.trouble = 'none';
+  }
+
+  seek(seconds: number): void {
+    const target = Math.min(Math.max(0, seconds), Math.max(0, this.durationS - 0.05));
+    this.#handover = void clearTimeout(this.#handover);
+    this.timeS = target;
+    if (this.#deck && this.#deck.key === this.source.entry()?.key) {
+      this.#idle?.element.pause();
+      this.#deck.seek(target);
+      if (this.playing && this.#deck.element.paused) this.#startElement(this.#deck);
+    }
+    media.showPosition(this);
+  }
+
+  /** Call when the queue has changed. */
+  replan(): void {
+    this.#handover = void clearTimeout(this.#handover);
+    for (const deck of this.#decks) deck.replan();
+    const idle = this.#idle;
+    const wanted = [this.source.entry(), this.source.following(this.source.entry())];
+    if (idle?.song && !wanted.some((entry) => entry?.key === idle.key)) idle.unload();
+  }
+
+  /** Call within a gesture of the listener: WebKit allows sound only to elements that were made during one. */
+  unlock(): void {
+    this.#prepare();
+    void this.#context!.resume();
+  }
+
+  hasPrefetched(key: number): boolean {
+    return this.#idle?.holds(key) ?? false;
+  }
+
+  applyLevelling(): void {
+    for (const deck of this.#decks) void this.#level(deck);
+  }
+
+  // ---- the decks
+
+  get #deck(): Deck | undefined {
+    return this.#decks[this.#active];
+  }
+  get #idle(): Deck | undefined {
+    return this.#decks[1 - this.#active];
+  }
+
+  #prepare(): void {
+    if (this.#context) return;
+    // Without it iPhones end the sound of a page when their screen is locked.
+    if ('audioSession' in navigator) (navigator.audioSession as { type: string }).type = 'playback';
+    this.#context = new AudioContext({ latencyHint: 'playback' });
+    this.#output = this.#context.createGain();
+    this.#output.gain.value = this.#outputGain;
+    this.#output.connect(this.#context.destination);
+    this.#decks = [0, 1].map(() => new Deck(this.#context!, this.#output!, (entry) => this.source.following(entry)));
+    for (const deck of this.#decks) {
+      deck.element.addEventListener('progress', () => deck === this.#deck && (this.#progressAt = performance.now()));
+      deck.element.addEventListener('ended', () => deck === this.#deck && this.#ended());
+      deck.element.addEventListener('error', () => deck === this.#deck && this.#failed());
+      deck.element.addEventListener('waiting', () => deck === this.#deck && (this.waiting = this.playing));
+      deck.element.addEventListener('playing', () => deck === this.#deck && this.#sounding());
+      deck.element.addEventListener('pause', () => deck === this.#deck && this.#isPausedFromOutside && this.pause());
+      deck.element.addEventListener(
+        'play',
+        () => deck === this.#deck && !this.playing && !deck.element.paused && this.play(),
+      );
+    }
+    // iOS interrupts the audio graph for a call, and may let the element run on in silence.
+    let wasRunning = this.#context.state === 'running';
+    this.#context.onstatechange = () => {
+      const running = this.#context!.state === 'running';
+      if (wasRunning && !running && this.playing) this.pause();
+      wasRunning = running;
+    };
+    this.#watch ??= setInterval(() => this.#look(), watchMs);
+  }
+
+  /** By a phone call, unplugged headphones or another app. An element also pauses at its end and after an error. */
+  get #isPausedFromOutside(): boolean {
+    const { paused, ended, error } = this.#deck!.element;
+    return this.playing && paused && !ended && !error;
+  }
+
+  get #outputGain(): number {
+    // Loudness is heard by its logarithm; the square is near enough.
+    return preferences.muted ? 0 : preferences.volume ** 2;
+  }
+
+  /** With a gain node, because iOS ignores an element's `volume`. */
+  applyVolume(): void {
+    this.#output?.gain.setTargetAtTime(this.#outputGain, this.#context!.currentTime, volumeRampS);
+  }
+
+  /** Plays the current entry from a moment on. */
+  begin(atS: number): void {
+    const entry = this.source.entry();
+    if (!entry) return;
+    this.unlock();
+    for (const deck of this.#decks) deck.element.pause();
+    if (atS === 0 && this.#isPrefetched(entry)) {
+      this.#deck!.unload();
+      this.#active = 1 - this.#active;
+    } else {
+      this.#deck!.load(entry, atS);
+    }
+    this.playing = true;
+    this.#entered(atS);
+    this.#startElement(this.#deck!);
+  }
+
+  /** A deck that has played the entry before does not count: it stands at the end. */
+  #isPrefetched(entry: Entry): boolean {
+    return this.#idle!.holds(entry.key) && this.#idle!.timeS === 0;
+  }
+
+  /** The active deck has become another song. */
+  #entered(atS: number): void {
+    const deck = this.#deck!;
+    this.trouble = 'none';
+    this.#recovery.reset();
+    this.#cutOffAtS = null;
+    this.timeS = atS;
+    this.durationS = deck.durationS;
+    this.waiting = deck.element.readyState < HTMLMediaElement.HAVE_FUTURE_DATA;
+    this.facts = null;
+    this.source.entered(deck.key!);
+    const song = deck.song!;
+    void factsOf(song.id).then((facts) => deck.song === song && deck === this.#deck && (this.facts = facts));
+    void this.#level(deck);
+    if (kept.isOutdated(song)) void kept.refresh(song);
+    media.showSong(this);
+    media.showPosition(this);
+  }
+
+  #startElement(deck: Deck): void {
+    this.source.started();
+    this.#progressAt = performance.now();
+    deck.element.play().catch((error: DOMException) => {
+      // AbortError: something else was loaded meanwhile. Failures to load come as "error" events.
+      if (error.name === 'NotAllowedError') this.pause();
+    });
+    media.showState(this);
+  }
+
+  async #level(deck: Deck): Promise<void> {
+    const song = deck.song;
+    if (!song) return;
+    if (!preferences.levelling) return deck.setLevel(1);
+    const gain = await this.#leveller.gainFor(song, this.source.inAlbum(deck.key));
+    if (deck.song === song && preferences.levelling) deck.setLevel(gain);
+  }
+
+  // ---- as time goes by
+
+  #look(): void {
+    const deck = this.#deck;
+    if (!deck?.song) return;
+    while (deck.advance()) this.#advance();
+    if (deck.key === this.source.entry()?.key && this.trouble === 'none') {
+      if (deck.timeS !== this.timeS) this.#progressAt = performance.now();
+      this.timeS = deck.timeS;
+      this.durationS = deck.durationS;
+      this.bufferedS = deck.bufferedS;
+    }
+    this.source.tick();
+    if (!this.playing) return;
+    if (performance.now() - this.#progressAt > stallMs)
+      return this.#isPausedFromOutside ? this.pause() : this.#failed();
+    if (deck.continues || this.#isCutOff(deck.durationS)) return;
+    if (deck.leftS < prefetchS) this.#prefetch();
+    if (deck.leftS < handoverS) this.#scheduleHandover();
+  }
+
+  /** A second end at the same position is the real one: the stored duration can be wrong. */
+  #isCutOff(endS: number): boolean {
+    const repeated = this.#cutOffAtS !== null && Math.abs(endS - this.#cutOffAtS) < 1;
+    return !repeated && endS < (this.song?.duration_ms ?? 0) / 1000 - cutOffS;
+  }
+
+  #prefetch(): void {
+    const idle = this.#idle!;
+    const entry = this.source.following(this.source.entry());
+    // After a handover the other deck is still playing its last moments.
+    if (!entry || !idle.element.paused || (idle.key === entry.key && idle.timeS === 0)) return;
+    idle.load(entry);
+    void this.#level(idle);
+  }
+
+  /** Starts the next song so that its first sample follows the last one of this. */
+  #scheduleHandover(): void {
+    const idle = this.#idle!;
+    const next = this.source.following(this.source.entry());
+    if (this.#handover || idle.element.readyState < HTMLMediaElement.HAVE_FUTURE_DATA) return;
+    if (!next || !this.#isPrefetched(next)) return;
+    this.#handover = setTimeout(
+      () => {
+        const called = performance.now();
+        idle.element.play().then(
+          () => this.#measureStart(idle, called),
+          () => {},
+        );
+        this.#active = 1 - this.#active;
+        this.#advance();
+      },
+      Math.max(0, (this.#deck!.leftS - this.#startLatencyS) * 1000),
+    );
+  }
+
+  #measureStart(deck: Deck, called: number): void {
+    requestAnimationFrame(() => {
+      const latency = (performance.now() - called) / 1000 - deck.timeS;
+      if (latency > 0 && latency < 0.2) this.#startLatencyS += 0.3 * (latency - this.#startLatencyS);
+    });
+  }
+
+  /** The active deck plays the following entry already. */
+  #advance(): void {
+    this.#handover = undefined;
+    this.#entered(0);
+  }
+
+  #sounding(): void {
+    this.waiting = false;
+    this.trouble = 'none';
+    this.#recovery.reset();
+    this.source.sounding();
+    if (this.#deck!.fellBack && this.song) void kept.convert(this.song);
+    media.showPosition(this);
+  }
+
+  #ended(): void {
+    while (this.#deck!.advance()) this.#advance();
+    const endS = this.#deck!.timeS;
+    if (this.#isCutOff(endS)) {
+      this.#cutOffAtS = this.timeS = endS;
+      return this.#failed();
+    }
+    this.source.ended();
+  }
+
+  #failed(): void {
+    if (!this.#deck!.song || !this.playing) return;
+    this.#progressAt = performance.now();
+    this.trouble = 'reconnecting';
+    this.waiting = true;
+    this.#recovery.failed(this.#deck!);
+  }
+
+  #giveUp(failure: Failure): void {
+    if (this.source.skip(failure)) return;
+    this.pause();
+    this.trouble = failure.trouble;
+  }
+
+  #reload(mode: Mode): void {
+    this.#deck!.reload(this.timeS, mode);
+    this.#startElement(this.#deck!);
+  }
+}
