@@ -166,6 +166,7 @@ Task<Result<std::vector<Song>>> StoredListeners::similar_songs(Principal who, It
   const auto mine = co_await annotations_.recent(std::move(who), deadline);
   auto ties = song_ties(profile, mine->history(0, kPlaysConsidered), lists);
   core::LookupRequest lookup;
+  lookup.best_effort = true;
   for (const auto& [id, tie] : ties) lookup.songs.push_back(id);
   keep_random(lookup.songs, kTiedSongsMax, random);
   KADENZA_CO_TRY(auto found, co_await library_.lookup(std::move(lookup), deadline));

@@ -190,6 +190,7 @@ core::Task<void> load_covers(Call& call, core::LookupRequest songs) {
     const auto batch = rest.first(std::min<std::size_t>(rest.size(), core::kPageLimitMax));
     rest = rest.subspan(batch.size());
     core::LookupRequest request;
+    request.best_effort = true;
     request.songs.assign(batch.begin(), batch.end());
     const auto found = co_await call.library().lookup(std::move(request), call.deadline());
     if (!found) break;  // an id without a version works too
