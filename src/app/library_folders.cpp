@@ -17,6 +17,7 @@
 #include "core/await_on.hpp"
 #include "core/base32.hpp"
 #include "core/blocking.hpp"
+#include "core/json_input.hpp"
 #include "core/message_json.hpp"
 #include "core/song_editor.hpp"
 #include "services/folders/file_reader.hpp"
@@ -29,6 +30,12 @@ namespace folders = services::folders;
 
 constexpr std::size_t kListedFilesPerPage = 5000;
 constexpr auto kProgressWait = std::chrono::milliseconds(500), kProgressPoll = std::chrono::milliseconds(10);
+/// Nodes come and go during a long restore.
+constexpr auto kRestoreListingLifetime = std::chrono::minutes(5);
+/// A count wakes the disks of all nodes, so metrics start one rarely, and for at most one part in kGaugesShare
+/// of the time.
+constexpr core::Duration kGaugesPeriodMin = std::chrono::minutes(1), kGaugesPeriodMax = std::chrono::hours(1);
+constexpr int kGaugesShare = 100;
 
 std::optional<std::string> folder_text(const boost::json::object& params, std::string_view name) {
   const auto* value = params.if_contains(name);
@@ -55,6 +62,13 @@ std::string path_in_base32(const std::string& path) {
   return core::base32_encode(std::vector<std::uint8_t>(path.begin(), path.end()));
 }
 
+core::Result<std::string> path_param(const boost::json::object& params, std::string_view name) {
+  const auto text = folder_text(params, name).value_or("");
+  std::vector<std::uint8_t> raw(text.size() * 5 / 8);
+  if (!core::base32_decode(text, raw)) return core::fail(core::Errc::kInvalidArgument, "invalid " + std::string(name));
+  return std::string(raw.begin(), raw.end());
+}
+
 boost::json::array messages_json(const std::vector<core::Message>& messages) {
   boost::json::array list;
   for (const core::Message& message : messages) list.emplace_back(core::with_message({}, message));
@@ -67,30 +81,63 @@ boost::json::value under_key(std::string_view key, boost::json::array list) {
   return answer;
 }
 
-void add_coverage(boost::json::object& folder, const folders::FolderCoverage& coverage) {
+boost::json::object covered_file_json(const folders::FolderCoverage::File& file) {
+  boost::json::object json{{"path", folders::display_path(file.path)},
+                           {"size", file.size},
+                           {"coverage", folders::kCoverageNames[static_cast<std::size_t>(file.state.coverage)]}};
+  if (file.song) json["song"] = file.song->text();
+  if (file.suspect) json["suspect"] = true;
+  if (!file.state.reason.empty()) json["reason"] = core::with_message({}, file.state.reason);
+  return json;
+}
+
+void add_coverage(boost::json::object& folder, const folders::FolderCoverage& coverage, const folders::Verdict& verdict) {
   boost::json::object counts;
   for (std::size_t i = 0; i < coverage.counts.size(); ++i) {
     counts[folders::kCoverageNames[i]] =
         boost::json::object{{"files", coverage.counts[i].files}, {"bytes", coverage.counts[i].bytes}};
   }
-  const auto rate = coverage.bytes_per_second;
+  const auto rate = verdict.copying ? coverage.bytes_per_second : 0;
   boost::json::object backup{{"possible", coverage.backup_possible},
-                             {"bytes_left", coverage.bytes_left},
+                             {"bytes_needed", coverage.bytes_needed},
+{"bytes_left", coverage.bytes_left},
                              {"bytes_per_second", rate},
                              {"seconds_left", nullptr}};
   if (rate > 0) backup["seconds_left"] = (coverage.bytes_left + rate - 1) / rate;
   folder["coverage"] = std::move(counts);
   folder["backup"] = std::move(backup);
-  folder["duplicate_bytes"] = coverage.duplicate_bytes;
+  // While the folder is offline, a stored copy is no duplicate.
+  const bool has_problem = folder.contains("problem");
+  folder["duplicate_bytes"] = has_problem ? 0 : coverage.duplicate_bytes;
+  folder["verdict"] = folders::Verdict::kStateNames[static_cast<std::size_t>(verdict.state)];
+  boost::json::array causes, suspects;
+  for (const auto& cause : verdict.causes) causes.emplace_back(core::with_message({{"kind", cause.kind}}, cause.detail));
+  for (const auto& file : coverage.suspect.files) suspects.emplace_back(covered_file_json(file));
+  folder["causes"] = std::move(causes);
+  folder["suspect"] = boost::json::object{{"count", coverage.suspect.count}, {"files", std::move(suspects)}};
+}
+
+void add_folder_findings(const std::string& path, const folders::Verdict& verdict, std::vector<Finding>& all) {
+  for (const auto& cause : verdict.causes) {
+    all.push_back({"folder", cause.kind == "damaged" ? Finding::Severity::kError : Finding::Severity::kWarning,
+                   core::message("folder_finding", "Library folder {}: {}", path, cause.detail)});
+  }
+  if (!verdict.causes.empty()) return;
+  all.push_back({"folder", Finding::Severity::kOk,
+                 verdict.state == folders::Verdict::State::kBackedUp
+                     ? core::message("folder_backed_up", "{} is backed up.", path)
+                     : core::message("folder_backing_up", "The backup of {} is in progress.", path)});
 }
 
 boost::json::object backup_file_json(const folders::BackupFile& entry) {
   boost::json::object file{{"path_base32", path_in_base32(entry.path)},
-                           {"size", entry.file.stamp.size},
-                           {"modified_ns", entry.file.stamp.modified_ns},
-                           {"deleted", entry.file.deleted},
+                           {"size", entry.stored.size},
+                           {"modified_ns", entry.modified_ns},
+                           {"deleted", entry.deleted},
                            {"song", entry.stored.id.text()},
                            {"hash", entry.stored.audio.text()}};
+  if (entry.unlisted) file["unlisted"] = true;
+  if (entry.outdated) file["outdated"] = core::with_message({}, *entry.outdated);
   if (entry.unavailable) file["unavailable"] = core::with_message({}, *entry.unavailable);
   if (const auto& rip = entry.other_rip) {
     file["other_rip"] = boost::json::object{{"hash", rip->audio.text()},
@@ -103,7 +150,7 @@ boost::json::object backup_file_json(const folders::BackupFile& entry) {
 }  // namespace
 
 void LibraryFolders::add_commands(distributed::control::ControlServer& control) {
-  const std::array<std::pair<const char*, Method>, 11> methods{{{"add", &LibraryFolders::add},
+  const std::array<std::pair<const char*, Method>, 13> methods{{{"add", &LibraryFolders::add},
                                                                 {"list", &LibraryFolders::list},
                                                                 {"progress", &LibraryFolders::progress},
                                                                 {"status", &LibraryFolders::status},
@@ -111,7 +158,9 @@ void LibraryFolders::add_commands(distributed::control::ControlServer& control) 
                                                                 {"scan", &LibraryFolders::scan},
                                                                 {"remove", &LibraryFolders::remove},
                                                                 {"prune", &LibraryFolders::prune},
-                                                                {"find", &LibraryFolders::find},
+                                                                {"accept", &LibraryFolders::accept},
+{"erase", &LibraryFolders::erase},
+{"find", &LibraryFolders::find},
                                                                 {"backup", &LibraryFolders::backup},
                                                                 {"read", &LibraryFolders::read}}};
   for (const auto& entry : methods) {
@@ -138,6 +187,7 @@ core::Task<void> LibraryFolders::start() {
 }
 
 core::Task<void> LibraryFolders::stop() {
+  co_await background_.stop();
   auto run = [this] { return service_->stop(); };
   co_await core::await_on(service_->context().strand, std::move(run));
 }
@@ -186,6 +236,61 @@ core::Task<bool> LibraryFolders::is_scanning() {
   co_return co_await core::await_on(service_->context().strand, std::move(ask));
 }
 
+core::Task<LibraryFolders::Examined> LibraryFolders::examine(std::shared_ptr<folders::Folder> folder) {
+  const core::Clock& clock = service_->context().clock;
+  const auto began = clock.now();
+  const auto progress = folder->progress();  // first, since a scan that ends meanwhile may not be counted
+  Examined examined;
+  examined.coverage = co_await folder->coverage(false);
+  examined.verdict = folders::judge(progress, examined.coverage);
+
+  Monitored& monitored = monitored_[progress.settings.id];
+  monitored.last_scan = progress.last_scan;
+  monitored.latest = monitored.earliest = began + std::max(kGaugesPeriodMin, kGaugesShare * (clock.now() - began));
+  if (examined.verdict.state == folders::Verdict::State::kBackedUp) monitored.latest += kGaugesPeriodMax;
+  monitored.gauges.stuck = examined.verdict.state == folders::Verdict::State::kStuck;
+  if (const auto& coverage = examined.coverage) {
+    monitored.gauges.pending_bytes = coverage->bytes_left;
+    monitored.gauges.suspect_files = coverage->suspect.count;
+    monitored.gauges.unreadable = coverage->gaps.count + progress.unreadable;
+  }
+  co_return examined;
+}
+
+core::Task<std::vector<views::FolderGauges>> LibraryFolders::gauges() {
+  auto collect = [this]() -> core::Task<std::vector<views::FolderGauges>> {
+    const auto now = service_->context().clock.now();
+    const auto selected = service_->select("");
+    std::vector<views::FolderGauges> all;
+    for (const auto& folder : *selected) {
+      const auto progress = folder->progress();
+      Monitored& monitored = monitored_[progress.settings.id];
+      monitored.gauges.id = progress.settings.id;
+      monitored.gauges.offline = progress.state == folders::FolderProgress::State::kOffline;
+      all.push_back(monitored.gauges);
+      if (now < (progress.last_scan != monitored.last_scan ? monitored.earliest : monitored.latest)) continue;
+      monitored.earliest = monitored.latest = now + kGaugesPeriodMax;  // until this count ends
+      auto count = [this, folder]() -> core::Task<void> { (void)co_await examine(folder); };
+      background_.spawn(std::move(count));
+    }
+    co_return all;
+  };
+  co_return co_await core::await_on(service_->context().strand, std::move(collect));
+}
+
+core::Task<std::vector<Finding>> LibraryFolders::findings() {
+  auto collect = [this]() -> core::Task<std::vector<Finding>> {
+    const auto selected = service_->select("");
+    std::vector<Finding> all;
+    for (const auto& folder : *selected) {
+      const auto examined = co_await examine(folder);
+      add_folder_findings(folder->state().settings.path, examined.verdict, all);
+    }
+    co_return all;
+  };
+  co_return co_await core::await_on(service_->context().strand, std::move(collect));
+}
+
 std::string LibraryFolders::login_of(const std::string& owner) const {
   const auto principal = service_->context().accounts.principal_of(owner);
   return principal ? principal->login() : std::string(core::owner_name(owner));
@@ -202,6 +307,8 @@ boost::json::object LibraryFolders::folder_json(const folders::Folder& folder, s
                            {"source", now.settings.configured ? "config" : "command"},
                            {"state", kStates[static_cast<std::size_t>(now.state)]},
                            {"watching", now.watching},
+{"all_files", now.settings.all_files},
+{"companions", now.settings.companions},
                            {"requested", now.requested},
                            {"completed", now.completed}};
   json["exclude"] = boost::json::array(now.settings.exclude.begin(), now.settings.exclude.end());
@@ -212,7 +319,7 @@ boost::json::object LibraryFolders::folder_json(const folders::Folder& folder, s
                           {"added", counts.added},         {"existing", counts.existing},
                           {"updated", counts.updated},     {"moved", counts.moved},
                           {"deleted", counts.deleted},     {"refused", counts.refused},
-                          {"unsettled", counts.unsettled}, {"released_bytes", counts.released_bytes}};
+                          {"suspect", counts.suspect}, {"unsettled", counts.unsettled}, {"released_bytes", counts.released_bytes}};
   if (now.problem) json["problem"] = core::with_message({}, *now.problem);
   if (now.last_scan) json["last_scan_ms"] = now.last_scan->time_since_epoch().count();
   return json;
@@ -231,6 +338,7 @@ LibraryFolders::Answer LibraryFolders::add(boost::json::object params) {
   request.owner = folder_text(params, "owner").value_or("");
   request.id = folder_text(params, "id").value_or("");
   request.encoding = folder_text(params, "encoding");
+  if (params.contains("all_files")) request.all_files = folder_flag(params, "all_files");
   if (params.contains("guess")) request.guess = folder_flag(params, "guess");
   if (const auto* patterns = params.if_contains("exclude"); patterns != nullptr && patterns->is_array()) {
     request.exclude.emplace();
@@ -281,10 +389,11 @@ LibraryFolders::Answer LibraryFolders::status(boost::json::object params) {
   for (const auto& folder : selected) {
     auto json =
         folder_json(*folder);  // first, so that "idle" never comes with the counts of an unfinished scan
-    const auto coverage = co_await folder->coverage(false);
+    const auto examined = co_await examine(folder);
+    const auto& coverage = examined.coverage;
     folders::FolderCoverage unknown;
     unknown.backup_possible = true;
-    add_coverage(json, coverage.value_or(unknown));
+    add_coverage(json, coverage.value_or(unknown), examined.verdict);
     if (!coverage) json["warnings"].as_array().emplace_back(core::with_message({}, coverage.error().detail));
     all.emplace_back(std::move(json));
   }
@@ -304,14 +413,7 @@ LibraryFolders::Answer LibraryFolders::files(boost::json::object params) {
   }
   boost::json::array page;
   for (; first < listed_files_.size() && page.size() < kListedFilesPerPage; ++first) {
-    const auto& file = listed_files_[first];
-    boost::json::object json{
-        {"path", folders::display_path(file.path)},
-        {"size", file.size},
-        {"coverage", folders::kCoverageNames[static_cast<std::size_t>(file.state.coverage)]}};
-    if (file.song) json["song"] = file.song->text();
-    if (!file.state.reason.empty()) json["reason"] = core::with_message({}, file.state.reason);
-    page.emplace_back(std::move(json));
+    page.emplace_back(covered_file_json(listed_files_[first]));
   }
   auto answer = under_key("files", std::move(page));
   if (first < listed_files_.size()) {
@@ -327,6 +429,12 @@ LibraryFolders::Answer LibraryFolders::scan(boost::json::object params) {
   KADENZA_CO_TRY(const auto selected, service_->select(folder_param(params)));
   boost::json::array all;
   for (const auto& folder : selected) {
+    if (folder_flag(params, "suspect")) {  // a repaired file may have the size and times of the damaged one
+      KADENZA_CO_TRY_VOID(co_await folder->state().list.load());
+      for (const auto& entry : folder->state().list->known().files()) {
+        if (entry.second.suspect && !entry.second.deleted) folder->read_again(entry.first);
+      }
+    }
     folder->request_scan(folder_flag(params, "full"), folder_flag(params, "release_copies"));
     all.emplace_back(folder_json(*folder));
   }
@@ -351,8 +459,31 @@ LibraryFolders::Answer LibraryFolders::prune(boost::json::object params) {
                              {"kept", pruned.kept},
                              {"released", pruned.released},
                              {"dry_run", dry_run}};
+  boost::json::array in_use;
+  for (const auto& used : pruned.in_use) {
+    in_use.emplace_back(boost::json::object{{"id", used.song.id.text()}, {"title", used.song.tags.title},
+        {"artist", used.song.tags.artist}, {"stars", used.stars}, {"playlist_entries", used.playlist_entries}});
+  }
+  answer["in_use"] = std::move(in_use);
   answer["songs"] = std::move(songs);
   answer["warnings"] = messages_json(pruned.warnings);
+  co_return answer;
+}
+
+LibraryFolders::Answer LibraryFolders::accept(boost::json::object params) {
+  KADENZA_CO_TRY(const auto path, path_param(params, "path_base32"));
+  KADENZA_CO_TRY(const auto accepted, co_await service_->accept(folder_param(params), path));
+  boost::json::object answer;
+  answer["accepted"] = accepted;
+  co_return answer;
+}
+
+LibraryFolders::Answer LibraryFolders::erase(boost::json::object params) {
+  const bool dry_run = folder_flag(params, "dry_run");
+  KADENZA_CO_TRY(const auto path, path_param(params, "path_base32"));
+  KADENZA_CO_TRY(const auto erased, co_await service_->erase(folder_param(params), path, dry_run));
+  boost::json::object answer{{"erased", erased.files}, {"bytes", erased.bytes}, {"complete", erased.complete}, {"dry_run", dry_run}};
+  answer["still_held"] = messages_json(erased.still_held);
   co_return answer;
 }
 
@@ -369,18 +500,29 @@ LibraryFolders::Answer LibraryFolders::find(boost::json::object params) {
 }
 
 LibraryFolders::Answer LibraryFolders::backup(boost::json::object params) {
+  const folders::Context& context = service_->context();
   KADENZA_CO_TRY(const auto found, co_await service_->find(folder_param(params), false));
-  const auto cursor = folder_text(params, "cursor").value_or("");
-  std::vector<std::uint8_t> raw(cursor.size() * 5 / 8);
-  if (!core::base32_decode(cursor, raw)) co_return core::fail(core::Errc::kInvalidArgument, "invalid cursor");
-  std::string after(raw.begin(), raw.end());
-  KADENZA_CO_TRY(const auto entries,
-                 co_await folders::backup_page(service_->context(), *found.list, std::move(after)));
+  KADENZA_CO_TRY(const auto after, path_param(params, "cursor"));
+  core::JsonInput input;
+  const folders::BackupQuery query{input.time(core::JsonInput::member(params, "at"), "at"), folder_flag(params, "suspect")};
+  KADENZA_CO_TRY_VOID(core::Result<void>(input.result()));
+  if (after.empty() || !restoring_ || restoring_->id != found.listed.id || restoring_->query != query ||
+      context.clock.now() > restoring_->valid_until) {
+    KADENZA_CO_TRY(auto fresh, co_await folders::list_backup(context, *found.list, query));
+    restoring_ = {found.listed.id, query, std::move(fresh), context.clock.now() + kRestoreListingLifetime};
+  }
+  const auto& listing = restoring_->listing;
+  boost::json::object answer{{"complete", listing.complete}, {"bytes", listing.bytes}, {"left_out", listing.left_out}};
   boost::json::array page;
-  for (const folders::BackupFile& entry : entries) page.emplace_back(backup_file_json(entry));
-  auto answer = under_key("files", std::move(page));
-  if (entries.size() == folders::kBackupPageFiles)
-    answer.as_object()["next"] = path_in_base32(entries.back().path);
+  auto next = std::ranges::upper_bound(listing.files, after, {}, &folders::BackupFile::path);
+  for (; next != listing.files.end() && page.size() < folders::kBackupPageFiles; ++next)
+    page.emplace_back(backup_file_json(*next));
+  answer["files"] = std::move(page);
+  if (next != listing.files.end()) {
+    answer["next"] = path_in_base32((next - 1)->path);
+  } else {
+    restoring_.reset();
+  }
   co_return answer;
 }
 
@@ -390,9 +532,13 @@ LibraryFolders::Answer LibraryFolders::read(boost::json::object params) {
   if (!song || !hash) co_return core::fail(core::Errc::kInvalidArgument, "“song” and “hash” must be ids");
   const core::ByteRange range{folder_number(params, "offset"), folder_number(params, "length")};
   KADENZA_CO_TRY(const auto bytes, co_await folders::read_backup(service_->context(), *song, *hash, range));
+  boost::json::object answer;
+  if (folder_flag(params, "raw")) {
+    answer["payload"] = std::string_view(reinterpret_cast<const char*>(bytes.data()), bytes.size());
+    co_return answer;
+  }
   auto encode = [&bytes] { return core::base32_encode(bytes); };
   const auto text = co_await core::run_on(service_->context().blocking, std::move(encode));
-  boost::json::object answer;
   answer["bytes"] = text;
   co_return answer;
 }

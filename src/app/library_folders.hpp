@@ -2,7 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -10,8 +12,11 @@
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 
+#include "app/doctor/checks.hpp"
+#include "core/background.hpp"
 #include "distributed/control/control_server.hpp"
 #include "services/folders/folder_service.hpp"
+#include "services/folders/verdict.hpp"
 #include "views/folder_source.hpp"
 
 namespace kadenza::app {
@@ -21,7 +26,7 @@ namespace kadenza::app {
 class LibraryFolders final : public views::FolderSource {
  public:
   explicit LibraryFolders(std::unique_ptr<services::folders::FolderService> service)
-      : service_(std::move(service)) {}
+      : service_(std::move(service)), background_(service_->context().strand, core::Background::OnException::kLog) {}
 
   /// Before the control server starts.
   void add_commands(distributed::control::ControlServer& control);
@@ -32,6 +37,9 @@ class LibraryFolders final : public views::FolderSource {
   core::Task<void> start_scan() override;
   core::Task<bool> is_scanning() override;
   core::Task<SongFiles> song_files() override;
+  core::Task<std::vector<views::FolderGauges>> gauges() override;
+  /// For `kadenza doctor`.
+  core::Task<std::vector<Finding>> findings();
 
  private:
   using Answer = core::Task<core::Result<boost::json::value>>;
@@ -47,10 +55,19 @@ class LibraryFolders final : public views::FolderSource {
   Answer scan(boost::json::object params);
   Answer remove(boost::json::object params);
   Answer prune(boost::json::object params);
+  Answer accept(boost::json::object params);
+  Answer erase(boost::json::object params);
   Answer find(boost::json::object params);
   Answer backup(boost::json::object params);
   Answer read(boost::json::object params);
   Answer trash(boost::json::object params);
+
+  struct Examined {
+    core::Result<services::folders::FolderCoverage> coverage;
+    services::folders::Verdict verdict;
+  };
+  /// Also updates the folder's gauges.
+  core::Task<Examined> examine(std::shared_ptr<services::folders::Folder> folder);
 
   std::string login_of(const std::string& owner) const;
   /// With the counts of the `awaited` scan, if that has ended.
@@ -61,6 +78,21 @@ class LibraryFolders final : public views::FolderSource {
   /// Of the `folder.files` whose pages are being read.
   std::string listed_id_;
   std::vector<services::folders::FolderCoverage::File> listed_files_;
+  /// Likewise of `folder.backup`.
+  struct Restoring {
+    std::string id;
+    services::folders::BackupQuery query;
+    services::folders::BackupListing listing;
+    core::Instant valid_until;
+  };
+  std::optional<Restoring> restoring_;
+  struct Monitored {
+    views::FolderGauges gauges;
+    std::optional<core::WallTime> last_scan;
+    core::Instant earliest{}, latest{};  ///< of the next count: after another scan, and without one
+  };
+  std::map<std::string, Monitored> monitored_;  ///< by id
+  core::Background background_;
 };
 
 }  // namespace kadenza::app

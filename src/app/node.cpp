@@ -449,6 +449,7 @@ Result<void> Node::Parts::start_control(const interface::ServeOptions& options) 
                                                   .media_program = media_program(),
                                                   .library = *library,
                                                   .health = *health,
+                                                  .folders = *folders,
                                                   .https = *https,
                                                   .cluster = cluster.get(),
                                                   .domain = cluster_domain.get(),

@@ -11,6 +11,7 @@
 #include "core/base32.hpp"
 #include "core/replace_file.hpp"
 #include "interface/command_line.hpp"
+#include "interface/folder/folder_command.hpp"
 #include "interface/i18n.hpp"
 #include "interface/node_socket.hpp"
 #include "interface/secret_input.hpp"
@@ -102,6 +103,11 @@ ExitCode run_invite(const CommandLine& line, Console& console) {
               << "\n  " << command << '\n'
               << tr("If it has the Debian package, run this instead:") << "\n  sudo kadenza-setup --join "
               << text_of(*answer, "token") << '\n';
+  if (const auto bytes = folder_backup_bytes(line); bytes > 0) {
+    console.err << trf("Tell its owner that the backup of your library folders takes up to {} there.",
+                       format_bytes(static_cast<double>(bytes)))
+                << '\n';
+  }
   if (std::ranges::all_of(list_of(*answer, "addresses"), names_loopback)) {
     console.err << tr("Only nodes on this machine can use it: others cannot reach this one. Start it with "
                       "--rpc 0.0.0.0:4748 (for IPv6, [::]:4748) and invite again.")

@@ -66,18 +66,36 @@ bool send_all(int socket, std::string_view text) {
   return true;
 }
 
-/// Up to the end of the line; empty when there is none.
-std::string receive_line(int socket) {
+/// Up to the end of the line; empty when there is none. `rest` gets what was read beyond it.
+std::string receive_line(int socket, std::vector<std::uint8_t>& rest) {
   std::string line;
   char piece[16384];
   while (line.size() < kAnswerBytesMax) {
     const ssize_t received = ::recv(socket, piece, sizeof piece, 0);
     if (received < 0 && errno == EINTR) continue;
     if (received <= 0) return {};
-    line.append(piece, static_cast<std::size_t>(received));
-    if (line.back() == '\n') return line;
+    const std::string_view text(piece, static_cast<std::size_t>(received));
+    const auto end = text.find('\n');
+    line.append(text.substr(0, end));
+    if (end == std::string_view::npos) continue;
+    rest.assign(text.begin() + end + 1, text.end());
+    return line;
   }
   return {};
+}
+
+/// Reads until `bytes` has `size`.
+bool receive_payload(int socket, std::vector<std::uint8_t>& bytes, std::size_t size) {
+  if (size > kAnswerBytesMax) return false;
+  std::size_t filled = bytes.size();
+  bytes.resize(size);
+  while (filled < size) {
+    const ssize_t received = ::recv(socket, bytes.data() + filled, size - filled, MSG_WAITALL);
+    if (received < 0 && errno == EINTR) continue;
+    if (received <= 0) return false;
+    filled += static_cast<std::size_t>(received);
+  }
+  return true;
 }
 
 core::Result<json::value> parse_control_answer(const std::string& line) {
@@ -96,12 +114,23 @@ core::Result<json::value> parse_control_answer(const std::string& line) {
 
 core::Result<json::value> ask_node(const std::filesystem::path& data, std::string_view method,
                                    json::object params) {
+  std::vector<std::uint8_t> none;
+  return ask_node(data, method, std::move(params), none);
+}
+
+core::Result<json::value> ask_node(const std::filesystem::path& data, std::string_view method,
+                                   json::object params, std::vector<std::uint8_t>& payload) {
   KADENZA_TRY(const core::UniqueFd socket, connect_to(data));
   const json::value request{{"version", kVersion}, {"method", method}, {"params", std::move(params)}};
   if (!send_all(socket.get(), json::serialize(request) + "\n")) {
     return fail(Errc::kUnavailable, tr("The node stopped before it responded."));
   }
-  return parse_control_answer(receive_line(socket.get()));
+  auto answer = parse_control_answer(receive_line(socket.get(), payload));
+  const auto* size = answer && answer->is_object() ? answer->get_object().if_contains("payload") : nullptr;
+  if (size != nullptr && size->is_int64() &&
+      !receive_payload(socket.get(), payload, static_cast<std::size_t>(size->get_int64())))
+    return fail(Errc::kUnavailable, tr("The node stopped before it responded."));
+  return answer;
 }
 
 std::string text_of(const json::value& answer, std::string_view key) {

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <ostream>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <boost/json/array.hpp>
 #include <boost/json/object.hpp>
@@ -18,6 +20,9 @@ namespace kadenza::interface {
 /// Blocking. kUnavailable: no node runs there; kForbidden: it is another account's; what the node answered.
 core::Result<boost::json::value> ask_node(const std::filesystem::path& data, std::string_view method,
                                           boost::json::object params);
+/// The same for a method whose answer is followed by raw bytes.
+core::Result<boost::json::value> ask_node(const std::filesystem::path& data, std::string_view method,
+                                          boost::json::object params, std::vector<std::uint8_t>& payload);
 
 /// A text of an answer, fit for a terminal; empty when it is not there.
 std::string text_of(const boost::json::value& answer, std::string_view key);

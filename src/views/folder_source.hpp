@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <utility>
 #include <vector>
@@ -10,6 +11,13 @@
 #include "core/task.hpp"
 
 namespace kadenza::views {
+
+/// What monitoring needs to know of one folder.
+struct FolderGauges {
+  std::string id;
+  bool offline = false, stuck = false;
+  std::uint64_t pending_bytes = 0, suspect_files = 0, unreadable = 0;
+};
 
 /// This node's library folders. HTTP can look at them and rescan them, but never add one. Thread-safe.
 class FolderSource {
@@ -21,6 +29,8 @@ class FolderSource {
   /// Starts a scan of every folder. Requests that arrive during a scan share the next one.
   virtual core::Task<void> start_scan() = 0;
   virtual core::Task<bool> is_scanning() = 0;
+  /// As last counted, without waiting for other nodes. Starts a new count if that one is old.
+  virtual core::Task<std::vector<FolderGauges>> gauges() = 0;
 
   using SongFiles = std::vector<std::pair<std::string, core::SongId>>;
   /// The relative path of each song in the folders of all nodes, as far as their lists can be read.

@@ -4,6 +4,7 @@
 
 #include "views/answer.hpp"
 #include "views/domain_source.hpp"
+#include "views/folder_metrics.hpp"
 #include "views/folder_source.hpp"
 #include "views/handlers.hpp"
 #include "views/health_source.hpp"
@@ -64,6 +65,10 @@ core::Task<Response> get_metrics(Environment& environment, Request& request) {
         "kadenza_domain_certificate_expiry_timestamp_seconds", std::chrono::system_clock::to_time_t(*end));
   }
   if (environment.scrobbling != nullptr) text += scrobbling_metrics(*environment.scrobbling);
+  if (environment.folders != nullptr) {
+    const auto folders = co_await environment.folders->gauges();
+    text += folder_metrics(folders);
+  }
   auto response =
       text_response(http::status::ok, "text/plain; version=0.0.4; charset=utf-8", std::move(text));
   response.add("Cache-Control", "no-store");

@@ -390,6 +390,7 @@ std::vector<Finding> diagnose(const NodeFacts& facts) {
     check_issuers(*facts.cluster, {all, "issuer"});
   }
   check_replication(facts, {all, "replication"});
+  all.insert(all.end(), facts.folders.begin(), facts.folders.end());
   check_certificates(facts, {all, "certificate"});
   all.insert(all.end(), facts.domain.begin(), facts.domain.end());
   check_clock(facts, {all, "clock"});

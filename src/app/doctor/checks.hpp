@@ -60,6 +60,7 @@ struct NodeFacts {
   std::optional<core::WallTime> https_end;  ///< none: no HTTPS
   std::optional<ClusterFacts> cluster;      ///< none: --standalone
   std::vector<Finding> domain;
+  std::vector<Finding> folders = {};
 };
 
 /// At least one finding for each check that applies, the worst first. Pure.

@@ -81,6 +81,7 @@ core::Task<NodeFacts> Doctor::gather() {
 core::Task<void> Doctor::gather_health(NodeFacts& facts) {
   facts.health = co_await parts_.health.check();
   facts.audio_disk = parts_.health.disk().state;
+  facts.folders = co_await parts_.folders.findings();
 }
 
 void Doctor::read_files(NodeFacts& facts) const {

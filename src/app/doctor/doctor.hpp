@@ -14,6 +14,7 @@
 #include "app/domain/domain.hpp"
 #include "app/health_monitor.hpp"
 #include "app/https.hpp"
+#include "app/library_folders.hpp"
 #include "core/clock.hpp"
 #include "core/network.hpp"
 #include "core/task.hpp"
@@ -31,6 +32,7 @@ class Doctor {
     std::filesystem::path media_program;
     services::library::LocalLibrary& library;
     HealthMonitor& health;
+    LibraryFolders& folders;
     const Https& https;
     Cluster* cluster;        ///< null: --standalone
     Domain* domain;          ///< likewise

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "distributed/control/control_server.hpp"
 
+#include <array>
 #include <cerrno>
 #include <map>
 #include <system_error>
@@ -63,6 +64,15 @@ Result<json::value> to_request(std::string_view line, std::string& method, json:
     return fail(Errc::kInvalidArgument, R"(a request is one line: {"version":1,"method":"…","params":{…}})");
   }
   return json::value();
+}
+
+/// A result's "payload" is any bytes. They follow the line, which has their number instead.
+json::string take_payload(Result<json::value>& result) {
+  auto* member = result && result->is_object() ? result->get_object().if_contains("payload") : nullptr;
+  if (member == nullptr || !member->is_string()) return {};
+  json::string payload = std::move(member->get_string());
+  *member = payload.size();
+  return payload;
 }
 
 json::object to_answer(Result<json::value> result) {
@@ -177,8 +187,11 @@ Task<void> ControlServer::State::converse(stream_protocol::socket accepted) {
   } else {
     result = co_await answer(std::string_view(line).substr(0, length - 1));
   }
+  const json::string payload = take_payload(result);
   const std::string reply = json::serialize(to_answer(std::move(result))) + '\n';
-  co_await asio::async_write(*socket, asio::buffer(reply), core::kAwaitTuple);
+  const std::array buffers{asio::const_buffer(reply.data(), reply.size()),
+                           asio::const_buffer(payload.data(), payload.size())};
+  co_await asio::async_write(*socket, buffers, core::kAwaitTuple);
 }
 
 Task<Result<json::value>> ControlServer::State::answer(std::string_view line) {

@@ -6,6 +6,6 @@ kadenza_library(kadenza_distributed_document
   LINK kadenza_services_document kadenza_proto_documents kadenza_core fmt)
 
 kadenza_library(kadenza_distributed_documents
-  SOURCES copies.cpp document_handoff.cpp document_repair.cpp documents.cpp large_states.cpp read_proof.cpp
+  SOURCES copies.cpp document_backup.cpp document_handoff.cpp document_repair.cpp documents.cpp large_states.cpp read_proof.cpp
   LINK kadenza_distributed_document kadenza_distributed_messages kadenza_distributed_placement kadenza_distributed_repair
        kadenza_distributed_catalogue kadenza_services_documents kadenza_core)

@@ -262,6 +262,7 @@ core::Task<Result<Documents::Seen>> Documents::edit_locked(core::DocumentId id, 
   if (!parts_.copies.held().find(key_of(id))) large_states_->remember(id, changed->state);
   if (last_writes_.size() >= kWritersMax) last_writes_.clear();
   last_writes_[id] = *last;
+  confirmations_.erase(id);
   // A node that is cut off does not wait for the others a second time.
   auto order = std::move(reading.responders);
   const bool cut_off = !seen.complete && order.size() < parts_.settings.write_quorum_of(parts_.enrolled());

@@ -93,6 +93,9 @@ class Documents : public std::enable_shared_from_this<Documents> {
   core::Task<core::Result<Seen>> edit(core::DocumentId id, Change change, core::Deadline deadline,
                                       Fallback fallback);
 
+  /// As Store::back_up(). A node's confirmation is remembered until the next edit here, an hour at most.
+  core::Task<bool> back_up(core::DocumentId id, core::Deadline deadline);
+
   /// Whether the members that seem online are a write quorum, and at least half of all.
   bool has_quorum() const;
 
@@ -129,6 +132,7 @@ class Documents : public std::enable_shared_from_this<Documents> {
                                            core::Deadline deadline);
   core::Task<core::Result<Seen>> edit_locked(core::DocumentId id, Change change, Fallback fallback,
                                              core::Deadline deadline);
+  core::Task<bool> back_up_here(core::DocumentId id, core::Deadline deadline);
   core::Task<placement::Order> order_of(core::DocumentId id, core::Deadline deadline);
   core::Task<core::Result<std::size_t>> write(core::DocumentId id, std::shared_ptr<const Outgoing> document,
                                               placement::Order order, core::Receipt receipt,
@@ -154,6 +158,12 @@ class Documents : public std::enable_shared_from_this<Documents> {
   const std::shared_ptr<LargeStates> large_states_;
   core::SeededRandom random_;
   std::map<core::DocumentId, crdt::Stamp> last_writes_;  ///< of this node's writers
+  struct Confirmation {
+    core::NodeId by;
+    core::Instant until;
+    std::optional<crdt::Stamp> last_write;  ///< of this node, which it included
+  };
+  std::map<core::DocumentId, Confirmation> confirmations_;
   std::array<std::unique_ptr<Lock>, kLocks> locks_;
 };
 

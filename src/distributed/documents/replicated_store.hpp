@@ -33,6 +33,10 @@ class ReplicatedStore final : public services::listeners::Store {
     co_return read;
   }
 
+  core::Task<bool> back_up(std::string name, core::Deadline deadline) override {
+    return documents_.back_up(document_id(name), deadline);
+  }
+
  private:
   Documents& documents_;
 };

@@ -6,19 +6,25 @@
 #include <filesystem>
 #include <functional>
 #include <memory>
+#include <optional>
+#include <ostream>
 #include <string>
 #include <system_error>
 #include <utility>
 #include <vector>
 
 #include <boost/json/serialize.hpp>
+#include <unistd.h>
 
+#include "core/base32.hpp"
+#include "core/message_json.hpp"
 #include "interface/command_line.hpp"
 #include "interface/folder/folder_view.hpp"
 #include "interface/folder/restore_command.hpp"
 #include "interface/i18n.hpp"
 #include "interface/node_socket.hpp"
 #include "interface/progress.hpp"
+#include "interface/secret_input.hpp"
 #include "middleware/user_folders.hpp"
 
 namespace kadenza::interface {
@@ -26,9 +32,10 @@ namespace {
 
 struct FolderOptions {
   std::string folder, owner, id, encoding;
+  std::optional<std::string> at;
   std::vector<std::string> exclude;
   bool guess = false, release_copies = false, full = false, no_wait = false, files = false, all = false;
-  bool no_guess = false, forget = false;
+  bool no_guess = false, forget = false, all_files = false, no_all_files = false, check = false, confirmed = false;
   RestoreOptions restore;
 };
 
@@ -78,6 +85,10 @@ core::Result<boost::json::value> await_folder_scan(const CommandLine& line, Cons
   }
 }
 
+std::unexpected<core::Error> not_confirmed() {
+  return core::fail(core::Errc::kConflict, tr("Nothing was deleted. Confirm at a terminal, or add --yes."));
+}
+
 bool has_folder_problem(const boost::json::value& folder) {
   return folder.as_object().contains("problem");
 }
@@ -96,11 +107,13 @@ ExitCode run_folder_add(const CommandLine& line, const FolderOptions& options, C
                              {"release_copies", options.release_copies},
                              {"visible", std::filesystem::is_directory(path, ignored)}};
   if (options.guess || options.no_guess) params["guess"] = options.guess;
+  if (options.all_files || options.no_all_files) params["all_files"] = options.all_files;
   if (!options.encoding.empty()) params["encoding"] = valid_utf8(options.encoding);
   boost::json::array exclude;
   for (const auto& pattern : options.exclude) exclude.emplace_back(valid_utf8(pattern));
   if (!exclude.empty()) params["exclude"] = std::move(exclude);
   auto folder = ask_node(line.data_folder(), "folder.add", std::move(params));
+  if (folder && !line.client.json) print_backup_scope(console, *folder);
   if (folder && !options.no_wait) folder = await_folder_scan(line, console, *folder);
   return show_folder_answer(line, console, folder, [&](const boost::json::value& added) {
     if (!options.no_wait) print_scan_result(console, added);
@@ -158,13 +171,19 @@ ExitCode run_folder_status(const CommandLine& line, const FolderOptions& options
         return failed(console, listed.error(), line.client.json);
     }
   }
-  return show_folder_answer(line, console, answer, [&](const boost::json::value& status) {
+  const auto shown = show_folder_answer(line, console, answer, [&](const boost::json::value& status) {
     if (list_of(status, "folders").empty()) print_folder_list(console, status);
     for (const auto& folder : list_of(status, "folders")) {
       print_folder_status(console, folder);
       for (const auto& file : list_of(folder, "files")) print_folder_file(console, file);
     }
   });
+  if (!answer || !options.check) return shown;
+  const auto is_safe = [](const boost::json::value& folder) {
+    return text_of(folder, "verdict") == "backed_up" && list_of(folder, "causes").empty();
+  };
+  const auto& folders = list_of(*answer, "folders");
+  return !folders.empty() && std::ranges::all_of(folders, is_safe) ? ExitCode::kOk : ExitCode::kFailed;
 }
 
 ExitCode run_folder_remove(const CommandLine& line, const FolderOptions& options, Console& console) {
@@ -186,12 +205,32 @@ ExitCode run_folder_remove(const CommandLine& line, const FolderOptions& options
   });
 }
 
+void print_songs_in_use(const boost::json::value& pruned, std::ostream& out) {
+  for (const auto& song : list_of(pruned, "in_use")) {
+    out << trf("In use: {} – {} (stars: {}, playlist entries: {})", text_of(song, "artist"), text_of(song, "title"),
+               number_at(song, "/stars"), number_at(song, "/playlist_entries")) << '\n';
+  }
+}
+
+/// Asks only at a terminal, so that scripts keep working: the songs go to the trash.
+core::Result<void> confirm_prune(const CommandLine& line, const FolderOptions& options, Console& console) {
+  if (options.confirmed || options.restore.dry_run || line.client.json || ::isatty(STDIN_FILENO) == 0) return {};
+  const boost::json::object params{{"folder", folder_selector(options.folder)}, {"all", options.all}, {"dry_run", true}};
+  KADENZA_TRY(const auto planned, ask_node(line.data_folder(), "folder.prune", params));
+  print_songs_in_use(planned, console.err);
+  if (list_of(planned, "in_use").empty() || confirms(console, tr("Remove these songs too? [y/N] "))) return {};
+  return not_confirmed();
+}
+
 ExitCode run_folder_prune(const CommandLine& line, const FolderOptions& options, Console& console) {
+  if (const auto confirmed = confirm_prune(line, options, console); !confirmed)
+    return failed(console, confirmed.error(), line.client.json);
   const auto answer = ask_node(line.data_folder(), "folder.prune",
                                {{"folder", folder_selector(options.folder)},
                                 {"all", options.all},
                                 {"dry_run", options.restore.dry_run}});
   return show_folder_answer(line, console, answer, [&](const boost::json::value& pruned) {
+    print_songs_in_use(pruned, console.out);
     for (const auto& song : list_of(pruned, "songs"))
       console.out << text_of(song, "artist") << " – " << text_of(song, "title") << '\n';
     const auto removed = number_at(pruned, "/removed"), kept = number_at(pruned, "/kept");
@@ -211,6 +250,112 @@ ExitCode run_folder_prune(const CommandLine& line, const FolderOptions& options,
   });
 }
 
+/// A file or directory in one of this node's folders.
+struct FolderPlace {
+  std::string id, root;
+  std::string path;  ///< relative; empty for the whole folder
+
+  boost::json::object params() const {
+    return {{"folder", id}, {"path_base32", core::base32_encode(std::vector<std::uint8_t>(path.begin(), path.end()))}};
+  }
+};
+
+/// `given` is a folder's id or a path, which need not exist; empty means the only folder.
+core::Result<FolderPlace> find_place(const CommandLine& line, const std::string& given) {
+  KADENZA_TRY(const auto answer, ask_node(line.data_folder(), "folder.progress", {}));
+  const auto& folders = list_of(answer, "folders");
+  for (const auto& folder : folders) {
+    FolderPlace place{text_of(folder, "id"), std::string(folder.at("path").as_string()), {}};
+    if (given == place.id || (given.empty() && folders.size() == 1)) return place;
+    if (given.empty()) continue;
+    // Either may have been given through a link.
+    std::error_code ignored;
+    const std::filesystem::path whole = absolute_folder(given);
+    for (auto above = whole; above.has_relative_path(); above = above.parent_path()) {
+      if (above != place.root && !std::filesystem::equivalent(above, place.root, ignored)) continue;
+      if (above != whole) place.path = whole.lexically_relative(above).string();
+      return place;
+    }
+  }
+  return core::fail(core::Errc::kNotFound,
+                    tr("Give the whole path of a library folder of this node, or of a file in one. See “kadenza folder list”."));
+}
+
+/// Scans the folder, reading its suspect files again. Fails if it is offline.
+core::Result<void> rescan_suspects(const CommandLine& line, const FolderPlace& place, Console& console) {
+  const boost::json::object params{{"folder", place.id}, {"suspect", true}};
+  KADENZA_TRY(const auto begun, ask_node(line.data_folder(), "folder.scan", params));
+  KADENZA_TRY(const auto folder, await_folder_scan(line, console, list_of(begun, "folders").at(0)));
+  if (has_folder_problem(folder)) return core::fail(core::Errc::kConflict, core::message_in(folder.at("problem")));
+  return {};
+}
+
+core::Result<boost::json::value> repair_place(const CommandLine& line, const FolderOptions& options, Console& console) {
+  KADENZA_TRY(const auto place, find_place(line, options.folder));
+  KADENZA_TRY_VOID(rescan_suspects(line, place, console));  // the owner may have replaced a file meanwhile
+  auto restore = options.restore;
+  restore.data = line.data_folder();
+  restore.folder = place.id;
+  restore.to = place.root;
+  restore.json = line.client.json;
+  auto report = repair_files(restore, place.path, console);
+  if (report && !restore.dry_run) (void)rescan_suspects(line, place, console);  // only brings the status up to date
+  return report;
+}
+
+ExitCode run_folder_repair(const CommandLine& line, const FolderOptions& options, Console& console) {
+  const auto answer = repair_place(line, options, console);
+  const auto shown = show_folder_answer(line, console, answer, [&](const boost::json::value& report) {
+    for (const auto& file : list_of(report, "files")) {
+      const auto path = text_of(file, "path"), kept = text_of(file, "kept_as");
+      console.out << (kept.empty() ? path : trf("Repaired {}. The damaged file is now {}.", path, kept)) << '\n';
+    }
+    const auto done = number_at(report, "/repaired"), left = number_at(report, "/failed");
+    console.out << (options.restore.dry_run ? trf("{} to repair, {} not repairable", done, left)
+                                            : trf("{} repaired, {} not repaired", done, left)) << '\n';
+  });
+  return answer && number_at(*answer, "/failed") > 0 ? ExitCode::kFailed : shown;
+}
+
+ExitCode run_folder_accept(const CommandLine& line, const FolderOptions& options, Console& console) {
+  const auto place = find_place(line, options.folder);
+  if (!place) return failed(console, place.error(), line.client.json);
+  const auto answer = ask_node(line.data_folder(), "folder.accept", place->params());
+  return show_folder_answer(line, console, answer, [&](const boost::json::value& done) {
+    console.out << trf("Changes accepted: {}.", number_at(done, "/accepted")) << '\n';
+  });
+}
+
+void print_erased(const boost::json::value& answer, std::ostream& out) {
+  const auto count = number_at(answer, "/erased");
+  const auto size = format_bytes(static_cast<double>(number_at(answer, "/bytes")));
+  out << (flag_at(answer, "/dry_run")
+              ? trf("Files and versions to erase from the backup: {} ({}).", count, size)
+              : trf("Files and versions erased from the backup: {} ({}). The path is now excluded; nothing in the folder was changed.", count, size)) << '\n';
+  for (const auto& holder : list_of(answer, "still_held")) out << printable(translated(core::message_in(holder))) << '\n';
+}
+
+core::Result<boost::json::value> erase_place(const CommandLine& line, const FolderOptions& options, Console& console) {
+  KADENZA_TRY(const auto place, find_place(line, options.folder));
+  if (options.restore.dry_run || !options.confirmed) {
+    auto params = place.params();
+    params["dry_run"] = true;
+    auto planned = ask_node(line.data_folder(), "folder.erase", std::move(params));
+    if (!planned || options.restore.dry_run) return planned;
+    print_erased(*planned, console.err);
+    if (!confirms(console, tr("Delete these files from every node? This cannot be undone. [y/N] "))) return not_confirmed();
+  }
+  return ask_node(line.data_folder(), "folder.erase", place.params());
+}
+
+ExitCode run_folder_erase(const CommandLine& line, const FolderOptions& options, Console& console) {
+  const auto answer = erase_place(line, options, console);
+  const auto shown = show_folder_answer(line, console, answer, [&](const boost::json::value& erased) { print_erased(erased, console.out); });
+  if (!answer || flag_at(*answer, "/complete")) return shown;
+  console.err << tr("A node that is offline may still have a copy. Run this again when it is back.") << '\n';
+  return ExitCode::kFailed;
+}
+
 using FolderRunner = ExitCode (*)(const CommandLine&, const FolderOptions&, Console&);
 
 ExitCode run_folder_list(const CommandLine& line, const FolderOptions&, Console& console) {
@@ -227,10 +372,26 @@ ExitCode run_restore_with(const CommandLine& line, const FolderOptions& options,
   restore.folder = folder_selector(options.folder);
   if (!restore.to.empty()) restore.to = absolute_folder(restore.to);
   restore.json = line.client.json;
+  if (options.at) {
+    const auto at = parse_restore_date(*options.at);
+    if (!at) return misused(console, at.error(), line.client.json);
+    restore.at = *at;
+  }
   return run_folder_restore(restore, console);
 }
 
 }  // namespace
+
+std::uint64_t folder_backup_bytes(const CommandLine& line) {
+  const auto own = ask_node(line.data_folder(), "folder.progress", {}).value_or(nullptr);
+  std::uint64_t bytes = 0;
+  for (const auto& folder : list_of(own, "folders")) {
+    const auto found = ask_node(line.data_folder(), "folder.find", {{"folder", text_of(folder, "id")}});
+    // The first scan may still be running.
+    bytes += std::max(number_at(found.value_or(nullptr), "/bytes"), number_at(folder, "/scan/bytes"));
+  }
+  return bytes;
+}
 
 void add_folder_command(CommandLine& line) {
   const auto options = std::make_shared<FolderOptions>();
@@ -269,6 +430,8 @@ void add_folder_command(CommandLine& line) {
       ->take_all()
       ->expected(1)
       ->allow_extra_args(false);
+  add->add_flag("--all-files", options->all_files, tr("Back up every file, not only music and what belongs to it"));
+  add->add_flag("--no-all-files", options->no_all_files, tr("Undo --all-files"))->excludes("--all-files");
   add->add_flag("--guess", options->guess, tr("Take missing names from the paths (default)"));
   add->add_flag("--no-guess", options->no_guess, tr("Refuse files without a title or artist"))
       ->excludes("--guess");
@@ -284,6 +447,7 @@ void add_folder_command(CommandLine& line) {
       command("status", tr("Show the scan, the backup and what could be restored"), run_folder_status);
   selector(status);
   status->add_flag("--files", options->files, tr("List every file"));
+  status->add_flag("--check", options->check, tr("Exit with 1 unless everything is backed up and undamaged"));
 
   auto* scan = command("scan", tr("Look for changes now"), run_folder_scan);
   selector(scan);
@@ -299,6 +463,7 @@ void add_folder_command(CommandLine& line) {
   selector(restore);
   restore->add_option("--to", options->restore.to, tr("Where to write (default: the original path)"))
       ->type_name(tr("FOLDER"));
+  restore->add_option_function<std::string>("--at", [options](const std::string& date) { options->at = date; }, tr("Write the folder as it was then, within the last 30 days"))->type_name(tr("DATE"));
   restore->add_flag("--skip-deleted", options->restore.skip_deleted,
                     tr("Leave out files that were deleted from the folder"));
   restore->add_flag("--other-rips", options->restore.other_rips,
@@ -311,6 +476,18 @@ void add_folder_command(CommandLine& line) {
   selector(prune);
   prune->add_flag("--all", options->all, tr("Also remove the songs that have a copy"));
   dry_run(prune);
+
+  const auto place = [&options](CLI::App* of) {
+    return of->add_option("PATH", options->folder, tr("A file or directory in a library folder"));
+  };
+  auto* repair = command("repair", tr("Replace damaged files with their good versions from the backup"), run_folder_repair);
+  place(repair);
+  dry_run(repair);
+  place(command("accept", tr("Keep a change that was taken for damage"), run_folder_accept))->required();
+  auto* erase = command("erase", tr("Delete a file's backup from every node now, and exclude the file"), run_folder_erase);
+  place(erase)->required();
+  dry_run(erase);
+  for (CLI::App* asking : {prune, erase}) asking->add_flag("--yes", options->confirmed, tr("Do not ask"));
   for (CLI::App* added : commands) line.add_node_options(*added);
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "interface/folder/folder_view.hpp"
 
+#include <algorithm>
 #include <string>
 
 #include "core/message_json.hpp"
@@ -16,7 +17,15 @@ const char* folder_state_label(const boost::json::value& folder) {
   if (state == "scanning") return tr("Scanning");
   if (state == "offline") return tr("Offline");
   if (state == "waiting") return tr("Waiting");
-  return tr("Up to date");
+  return tr("Scanned");
+}
+
+const char* verdict_label(const boost::json::value& folder) {
+  const std::string verdict = text_of(folder, "verdict");
+  if (verdict == "backed_up") return list_of(folder, "causes").empty() ? tr("Backed up") : tr("Backed up, with damaged files");
+  if (verdict == "in_progress") return tr("Backup in progress");
+  if (verdict == "stuck") return tr("Backup stuck");
+  return folder_state_label(folder);  // an older node
 }
 
 const char* coverage_label(std::string_view coverage) {
@@ -45,15 +54,15 @@ std::string size_at(const boost::json::value& answer, std::string_view pointer) 
 }
 
 void print_backup_estimate(Console& console, const boost::json::value& folder) {
-  if (!flag_at(folder, "/backup/possible")) {
-    console.out << "  " << tr("No backup: no other node stores songs.") << '\n';
-  } else if (number_at(folder, "/backup/bytes_per_second") > 0) {
+  if (number_at(folder, "/backup/bytes_needed") > 0)
+    console.out << "  " << trf("A whole backup takes {} on other nodes.", size_at(folder, "/backup/bytes_needed")) << '\n';
+  if (number_at(folder, "/backup/bytes_per_second") > 0) {
     console.out << "  "
                 << trf("Backup: {} left at {}/s, about {}.", size_at(folder, "/backup/bytes_left"),
                        size_at(folder, "/backup/bytes_per_second"),
                        time_left(number_at(folder, "/backup/seconds_left")))
                 << '\n';
-  } else if (number_at(folder, "/backup/bytes_left") > 0) {
+  } else if (number_at(folder, "/backup/bytes_left") > 0 && text_of(folder, "verdict") != "stuck") {
     console.out << "  "
                 << trf("Backup: {} left. An estimate follows once files are being copied.",
                        size_at(folder, "/backup/bytes_left"))
@@ -116,6 +125,8 @@ void print_scan_result(Console& console, const boost::json::value& folder) {
               << '\n';
   if (count("refused") > 0)
     console.out << tr("“kadenza folder status --files” says why files were refused.") << '\n';
+  if (count("suspect") > 0)
+    console.out << trf("Files that seem damaged: {}. See “kadenza folder status”.", count("suspect")) << '\n';
   if (count("unsettled") > 0)
     console.out << trf("Still being written, and read when finished: {}", count("unsettled")) << '\n';
   if (count("released_bytes") > 0)
@@ -123,12 +134,18 @@ void print_scan_result(Console& console, const boost::json::value& folder) {
 }
 
 void print_folder_status(Console& console, const boost::json::value& folder) {
-  console.out << styled(console, Style::kBold, text_of(folder, "path")) << "  " << folder_state_label(folder);
+  console.out << styled(console, Style::kBold, text_of(folder, "path")) << "  " << verdict_label(folder);
+  if (text_of(folder, "state") != "idle") console.out << "  " << folder_state_label(folder);
   if (text_of(folder, "state") == "scanning")
     console.out << ' ' << number_at(folder, "/scan/files_done") << '/' << number_at(folder, "/scan/files");
   console.out << '\n';
-  if (const auto problem = translated_member(folder, "problem"); !problem.empty())
+  if (const auto problem = translated_member(folder, "problem"); !problem.empty() && list_of(folder, "causes").empty())
     console.out << "  " << problem << '\n';
+  for (const auto& cause : list_of(folder, "causes"))
+    console.out << "  " << printable(translated(core::message_in(cause))) << '\n';
+  if (const auto* suspect = folder.as_object().if_contains("suspect"); suspect != nullptr && list_of(folder, "files").empty()) {
+    for (const auto& file : list_of(*suspect, "files")) print_folder_file(console, file);
+  }
   for (const auto& warning : list_of(folder, "warnings"))
     console.out << "  " << printable(translated(core::message_in(warning))) << '\n';
   Table table({false, false, false});
@@ -142,7 +159,11 @@ void print_folder_status(Console& console, const boost::json::value& folder) {
   }
   table.print(console, 2);
   print_backup_estimate(console, folder);
-  if (number_at(folder, "/duplicate_bytes") > 0) {
+  if (folder.as_object().contains("companions") && !flag_at(folder, "/companions"))
+    console.out << "  " << tr("Only songs are backed up. Run “kadenza folder add” on it again to include covers, logs and other audio.") << '\n';
+  // With any other cause, the stored copies may be the ones that rescue the folder.
+  const auto is_harmless = [](const boost::json::value& cause) { return text_of(cause, "kind") == "no_other_node"; };
+  if (number_at(folder, "/duplicate_bytes") > 0 && std::ranges::all_of(list_of(folder, "causes"), is_harmless)) {
     console.out << "  "
                 << trf("This node also stores {} of these files. “kadenza folder scan --release-copies” "
                        "frees what the cluster does not need.",
@@ -151,8 +172,16 @@ void print_folder_status(Console& console, const boost::json::value& folder) {
   }
 }
 
+void print_backup_scope(Console& console, const boost::json::value& folder) {
+  console.out << (flag_at(folder, "/all_files")
+                      ? tr("Every file in this folder will be copied to the other nodes, unencrypted.")
+                      : tr("Its audio files and playlists, and the pictures, texts, logs and PDFs beside them, will be "
+                           "copied to the other nodes, unencrypted."))
+              << '\n' << tr("Leave files out with --exclude, or take one back with “kadenza folder erase”.") << '\n' << std::flush;
+}
+
 void print_folder_file(Console& console, const boost::json::value& file) {
-  console.out << "  " << coverage_label(text_of(file, "coverage")) << ": " << text_of(file, "path");
+  console.out << "  " << (flag_at(file, "/suspect") ? tr("Damaged") : coverage_label(text_of(file, "coverage"))) << ": " << text_of(file, "path");
   if (const auto reason = translated_member(file, "reason"); !reason.empty())
     console.out << " (" << reason << ')';
   console.out << '\n';

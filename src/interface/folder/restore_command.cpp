@@ -3,9 +3,12 @@
 
 #include <algorithm>
 #include <atomic>
+#include <charconv>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <cstdlib>
+#include <ctime>
 #include <functional>
 #include <mutex>
 #include <optional>
@@ -17,6 +20,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/base32.hpp"
+#include "core/json_input.hpp"
 #include "core/message_json.hpp"
 #include "interface/folder/folder_view.hpp"
 #include "interface/folder/restore_target.hpp"
@@ -53,19 +57,33 @@ class FileRestore {
   FileRestore(const RestoreOptions& options, const RestoreTarget& target, Console& console)
       : options_(options), target_(target), console_(console) {}
 
-  core::Result<void> restore_folder(const std::string& id, std::uint64_t bytes) {
-    progress_.emplace(console_, bytes, 0);
-    std::string cursor;
-    do {
-      KADENZA_TRY(const auto page,
-                  ask_node(options_.data, "folder.backup", {{"folder", id}, {"cursor", cursor}}));
-      const auto& files = list_of(page, "files");
-      in_parallel(files.size(), [&](std::size_t index) { restore(files[index]); });
-      if (fatal_) return std::unexpected(*fatal_);
-      cursor = text_of(page, "next");
-    } while (!cursor.empty());
-    progress_.reset();
-    return {};
+  /// Returns the report.
+  core::Result<boost::json::object> restore_folder(const std::string& id) {
+    boost::json::object params{{"folder", id}};
+    if (options_.at) params["at"] = options_.at->time_since_epoch().count();
+    KADENZA_TRY_VOID(for_each_file(std::move(params), [this](const boost::json::value& entry) { restore(entry); }));
+    auto summary = report();
+    summary["left_out"] = left_out_;
+    summary["skipped"] = skipped_.load();
+    summary["unlisted"] = unlisted_.load();
+    summary["complete"] = complete_;
+    return summary;
+  }
+
+  core::Result<boost::json::value> repair_below(const std::string& path) {
+    boost::json::array files;
+    const auto repair = [&](const boost::json::value& entry) {
+      const RestoreItem item{restored_file(entry), text_of(entry, "song")};
+      if (!path.empty() && !(item.file.path + '/').starts_with(path + '/')) return;
+      const auto kept = repair_file(item, entry.as_object().if_contains("unavailable"));
+      if (!kept) return note_problem(item, kept.error());
+      const std::scoped_lock lock(mutex_);
+      files.push_back({{"path", valid_utf8(item.file.path)}, {"kept_as", valid_utf8(*kept)}});
+    };
+    const boost::json::object params{{"folder", options_.folder}, {"suspect", true}};
+    KADENZA_TRY_VOID(for_each_file(params, repair));
+    return boost::json::value{{"repaired", files.size()}, {"failed", problems_.size()}, {"files", files},
+                              {"problems", problems_}, {"dry_run", options_.dry_run}};
   }
 
   /// Returns the files that the target has afterwards.
@@ -93,6 +111,38 @@ class FileRestore {
   }
 
  private:
+  /// Of the pages of `folder.backup`.
+  core::Result<void> for_each_file(boost::json::object params, const std::function<void(const boost::json::value&)>& work) {
+    progress_.emplace(console_, 0, 0);
+    for (bool more = true; more;) {
+      KADENZA_TRY(const auto page, ask_node(options_.data, "folder.backup", params));
+      // An older node would ignore these parameters, and list the current files.
+      const bool is_older = !page.as_object().contains("complete");
+      if (is_older && (params.contains("at") || params.contains("suspect")))
+        return core::fail(core::Errc::kUnavailable, tr("The running node is too old for this. Restart it with this version."));
+      complete_ = complete_ && (is_older || flag_at(page, "/complete"));
+      left_out_ = number_at(page, "/left_out");
+      progress_->set_total(number_at(page, "/bytes"));
+      const auto& files = list_of(page, "files");
+      if (files.empty() && options_.at && complete_ && !params.contains("cursor"))
+        return core::fail(core::Errc::kNotFound, tr("The backup has no files of that date. Give one after the folder's first scan."));
+      in_parallel(files.size(), [&](std::size_t index) { work(files[index]); });
+      if (fatal_) return std::unexpected(*fatal_);
+      params["cursor"] = text_of(page, "next");
+      more = page.as_object().contains("next");
+    }
+    progress_.reset();
+    return {};
+  }
+
+  /// Returns where the damaged file is kept; empty if none was moved.
+  core::Result<std::string> repair_file(const RestoreItem& item, const boost::json::value* unavailable) {
+    if (unavailable != nullptr) return core::fail(core::Errc::kNotFound, core::message_in(*unavailable));
+    KADENZA_TRY(const auto state, target_.state_of(item.file));
+    if (options_.dry_run || state == RestoreTarget::State::kSame) return std::string();
+    return target_.repair(item.file, [&](core::ByteRange range) { return read(item, range); });
+  }
+
   void in_parallel(std::size_t count, const std::function<void(std::size_t)>& work) {
     std::atomic<std::size_t> next = 0;
     std::vector<std::jthread> workers;
@@ -105,8 +155,16 @@ class FileRestore {
   }
 
   void restore(const boost::json::value& entry) {
-    if (options_.skip_deleted && flag_at(entry, "/deleted")) return;
+    if (options_.skip_deleted && flag_at(entry, "/deleted")) {
+      ++skipped_;
+      return;
+    }
     const RestoreItem item{restored_file(entry), text_of(entry, "song")};
+    if (item.file.path.ends_with('/')) {
+      if (options_.dry_run || flag_at(entry, "/deleted")) return;
+      if (const auto made = target_.make_directory(item.file.path); !made) note_problem(item, made.error());
+      return;
+    }
     auto done = restore_file(item, entry.as_object().if_contains("unavailable"));
     const auto* rip = entry.as_object().if_contains("other_rip");
     if (!done && done.error().code == core::Errc::kNotFound && rip != nullptr) {
@@ -119,7 +177,10 @@ class FileRestore {
                           tr("Only another rip of this song is stored. --other-rips writes that one."));
       }
     }
-    if (!done) note_problem(item, done.error());
+    if (!done) return note_problem(item, done.error());
+    if (flag_at(entry, "/unlisted")) ++unlisted_;
+    if (const auto* outdated = entry.as_object().if_contains("outdated"))
+      note_problem(item, {core::Errc::kNotFound, core::message_in(*outdated)});
   }
 
   void note_problem(const RestoreItem& item, const core::Error& error) {
@@ -155,12 +216,14 @@ class FileRestore {
   core::Result<std::vector<std::uint8_t>> read(const RestoreItem& item, core::ByteRange range) {
     const boost::json::object params{{"song", item.song},
                                      {"hash", item.file.hash.text()},
-                                     {"offset", range.offset},
+                                     {"raw", true},
+{"offset", range.offset},
                                      {"length", std::min(range.length, kRestorePieceBytes)}};
     for (int attempt = 1;; ++attempt) {
-      const auto answer = ask_node(options_.data, "folder.read", params);
+      std::vector<std::uint8_t> bytes;
+      const auto answer = ask_node(options_.data, "folder.read", params, bytes);
       if (answer) {
-        auto bytes = base32_member(*answer, "bytes").value_or(std::vector<std::uint8_t>());
+        if (auto decoded = base32_member(*answer, "bytes")) bytes = std::move(*decoded);  // from an older node
         const std::scoped_lock lock(mutex_);
         progress_->moved(static_cast<std::int64_t>(bytes.size()));
         return bytes;
@@ -188,6 +251,9 @@ class FileRestore {
   const RestoreTarget& target_;
   Console& console_;
   std::atomic<bool> stopped_ = false;
+  std::atomic<std::uint64_t> skipped_ = 0, unlisted_ = 0;
+  std::uint64_t left_out_ = 0;
+  bool complete_ = true;
   std::mutex mutex_;  // guards all below
   std::optional<Progress> progress_;
   std::optional<core::Error> fatal_;
@@ -195,7 +261,61 @@ class FileRestore {
   boost::json::array problems_;
 };
 
+std::string quoted_for_shell(const std::string& word) {
+  std::string quoted = "'";
+  for (const char c : word) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  return quoted + "'";
+}
+
+/// The packaged service cannot see home directories, and needs kadenza-add-folder to mount one.
+std::string add_command_for(const RestoreOptions& options, const boost::json::value& report) {
+  std::error_code ignored;
+  const auto arguments = quoted_for_shell(text_of(report, "to")) + " --id " + text_of(report, "id");
+  if (options.data == "/var/lib/kadenza/node" && std::filesystem::exists("/run/systemd/system", ignored))
+    return "sudo kadenza-add-folder " + arguments;
+  const std::string sudo = std::getenv("SUDO_UID") != nullptr ? "sudo " : "";
+  return sudo + "kadenza folder add " + arguments + " --data " + quoted_for_shell(printable(options.data.string()));
+}
+
+void print_omissions(const boost::json::value& report, Console& console) {
+  if (const auto count = number_at(report, "/skipped"); count > 0)
+    console.out << trf("Deleted files that were skipped: {}.", count) << '\n';
+  if (const auto count = number_at(report, "/left_out"); count > 0)
+    console.out << trf("Other files that were never backed up, because the folder was added without --all-files: {}.", count) << '\n';
+  if (const auto count = number_at(report, "/unlisted"); count > 0) {
+    console.out << trf("Files whose names were not backed up: {}. They go to “Kadenza recovered”, and may be "
+                       "newer versions of restored files.", count) << '\n';
+  }
+}
+
 }  // namespace
+
+core::Result<core::WallTime> parse_restore_date(const std::string& text) {
+  if (const auto exact = core::parse_rfc3339(text)) return *exact;
+  if (text.starts_with('@')) {
+    constexpr double kSecondsMax = 1e11;
+    double seconds = 0;
+    const auto [end, error] = std::from_chars(text.data() + 1, text.data() + text.size(), seconds);
+    if (error == std::errc() && *end == '\0' && seconds >= 0 && seconds < kSecondsMax)
+      return core::WallTime(std::chrono::milliseconds(static_cast<std::int64_t>(seconds * 1000)));
+  }
+  for (const char* format : {"%F", "%F %R", "%F %T", "%FT%R", "%FT%T"}) {
+    std::tm parts{};
+    const char* end = ::strptime(text.c_str(), format, &parts);
+    if (end == nullptr || *end != '\0') continue;
+    parts.tm_isdst = -1;
+    const int day = parts.tm_mday;  // mktime() turns 30 February into a day of March
+    if (const auto seconds = std::mktime(&parts); seconds >= 0 && parts.tm_mday == day)
+      return core::WallTime(std::chrono::seconds(seconds));
+  }
+  return core::fail(core::Errc::kInvalidArgument,
+                    trf("“{}” is not a date. Write it as 2026-03-14 or “2026-03-14 18:30”.", printable(text)));
+}
+
+core::Result<boost::json::value> repair_files(const RestoreOptions& options, const std::string& path, Console& console) {
+  KADENZA_TRY(const auto target, RestoreTarget::open(options.to, !options.dry_run));
+  return FileRestore(options, target, console).repair_below(path);
+}
 
 RestoredFile restored_file(const boost::json::value& entry) {
   const auto path = base32_member(entry, "path_base32").value_or(std::vector<std::uint8_t>());
@@ -228,7 +348,7 @@ ExitCode run_folder_restore(const RestoreOptions& options, Console& console) {
   const auto folder = ask_node(options.data, "folder.find", {{"folder", options.folder}});
   if (!folder) return failed(console, folder.error(), options.json);
   // A new machine may read the lost folder's path already, as a new and empty folder.
-  if (flag_at(*folder, "/local") && number_at(*folder, "/bytes") == 0) {
+  if (!options.at && flag_at(*folder, "/local") && number_at(*folder, "/bytes") == 0) {
     const auto advice =
         trf("This node's folder {} has no known files. To restore a lost folder, give its id from “kadenza "
             "folder list”.",
@@ -240,21 +360,23 @@ ExitCode run_folder_restore(const RestoreOptions& options, Console& console) {
   const auto target = RestoreTarget::open(to, !options.dry_run);
   if (!target) return failed(console, target.error(), options.json);
   FileRestore restore(options, *target, console);
-  if (const auto ran = restore.restore_folder(text_of(*folder, "id"), number_at(*folder, "/bytes")); !ran)
-    return failed(console, ran.error(), options.json);
-  auto summary = restore.report();
+  auto ran = restore.restore_folder(text_of(*folder, "id"));
+  if (!ran) return failed(console, ran.error(), options.json);
+  auto& summary = *ran;
   summary["id"] = text_of(*folder, "id");
   summary["to"] = valid_utf8(to.string());
   summary["dry_run"] = options.dry_run;
-  summary["complete"] = flag_at(*folder, "/complete");
+  if (!flag_at(*folder, "/complete")) summary["complete"] = false;
   const boost::json::value report = std::move(summary);
   if (options.json) {
     console.out << boost::json::serialize(report) << '\n';
   } else {
     print_restore_report(report, console);
+    print_omissions(report, console);
+    if (options.at && options.to.empty() && number_at(report, "/failed") > 0)
+      console.out << tr("Restore overwrites nothing. To get every file of that date, give an empty folder with --to.") << '\n';
     if (!options.dry_run && !flag_at(*folder, "/local")) {
-      console.out << trf("To read it in place on this node, run: kadenza folder add \"{}\" --id {}",
-                         text_of(report, "to"), text_of(report, "id"))
+      console.out << trf("To read it in place on this node, run: {}", add_command_for(options, report))
                   << '\n';
     }
   }
@@ -263,7 +385,7 @@ ExitCode run_folder_restore(const RestoreOptions& options, Console& console) {
                 << '\n';
     return ExitCode::kFailed;
   }
-  return number_at(report, "/failed") > 0 ? ExitCode::kFailed : ExitCode::kOk;
+  return number_at(report, "/failed") + number_at(report, "/unlisted") > 0 ? ExitCode::kFailed : ExitCode::kOk;
 }
 
 }  // namespace kadenza::interface

@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "interface/folder/restore_target.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
+#include <optional>
 #include <span>
 #include <system_error>
 
@@ -41,20 +44,60 @@ bool has_hash(int file, const core::Digest& expected) {
   }
 }
 
-/// NFS cannot rename without replacing, and FAT cannot link.
+/// NFS cannot rename without replacing, FAT cannot link, and some FUSE mounts can do neither. There the check
+/// and the rename are two steps.
 bool rename_without_replacing(int directory, const char* from, const char* to) {
   if (::renameat2(directory, from, directory, to, RENAME_NOREPLACE) == 0) return true;
-  if (errno != EINVAL && errno != ENOSYS) return false;
-  if (::linkat(directory, from, directory, to, 0) != 0) return false;
-  ::unlinkat(directory, from, 0);
-  return true;
+  if (errno != EINVAL && errno != ENOSYS && errno != EOPNOTSUPP) return false;
+  if (::linkat(directory, from, directory, to, 0) == 0) {
+    ::unlinkat(directory, from, 0);
+    return true;
+  }
+  struct stat existing {};
+  if (::fstatat(directory, to, &existing, AT_SYMLINK_NOFOLLOW) == 0) errno = EEXIST;
+  return errno == ENOENT && ::renameat(directory, from, directory, to) == 0;
+}
+
+/// Returns the file's new name; none, with errno, if it cannot be renamed.
+std::optional<std::string> set_damaged_aside(int directory, const std::string& name) {
+  constexpr std::size_t kStemBytesMax = 240;
+  constexpr int kNamesMax = 1000;
+  auto length = std::min(name.size(), kStemBytesMax);
+  while (length > 1 && (static_cast<unsigned char>(name[length]) & 0xC0U) == 0x80U) --length;  // inside UTF-8
+  for (int number = 1; number <= kNamesMax; ++number) {
+    auto aside = name.substr(0, length) + (number > 1 ? "." + std::to_string(number) : "") + ".damaged";
+    if (rename_without_replacing(directory, name.c_str(), aside.c_str())) return aside;
+    if (errno != EEXIST) break;
+  }
+  return std::nullopt;
+}
+
+unsigned sudo_id(const char* variable) {
+  const char* text = std::getenv(variable);
+  return text != nullptr ? static_cast<unsigned>(std::strtoul(text, nullptr, 10)) : 0;
+}
+
+/// What root creates belongs to the owner of the directory above it or, if that is root, to whoever ran sudo.
+void create_for_user(const std::filesystem::path& directory, std::error_code& error) {
+  std::filesystem::path made;
+  for (const auto& name : std::filesystem::absolute(directory, error)) {
+    made /= name;
+    if (std::filesystem::is_directory(made, error)) continue;
+    const bool is_new = std::filesystem::create_directory(made, error);
+    if (error) return;
+    struct stat above {};
+    if (!is_new || ::geteuid() != 0 || ::stat(made.parent_path().c_str(), &above) != 0) continue;
+    const bool of_root = above.st_uid == 0;
+    [[maybe_unused]] const int unsupported = ::lchown(made.c_str(), of_root ? sudo_id("SUDO_UID") : above.st_uid,
+                                                      of_root ? sudo_id("SUDO_GID") : above.st_gid);
+  }
 }
 
 }  // namespace
 
 core::Result<RestoreTarget> RestoreTarget::open(const std::filesystem::path& root, bool create) {
   std::error_code error;
-  if (create) std::filesystem::create_directories(root, error);
+  if (create) create_for_user(root, error);
   RestoreTarget target(root, core::UniqueFd(::open(root.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)));
   if (error) return target.failure({}, error.value());
   if (!target.root_ && (create || errno != ENOENT)) return target.failure({}, errno);
@@ -83,7 +126,7 @@ void RestoreTarget::adopt(int file) const {
 }
 
 core::Result<core::UniqueFd> RestoreTarget::parent_of(std::string_view path, bool create) const {
-  if (!stays_inside(path))
+  if (!stays_inside(create && path.ends_with('/') ? core::ingest::folder_of(path) : path))
     return core::fail(core::Errc::kInvalidArgument, trf("The path {} is outside the folder.", path));
   if (!root_) return core::UniqueFd();
   core::UniqueFd directory(::openat(root_.get(), ".", kRestoreDirectoryFlags));
@@ -144,6 +187,36 @@ core::Result<void> RestoreTarget::fill(int output, const RestoredFile& file, con
 }
 
 core::Result<void> RestoreTarget::write(const RestoredFile& file, const Source& source) const {
+  return write(file, source, [](int, int) { return true; });
+}
+
+core::Result<void> RestoreTarget::make_directory(const std::string& path) const {
+  KADENZA_TRY_VOID(parent_of(path, true));
+  return {};
+}
+
+core::Result<std::string> RestoreTarget::repair(const RestoredFile& file, const Source& source) const {
+  const std::string name(core::ingest::name_of(file.path));
+  std::optional<std::string> aside;
+  const auto make_way = [&](int directory, int output) {
+    struct stat damaged {};
+    if (::fstatat(directory, name.c_str(), &damaged, 0) != 0) return false;
+    if (S_ISDIR(damaged.st_mode)) {
+      errno = EISDIR;
+      return false;
+    }
+    [[maybe_unused]] const int unsupported = ::fchown(output, damaged.st_uid, damaged.st_gid);
+    ::fchmod(output, damaged.st_mode & 0777U);
+    aside = set_damaged_aside(directory, name);
+    return aside.has_value();
+  };
+  KADENZA_TRY_VOID(write(file, source, make_way));
+  return file.path.substr(0, file.path.size() - name.size()) + *aside;
+}
+
+core::Result<void> RestoreTarget::write(const RestoredFile& file, const Source& source,
+                                        const std::function<bool(int, int)>& make_way) const {
+  KADENZA_TRY_VOID(parent_of(file.path, false));
   KADENZA_TRY(const auto directory, parent_of(file.path, true));
   const std::string name(core::ingest::name_of(file.path));
   // The same name in every run, so that the next one cleans up after an interrupted one.
@@ -153,6 +226,7 @@ core::Result<void> RestoreTarget::write(const RestoredFile& file, const Source& 
       ::openat(directory.get(), partial.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666));
   if (!output) return failure(file.path, errno);
   auto written = fill(output.get(), file, source);
+  if (written && !make_way(directory.get(), output.get())) written = failure(file.path, errno);
   if (written && !rename_without_replacing(directory.get(), partial.c_str(), name.c_str()))
     written = failure(file.path, errno);
   if (!written) ::unlinkat(directory.get(), partial.c_str(), 0);

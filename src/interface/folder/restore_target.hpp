@@ -40,6 +40,11 @@ class RestoreTarget {
   /// Also kConflict if the name is taken, kCorrupted if the bytes do not match the hash, kNoSpace, and the
   /// errors of `source`.
   core::Result<void> write(const RestoredFile& file, const Source& source) const;
+  /// The same in the place of a damaged file, with its owner and mode. That file is renamed to NAME.damaged
+  /// once the good one is complete. Returns its new path.
+  core::Result<std::string> repair(const RestoredFile& file, const Source& source) const;
+  /// `path` ends with a slash.
+  core::Result<void> make_directory(const std::string& path) const;
 
  private:
   RestoreTarget(std::filesystem::path path, core::UniqueFd root)
@@ -47,6 +52,9 @@ class RestoreTarget {
 
   /// The directory of `path`; no descriptor if it is missing and not to be created.
   core::Result<core::UniqueFd> parent_of(std::string_view path, bool create) const;
+  /// `make_way` gets the descriptors of the directory and of the complete file, and fails with errno.
+  core::Result<void> write(const RestoredFile& file, const Source& source,
+                           const std::function<bool(int, int)>& make_way) const;
   core::Result<void> fill(int output, const RestoredFile& file, const Source& source) const;
   void adopt(int file) const;
   std::unexpected<core::Error> failure(std::string_view path, int error) const;

@@ -3,91 +3,182 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
 #include <span>
+#include <string_view>
 #include <utility>
 
+#include "core/sha256.hpp"
+#include "services/file_lists/versions.hpp"
+#include "services/folders/backup_rules.hpp"
 #include "services/folders/coverage.hpp"
+#include "services/folders/held_files.hpp"
 #include "services/listeners/parallel.hpp"
 
 namespace kadenza::services::folders {
 namespace {
 
-constexpr auto kBackupReadTimeout = std::chrono::minutes(10);
-constexpr auto kSurveyLifetime = std::chrono::minutes(5);
+using core::Result;
+using core::Task;
+using core::ingest::KnownFile;
 
-/// A read waits for offline nodes until its deadline, so a restore must know which songs not to ask for.
-core::Task<core::Result<void>> survey_nodes(const Context& context, SharedFileList& list) {
-  std::vector<library::FileSong> songs, files;
-  for (const auto& [path, file] : list->known().files()) {
-    if (!file.songs.empty()) songs.push_back({file.songs.front().song, file.songs.front().file});
-    if (const auto held = held_file(file)) files.push_back(*held);
+constexpr auto kBackupReadTimeout = std::chrono::minutes(10);
+constexpr std::string_view kRecoveredDirectory = "Kadenza recovered/";
+
+/// A file whose bytes have to be found.
+struct WantedFile {
+  std::size_t index = 0;  ///< in the listing
+  bool has_song = false, is_image = false;
+};
+
+core::Message no_online_copy() {
+  return core::message("folder_restore_no_copy",
+                       "No online node has a copy. If a node or disk is offline, restore again when it is back.");
+}
+
+core::Message only_tracks_stored() {
+  return core::message("folder_restore_image",
+                       "A CUE image is stored as separate tracks. “kadenza export” writes those.");
+}
+
+void add_backup_entry(const std::string& path, const KnownFile& known, const BackupQuery& query,
+                      BackupListing& listing, std::vector<WantedFile>& wanted) {
+  const auto held = held_file(known);
+  const bool has_gap = known.gap != KnownFile::Gap::kNone;
+  if (is_displaced(path) || (query.suspect && (known.deleted || !known.suspect)) || (has_gap && known.deleted && !held))
+    return;
+  BackupFile file{path, known.stamp.modified_ns, held.value_or(library::FileSong{{}, {}, known.stamp.size}), known.deleted};
+  if (query.suspect && !known.suspect->has_good_copy) {
+    file.unavailable = core::message("folder_repair_no_copy",
+                                     "It was damaged before it was backed up. Replace it, or keep it with “kadenza "
+                                     "folder accept”.");
+  } else if (known.is_empty()) {
+    file.stored.audio = core::sha256(std::string_view());
+  } else if (held) {
+    wanted.push_back({listing.files.size(), !known.songs.empty(), is_cue_image(known)});
+    if (has_gap && !known.deleted)
+      file.outdated = core::message("folder_restore_outdated", "Only an earlier version was backed up: {}.", gap_reason(known.gap));
+  } else if (has_gap) {
+    file.unavailable = core::message("folder_restore_gap", "It was not backed up: {}.", gap_reason(known.gap));
+  } else {
+    file.unavailable = known.songs.empty() ? no_online_copy() : only_tracks_stored();
   }
-  KADENZA_CO_TRY(const auto backup, co_await context.in_place.backup(songs, list->id(), files));
-  auto& survey = list.survey() = {.valid_until = context.clock.now() + kSurveyLifetime};
-  for (std::size_t i = 0; i < songs.size(); ++i) {
-    if (!backup.songs[i].readable) survey.unreadable_songs.insert(songs[i].id);
+  listing.files.push_back(std::move(file));
+}
+
+Task<Result<std::optional<core::Song>>> catalogued_song(const Context& context, core::SongId id) {
+  core::LookupRequest lookup;
+  lookup.songs.push_back(id);
+  KADENZA_CO_TRY(auto found, co_await context.library.lookup(std::move(lookup), context.deadline()));
+  co_return std::move(found.songs.front());
+}
+
+std::string recovered_path(const library::FileSong& file, const std::optional<core::Song>& song) {
+  constexpr std::size_t kTitleBytesMax = 200, kHashLength = 12;
+  std::string name = file.audio.text().substr(0, kHashLength);
+  if (song && song->tags.title.size() <= kTitleBytesMax) name += ' ' + song->tags.title;
+  if (song) name += '.' + std::string(core::file_extension(song->properties.format));
+  std::ranges::replace_if(name, [](unsigned char c) { return c < ' ' || std::string_view("/\\:*?\"<>|").contains(static_cast<char>(c)); }, '_');
+  return std::string(kRecoveredDirectory) + name;
+}
+
+/// Holds and the list travel separately, so a folder's node may die when only a file's hold has arrived.
+Task<Result<void>> add_unlisted_holds(const Context& context, SharedFileList& list, BackupListing& listing,
+                                      std::vector<WantedFile>& wanted) {
+  KADENZA_CO_TRY(const auto holds, co_await context.in_place.active_holds(list->id()));
+  std::map<core::Digest, library::FileSong> unlisted;
+  for (const library::FileSong& hold : holds) unlisted.emplace(hold.audio, hold);
+  const file_lists::FileVisitor is_named = [&unlisted](const std::string& path, const KnownFile& file) {
+    if (is_displaced(path)) return;
+    for (const library::FileSong& hold : holds_of(file)) unlisted.erase(hold.audio);
+  };
+  for (const auto& entry : list->known().files()) is_named(entry.first, entry.second);
+  if (unlisted.empty()) co_return Result<void>();
+  // An earlier version, whose release has not arrived.
+  KADENZA_CO_TRY_VOID(co_await file_lists::visit_versions(context.documents, list->id(), is_named, context.deadline()));
+  for (const auto& entry : unlisted) {
+    KADENZA_CO_TRY(const auto song, co_await catalogued_song(context, entry.second.id));
+    wanted.push_back({listing.files.size()});
+    listing.files.push_back({.path = recovered_path(entry.second, song), .stored = entry.second, .unlisted = true});
   }
-  for (std::size_t i = 0; i < files.size(); ++i) {
-    if (const auto& row = backup.files[i].readable_as) survey.files.emplace(files[i].audio, *row);
+  co_return Result<void>();
+}
+
+/// For a song's file that no online node is known to have. `readable`: one has the song's current audio.
+Task<Result<void>> fall_back_on_song(const Context& context, BackupFile& file, bool readable) {
+  KADENZA_CO_TRY(auto song, co_await catalogued_song(context, file.stored.id));
+  if (!song) {
+    file.unavailable = core::message("folder_restore_no_song",
+                                     "Its song was removed, or this node has not received the catalogue "
+                                     "yet. Restore the song, or try again later.");
+    co_return Result<void>();
   }
-  co_return core::Result<void>();
+  // Replicas still have the previous file of a retag that was lost before they copied it.
+  if (!readable && song->generation > 0) {
+    auto playable = co_await context.library.song(song->id, context.deadline());
+    readable = playable && playable->audio != song->audio;
+    if (readable) song = std::move(*playable);
+  }
+  if (!readable) {
+    file.unavailable = no_online_copy();
+  } else if (song->audio != file.stored.audio) {
+    file.unavailable = core::message("folder_restore_other_rip", "Only another rip of this song is stored.");
+    file.other_rip = std::make_shared<const core::Song>(std::move(*song));
+  }
+  co_return Result<void>();
+}
+
+Task<Result<void>> locate_files(const Context& context, std::string folder, BackupListing& listing,
+                                const std::vector<WantedFile>& wanted, bool of_the_past) {
+  std::vector<library::FileSong> files;
+  files.reserve(wanted.size());
+  for (const WantedFile& file : wanted) files.push_back(listing.files[file.index].stored);
+  KADENZA_CO_TRY(const auto backup, co_await context.in_place.backup(files, std::move(folder), files));
+  std::vector<std::size_t> of_songs;
+  for (std::size_t i = 0; i < wanted.size(); ++i) {
+    BackupFile& file = listing.files[wanted[i].index];
+    if (const auto& row = backup.files[i].readable_as) {
+      file.stored.id = *row;
+    } else if (!wanted[i].has_song) {
+      file.unavailable = no_online_copy();
+    } else if (wanted[i].is_image) {
+      file.unavailable = only_tracks_stored();
+    } else {
+      of_songs.push_back(i);
+    }
+  }
+  listeners::IndexedJob fall_back = [&](std::size_t i) {
+    return fall_back_on_song(context, listing.files[wanted[of_songs[i]].index], backup.songs[of_songs[i]].readable);
+  };
+  KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(of_songs.size(), std::move(fall_back)));
+  for (const WantedFile& file : wanted) {
+    auto& reason = listing.files[file.index].unavailable;
+    if (reason && of_the_past && backup.complete)
+      reason = core::message("folder_restore_expired", "This version was never backed up, or has left the trash.");
+  }
+  co_return Result<void>();
 }
 
 }  // namespace
 
-core::Task<core::Result<std::vector<BackupFile>>> backup_page(const Context& context, SharedFileList& list,
-                                                              std::string after) {
-  if (after.empty() || context.clock.now() > list.survey().valid_until)
-    KADENZA_CO_TRY_VOID(co_await survey_nodes(context, list));
-  std::vector<BackupFile> files;
-  core::LookupRequest lookup;
-  const auto& known = list->known().files();
-  for (auto entry = known.upper_bound(after); entry != known.end() && files.size() < kBackupPageFiles;
-       ++entry) {
-    const auto& file = entry->second;
-    auto stored = held_file(file);
-    if (!stored && !file.songs.empty()) stored = {file.songs.front().song, file.songs.front().file};
-    if (is_displaced(entry->first) || !stored) continue;
-    files.push_back({entry->first, file, *stored, std::nullopt, std::nullopt});
-    lookup.songs.push_back(stored->id);
+Task<Result<BackupListing>> list_backup(const Context& context, SharedFileList& list, BackupQuery query) {
+  BackupListing listing;
+  std::vector<WantedFile> wanted;
+  if (query.at) {
+    KADENZA_CO_TRY(const auto then, co_await file_lists::files_at(context.documents, list->id(), *query.at, context.deadline()));
+    for (const auto& entry : then.files) add_backup_entry(entry.first, entry.second, query, listing, wanted);
+    listing.complete = then.complete;
+  } else {
+    if (!query.suspect) KADENZA_CO_TRY_VOID(co_await add_unlisted_holds(context, list, listing, wanted));
+    for (const auto& entry : list->known().files()) add_backup_entry(entry.first, entry.second, query, listing, wanted);
+    listing.complete = list.is_complete();
   }
-  KADENZA_CO_TRY(auto found, co_await context.library.lookup(std::move(lookup), context.deadline()));
-  // Replicas still have the previous file of a retag that was lost before they copied it.
-  std::vector<bool> readable(files.size(), true);
-  listeners::IndexedJob find_previous = [&](std::size_t i) -> core::Task<core::Result<void>> {
-    auto& song = found.songs[i];
-    readable[i] = !song || !list.survey().unreadable_songs.contains(song->id);
-    if (readable[i] || song->generation == 0) co_return core::Result<void>();
-    auto playable = co_await context.library.song(song->id, context.deadline());
-    readable[i] = playable && playable->audio != song->audio;
-    if (readable[i]) song = std::move(*playable);
-    co_return core::Result<void>();
-  };
-  KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(files.size(), std::move(find_previous)));
-  for (std::size_t i = 0; i < files.size(); ++i) {
-    auto& song = found.songs[i];
-    const auto row = list.survey().files.find(files[i].stored.audio);
-    if (row != list.survey().files.end() && held_file(files[i].file)) {
-      files[i].stored.id = row->second;
-    } else if (is_cue_image(files[i].file) && !files[i].file.songs.empty()) {
-      files[i].unavailable = core::message(
-          "folder_restore_image", "A CUE image is stored as separate tracks. “kadenza export” writes those.");
-    } else if (!song && !files[i].file.songs.empty()) {
-      files[i].unavailable =
-          core::message("folder_restore_no_song",
-                        "Its song was removed, or this node has not received the catalogue "
-                        "yet. Restore the song, or try again later.");
-    } else if (!song || !readable[i]) {
-      files[i].unavailable = core::message(
-          "folder_restore_no_copy",
-          "No online node has a copy. If a node or disk is offline, restore again when it is back.");
-    } else if (song->audio != files[i].file.songs.front().file) {
-      files[i].unavailable =
-          core::message("folder_restore_other_rip", "Only another rip of this song is stored.");
-      files[i].other_rip = std::move(song);
-    }
-  }
-  co_return files;
+  if (!wanted.empty())
+    KADENZA_CO_TRY_VOID(co_await locate_files(context, list->id(), listing, wanted, query.at.has_value()));
+  KADENZA_CO_TRY(listing.left_out, co_await file_lists::left_out(context.documents, list->id(), context.deadline()));
+  std::ranges::sort(listing.files, {}, &BackupFile::path);
+  for (const BackupFile& file : listing.files) listing.bytes += file.stored.size;
+  co_return listing;
 }
 
 core::Task<core::Result<std::vector<std::uint8_t>>> read_backup(const Context& context, core::SongId song,

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -18,16 +19,33 @@ inline constexpr std::size_t kBackupPageFiles = 256;
 inline constexpr std::uint64_t kBackupReadBytesMax = 4U << 20U;
 
 struct BackupFile {
-  std::string path;
-  core::ingest::KnownFile file;
-  library::FileSong stored;                  ///< what to ask read_backup() for
-  std::optional<core::Message> unavailable;  ///< why the library has no file with its bytes
-  std::optional<core::Song> other_rip;
+  std::string path;  ///< of an empty directory, it ends with a slash
+  std::uint64_t modified_ns = 0;
+  library::FileSong stored = {};  ///< what to ask read_backup() for
+  bool deleted = false;
+  bool unlisted = false;  ///< it is held, but no entry names it, so its path is made up
+  std::optional<core::Message> unavailable = {};  ///< why it cannot be read
+  std::optional<core::Message> outdated = {};     ///< why the folder's later version has no backup
+  std::shared_ptr<const core::Song> other_rip = {};
 };
 
-/// The next files after the path `after`; none at the end.
-core::Task<core::Result<std::vector<BackupFile>>> backup_page(const Context& context, SharedFileList& list,
-                                                              std::string after);
+struct BackupQuery {
+  std::optional<core::WallTime> at;  ///< the folder as it was then
+  bool suspect = false;              ///< only the good versions of suspect files
+
+  friend bool operator==(const BackupQuery&, const BackupQuery&) = default;
+};
+
+struct BackupListing {
+  std::vector<BackupFile> files;  ///< sorted by path
+  bool complete = true;           ///< false: too few nodes answered, so files may be missing
+  std::uint64_t bytes = 0;
+  std::uint64_t left_out = 0;  ///< files that the backup's rules do not cover
+};
+
+/// Every file of the backup, and whether an online node has it: a read would wait for offline nodes until its
+/// deadline. Asks every node.
+core::Task<core::Result<BackupListing>> list_backup(const Context& context, SharedFileList& list, BackupQuery query);
 
 /// The start of `range`, at most kBackupReadBytesMax, from whichever node has this audio.
 core::Task<core::Result<std::vector<std::uint8_t>>> read_backup(const Context& context, core::SongId song,

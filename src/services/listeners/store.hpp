@@ -49,6 +49,8 @@ class Store {
     KADENZA_CO_TRY(result.document, co_await edit(std::move(name), std::move(change), deadline));
     co_return result;
   }
+  /// Whether another online node has all that this one wrote to the document. Sends it if none has.
+  virtual core::Task<bool> back_up(std::string /*name*/, core::Deadline /*deadline*/) { co_return false; }
 };
 
 /// Stands in for a kNotFound or an empty list that has no proof.

@@ -1,0 +1,268 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/folders/folder_status.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <deque>
+#include <functional>
+#include <map>
+#include <set>
+#include <span>
+#include <utility>
+
+#include "core/blocking.hpp"
+#include "services/folders/backup_rules.hpp"
+#include "services/folders/damage.hpp"
+#include "services/listeners/parallel.hpp"
+
+namespace kadenza::services::folders {
+
+using core::Result;
+using core::Task;
+using core::ingest::KnownFile;
+
+/// A copy of the list, which a scan may change while the nodes are asked.
+struct CoverageCounter::Listing {
+  struct Entry {
+    std::size_t path_hash = 0;
+    core::ingest::FileStamp stamp;  ///< of the file on disk
+    std::optional<library::FileSong> held;
+    std::uint32_t shard = 0;
+    bool saved = true, has_songs = false;
+    /// Null for the usual entry, a present file of which the hold says everything.
+    std::unique_ptr<std::pair<std::string, KnownFile>> whole;
+  };
+
+  std::deque<Entry> entries;
+  bool complete = true, has_holds = false;
+  core::Instant read_at{};
+};
+
+namespace {
+
+using StatusEntry = CoverageCounter::Listing::Entry;
+
+constexpr auto kListingLifetime = std::chrono::minutes(10);
+
+/// The files that scans have left out, refused or put off, by the hash of their path. Blocking.
+Result<std::map<std::size_t, SeenFile>> files_without_song(ScanCache& cache) {
+  using enum SeenFile::Result;
+  std::map<std::size_t, SeenFile> all;
+  for (const auto kind : {kOther, kRefused, kRetry, kOpenPlaylist}) {
+    KADENZA_TRY(const auto some, cache.files_with(kind));
+    for (const SeenFile& file : some) all.emplace(std::hash<std::string>()(file.path), file);
+  }
+  return all;
+}
+
+/// Those of `shards` that a restore would find without this node.
+Task<std::set<std::uint32_t>> back_up_shards(const Context& context, std::string id,
+                                             std::vector<std::uint32_t> shards) {
+  std::set<std::uint32_t> confirmed;
+  const std::array leading{file_lists::folders_name(), file_lists::index_name(id)};
+  for (const std::string& name : leading) {
+    const bool elsewhere = co_await context.documents.back_up(name, context.deadline());
+    if (!elsewhere) co_return confirmed;
+  }
+  listeners::IndexedJob confirm = [&](std::size_t i) -> Task<Result<void>> {
+    const auto name = file_lists::shard_name(id, shards[i]);
+    const bool elsewhere = co_await context.documents.back_up(name, context.deadline());
+    if (elsewhere) confirmed.insert(shards[i]);
+    co_return Result<void>();
+  };
+  (void)co_await listeners::in_parallel(shards.size(), std::move(confirm));
+  co_return confirmed;
+}
+
+/// Adds up the entries, in the order in which `backup` was asked about them.
+class CoverageTally {
+ public:
+  CoverageTally(const library::Backup& backup, std::map<std::size_t, SeenFile> seen, bool with_files)
+      : backup_(backup), seen_(std::move(seen)), with_files_(with_files) {}
+
+  void add(const StatusEntry& entry, bool listed_elsewhere) {
+    static const std::pair<std::string, KnownFile> usual;
+    const auto& [path, known] = entry.whole ? *entry.whole : usual;
+    const auto songs = std::span(backup_.songs).subspan(next_song_, known.songs.size());
+    next_song_ += songs.size();
+    const auto* held = entry.held ? &backup_.files[next_file_++] : nullptr;
+    FolderCoverage::File file{path, entry.held ? entry.held->size : entry.stamp.size, {}, std::nullopt};
+    if (!known.songs.empty()) file.song = known.songs.front().song;
+    if (!known.deleted && known.gap != KnownFile::Gap::kNone) {
+      seen_.erase(entry.path_hash);
+      file.state.reason = gap_reason(known.gap);
+      name(result_.gaps, file);
+      return count(std::move(file));
+    }
+    const bool is_empty = entry.whole && known.is_empty();
+    file.suspect = !known.deleted && known.suspect;
+    core::Message reason = file.suspect ? damage_reason(*known.suspect) : core::Message();
+    if (const auto seen = seen_.find(entry.path_hash); seen != seen_.end() && !known.deleted) {
+      if (!file.suspect && seen->second.stamp != entry.stamp) return;  // the disk has a later version
+      if (!file.suspect) reason = seen->second.reason;
+      seen_.erase(seen);
+    }
+
+    file.state = state_of(known, songs, held, is_empty);
+    if (!known.deleted) note_copies(entry, file, songs, held);
+    if (file.state.coverage == Coverage::kExact && !listed_elsewhere) {
+      file.state = {backup_.complete ? Coverage::kPending : Coverage::kUnknown,
+                    core::message("folder_entry_pending", "no other node has its entry in the file list yet")};
+    }
+    if (!reason.empty()) file.state.reason = std::move(reason);
+    if (file.suspect) name(result_.suspect, file);
+    if (file.state.coverage != Coverage::kMissing) result_.bytes_needed += file.size;
+    count(std::move(file));
+  }
+
+  FolderCoverage finish() {
+    for (const auto& [hash, file] : seen_) {
+      const bool postponed = file.reason.id() == "folder_file_postponed";
+      if (file.result == SeenFile::Result::kRetry) ++(postponed ? result_.postponed : result_.retried);
+      const auto reason = file.reason.empty() ? core::message("folder_not_audio", "not audio") : file.reason;
+      count({file.path, file.stamp.size, {postponed ? Coverage::kPending : Coverage::kNotCovered, reason}, std::nullopt});
+    }
+    for (auto* files : {&result_.files, &result_.suspect.files, &result_.gaps.files})
+      std::ranges::sort(*files, {}, &FolderCoverage::File::path);
+    return std::move(result_);
+  }
+
+ private:
+  using Songs = std::span<const library::Backup::Song>;
+
+  FileCoverage state_of(const KnownFile& known, Songs songs, const library::Backup::File* held, bool is_empty) const {
+    if (is_empty) return {known.deleted ? Coverage::kDeleted : Coverage::kExact};
+    FileCoverage by_songs{known.deleted ? Coverage::kMissing : Coverage::kNotCovered};
+    if (!songs.empty()) by_songs = coverage_of(known, songs, backup_.complete);
+    return held != nullptr ? coverage_of(*held, known.deleted, backup_.complete, by_songs) : by_songs;
+  }
+
+  void note_copies(const StatusEntry& entry, const FolderCoverage::File& file, Songs songs,
+                   const library::Backup::File* held) {
+    bool is_left = false, is_duplicate = false;
+    if (held != nullptr) {
+      is_left = held->copies == 0;
+      is_duplicate = held->stored_here && entry.has_songs;
+      result_.lacks_holds = result_.lacks_holds || !held->held;
+    } else if (songs.size() == 1 && songs.front().exact) {
+      is_left = !songs.front().removed && songs.front().copies == 0;
+      is_duplicate = songs.front().stored_here;
+    }
+    if (is_duplicate && !file.suspect) result_.duplicate_bytes += file.size;
+    if (!is_left) return;
+    ++result_.files_left;
+    result_.bytes_left += file.size;
+    result_.largest_left = std::max(result_.largest_left, file.size);
+  }
+
+  static void name(FolderCoverage::Named& named, const FolderCoverage::File& file) {
+    if (named.count++ < FolderCoverage::kNamedMax) named.files.push_back(file);
+  }
+
+  void count(FolderCoverage::File file) {
+    auto& counted = result_.counts[static_cast<std::size_t>(file.state.coverage)];
+    ++counted.files;
+    counted.bytes += file.size;
+    if (with_files_) result_.files.push_back(std::move(file));
+  }
+
+  const library::Backup& backup_;
+  std::map<std::size_t, SeenFile> seen_;  ///< those that no entry has accounted for
+  const bool with_files_;
+  std::size_t next_song_ = 0, next_file_ = 0;
+  FolderCoverage result_;
+};
+
+}  // namespace
+
+Task<Result<std::shared_ptr<const CoverageCounter::Listing>>> CoverageCounter::read_list(bool with_files) {
+  const Context& context = folder_.context;
+  SharedFileList& list = folder_.list;
+  const auto listing = std::make_shared<Listing>();
+  listing->has_holds = context.in_place.has_holds();
+  listing->read_at = context.clock.now();
+  const file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {
+    if (is_displaced(path) || path.ends_with('/')) return;
+    StatusEntry& entry = listing->entries.emplace_back();
+    entry.path_hash = std::hash<std::string>()(path);
+    entry.stamp = file.stamp;
+    if (listing->has_holds) entry.held = held_file(file);
+    entry.shard = file.shard;
+    entry.saved = list->is_saved(path, file.shard);
+    entry.has_songs = !is_cue_image(file);
+    if (with_files || !entry.held || file.deleted || file.suspect || file.gap != KnownFile::Gap::kNone)
+      entry.whole = std::make_unique<std::pair<std::string, KnownFile>>(path, file);
+  };
+  if (with_files || list.is_complete() || !list->known().files().empty()) {
+    unloaded_.reset();
+    KADENZA_CO_TRY_VOID(co_await list.load());
+    for (const auto& entry : list->known().files()) note(entry.first, entry.second);
+    listing->complete = list.is_complete();
+    co_return listing;
+  }
+  if (unloaded_ && unloaded_->complete && unloaded_->has_holds == listing->has_holds &&
+      listing->read_at < unloaded_->read_at + kListingLifetime)
+    co_return unloaded_;
+  unloaded_.reset();
+  KADENZA_CO_TRY(listing->complete,
+                 co_await file_lists::visit_files(context.documents, folder_.settings.id, note, context.deadline()));
+  // Of a path in two shards, the later entry counts.
+  auto& entries = listing->entries;
+  std::ranges::sort(entries, std::greater(), [](const StatusEntry& entry) { return std::pair(entry.path_hash, entry.shard); });
+  entries.erase(std::ranges::unique(entries, {}, &StatusEntry::path_hash).begin(), entries.end());
+  unloaded_ = listing;
+  co_return unloaded_;
+}
+
+Task<Result<FolderCoverage>> CoverageCounter::count(bool with_files) {
+  const Context& context = folder_.context;
+  const std::string& id = folder_.settings.id;
+  auto read = [this] { return files_without_song(folder_.cache); };
+  KADENZA_CO_TRY(auto seen, co_await core::run_on(context.blocking, std::move(read)));
+  KADENZA_CO_TRY(const auto listing, co_await read_list(with_files));
+  const auto added = folder_.new_bytes;
+  const bool all_saved = folder_.list->unsaved() == 0;
+  std::vector<library::FileSong> songs, files;
+  std::set<std::uint32_t> shards;
+  files.reserve(listing->entries.size());
+  for (const StatusEntry& entry : listing->entries) {
+    shards.insert(entry.shard);
+    if (entry.held) files.push_back(*entry.held);
+    if (!entry.whole) continue;
+    for (const core::FileIdentity& song : entry.whole->second.songs) songs.push_back({song.song, song.file});
+  }
+  KADENZA_CO_TRY(auto backup, co_await context.in_place.backup(std::move(songs), id, std::move(files)));
+
+  std::set<std::uint32_t> confirmed;
+  bool forgotten = false;
+  if (std::ranges::any_of(backup.nodes, &core::NodeHealth::counted)) {
+    const auto listed = co_await file_lists::listed_folders(context.documents, context.deadline());
+    forgotten = listed && std::ranges::find(*listed, id, &file_lists::ListedFolder::id) == listed->end();
+    const std::vector<std::uint32_t> all(shards.begin(), shards.end());
+    if (!forgotten) confirmed = co_await back_up_shards(context, id, all);
+  }
+  CoverageTally tally(backup, std::move(seen), with_files);
+  for (const StatusEntry& entry : listing->entries) tally.add(entry, entry.saved && confirmed.contains(entry.shard));
+  auto coverage = tally.finish();
+  coverage.lacks_holds = coverage.lacks_holds || forgotten;
+  coverage.list_backed_up = listing->complete && all_saved && confirmed == shards &&
+                            std::ranges::all_of(listing->entries, &StatusEntry::saved);
+  coverage.backup_possible = backup.copies_wanted > 0;
+  coverage.nodes = std::move(backup.nodes);
+  note_progress(coverage, added);
+  co_return coverage;
+}
+
+void CoverageCounter::note_progress(FolderCoverage& coverage, std::uint64_t added) {
+  const auto now = folder_.context.clock.now();
+  rate_.note(now, coverage.bytes_left, added);
+  coverage.bytes_per_second = rate_.bytes_per_second();
+  // A node that returns gets its time to copy.
+  const auto online = static_cast<std::uint64_t>(std::ranges::count(coverage.nodes, true, &core::NodeHealth::counted));
+  const std::array<std::uint64_t, 5> left{coverage.bytes_left, coverage.retried, added, online,
+                                          coverage.list_backed_up ? 0U : 1U};
+  if (std::exchange(work_left_, left) != left) work_changed_ = now;
+  coverage.unchanged_for = now - work_changed_;
+}
+
+}  // namespace kadenza::services::folders

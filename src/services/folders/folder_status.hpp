@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "core/health.hpp"
+#include "services/folders/coverage.hpp"
+#include "services/folders/folder_state.hpp"
+
+namespace kadenza::services::folders {
+
+/// What a restore could do now.
+struct FolderCoverage {
+  struct Count {
+    std::uint64_t files = 0, bytes = 0;
+  };
+  struct File {
+    std::string path;
+    std::uint64_t size = 0;
+    FileCoverage state;
+    std::optional<core::SongId> song;
+    bool suspect = false;
+  };
+  /// A number of files, and up to kNamedMax of them.
+  struct Named {
+    std::uint64_t count = 0;
+    std::vector<File> files;
+  };
+  static constexpr std::size_t kNamedMax = 20;
+
+  std::array<Count, kCoverageNames.size()> counts{};
+  Named suspect, gaps;                  ///< gaps are unreadable or too large
+  std::vector<core::NodeHealth> nodes;  ///< the other nodes that store songs
+  bool backup_possible = false;
+  bool list_backed_up = false;  ///< another node has the whole file list
+  bool lacks_holds = false;     ///< or the folder is not listed, as after another node has forgotten it
+  std::uint64_t files_left = 0, bytes_left = 0, largest_left = 0;  ///< to copy to another node
+  std::uint64_t retried = 0, postponed = 0;                        ///< files that a later scan will list
+  std::uint64_t bytes_needed = 0;                                  ///< for one whole backup
+  std::uint64_t bytes_per_second = 0, duplicate_bytes = 0;
+  core::Duration unchanged_for{};  ///< how long the same work has been left
+  std::vector<File> files;         ///< sorted by path, if asked for
+};
+
+/// Counts what is backed up of one folder. A file is backed up when other nodes have said that they have its
+/// bytes, its hold, and the documents through which a restore finds it: its shard of the file list, the list's
+/// index and the list of folders. On the context's strand; calls may overlap. `folder` outlives it.
+class CoverageCounter {
+ public:
+  explicit CoverageCounter(FolderState& folder) : folder_(folder) {}
+
+  /// Asks every node, and sends the documents that no other node has. Fails if this node cannot read its own
+  /// data.
+  core::Task<core::Result<FolderCoverage>> count(bool with_files);
+
+  struct Listing;
+
+ private:
+  core::Task<core::Result<std::shared_ptr<const Listing>>> read_list(bool with_files);
+  void note_progress(FolderCoverage& coverage, std::uint64_t added);
+
+  FolderState& folder_;
+  /// Stands in for a list that no scan has needed, in a fifth of the memory.
+  std::shared_ptr<const Listing> unloaded_;
+  BackupRate rate_;
+  std::optional<std::array<std::uint64_t, 5>> work_left_;
+  core::Instant work_changed_{};
+};
+
+}  // namespace kadenza::services::folders

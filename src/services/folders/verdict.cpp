@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "services/folders/verdict.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "services/folders/file_reader.hpp"
+
+namespace kadenza::services::folders {
+namespace {
+
+/// Without progress for this long, plus the time of the largest file on a slow link, a backup is stalled.
+constexpr auto kStallTime = std::chrono::minutes(30);
+/// One of four transfers at 0.5 Mbit/s.
+constexpr std::uint64_t kSlowTransferBytesPerSecond = 15'000;
+constexpr std::uint64_t kMegabyte = 1'000'000;
+
+void append_name(std::string& names, const std::string& name) {
+  names += (names.empty() ? "" : ", ") + name;
+}
+
+std::string first_paths(const FolderCoverage::Named& named) {
+  constexpr std::size_t kShown = 3;
+  std::string paths;
+  for (std::size_t i = 0; i < std::min(kShown, named.files.size()); ++i)
+    append_name(paths, display_path(named.files[i].path));
+  if (named.count > kShown) append_name(paths, "…");
+  return paths;
+}
+
+/// Why the work that is left will not be done.
+std::optional<Verdict::Cause> obstacle_to_copying(const FolderCoverage& coverage) {
+  std::string online, offline;
+  std::uint64_t free = 0, most_free = 0;
+  for (const core::NodeHealth& node : coverage.nodes) {
+    const bool works = node.counted && node.disk && node.disk->state != core::DiskState::kReadOnly;
+    append_name(works ? online : offline, node.name);
+    if (!works || !core::is_writable(node.disk->state)) continue;
+    free += node.disk->free_bytes;
+    most_free = std::max(most_free, node.disk->free_bytes);
+  }
+  const bool fits = coverage.bytes_left <= free && coverage.largest_left <= most_free;
+  const bool stalled =
+      coverage.unchanged_for > kStallTime + std::chrono::seconds(coverage.largest_left / kSlowTransferBytesPerSecond);
+  // An offline node may have the files already, or the space for them.
+  if (!offline.empty() && (online.empty() || !fits || stalled)) {
+    return Verdict::Cause{"nodes_offline",
+                          core::message("folder_backup_nodes_offline",
+                                        "The backup cannot be checked or continued without {}. Start the offline "
+                                        "nodes and check their disks.", offline)};
+  }
+  if (!fits) {
+    return Verdict::Cause{"no_space",
+                          core::message("folder_backup_no_space",
+                                        "The rest of the backup needs {} MB, and {} MB are free on {}. Free some space or "
+                                        "raise --capacity there, run “kadenza trash empty”, or add a node.",
+                                        (coverage.bytes_left + kMegabyte - 1) / kMegabyte, free / kMegabyte, online)};
+  }
+  if (!stalled) return std::nullopt;
+  return Verdict::Cause{"stalled",
+                        core::message("folder_backup_stalled",
+                                      "The backup has not advanced for {} minutes. See “kadenza folder status --files”, "
+                                      "and run “kadenza doctor” on {}.",
+                                      coverage.unchanged_for / std::chrono::minutes(1), online)};
+}
+
+}  // namespace
+
+Verdict judge(const FolderProgress& progress, const core::Result<FolderCoverage>& coverage) {
+  Verdict verdict;
+  auto& causes = verdict.causes;
+  if (progress.problem)
+    causes.push_back({progress.state == FolderProgress::State::kWaiting ? "waiting" : "offline", *progress.problem});
+  if (!coverage) {
+    causes.push_back({"unknown", coverage.error().detail});
+    verdict.state = Verdict::State::kStuck;
+    return verdict;
+  }
+  const bool has_work = coverage->files_left > 0 || coverage->retried > 0 || !coverage->list_backed_up;
+  if (!coverage->backup_possible) {
+    causes.push_back({"no_other_node", core::message("folder_backup_alone",
+                                                     "No backup: no other node stores songs. Add one with “kadenza "
+                                                     "cluster invite”.")});
+  } else if (auto obstacle = has_work ? obstacle_to_copying(*coverage) : std::nullopt) {
+    causes.push_back(std::move(*obstacle));
+  }
+  verdict.copying = causes.empty();
+  if (coverage->gaps.count > 0) {
+    causes.push_back({"unreadable", core::message("folder_backup_gaps",
+                                                  "Files that are unreadable or too large to back up: {} ({}). Give the "
+                                                  "node read access, or exclude them.",
+                                                  coverage->gaps.count, first_paths(coverage->gaps))});
+  }
+  if (progress.unreadable > 0 && !progress.problem) {
+    causes.push_back({"unreadable", core::message("folder_backup_unreadable",
+                                                  "Directories that the node cannot read: {}. Mount them, give it read "
+                                                  "access, or exclude them.", progress.unreadable)});
+  }
+  // A periodic scan that has found nothing changes no verdict.
+  const bool is_reading = !progress.last_scan || progress.completed < progress.requested || progress.counts.unsettled > 0 ||
+                          (progress.state == FolderProgress::State::kScanning && progress.counts.files > 0);
+  if (has_work || is_reading || coverage->postponed > 0) verdict.state = Verdict::State::kInProgress;
+  if (!causes.empty()) verdict.state = Verdict::State::kStuck;
+  if (coverage->suspect.count > 0) {
+    causes.push_back({"damaged", core::message("folder_backup_damaged",
+                                               "Files that seem damaged: {} ({}). “kadenza folder repair” writes the good "
+                                               "versions back; “kadenza folder accept PATH” keeps a change that you meant.",
+                                               coverage->suspect.count, first_paths(coverage->suspect))});
+  }
+  return verdict;
+}
+
+}  // namespace kadenza::services::folders

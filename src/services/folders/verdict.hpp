@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string_view>
+#include <vector>
+
+#include "services/folders/folder.hpp"
+
+namespace kadenza::services::folders {
+
+/// The one answer to "is this folder safe?", for status, doctor, metrics and the admin page.
+///
+/// A backup is stuck if it will not finish unless somebody acts or a node returns. Damage does not make it
+/// stuck, since the good version is backed up, but it is a cause all the same.
+struct Verdict {
+  enum class State : std::uint8_t { kBackedUp, kInProgress, kStuck };
+  static constexpr std::array<std::string_view, 3> kStateNames{"backed_up", "in_progress", "stuck"};
+
+  struct Cause {
+    std::string_view kind;  ///< stable; points to a literal
+    core::Message detail;   ///< with the remedy
+  };
+
+  State state = State::kBackedUp;
+  std::vector<Cause> causes;
+  bool copying = true;  ///< false: what is left will not be copied, so an estimate would mislead
+};
+
+/// Pure.
+Verdict judge(const FolderProgress& progress, const core::Result<FolderCoverage>& coverage);
+
+}  // namespace kadenza::services::folders
