@@ -25,6 +25,8 @@ namespace asio = boost::asio;
 constexpr std::size_t kSongsPerPage = 1000;
 /// Copied from one node before the others are compared with, so that what is known stays fresh.
 constexpr std::size_t kSongsPerRound = 500;
+/// The time of a smaller file goes into round trips and fsyncs. Sixteen are copied at once and share those.
+constexpr std::uint64_t kBatchedBytesMax = 32 << 10;
 constexpr auto kOrderTime = std::chrono::seconds(5);
 /// Until a song that could not be copied is tried again.
 constexpr auto kPostponed = std::chrono::seconds(30);
@@ -256,19 +258,30 @@ core::Task<void> SongRepair::fetch_all(kademlia::Contact source, Wanted& wanted,
   const auto start = wanted.size() * parts_.directory.self().id.bytes.back() / 256;
   std::ranges::rotate(wanted, wanted.begin() + static_cast<std::ptrdiff_t>(start));
   const auto until = parts_.clock.now() + kCopyingPerRound;
-  const std::function<core::Task<bool>()> step = [this, source, until, &wanted,
+  std::ranges::stable_partition(wanted, [](const HeldCopy& song) { return song.bytes <= kBatchedBytesMax; });
+  bool batching = true;
+  const std::function<core::Task<bool>()> step = [this, source, until, &batching, &wanted,
                                                   &round]() -> core::Task<bool> {
-    if (wanted.empty()) co_return false;
+    if (wanted.empty() || (batching && wanted.front().bytes > kBatchedBytesMax)) co_return false;
     if (parts_.clock.now() > until) {
       round.more = true;
       co_return false;
     }
-    const auto song = wanted.front();
-    wanted.pop_front();
-    co_await fetch_one(source, song, round);
+    // A song and its holds are neighbours and share one file, so a second worker would only wait for it.
+    const auto file = wanted.front().version.version;
+    std::vector<HeldCopy> records;
+    for (; !wanted.empty() && wanted.front().version.version == file; wanted.pop_front())
+      records.push_back(wanted.front());
+    for (const HeldCopy& record : records) co_await fetch_one(source, record, round);
     co_return true;
   };
-  co_await in_lanes(step);  // a small song's time is mostly the disk's
+  const std::function<core::Task<bool>()> batch = [&step]() -> core::Task<bool> {
+    co_await in_lanes(step);
+    co_return false;
+  };
+  co_await in_lanes(batch);
+  batching = false;
+  co_await in_lanes(step);
 }
 
 core::Task<void> SongRepair::fetch_one(kademlia::Contact source, HeldCopy wanted, Round& round) {
@@ -284,6 +297,8 @@ core::Task<std::uint64_t> SongRepair::copy(kademlia::Contact source, HeldCopy wa
   const auto& id = wanted.version.id;
   if (parts_.songs.used_bytes() > parts_.songs.capacity_bytes() && !held_.find(id)) co_return 0;
   const bool beside = referenced_.kind(id) == ReferencedCopies::Kind::kUncounted;
+  // It has come with its hold, or through an offer.
+  if (const auto ours = held_.find(id); !beside && ours && ours->version == wanted.version) co_return wanted.bytes;
   // By partition, because a song and its holds share one file.
   const core::SongId partition{placement::partition_of(id, parts_.settings.partition_bits).key.bytes};
   if (beside && !copying_beside_.insert(partition).second) co_return 0;
