@@ -18,6 +18,7 @@ sys.path[:0] = [str(REPOSITORY / "benchmarks"), str(REPOSITORY / "tests"), str(R
 import urllib3  # noqa: E402
 from fixtures import library  # noqa: E402
 from kadenza import Node, wait_until  # noqa: E402
+from measure import backup  # noqa: E402
 from measure import (audio, cluster, cluster_search, datasets, documents, failover, folders, idle, machine,  # noqa: E402
                      manual, memory, million, nginx, overload, peers, personal, relay, release, repair, reupload, search,
                      slow_links, smoke, subsonic_api, table, transcode, upload, web)
@@ -31,9 +32,10 @@ GROUPS = {"import": lambda bench: bench.import_rows(), "audio": audio.rows, "log
           "repair": repair.rows, "failover": failover.rows, "overload": overload.rows, "slow-links": slow_links.rows,
           "relay": relay.rows, "idle-cluster": idle.rows, "reupload": reupload.rows, "subsonic": subsonic_api.rows,
           "transcode": transcode.rows, "history": personal.history_rows, "smart-playlists": personal.smart_playlist_rows,
-          "folders": folders.rows, "folders-200k": folders.many_files_rows}
+          "folders": folders.rows, "folders-200k": folders.many_files_rows, "backup-scan": backup.scan_rows,
+          "backup": backup.first_backup_rows, "backup-status": backup.status_rows, "backup-restore": backup.restore_rows}
 OF_A_CLUSTER = {"cluster", "cluster-upload", "million-cluster", "lost-index", "documents", "scrobble", "repair", "failover",
-                "slow-links", "relay", "idle-cluster", "subsonic"}
+                "slow-links", "relay", "idle-cluster", "subsonic", "backup", "backup-status", "backup-restore"}
 PAGE = "docs/benchmarks.md"
 NEEDS_LIBRARY = {"search", "lists", "peers", "idle", "listeners", "web"}
 
@@ -167,6 +169,7 @@ def parse_arguments():
     parser.add_argument("--only", metavar="NAME", action="append", choices=GROUPS,
                         help="only this group; may be repeated, and groups run in that order: " + ", ".join(GROUPS))
     parser.add_argument("--rounds", metavar="N", type=int, default=5, help="how often each pair is measured (5)")
+    parser.add_argument("--scale", metavar="FACTOR", type=float, default=1, help="multiply the numbers of files in the backup groups (1)")
     parser.add_argument("--json", action="store_true", help="print JSON instead of the table")
     parser.add_argument("--timeout", metavar="SECONDS", type=int, default=0, help="give up a group after this time")
     output = parser.add_mutually_exclusive_group()
@@ -183,6 +186,7 @@ def parse_arguments():
 
 def main():
     arguments = parse_arguments()
+    backup.SCALE = 0.002 if arguments.smoke else arguments.scale
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # so that what was started ends, too
     signal.signal(signal.SIGALRM, on_timeout)
     urllib3.disable_warnings()
