@@ -1615,6 +1615,32 @@ components:
         state: { enum: [idle, scanning, offline, waiting] }
         problem: { $ref: "#/components/schemas/Message", description: Why it is offline or waiting. }
         warnings: { type: array, maxItems: 20, items: { $ref: "#/components/schemas/Message" } }
+        verdict: { enum: [backed_up, in_progress, stuck] }
+        causes:
+          type: array
+          description: What needs attention, with the remedy. Every kind but `damaged` makes the backup stuck.
+          items:
+            allOf:
+              - { $ref: "#/components/schemas/Message" }
+              - type: object
+                required: [kind]
+                properties:
+                  kind: { enum: [offline, waiting, no_other_node, nodes_offline, no_space, stalled, unreadable, damaged, unknown] }
+        suspect:
+          type: object
+          description: Files that seem damaged.
+          required: [count, files]
+          properties:
+            count: { type: integer }
+            files:
+              type: array
+              maxItems: 20
+              items:
+                type: object
+                required: [path, reason]
+                properties: { path: { type: string }, reason: { $ref: "#/components/schemas/Message" } }
+        all_files: { type: boolean, description: Every file is backed up. }
+        companions: { type: boolean, description: "False if only songs are backed up, as in a folder that was added before 0.6.0." }
         watching: { type: boolean, description: False if only periodic scans find changes. }
         requested: { type: integer, description: Scans requested since the node started. }
         completed: { type: integer, description: How many of those have ended. }
@@ -1629,10 +1655,10 @@ components:
           type: object
           required: [exact, pending, other_rip, not_covered, unknown, deleted, missing]
           properties:
-            exact: { $ref: "#/components/schemas/FileCount", description: "Another node stores these very bytes." }
+            exact: { $ref: "#/components/schemas/FileCount", description: "Another node has these bytes and their path." }
             pending: { $ref: "#/components/schemas/FileCount", description: "No other node stores the file yet." }
             other_rip: { $ref: "#/components/schemas/FileCount", description: "Only another file of the same song is stored." }
-            not_covered: { $ref: "#/components/schemas/FileCount", description: "Not audio, refused, or the song was removed." }
+            not_covered: { $ref: "#/components/schemas/FileCount", description: "Left out by rule, unreadable or too large." }
             unknown: { $ref: "#/components/schemas/FileCount", description: "A node that may store the file is offline." }
             deleted: { $ref: "#/components/schemas/FileCount", description: "Gone from the folder, and restorable." }
             missing: { $ref: "#/components/schemas/FileCount", description: "Gone from the folder, without a copy." }
@@ -1641,6 +1667,7 @@ components:
           required: [possible, bytes_left, bytes_per_second, seconds_left]
           properties:
             possible: { type: boolean, description: False if no other node stores songs. }
+            bytes_needed: { type: integer, description: "The size of one whole backup, without earlier versions." }
             bytes_left: { type: integer, description: Until every file has a copy on another node. }
             bytes_per_second: { type: integer }
             seconds_left: { type: [integer, "null"] }
@@ -1655,7 +1682,7 @@ components:
             type: object
             required: [check, severity, detail]
             properties:
-              check: { enum: [reachability, path, membership, version, issuer, replication, certificate, domain, clock, disk, file_system, sandbox] }
+              check: { enum: [reachability, path, membership, version, issuer, replication, folder, certificate, domain, clock, disk, file_system, sandbox] }
               severity: { enum: [error, warning, ok] }
               detail: { type: string, description: What was found and what to do. }
               message_id: { $ref: "#/components/schemas/MessageId" }

@@ -40,6 +40,26 @@ groups:
         expr: increase(kadenza_scrub_rotten_total[1d]) > 0
         annotations:
           summary: "{{ $labels.instance }} found corrupt songs. Check its disk."
+      - alert: KadenzaFolderOffline
+        expr: kadenza_folder_offline == 1
+        for: 30m
+        annotations:
+          summary: "Library folder {{ $labels.folder }} on {{ $labels.instance }} is offline. Mount its disk."
+      - alert: KadenzaFolderBackupStuck
+        expr: kadenza_folder_backup_stuck == 1
+        for: 6h
+        annotations:
+          summary: "Library folder {{ $labels.folder }} on {{ $labels.instance }} is not fully backed up. Run kadenza folder status there."
+      - alert: KadenzaFolderDamaged
+        expr: kadenza_folder_suspect_files > 0
+        for: 5m
+        annotations:
+          summary: "Library folder {{ $labels.folder }} on {{ $labels.instance }} has {{ $value }} damaged files. Run kadenza folder repair there."
+      - alert: KadenzaFolderUnreadable
+        expr: kadenza_folder_unreadable_paths > 0
+        for: 1h
+        annotations:
+          summary: "Library folder {{ $labels.folder }} on {{ $labels.instance }} is partly unreadable. Run kadenza folder status there."
       - alert: KadenzaCertificateExpiring
         expr: kadenza_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         annotations:

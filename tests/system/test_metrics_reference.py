@@ -12,9 +12,9 @@ DOCUMENTED = {name: (kind, set(re.findall(r"`(\w+)`", labels)))
               for name, kind, labels in re.findall(r"^\| `(\w+)` \| (\w+) \|([^|]*)\|", REFERENCE, re.MULTILINE)}
 
 
-def test_the_reference_matches_a_node(new_node, next_tune):
+def test_the_reference_matches_a_node(new_node, next_tune, tmp_path):
     cluster = Cluster(new_node)
-    node = cluster.add()
+    node = cluster.add("--folder", tmp_path / "Music")
     node.stored(next_tune())
     node.json("/health")
     wait_until(lambda: "kadenza_health_" in node.get("/metrics").text, "the health check has run")

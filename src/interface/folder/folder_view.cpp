@@ -125,6 +125,7 @@ void print_scan_result(Console& console, const boost::json::value& folder) {
               << '\n';
   if (count("refused") > 0)
     console.out << tr("“kadenza folder status --files” says why files were refused.") << '\n';
+  print_warnings(folder, console.err);
   if (count("suspect") > 0)
     console.out << trf("Files that seem damaged: {}. See “kadenza folder status”.", count("suspect")) << '\n';
   if (count("unsettled") > 0)

@@ -27,7 +27,7 @@
 
   $effect(() => {
     const scanning = folders.value?.some((folder) => folder.state === 'scanning');
-    if (!scanning && !folders.value?.some(({ backup }) => backup.possible && backup.bytes_left > 0)) return;
+    if (!scanning && !folders.value?.some(({ backup, verdict }) => backup.possible && verdict !== 'backed_up')) return;
     const timer = setTimeout(folders.load, scanning ? scanningPause : backupPause);
     return () => clearTimeout(timer);
   });
@@ -40,11 +40,13 @@
       ? t('folders.estimate', { size, time: span(seconds_left * 1000) })
       : t('folders.left', { size });
   }
-  function detail({ problem, warnings, coverage, backup }: Folder): string {
+  function detail({ problem, causes, warnings, coverage, backup }: Folder): string {
+    const reasons = causes ?? (problem ? [problem] : []); // an older node gives no causes
     return joined(
-      problem && serverText(problem),
+      ...reasons.map(serverText),
       ...kinds.map((kind) => coverage[kind].files > 0 && t(`folders.${kind}`, { n: coverage[kind].files })),
-      backupText(backup),
+      (backup.possible || !causes) && backupText(backup),
+      !!backup.bytes_needed && t('folders.needed', { size: bytes(backup.bytes_needed) }),
       ...warnings.map(serverText),
     );
   }
@@ -56,14 +58,29 @@
 
 <Panel title={t('folders.title')}>
   <Records answer={folders} nothing={t('folders.none')} name={(folder) => folder.path} {detail}>
-    {#snippet actions({ state, scan, problem })}
-      <span class:bad={problem}>{t(`folders.${state}`, { done: scan.files_done, all: scan.files })}</span>
+    {#snippet actions({ state, scan, problem, verdict, causes })}
+      {@const label = state === 'idle' && verdict ? verdict : state}
+      <span class:bad={problem ?? causes?.length}>{t(`folders.${label}`, { done: scan.files_done, all: scan.files })}</span>
     {/snippet}
   </Records>
+  {#each folders.value ?? [] as { id, path, suspect } (id)}
+    {#if suspect?.count}
+      <p class="bad">{t('folders.damaged', { path, n: suspect.count })}</p>
+      <ul>
+        {#each suspect.files as file (file)}
+          <li>{file.path} ({serverText(file.reason)})</li>
+        {/each}
+      </ul>
+    {/if}
+  {/each}
   {#if folders.value?.length}<button class="button" onclick={rescan}>{t('folders.rescan')}</button>{/if}
 </Panel>
 
 <style>
+  p,
+  li {
+    overflow-wrap: anywhere;
+  }
   .bad {
     color: var(--danger);
   }

@@ -29,6 +29,7 @@ it('shows the status of a folder, rescans it and marks a missing song', async ()
   await signIn(page, node);
   await page.goto(`${node.url}/admin`);
   await page.getByText('Not backed up yet: 2').waitFor();
+  await page.getByText('Backup stuck').waitFor();
 
   rmSync(join(music, 'Gone.flac'));
   await page.getByRole('button', { name: 'Scan now' }).click();
