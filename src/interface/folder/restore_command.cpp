@@ -274,7 +274,7 @@ std::string add_command_for(const RestoreOptions& options, const boost::json::va
   if (options.data == "/var/lib/kadenza/node" && std::filesystem::exists("/run/systemd/system", ignored))
     return "sudo kadenza-add-folder " + arguments;
   const std::string sudo = std::getenv("SUDO_UID") != nullptr ? "sudo " : "";
-  return sudo + "kadenza folder add " + arguments + " --data " + quoted_for_shell(printable(options.data.string()));
+  return sudo + "kadenza folder add --data " + quoted_for_shell(printable(options.data.string())) + ' ' + arguments;
 }
 
 void print_omissions(const boost::json::value& report, Console& console) {

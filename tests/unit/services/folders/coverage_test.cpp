@@ -6,6 +6,8 @@
 
 #include <gtest/gtest.h>
 
+#include "services/folders/verdict.hpp"
+
 namespace kadenza::services::folders {
 namespace {
 
@@ -32,6 +34,23 @@ TEST(FolderCoverages, TellDeletedFilesWithACopyFromThoseWithout) {
   EXPECT_EQ(covered({{.exact = true, .stored_here = true}}, true), Coverage::kDeleted);
   EXPECT_EQ(covered({{.exact = true}}, true), Coverage::kMissing);
   EXPECT_EQ(covered({{.exact = true}}, true, false), Coverage::kUnknown);
+}
+
+TEST(FolderVerdicts, CallABackupStalledOnlyWhenItsLargestFileHadTimeToArrive) {
+  FolderCoverage coverage;
+  coverage.backup_possible = coverage.list_backed_up = true;
+  auto& node = coverage.nodes.emplace_back();
+  node.counted = true;
+  node.disk = core::DiskStatus{core::DiskState::kWorking, 10'000'000'000};
+  coverage.files_left = 1;
+  coverage.bytes_left = coverage.largest_left = 1'000'000'000;
+  coverage.unchanged_for = std::chrono::hours(1);
+  EXPECT_EQ(judge({}, coverage).state, Verdict::State::kInProgress);
+
+  coverage.bytes_left = coverage.largest_left = 1'000'000;
+  const auto verdict = judge({}, coverage);
+  EXPECT_EQ(verdict.state, Verdict::State::kStuck);
+  EXPECT_EQ(verdict.causes.at(0).kind, "stalled");
 }
 
 TEST(FolderCoverages, NeverCallACueImageExact) {
