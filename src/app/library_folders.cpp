@@ -32,8 +32,8 @@ constexpr std::size_t kListedFilesPerPage = 5000;
 constexpr auto kProgressWait = std::chrono::milliseconds(500), kProgressPoll = std::chrono::milliseconds(10);
 /// Nodes come and go during a long restore.
 constexpr auto kRestoreListingLifetime = std::chrono::minutes(5);
-/// A count wakes the disks of all nodes, so metrics start one rarely, and for at most one part in kGaugesShare
-/// of the time.
+/// A count wakes the disks of all nodes, so metrics start one rarely, and for at most one part in
+/// kGaugesShare of the time.
 constexpr core::Duration kGaugesPeriodMin = std::chrono::minutes(1), kGaugesPeriodMax = std::chrono::hours(1);
 constexpr int kGaugesShare = 100;
 
@@ -65,7 +65,8 @@ std::string path_in_base32(const std::string& path) {
 core::Result<std::string> path_param(const boost::json::object& params, std::string_view name) {
   const auto text = folder_text(params, name).value_or("");
   std::vector<std::uint8_t> raw(text.size() * 5 / 8);
-  if (!core::base32_decode(text, raw)) return core::fail(core::Errc::kInvalidArgument, "invalid " + std::string(name));
+  if (!core::base32_decode(text, raw))
+    return core::fail(core::Errc::kInvalidArgument, "invalid " + std::string(name));
   return std::string(raw.begin(), raw.end());
 }
 
@@ -82,16 +83,18 @@ boost::json::value under_key(std::string_view key, boost::json::array list) {
 }
 
 boost::json::object covered_file_json(const folders::FolderCoverage::File& file) {
-  boost::json::object json{{"path", folders::display_path(file.path)},
-                           {"size", file.size},
-                           {"coverage", folders::kCoverageNames[static_cast<std::size_t>(file.state.coverage)]}};
+  boost::json::object json{
+      {"path", folders::display_path(file.path)},
+      {"size", file.size},
+      {"coverage", folders::kCoverageNames[static_cast<std::size_t>(file.state.coverage)]}};
   if (file.song) json["song"] = file.song->text();
   if (file.suspect) json["suspect"] = true;
   if (!file.state.reason.empty()) json["reason"] = core::with_message({}, file.state.reason);
   return json;
 }
 
-void add_coverage(boost::json::object& folder, const folders::FolderCoverage& coverage, const folders::Verdict& verdict) {
+void add_coverage(boost::json::object& folder, const folders::FolderCoverage& coverage,
+                  const folders::Verdict& verdict) {
   boost::json::object counts;
   for (std::size_t i = 0; i < coverage.counts.size(); ++i) {
     counts[folders::kCoverageNames[i]] =
@@ -100,7 +103,7 @@ void add_coverage(boost::json::object& folder, const folders::FolderCoverage& co
   const auto rate = verdict.copying ? coverage.bytes_per_second : 0;
   boost::json::object backup{{"possible", coverage.backup_possible},
                              {"bytes_needed", coverage.bytes_needed},
-{"bytes_left", coverage.bytes_left},
+                             {"bytes_left", coverage.bytes_left},
                              {"bytes_per_second", rate},
                              {"seconds_left", nullptr}};
   if (rate > 0) backup["seconds_left"] = (coverage.bytes_left + rate - 1) / rate;
@@ -111,15 +114,18 @@ void add_coverage(boost::json::object& folder, const folders::FolderCoverage& co
   folder["duplicate_bytes"] = has_problem ? 0 : coverage.duplicate_bytes;
   folder["verdict"] = folders::Verdict::kStateNames[static_cast<std::size_t>(verdict.state)];
   boost::json::array causes, suspects;
-  for (const auto& cause : verdict.causes) causes.emplace_back(core::with_message({{"kind", cause.kind}}, cause.detail));
+  for (const auto& cause : verdict.causes)
+    causes.emplace_back(core::with_message({{"kind", cause.kind}}, cause.detail));
   for (const auto& file : coverage.suspect.files) suspects.emplace_back(covered_file_json(file));
   folder["causes"] = std::move(causes);
   folder["suspect"] = boost::json::object{{"count", coverage.suspect.count}, {"files", std::move(suspects)}};
 }
 
-void add_folder_findings(const std::string& path, const folders::Verdict& verdict, std::vector<Finding>& all) {
+void add_folder_findings(const std::string& path, const folders::Verdict& verdict,
+                         std::vector<Finding>& all) {
   for (const auto& cause : verdict.causes) {
-    all.push_back({"folder", cause.kind == "damaged" ? Finding::Severity::kError : Finding::Severity::kWarning,
+    all.push_back({"folder",
+                   cause.kind == "damaged" ? Finding::Severity::kError : Finding::Severity::kWarning,
                    core::message("folder_finding", "Library folder {}: {}", path, cause.detail)});
   }
   if (!verdict.causes.empty()) return;
@@ -159,8 +165,8 @@ void LibraryFolders::add_commands(distributed::control::ControlServer& control) 
                                                                 {"remove", &LibraryFolders::remove},
                                                                 {"prune", &LibraryFolders::prune},
                                                                 {"accept", &LibraryFolders::accept},
-{"erase", &LibraryFolders::erase},
-{"find", &LibraryFolders::find},
+                                                                {"erase", &LibraryFolders::erase},
+                                                                {"find", &LibraryFolders::find},
                                                                 {"backup", &LibraryFolders::backup},
                                                                 {"read", &LibraryFolders::read}}};
   for (const auto& entry : methods) {
@@ -246,7 +252,8 @@ core::Task<LibraryFolders::Examined> LibraryFolders::examine(std::shared_ptr<fol
 
   Monitored& monitored = monitored_[progress.settings.id];
   monitored.last_scan = progress.last_scan;
-  monitored.latest = monitored.earliest = began + std::max(kGaugesPeriodMin, kGaugesShare * (clock.now() - began));
+  monitored.latest = monitored.earliest =
+      began + std::max(kGaugesPeriodMin, kGaugesShare * (clock.now() - began));
   if (examined.verdict.state == folders::Verdict::State::kBackedUp) monitored.latest += kGaugesPeriodMax;
   monitored.gauges.stuck = examined.verdict.state == folders::Verdict::State::kStuck;
   if (const auto& coverage = examined.coverage) {
@@ -307,19 +314,25 @@ boost::json::object LibraryFolders::folder_json(const folders::Folder& folder, s
                            {"source", now.settings.configured ? "config" : "command"},
                            {"state", kStates[static_cast<std::size_t>(now.state)]},
                            {"watching", now.watching},
-{"all_files", now.settings.all_files},
-{"companions", now.settings.companions},
+                           {"all_files", now.settings.all_files},
+                           {"companions", now.settings.companions},
                            {"requested", now.requested},
                            {"completed", now.completed}};
   json["exclude"] = boost::json::array(now.settings.exclude.begin(), now.settings.exclude.end());
   json["warnings"] = messages_json(now.warnings);
-  json["scan"] =
-      boost::json::object{{"files", counts.files},         {"files_done", counts.files_done},
-                          {"bytes", counts.bytes},         {"bytes_done", counts.bytes_done},
-                          {"added", counts.added},         {"existing", counts.existing},
-                          {"updated", counts.updated},     {"moved", counts.moved},
-                          {"deleted", counts.deleted},     {"refused", counts.refused},
-                          {"suspect", counts.suspect}, {"unsettled", counts.unsettled}, {"released_bytes", counts.released_bytes}};
+  json["scan"] = boost::json::object{{"files", counts.files},
+                                     {"files_done", counts.files_done},
+                                     {"bytes", counts.bytes},
+                                     {"bytes_done", counts.bytes_done},
+                                     {"added", counts.added},
+                                     {"existing", counts.existing},
+                                     {"updated", counts.updated},
+                                     {"moved", counts.moved},
+                                     {"deleted", counts.deleted},
+                                     {"refused", counts.refused},
+                                     {"suspect", counts.suspect},
+                                     {"unsettled", counts.unsettled},
+                                     {"released_bytes", counts.released_bytes}};
   if (now.problem) json["problem"] = core::with_message({}, *now.problem);
   if (now.last_scan) json["last_scan_ms"] = now.last_scan->time_since_epoch().count();
   return json;
@@ -461,8 +474,11 @@ LibraryFolders::Answer LibraryFolders::prune(boost::json::object params) {
                              {"dry_run", dry_run}};
   boost::json::array in_use;
   for (const auto& used : pruned.in_use) {
-    in_use.emplace_back(boost::json::object{{"id", used.song.id.text()}, {"title", used.song.tags.title},
-        {"artist", used.song.tags.artist}, {"stars", used.stars}, {"playlist_entries", used.playlist_entries}});
+    in_use.emplace_back(boost::json::object{{"id", used.song.id.text()},
+                                            {"title", used.song.tags.title},
+                                            {"artist", used.song.tags.artist},
+                                            {"stars", used.stars},
+                                            {"playlist_entries", used.playlist_entries}});
   }
   answer["in_use"] = std::move(in_use);
   answer["songs"] = std::move(songs);
@@ -482,7 +498,8 @@ LibraryFolders::Answer LibraryFolders::erase(boost::json::object params) {
   const bool dry_run = folder_flag(params, "dry_run");
   KADENZA_CO_TRY(const auto path, path_param(params, "path_base32"));
   KADENZA_CO_TRY(const auto erased, co_await service_->erase(folder_param(params), path, dry_run));
-  boost::json::object answer{{"erased", erased.files}, {"bytes", erased.bytes}, {"complete", erased.complete}, {"dry_run", dry_run}};
+  boost::json::object answer{
+      {"erased", erased.files}, {"bytes", erased.bytes}, {"complete", erased.complete}, {"dry_run", dry_run}};
   answer["still_held"] = messages_json(erased.still_held);
   co_return answer;
 }
@@ -504,7 +521,8 @@ LibraryFolders::Answer LibraryFolders::backup(boost::json::object params) {
   KADENZA_CO_TRY(const auto found, co_await service_->find(folder_param(params), false));
   KADENZA_CO_TRY(const auto after, path_param(params, "cursor"));
   core::JsonInput input;
-  const folders::BackupQuery query{input.time(core::JsonInput::member(params, "at"), "at"), folder_flag(params, "suspect")};
+  const folders::BackupQuery query{input.time(core::JsonInput::member(params, "at"), "at"),
+                                   folder_flag(params, "suspect")};
   KADENZA_CO_TRY_VOID(core::Result<void>(input.result()));
   if (after.empty() || !restoring_ || restoring_->id != found.listed.id || restoring_->query != query ||
       context.clock.now() > restoring_->valid_until) {
@@ -512,7 +530,8 @@ LibraryFolders::Answer LibraryFolders::backup(boost::json::object params) {
     restoring_ = {found.listed.id, query, std::move(fresh), context.clock.now() + kRestoreListingLifetime};
   }
   const auto& listing = restoring_->listing;
-  boost::json::object answer{{"complete", listing.complete}, {"bytes", listing.bytes}, {"left_out", listing.left_out}};
+  boost::json::object answer{
+      {"complete", listing.complete}, {"bytes", listing.bytes}, {"left_out", listing.left_out}};
   boost::json::array page;
   auto next = std::ranges::upper_bound(listing.files, after, {}, &folders::BackupFile::path);
   for (; next != listing.files.end() && page.size() < folders::kBackupPageFiles; ++next)

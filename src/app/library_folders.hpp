@@ -26,7 +26,8 @@ namespace kadenza::app {
 class LibraryFolders final : public views::FolderSource {
  public:
   explicit LibraryFolders(std::unique_ptr<services::folders::FolderService> service)
-      : service_(std::move(service)), background_(service_->context().strand, core::Background::OnException::kLog) {}
+      : service_(std::move(service)),
+        background_(service_->context().strand, core::Background::OnException::kLog) {}
 
   /// Before the control server starts.
   void add_commands(distributed::control::ControlServer& control);

@@ -20,7 +20,8 @@ std::string folder_metrics(std::span<const FolderGauges> folders) {
   };
   add("kadenza_folder_offline", "1 if the library folder is missing or empty.", &FolderGauges::offline);
   add("kadenza_folder_backup_stuck", "1 if its backup cannot finish.", &FolderGauges::stuck);
-  add("kadenza_folder_backup_pending_bytes", "Its bytes that no other node has.", &FolderGauges::pending_bytes);
+  add("kadenza_folder_backup_pending_bytes", "Its bytes that no other node has.",
+      &FolderGauges::pending_bytes);
   add("kadenza_folder_suspect_files", "Its files that seem damaged.", &FolderGauges::suspect_files);
   add("kadenza_folder_unreadable_paths", "Its files and directories that cannot be backed up.",
       &FolderGauges::unreadable);

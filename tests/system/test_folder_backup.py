@@ -197,8 +197,8 @@ def test_a_held_file_without_a_list_entry_is_recovered(new_node, tmp_path):
     path, _ = write_album(music, "One", 0)
     listed = add(ana, music)
     wait_backed_up(ana)
-    edit = {"name": f"folder-files/{listed}/1", "steps": [{"unset": {"field": "Ana/One/01.mp3"}}]}
-    result = ben.cli("rpc", ben.rpc, "Documents.Edit", json.dumps(edit), "--data", ben.data)
+    edit = {"name": f"folder-files/{listed}/1", "steps": [{"removeField": "Ana/One/01.mp3"}]}
+    result = ben.cli("rpc", ana.name, "Documents.Edit", json.dumps(edit), "--data", ben.data)
     assert result.returncode == 0, result.stderr
     ana.kill()
     assert folder(ben, "restore", music, "--to", tmp_path / "out", expect=1)["unlisted"] == 1

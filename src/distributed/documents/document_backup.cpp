@@ -11,8 +11,8 @@
 namespace kadenza::distributed::documents {
 
 core::Task<bool> Documents::back_up(core::DocumentId id, core::Deadline deadline) {
-  return core::await_on(strand_,
-                        [self = shared_from_this(), id, deadline] { return self->back_up_here(id, deadline); });
+  return core::await_on(
+      strand_, [self = shared_from_this(), id, deadline] { return self->back_up_here(id, deadline); });
 }
 
 core::Task<bool> Documents::back_up_here(core::DocumentId id, core::Deadline deadline) {
@@ -25,7 +25,8 @@ core::Task<bool> Documents::back_up_here(core::DocumentId id, core::Deadline dea
   if (const auto known = confirmations_.find(id); known != confirmations_.end()) {
     const Confirmation& given = known->second;
     const auto gave_it = [&given](const placement::Candidate& node) { return node.contact.id == given.by; };
-    if (given.last_write == last_write && parts_.clock.now() < given.until && std::ranges::any_of(others, gave_it))
+    if (given.last_write == last_write && parts_.clock.now() < given.until &&
+        std::ranges::any_of(others, gave_it))
       co_return true;
   }
   auto seen = co_await get_here(id, deadline, true);

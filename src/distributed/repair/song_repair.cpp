@@ -298,7 +298,8 @@ core::Task<std::uint64_t> SongRepair::copy(kademlia::Contact source, HeldCopy wa
   if (parts_.songs.used_bytes() > parts_.songs.capacity_bytes() && !held_.find(id)) co_return 0;
   const bool beside = referenced_.kind(id) == ReferencedCopies::Kind::kUncounted;
   // It has come with its hold, or through an offer.
-  if (const auto ours = held_.find(id); !beside && ours && ours->version == wanted.version) co_return wanted.bytes;
+  if (const auto ours = held_.find(id); !beside && ours && ours->version == wanted.version)
+    co_return wanted.bytes;
   // By partition, because a song and its holds share one file.
   const core::SongId partition{placement::partition_of(id, parts_.settings.partition_bits).key.bytes};
   if (beside && !copying_beside_.insert(partition).second) co_return 0;

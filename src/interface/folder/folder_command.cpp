@@ -35,7 +35,8 @@ struct FolderOptions {
   std::optional<std::string> at;
   std::vector<std::string> exclude;
   bool guess = false, release_copies = false, full = false, no_wait = false, files = false, all = false;
-  bool no_guess = false, forget = false, all_files = false, no_all_files = false, check = false, confirmed = false;
+  bool no_guess = false, forget = false, all_files = false, no_all_files = false, check = false,
+       confirmed = false;
   RestoreOptions restore;
 };
 
@@ -207,18 +208,22 @@ ExitCode run_folder_remove(const CommandLine& line, const FolderOptions& options
 
 void print_songs_in_use(const boost::json::value& pruned, std::ostream& out) {
   for (const auto& song : list_of(pruned, "in_use")) {
-    out << trf("In use: {} – {} (stars: {}, playlist entries: {})", text_of(song, "artist"), text_of(song, "title"),
-               number_at(song, "/stars"), number_at(song, "/playlist_entries")) << '\n';
+    out << trf("In use: {} – {} (stars: {}, playlist entries: {})", text_of(song, "artist"),
+               text_of(song, "title"), number_at(song, "/stars"), number_at(song, "/playlist_entries"))
+        << '\n';
   }
 }
 
 /// Asks only at a terminal, so that scripts keep working: the songs go to the trash.
 core::Result<void> confirm_prune(const CommandLine& line, const FolderOptions& options, Console& console) {
-  if (options.confirmed || options.restore.dry_run || line.client.json || ::isatty(STDIN_FILENO) == 0) return {};
-  const boost::json::object params{{"folder", folder_selector(options.folder)}, {"all", options.all}, {"dry_run", true}};
+  if (options.confirmed || options.restore.dry_run || line.client.json || ::isatty(STDIN_FILENO) == 0)
+    return {};
+  const boost::json::object params{
+      {"folder", folder_selector(options.folder)}, {"all", options.all}, {"dry_run", true}};
   KADENZA_TRY(const auto planned, ask_node(line.data_folder(), "folder.prune", params));
   print_songs_in_use(planned, console.err);
-  if (list_of(planned, "in_use").empty() || confirms(console, tr("Remove these songs too? [y/N] "))) return {};
+  if (list_of(planned, "in_use").empty() || confirms(console, tr("Remove these songs too? [y/N] ")))
+    return {};
   return not_confirmed();
 }
 
@@ -256,7 +261,8 @@ struct FolderPlace {
   std::string path;  ///< relative; empty for the whole folder
 
   boost::json::object params() const {
-    return {{"folder", id}, {"path_base32", core::base32_encode(std::vector<std::uint8_t>(path.begin(), path.end()))}};
+    return {{"folder", id},
+            {"path_base32", core::base32_encode(std::vector<std::uint8_t>(path.begin(), path.end()))}};
   }
 };
 
@@ -277,8 +283,8 @@ core::Result<FolderPlace> find_place(const CommandLine& line, const std::string&
       return place;
     }
   }
-  return core::fail(core::Errc::kNotFound,
-                    tr("Give the whole path of a library folder of this node, or of a file in one. See “kadenza folder list”."));
+  return core::fail(core::Errc::kNotFound, tr("Give the whole path of a library folder of this node, or of a "
+                                              "file in one. See “kadenza folder list”."));
 }
 
 /// Scans the folder, reading its suspect files again. Fails if it is offline.
@@ -286,11 +292,13 @@ core::Result<void> rescan_suspects(const CommandLine& line, const FolderPlace& p
   const boost::json::object params{{"folder", place.id}, {"suspect", true}};
   KADENZA_TRY(const auto begun, ask_node(line.data_folder(), "folder.scan", params));
   KADENZA_TRY(const auto folder, await_folder_scan(line, console, list_of(begun, "folders").at(0)));
-  if (has_folder_problem(folder)) return core::fail(core::Errc::kConflict, core::message_in(folder.at("problem")));
+  if (has_folder_problem(folder))
+    return core::fail(core::Errc::kConflict, core::message_in(folder.at("problem")));
   return {};
 }
 
-core::Result<boost::json::value> repair_place(const CommandLine& line, const FolderOptions& options, Console& console) {
+core::Result<boost::json::value> repair_place(const CommandLine& line, const FolderOptions& options,
+                                              Console& console) {
   KADENZA_TRY(const auto place, find_place(line, options.folder));
   KADENZA_TRY_VOID(rescan_suspects(line, place, console));  // the owner may have replaced a file meanwhile
   auto restore = options.restore;
@@ -299,7 +307,8 @@ core::Result<boost::json::value> repair_place(const CommandLine& line, const Fol
   restore.to = place.root;
   restore.json = line.client.json;
   auto report = repair_files(restore, place.path, console);
-  if (report && !restore.dry_run) (void)rescan_suspects(line, place, console);  // only brings the status up to date
+  if (report && !restore.dry_run)
+    (void)rescan_suspects(line, place, console);  // only brings the status up to date
   return report;
 }
 
@@ -308,11 +317,13 @@ ExitCode run_folder_repair(const CommandLine& line, const FolderOptions& options
   const auto shown = show_folder_answer(line, console, answer, [&](const boost::json::value& report) {
     for (const auto& file : list_of(report, "files")) {
       const auto path = text_of(file, "path"), kept = text_of(file, "kept_as");
-      console.out << (kept.empty() ? path : trf("Repaired {}. The damaged file is now {}.", path, kept)) << '\n';
+      console.out << (kept.empty() ? path : trf("Repaired {}. The damaged file is now {}.", path, kept))
+                  << '\n';
     }
     const auto done = number_at(report, "/repaired"), left = number_at(report, "/failed");
     console.out << (options.restore.dry_run ? trf("{} to repair, {} not repairable", done, left)
-                                            : trf("{} repaired, {} not repaired", done, left)) << '\n';
+                                            : trf("{} repaired, {} not repaired", done, left))
+                << '\n';
   });
   return answer && number_at(*answer, "/failed") > 0 ? ExitCode::kFailed : shown;
 }
@@ -331,11 +342,16 @@ void print_erased(const boost::json::value& answer, std::ostream& out) {
   const auto size = format_bytes(static_cast<double>(number_at(answer, "/bytes")));
   out << (flag_at(answer, "/dry_run")
               ? trf("Files and versions to erase from the backup: {} ({}).", count, size)
-              : trf("Files and versions erased from the backup: {} ({}). The path is now excluded; nothing in the folder was changed.", count, size)) << '\n';
-  for (const auto& holder : list_of(answer, "still_held")) out << printable(translated(core::message_in(holder))) << '\n';
+              : trf("Files and versions erased from the backup: {} ({}). The path is now excluded; nothing "
+                    "in the folder was changed.",
+                    count, size))
+      << '\n';
+  for (const auto& holder : list_of(answer, "still_held"))
+    out << printable(translated(core::message_in(holder))) << '\n';
 }
 
-core::Result<boost::json::value> erase_place(const CommandLine& line, const FolderOptions& options, Console& console) {
+core::Result<boost::json::value> erase_place(const CommandLine& line, const FolderOptions& options,
+                                             Console& console) {
   KADENZA_TRY(const auto place, find_place(line, options.folder));
   if (options.restore.dry_run || !options.confirmed) {
     auto params = place.params();
@@ -343,14 +359,16 @@ core::Result<boost::json::value> erase_place(const CommandLine& line, const Fold
     auto planned = ask_node(line.data_folder(), "folder.erase", std::move(params));
     if (!planned || options.restore.dry_run) return planned;
     print_erased(*planned, console.err);
-    if (!confirms(console, tr("Delete these files from every node? This cannot be undone. [y/N] "))) return not_confirmed();
+    if (!confirms(console, tr("Delete these files from every node? This cannot be undone. [y/N] ")))
+      return not_confirmed();
   }
   return ask_node(line.data_folder(), "folder.erase", place.params());
 }
 
 ExitCode run_folder_erase(const CommandLine& line, const FolderOptions& options, Console& console) {
   const auto answer = erase_place(line, options, console);
-  const auto shown = show_folder_answer(line, console, answer, [&](const boost::json::value& erased) { print_erased(erased, console.out); });
+  const auto shown = show_folder_answer(
+      line, console, answer, [&](const boost::json::value& erased) { print_erased(erased, console.out); });
   if (!answer || flag_at(*answer, "/complete")) return shown;
   console.err << tr("A node that is offline may still have a copy. Run this again when it is back.") << '\n';
   return ExitCode::kFailed;
@@ -430,7 +448,8 @@ void add_folder_command(CommandLine& line) {
       ->take_all()
       ->expected(1)
       ->allow_extra_args(false);
-  add->add_flag("--all-files", options->all_files, tr("Back up every file, not only music and what belongs to it"));
+  add->add_flag("--all-files", options->all_files,
+                tr("Back up every file, not only music and what belongs to it"));
   add->add_flag("--no-all-files", options->no_all_files, tr("Undo --all-files"))->excludes("--all-files");
   add->add_flag("--guess", options->guess, tr("Take missing names from the paths (default)"));
   add->add_flag("--no-guess", options->no_guess, tr("Refuse files without a title or artist"))
@@ -463,7 +482,11 @@ void add_folder_command(CommandLine& line) {
   selector(restore);
   restore->add_option("--to", options->restore.to, tr("Where to write (default: the original path)"))
       ->type_name(tr("FOLDER"));
-  restore->add_option_function<std::string>("--at", [options](const std::string& date) { options->at = date; }, tr("Write the folder as it was then, within the last 30 days"))->type_name(tr("DATE"));
+  restore
+      ->add_option_function<std::string>(
+          "--at", [options](const std::string& date) { options->at = date; },
+          tr("Write the folder as it was then, within the last 30 days"))
+      ->type_name(tr("DATE"));
   restore->add_flag("--skip-deleted", options->restore.skip_deleted,
                     tr("Leave out files that were deleted from the folder"));
   restore->add_flag("--other-rips", options->restore.other_rips,
@@ -480,11 +503,13 @@ void add_folder_command(CommandLine& line) {
   const auto place = [&options](CLI::App* of) {
     return of->add_option("PATH", options->folder, tr("A file or directory in a library folder"));
   };
-  auto* repair = command("repair", tr("Replace damaged files with their good versions from the backup"), run_folder_repair);
+  auto* repair = command("repair", tr("Replace damaged files with their good versions from the backup"),
+                         run_folder_repair);
   place(repair);
   dry_run(repair);
   place(command("accept", tr("Keep a change that was taken for damage"), run_folder_accept))->required();
-  auto* erase = command("erase", tr("Delete a file's backup from every node now, and exclude the file"), run_folder_erase);
+  auto* erase = command("erase", tr("Delete a file's backup from every node now, and exclude the file"),
+                        run_folder_erase);
   place(erase)->required();
   dry_run(erase);
   for (CLI::App* asking : {prune, erase}) asking->add_flag("--yes", options->confirmed, tr("Do not ask"));

@@ -22,7 +22,8 @@ const char* folder_state_label(const boost::json::value& folder) {
 
 const char* verdict_label(const boost::json::value& folder) {
   const std::string verdict = text_of(folder, "verdict");
-  if (verdict == "backed_up") return list_of(folder, "causes").empty() ? tr("Backed up") : tr("Backed up, with damaged files");
+  if (verdict == "backed_up")
+    return list_of(folder, "causes").empty() ? tr("Backed up") : tr("Backed up, with damaged files");
   if (verdict == "in_progress") return tr("Backup in progress");
   if (verdict == "stuck") return tr("Backup stuck");
   return folder_state_label(folder);  // an older node
@@ -55,7 +56,9 @@ std::string size_at(const boost::json::value& answer, std::string_view pointer) 
 
 void print_backup_estimate(Console& console, const boost::json::value& folder) {
   if (number_at(folder, "/backup/bytes_needed") > 0)
-    console.out << "  " << trf("A whole backup takes {} on other nodes.", size_at(folder, "/backup/bytes_needed")) << '\n';
+    console.out << "  "
+                << trf("A whole backup takes {} on other nodes.", size_at(folder, "/backup/bytes_needed"))
+                << '\n';
   if (number_at(folder, "/backup/bytes_per_second") > 0) {
     console.out << "  "
                 << trf("Backup: {} left at {}/s, about {}.", size_at(folder, "/backup/bytes_left"),
@@ -140,11 +143,13 @@ void print_folder_status(Console& console, const boost::json::value& folder) {
   if (text_of(folder, "state") == "scanning")
     console.out << ' ' << number_at(folder, "/scan/files_done") << '/' << number_at(folder, "/scan/files");
   console.out << '\n';
-  if (const auto problem = translated_member(folder, "problem"); !problem.empty() && list_of(folder, "causes").empty())
+  if (const auto problem = translated_member(folder, "problem");
+      !problem.empty() && list_of(folder, "causes").empty())
     console.out << "  " << problem << '\n';
   for (const auto& cause : list_of(folder, "causes"))
     console.out << "  " << printable(translated(core::message_in(cause))) << '\n';
-  if (const auto* suspect = folder.as_object().if_contains("suspect"); suspect != nullptr && list_of(folder, "files").empty()) {
+  if (const auto* suspect = folder.as_object().if_contains("suspect");
+      suspect != nullptr && list_of(folder, "files").empty()) {
     for (const auto& file : list_of(*suspect, "files")) print_folder_file(console, file);
   }
   for (const auto& warning : list_of(folder, "warnings"))
@@ -161,10 +166,16 @@ void print_folder_status(Console& console, const boost::json::value& folder) {
   table.print(console, 2);
   print_backup_estimate(console, folder);
   if (folder.as_object().contains("companions") && !flag_at(folder, "/companions"))
-    console.out << "  " << tr("Only songs are backed up. Run “kadenza folder add” on it again to include covers, logs and other audio.") << '\n';
+    console.out << "  "
+                << tr("Only songs are backed up. Run “kadenza folder add” on it again to include covers, "
+                      "logs and other audio.")
+                << '\n';
   // With any other cause, the stored copies may be the ones that rescue the folder.
-  const auto is_harmless = [](const boost::json::value& cause) { return text_of(cause, "kind") == "no_other_node"; };
-  if (number_at(folder, "/duplicate_bytes") > 0 && std::ranges::all_of(list_of(folder, "causes"), is_harmless)) {
+  const auto is_harmless = [](const boost::json::value& cause) {
+    return text_of(cause, "kind") == "no_other_node";
+  };
+  if (number_at(folder, "/duplicate_bytes") > 0 &&
+      std::ranges::all_of(list_of(folder, "causes"), is_harmless)) {
     console.out << "  "
                 << trf("This node also stores {} of these files. “kadenza folder scan --release-copies” "
                        "frees what the cluster does not need.",
@@ -176,13 +187,18 @@ void print_folder_status(Console& console, const boost::json::value& folder) {
 void print_backup_scope(Console& console, const boost::json::value& folder) {
   console.out << (flag_at(folder, "/all_files")
                       ? tr("Every file in this folder will be copied to the other nodes, unencrypted.")
-                      : tr("Its audio files and playlists, and the pictures, texts, logs and PDFs beside them, will be "
+                      : tr("Its audio files and playlists, and the pictures, texts, logs and PDFs beside "
+                           "them, will be "
                            "copied to the other nodes, unencrypted."))
-              << '\n' << tr("Leave files out with --exclude, or take one back with “kadenza folder erase”.") << '\n' << std::flush;
+              << '\n'
+              << tr("Leave files out with --exclude, or take one back with “kadenza folder erase”.") << '\n'
+              << std::flush;
 }
 
 void print_folder_file(Console& console, const boost::json::value& file) {
-  console.out << "  " << (flag_at(file, "/suspect") ? tr("Damaged") : coverage_label(text_of(file, "coverage"))) << ": " << text_of(file, "path");
+  console.out << "  "
+              << (flag_at(file, "/suspect") ? tr("Damaged") : coverage_label(text_of(file, "coverage")))
+              << ": " << text_of(file, "path");
   if (const auto reason = translated_member(file, "reason"); !reason.empty())
     console.out << " (" << reason << ')';
   console.out << '\n';

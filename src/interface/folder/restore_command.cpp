@@ -61,7 +61,8 @@ class FileRestore {
   core::Result<boost::json::object> restore_folder(const std::string& id) {
     boost::json::object params{{"folder", id}};
     if (options_.at) params["at"] = options_.at->time_since_epoch().count();
-    KADENZA_TRY_VOID(for_each_file(std::move(params), [this](const boost::json::value& entry) { restore(entry); }));
+    KADENZA_TRY_VOID(
+        for_each_file(std::move(params), [this](const boost::json::value& entry) { restore(entry); }));
     auto summary = report();
     summary["left_out"] = left_out_;
     summary["skipped"] = skipped_.load();
@@ -82,8 +83,11 @@ class FileRestore {
     };
     const boost::json::object params{{"folder", options_.folder}, {"suspect", true}};
     KADENZA_TRY_VOID(for_each_file(params, repair));
-    return boost::json::value{{"repaired", files.size()}, {"failed", problems_.size()}, {"files", files},
-                              {"problems", problems_}, {"dry_run", options_.dry_run}};
+    return boost::json::value{{"repaired", files.size()},
+                              {"failed", problems_.size()},
+                              {"files", files},
+                              {"problems", problems_},
+                              {"dry_run", options_.dry_run}};
   }
 
   /// Returns the files that the target has afterwards.
@@ -112,20 +116,24 @@ class FileRestore {
 
  private:
   /// Of the pages of `folder.backup`.
-  core::Result<void> for_each_file(boost::json::object params, const std::function<void(const boost::json::value&)>& work) {
+  core::Result<void> for_each_file(boost::json::object params,
+                                   const std::function<void(const boost::json::value&)>& work) {
     progress_.emplace(console_, 0, 0);
     for (bool more = true; more;) {
       KADENZA_TRY(const auto page, ask_node(options_.data, "folder.backup", params));
       // An older node would ignore these parameters, and list the current files.
       const bool is_older = !page.as_object().contains("complete");
       if (is_older && (params.contains("at") || params.contains("suspect")))
-        return core::fail(core::Errc::kUnavailable, tr("The running node is too old for this. Restart it with this version."));
+        return core::fail(core::Errc::kUnavailable,
+                          tr("The running node is too old for this. Restart it with this version."));
       complete_ = complete_ && (is_older || flag_at(page, "/complete"));
       left_out_ = number_at(page, "/left_out");
       progress_->set_total(number_at(page, "/bytes"));
       const auto& files = list_of(page, "files");
       if (files.empty() && options_.at && complete_ && !params.contains("cursor"))
-        return core::fail(core::Errc::kNotFound, tr("The backup has no files of that date. Give one after the folder's first scan."));
+        return core::fail(
+            core::Errc::kNotFound,
+            tr("The backup has no files of that date. Give one after the folder's first scan."));
       in_parallel(files.size(), [&](std::size_t index) { work(files[index]); });
       if (fatal_) return std::unexpected(*fatal_);
       params["cursor"] = text_of(page, "next");
@@ -217,13 +225,14 @@ class FileRestore {
     const boost::json::object params{{"song", item.song},
                                      {"hash", item.file.hash.text()},
                                      {"raw", true},
-{"offset", range.offset},
+                                     {"offset", range.offset},
                                      {"length", std::min(range.length, kRestorePieceBytes)}};
     for (int attempt = 1;; ++attempt) {
       std::vector<std::uint8_t> bytes;
       const auto answer = ask_node(options_.data, "folder.read", params, bytes);
       if (answer) {
-        if (auto decoded = base32_member(*answer, "bytes")) bytes = std::move(*decoded);  // from an older node
+        if (auto decoded = base32_member(*answer, "bytes"))
+          bytes = std::move(*decoded);  // from an older node
         const std::scoped_lock lock(mutex_);
         progress_->moved(static_cast<std::int64_t>(bytes.size()));
         return bytes;
@@ -273,18 +282,24 @@ std::string add_command_for(const RestoreOptions& options, const boost::json::va
   const auto arguments = quoted_for_shell(text_of(report, "to")) + " --id " + text_of(report, "id");
   if (options.data == "/var/lib/kadenza/node" && std::filesystem::exists("/run/systemd/system", ignored))
     return "sudo kadenza-add-folder " + arguments;
-  const std::string sudo = std::getenv("SUDO_UID") != nullptr ? "sudo " : "";
-  return sudo + "kadenza folder add --data " + quoted_for_shell(printable(options.data.string())) + ' ' + arguments;
+  return fmt::format("{} folder add {} --data {}",
+                     std::getenv("SUDO_UID") != nullptr ? "sudo kadenza" : "kadenza", arguments,
+                     quoted_for_shell(printable(options.data.string())));
 }
 
 void print_omissions(const boost::json::value& report, Console& console) {
   if (const auto count = number_at(report, "/skipped"); count > 0)
     console.out << trf("Deleted files that were skipped: {}.", count) << '\n';
   if (const auto count = number_at(report, "/left_out"); count > 0)
-    console.out << trf("Other files that were never backed up, because the folder was added without --all-files: {}.", count) << '\n';
+    console.out
+        << trf("Other files that were never backed up, because the folder was added without --all-files: {}.",
+               count)
+        << '\n';
   if (const auto count = number_at(report, "/unlisted"); count > 0) {
     console.out << trf("Files whose names were not backed up: {}. They go to “Kadenza recovered”, and may be "
-                       "newer versions of restored files.", count) << '\n';
+                       "newer versions of restored files.",
+                       count)
+                << '\n';
   }
 }
 
@@ -308,11 +323,13 @@ core::Result<core::WallTime> parse_restore_date(const std::string& text) {
     if (const auto seconds = std::mktime(&parts); seconds >= 0 && parts.tm_mday == day)
       return core::WallTime(std::chrono::seconds(seconds));
   }
-  return core::fail(core::Errc::kInvalidArgument,
-                    trf("“{}” is not a date. Write it as 2026-03-14 or “2026-03-14 18:30”.", printable(text)));
+  return core::fail(
+      core::Errc::kInvalidArgument,
+      trf("“{}” is not a date. Write it as 2026-03-14 or “2026-03-14 18:30”.", printable(text)));
 }
 
-core::Result<boost::json::value> repair_files(const RestoreOptions& options, const std::string& path, Console& console) {
+core::Result<boost::json::value> repair_files(const RestoreOptions& options, const std::string& path,
+                                              Console& console) {
   KADENZA_TRY(const auto target, RestoreTarget::open(options.to, !options.dry_run));
   return FileRestore(options, target, console).repair_below(path);
 }
@@ -374,7 +391,9 @@ ExitCode run_folder_restore(const RestoreOptions& options, Console& console) {
     print_restore_report(report, console);
     print_omissions(report, console);
     if (options.at && options.to.empty() && number_at(report, "/failed") > 0)
-      console.out << tr("Restore overwrites nothing. To get every file of that date, give an empty folder with --to.") << '\n';
+      console.out
+          << tr("Restore overwrites nothing. To get every file of that date, give an empty folder with --to.")
+          << '\n';
     if (!options.dry_run && !flag_at(*folder, "/local")) {
       console.out << trf("To read it in place on this node, run: {}", add_command_for(options, report))
                   << '\n';
@@ -385,7 +404,8 @@ ExitCode run_folder_restore(const RestoreOptions& options, Console& console) {
                 << '\n';
     return ExitCode::kFailed;
   }
-  return number_at(report, "/failed") + number_at(report, "/unlisted") > 0 ? ExitCode::kFailed : ExitCode::kOk;
+  return number_at(report, "/failed") + number_at(report, "/unlisted") > 0 ? ExitCode::kFailed
+                                                                           : ExitCode::kOk;
 }
 
 }  // namespace kadenza::interface

@@ -39,11 +39,13 @@ void print_restore_report(const boost::json::value& report, Console& console);
 /// Writes a folder's files back. The node only serves the list and the bytes, so it needs no write access.
 ExitCode run_folder_restore(const RestoreOptions& options, Console& console);
 
-/// Writes the good versions of the suspect files at or below the relative `path` into `options.to`, and returns
-/// a report. Fails as restore_items() does.
-core::Result<boost::json::value> repair_files(const RestoreOptions& options, const std::string& path, Console& console);
+/// Writes the good versions of the suspect files at or below the relative `path` into `options.to`, and
+/// returns a report. Fails as restore_items() does.
+core::Result<boost::json::value> repair_files(const RestoreOptions& options, const std::string& path,
+                                              Console& console);
 
-/// A date or a date and time in the local zone, RFC 3339, or @SECONDS. A date alone means the start of that day.
+/// A date or a date and time in the local zone, RFC 3339, or @SECONDS. A date alone means the start of that
+/// day.
 core::Result<core::WallTime> parse_restore_date(const std::string& text);
 
 }  // namespace kadenza::interface

@@ -88,8 +88,9 @@ void create_for_user(const std::filesystem::path& directory, std::error_code& er
     struct stat above {};
     if (!is_new || ::geteuid() != 0 || ::stat(made.parent_path().c_str(), &above) != 0) continue;
     const bool of_root = above.st_uid == 0;
-    [[maybe_unused]] const int unsupported = ::lchown(made.c_str(), of_root ? sudo_id("SUDO_UID") : above.st_uid,
-                                                      of_root ? sudo_id("SUDO_GID") : above.st_gid);
+    [[maybe_unused]] const int unsupported =
+        ::lchown(made.c_str(), of_root ? sudo_id("SUDO_UID") : above.st_uid,
+                 of_root ? sudo_id("SUDO_GID") : above.st_gid);
   }
 }
 

@@ -25,6 +25,10 @@ constexpr std::string_view kLeftOutField = "left_out";
 
 }  // namespace
 
+std::string folders_name() {
+  return std::string(kFoldersDocument);
+}
+
 std::string index_name(std::string_view folder_id) {
   return fmt::format("folder-files/{}", folder_id);
 }
@@ -176,7 +180,9 @@ Task<Result<void>> FileList::save(core::Deadline deadline) {
       auto& value = fields[std::move(path)];
       if (file != nullptr && file->shard == shard) value = core::ingest::encode_known_file(*file);
     }
+    saving_ = shard;
     auto written = co_await write_fields(store_, shard_name(id_, shard), fields, deadline);
+    saving_ = 0;
     if (written) continue;
     for (const auto& field : fields) unsaved_.emplace(shard, field.first);
     co_return written;

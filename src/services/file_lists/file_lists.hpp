@@ -38,6 +38,8 @@ core::Task<core::Result<void>> list_folder(listeners::Store& store, ListedFolder
 core::Task<core::Result<void>> unlist_folder(listeners::Store& store, std::string id,
                                              core::Deadline deadline);
 
+/// The document of listed_folders().
+std::string folders_name();
 /// The documents of a list. Shards count from 1, as KnownFile::shard does.
 std::string index_name(std::string_view folder_id);
 std::string shard_name(std::string_view folder_id, std::uint32_t shard);
@@ -73,6 +75,10 @@ class FileList {
   void erase(std::string_view path);
 
   std::size_t unsaved() const { return unsaved_.size(); }
+  /// False also while its shard is being written.
+  bool is_saved(const std::string& path, std::uint32_t shard) const {
+    return shard != saving_ && (unsaved_.empty() || !unsaved_.contains({shard, path}));
+  }
   /// What fails stays unsaved.
   core::Task<core::Result<void>> save(core::Deadline deadline);
 
@@ -83,7 +89,7 @@ class FileList {
   const std::string id_;
   core::ingest::KnownFiles known_;
   std::set<std::pair<std::uint32_t, std::string>> unsaved_;  ///< shard and path
-  std::uint32_t shards_ = 0, announced_shards_ = 0;
+  std::uint32_t shards_ = 0, announced_shards_ = 0, saving_ = 0;
   std::size_t last_shard_bytes_ = 0;
   bool was_complete_ = false;
   std::vector<std::string> merged_;

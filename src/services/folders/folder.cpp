@@ -253,7 +253,7 @@ Task<void> Folder::sample_backup() {
   for (bool running = true; running;) {
     const auto began = context_.clock.now();
     const auto now = co_await coverage(false);
-    running = now && now->backup_possible && now->bytes_left > 0;
+    running = now && now->backup_possible && (now->bytes_left > 0 || !now->list_backed_up);
     const auto delay = std::max(kSampleDelayMin, kSampleShare * (context_.clock.now() - began));
     if (running) co_await context_.timers.sleep_until(context_.clock.now() + delay);
   }
@@ -261,96 +261,12 @@ Task<void> Folder::sample_backup() {
 }
 
 Task<Result<FolderCoverage>> Folder::coverage(bool with_files) {
-  KADENZA_CO_TRY_VOID(co_await state_.list.load());
-  auto read = [this]() -> Result<std::vector<SeenFile>> {
-    using enum SeenFile::Result;
-    std::vector<SeenFile> all;
-    for (const auto kind : {kOther, kRefused, kRetry, kOpenPlaylist}) {
-      KADENZA_TRY(const auto some, state_.cache.files_with(kind));
-      all.insert(all.end(), some.begin(), some.end());
-    }
-    std::ranges::sort(all, {}, &SeenFile::path);
-    return all;
-  };
-  KADENZA_CO_TRY(const auto others, co_await core::run_on(context_.blocking, std::move(read)));
-
-  // A scan may change the list while the nodes are asked.
-  struct Listed {
-    std::string path;
-    core::ingest::KnownFile file;
-    std::size_t first_song = 0, songs = 0;
-    std::optional<std::size_t> held = {};
-    const SeenFile* refused = nullptr;
-  };
-  std::vector<Listed> listed;
-  std::vector<library::FileSong> songs, files;
-  std::vector<bool> is_listed(others.size());
-  const bool has_holds = context_.in_place.has_holds();
-  for (const auto& [path, file] : state_.list->known().files()) {
-    const auto held = has_holds ? held_file(file) : std::nullopt;
-    const auto other = std::ranges::lower_bound(others, path, {}, &SeenFile::path);
-    const bool is_other = !file.deleted && other != others.end() && other->path == path;
-    if (is_displaced(path) || (file.songs.empty() ? !held : is_other) ||
-        (is_other && other->stamp != file.stamp))
-      continue;
-    listed.push_back({with_files ? path : std::string(),
-                      {file.stamp, {}, file.duration, file.deleted},
-                      songs.size(),
-                      file.songs.size()});
-    if (is_other) {
-      listed.back().refused = &*other;
-      is_listed[static_cast<std::size_t>(other - others.begin())] = true;
-    }
-    for (const core::FileIdentity& song : file.songs) songs.push_back({song.song, song.file});
-    if (!held) continue;
-    listed.back().held = files.size();
-    files.push_back(*held);
-  }
-  const auto added = state_.new_bytes;
-  KADENZA_CO_TRY(const auto backup,
-                 co_await context_.in_place.backup(songs, state_.settings.id, std::move(files)));
-
-  FolderCoverage result;
-  const auto count = [&](FolderCoverage::File file) {
-    auto& counted = result.counts[static_cast<std::size_t>(file.state.coverage)];
-    ++counted.files;
-    counted.bytes += file.size;
-    if (with_files) result.files.push_back(std::move(file));
-  };
-  bool lacks_holds = false;
-  for (Listed& entry : listed) {
-    const auto& file = entry.file;
-    const auto states = std::span(backup.songs).subspan(entry.first_song, entry.songs);
-    auto state = coverage_of(file, states, backup.complete);
-    const bool is_own = !file.deleted && !is_cue_image(file) && states.front().exact;
-    bool is_left = is_own && !states.front().removed && states.front().copies == 0;
-    if (entry.held) {
-      const auto& held = backup.files[*entry.held];
-      state = coverage_of(held, file.deleted, backup.complete, state);
-      is_left = !file.deleted && held.copies == 0;
-      lacks_holds = lacks_holds || (!file.deleted && !held.held);
-    }
-    if (entry.refused != nullptr) state.reason = entry.refused->reason;
-    if (is_own && states.front().stored_here) result.duplicate_bytes += file.stamp.size;
-    if (is_left) result.bytes_left += file.stamp.size;
-    count({std::move(entry.path), file.stamp.size, state,
-           states.empty() ? std::nullopt : std::optional(songs[entry.first_song].id)});
-  }
-  if (lacks_holds && state_.unheld.empty()) {
+  auto counted = co_await counter_.count(with_files);
+  if (counted && counted->lacks_holds && state_.unheld.empty()) {
     holds_due_ = std::min(holds_due_, holds_checked_ + kSampleDelayMin);
     wake_.cancel();
   }
-  for (std::size_t i = 0; i < others.size(); ++i) {
-    if (is_listed[i]) continue;
-    const SeenFile& file = others[i];
-    const auto reason = file.reason.empty() ? core::message("folder_not_audio", "not audio") : file.reason;
-    count({file.path, file.stamp.size, {Coverage::kNotCovered, reason}, std::nullopt});
-  }
-  std::ranges::sort(result.files, {}, &FolderCoverage::File::path);
-  result.backup_possible = backup.copies_wanted > 0;
-  rate_.note(context_.clock.now(), result.bytes_left, added);
-  result.bytes_per_second = rate_.bytes_per_second();
-  co_return result;
+  co_return counted;
 }
 
 }  // namespace kadenza::services::folders

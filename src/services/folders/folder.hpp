@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -10,8 +9,8 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "core/background.hpp"
-#include "services/folders/coverage.hpp"
 #include "services/folders/folder_state.hpp"
+#include "services/folders/folder_status.hpp"
 #include "services/folders/scan.hpp"
 
 namespace kadenza::services::folders {
@@ -30,24 +29,6 @@ struct FolderProgress {
   std::optional<core::WallTime> last_scan;
   ScanCounts counts;
   ScanCounts completed_counts;  ///< of the last scan that somebody asked for
-};
-
-/// What a restore could do now. Asks every node.
-struct FolderCoverage {
-  struct Count {
-    std::uint64_t files = 0, bytes = 0;
-  };
-  struct File {
-    std::string path;
-    std::uint64_t size = 0;
-    FileCoverage state;
-    std::optional<core::SongId> song;
-  };
-
-  std::array<Count, kCoverageNames.size()> counts{};
-  bool backup_possible = false;
-  std::uint64_t bytes_left = 0, bytes_per_second = 0, duplicate_bytes = 0;
-  std::vector<File> files;  ///< sorted by path, if asked for
 };
 
 /// One library folder that is being followed: decides when to scan. It scans at start, on request, after
@@ -92,7 +73,7 @@ class Folder {
   core::Instant due_{}, periodic_{};             ///< of `next_`, and of the next scan of everything
   core::Instant holds_checked_{}, holds_due_{};  ///< the last and the next check that every file has its hold
   core::Duration backoff_{};
-  BackupRate rate_;
+  CoverageCounter counter_{state_};
 };
 
 /// The folder's account; kInvalidArgument if it may not add songs.

@@ -32,8 +32,9 @@ struct WantedFile {
 };
 
 core::Message no_online_copy() {
-  return core::message("folder_restore_no_copy",
-                       "No online node has a copy. If a node or disk is offline, restore again when it is back.");
+  return core::message(
+      "folder_restore_no_copy",
+      "No online node has a copy. If a node or disk is offline, restore again when it is back.");
 }
 
 core::Message only_tracks_stored() {
@@ -45,21 +46,26 @@ void add_backup_entry(const std::string& path, const KnownFile& known, const Bac
                       BackupListing& listing, std::vector<WantedFile>& wanted) {
   const auto held = held_file(known);
   const bool has_gap = known.gap != KnownFile::Gap::kNone;
-  if (is_displaced(path) || (query.suspect && (known.deleted || !known.suspect)) || (has_gap && known.deleted && !held))
+  if (is_displaced(path) || (query.suspect && (known.deleted || !known.suspect)) ||
+      (has_gap && known.deleted && !held))
     return;
-  BackupFile file{path, known.stamp.modified_ns, held.value_or(library::FileSong{{}, {}, known.stamp.size}), known.deleted};
+  BackupFile file{path, known.stamp.modified_ns, held.value_or(library::FileSong{{}, {}, known.stamp.size}),
+                  known.deleted};
   if (query.suspect && !known.suspect->has_good_copy) {
-    file.unavailable = core::message("folder_repair_no_copy",
-                                     "It was damaged before it was backed up. Replace it, or keep it with “kadenza "
-                                     "folder accept”.");
+    file.unavailable =
+        core::message("folder_repair_no_copy",
+                      "It was damaged before it was backed up. Replace it, or keep it with “kadenza "
+                      "folder accept”.");
   } else if (known.is_empty()) {
     file.stored.audio = core::sha256(std::string_view());
   } else if (held) {
     wanted.push_back({listing.files.size(), !known.songs.empty(), is_cue_image(known)});
     if (has_gap && !known.deleted)
-      file.outdated = core::message("folder_restore_outdated", "Only an earlier version was backed up: {}.", gap_reason(known.gap));
+      file.outdated = core::message("folder_restore_outdated", "Only an earlier version was backed up: {}.",
+                                    gap_reason(known.gap));
   } else if (has_gap) {
-    file.unavailable = core::message("folder_restore_gap", "It was not backed up: {}.", gap_reason(known.gap));
+    file.unavailable =
+        core::message("folder_restore_gap", "It was not backed up: {}.", gap_reason(known.gap));
   } else {
     file.unavailable = known.songs.empty() ? no_online_copy() : only_tracks_stored();
   }
@@ -78,7 +84,12 @@ std::string recovered_path(const library::FileSong& file, const std::optional<co
   std::string name = file.audio.text().substr(0, kHashLength);
   if (song && song->tags.title.size() <= kTitleBytesMax) name += ' ' + song->tags.title;
   if (song) name += '.' + std::string(core::file_extension(song->properties.format));
-  std::ranges::replace_if(name, [](unsigned char c) { return c < ' ' || std::string_view("/\\:*?\"<>|").contains(static_cast<char>(c)); }, '_');
+  std::ranges::replace_if(
+      name,
+      [](unsigned char c) {
+        return c < ' ' || std::string_view("/\\:*?\"<>|").contains(static_cast<char>(c));
+      },
+      '_');
   return std::string(kRecoveredDirectory) + name;
 }
 
@@ -95,11 +106,13 @@ Task<Result<void>> add_unlisted_holds(const Context& context, SharedFileList& li
   for (const auto& entry : list->known().files()) is_named(entry.first, entry.second);
   if (unlisted.empty()) co_return Result<void>();
   // An earlier version, whose release has not arrived.
-  KADENZA_CO_TRY_VOID(co_await file_lists::visit_versions(context.documents, list->id(), is_named, context.deadline()));
+  KADENZA_CO_TRY_VOID(
+      co_await file_lists::visit_versions(context.documents, list->id(), is_named, context.deadline()));
   for (const auto& entry : unlisted) {
     KADENZA_CO_TRY(const auto song, co_await catalogued_song(context, entry.second.id));
     wanted.push_back({listing.files.size()});
-    listing.files.push_back({.path = recovered_path(entry.second, song), .stored = entry.second, .unlisted = true});
+    listing.files.push_back(
+        {.path = recovered_path(entry.second, song), .stored = entry.second, .unlisted = true});
   }
   co_return Result<void>();
 }
@@ -148,13 +161,15 @@ Task<Result<void>> locate_files(const Context& context, std::string folder, Back
     }
   }
   listeners::IndexedJob fall_back = [&](std::size_t i) {
-    return fall_back_on_song(context, listing.files[wanted[of_songs[i]].index], backup.songs[of_songs[i]].readable);
+    return fall_back_on_song(context, listing.files[wanted[of_songs[i]].index],
+                             backup.songs[of_songs[i]].readable);
   };
   KADENZA_CO_TRY_VOID(co_await listeners::in_parallel(of_songs.size(), std::move(fall_back)));
   for (const WantedFile& file : wanted) {
     auto& reason = listing.files[file.index].unavailable;
     if (reason && of_the_past && backup.complete)
-      reason = core::message("folder_restore_expired", "This version was never backed up, or has left the trash.");
+      reason =
+          core::message("folder_restore_expired", "This version was never backed up, or has left the trash.");
   }
   co_return Result<void>();
 }
@@ -165,17 +180,20 @@ Task<Result<BackupListing>> list_backup(const Context& context, SharedFileList& 
   BackupListing listing;
   std::vector<WantedFile> wanted;
   if (query.at) {
-    KADENZA_CO_TRY(const auto then, co_await file_lists::files_at(context.documents, list->id(), *query.at, context.deadline()));
+    KADENZA_CO_TRY(const auto then, co_await file_lists::files_at(context.documents, list->id(), *query.at,
+                                                                  context.deadline()));
     for (const auto& entry : then.files) add_backup_entry(entry.first, entry.second, query, listing, wanted);
     listing.complete = then.complete;
   } else {
     if (!query.suspect) KADENZA_CO_TRY_VOID(co_await add_unlisted_holds(context, list, listing, wanted));
-    for (const auto& entry : list->known().files()) add_backup_entry(entry.first, entry.second, query, listing, wanted);
+    for (const auto& entry : list->known().files())
+      add_backup_entry(entry.first, entry.second, query, listing, wanted);
     listing.complete = list.is_complete();
   }
   if (!wanted.empty())
     KADENZA_CO_TRY_VOID(co_await locate_files(context, list->id(), listing, wanted, query.at.has_value()));
-  KADENZA_CO_TRY(listing.left_out, co_await file_lists::left_out(context.documents, list->id(), context.deadline()));
+  KADENZA_CO_TRY(listing.left_out,
+                 co_await file_lists::left_out(context.documents, list->id(), context.deadline()));
   std::ranges::sort(listing.files, {}, &BackupFile::path);
   for (const BackupFile& file : listing.files) listing.bytes += file.stored.size;
   co_return listing;

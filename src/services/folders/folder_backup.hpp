@@ -45,7 +45,8 @@ struct BackupListing {
 
 /// Every file of the backup, and whether an online node has it: a read would wait for offline nodes until its
 /// deadline. Asks every node.
-core::Task<core::Result<BackupListing>> list_backup(const Context& context, SharedFileList& list, BackupQuery query);
+core::Task<core::Result<BackupListing>> list_backup(const Context& context, SharedFileList& list,
+                                                    BackupQuery query);
 
 /// The start of `range`, at most kBackupReadBytesMax, from whichever node has this audio.
 core::Task<core::Result<std::vector<std::uint8_t>>> read_backup(const Context& context, core::SongId song,

@@ -66,14 +66,6 @@ class SharedFileList {
   void put(const std::string& path, core::ingest::KnownFile file, core::WallTime now);
   void erase(const std::string& path, core::WallTime now);
 
-  /// What the online nodes have of the list, as a restore last found it.
-  struct Survey {
-    std::set<core::SongId> unreadable_songs;
-    std::map<core::Digest, core::SongId> files;  ///< as Backup::File::readable_as
-    core::Instant valid_until{};
-  };
-  Survey& survey() { return survey_; }
-
  private:
   void keep_version(const std::string& path, core::ingest::KnownFile file, core::WallTime now);
 
@@ -84,7 +76,6 @@ class SharedFileList {
   core::Instant fresh_until_{};
   core::Semaphore busy_{1};
   bool complete_ = false;
-  Survey survey_;
 };
 
 /// What the scans of one folder work on. On the context's strand, unless a member says otherwise.

@@ -25,7 +25,7 @@ using core::ingest::KnownFile;
 struct CoverageCounter::Listing {
   struct Entry {
     std::size_t path_hash = 0;
-    core::ingest::FileStamp stamp;  ///< of the file on disk
+    core::ingest::FileStamp stamp;
     std::optional<library::FileSong> held;
     std::uint32_t shard = 0;
     bool saved = true, has_songs = false;
@@ -98,7 +98,11 @@ class CoverageTally {
     file.suspect = !known.deleted && known.suspect;
     core::Message reason = file.suspect ? damage_reason(*known.suspect) : core::Message();
     if (const auto seen = seen_.find(entry.path_hash); seen != seen_.end() && !known.deleted) {
-      if (!file.suspect && seen->second.stamp != entry.stamp) return;  // the disk has a later version
+      const auto& on_disk = seen->second.stamp;
+      const bool is_later =
+          on_disk.size != entry.stamp.size || on_disk.modified_ns != entry.stamp.modified_ns;
+      if (!file.suspect && (is_later || seen->second.result == SeenFile::Result::kRetry))
+        return;  // finish() counts it
       if (!file.suspect) reason = seen->second.reason;
       seen_.erase(seen);
     }
@@ -106,8 +110,9 @@ class CoverageTally {
     file.state = state_of(known, songs, held, is_empty);
     if (!known.deleted) note_copies(entry, file, songs, held);
     if (file.state.coverage == Coverage::kExact && !listed_elsewhere) {
-      file.state = {backup_.complete ? Coverage::kPending : Coverage::kUnknown,
-                    core::message("folder_entry_pending", "no other node has its entry in the file list yet")};
+      file.state = {
+          backup_.complete ? Coverage::kPending : Coverage::kUnknown,
+          core::message("folder_entry_pending", "no other node has its entry in the file list yet")};
     }
     if (!reason.empty()) file.state.reason = std::move(reason);
     if (file.suspect) name(result_.suspect, file);
@@ -120,7 +125,10 @@ class CoverageTally {
       const bool postponed = file.reason.id() == "folder_file_postponed";
       if (file.result == SeenFile::Result::kRetry) ++(postponed ? result_.postponed : result_.retried);
       const auto reason = file.reason.empty() ? core::message("folder_not_audio", "not audio") : file.reason;
-      count({file.path, file.stamp.size, {postponed ? Coverage::kPending : Coverage::kNotCovered, reason}, std::nullopt});
+      count({file.path,
+             file.stamp.size,
+             {postponed ? Coverage::kPending : Coverage::kNotCovered, reason},
+             std::nullopt});
     }
     for (auto* files : {&result_.files, &result_.suspect.files, &result_.gaps.files})
       std::ranges::sort(*files, {}, &FolderCoverage::File::path);
@@ -130,7 +138,8 @@ class CoverageTally {
  private:
   using Songs = std::span<const library::Backup::Song>;
 
-  FileCoverage state_of(const KnownFile& known, Songs songs, const library::Backup::File* held, bool is_empty) const {
+  FileCoverage state_of(const KnownFile& known, Songs songs, const library::Backup::File* held,
+                        bool is_empty) const {
     if (is_empty) return {known.deleted ? Coverage::kDeleted : Coverage::kExact};
     FileCoverage by_songs{known.deleted ? Coverage::kMissing : Coverage::kNotCovered};
     if (!songs.empty()) by_songs = coverage_of(known, songs, backup_.complete);
@@ -204,11 +213,12 @@ Task<Result<std::shared_ptr<const CoverageCounter::Listing>>> CoverageCounter::r
       listing->read_at < unloaded_->read_at + kListingLifetime)
     co_return unloaded_;
   unloaded_.reset();
-  KADENZA_CO_TRY(listing->complete,
-                 co_await file_lists::visit_files(context.documents, folder_.settings.id, note, context.deadline()));
+  KADENZA_CO_TRY(listing->complete, co_await file_lists::visit_files(context.documents, folder_.settings.id,
+                                                                     note, context.deadline()));
   // Of a path in two shards, the later entry counts.
   auto& entries = listing->entries;
-  std::ranges::sort(entries, std::greater(), [](const StatusEntry& entry) { return std::pair(entry.path_hash, entry.shard); });
+  std::ranges::sort(entries, std::greater(),
+                    [](const StatusEntry& entry) { return std::pair(entry.path_hash, entry.shard); });
   entries.erase(std::ranges::unique(entries, {}, &StatusEntry::path_hash).begin(), entries.end());
   unloaded_ = listing;
   co_return unloaded_;
@@ -242,7 +252,8 @@ Task<Result<FolderCoverage>> CoverageCounter::count(bool with_files) {
     if (!forgotten) confirmed = co_await back_up_shards(context, id, all);
   }
   CoverageTally tally(backup, std::move(seen), with_files);
-  for (const StatusEntry& entry : listing->entries) tally.add(entry, entry.saved && confirmed.contains(entry.shard));
+  for (const StatusEntry& entry : listing->entries)
+    tally.add(entry, entry.saved && confirmed.contains(entry.shard));
   auto coverage = tally.finish();
   coverage.lacks_holds = coverage.lacks_holds || forgotten;
   coverage.list_backed_up = listing->complete && all_saved && confirmed == shards &&
@@ -258,7 +269,8 @@ void CoverageCounter::note_progress(FolderCoverage& coverage, std::uint64_t adde
   rate_.note(now, coverage.bytes_left, added);
   coverage.bytes_per_second = rate_.bytes_per_second();
   // A node that returns gets its time to copy.
-  const auto online = static_cast<std::uint64_t>(std::ranges::count(coverage.nodes, true, &core::NodeHealth::counted));
+  const auto online =
+      static_cast<std::uint64_t>(std::ranges::count(coverage.nodes, true, &core::NodeHealth::counted));
   const std::array<std::uint64_t, 5> left{coverage.bytes_left, coverage.retried, added, online,
                                           coverage.list_backed_up ? 0U : 1U};
   if (std::exchange(work_left_, left) != left) work_changed_ = now;

@@ -49,8 +49,8 @@ struct FolderCoverage {
 };
 
 /// Counts what is backed up of one folder. A file is backed up when other nodes have said that they have its
-/// bytes, its hold, and the documents through which a restore finds it: its shard of the file list, the list's
-/// index and the list of folders. On the context's strand; calls may overlap. `folder` outlives it.
+/// bytes, its hold, and the documents through which a restore finds it: its shard of the file list, the
+/// list's index and the list of folders. On the context's strand; calls may overlap. `folder` outlives it.
 class CoverageCounter {
  public:
   explicit CoverageCounter(FolderState& folder) : folder_(folder) {}

@@ -44,28 +44,32 @@ std::optional<Verdict::Cause> obstacle_to_copying(const FolderCoverage& coverage
     most_free = std::max(most_free, node.disk->free_bytes);
   }
   const bool fits = coverage.bytes_left <= free && coverage.largest_left <= most_free;
-  const bool stalled =
-      coverage.unchanged_for > kStallTime + std::chrono::seconds(coverage.largest_left / kSlowTransferBytesPerSecond);
+  const bool stalled = coverage.unchanged_for >
+                       kStallTime + std::chrono::seconds(coverage.largest_left / kSlowTransferBytesPerSecond);
   // An offline node may have the files already, or the space for them.
   if (!offline.empty() && (online.empty() || !fits || stalled)) {
-    return Verdict::Cause{"nodes_offline",
-                          core::message("folder_backup_nodes_offline",
-                                        "The backup cannot be checked or continued without {}. Start the offline "
-                                        "nodes and check their disks.", offline)};
+    return Verdict::Cause{
+        "nodes_offline",
+        core::message("folder_backup_nodes_offline",
+                      "The backup cannot be checked or continued without {}. Start the offline "
+                      "nodes and check their disks.",
+                      offline)};
   }
   if (!fits) {
-    return Verdict::Cause{"no_space",
-                          core::message("folder_backup_no_space",
-                                        "The rest of the backup needs {} MB, and {} MB are free on {}. Free some space or "
-                                        "raise --capacity there, run “kadenza trash empty”, or add a node.",
-                                        (coverage.bytes_left + kMegabyte - 1) / kMegabyte, free / kMegabyte, online)};
+    return Verdict::Cause{
+        "no_space",
+        core::message("folder_backup_no_space",
+                      "The rest of the backup needs {} MB, and {} MB are free on {}. Free some space or "
+                      "raise --capacity there, run “kadenza trash empty”, or add a node.",
+                      (coverage.bytes_left + kMegabyte - 1) / kMegabyte, free / kMegabyte, online)};
   }
   if (!stalled) return std::nullopt;
-  return Verdict::Cause{"stalled",
-                        core::message("folder_backup_stalled",
-                                      "The backup has not advanced for {} minutes. See “kadenza folder status --files”, "
-                                      "and run “kadenza doctor” on {}.",
-                                      coverage.unchanged_for / std::chrono::minutes(1), online)};
+  return Verdict::Cause{
+      "stalled",
+      core::message("folder_backup_stalled",
+                    "The backup has not advanced for {} minutes. See “kadenza folder status --files”, "
+                    "and run “kadenza doctor” on {}.",
+                    coverage.unchanged_for / std::chrono::minutes(1), online)};
 }
 
 }  // namespace
@@ -74,7 +78,8 @@ Verdict judge(const FolderProgress& progress, const core::Result<FolderCoverage>
   Verdict verdict;
   auto& causes = verdict.causes;
   if (progress.problem)
-    causes.push_back({progress.state == FolderProgress::State::kWaiting ? "waiting" : "offline", *progress.problem});
+    causes.push_back(
+        {progress.state == FolderProgress::State::kWaiting ? "waiting" : "offline", *progress.problem});
   if (!coverage) {
     causes.push_back({"unknown", coverage.error().detail});
     verdict.state = Verdict::State::kStuck;
@@ -82,34 +87,41 @@ Verdict judge(const FolderProgress& progress, const core::Result<FolderCoverage>
   }
   const bool has_work = coverage->files_left > 0 || coverage->retried > 0 || !coverage->list_backed_up;
   if (!coverage->backup_possible) {
-    causes.push_back({"no_other_node", core::message("folder_backup_alone",
-                                                     "No backup: no other node stores songs. Add one with “kadenza "
-                                                     "cluster invite”.")});
+    causes.push_back(
+        {"no_other_node", core::message("folder_backup_alone",
+                                        "No backup: no other node stores songs. Add one with “kadenza "
+                                        "cluster invite”.")});
   } else if (auto obstacle = has_work ? obstacle_to_copying(*coverage) : std::nullopt) {
     causes.push_back(std::move(*obstacle));
   }
   verdict.copying = causes.empty();
   if (coverage->gaps.count > 0) {
-    causes.push_back({"unreadable", core::message("folder_backup_gaps",
-                                                  "Files that are unreadable or too large to back up: {} ({}). Give the "
-                                                  "node read access, or exclude them.",
-                                                  coverage->gaps.count, first_paths(coverage->gaps))});
+    causes.push_back(
+        {"unreadable", core::message("folder_backup_gaps",
+                                     "Files that are unreadable or too large to back up: {} ({}). Give the "
+                                     "node read access, or exclude them.",
+                                     coverage->gaps.count, first_paths(coverage->gaps))});
   }
   if (progress.unreadable > 0 && !progress.problem) {
-    causes.push_back({"unreadable", core::message("folder_backup_unreadable",
-                                                  "Directories that the node cannot read: {}. Mount them, give it read "
-                                                  "access, or exclude them.", progress.unreadable)});
+    causes.push_back(
+        {"unreadable", core::message("folder_backup_unreadable",
+                                     "Directories that the node cannot read: {}. Mount them, give it read "
+                                     "access, or exclude them.",
+                                     progress.unreadable)});
   }
   // A periodic scan that has found nothing changes no verdict.
-  const bool is_reading = !progress.last_scan || progress.completed < progress.requested || progress.counts.unsettled > 0 ||
+  const bool is_reading = !progress.last_scan || progress.completed < progress.requested ||
+                          progress.counts.unsettled > 0 ||
                           (progress.state == FolderProgress::State::kScanning && progress.counts.files > 0);
   if (has_work || is_reading || coverage->postponed > 0) verdict.state = Verdict::State::kInProgress;
   if (!causes.empty()) verdict.state = Verdict::State::kStuck;
   if (coverage->suspect.count > 0) {
-    causes.push_back({"damaged", core::message("folder_backup_damaged",
-                                               "Files that seem damaged: {} ({}). “kadenza folder repair” writes the good "
-                                               "versions back; “kadenza folder accept PATH” keeps a change that you meant.",
-                                               coverage->suspect.count, first_paths(coverage->suspect))});
+    causes.push_back(
+        {"damaged",
+         core::message("folder_backup_damaged",
+                       "Files that seem damaged: {} ({}). “kadenza folder repair” writes the good "
+                       "versions back; “kadenza folder accept PATH” keeps a change that you meant.",
+                       coverage->suspect.count, first_paths(coverage->suspect))});
   }
   return verdict;
 }

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "core/health.hpp"
 #include "core/music_library.hpp"
 #include "core/release.hpp"
 #include "services/blobs/folder_file.hpp"
@@ -67,12 +68,14 @@ struct Backup {
     bool held = false;                             ///< by an active hold of the folder
     std::uint32_t copies = 0;                      ///< of that hold, in the stores of other nodes
     std::optional<core::SongId> readable_as = {};  ///< a song or hold by which an online node serves them
+    bool stored_here = false;                      ///< in this node's own store
   };
-  std::vector<File> files;          ///< in the order of the request
-  std::vector<Song> songs;          ///< in the order of the request
-  std::uint32_t copies_wanted = 0;  ///< on other nodes; 0 on a lone node
-  std::uint64_t bytes_left = 0;     ///< of the exact songs that have no copy on another node yet
-  bool complete = true;             ///< false: a storing node did not answer, so there may be more copies
+  std::vector<core::NodeHealth> nodes;  ///< the other nodes that store songs
+  std::vector<File> files;              ///< in the order of the request
+  std::vector<Song> songs;              ///< in the order of the request
+  std::uint32_t copies_wanted = 0;      ///< on other nodes; 0 on a lone node
+  std::uint64_t bytes_left = 0;         ///< of the exact songs that have no copy on another node yet
+  bool complete = true;                 ///< false: a storing node did not answer, so there may be more copies
 };
 
 struct Released {
@@ -126,6 +129,8 @@ class InPlaceSongs {
                                                  bool own = true) = 0;
   /// The same for every hold of the folder that is still active.
   virtual core::Task<core::Result<void>> release_all(std::string folder, core::Release release, bool own) = 0;
+  /// The folder's active holds in this node's catalogue, except those of which no node has the file.
+  virtual core::Task<core::Result<std::vector<FileSong>>> active_holds(std::string folder) = 0;
   /// The songs, holds and attachments in this node's catalogue that name these bytes, even expired ones.
   virtual core::Task<core::Result<std::vector<core::Song>>> rows_with(core::Digest file) = 0;
 

@@ -335,6 +335,10 @@ class FolderSongs final : public InPlaceSongs {
     return release_holds(node_->editing(), std::move(folder), std::move(release), own);
   }
 
+  Task<Result<std::vector<FileSong>>> active_holds(std::string folder) override {
+    return active_holds_of(node_->editing(), std::move(folder));
+  }
+
   Task<Result<Backup>> backup(std::vector<FileSong> songs, std::string folder,
                               std::vector<FileSong> files) override {
     std::vector<NodeInventory> others;
@@ -345,9 +349,11 @@ class FolderSongs final : public InPlaceSongs {
                     [self = cluster->self()](const NodeInventory& other) { return other.node.id == self; });
       backup.complete = std::ranges::all_of(
           others, [](const auto& other) { return other.node.counted || !other.node.stores; });
-      const auto storing = std::ranges::count_if(others, [](const auto& other) { return other.node.stores; });
+      for (const NodeInventory& other : others) {
+        if (other.node.stores) backup.nodes.push_back(other.node);
+      }
       backup.copies_wanted =
-          std::min(std::max(cluster->replicas(), 2U) - 1, static_cast<std::uint32_t>(storing));
+          std::min(std::max(cluster->replicas(), 2U) - 1, static_cast<std::uint32_t>(backup.nodes.size()));
     }
     for (std::span<const FileSong> rest(songs); !rest.empty();) {
       const auto page = rest.first(std::min(rest.size(), kBackupRowsAtOnce));

@@ -140,6 +140,20 @@ Task<Result<void>> release_holds(const Editing& editing, std::string folder, cor
   co_return Result<void>();
 }
 
+Task<Result<std::vector<FileSong>>> active_holds_of(const Editing& editing, std::string folder) {
+  std::vector<FileSong> files;
+  auto query = RowQuery::of(RowQuery::By::kFolderHolds, core::sha256(folder), kMergedMax);
+  for (bool more = true; more; query.offset += query.limit) {
+    KADENZA_CO_TRY(const auto holds, co_await editing.rows.find(query));
+    more = holds.size() == query.limit;
+    for (const Song& hold : holds) {
+      if (core::is_active_hold(hold) && !hold.missing)
+        files.push_back({core::Hold::of(hold)->song, hold.audio, hold.size});
+    }
+  }
+  co_return files;
+}
+
 Task<Result<void>> count_held_copies(const Editing& editing, std::string folder,
                                      std::span<const FileSong> files, std::span<const NodeInventory> others,
                                      Backup& backup) {
@@ -156,6 +170,7 @@ Task<Result<void>> count_held_copies(const Editing& editing, std::string folder,
   for (const Song& hold : holds) by_id.emplace(hold.id, &hold);
   for (std::size_t i = 0; i < files.size(); ++i) {
     auto& state = backup.files.emplace_back();
+    state.stored_here = stored[i];
     const bool here = stored[i] || references.state(hashes[i]) == blobs::ReferenceState::kAvailable;
     if (const auto hold = by_id.find(ids[i]); hold != by_id.end() && core::is_active_hold(*hold->second)) {
       state.held = true;
@@ -169,6 +184,7 @@ Task<Result<void>> count_held_copies(const Editing& editing, std::string folder,
     KADENZA_CO_TRY(auto rows, co_await editing.rows.find(query));
     // Replicas keep the song's earlier file under its id until they have copied the later one.
     rows.push_back({.id = files[i].id, .audio = hashes[i]});
+    rows.push_back({.id = ids[i], .audio = hashes[i]});  // a new node may not have the hold's row yet
     co_await find_readable(editing, rows, here, others, state);
   }
   co_return Result<void>();

@@ -20,6 +20,7 @@ core::Task<core::Result<void>> release_hold(const Editing& editing, std::string 
                                             core::Release release, bool own);
 core::Task<core::Result<void>> release_holds(const Editing& editing, std::string folder,
                                              core::Release release, bool own);
+core::Task<core::Result<std::vector<FileSong>>> active_holds_of(const Editing& editing, std::string folder);
 
 /// Appends the state of each file to `backup`. `others` are the inventories of the other nodes.
 core::Task<core::Result<void>> count_held_copies(const Editing& editing, std::string folder,
