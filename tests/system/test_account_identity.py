@@ -6,7 +6,7 @@ import sqlite3
 import pytest
 from cluster import Cluster
 from kadenza import wait_until
-from machines import operate, refusal, token_of, wait_problem
+from machines import operate, token_of, wait_problem
 from test_account import account, as_user, log_in
 
 
@@ -86,33 +86,6 @@ def test_the_command_line_keeps_its_data_when_the_first_admin_is_removed(new_nod
     account(node, "remove", "ana")
     wait_until(lambda: not stores(node, "Diary"), "the removals have been carried out")
     assert playlist_names(node, node.token) == ["Summer"]
-
-
-@pytest.mark.parametrize("interrupted", [False, True])
-def test_a_folder_that_joins_brings_nothing_into_accounts_with_the_same_names(cluster, new_node, interrupted):
-    first = cluster.add()
-    ana = new_user(first, "ana", "the first password")
-    new_playlist(first, ana, "Ours")
-    alone = new_node()
-    new_playlist(alone, new_user(alone, "ana", "the second password"), "Diary")
-    new_playlist(alone, alone.token, "Summer")
-    alone.stop()
-    joined = cluster.add(data=alone.data, start=False)
-    if interrupted:
-        obstacle = joined.data / "documents-before-join"
-        obstacle.touch()
-        assert "has joined" in refusal(joined)
-        obstacle.unlink()
-    joined.start()
-    cluster.wait_complete()
-    wait_until(lambda: playlist_names(first, first.token) == ["Summer"], "the admin's playlist has arrived")
-    assert playlist_names(first, ana) == ["Ours"] and not stores(joined, "Diary")
-    assert any(b"Diary" in file.read_bytes() for file in (joined.data / "documents-before-join").iterdir())
-
-    wait_until(lambda: stores(joined, "Ours"), "the cluster's playlist has arrived")
-    joined.stop()
-    joined.start()
-    assert not any(b"Ours" in file.read_bytes() for file in (joined.data / "documents-before-join").iterdir())
 
 
 def test_a_removal_that_a_rejoin_drops_erases_nothing_on_other_nodes(cluster):

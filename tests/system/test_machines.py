@@ -93,7 +93,7 @@ def test_an_unfinished_join_blocks_no_upload_and_recovers_from_an_unusable_seed(
     assert not warnings(first, "pending_join")
 
 
-def test_only_a_lone_empty_node_changes_its_cluster(hosts, next_tune):
+def test_only_a_lone_node_changes_its_cluster(hosts, next_tune):
     lan = hosts.lan()
     first, empty, full = [first_node(hosts.host(lan)).start() for _ in range(3)]
     tune = next_tune()
@@ -113,11 +113,15 @@ def test_only_a_lone_empty_node_changes_its_cluster(hosts, next_tune):
     assert trusts(first.host, root_of(first), joined.host.addresses[0])
     assert {member["name"] for member in members_report(joined)["members"]} == {first.name, joined.name}
 
-    assert "kadenza export" in refusal(next_node(full.host, first))
-    assert full.start().audio(song["id"]).content == tune
+    full.start()
     joined.stop()
     assert "kadenza node drain" in refusal(next_node(joined.host, full))
     assert len(members_report(full)["members"]) == 1, "the token was not used"
+
+    full.stop()
+    merged = next_node(full.host, first).start()
+    wait_connected([first, merged])
+    wait_until(lambda: first.audio(song["id"]).content == tune, "the cluster plays the song that it brought")
 
 
 def test_a_copied_data_folder_is_named(hosts):

@@ -33,6 +33,15 @@ def test_a_failed_setup_leaves_the_service_as_it_was(tmp_path, running):
     assert (calls[-1] == "systemctl start kadenza") == running
 
 
+@pytest.mark.parametrize("options, answer", [((), "n"), (("--yes",), "")])
+def test_the_node_can_ask_before_it_joins(tmp_path, options, answer):
+    setup = [REPOSITORY / "packaging/kadenza-setup", "--join", "secret", *options]
+    result, calls = run_script(tmp_path, ["sh", "-c", 'echo n | "$@"', "sh", *setup], systemctl="",
+                               setpriv='echo "$KADENZA_JOIN [$(cat)]" >&2; exit 1')
+    assert f"secret [{answer}]" in result.stderr
+    assert not any("secret" in call or "--yes" in call for call in calls)
+
+
 def test_adding_a_folder_before_setup_names_the_remedy(tmp_path):
     result, _ = run_script(tmp_path, [REPOSITORY / "packaging/kadenza-add-folder", tmp_path],
                            kadenza="exit 3", systemctl='[ "$1" != is-active ]')
