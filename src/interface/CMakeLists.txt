@@ -22,7 +22,7 @@ kadenza_library(kadenza_interface
           upload/dry_run.cpp upload/file_memory.cpp upload/playlists.cpp upload/folder_groups.cpp upload/planner.cpp upload/retry.cpp upload/sender.cpp upload/upload_cache.cpp
           upload/upload_command.cpp upload/upload_options.cpp upload/watch.cpp
           edit/edit_commands.cpp edit/tag_options.cpp export/sidecars.cpp
-          id_prefix.cpp trash/trash_command.cpp trash/trash_files.cpp trash/trash_view.cpp
+          id_prefix.cpp join_view.cpp trash/trash_command.cpp trash/trash_files.cpp trash/trash_view.cpp
   LINK kadenza_middleware kadenza_core_ingest_library kadenza_core Boost::json CLI11::CLI11 fmt::fmt tomlplusplus::tomlplusplus
     kadenza_core_import_readers SQLiteCpp PkgConfig::SQLITE3 PkgConfig::QRENCODE)
 

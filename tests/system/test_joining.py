@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Two libraries that began apart become one."""
 import pty
+import shutil
 import subprocess
 
 import pytest
@@ -235,6 +236,27 @@ def test_an_interrupted_join_is_repeated_and_namesakes_keep_their_own_songs(worl
             assert edited.status_code == (200 if origin is node else 403), edited.text
     assert len(account(home, "list")["users"]) == 5
     assert [one["name"] for one in carl.at(friend).items("/playlists")] == ["Diary"]
+
+
+def test_a_backup_from_before_the_join_joins_again_with_the_same_accounts(world, tmp_path):
+    home, friend = world.join(), begin_alone(world)
+    his = single("His", 10)
+    scan(friend, his)
+    ana = User.create(friend, "ana")
+    ana.new_playlist("Before")
+    give_token(friend, home)
+    shutil.copytree(friend.data, tmp_path / "backup")
+    start_as_member(world, friend)
+    ana.at(home).new_playlist("After")
+
+    give_token(friend, home)
+    shutil.rmtree(friend.data)
+    shutil.copytree(tmp_path / "backup", friend.data)
+    world.start(friend)
+    world.connect()
+    back_up(friend, single("New", 20))
+    assert sorted(one["name"] for one in ana.items("/playlists")) == ["After", "Before"]
+    assert len(account(friend, "list")["users"]) == 3
 
 
 def test_a_join_that_is_declined_at_the_terminal_changes_nothing(world, next_tune):

@@ -8,15 +8,12 @@
 #include <utility>
 #include <vector>
 
-#include <fmt/format.h>
-
 #include "app/cluster.hpp"
 #include "app/joining/pending.hpp"
 #include "core/replace_file.hpp"
 #include "distributed/catalogue/member_rows.hpp"
 #include "distributed/cluster/joined_accounts.hpp"
-#include "interface/console.hpp"
-#include "interface/i18n.hpp"
+#include "interface/join_view.hpp"
 #include "services/file_lists/file_lists.hpp"
 #include "services/folders/registry.hpp"
 #include "services/library/local_library.hpp"
@@ -98,13 +95,8 @@ struct LibraryImport {
     const auto view = document.view();
     for (const auto& [key, entry] : join.accounts.users.entries()) {
       const auto renamed = view->renamed.find(new_key(key));
-      if (renamed == view->renamed.end()) continue;
-      fmt::print(
-          stderr, "{}\n",
-          interface::trf("The name {} is taken in the cluster, so this node's user is now {}. Both names "
-                         "log in with its password.",
-                         interface::printable(core::account_name_of(key)),
-                         interface::printable(renamed->second)));
+      if (renamed != view->renamed.end())
+        interface::print_renamed_user(core::account_name_of(key), renamed->second);
     }
     return {};
   }

@@ -2,6 +2,7 @@
 #include "app/joining/pending.hpp"
 
 #include <algorithm>
+#include <charconv>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -72,6 +73,11 @@ Result<PendingJoin> PendingJoin::plan(const std::filesystem::path& data, const S
   // After all of the cluster's accounts, whatever the clocks say: the oldest keeps a name.
   join.stamp =
       services::crdt::next_stamp(now, services::crdt::writer_of(key.id()), {}, cluster.users.newest());
+  // Restored from a backup that is older than its join, the node takes the keys that its accounts got then.
+  if (const std::string* admin = cluster.settings.find(cluster::host_admin_key(key.id()))) {
+    const std::string_view id = core::account_id_of(*admin);
+    std::from_chars(id.data(), id.data() + id.size() / 2, join.stamp.time, 16);
+  }
   KADENZA_TRY(join.accounts, accounts_of(data, before, join.stamp));
   join.accounts.cluster = cluster.cluster;
   const auto& users = join.accounts.users.entries();
