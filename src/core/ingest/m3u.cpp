@@ -169,7 +169,8 @@ std::string resolved_lines(const std::map<std::size_t, SongId>& songs) {
 
 std::string write_m3u(const Playlist& playlist) {
   auto text = fmt::format("#EXTM3U\n#PLAYLIST:{}\n", one_line(playlist.info.name));
-  for (const auto& [id, song] : playlist.entries) {
+  for (const auto& entry : playlist.entries) {
+    const auto& song = entry.song;
     const auto seconds = std::chrono::round<std::chrono::seconds>(song.properties.duration).count();
     fmt::format_to(std::back_inserter(text), "#EXTINF:{},{} - {}\n#KADENZA-ID:{}\n{}\n", seconds,
                    one_line(song.tags.artist), one_line(song.tags.title), song.id.text(), path_of(song));
