@@ -67,7 +67,7 @@ def test_a_folder_is_read_in_place_and_followed(new_node, tmp_path):
     assert not any(node.holds(song) for song in songs.values())
     assert node.audio(songs["One 1"]["id"]).content == retagged[0].read_bytes()
     assert collection.cover(node, songs["One 1"]) == cover
-    assert coverage(node) == {"pending": 7, "not_covered": 2}
+    assert coverage(node) == {"pending": 10}
     assert files(node)["broken.mp3"]["reason"]["detail"]
 
     assert node.request("PATCH", f"/songs/{songs['One 1']['id']}", json={"year": 1999}).ok
@@ -82,7 +82,7 @@ def test_a_folder_is_read_in_place_and_followed(new_node, tmp_path):
     folder(node, "scan")
     assert node.audio(renamed["id"]).content == retagged[0].read_bytes()
     assert node.audio(songs["Two 1"]["id"]).content == (music / "Elsewhere" / "01.mp3").read_bytes()
-    assert coverage(node) == {"pending": 6, "not_covered": 2, "missing": 2}
+    assert coverage(node) == {"pending": 9, "missing": 2}
 
     node.kill()
     node.start()
@@ -213,11 +213,17 @@ def test_a_cue_image_is_stored_as_tracks_and_backed_up_whole(new_node, tmp_path)
     (music / "image.cue").write_text(f'PERFORMER "Ana"\nTITLE "Live"\nFILE "image.flac" WAVE\n{tracks}')
     (music / "encore.tta").write_bytes(b"a format that Kadenza refuses")
     wait_until(lambda: "problem" not in folder(node, "add", music), "the cluster has its feature level")
-    wait_until(lambda: coverage(node) == {"exact": 2, "not_covered": 1}, "both audio files are backed up")
+    wait_until(lambda: coverage(node) == {"exact": 3}, "all files are backed up")
     assert collection.albums(node) == [("Ana", "Live", 0, ["Part 1", "Part 2"])]
-    audio = {path: content for path, content in tree(music).items() if path.suffix != ".cue"}
+    before = tree(music)
     shutil.rmtree(music)
-    assert folder(friend, "restore", music)["restored"] == 2 and tree(music) == audio
+    assert folder(friend, "restore", music)["restored"] == 3 and tree(music) == before
+
+    folder(node, "scan")
+    (music / "image.cue").unlink()
+    folder(node, "scan")
+    wait_until(lambda: coverage(node) == {"exact": 2, "deleted": 1}, "the image is backed up as one song")
+    assert node.json("/trash")["items"] == []
 
 
 def test_only_the_host_adds_folders_and_bad_ones_are_explained(new_node, tmp_path):
@@ -254,7 +260,7 @@ def test_friends_back_up_a_folder_and_a_new_machine_restores_it(hosts, tmp_path)
         write_album(anas, name, 10 * n, seconds=40) for n, name in enumerate(("One", "Two", "Three"))
     )
     (anas / os.fsdecode(b"caf\xe9.mp3")).write_bytes(mp3.tune(99, title="Latin", artist="Ana"))
-    (anas / "rip.log").write_text("log")
+    (anas / "letter.odt").write_text("private")
     (bens_file,) = write_album(bens, "Other", 50, 1, artist="Ben")
     ana.host.limit_uplink(2e6)
     wait_until(lambda: "problem" not in folder(ben, "add", bens), "the cluster has its feature level")
