@@ -12,9 +12,11 @@ info:
     with `message_args` lets a client translate it. Every response has `X-Request-Id`. HEAD works wherever GET does.
     /api/v1 allows any origin and uses no cookies. Every other path belongs to the web player.
 
-    A change of personal data needs a write quorum, and answers 503 without one. With `Prefer: respond-async` it succeeds
+    A change of personal data, an upload, a cover, lyrics or a restore
+    needs a write quorum, and answers 503 without one. With `Prefer: respond-async` it succeeds
     on this node alone. Any success without the quorum has `Kadenza-Replicated: false`. A 404 or an empty list of personal
-    data is proven; a node that cannot know answers 503.
+    data is proven; a node that cannot know answers 503. So does one whose catalogue is behind (`node_catching_up`,
+    `node_not_caught_up`). A song that only offline nodes have answers 503 with `song_node_offline` and their names.
 
     An overloaded node queues requests or answers 503 with `Retry-After`. http-limits.md lists the limits and timeouts.
 servers:
@@ -34,7 +36,7 @@ paths:
       summary: Whether the node can serve
       security: []
       responses:
-        "200": { description: "It can; otherwise 503. A node that joins others waits for them, at most 5 s. Also 503 while its audio disk is read-only, missing or not responding. `Kadenza-Quorum: false` means that it reaches fewer nodes than the write quorum, or than half of them.", content: { text/plain: { schema: { type: string } } } }
+        "200": { description: "It can; otherwise 503. A node that joins others waits for them, at most 5 s; a new or restored one then fetches the catalogue. Also 503 while its audio disk is read-only, missing or not responding. `Kadenza-Quorum: false` means that it reaches fewer nodes than the write quorum, or than half of them.", content: { text/plain: { schema: { type: string } } } }
         default: { $ref: "#/components/responses/Problem" }
   /ca.pem:
     get:
