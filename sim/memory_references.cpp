@@ -27,6 +27,7 @@ class MemoryReferences::File final : public services::library::IncomingFile {
         song_(references.store_.receive_in_place(bytes)) {}
 
   core::Digest audio() const override { return audio_; }
+  Task<Result<void>> verify_audio(core::Deadline) override { co_return Result<void>(); }
   std::vector<core::Digest> chunks() const override { return chunks_; }
   Task<Result<ExaminedSong>> examine(core::TagOverrides overrides, core::Deadline deadline) override {
     return song_->examine(std::move(overrides), deadline);
