@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
 """Library folders on other file systems, on mounts that fail, and of other users."""
+import contextlib
 import os
 import shutil
 import subprocess
 
 import pytest
+import requests
 from cluster import Cluster
 from disks import run_or_skip
 from fixtures import collection, mp3
@@ -55,7 +57,8 @@ def test_a_failed_read_finds_a_retag_that_kept_size_and_times(new_node, nas):
     song, status = wait_song(node, "Before"), path.stat()
     path.write_bytes(mp3.tune(1, title="Behind", artist="Ana"))
     os.utime(path, ns=(status.st_atime_ns, status.st_mtime_ns))
-    node.audio(song["id"])
+    with contextlib.suppress(requests.RequestException):
+        node.audio(song["id"])
     assert wait_song(node, "Behind")["id"] == song["id"]
 
 

@@ -3,12 +3,13 @@
 Then its space is freed.
 
 A seed fixes the cluster and the choices of each step, but not the nodes' ids and timing."""
+import contextlib
 import os
 from random import Random
 
 import pytest
 from kadenza import BINARY
-from retention import steps
+from retention import backup_steps, machine_steps, steps  # noqa: F401 (importing a step registers it)
 from retention.model import RETENTION_DAYS
 from retention.pool import pool
 from retention.run import Run
@@ -27,11 +28,17 @@ def seeds(default):
 
 
 def form_cluster(world, seed, binary):
+    """With every third seed, the last node begins in a world of its own, which is returned too."""
     count, quorum, laptop = CLUSTERS[seed % len(CLUSTERS)]
     world.join("--write-quorum", quorum, binary=binary)
-    for number in range(2, count + 1):
-        world.join(*["--no-replicas"] * (laptop and number == count), binary=binary)
-    return f"{count} nodes, write quorum {quorum}{', the last without replicas' * laptop}"
+    for _ in range(count - 2):
+        world.join(binary=binary)
+    apart, options = None, ["--no-replicas"] * laptop
+    if seed % 3 == 1 and binary == BINARY:
+        apart = world.start_apart(*options, standalone=seed % 2 == 0)
+    else:
+        world.join(*options, binary=binary)
+    return apart, f"{count} nodes, write quorum {quorum}{', the last without replicas' * laptop}"
 
 
 def schedule(random, upgrades):
@@ -39,7 +46,7 @@ def schedule(random, upgrades):
     opening = [steps.cut_off] * random.randrange(2) + random.choices([steps.upload, steps.add_file], k=6)
     rest = [steps.any_step] * RANDOM_STEPS + [steps.upgrade] * upgrades
     random.shuffle(rest)
-    return opening + rest
+    return [*opening, machine_steps.back_up, *rest]
 
 
 def finish(run, random):
@@ -59,9 +66,12 @@ def finish(run, random):
 
 def run_seed(world, seed, binary):
     random = Random(seed)
-    cluster = form_cluster(world, seed, binary)
+    apart, cluster = form_cluster(world, seed, binary)
     run = Run(world)
     try:
+        if apart:
+            with contextlib.closing(apart):
+                machine_steps.merge_libraries(run, Random(f"{seed}/apart"), apart)
         for number, step in enumerate(schedule(random, len(run.old_nodes()))):
             run.perform(step, Random(f"{seed}/{number}"))
         finish(run, random)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""A few small files whose names collide."""
+"""A few small files whose names collide, their companions, and damaged versions of both."""
 import dataclasses
 import functools
 import hashlib
@@ -10,8 +10,11 @@ from pathlib import Path
 from cluster import base32
 from fixtures import collection, mp3
 from mutagen.flac import FLAC
+from PIL import Image
 
 TRACKS = {1: "Ebb", 2: "Slack water"}
+# By extension. Kadenza refuses Shorten.
+COMPANIONS = {"log": "rip", "pdf": "Scans/booklet", "m3u": "list", "shn": "tape", "jpg": "cover", "txt": "empty"}
 
 
 def digest(content):
@@ -20,11 +23,12 @@ def digest(content):
 
 @dataclasses.dataclass(frozen=True, order=True)
 class File:
-    track: int
+    track: int  # 0 for a companion
     recording: str
     extension: str
     tagging: str
     content: bytes = dataclasses.field(compare=False)
+    damage: str = ""
 
     @functools.cached_property
     def hash(self):
@@ -33,8 +37,12 @@ class File:
     def is_retag_of(self, other):
         return self != other and dataclasses.replace(self, tagging=other.tagging) == other
 
+    def is_version_of(self, other):
+        """Whatever their tags and damage."""
+        return dataclasses.replace(self, tagging=other.tagging, damage=other.damage) == other
+
     def __repr__(self):
-        return f"{self.recording}{self.track}{self.tagging}.{self.extension}({self.hash[:4]})"
+        return f"{self.recording}{self.track}{self.tagging}{self.damage}.{self.extension}({self.hash[:4]})"
 
 
 @functools.cache
@@ -69,8 +77,38 @@ def versions(track):
 
 
 @functools.cache
+def tunes():
+    return [file for track in TRACKS for file in versions(track)]
+
+
+@functools.cache
+def companions():
+    files = [File(0, "empty", "txt", "", b"")]
+    for lines, tagging in ((20, ""), (40, "-edited")):
+        contents = {extension: f"{COMPANIONS[extension]}\n".encode() * lines for extension in ("log", "pdf", "shn")}
+        Image.new("RGB", (lines, lines)).save(picture := io.BytesIO(), "JPEG")
+        contents |= {"jpg": picture.getvalue(), "m3u": b"1.mp3\n2.flac\n" * (lines // 20)}
+        files += [File(0, COMPANIONS[extension], extension, tagging, content) for extension, content in contents.items()]
+    return files
+
+
+def damaged(file):
+    """Only a rotten file keeps its size and its time."""
+    if file.damage or not file.content:
+        return []
+    rotten = bytearray(file.content)
+    rotten[len(rotten) * 3 // 4] ^= 1
+    contents = {"-rotten": bytes(rotten)}
+    if file.track:
+        contents["-encrypted"] = b"LOCKED" + bytes(byte % 26 + 97 for byte in file.content)
+    if file.recording in ("live", "demo") or file.extension == "flac":
+        contents["-cut"] = file.content[:len(file.content) // 4]
+    return [dataclasses.replace(file, damage=damage, content=content) for damage, content in contents.items()]
+
+
+@functools.cache
 def pool():
     """{hash: file}"""
-    files = {file.hash: file for track in TRACKS for file in versions(track)}
-    assert len({len(file.content) for file in files.values()}) == len(files), "`folder status` identifies them by size"
-    return files
+    good = tunes() + companions()
+    assert len({(file.extension, len(file.content)) for file in good}) == len(good), "`folder status` shows only sizes"
+    return {one.hash: one for file in good for one in (file, *damaged(file))}

@@ -6,7 +6,9 @@ import time
 from kadenza import BINARY, wait_until
 from retention.model import Model
 from retention.pool import digest, pool
-from retention.world import Refused, call, items, trash, wait_for_none
+from retention.world import Refused, call, items, trash, tree, wait_for_none
+
+RECOVERED = "Kadenza recovered/"  # where a restore puts the files that no entry of the list names
 
 
 def listing(node):
@@ -46,33 +48,51 @@ class Run:
         self.world.settle(node)
         if self.world.is_whole:
             self.model.synchronized()
-        return listing(node)
+        songs = listing(node)
+        suspects = [file for file, *_ in songs.values() if file.damage and file not in self.model.written]
+        assert not suspects, f"damage has replaced a good file: {suspects}"
+        return songs
 
     # ---- folders
 
     def read_status(self, node):
         """Tells the model what is reported as backed up; returns the coverage of the other files."""
-        status, rest = node.disk.status(), {}
-        for path, file in self.model.folders[node.name].present.items():
+        status, rest, folder = node.disk.status(), {}, self.model.folders[node.name]
+        for path, file in folder.present.items():
             entry = status.get(path, {})
-            if (entry.get("coverage"), entry.get("size")) == ("exact", len(file.content)):
-                self.model.backed_up(node.name, path)
-            else:
+            if entry.get("suspect", False) != (path in folder.suspect):
+                rest[path] = "suspect" if entry.get("suspect") else "not suspect"
+            elif path in folder.suspect:
+                continue
+            elif (entry.get("coverage"), entry.get("size")) == ("exact", len(file.content)):
+                self.model.backed_up(node.name, path, (node.disk.root / path).stat().st_mtime_ns)
+            elif path.split("/")[0] in folder.albums():
                 rest[path] = entry.get("coverage")
         return rest
 
+    def scan_and_accept(self, node):
+        """Overwriting a song with a shorter one looks like damage, so its owner says that it was meant."""
+        folder, problem = self.model.folders[node.name], node.disk.scan()
+        if problem or not folder.meant or node in self.old_nodes():
+            return problem
+        for path in sorted(folder.meant & set(folder.present)):
+            node.disk.accept(path)
+        folder.meant.clear()
+        return node.disk.scan()
+
     def scan(self, node, wait=True):
-        if node not in self.world.running or not self.model.folders[node.name].present:
+        if node not in self.world.running or not self.model.folders[node.name].albums():
             return
         if self.world.is_whole:
-            wait_for_none(node.disk.scan, f"{node.name} scans its folder")
-        elif problem := node.disk.scan():
+            wait_for_none(lambda: self.scan_and_accept(node), f"{node.name} scans its folder")
+        elif problem := self.scan_and_accept(node):
             self.note(f"  the scan is incomplete: {problem}")
             return
         self.model.scanned(node.name)
         wait = wait and any(other.stores and other is not node for other in self.world.group(node))
         if wait and self.is_healthy():
             wait_for_none(lambda: self.read_status(node), f"the folder of {node.name} is backed up")
+            self.model.take_snapshot(node.name, self.world.now())
         elif wait:
             with contextlib.suppress(TimeoutError):  # nothing promises a backup now
                 wait_until(lambda: not {"pending", "unknown"} & set(self.read_status(node).values()), "backed up", 4)
@@ -85,6 +105,9 @@ class Run:
             wait_for_none(lambda: not self.world.has_holds(), "the feature level rises")
             self.model.claims = self.claims()
             self.upgrading = False
+            for node in self.world.nodes:
+                node.disk.must_add = True  # for the companions
+                self.model.folders[node.name].backup.clear()
         for node in self.world.nodes if self.world.is_whole else ():
             self.scan(node)
 
@@ -131,8 +154,30 @@ class Run:
             return [claim for claim in self.claims() if claim.file.hash in wanted]
 
         wait_for_none(unfetched, f"a command on {node.name} returns each protected file")
+        for source in self.world.nodes:
+            self.check_restore(node, source)
+
+    def check_restore(self, node, source, snapshot=None):
+        """The folder comes back with its paths, bytes and times, as it was last or at a snapshot."""
+        folder = self.model.folders[source.name]
+        options = ["--at", f"@{snapshot.time:.3f}"] if snapshot else []
+        wanted = {(path, claim.file, modified) for path, (claim, modified) in (snapshot or folder).backup.items()
+                  if self.model.day < claim.until}
+
+        def differences():
+            with self.world.restoring(node, "folder", "restore", source.disk.id, *options) as target:
+                found = {(path, pool()[digest(content)], (target / path).stat().st_mtime_ns)
+                         for path, content in tree(target).items() if not path.startswith(RECOVERED)}
+            extra = {(path, file) for path, file, _ in found
+                     if (path, file) not in folder.ever or (snapshot and path not in snapshot.paths)}
+            return (wanted - found or extra) and f"lacks {wanted - found}, should not have {extra}, has {found}"
+
+        if wanted:
+            wait_for_none(differences, f"{node.name} restores the folder of {source.name}")
 
     def copies(self, files):
+        """Without covers, which the library keeps for 30 days after their last use."""
+        files = [file for file in files if file.extension != "jpg"]
         return [(node.name, file) for node in self.world.nodes for file in files if file.hash in node.blobs()]
 
     def check_trash(self):

@@ -3,8 +3,8 @@
 import math
 
 from retention.model import RETENTION_DAYS
-from retention.pool import TRACKS, digest, pool
-from retention.run import listing
+from retention.pool import TRACKS, companions, digest, pool, tunes
+from retention.run import RECOVERED, listing
 from retention.world import Refused, call, control, items, trash, wait_for_none
 
 STEPS = {}  # function(run, random): weight
@@ -28,10 +28,11 @@ def pick(random, choices):
     return random.choice(choices)
 
 
-def any_step(run, random):
+def any_step(run, random, among=None):
+    among = among or list(STEPS)
     while True:
         try:
-            return random.choices(list(STEPS), STEPS.values())[0](run, random)
+            return random.choices(among, map(STEPS.get, among))[0](run, random)
         except Impossible:
             continue
 
@@ -48,10 +49,11 @@ def release(run, songs, song, files):
         run.model.release(file, [other for other in songs if other != song and file in songs[other]])
 
 
-def acknowledge(run, song):
+def acknowledge(run, song, uploaded=True):
+    """Release 0.5.0 lets an upload join the song of a folder's file, and go with it."""
     file = pool()[song["audio_hash"]]
     run.note(f"  {song['id'][:4]} plays {file}")
-    run.model.acknowledge(file, song["id"], run.is_healthy())
+    run.model.acknowledge(file, song["id"], run.is_healthy(), uploaded and not run.upgrading)
 
 
 def check_dropped(run, node, song, file):
@@ -62,7 +64,7 @@ def check_dropped(run, node, song, file):
 @step(14)
 def upload(run, random):
     node, songs = look(run, random)
-    file, flags = pick(random, pool().values()), pick(random, [{}, {}, {"update": 1}, {"restore": 1}])
+    file, flags = pick(random, tunes()), pick(random, [{}, {}, {"update": 1}, {"restore": 1}])
     run.note(f"{node.name} uploads {file} {' '.join(flags)}")
     run.model.offer(file)
     upgradable = [song for song, (old, *_) in songs.items()
@@ -82,7 +84,7 @@ def upload(run, random):
 def replace(run, random):
     node, songs = look(run, random)
     song, (old, *_) = pick(random, songs.items())
-    file = pick(random, (file for file in pool().values() if file.track == old.track and file != old))
+    file = pick(random, (file for file in tunes() if file.track == old.track and file != old))
     run.note(f"{node.name} replaces {old} of {song[:4]} with {file}")
     run.model.offer(file)
     release(run, songs, song, [old])
@@ -101,7 +103,7 @@ def revert(run, random):
     song = pick(random, sorted(replaced))
     run.note(f"{node.name} reverts {songs[song][0]} of {song[:4]}")
     release(run, songs, song, songs[song][:1])
-    acknowledge(run, call(node, "POST", f"/songs/{song}/revert-audio"))
+    acknowledge(run, call(node, "POST", f"/songs/{song}/revert-audio"), uploaded=False)
 
 
 @step(2)
@@ -208,7 +210,7 @@ def empty_trash(run, random):
 
 def pick_path(random, file):
     number = file.track if random.random() < 0.8 else pick(random, TRACKS)
-    return f"{pick(random, ['Tides', 'Tides', 'Copy'])}/{number}.{file.extension}"
+    return f"{pick(random, ['Tides', 'Tides', 'Copy'])}/{number if file.track else file.recording}.{file.extension}"
 
 
 def pick_present(run, random):
@@ -229,8 +231,16 @@ def scan(run, random, node):
 @step(16)
 def add_file(run, random):
     node = pick(random, (node for node in run.world.nodes if not node.disk.is_dead))
-    file = pick(random, pool().values())
+    file = pick(random, tunes())
     write(run, node, pick_path(random, file), file)
+    scan(run, random, node)
+
+
+@step(8)
+def add_companions(run, random):
+    node, *_ = pick_present(run, random)
+    for file in random.sample(companions(), 2):
+        write(run, node, pick_path(random, file), file)
     scan(run, random, node)
 
 
@@ -245,7 +255,7 @@ def copy_a_friends_file(run, random):
 @step(8)
 def retag_file(run, random):
     node, path, old = pick_present(run, random)
-    write(run, node, path, pick(random, filter(old.is_retag_of, pool().values())))
+    write(run, node, path, pick(random, filter(old.is_retag_of, tunes() + companions())))
     scan(run, random, node)
 
 
@@ -256,9 +266,11 @@ def move_file(run, random):
     target = pick(random, {pick_path(random, file)} - {path})
     other = run.model.folders[node.name].present.get(target)
     run.note(f"{node.name}:{path} moves to {target}")
+    if path in run.model.folders[node.name].suspect:
+        run.model.accept(node.name, path)
     run.model.write(node.name, target, file)
     run.model.delete(node.name, path)
-    (node.disk.root / target).parent.mkdir(exist_ok=True)
+    (node.disk.root / target).parent.mkdir(parents=True, exist_ok=True)
     (node.disk.root / path).replace(node.disk.root / target)
     if other and random.random() < 0.5:
         write(run, node, path, other)
@@ -314,14 +326,21 @@ def disk_dies(run, random):
     kill_disk(run, pick_present(run, random)[0])
 
 
-@step(8)
-def restore_disk(run, random):
-    node = pick(random, (node for node in run.world.running if node.disk.is_dead and run.world.is_whole))
+def restore_folder(run, node):
     run.note(f"{node.name} restores its folder to a new disk")
+    if run.is_healthy():
+        run.check_restore(node, node)
     files = run.world.restored(node, "folder", "restore", node.disk.id) if node.disk.id else {}
     node.disk.root.mkdir()
     for path, content in sorted(files.items()):
-        write(run, node, path, pool()[digest(content)])
+        if not path.startswith(RECOVERED):
+            write(run, node, path, pool()[digest(content)])
+
+
+@step(8)
+def restore_disk(run, random):
+    node = pick(random, (node for node in run.world.running if node.disk.is_dead and run.world.is_whole))
+    restore_folder(run, node)
     scan(run, random, node)
 
 

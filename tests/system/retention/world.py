@@ -7,11 +7,12 @@ import os
 import shutil
 import socket
 import sqlite3
+import subprocess
 import tempfile
 import time
 from pathlib import Path
 
-from cluster import Cluster, Partition, id_of, live_contacts, usable_members
+from cluster import Cluster, Partition, base32, id_of, invite, live_contacts, usable_members
 from hosts import faketime
 from kadenza import BINARY, wait_until
 
@@ -38,6 +39,14 @@ def control(node, method, /, **params):
     if "error" in reply:
         raise Refused(f"{method}: {reply['error']['detail']}")
     return reply["result"]
+
+
+def command(node, *arguments):
+    result = node.cli(*arguments, "--data", node.data, "--json", timeout=TIMEOUT)
+    assert result.returncode in (0, 1), result.stderr
+    if result.returncode:
+        raise Refused(result.stdout + result.stderr)
+    return json.loads(result.stdout)
 
 
 def call(node, method, path, **options):
@@ -107,33 +116,43 @@ class MusicDisk:
     def __init__(self, node):
         self.node, self.root = node, node.home / "Music"
         self.id = None  # while the folder is not added
+        self.must_add = False  # although it has an id: the node has lost it, or has it from 0.5.0
         self.root.mkdir()
 
     @property
     def is_dead(self):
         return not self.root.exists()
 
-    def write(self, path, content):
+    def write(self, path, content, keep_time=False):
         (self.root / path).parent.mkdir(parents=True, exist_ok=True)
         partial = self.root.with_name("partial")
         partial.write_bytes(content)
+        if keep_time:
+            shutil.copystat(self.root / path, partial)
         partial.replace(self.root / path)
 
     def die(self):
         shutil.rmtree(self.root.rename(self.root.with_name("dead")))
 
-    def scan(self):
+    def scan(self, full=False):
         """Adds the folder if necessary. Returns why it was not read completely, if so."""
-        self.id = self.id or control(self.node, "folder.add", path=str(self.root))["id"]
-        ticket = control(self.node, "folder.scan", folder=self.id)["folders"][0]["requested"]
+        if self.must_add or not self.id:
+            self.id = control(self.node, "folder.add", path=str(self.root), id=self.id or "")["id"]
+            self.must_add = False
+        ticket = control(self.node, "folder.scan", folder=self.id, full=full)["folders"][0]["requested"]
 
         def ended():
             (folder,) = control(self.node, "folder.progress", folder=self.id, scan=ticket)["folders"]
             return folder["completed"] >= ticket and folder
 
         folder = wait_until(ended, f"{self.node.name} ends its scan", TIMEOUT)
-        failures = [warning for warning in folder["warnings"] if warning.get("message_id") != "folder_not_watched"]
+        if (folder.get("problem") or {}).get("message_id") == "folder_only_strays" and not full:
+            return self.scan(full=True)  # as that message advises
+        failures = [warning for warning in folder["warnings"] if "inotify" not in warning["detail"]]
         return folder.get("problem") or failures
+
+    def accept(self, path):
+        control(self.node, "folder.accept", folder=self.id, path_base32=base32(path.encode()))
 
     def status(self):
         return {file["path"]: file for file in control(self.node, "folder.files", folder=self.id)["files"]}
@@ -148,16 +167,40 @@ class World(Cluster):
         self.day = 0
         self.running = []
         self.away = None  # the node that is cut off from the others
+        self.backups = {}  # node: its archive, and the id that its folder had
         self._partition = contextlib.ExitStack()
 
-    def join(self, *options, binary=BINARY):
+    def _new_machine(self, options, binary):
         # A short grace period lets absences outlast it, and makes repair frequent.
-        node = self.add("--grace", "5s", "--threads", "1", *options, start=False, through_a_way=True)
+        node = self.add("--grace", "5s", "--threads", "1", *options, start=False, through_a_way=True, token="later")
+        node.member_options = [option for option in node.options if option not in ("--join", "later")]
         node.binary, node.stores, node.disk = binary, "--no-replicas" not in options, MusicDisk(node)
+        return node
+
+    def _enrol(self, node):
+        node.options = node.member_options + (["--join", invite(self.running[0])] if self.running else [])
         self.start(node)
         id_of(node)
         self.connect()
+
+    def join(self, *options, binary=BINARY):
+        self._enrol(node := self._new_machine(options, binary))
         return node
+
+    def start_apart(self, *options, standalone):
+        """The world of a friend who begins alone. `options` apply once merge() has made the node a member."""
+        node, apart = self._new_machine(options, BINARY), World(self.new_node, self.folder)
+        apart.nodes.append(self.nodes.pop())
+        node.standalone = standalone
+        node.options = [] if standalone else [option for option in node.member_options if option != "--no-replicas"]
+        apart.start(node)
+        return apart
+
+    def merge(self, apart):
+        apart.stop(node := apart.nodes.pop())
+        node.standalone = False
+        self.nodes.append(node)
+        self._enrol(node)
 
     def start(self, *nodes):
         for node in nodes:
@@ -183,6 +226,41 @@ class World(Cluster):
         self.start(node)
         self.connect()
 
+    def replace_data(self, node):
+        """The node's data disk dies. It is removed, and joins as a new member."""
+        self.stop(node, kill=True)
+        shutil.rmtree(node.data)
+        self.backups.pop(node, None)
+        command(self.running[0], "cluster", "remove", node.name, "--yes")
+        del node.id
+        if "--write-quorum" in node.member_options:  # only the founder may give it
+            at = node.member_options.index("--write-quorum")
+            del node.member_options[at:at + 2]
+        node.disk.must_add = True
+        self._enrol(node)
+
+    def back_up(self, node):
+        """As docs/operations.md says. tar exits with 1 if a running node changes a file."""
+        archive = node.home / "backup.tar"
+        left_out = ["library.db*", "search", "cache", "transcodes", "invitations", "account-invitations"]
+        result = subprocess.run(["tar", "--create", "--file", archive, "--directory", node.data,
+                                 *(f"--exclude=./{name}" for name in left_out), "."], capture_output=True)
+        assert result.returncode in (0, 1), result.stderr
+        self.backups[node] = archive, None if node.disk.must_add else node.disk.id
+
+    def restore_backup(self, node):
+        """Then its owner sets the library folder up again as it was last."""
+        archive, folder = self.backups[node]
+        self.stop(node, kill=True)
+        shutil.rmtree(node.data)
+        node.data.mkdir(0o700)
+        subprocess.run(["tar", "--extract", "--file", archive, "--directory", node.data], check=True)
+        self.start(node)
+        self.connect()
+        if folder not in (None, node.disk.id):
+            wait_for_none(lambda: not control(node, "folder.remove", folder=folder, forget=True), "it is forgotten again")
+        node.disk.must_add = folder != node.disk.id
+
     def cut_off(self, node):
         self.away = node
         self._partition.enter_context(Partition([node], self.others(node)))
@@ -199,6 +277,13 @@ class World(Cluster):
         """The running nodes on this one's side of the partition."""
         return [other for other in self.running if (other is self.away) == (node is self.away)]
 
+    @property
+    def is_standalone(self):
+        return self.nodes[0].standalone
+
+    def now(self):
+        return time.time() + (self.day + 1) * DAY_MS / 1000
+
     def connect(self):
         """Waits until each node reaches those of its group that store; the others are in no routing table."""
         def unreached(node):
@@ -208,7 +293,7 @@ class World(Cluster):
         wait_for_none(lambda: [node.name for node in self.running if unreached(node)], "the nodes reach each other")
 
     def has_holds(self):
-        return all(control(node, "members")["feature_level"] >= HOLDS_LEVEL for node in self.running)
+        return self.is_standalone or all(control(node, "members")["feature_level"] >= HOLDS_LEVEL for node in self.running)
 
     def settle(self, node):
         """Waits until the node's group has one catalogue that has stopped changing."""
@@ -217,7 +302,8 @@ class World(Cluster):
             time.sleep(QUIET_SECONDS)
             return [other.name for other in self.group(node) if catalogue_digests(other) != before]
 
-        wait_for_none(differing, f"the catalogues agree with that of {node.name}")
+        if not self.is_standalone:
+            wait_for_none(differing, f"the catalogues agree with that of {node.name}")
 
     def pass_days(self, days):
         """Nodes that are off gain no running time. The others restart, which brings their next expiry pass forward."""
@@ -237,9 +323,14 @@ class World(Cluster):
         """The hashes in all blob stores."""
         return {name for node in self.nodes for name in node.blobs()}
 
-    def restored(self, node, *command):
-        """Runs `folder restore` or `trash restore` into a new directory; returns its tree."""
+    @contextlib.contextmanager
+    def restoring(self, node, *arguments):
+        """Runs `folder restore` or `trash restore` into a temporary directory."""
         with tempfile.TemporaryDirectory(dir=self.folder) as target:
-            result = node.cli(*command, "--to", target, "--data", node.data, timeout=TIMEOUT)
+            result = node.cli(*arguments, "--to", target, "--data", node.data, timeout=TIMEOUT)
             assert result.returncode in (0, 1), result.stderr
-            return tree(Path(target))
+            yield Path(target)
+
+    def restored(self, node, *arguments):
+        with self.restoring(node, *arguments) as target:
+            return tree(target)

@@ -1,0 +1,84 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""Machines that die, come back from a backup, or join with a library of their own."""
+import math
+
+from retention import steps
+from retention.model import RETENTION_DAYS
+from retention.run import Run
+from retention.steps import pick, step
+from retention.world import wait_for_none
+
+STEPS_APART = [steps.upload, steps.replace, steps.remove, steps.empty_trash, steps.add_file, steps.add_companions,
+               steps.retag_file, steps.delete_file, steps.prune]
+
+
+def expendable(run):
+    return [node for node in run.world.nodes if run.is_healthy() and any(one.stores for one in run.world.others(node))]
+
+
+def before_data_is_lost(run, node):
+    """The node's own folder is promised to be elsewhere already. Repair gets the time to copy the other files that
+    nobody has released; it promises no second copy of the trash."""
+    def only_here():
+        elsewhere = set()
+        for other in run.world.others(node):
+            elsewhere.update(other.blobs(), (file.hash for file in run.model.folders[other.name].present.values()))
+        return [claim for claim in run.claims() if claim.folder != node.name and claim.file.hash not in elsewhere]
+
+    run.look(node)
+    wait_for_none(lambda: [claim for claim in only_here() if claim.until == math.inf], "every file has a second copy")
+    if lost := only_here():
+        run.note(f"  lost with it: {lost}")
+    run.model.data_lost(lost)
+
+
+@step(4)
+def machine_dies(run, random):
+    node = pick(random, expendable(run))
+    run.note(f"both disks of {node.name} die, and a new machine takes its place")
+    before_data_is_lost(run, node)
+    if not node.disk.is_dead:
+        steps.kill_disk(run, node)
+    run.world.replace_data(node)
+    steps.restore_folder(run, node)
+    run.catch_up()
+
+
+@step(3)
+def back_up(run, random):
+    run.note("the data folders are backed up")
+    for node in run.world.others(*run.old_nodes()):
+        run.world.back_up(node)
+
+
+@step(5)
+def restore_backup(run, random):
+    node = pick(random, (node for node in expendable(run) if node in run.world.backups))
+    if random.random() < 0.5:
+        steps.pass_days(run, random, RETENTION_DAYS + 1)
+    run.note(f"the data folder of {node.name} is restored from its backup")
+    before_data_is_lost(run, node)
+    run.world.restore_backup(node)
+    folder = run.model.folders[node.name]
+    folder.meant.update(set(folder.present) - set(folder.suspect))  # the backup may exclude a path that was erased once
+    run.catch_up()
+
+
+def merge_libraries(run, random, apart):
+    """Each side fills and thins out its library, perhaps long ago. Then the node that is `apart` joins."""
+    friend = Run(apart)
+    friend.log, friend.began = run.log, run.began
+    days, listed = pick(random, [0, 2, RETENTION_DAYS + 1]), set()
+    for side in (run, friend):
+        for among in [[steps.upload]] * 2 + [[steps.add_file], [steps.remove]] + [STEPS_APART] * 4:
+            side.perform(steps.any_step, random, among)
+        if days:
+            side.perform(steps.pass_days, random, days)
+        present = {file for folder in side.model.folders.values() for file in folder.present.values()}
+        listed |= {file for file, *_ in side.look(side.world.nodes[0]).values()
+                   if side.model.protects(file) or file in present}
+    run.note(f"{apart.nodes[0].name} joins from {'a standalone node' if apart.is_standalone else 'a cluster of one'}")
+    run.model.join(friend.model)
+    run.world.merge(apart)
+    run.catch_up()
+    wait_for_none(lambda: listed.difference(*run.look(run.world.nodes[0]).values()), "what either side listed is listed")
