@@ -96,6 +96,8 @@ def test_a_nested_mount_that_hangs_leaves_the_rest_of_the_folder_working(new_nod
     write_album(nas.source, "One", 0, 1)
     write_album(music, "Two", 10, 1)
     folder(node, "add", music)
+    # A read that hangs would make the whole folder offline.
+    wait_until(lambda: node.get(f"/songs/{wait_song(node, 'One 1')['id']}/waveform").ok, "the song has been analysed")
     nas.hang()
     write_album(music, "Three", 20, 1, artist="zoe")
     assert warnings(folder(node, "scan")["folders"][0]) == ["folder_not_responding"]

@@ -2,8 +2,11 @@
 #include "services/blobs/disk.hpp"
 
 #include <algorithm>
+#include <set>
+#include <string>
 
 #include "core/log.hpp"
+#include "core/mount_table.hpp"
 
 namespace kadenza::services::blobs {
 namespace {
@@ -124,8 +127,9 @@ std::shared_ptr<Disk::Job> Disk::enqueue(std::function<void()> work, bool urgent
   auto job = std::make_shared<Job>();
   job->work = std::move(work);
   queue_.insert(urgent ? queue_.begin() : queue_.end(), job);
-  const bool wants_thread =
-      urgent ? threads_ == running_ : threads_ < std::min(running_ + queue_.size(), kDiskThreadsMax);
+  const bool wants_thread = urgent
+                                ? threads_ == running_
+                                : threads_ < std::min(running_ + queue_.size(), kDiskThreadsMax + abandoned_);
   if (wants_thread) {
     ++threads_;
     // Detached, because a system call on a hung mount may never return.
@@ -163,7 +167,20 @@ void Disk::run_jobs() {
   progressed_.notify_all();
 }
 
+/// Calls may hang for ever on a mount that has been replaced. Those to a library folder only read, so they
+/// are written off when the mounts change.
 void Disk::monitor(const Prober& prober) {
+  const auto read_mounts = [this] {
+    return options_.library_folder.empty() ? std::set<std::string>() : core::mount_table();
+  };
+  auto mounts = read_mounts();
+  std::size_t written_off = 0;
+  const auto remounted = [&] {
+    if (state_ != DiskState::kNotResponding) return false;
+    const auto earlier = std::exchange(mounts, read_mounts());
+    if (earlier != mounts) written_off = abandoned_;
+    return earlier != mounts;
+  };
   Lock lock(mutex_);
   while (true) {
     probe_wanted_.wait_for(lock, kTicksBetweenProbes * options_.tick,
@@ -177,9 +194,12 @@ void Disk::monitor(const Prober& prober) {
     const auto over = [&] { return job->done || stopping_; };
     for (int ticks = 1; !progressed_.wait_for(lock, options_.tick, over); ++ticks) {
       if (ticks == kProbeTimeoutTicks) set_state(DiskState::kNotResponding, lock);
+      if (ticks > kProbeTimeoutTicks && remounted()) break;
     }
     if (stopping_) return;
-    set_state(core::is_readable(*found) && abandoned_ > 0 ? DiskState::kNotResponding : *found, lock);
+    if (!remounted()) written_off = std::min(written_off, abandoned_);
+    const bool hangs = !job->done || (core::is_readable(*found) && abandoned_ > written_off);
+    set_state(hangs ? DiskState::kNotResponding : *found, lock);
     ++probes_done_;
     progressed_.notify_all();
   }

@@ -15,6 +15,7 @@
 #include "core/blocking.hpp"
 #include "core/ingest/text.hpp"
 #include "core/log.hpp"
+#include "core/mount_table.hpp"
 #include "core/song_editor.hpp"
 #include "services/folders/held_files.hpp"
 #include "services/folders/lost_references.hpp"
@@ -32,7 +33,7 @@ constexpr core::Duration kEventDelay = std::chrono::milliseconds(300),
 constexpr core::Duration kOfflineDelay = std::chrono::seconds(3), kRetryDelayMax = std::chrono::minutes(5);
 constexpr core::Duration kWatchedPeriod = std::chrono::hours(1), kUnwatchedPeriod = std::chrono::minutes(5);
 constexpr core::Duration kSampleDelayMin = std::chrono::seconds(10);
-constexpr core::Duration kFailedFilesPeriod = std::chrono::seconds(3);
+constexpr core::Duration kIdleCheckPeriod = std::chrono::seconds(3);
 /// Another node may have released the holds, by forgetting the folder.
 constexpr core::Duration kHoldsPeriod = std::chrono::days(1);
 /// Sampling the backup takes at most one part in this many of the time.
@@ -139,6 +140,7 @@ Task<void> Folder::follow_events() {
 }
 
 Task<void> Folder::run() {
+  auto mounts = core::mount_table(state_.settings.path);
   while (!state_.stopping) {
     const auto now = context_.clock.now();
     const auto holds = progress_.problem ? core::Instant::max() : state_.unheld.empty() ? holds_due_ : now;
@@ -147,10 +149,13 @@ Task<void> Folder::run() {
     } else if (now >= holds) {
       co_await hold_files();
     } else {
-      wake_.expires_after(std::min({due_, periodic_, holds, now + kFailedFilesPeriod}) - now);
+      wake_.expires_after(std::min({due_, periodic_, holds, now + kIdleCheckPeriod}) - now);
       co_await wake_.async_wait(core::kAwaitTuple);
       for (const std::string& path : context_.in_place.take_failed_files(state_.settings.path))
         read_again(path);
+      // inotify reports an unmount, but no mount.
+      const auto earlier = std::exchange(mounts, core::mount_table(state_.settings.path));
+      if (!std::ranges::includes(earlier, mounts)) periodic_ = now;
     }
   }
 }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/folders/hung_paths.hpp"
 
-#include <fstream>
 #include <future>
 #include <thread>
 #include <vector>
 
+#include "core/mount_table.hpp"
 #include "services/folders/file_reader.hpp"
 
 namespace kadenza::services::folders {
@@ -16,23 +16,12 @@ constexpr auto kWatchdogTick = std::chrono::milliseconds(100);
 
 struct AbandonedCall {
   std::string path;
-  std::string mounts;  ///< the mount table at that time
+  std::set<std::string> mounts;  ///< the mount table at that time
   std::future<void> end;
 };
 
 std::mutex abandoned_mutex;
 std::vector<AbandonedCall> abandoned_calls;
-
-/// Only the mounts that can hang, because containers and logins add others all day.
-std::string mount_table() {
-  std::ifstream file("/proc/self/mountinfo");
-  std::string table;
-  for (std::string line; std::getline(file, line);) {
-    if (!line.contains(" - tmpfs ") && !line.contains(" - overlay ") && !line.contains(" - nsfs "))
-      table += line;
-  }
-  return table;
-}
 
 }  // namespace
 
@@ -44,12 +33,12 @@ bool Watchdog::run(std::function<void(Watchdog&)> work, std::chrono::millisecond
   std::thread(std::move(task)).detach();
   std::optional<std::uint64_t> steps;
   std::chrono::milliseconds idle{0};
-  std::string mounts;
+  std::set<std::string> mounts;
   while (end.wait_for(kWatchdogTick) != std::future_status::ready) {
     const std::scoped_lock lock(watchdog->mutex_);
     const std::uint64_t now = watchdog->steps_;
     idle = std::exchange(steps, now) == now ? idle + kWatchdogTick : std::chrono::milliseconds(0);
-    if (idle == kWatchdogTick) mounts = mount_table();  // it may be mounted anew before the timeout
+    if (idle == kWatchdogTick) mounts = core::mount_table();  // it may be mounted anew before the timeout
     if (idle >= timeout) {
       const std::scoped_lock listing(abandoned_mutex);
       watchdog->abandoned_ = true;
@@ -79,7 +68,7 @@ std::set<std::string> hung_paths() {
   const std::scoped_lock lock(abandoned_mutex);
   std::set<std::string> paths;
   if (abandoned_calls.empty()) return paths;
-  std::erase_if(abandoned_calls, [mounts = mount_table()](const AbandonedCall& call) {
+  std::erase_if(abandoned_calls, [mounts = core::mount_table()](const AbandonedCall& call) {
     return call.mounts != mounts || call.end.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
   });
   for (const AbandonedCall& call : abandoned_calls) paths.insert(call.path);
