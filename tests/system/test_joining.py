@@ -144,7 +144,7 @@ def test_what_one_side_has_deleted_stays_with_the_other(world, remover):
     upload(keeper, older)
     upload(careless, older | newer | single("Tides", 30) | first_rip | doubtful)
     upload(keeper, newer | flacs | first_rip | doubtful)
-    call(careless, "PUT", f"/songs/{song_of(careless, 'Rip')['id']}/audio", data=second_rip["Rip/1.flac"])
+    call(careless, "POST", "/songs", data=second_rip["Rip/1.flac"], params={"replace": song_of(careless, "Rip")["id"]})
     remove(keeper, "Doubt")
     remove(careless, "Older", "Newer", "Tides", "Doubt")
     empty_trash(careless)
@@ -161,6 +161,26 @@ def test_what_one_side_has_deleted_stays_with_the_other(world, remover):
     wait_equal(world.stored, kept, "only the trash expires")
     wait_playing(world, [older, newer, flacs, second_rip])
     assert alternates(home) == hashes(first_rip)
+
+
+@pytest.mark.full
+@pytest.mark.timeout(900)
+def test_a_song_that_only_a_sleeping_member_stores_survives_the_join(world):
+    friend = begin_alone(world)
+    upload(friend, album("Tides", 10))
+    for song in items(friend, "/songs"):
+        call(friend, "DELETE", f"/songs/{song['id']}")
+    sleeper, flacs = world.join(), album("Tides", 10, extension="flac")
+    scan(sleeper, flacs)
+    laptop = world.join("--no-replicas")
+    control(sleeper, "issuer.add", node=laptop.name)
+    world.settle(laptop)
+    world.stop(sleeper)
+    give_token(friend, laptop)
+    world.nodes.append(friend)
+    world.start(friend)
+    world.start(sleeper)
+    wait_playing(world, [flacs])
 
 
 @pytest.mark.full

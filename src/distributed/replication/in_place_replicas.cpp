@@ -168,7 +168,11 @@ Task<void> Replicator::take_from_folder(core::Song winner) {
       core::SongRecord record{winner, (*held)->chunks, {}};
       taken = co_await parts_.songs.adopt(std::move(record));
     }
-    if (!taken && (ours.audio == winner.audio || std::ranges::none_of(order, &placement::Candidate::self)))
+    const auto hold_id = core::Hold{winner.id}.id(winner.audio);
+    const auto displaced = co_await parts_.songs.record(hold_id);
+    const bool is_here =
+        ours.audio == winner.audio || (displaced && ours.first_stored != winner.first_stored);
+    if (!taken && (is_here || std::ranges::none_of(order, &placement::Candidate::self)))
       taken = co_await try_to_take(winner);
     if (!taken && ours.audio == winner.audio && row && row->source == self()) {
       // The winner's cover went with this node's data folder, and the file has been scanned again.

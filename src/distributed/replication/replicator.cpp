@@ -292,6 +292,14 @@ core::Task<bool> Replicator::try_to_take(core::Song winner) {
     const bool adopted = co_await parts_.songs.adopt(std::move(version));
     if (adopted) co_return true;
   }
+  // A join can give the id back to a file that every replica has displaced, and keeps only under a hold.
+  const auto hold_id = core::Hold{winner.id}.id(winner.audio);
+  const auto displaced = co_await parts_.songs.record(hold_id);
+  if (displaced && winner.first_stored != (*held)->song.first_stored) {
+    core::SongRecord record{winner, (*displaced)->chunks, {}};
+    const bool adopted = co_await parts_.holder.adopt(std::move(record));
+    if (adopted) co_return true;
+  }
   const auto deadline = parts_.clock.now() + kWinnerTimeout;
   for (const auto& candidate : co_await order_of(winner.id, deadline)) {
     if (candidate.self || candidate.silent) continue;

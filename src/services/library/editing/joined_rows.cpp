@@ -86,7 +86,7 @@ Task<Result<void>> prepare_page(const Editing& editing, const ClusterRows& clust
                                 std::vector<core::SongId> ids) {
   KADENZA_CO_TRY(const auto ours, co_await editing.rows.rows(ids));
   KADENZA_CO_TRY(const auto theirs, co_await cluster.read(ids));
-  std::vector<Song> changed, losers;
+  std::vector<Song> changed, losers, restamped;
   for (const Song& before : ours) {
     const auto other = std::ranges::find(theirs, before.id, &Song::id);
     const bool is_shared = other != theirs.end();
@@ -100,12 +100,17 @@ Task<Result<void>> prepare_page(const Editing& editing, const ClusterRows& clust
       if (row.audio != other->audio && !loser.missing && !core::is_expired(loser)) losers.push_back(loser);
       Song joined = joined_row(editing, row, *other);
       if (joined != catalogue::merged_row(row, *other)) row = std::move(joined);
+      if (row.first_stored == other->first_stored && row.audio == other->audio && row.stamp > other->stamp)
+        restamped.push_back(row);
     }
     if (row != before) changed.push_back(std::move(row));
   }
   KADENZA_CO_TRY(const auto holds, co_await holds_for_losers(editing, cluster, std::move(losers)));
   // Ahead of the songs, which are in other shards: a replica looks at the hold when it displaces the file.
   if (!holds.empty()) KADENZA_CO_TRY_VOID(co_await cluster.write(holds));
+  // Repair copies records, and this node's would displace the cluster's on a replica that lacks the new
+  // stamp.
+  if (!restamped.empty()) KADENZA_CO_TRY_VOID(co_await cluster.write(std::move(restamped)));
   changed.insert(changed.begin(), holds.begin(), holds.end());
   if (!changed.empty()) KADENZA_CO_TRY_VOID(co_await editing.rows.merge(std::move(changed)));
   co_return Result<void>();
