@@ -17,7 +17,7 @@ NAVIDROME_TABLES = {
     "annotation": "user_id, item_id, item_type, play_count default 0, play_date, rating default 0, "
                   "starred default false, starred_at",
     "scrobbles": "media_file_id, user_id, submission_time",
-    "playlist": "id primary key, name, comment, owner_id, public default false, rules",
+    "playlist": "id primary key, name, comment, owner_id, public default false, rules, path",
     "playlist_tracks": "id integer, playlist_id, media_file_id",
     "bookmark": "user_id, item_id, item_type, position, comment",
     "radio": "id, name, stream_url, home_page_url",

@@ -17,13 +17,15 @@ class Scrobblers:
 
     def __init__(self, host):
         self.listens, self.scrobbles, self.playing, self.paths = [], [], [], []
-        self.down = self.approved = False
+        self.down = self.approved = self.like_maloja = False
+        self.user_agent = self.last_listen = None
         services = self
 
         class Handler(BaseHTTPRequestHandler):
             def do_POST(self):
                 body = self.rfile.read(int(self.headers.get("Content-Length", 0))).decode()
                 services.paths.append(self.path)
+                services.user_agent = self.headers["User-Agent"]
                 if services.down:
                     status, answer = 503, {}
                 elif self.path == "/2.0/":
@@ -58,7 +60,12 @@ class Scrobblers:
             title = listen["track_metadata"]["track_name"]
             if submission["listen_type"] == "playing_now":
                 self.playing.append(("listenbrainz", title))
+            elif self.like_maloja and (title, listen["listened_at"]) in self.listens:
+                break
+            elif self.like_maloja and any(second == listen["listened_at"] for _, second in self.listens):
+                return 409, {"error": "Scrobble with the same timestamp already exists."}
             else:
+                self.last_listen = listen["track_metadata"]
                 self.listens.append((title, listen["listened_at"]))
         return 200, {"status": "ok"}
 

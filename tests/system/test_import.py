@@ -26,12 +26,14 @@ TUNES = {  # in the order of their upload
     "hammer": ("Hammer", "The Anvils", "Iron", 1), "live": ("Hammer", "The Anvils", "On Stage", 4),
     "river": ("Rivière", "Élodie", "Sources", 1),
 }
+SECONDS = {"noon": 31}  # long enough for a stream on Spotify
 NAMES = (f"user{number}" for number in itertools.count())
 
 
 def audio_of(key):
     title, artist, album, track = TUNES[key]
-    return mp3.tune(list(TUNES).index(key), title=title, artist=artist, album=album, track=track)
+    return mp3.tune(list(TUNES).index(key), seconds=SECONDS.get(key, 1), title=title, artist=artist, album=album,
+                    track=track)
 
 
 def fill(node):
@@ -80,7 +82,8 @@ def family_database(path):
                "hammer": "2023-01-01 00:00:00+00:00", "live": "2025-01-01 00:00:00", "river": "2015-06-01T00:00:00Z"}
     for key, (title, artist, album, track) in TUNES.items():
         old.add("media_file", id=key, library_id=1, path=f"{artist}/{album}/{title}.flac", title=title, artist=artist,
-                album=album, track_number=track, duration=1.0, size=1, created_at=created[key], album_id=album)
+                album=album, track_number=track, duration=SECONDS.get(key, 1), size=1, created_at=created[key],
+                album_id=album)
     # Navidrome's order is that of the albums' own dates; a song's is the time of a scan.
     old.add("album", id="On Stage", name="On Stage", created_at="2011-01-01 00:00:00")
     old.add("album", id="Sources", name="Sources", created_at="0001-01-01 00:00:00+00:00")
@@ -159,12 +162,14 @@ def test_one_import_of_a_navidrome_database_gives_each_user_their_data(new_node,
     assert [album["name"] for album in apps["ben"].getAlbumList2(type="newest")["albumList2"]["album"]] == newest
 
     imported = state()
-    nothing = {"library": {}, "ana": {}, "ben": {}}
+    # The numbers for other users stay the same, or they would tell the admin what those have starred.
+    repeated = done | {"library": {}}
+    assert run("--dry-run")[1] == repeated
     (tmp_path / "data.zip").write_bytes(zipped({
         f"data/{name}": (tmp_path / name).read_bytes() for name in ("navidrome.db", "navidrome.db-wal")}))
-    assert run(path=tmp_path / "data.zip")[1] == nothing
+    assert run(path=tmp_path / "data.zip")[1] == repeated
     old.close()
-    assert run()[1] == nothing and state() == imported
+    assert run()[1] == repeated and state() == imported
     assert sorted(path.name for path in tmp_path.glob("navidrome*")) == ["navidrome.db"]
 
     # Kadenza's export keeps counts, dates and rules, and so does its Subsonic API.
@@ -246,8 +251,8 @@ def test_an_itunes_library_is_imported_in_the_player(user):
 
 
 def test_spotify_and_exportify_files_are_taken_as_they_come(user, tmp_path):
-    stream = {"endTime": "2022-06-26 00:34", "artistName": "Ana Ruiz", "trackName": "Noon", "msPlayed": 100_000}
-    extended = {"ts": "2022-06-26T00:34:41Z", "ms_played": 100_000, "master_metadata_track_name": "Noon",
+    stream = {"endTime": "2022-06-26 00:34", "artistName": "Ana Ruiz", "trackName": "Noon", "msPlayed": 31_000}
+    extended = {"ts": "2022-06-26T00:34:41Z", "ms_played": 31_000, "master_metadata_track_name": "Noon",
                 "master_metadata_album_artist_name": "Ana Ruiz", "master_metadata_album_album_name": "First Light"}
     download = tmp_path / "my_spotify_data.zip"
     download.write_bytes(zipped({f"Spotify Account Data/{name}.json": json.dumps(content) for name, content in {
@@ -274,11 +279,55 @@ def test_files_that_come_together_count_no_play_twice(user):
     library = plistlib.dumps({"Tracks": {"1": {"Name": "Noon", "Artist": "Ana Ruiz", "Play Count": 5}}})
     answer = user.request("POST", "/me/import", data=zipped({"Library.xml": library, "old/Library.xml": library}))
     assert (answer.status_code, answer.json().get("message_id")) == (400, "import_several_libraries")
-    stream = {"artistName": "Ana Ruiz", "trackName": "Noon", "msPlayed": 100_000}
-    post(user, zipped({"Mix.csv": exportify([("Noon", "Ana Ruiz", "First Light", 1000)]),
+    stream = {"artistName": "Ana Ruiz", "trackName": "Noon", "msPlayed": 31_000}
+    post(user, zipped({"Mix.csv": exportify([("Noon", "Ana Ruiz", "First Light", 31_000)]),
                        "account.json": json.dumps([stream | {"endTime": "2022-06-26 00:34"}]),
                        "extended.json": json.dumps([stream | {"ts": "2022-06-26T00:34:41Z"}])}))
     assert annotations(user) == {"noon": (False, 0, 1)}
+
+
+def test_the_history_tells_the_length_of_a_liked_song(user):
+    stream = {"endTime": "2022-06-26 00:34", "artistName": "Élodie", "trackName": "Rivière", "msPlayed": 180_000}
+    liked = [{"artist": artist, "track": title, "album": "Hits"} for title, artist, *_ in TUNES.values()]
+    post(user, zipped({"YourLibrary.json": json.dumps({"tracks": liked}), "History.json": json.dumps([stream])}))
+    assert annotations(user) == {"dawn": (True, 0, 0), "noon": (True, 0, 0)}
+
+
+def test_the_command_decides_uncertain_matches_and_names_the_files_that_it_skips(user, tmp_path):
+    liked, other = tmp_path / "liked.csv", tmp_path / "notes.txt"
+    liked.write_text("Title,Artist\nHammer,The Anvils\nNoon - Radio Edit,Ana Ruiz\n")
+    other.write_text("nothing")
+    lines = user.cli("import", liked, other).stdout.splitlines()
+    assert lines[-1] == f"Skipped “{other}”: It has no data that Kadenza can import."
+    [code] = [line.split()[0] for line in lines if line.endswith("(On Stage)")]
+    result = user.cli("import", liked, "--accept", f"{code},typo", "--refuse", "all")
+    assert result.stderr == "No uncertain match has the code typo.\n"
+    assert annotations(user) == {"live": (True, 0, 0)}
+    assert user.cli_json("import", liked)["ambiguous"] == []
+
+
+def test_a_database_completes_what_its_library_folder_brought(new_node, tmp_path):
+    node, music, old = new_node(), tmp_path / "Music", Navidrome(tmp_path / "navidrome.db")
+    old.add("user", id="admin", user_name="admin")
+    old.add("album", id="light", created_at="2010-01-01 00:00:00")
+    for key, year in {"dawn": 2020, "noon": 2024}.items():
+        (music / key).mkdir(parents=True)
+        (music / key / "a.mp3").write_bytes(audio_of(key))
+        (music / key / "list.m3u").write_text("a.mp3\n")
+        old.add("media_file", id=key, album_id="light", created_at=f"{year}-01-01 00:00:00",
+                **dict(zip(("title", "artist", "album"), TUNES[key])))
+        old.add_playlist(f"At {key}", "admin", [key], public=key == "noon", path=f"/music/{key}/list.m3u")
+    (music / "New.nsp").write_text(json.dumps({"title": "ignored", "sort": "dateModified", "any": [
+        {"after": {"dateAdded": "2019-01-01"}}, *[{"is": {"year": 1}}] * 999]}))
+    old.add_playlist("Calm", "admin", ["dawn"], rules=json.dumps({"all": [{"is": {"mood": "calm"}}]}))
+    old.close()
+    admin = User(node, node.token)
+    assert node.cli("folder", "add", music, "--data", node.data).returncode == 0
+    wait_until(lambda: len(admin.items("/playlists")) == 3, "the folder's playlists are imported")
+    node.cli_json("import", old.path)
+    wanted = {"At dawn": ["Mañana"], "At noon": ["Noon"], "New": ["Noon"], "Calm": ["Mañana"]}
+    wait_until(lambda: playlists(admin) == wanted, "the smart playlist follows the imported dates")
+    assert [one["name"] for one in admin.items("/playlists") if one["visibility"] == "shared"] == ["At noon"]
 
 
 def lines_of(source, *items):

@@ -4,6 +4,7 @@ import json
 import time
 
 import pytest
+from fixtures import mp3
 from kadenza import assert_problem, wait_until
 from machines import first_node, form_cluster, operate
 from scrobblers import API_KEY, API_SECRET, SECRETS, TOKEN, Scrobblers
@@ -97,9 +98,27 @@ def test_plays_of_apps_and_the_player_survive_an_outage_and_a_crash(hosts, lan, 
     assert [secret for secret in SECRETS if any(secret.encode() in content for content in shown)] == []
 
 
+def test_every_play_reaches_maloja(hosts, lan, services):
+    node = hosts.host(lan).node(*ALONE).start()
+    artists = [f"{digit}f8a5c2e-1b3d-4e6f-8a9b-0c1d2e3f4a5b" for digit in "01"]
+    frames = [("TPE1", mp3.text("Heron\0Otter")), ("TXXX", mp3.text("\0".join(["MusicBrainz Artist Id", *artists])))]
+    songs = [node.stored(mp3.id3([("TIT2", mp3.text(title)), *frames]) + mp3.melody(ord(title))) for title in "abc"]
+    connect_listenbrainz(node, services)
+    scrobble(node, "configure", "listenbrainz", "--contact", "admin@music.example")
+    start = int(time.time()) - 3600
+    services.like_maloja = True
+    services.listens += [("a", start), ("x", start + 60), ("y", start + 61)]  # from another app
+    play(node, songs[0], start, start + 60, start + 120)
+    subsonic(node)("scrobble", id=[song["id"] for song in songs])
+    wait_until(lambda: status(node)["waiting"] == 0, "the queue is empty")
+    assert [title for title, _ in services.listens] == list("axyaaabc")
+    assert services.last_listen["additional_info"]["artist_mbids"] == artists
+    assert services.user_agent.endswith(" ( admin@music.example )")
+
+
 def test_imported_plays_and_a_changed_url_get_nothing(hosts, lan, services, next_tune, tmp_path):
     node = hosts.host(lan).node(*ALONE).start()
-    song = node.stored(next_tune(title=TITLE))
+    song = node.stored(next_tune(seconds=32, title=TITLE))
     now = int(time.time())
     play(node, song, now - 600)
     backup = node.get("/me/export").content
@@ -109,7 +128,7 @@ def test_imported_plays_and_a_changed_url_get_nothing(hosts, lan, services, next
     assert fresh.request("POST", "/me/import", data=backup).ok
     history = tmp_path / "StreamingHistory0.json"
     ended = time.strftime("%Y-%m-%d %H:%M", time.gmtime(now - 1800))
-    stream = {"endTime": ended, "artistName": song["artist"], "trackName": TITLE, "msPlayed": 60_000}
+    stream = {"endTime": ended, "artistName": song["artist"], "trackName": TITLE, "msPlayed": 31_000}
     history.write_text(json.dumps([stream]))
     fresh.cli_json("import", history)
     assert fresh.json("/me/plays")["total"] == 2

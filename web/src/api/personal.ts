@@ -44,12 +44,15 @@ export interface ImportReport {
   bookmarks?: number;
   radio_stations?: number;
   unmatched?: string[];
-  ambiguous?: { name: string; candidates: string[] }[];
+  ambiguous?: { name: string; candidates: string[]; codes?: string[] }[];
+  unmatched_count?: number;
+  ambiguous_count?: number;
   skipped?: ({ name: string; name_id?: string; reason: string } & Partial<Schemas['Message']>)[];
 }
+export type ImportOptions = { dry_run?: 'true'; accept?: string; refuse?: string };
 /** Compress the file of a dry run: an older node ignores `dry_run`, but refuses a compressed file. */
-export const importData = (name: string, file: Blob, dryRun: boolean, signal?: AbortSignal) =>
-  request<ImportReport>('POST', withQuery('/me/import', { name, dry_run: dryRun ? 'true' : null }), file, signal);
+export const importData = (name: string, file: Blob, options: ImportOptions, signal?: AbortSignal) =>
+  request<ImportReport>('POST', withQuery('/me/import', { name, ...options }), file, signal);
 
 export interface Kinds {
   songs: Song;

@@ -7,6 +7,7 @@
   import { refreshPlaylists } from '../playlists/listed.svelte';
   import { errorText } from '../ui/attempt';
   import Dialog from '../ui/Dialog.svelte';
+  import { hasChoices, type Choices } from './choices';
   import ImportReport from './ImportReport.svelte';
   import { sourceOf, type Source } from './source';
 
@@ -14,6 +15,7 @@
   let name = $state('');
   let step = $state<'choosing' | 'checking' | 'ready' | 'importing' | 'done'>('choosing');
   let report = $state.raw<Report>();
+  let choices = $state<Choices>({ answers: {} });
   let problem = $state('');
   let over = $state(false);
   let source: Source;
@@ -25,6 +27,7 @@
     checking?.abort();
     const { signal } = (checking = new AbortController());
     [name, step, report, problem] = [file.name, 'checking', undefined, ''];
+    choices = { answers: {} };
     try {
       const chosen = await sourceOf(file);
       const preview = await chosen.preview?.(signal);
@@ -45,7 +48,7 @@
   async function run() {
     [step, problem] = ['importing', ''];
     try {
-      [report, step] = [await source.run(), 'done'];
+      [report, step, choices] = [await source.run(choices), 'done', { answers: {} }];
     } catch (error) {
       [problem, step] = [errorText(error), 'ready'];
     }
@@ -60,7 +63,7 @@
 
 <Dialog
   title={t('import.title')}
-  action={step === 'ready' || step === 'importing' ? t('account.import') : undefined}
+  action={step === 'ready' || step === 'importing' || hasChoices(choices) ? t('account.import') : undefined}
   {run}
 >
   {#if !report}<p>{t('import.about')}</p>{/if}
@@ -75,7 +78,7 @@
     <label class="field">{t(`import.${step}`)}<progress></progress></label>
   {/if}
   {#if problem}<p class="problem" role="alert">{problem}</p>{/if}
-  {#if report}<ImportReport {report} done={step === 'done'} />{/if}
+  {#if report}<ImportReport {report} done={step === 'done'} bind:choices />{/if}
 </Dialog>
 
 <style>

@@ -4,9 +4,11 @@
   import type { ImportReport } from '../api/personal';
   import { t } from '../i18n/index.svelte';
   import { saveBlob } from '../library/save_file';
+  import type { Choices } from './choices';
   import { additions, omissions, omissionsText } from './report';
+  import UncertainMatches from './UncertainMatches.svelte';
 
-  let { report, done }: { report: ImportReport; done: boolean } = $props();
+  let { report, done, choices = $bindable() }: { report: ImportReport; done: boolean; choices: Choices } = $props();
 
   const shownMax = 100;
   const added = $derived(additions(report));
@@ -33,18 +35,22 @@
     <p class="muted">{t('import.matched', { n: report.tracks, matched: report.matched ?? 0 })}</p>
   {/if}
 </div>
-{#each omitted as { title, items } (title)}
+{#each omitted as { kind, title, items } (title)}
   <details>
     <summary>{title}</summary>
-    <ul>
-      {#each items.slice(0, shownMax) as { name, details }, index (index)}
-        <li>
-          <bdi>{name}</bdi>
-          {#each details as detail, at (at)}<p class="muted" dir="auto">{detail}</p>{/each}
-        </li>
-      {/each}
-    </ul>
-    {#if items.length > shownMax}<p class="muted">{t('import.more', { n: items.length - shownMax })}</p>{/if}
+    {#if kind === 'ambiguous' && report.ambiguous?.[0]?.codes}
+      <UncertainMatches matches={report.ambiguous} bind:choices />
+    {:else}
+      <ul>
+        {#each items.slice(0, shownMax) as { name, details }, index (index)}
+          <li>
+            <bdi>{name}</bdi>
+            {#each details as detail, at (at)}<p class="muted" dir="auto">{detail}</p>{/each}
+          </li>
+        {/each}
+      </ul>
+      {#if items.length > shownMax}<p class="muted">{t('import.more', { n: items.length - shownMax })}</p>{/if}
+    {/if}
   </details>
 {/each}
 {#if omitted.length > 0}

@@ -20,12 +20,24 @@ export function additions(report: ImportReport): string[] {
   return counted.flatMap((name) => (report[name] ? [t(`import.count.${name}`, { n: report[name] })] : []));
 }
 
+/** Of two imports of one file: what both added, and what the later one left out. */
+export function combined(earlier: ImportReport, later: ImportReport): ImportReport {
+  const report = { ...later };
+  for (const name of counted) report[name] = (earlier[name] ?? 0) + (later[name] ?? 0);
+  // Both may have added to the same playlists.
+  report.playlists = Math.max(earlier.playlists ?? 0, later.playlists ?? 0);
+  return report;
+}
+
 export interface Omitted {
+  kind: 'unmatched' | 'ambiguous' | 'skipped';
   title: string;
   items: { name: string; details: string[] }[];
 }
 
-export function omissions({ unmatched = [], ambiguous = [], skipped = [] }: ImportReport): Omitted[] {
+export function omissions(report: ImportReport): Omitted[] {
+  const { unmatched = [], ambiguous = [], skipped = [] } = report;
+  const totals = { unmatched: report.unmatched_count, ambiguous: report.ambiguous_count, skipped: skipped.length };
   const groups = {
     unmatched: unmatched.map((name) => ({ name, details: [] })),
     ambiguous: ambiguous.map(({ name, candidates }) => ({ name, details: candidates })),
@@ -36,7 +48,11 @@ export function omissions({ unmatched = [], ambiguous = [], skipped = [] }: Impo
   };
   return (['unmatched', 'ambiguous', 'skipped'] as const)
     .filter((name) => groups[name].length > 0)
-    .map((name) => ({ title: t(`import.${name}`, { n: groups[name].length }), items: groups[name] }));
+    .map((name) => ({
+      kind: name,
+      title: t(`import.${name}`, { n: totals[name] ?? groups[name].length }),
+      items: groups[name],
+    }));
 }
 
 export function omissionsText(groups: Omitted[]): string {

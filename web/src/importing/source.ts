@@ -4,6 +4,8 @@ import { importData, importPlaylist, type ImportReport } from '../api/personal';
 import { bytes } from '../format';
 import { t } from '../i18n/index.svelte';
 import { Explained } from '../ui/attempt';
+import { requestsFor, type Choices } from './choices';
+import { combined } from './report';
 
 const sentBytesMax = 64 << 20;
 /** Text shrinks to about a tenth, so a larger file is not worth compressing. */
@@ -12,7 +14,7 @@ const compressedBytesMax = 1 << 30;
 export interface Source {
   /** A playlist has no preview. */
   preview?: (signal: AbortSignal) => Promise<ImportReport>;
-  run: () => Promise<ImportReport>;
+  run: (choices: Choices) => Promise<ImportReport>;
 }
 
 function playlistSource(file: File): Source {
@@ -35,7 +37,11 @@ export async function sourceOf(file: File): Promise<Source> {
   const body = compress ? await new Response(file.stream().pipeThrough(new CompressionStream('gzip'))).blob() : file;
   if (body.size > sentBytesMax) throw new Explained(t('import.too_large', { size: bytes(sentBytesMax) }));
   return {
-    preview: (signal) => importData(file.name, body, true, signal),
-    run: () => importData(file.name, body, false),
+    preview: (signal) => importData(file.name, body, { dry_run: 'true' }, signal),
+    async run(choices) {
+      let report: ImportReport = {};
+      for (const options of requestsFor(choices)) report = combined(report, await importData(file.name, body, options));
+      return report;
+    },
   };
 }

@@ -31,6 +31,8 @@
       one.retry_at && t('scrobbling.retry', { time: moment(one.retry_at) }),
       one.last_sent && t('scrobbling.last_sent', { time: moment(one.last_sent) }),
       one.discarded > 0 && t('scrobbling.discarded', { n: one.discarded }),
+      one.set_aside && t('scrobbling.set_aside', { n: one.set_aside }),
+      ...(one.failures ?? []).map((failure) => serverText(failure)),
     ]
       .filter(Boolean)
       .join(' ');

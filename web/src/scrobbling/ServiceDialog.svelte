@@ -9,6 +9,7 @@
 
   let url = $state(untrack(() => settings.url));
   let approvalUrl = $state(untrack(() => settings.approval_url));
+  let contact = $state(untrack(() => settings.contact));
   let key = $state('');
   let secret = $state('');
 
@@ -16,6 +17,7 @@
     const change: SettingsChange = {};
     if (url !== settings.url) change.url = url.trim();
     if (approvalUrl !== settings.approval_url) change.approval_url = approvalUrl?.trim();
+    if (contact !== settings.contact) change.contact = contact?.trim();
     if (key || secret) [change.api_key, change.api_secret] = [key.trim(), secret.trim()];
     await configure(settings, change);
     await onsaved();
@@ -42,5 +44,7 @@
       /></label
     >
     <p class="muted">{t(settings.has_api_key ? 'scrobbling.key.kept' : 'scrobbling.key.where')}</p>
+  {:else if settings.contact !== undefined}
+    <label class="field">{t('scrobbling.contact')}<input class="input" maxlength="128" bind:value={contact} /></label>
   {/if}
 </Dialog>

@@ -79,3 +79,15 @@ it('takes a dropped playlist', async () => {
   await dialog().getByText('1 playlist').waitFor();
   expect(await node.api('/playlists')).toMatchObject({ items: [{ name: 'Evening', song_count: 1 }] });
 });
+
+it('accepts all uncertain matches but the one that is refused', async () => {
+  await choose('Edits.csv', 'Title,Artist\nDusk - Radio Edit,Ida\nDusk - Mono,Ida\nDusk - Reprise,Ida\n');
+  await dialog().getByText('3 items left out').click();
+  await button('Accept all').click();
+  await dialog().getByRole('group', { name: 'Ida - Dusk - Reprise' }).last().getByLabel('None of these').check();
+  await inspect(page, 'import_uncertain');
+  await button('Import').click();
+  await dialog().getByText('1 item not found').waitFor();
+  const { items } = await node.api<{ items: object[] }>('/playlists');
+  expect(items).toContainEqual(expect.objectContaining({ name: 'Edits', song_count: 2 }));
+});
