@@ -319,7 +319,9 @@ LibraryIndex::Rows LibraryIndex::namesakes(const Track& track, const Facts& want
     rows = rows_of(index_key(KeyKind::kRelated, wanted.base_title, artist_hash(track.artist)));
     std::erase_if(rows, [&](std::uint32_t row) { return rows_[row].plain_title != wanted.plain_title; });
   }
-  for (const auto row : related_rows(track, wanted)) {
+  const bool placed =
+      std::ranges::any_of(rows, [&](std::uint32_t row) { return fit(wanted, row).plain_album; });
+  for (const auto row : placed ? Rows() : related_rows(track, wanted)) {
     const auto one = fit(wanted, row);
     if (one.plain_title && (one.plain_album || (one.duration && !alone))) rows.push_back(row);
   }

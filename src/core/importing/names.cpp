@@ -115,8 +115,14 @@ std::string_view without_additions(std::string_view name, Vocabulary more_marker
 bool is_live_a_verb(std::string_view text, const Words& words, std::size_t at) {
   const std::string next = at + 1 < words.size() ? words[at + 1] : "";
   if (next == "at" || next == "in" || next == "from") return false;
-  if ((at > 0 && has_word(kBeforeVerb, words[at - 1])) || has_word(kAfterVerb, next)) return true;
-  return next >= "a" && ingest::lower_ascii(text).contains("live." + next);
+  // Punctuation sets the label apart: "For You (Live)", "Live: My Way".
+  const auto lower = ingest::lower_ascii(text);
+  if (at > 0 && has_word(kBeforeVerb, words[at - 1]) && !next.empty() &&
+      lower.contains(words[at - 1] + " live " + next))
+    return true;
+  if (at > 0 && words[at - 1] == "to" && lower.contains("to live")) return true;
+  return (has_word(kAfterVerb, next) && lower.contains("live " + next)) ||
+         (next >= "a" && lower.contains("live." + next));
 }
 
 Words ascii_words(std::string_view text) {

@@ -38,6 +38,7 @@ class ImportMatching : public testing::Test {
     add("marks", wanted("???", "!!!", "", 50));
     add("pier", wanted("Pier (feat. Vole)", "Heron, Otter & Vole", "Gravel (Extended Edition)", 210, 1));
     add("lantern", wanted("Lantern", "Heron", "STAY.LIVE.NOW", 120, 2));
+    add("guest", wanted("Ferry", "Heron/Otter", "The Best of Heron", 240, 9));
     add("ferry", wanted("Ferry", "Heron", "The Best of Heron", 240, 3));
     index_.seal();
     index_.add_path("Gulls/Stage/07.mp3", SongId{sha256("live").bytes});
@@ -92,6 +93,10 @@ TEST_F(ImportMatching, DoesNotTakeALiveAlbumsSongForTheOriginal) {
   EXPECT_EQ(find(wanted("Rust", "The Gulls", "Studio", 180)), "?");
   EXPECT_EQ(find(wanted("Rust", "The Gulls", "Live at Leeds")), "concert");
   EXPECT_EQ(find(wanted("Rust", "The Gulls", "The Live Box", 180)), "concert");
+  for (const char* album : {"One Night Only [Live]", "For You Live", "Live: My Way"})
+    EXPECT_EQ(find(wanted("Ferry", "Heron", album)), "?") << album;
+  for (const char* album : {"Long Live the Tide", "Live Through Winter", "A Place to Live"})
+    EXPECT_EQ(find(wanted("Ferry", "Heron", album)), "ferry") << album;
   EXPECT_EQ(find(wanted("Tide", "The Gulls", "Unplugged", 150)), "?");
 }
 
@@ -155,6 +160,7 @@ TEST_F(ImportMatching, ReadsNamesAsSpotifyWritesThem) {
 }
 
 TEST_F(ImportMatching, TakesTheOnlySongOfItsNameUnlessItsLengthDisagrees) {
+  EXPECT_EQ(find(wanted("Ferry", "Heron", "The Best of Heron")), "ferry");
   auto track = wanted("Ferry", "Heron", "Debut");
   EXPECT_EQ(find(track), "ferry");
   track.streamed_ms = 100'000;
