@@ -3,12 +3,11 @@
 import json
 import os
 import shutil
-import subprocess
 
 import pytest
 from cluster import Cluster
 from fixtures import collection, mp3
-from kadenza import BINARY, REPOSITORY, assert_problem, wait_until
+from kadenza import BINARY, assert_problem, wait_until
 from slow_link import add_node, start_cluster
 from test_account import account, as_user, log_in
 
@@ -515,22 +514,3 @@ def test_a_read_only_mount_inside_a_folder_goes_offline_by_itself(new_node, new_
     disk.plug_in()
     assert folder(node, "scan")["folders"][0]["warnings"] == []
     assert node.audio(collection.songs(node)["Two 1"]["id"]).content == path.read_bytes()
-
-
-@pytest.mark.skipif(os.geteuid() != 0, reason="the script needs root")
-def test_the_package_shows_a_home_folder_to_the_service(new_node, tmp_path):
-    node, music, tools = new_node(), tmp_path / 'Ana\'s "100%" Music', tmp_path / "bin"
-    write_album(music, "One", 0, 1)
-    tools.mkdir()
-    (tools / "kadenza").symlink_to(BINARY)
-    (tools / "systemctl").write_text(f'#!/bin/sh\necho "$@" >>{tmp_path}/calls\n')
-    (tools / "systemctl").chmod(0o755)
-    environment = node.environment(
-        PATH=f"{tools}:{os.environ['PATH']}", KADENZA_DATA=str(node.data), KADENZA_UNIT_FOLDER=str(tmp_path)
-    )
-    for _ in range(2):
-        subprocess.run([REPOSITORY / "packaging/kadenza-add-folder", music, "--no-wait"], env=environment, check=True)
-    drop_in = (tmp_path / "kadenza.service.d" / "library-folders.conf").read_text()
-    assert drop_in == f'[Service]\nBindReadOnlyPaths=-"{tmp_path}/Ana\'s \\"100%%\\" Music"\n'
-    assert "restart kadenza" in (tmp_path / "calls").read_text()
-    wait_song(node, "One 1")

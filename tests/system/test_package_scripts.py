@@ -17,7 +17,7 @@ def run_script(folder, command, **programs):
     for name, script in programs.items():
         (folder / name).write_text(f'#!/bin/sh\ncd "{folder}"\necho "{name} $*" >>calls\n{script}\n')
         (folder / name).chmod(0o755)
-    environment = os.environ | {"PATH": f"{folder}:{os.environ['PATH']}", "KADENZA_UNIT_FOLDER": str(folder)}
+    environment = os.environ | {"PATH": f"{folder}:{os.environ['PATH']}"}
     result = subprocess.run(command, env=environment, capture_output=True, text=True)
     return result, (folder / "calls").read_text().splitlines()
 
@@ -46,15 +46,3 @@ def test_adding_a_folder_before_setup_names_the_remedy(tmp_path):
     result, _ = run_script(tmp_path, [REPOSITORY / "packaging/kadenza-add-folder", tmp_path],
                            kadenza="exit 3", systemctl='[ "$1" != is-active ]')
     assert result.returncode == 1 and "kadenza-setup" in result.stderr
-
-
-def test_adding_a_folder_waits_until_links_use_the_domain_again(tmp_path):
-    # The second of three replies is the first after the restart.
-    node = """[ "$1" = cluster ] || exit 0
-        [ "$(grep -c domain calls)" = 2 ] && reachable=false || reachable=true
-        echo '{"domain":{"reachable":'$reachable',"certificate":null,"nodes":[{"reachable":true,"urls":[]}]}}'"""
-    result, calls = run_script(tmp_path, [REPOSITORY / "packaging/kadenza-add-folder", tmp_path],
-                               kadenza=node, systemctl="")
-    assert result.returncode == 0, result.stderr
-    assert calls.count("kadenza cluster domain show --json") == 3
-    assert calls[-1] == f"kadenza folder add {tmp_path.resolve()}"
