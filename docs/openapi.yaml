@@ -382,7 +382,7 @@ paths:
     put:
       summary: Set the domain or replace its token (administrators)
       description: Starts the setup, which takes minutes; GET on the same node reports its progress. Without `accept_terms` it answers 400 with the URL of the terms.
-      requestBody: { required: true, content: { application/json: { schema: { type: object, required: [name, provider, token], properties: { name: { type: string, maxLength: 200 }, provider: { type: string, enum: [desec, duckdns] }, token: { type: string, maxLength: 256 }, accept_terms: { type: boolean } } } } } }
+      requestBody: { required: true, content: { application/json: { schema: { type: object, required: [name, provider, token], properties: { name: { type: string, maxLength: 200 }, provider: { type: string, enum: [desec, duckdns, cloudflare] }, token: { type: string, maxLength: 256 }, accept_terms: { type: boolean } } } } } }
       responses:
         "202": { description: The setup has started., content: { application/json: { schema: { $ref: "#/components/schemas/DomainStatus" } } } }
         default: { $ref: "#/components/responses/Problem" }
@@ -1586,10 +1586,11 @@ components:
           required: [name, provider, url, reachable, addresses, certificate, nodes]
           properties:
             name: { type: string }
-            provider: { type: string, enum: [desec, duckdns] }
+            provider: { type: string, enum: [desec, duckdns, cloudflare] }
             url: { type: string }
             reachable: { type: boolean, description: The name leads to a node that answers. }
             addresses: { type: array, items: { type: string }, description: What the name points to. }
+            links: { type: array, description: "Base URLs for this node's links, the best first.", items: { type: object, required: [url, works], properties: { url: { type: string }, works: { enum: [anywhere, outside, ipv6, untested, home, home_untrusted] } } } }
             certificate: { type: [object, "null"], required: [expires, expires_ms], properties: { expires: { type: string }, expires_ms: { type: integer } } }
             nodes: { type: array, items: { type: object, required: [name, reachable, urls], properties: { name: { type: string }, reachable: { type: boolean, description: As the node last reported. }, urls: { type: array, items: { type: string } } } } }
         setup:

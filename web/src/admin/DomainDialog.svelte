@@ -7,6 +7,8 @@
 
   let { domain, onstarted }: { domain?: DomainStatus['domain']; onstarted: (status: DomainStatus) => void } = $props();
 
+  const examples = { desec: 'attic.dedyn.io', duckdns: 'attic.duckdns.org', cloudflare: 'music.example.org' };
+
   let name = $state(untrack(() => domain?.name ?? ''));
   let provider = $state<Provider>(untrack(() => domain?.provider ?? 'desec'));
   let token = $state('');
@@ -24,6 +26,7 @@
     <select class="input" bind:value={provider}>
       <option value="desec">deSEC</option>
       <option value="duckdns">DuckDNS</option>
+      <option value="cloudflare">Cloudflare</option>
     </select></label
   >
   <label class="field"
@@ -32,7 +35,7 @@
       required
       maxlength="200"
       autocapitalize="off"
-      placeholder={provider === 'desec' ? 'attic.dedyn.io' : 'attic.duckdns.org'}
+      placeholder={examples[provider]}
       bind:value={name}
     /></label
   >

@@ -1,6 +1,8 @@
 <!-- SPDX-License-Identifier: AGPL-3.0-or-later -->
 <script lang="ts">
   import { invite, roles } from '../api/accounts';
+  import { domainStatus } from '../api/domain';
+  import { Answer } from '../api/pager.svelte';
   import type { Role } from '../api/types';
   import { date } from '../format';
   import { t } from '../i18n/index.svelte';
@@ -12,6 +14,9 @@
   let label = $state('');
   let role = $state<Role>('listener');
   let made = $state.raw<{ url: string; expires: string } | null>(null);
+
+  const status = new Answer(domainStatus);
+  const home = $derived(status.value?.domain?.links?.find((link) => link.works === 'home')?.url);
 
   async function run() {
     if (made) return 'open';
@@ -25,6 +30,9 @@
   {#if made}
     <p>{t('invite.send', { date: date(made.expires) })}</p>
     <CopyField label={t('invite.link')} value={made.url} qr />
+    {#if home && !made.url.startsWith(home)}
+      <CopyField label={t('invite.home')} value={`${home}/${new URL(made.url).hash}`} qr />
+    {/if}
   {:else}
     <label class="field">{t('invite.label')}<input class="input" maxlength="64" bind:value={label} /></label>
     <label class="field"
