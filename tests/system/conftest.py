@@ -12,6 +12,7 @@ import urllib3
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
+import nspawn
 from disks import Disk
 from fixtures import formats, mp3  # noqa: E402
 from hosts import Hosts, why_unavailable  # noqa: E402
@@ -68,6 +69,12 @@ def pytest_xdist_setupnodes(specs):
     """Each worker has its own network namespace."""
     for spec in specs:
         spec.python = shlex.join([str(REPOSITORY / "scripts/isolate"), sys.executable])
+
+
+@pytest.hookimpl(optionalhook=True)
+def pytest_xdist_node_collection_finished(node, ids):
+    if node.gateway.id == "gw0" and any("test_home.py" in test for test in ids):
+        nspawn.prepare()
 
 
 @pytest.hookimpl(hookwrapper=True)

@@ -93,7 +93,7 @@ class Providers(BaseHTTPRequestHandler):
             pause = services.retry_after or (b"_acme-challenge" in body and services.pauses and services.pauses.pop())
             if pause:
                 status, text = 429, ""
-            elif not self.headers.get("User-Agent", "").startswith("Kadenza/"):
+            elif services.strict and not self.headers.get("User-Agent", "").startswith("Kadenza/"):
                 status, text = 403, "no User-Agent"
             elif url.path == "/cdn-cgi/trace":
                 status, text = 200, f"fl=1\nip={self.peer}\nts=1\n"
@@ -174,18 +174,21 @@ class Providers(BaseHTTPRequestHandler):
 
 
 class Services:
-    """`records` is the DNS: {(name, type): values}."""
+    """`records` is the DNS: {(name, type): values}.
 
-    def __init__(self, internet, certificate_seconds=45 * 86400):
+    `strict` adds what releases up to 0.5.0 fail on: a required User-Agent, and a silent authoritative name server.
+    """
+
+    def __init__(self, internet, certificate_seconds=45 * 86400, strict=False):
         self.host = internet.host()
         self.address, home = self.host.addresses[0], self.host.home
-        self.token, self.lock = TOKEN, threading.Lock()
+        self.token, self.lock, self.strict = TOKEN, threading.Lock(), strict
         self.requests, self.retry_after = 0, None
         self.pauses = []  # each is the Retry-After for one change of a challenge at deSEC
         self.unresolved = set()  # names whose addresses DNS does not show
         self.records = {}
-        # The authoritative name server is silent, as it is behind a router that allows only its own resolver.
-        self.own_records = {("ns.example", "A"): [internet.unused_address()], (API_HOST, "A"): [self.address],
+        name_server = internet.unused_address() if strict else self.address
+        self.own_records = {("ns.example", "A"): [name_server], (API_HOST, "A"): [self.address],
                             (API_HOST, "AAAA"): [internet.add_ipv6(self.host)]}
         self.own_root, self.issuing_root, key = home / "services.pem", home / "issuing.pem", home / "services.key"
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",

@@ -19,7 +19,7 @@ SERVE = ("--http", f"0.0.0.0:{HTTP_PORT}", "--https", "--port-mapping")
 @pytest.fixture
 def new_services(internet):
     made = []
-    yield lambda **options: made.append(Services(internet, **options)) or made[-1]
+    yield lambda **options: made.append(Services(internet, strict=True, **options)) or made[-1]
     for services in made:
         services.close()
 

@@ -34,7 +34,7 @@ def test_back_up_a_running_node_and_restore_it(hosts, next_tune, tmp_path):
     operate(node, *ADD_ACCOUNT, "--password-stdin", input=PASSWORD)
     assert node.request("POST", "/playlists", json={"name": "Kept"}).ok
     root = root_of(node)
-    follow("Back up", node, BACKUP=tmp_path / "backup.tar")
+    follow("Back up", node, node, BACKUP=tmp_path / "backup.tar")
     node.kill()
     shutil.rmtree(node.data)
 
@@ -54,7 +54,7 @@ def test_move_to_a_new_machine(hosts, next_tune, tmp_path):
     song = old.stored(tune)
     identity, root = old.json("/network")["self"], root_of(old)
     old.stop()
-    follow("Back up", old, BACKUP=tmp_path / "backup.tar")
+    follow("Back up", old, old, BACKUP=tmp_path / "backup.tar")
     new = hosts.host(lan).node()
     new.name = old.name
     follow("Restore", new, new, new, BACKUP=tmp_path / "backup.tar")

@@ -1,0 +1,221 @@
+# SPDX-License-Identifier: AGPL-3.0-or-later
+"""The README and the manual, followed on Debian with the package and systemd, in several kinds of home."""
+import contextlib
+import json
+import os
+import re
+import shlex
+import time
+
+import pytest
+from domains import CLOUDFLARE_NAME, DESEC_NAME, TOKEN, Phone, Services, provider_of
+from hosts import HTTP_PORT
+from kadenza import REPOSITORY, wait_until
+from machines import PASSWORD
+from nspawn import Debian, is_real_root, output_of
+
+pytestmark = [pytest.mark.full, pytest.mark.timeout(1200)]
+
+INSTALL, SET_UP, ADD_FOLDER, INVITE, INVITE_NODE, JOIN, SET_DOMAIN = re.findall(
+    r"^(sudo .*?)(?: +#.*)?$", (REPOSITORY / "README.md").read_text(), re.MULTILINE)
+
+
+@pytest.fixture
+def services(internet):
+    with contextlib.closing(Services(internet, strict=True)) as made:
+        yield made
+
+
+@pytest.fixture
+def installed(hosts):
+    """Boots Debian on a host, by default a lone one, and installs the package."""
+    with contextlib.ExitStack() as stack:
+        def boot(host=None, **options):
+            machine = stack.enter_context(contextlib.closing(Debian(host or hosts.host(hosts.lan()))))
+            machine.boot(**options).run(INSTALL)
+            return machine
+
+        yield boot
+
+
+def invitation(machine, label):
+    """The first link of a new invitation whose label matches."""
+    def find():
+        return re.search(rf"^(?:{label}):\n  (\S+)", machine.run(INVITE), re.MULTILINE)
+
+    return wait_until(find, f"there is a link for {label}", 120)[1]
+
+
+def signs_up_and_plays(phone, link, user, tune, *options):
+    base, _, code = link.partition("/#invite=")
+    assert b"<html" in (phone.curl(link, *options) or b""), f"{link} does not open"
+    form = json.dumps({"code": code, "user": user, "password": PASSWORD})
+    options += ("--oauth2-bearer", phone.json(f"{base}/api/v1/signup", "--json", form, *options)["token"])
+    [song] = phone.json(f"{base}/api/v1/songs", *options)["items"]
+    assert phone.curl(f"{base}/api/v1/songs/{song['id']}/audio", *options) == tune
+
+
+def wait_song(machine, title):
+    def plays():
+        found = json.loads(machine.run(f"sudo kadenza search --json {title}"))["songs"]
+        return found and "ID3" in machine.run(f"sudo kadenza get {found[0]['id']} -o -", check=False)
+
+    wait_until(lambda: plays() or time.sleep(2), f"{title} plays", 180)
+
+
+def advised(printed):
+    return re.search("“(.*?)”", printed)[1]
+
+
+@pytest.mark.parametrize("home, name", [
+    ("mapping", DESEC_NAME),
+    ("mapping+hairpin+ipv6", CLOUDFLARE_NAME),
+    ("forwarding+ipv6", DESEC_NAME),
+    ("forwarding+hairpin+broken_ipv6", CLOUDFLARE_NAME),
+    ("cgnat+ipv6", DESEC_NAME),
+])
+def test_from_the_package_to_a_phone(internet, services, installed, next_tune, home, name):
+    router = internet.double_nat() if "cgnat" in home else internet.router()
+    if "ipv6" in home:
+        router.offer_ipv6(works="broken" not in home)
+    if "mapping" in home:
+        router.offer_port_mapping(upnp=True, nat_pmp=True)
+    machine, tune = installed(router.host(), name_server=services.address), next_tune()
+    machine.write("Music/Album/01.mp3", tune)
+    machine.run(SET_UP)
+    assert "Warning" not in machine.run("sudo kadenza doctor")
+    machine.run(ADD_FOLDER)
+    sofa = Phone(internet, services, router)
+    signs_up_and_plays(sofa, machine.run(INVITE).split()[0], "ana", tune, "--insecure")
+    assert "█▀▀▀▀▀█" in machine.run(f"TERM=xterm script --quiet --command '{INVITE}' /dev/null"), "a QR code"
+    assert services.requests == 0
+
+    if "forwarding" in home:
+        router.forward(machine.host, HTTP_PORT)
+    if "hairpin" in home:
+        router.hairpin(machine.host, HTTP_PORT)
+    machine.write("token.txt", TOKEN.encode())
+    machine.write("ca.pem", services.own_root.read_bytes())
+    settings = shlex.join(map(str, services.options())).replace(str(services.own_root), "ca.pem")
+    printed = machine.run(f"{SET_DOMAIN.replace('NAME', name).replace('PROVIDER', provider_of(name))} {settings} --yes")
+    mobile = internet.router()
+    if "cgnat" in home:
+        assert f"allow TCP port {HTTP_PORT} to {machine.host.ipv6}" in printed and "Tailscale" in printed
+        router.allow_ipv6(machine.host, HTTP_PORT)
+        mobile.offer_ipv6()
+    at_home, outside = ["At home and outside"] * 2 if "hairpin" in home else ["At home", "Outside this home.*"]
+    signs_up_and_plays(sofa, invitation(machine, at_home), "bea", tune)
+    signs_up_and_plays(Phone(internet, services, mobile), invitation(machine, outside), "carl", tune)
+
+
+def test_a_friend_in_another_home_joins(internet, installed, next_tune):
+    router = internet.router()
+    router.offer_port_mapping(nat_pmp=True)
+    first, friend = installed(router.host()), installed(internet.router().host())
+    first.write("Music/01.mp3", next_tune(title="Shared"))
+    first.run(f"{SET_UP}; {ADD_FOLDER}")
+    wait_until(router.mappings, "the RPC port is mapped")
+    friend.run(JOIN.replace("TOKEN", re.search(r"kadenza-join-\S+", first.run(INVITE_NODE))[0]))
+    wait_song(friend, "Shared")
+
+
+@pytest.mark.skipif(not os.path.exists("/dev/fuse"), reason="needs FUSE")
+def test_dead_mounts_do_not_stop_the_service_and_folders_come_back(installed, next_tune):
+    machine = installed(devices=["/dev/fuse"])
+    shares = {"first": "/mnt", "second": "/home/ana/nas"}
+
+    def mount_shares():
+        for share, point in shares.items():
+            machine.run(f"sudo systemd-run --collect --unit={share} -p Type=forking bindfs ~/{share} {point}")
+
+    def signal_shares(name):
+        machine.run(f"sudo systemctl kill --signal={name} first second")
+
+    for folder in (*shares, "Music"):
+        machine.write(f"{folder}/01.mp3", next_tune())
+    machine.run(f"mkdir nas; {SET_UP}")
+    mount_shares()
+    for folder in (*shares.values(), "Music"):
+        machine.run(f"sudo kadenza-add-folder {folder}")
+    inside = "sudo nsenter --mount --target $(systemctl show --value -p MainPID kadenza)"
+    assert machine.run(f"{inside} ls -A /home/ana").split() == ["Music", "nas"]
+    assert "Read-only" in machine.run(f"{inside} touch /home/ana/Music/new", check=False)
+
+    for name in ("STOP", "KILL"):
+        signal_shares(name)
+        machine.run("sudo systemctl restart kadenza; sudo kadenza folder list")
+    machine.run(f"sudo umount --lazy {' '.join(shares.values())}; mv Music old; cp -a old Music")
+    for folder, title in zip((*shares, "Music"), titles := ("Harbour", "Lantern", "Meadow")):
+        machine.write(f"{folder}/02.mp3", next_tune(title=title))
+    mount_shares()
+    for title in titles:
+        wait_song(machine, title)
+
+    machine.write("Other/01.mp3", next_tune(title="Linked"))
+    assert "--expose" in machine.run("ln -s ~/Other Music/link; sudo kadenza folder scan ~/Music", check=False)
+    machine.run("sudo kadenza-add-folder --expose Other; sudo kadenza folder scan ~/Music")
+    wait_song(machine, "Linked")
+    assert "kadenza-folders" not in machine.run("sudo dpkg --purge kadenza >/dev/null; ls nas/02.mp3; findmnt")
+
+
+@pytest.fixture
+def loop_device(tmp_path):
+    if not is_real_root() or not all(map(os.path.exists, ("/dev/fuse", "/dev/loop-control"))):
+        pytest.skip("needs root, FUSE and loop devices")
+    (tmp_path / "disk").write_bytes(bytes(8 << 20))
+    device = output_of("losetup", "--find", "--show", tmp_path / "disk")
+    yield device
+    output_of("losetup", "--detach", device)
+
+
+def test_the_advice_for_a_usb_disk_works(loop_device, installed, next_tune):
+    machine, disk = installed(devices=["/dev/fuse", loop_device]), "'/media/ana/My Disk'"
+    mount = f"sudo systemd-run --collect -p Type=forking mount.exfat-fuse {loop_device} {disk} -o uid=1000,"
+    machine.run(f"""{SET_UP}; sudo mkdir -p {disk}; sudo chmod 750 /media/ana; sudo setfacl -m u:ana:rx /media/ana
+        sudo mkfs.exfat {loop_device}; {mount}umask=077""")
+    machine.write("/media/ana/My Disk/01.mp3", next_tune(title="Portable"))
+    add = f"sudo kadenza-add-folder {disk}"
+    printed = machine.run(add, check=False)
+    assert "pass through /media/ana." in printed
+    machine.run(advised(printed))
+    options = advised(machine.run(add, check=False))
+    machine.run(f"sudo umount {disk}; {mount}{options}; {add}")
+    wait_song(machine, "Portable")
+
+
+def test_advice_the_journal_and_a_restore_on_a_new_machine(installed, next_tune):
+    machine = installed()
+    machine.run(advised(machine.run("sudo kadenza doctor", check=False)))
+    assert "with sudo" in machine.run("kadenza doctor", check=False)
+    machine.write("01.mp3", next_tune(title="Secretive"))
+    machine.run("sudo kadenza upload 01.mp3")
+    wait_song(machine, "Secretive")
+    machine.run("sudo systemctl stop kadenza")
+    printed = machine.run("sudo kadenza serve --data /var/lib/kadenza/node", check=False)
+    assert "belongs to the kadenza service" in printed
+    assert machine.run("sudo find /var/lib/kadenza -user root") == ""
+    machine.run(advised(machine.run("sudo kadenza doctor", check=False)) + "; sudo kadenza doctor")
+    journal = machine.run("sudo journalctl --output=cat --unit=kadenza")
+    assert "q=***" in journal and "q=Secretive" not in journal and not re.search(r"^(\d{4}-|<\d>)", journal, re.M)
+
+    page = (REPOSITORY / "docs/operations.md").read_text()
+    back_up = re.findall(r"^    ((?:install|tar --create) .*)$", page, re.MULTILINE)
+    machine.run("sudo systemctl stop kadenza")
+    for command in back_up:
+        machine.run("sudo " + command.replace("DIR", "/var/lib/kadenza/node"))
+    assert machine.run("stat -c %a BACKUP") == "600\n"
+    machine.run("sudo rm -r /var/lib/kadenza/node; sudo systemctl start kadenza", check=False)
+    assert "contains no node data" in machine.run("sudo journalctl --sync; sudo journalctl -p err --unit=kadenza")
+    machine.run(f"sudo dpkg --purge kadenza; sudo rm -r /var/lib/kadenza; {INSTALL}")
+    machine.run(re.search(r"```sh\n(sudo .*?)```", page.partition("## Restore")[2], re.DOTALL)[1])
+    wait_song(machine, "Secretive")
+
+
+def test_an_upgrade_takes_the_folders_out_of_the_unit(installed, next_tune):
+    machine, folder = installed(), 'Ana\'s "100%" Music'
+    machine.write(f"{folder}/01.mp3", next_tune(title="Kept"))
+    machine.write("old.conf", b'[Service]\nBindReadOnlyPaths=-"/home/ana/Ana\'s \\"100%%\\" Music"\n')
+    machine.run(f"""{SET_UP}; sudo install -D old.conf /etc/systemd/system/kadenza.service.d/library-folders.conf
+        sudo dpkg --install build/package/*.deb; sudo kadenza folder add ~/{shlex.quote(folder)}""")
+    assert "Music" not in machine.run("systemctl cat kadenza")
+    wait_song(machine, "Kept")
