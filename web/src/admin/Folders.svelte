@@ -60,7 +60,9 @@
   <Records answer={folders} nothing={t('folders.none')} name={(folder) => folder.path} {detail}>
     {#snippet actions({ state, scan, problem, verdict, causes })}
       {@const label = state === 'idle' && verdict ? verdict : state}
-      <span class:bad={problem ?? causes?.length}>{t(`folders.${label}`, { done: scan.files_done, all: scan.files })}</span>
+      <span class:bad={problem ?? causes?.length}
+        >{t(`folders.${label}`, { done: scan.files_done, all: scan.files })}</span
+      >
     {/snippet}
   </Records>
   {#each folders.value ?? [] as { id, path, suspect } (id)}
