@@ -177,6 +177,7 @@ def test_status_says_why_a_backup_is_stuck(new_node, tmp_path):
     assert "--release-copies" not in said(ana, "folder", "status")
 
 
+@pytest.mark.full
 def test_a_rename_counts_as_backed_up_only_with_its_list_entry(new_node, tmp_path):
     (ben, ana), music = Cluster(new_node).grow(2), tmp_path / "Music"
     path, _ = write_album(music, "One", 0)
