@@ -47,7 +47,7 @@ class FolderContents : public FolderFixture {
 };
 
 TEST_F(FolderContents, AreChosenByTypeAndPlace) {
-  Names wanted{"root.mp3", "Ana/One/CD1/01.mp3", ".hack/01.mp3", "Ana/.02.mp3"};
+  Names wanted{"root.mp3", "Ana/One/CD1/01.mp3", ".hack/01.mp3", "Ana/.demo.mp3"};
   for (const auto& path : wanted) write(path, Tune{path.size(), path});
   for (const auto* path : {"Ana/artist.JPG", "Ana/One/CD1/rip.log", "Ana/One/Scans/booklet.pdf",
                            ".hack/notes.txt", "Lists/Old/mix.pls", "Other/Far/live.tta", ".ndignore"})
