@@ -171,8 +171,7 @@ def test_a_backup_restored_while_the_friend_is_off_doubles_nothing(cluster, tmp_
     assert home.search("Third")["partial"]
 
     friend.start()
-    wait_caught_up(home)
-    folder(home, "scan")
+    wait_until(lambda: home.cli("folder", "scan", "--data", home.data).returncode == 0, "the scan goes on", 90)
     songs["Newest 1"] = wait_song(friend, "Newest 1")["id"]
     for node in (home, friend):
         assert sorted(ids(node.json("/songs")["items"])) == sorted(songs.values())
