@@ -37,10 +37,10 @@ class DiskStream final : public core::AudioStream {
   Task<Result<std::size_t>> read(std::span<std::uint8_t> out, core::Deadline) override {
     const auto size = std::min<std::uint64_t>(out.size(), left_.length);
     if (size == 0) co_return std::size_t{0};
-    // A real stream is bound to its file, whatever takes the song's id meanwhile.
+    // A real stream is bound to its file, even if that is handed off or loses its id meanwhile.
     const auto record = co_await songs_.record(id_);
-    if (record && (*record)->song.audio != audio_)
-      co_return core::fail(core::Errc::kUnavailable, "the song has another file now");
+    if (!record || (*record)->song.audio != audio_)
+      co_return core::fail(core::Errc::kUnavailable, "the song has another file here now, or none");
     const auto bytes = co_await songs_.read(id_, {left_.offset, size});
     if (!bytes) co_return std::unexpected(bytes.error());
     std::ranges::copy(*bytes, out.begin());

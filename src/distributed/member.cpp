@@ -248,6 +248,12 @@ Task<void> Member::keep_acquainted() {
   for (unsigned round = 0;; ++round) {
     if (const auto now = parts_.enrolled(); std::exchange(enrolled, now) != now) directory_->note_change();
     co_await directory_->maintain(parts_.clock.now() + kLookupTimeout);
+    // The first lookup may precede Kademlia's join, and by the next routine one this node counts as cut off.
+    const bool catching_up = catch_up_.record().rows ? !catch_up_.has_rows() : catch_up_.is_filling();
+    if (catching_up && directory_->neighbours().empty()) {
+      const placement::Partition own{parts_.self.id};
+      co_await directory_->renew(own, parts_.clock.now() + kAcquaintance);
+    }
     co_await save_catch_up();
     if (parts_.on_round) co_await parts_.on_round(round);
     co_await parts_.timers.sleep_until(parts_.clock.now() + kAcquaintance);

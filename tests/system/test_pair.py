@@ -119,7 +119,7 @@ def test_a_node_that_has_just_woken_gives_no_false_answer(cluster, next_tune):
     def play():
         return there.request("POST", "/me/plays", json={"plays": [{"song": songs[-1]["id"]}]}, headers=ASYNC)
 
-    assert_problem(play(), 503, "unavailable")
+    assert play().status_code != 404
     home.way.is_cut = laptop.way.is_cut = False
     answer = wait_until(lambda: (tried := play()).status_code != 503 and [tried], "the play is decided", 90)[0]
     assert answer.ok, answer.text
@@ -169,6 +169,7 @@ def test_a_backup_restored_while_the_friend_is_off_doubles_nothing(cluster, tmp_
     assert set(ids(collection.songs(home).values())) <= set(songs.values())
     assert_problem(home.get(f"/songs/{songs['Third']}"), 503, "unavailable")
     assert home.search("Third")["partial"]
+    unreplicated(home.request("POST", "/me/plays", json={"plays": [{"song": songs["Third"]}]}, headers=ASYNC))
 
     friend.start()
     wait_until(lambda: home.cli("folder", "scan", "--data", home.data).returncode == 0, "the scan goes on", 90)
@@ -177,6 +178,7 @@ def test_a_backup_restored_while_the_friend_is_off_doubles_nothing(cluster, tmp_
         assert sorted(ids(node.json("/songs")["items"])) == sorted(songs.values())
         assert sorted(collection.songs(node)) == sorted(songs)
     assert home.audio(songs["Third"]).content == late.read_bytes()
+    assert len(home.json("/me/plays")["items"]) == 1
 
 
 @pytest.mark.full

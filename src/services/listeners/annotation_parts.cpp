@@ -382,6 +382,7 @@ core::Task<core::Result<Part>> decode_part(std::string name, const Document& doc
       request.songs.push_back({part.items[next].item.id.bytes});
     }
     if (requested.empty()) continue;
+    request.best_effort = true;
     KADENZA_CO_TRY(const auto found, co_await library.lookup(std::move(request), deadline));
     for (std::size_t i = 0; i < requested.size(); ++i) {
       if (const auto& song = found.songs[i]) groups[requested[i]] = album_and_artists(*song);

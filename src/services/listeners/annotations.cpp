@@ -193,7 +193,8 @@ Task<Result<std::shared_ptr<const core::Annotations>>> StoredListeners::current_
 Task<Result<void>> StoredListeners::mark(Principal who, std::vector<core::Mark> marks, Deadline deadline) {
   for (std::span rest(marks); !rest.empty();) {
     const auto some = rest.first(std::min(rest.size(), kLookupBatch));
-    KADENZA_CO_TRY_VOID(co_await resolve_marks(some, library_, deadline));
+    const auto checked = co_await resolve_marks(some, library_, deadline);
+    KADENZA_CO_TRY_VOID(trusted_while_behind(checked, who.receipt));
     rest = rest.subspan(some.size());
   }
   const auto before = co_await annotations_.recent(who, deadline);
@@ -221,7 +222,8 @@ Task<Result<void>> StoredListeners::add_plays(Principal who, std::vector<core::P
     }
     ids.push_back(play.song);
   }
-  KADENZA_CO_TRY_VOID(co_await require_songs(std::move(ids), library_, deadline));
+  const auto checked = co_await require_songs(std::move(ids), library_, deadline);
+  KADENZA_CO_TRY_VOID(trusted_while_behind(checked, who.receipt));
   const auto now = clock_.wall_now();
   for (auto& play : plays) {
     if (play.time > now + kClientClockAheadMax) play.time = now;

@@ -124,7 +124,8 @@ Task<Result<void>> StoredListeners::save_bookmarks(Principal who, std::vector<co
     ids.push_back(bookmark.song);
   }
   SongTable songs(library_);
-  KADENZA_CO_TRY_VOID(co_await songs.require(std::move(ids), deadline));
+  const auto checked = co_await songs.require(std::move(ids), deadline);
+  KADENZA_CO_TRY_VOID(trusted_while_behind(checked, who.receipt));
   Store::Change change = [&](Document& document, const NextStamp& next) -> Result<void> {
     const auto before = count_fields(document);
     for (const auto& bookmark : bookmarks) {

@@ -25,4 +25,12 @@ class SongTable {
   std::unordered_map<core::SongId, std::optional<core::Song>> songs_;
 };
 
+/// The outcome of checking the ids of a play, star or bookmark. A node that has not caught up cannot check
+/// them, and trusts a client that accepts unreplicated writes: most apps never retry.
+inline core::Result<void> trusted_while_behind(core::Result<void> checked, const core::Receipt& receipt) {
+  if (!checked && checked.error().code == core::Errc::kUnavailable && receipt.accepts_unreplicated())
+    return {};
+  return checked;
+}
+
 }  // namespace kadenza::services::listeners
