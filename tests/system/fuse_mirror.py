@@ -84,4 +84,5 @@ class FuseMirror:
 
 
 if __name__ == "__main__":
-    fusepy.FUSE(Operations(), sys.argv[1], foreground=True, nothreads=True, use_ino=True, attr_timeout=0, entry_timeout=0)
+    fusepy.FUSE(Operations(), sys.argv[1], foreground=True, nothreads=True, use_ino=True,
+                attr_timeout=0, entry_timeout=0)

@@ -141,7 +141,8 @@ def test_a_touched_file_is_read_at_once_and_a_stalled_download_is_not(new_node, 
 
 def test_without_inotify_the_warning_names_the_limit_of_instances(new_node, tmp_path):
     # The limit is that of a new user namespace.
-    limited = ["unshare", "--map-root-user", "sh", "-c", 'echo 0 >/proc/sys/user/max_inotify_instances && exec "$@"', "-"]
+    limited = ["unshare", "--map-root-user", "sh", "-c",
+               'echo 0 >/proc/sys/user/max_inotify_instances && exec "$@"', "-"]
     run_or_skip(*limited, "true")
     write_album(tmp_path / "Music", "One", 0, 1)
     (warning,) = folder(new_node(command_prefix=limited), "add", tmp_path / "Music")["warnings"]

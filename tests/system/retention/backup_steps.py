@@ -18,7 +18,8 @@ def online_nodes(run):
 
 
 def pick_suspect(run, random):
-    return pick(random, ((node, path) for node in online_nodes(run) for path in sorted(run.model.folders[node.name].suspect)))
+    return pick(random, ((node, path) for node in online_nodes(run)
+                         for path in sorted(run.model.folders[node.name].suspect)))
 
 
 @step(10)

@@ -81,4 +81,4 @@ def merge_libraries(run, random, apart):
     run.model.join(friend.model)
     run.world.merge(apart)
     run.catch_up()
-    wait_for_none(lambda: listed.difference(*run.look(run.world.nodes[0]).values()), "what either side listed is listed")
+    wait_for_none(lambda: listed.difference(*run.look(run.world.nodes[0]).values()), "both sides' songs are listed")

@@ -88,7 +88,7 @@ def companions():
         contents = {extension: f"{COMPANIONS[extension]}\n".encode() * lines for extension in ("log", "pdf", "shn")}
         Image.new("RGB", (lines, lines)).save(picture := io.BytesIO(), "JPEG")
         contents |= {"jpg": picture.getvalue(), "m3u": b"1.mp3\n2.flac\n" * (lines // 20)}
-        files += [File(0, COMPANIONS[extension], extension, tagging, content) for extension, content in contents.items()]
+        files += [File(0, COMPANIONS[extension], extension, tagging, contents[extension]) for extension in contents]
     return files
 
 

@@ -258,7 +258,7 @@ class World(Cluster):
         self.start(node)
         self.connect()
         if folder not in (None, node.disk.id):
-            wait_for_none(lambda: not control(node, "folder.remove", folder=folder, forget=True), "it is forgotten again")
+            wait_for_none(lambda: not control(node, "folder.remove", folder=folder, forget=True), "it is forgotten")
         node.disk.must_add = folder != node.disk.id
 
     def cut_off(self, node):
@@ -293,7 +293,9 @@ class World(Cluster):
         wait_for_none(lambda: [node.name for node in self.running if unreached(node)], "the nodes reach each other")
 
     def has_holds(self):
-        return self.is_standalone or all(control(node, "members")["feature_level"] >= HOLDS_LEVEL for node in self.running)
+        if self.is_standalone:
+            return True
+        return all(control(node, "members")["feature_level"] >= HOLDS_LEVEL for node in self.running)
 
     def settle(self, node):
         """Waits until the node's group has one catalogue that has stopped changing."""
