@@ -72,7 +72,7 @@ class Person:
         self.playlist = self.user.new_playlist(self.password, [song], visibility="shared")
         self.user.do("PUT", f"/songs/{song['id']}/star")
         self.user.play(song, PLAYED_AT)
-        self.share = self.user.share("song", song["id"])
+        self.share = self.user.share("song", song["id"], expires=None)
         self.app_password = self.user.do("POST", "/app-passwords", {"label": "phone"})["password"]
 
     def check(self, node, everybody):
