@@ -258,6 +258,7 @@ def test_an_interrupted_join_is_repeated_and_namesakes_keep_their_own_songs(worl
     assert [one["name"] for one in carl.at(friend).items("/playlists")] == ["Diary"]
 
 
+@pytest.mark.full
 def test_a_backup_from_before_the_join_joins_again_with_the_same_accounts(world, tmp_path):
     home, friend = world.join(), begin_alone(world)
     his = single("His", 10)
