@@ -60,6 +60,7 @@ def test_a_playlist_is_edited(ana, songs):
     assert titles(edited) == list("CDEBA")
     assert titles(ana.edit(playlist, remove=[entries[0]])) == list("CDEBA")
     reordered = ana.edit(playlist, songs=ids(some(songs, "ABF")), name="Renamed")
+    assert reordered.pop("removal")
     assert ids(reordered["entries"])[:2] == [entries[2], entries[1]]
     [listed] = [one for one in ana.items("/playlists") if one["owned"]]
     assert listed | {"entries": reordered["entries"]} == reordered == ana.playlist(playlist)

@@ -2,7 +2,6 @@
 <script lang="ts">
   import { access } from './api/client';
   import { pageFor } from './pages';
-  import SignIn from './pages/SignIn.svelte';
   import { preferences } from './preferences.svelte';
   import { current, revision } from './router.svelte';
   import { session } from './session.svelte';
@@ -37,5 +36,5 @@
     </Shell>
   {/key}
 {:else}
-  <SignIn {refused} />
+  <Lazy load={() => import('./pages/SignIn.svelte')} values={{ refused }} />
 {/if}

@@ -11,12 +11,16 @@ import { shareToken } from './paths';
 import { current, startRouter } from './router.svelte';
 import { session } from './session.svelte';
 
-startRouter();
-// A share page leaves this browser's account, downloads and queue alone.
-access.share = shareToken(current().path, current().query);
-if (!access.share) middleware.start();
-await Promise.all([startLanguage(), access.share || startOffline()]);
-const refused: unknown = access.share ? null : await session.start().catch((error: unknown) => error);
-const target = document.getElementById('app')!;
-if ('popover' in target) mount(App, { target, props: { refused } });
-else document.body.textContent = t('state.old_browser');
+// With a top-level await, Rollup splits the first bundle into dozens of files that compress badly.
+async function start(): Promise<void> {
+  startRouter();
+  // A share page leaves this browser's account, downloads and queue alone.
+  access.share = shareToken(current().path, current().query);
+  if (!access.share) middleware.start();
+  await Promise.all([startLanguage(), access.share || startOffline()]);
+  const refused: unknown = access.share ? null : await session.start().catch((error: unknown) => error);
+  const target = document.getElementById('app')!;
+  if ('popover' in target) mount(App, { target, props: { refused } });
+  else document.body.textContent = t('state.old_browser');
+}
+void start();

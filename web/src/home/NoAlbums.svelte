@@ -6,7 +6,6 @@
   import { t } from '../i18n/index.svelte';
   import { player } from '../player/player.svelte';
   import { session } from '../session.svelte';
-  import CopyField from '../ui/CopyField.svelte';
   import { openDialog } from '../ui/dialogs.svelte';
   import Panel from '../ui/Panel.svelte';
   import Section from '../ui/Section.svelte';
@@ -33,7 +32,7 @@
   <Section title={t('start.title')}>
     <div class="panels">
       <Panel title={t('start.folder')} about={t('start.folder.how')}>
-        <CopyField label={t('start.folder.command')} value="kadenza folder add PATH" />
+        <p>{t('start.folder.command')}:<br /><code>kadenza folder add PATH</code></p>
       </Panel>
       <Panel title={t('start.upload')} about={t('start.upload.how')}>{@render upload()}</Panel>
       <Panel title={t('start.import')} about={t('start.import.how')}>

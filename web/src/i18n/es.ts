@@ -841,7 +841,7 @@ export const messages: Messages = {
   'playlist.removed_by': 'por {user}',
   'playlist.removals': 'Quitadas recientemente',
   'playlist.removals.about': 'Las canciones quitadas de esta lista se pueden restaurar durante 30 días.',
-  'playlist.filter': 'Buscar en la lista',
+  'playlist.filter': 'Filtrar lista',
 
   'tag.title': 'Título',
   'tag.artist': 'Artista',

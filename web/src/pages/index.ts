@@ -1,37 +1,27 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-// Which page stands at which path. The pages for browsing are in the first bundle; the others load when opened.
+// Which page stands at which path. Home is in the first bundle; the others load when opened.
 import type { Component } from 'svelte';
 
 import { match } from '../paths';
-import Album from './Album.svelte';
-import Albums from './Albums.svelte';
-import Artist from './Artist.svelte';
-import Artists from './Artists.svelte';
-import Genre from './Genre.svelte';
-import Genres from './Genres.svelte';
 import Home from './Home.svelte';
 import NotFound from './NotFound.svelte';
-import Search from './Search.svelte';
-import Songs from './Songs.svelte';
 
 type Values = Record<string, string>;
 type Page = Component<Values>;
 
-const pages: Record<string, Component | Component<{ id: string }> | Component<{ name: string }>> = {
-  '/': Home,
-  '/albums': Albums,
-  '/album/{id}': Album,
-  '/artists': Artists,
-  '/artist/{id}': Artist,
-  '/songs': Songs,
-  '/genres': Genres,
-  '/genre/{name}': Genre,
-  '/search': Search,
-};
-
 type Load = () => Promise<{ default: unknown }>;
 
+const browsing = (name: keyof typeof import('../browsing')): Load => async () => ({ default: (await import('../browsing'))[name] });
+
 const lazyPages: Record<string, Load> = {
+  '/albums': browsing('Albums'),
+  '/album/{id}': browsing('Album'),
+  '/artists': browsing('Artists'),
+  '/artist/{id}': browsing('Artist'),
+  '/songs': browsing('Songs'),
+  '/genres': browsing('Genres'),
+  '/genre/{name}': browsing('Genre'),
+  '/search': browsing('Search'),
   '/playlists': () => import('./Playlists.svelte'),
   '/playlist/new-smart': () => import('./SmartPlaylist.svelte'),
   '/playlist/{id}': () => import('./Playlist.svelte'),
@@ -50,10 +40,7 @@ const lazyPages: Record<string, Load> = {
 };
 
 export function pageFor(path: string): { Page: Page; values: Values } | { load: Load; values: Values } {
-  for (const [pattern, page] of Object.entries(pages)) {
-    const values = match(pattern, path);
-    if (values) return { Page: page as Page, values };
-  }
+  if (path === '/') return { Page: Home as Page, values: {} };
   for (const [pattern, load] of Object.entries(lazyPages)) {
     const values = match(pattern, path);
     if (values) return { load, values };

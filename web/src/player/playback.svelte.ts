@@ -58,7 +58,6 @@ export class Playback {
   #decks: Deck[] = [];
   #active = 0;
   readonly #leveller = new Leveller();
-  #watch: ReturnType<typeof setInterval> | undefined;
   #handover: ReturnType<typeof setTimeout> | undefined;
   /** From a call of play() to the first sound, as measured. */
   #startLatencyS = 0.02;
@@ -177,7 +176,7 @@ export class Playback {
       if (wasRunning && !running && this.playing) this.pause();
       wasRunning = running;
     };
-    this.#watch ??= setInterval(() => this.#look(), watchMs);
+    setInterval(() => this.#look(), watchMs);
   }
 
   /** By a phone call, unplugged headphones or another app. An element also pauses at its end and after an error. */

@@ -48,9 +48,9 @@
   </div>
   <div class="more">
     {#if !access.share}<Favorite kind="songs" id={song.id} /><SleepMenu />{/if}
-    {#if onqueue}<button class="icon" aria-label={t('queue.label')} title={t('queue.label')} aria-pressed={queueShown} onclick={onqueue}><ListMusic size={20} /></button>{/if}
     <Volume />
-    <button class="icon" aria-label={t('player.open')} title={t('player.open')} onclick={onopen}><ChevronUp size={22} /></button>
+    {#if onqueue}<button class="icon" aria-label={t('queue.label')} title={t('queue.label')} aria-pressed={queueShown} onclick={onqueue}><ListMusic size={20} /></button>
+    {:else}<button class="icon" aria-label={t('player.open')} title={t('player.open')} onclick={onopen}><ChevronUp size={22} /></button>{/if}
   </div>
 </section>
 

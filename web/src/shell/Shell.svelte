@@ -14,9 +14,6 @@
   import Lazy from '../ui/Lazy.svelte';
   import { roomy } from '../ui/screen';
   import Toasts from '../ui/Toasts.svelte';
-  import Dock from './Dock.svelte';
-  import NowPlaying from './NowPlaying.svelte';
-  import QueuePanel from './QueuePanel.svelte';
   import Sidebar from './Sidebar.svelte';
   import Tabs from './Tabs.svelte';
   import TopBar from './TopBar.svelte';
@@ -28,6 +25,12 @@
   let queueWanted = $state(false);
   const queueShown = $derived(queueWanted && roomy.current && player.song !== null);
   const dialog = $derived(currentDialog());
+
+  let parts = $state.raw<typeof import('../browsing')>();
+  const loadParts = () => parts ?? import('../browsing').then((loaded) => (parts = loaded), () => {});
+  $effect(() => {
+    if (player.song) void loadParts();
+  });
 
   startSync(session.originalName!);
   const covered = $derived(open && player.song !== null);
@@ -45,7 +48,7 @@
   });
 </script>
 
-<svelte:window onkeydown={(event) => shortcuts(event, { nowPlaying: () => (open = !open) })} onclick={releaseClicked} />
+<svelte:window onkeydown={(event) => shortcuts(event, { nowPlaying: () => (open = !open) })} onclick={releaseClicked} onpointerdown={loadParts} />
 
 <a class="skip button" href="#main" onclick={(event) => { event.preventDefault(); document.getElementById('main')?.focus(); }}>{t('nav.skip')}</a>
 <WindowTitle />
@@ -56,11 +59,11 @@
   {:else if !connection.replicated}<p class="offline" role="status">{t('state.unreplicated')}</p>{/if}
   <main id="main" tabindex="-1" class:docked={player.song || station.current}>{@render children()}</main>
 </div>
-{#if queueShown}<QueuePanel onclose={() => (queueWanted = false)} />{/if}
+{#if parts && queueShown}<parts.QueuePanel onclose={() => (queueWanted = false)} />{/if}
 {#if station.current}<Lazy load={() => import('../stations/StationDock.svelte')} />
-{:else if player.song}<Dock onopen={() => (open = true)} {queueShown} onqueue={roomy.current ? () => (queueWanted = !queueWanted) : undefined} />{/if}
+{:else if parts && player.song}<parts.Dock onopen={() => (open = true)} {queueShown} onqueue={roomy.current ? () => (queueWanted = !queueWanted) : undefined} />{/if}
 <Tabs />
-{#if open && player.song}<NowPlaying onclose={() => (open = false)} />{/if}
+{#if parts && open && player.song}<parts.NowPlaying onclose={() => (open = false)} />{/if}
 {#if dialog}{#key dialog}<dialog.Dialog {...dialog.props} />{/key}{/if}
 <Toasts />
 

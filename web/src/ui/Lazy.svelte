@@ -5,7 +5,7 @@
   import { ApiError } from '../api/client';
   import States from './States.svelte';
 
-  type Values = Record<string, string>;
+  type Values = Record<string, unknown>;
   let { load, values = {} }: { load: () => Promise<{ default: unknown }>; values?: Values } = $props();
 </script>
 

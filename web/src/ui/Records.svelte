@@ -64,4 +64,7 @@
     font-size: 14px;
     overflow-wrap: anywhere;
   }
+  ul:first-child li:first-child {
+    border-top: 0;
+  }
 </style>

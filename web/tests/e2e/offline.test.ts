@@ -73,6 +73,8 @@ it('finishes a download after a reload, and plays the album with covers and lyri
   await page.reload();
   await page.getByText('Only downloaded music is available').waitFor();
   await button('Play').click();
+  const asked = swallowed.find(({ req }) => req.url!.endsWith(`/albums/${songs[0].album_id}`));
+  expect(asked?.destroyed, 'the page waited for a timeout').not.toBe(true);
   await page.locator('.dock .title').click();
   const now = page.getByRole('dialog');
   await now.getByRole('tab', { name: 'Lyrics' }).click();
