@@ -383,7 +383,7 @@ def test_a_route_admits_whom_it_should(world, route):
         answer.text[:200] for answer in answers.values()]
 
     secrets = [PRIVATE, world.playlist, world.share["token"], world.listener.token]
-    if " /me/" in route:
+    if " /me/" in route and not route.endswith(("/privacy", "/unplayed-albums")):  # a flag, and public albums
         secrets += [world.favourite[key] for key in ("id", "album_id", "artist_id")]
         if route.startswith("GET"):
             assert any(secret in answers["listener"].text for secret in secrets)
