@@ -288,7 +288,7 @@ ROUTES = {
     "GET /playlists/{id}/similar": (listener_only(200), lambda w, u: call(w.playlist)),
     "GET /playlists/{id}/removals": (listener_only(200), lambda w, u: call(w.playlist)),
     "POST /playlists/{id}/restore": (listener_only(200), deleted_playlist),
-    "GET /me/deleted-playlists": (users(200), plain),
+    "GET /me/deleted-playlists": (users(200), deleted_playlist),
     "DELETE /playlists/{id}": (listener_only(204), lambda w, u: call(w.new_playlist())),
 
     "PUT /songs/{id}/star": (users(204), song),
