@@ -18,6 +18,7 @@ class Operations(fusepy.Operations):
 
     use_ns = True
     link = getxattr = listxattr = None
+    flush = None  # the kernel would wait for it at a close even after SIGKILL
     chmod, chown, mkdir, open, rmdir, unlink = os.chmod, os.chown, os.mkdir, os.open, os.rmdir, os.unlink
 
     def __call__(self, operation, path, *arguments):

@@ -132,7 +132,7 @@ void shorten_to_musepack_header(FileSource& source, core::AudioProperties& prope
 }
 
 /// ASF has the times at which packets begin, and a packet may last seconds. The header knows the end, but a
-/// file that was cut or recorded from a stream has one that is far off, and so has one with a longer video.
+/// file that was cut or recorded from a stream has one that is far off.
 void adjust_to_asf_header(FileSource& source, const Decoder& decoder, core::AudioProperties& properties) {
   constexpr std::chrono::seconds kPacketMax{3};
   TagStream stream(source);
