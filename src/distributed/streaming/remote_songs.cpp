@@ -10,6 +10,7 @@
 #include <fmt/format.h>
 
 #include "core/blocking.hpp"
+#include "core/holds.hpp"
 #include "core/log.hpp"
 #include "core/planted_bugs.hpp"
 #include "core/sha256.hpp"
@@ -359,6 +360,9 @@ core::Task<Result<Piece>> RemoteSongs::ask(std::shared_ptr<const Request> reques
 /// Beside the listener, who need not wait for our disk.
 void RemoteSongs::keep(const Piece& piece) {
   if (!parts_.cache || keeping_ >= kKeepingMax) return;
+  // A restore reads each byte once, and no listener asks for a folder's hold. Only the record is needed again.
+  const auto hold = core::Hold::of(piece.record->song);
+  if (hold && !hold->folder.empty() && parts_.cache->find(piece.record->song.id)) return;
   keeping_ += piece.bytes.size();
   boost::asio::post(parts_.blocking, [self = shared_from_this(), piece] {
     if (const auto song = self->parts_.cache->entry(piece.record)) song->put(piece.offset, piece.bytes);

@@ -20,10 +20,16 @@ class SharedFetches::Lead {
 
   void share(const Outcome& outcome) {
     const bool for_all = outcome || outcome.error().code == Errc::kNotFound;
-    if (for_all) outcome_ = std::make_shared<const Outcome>(outcome);
+    if (for_all && is_awaited()) outcome_ = std::make_shared<const Outcome>(outcome);
   }
 
  private:
+  /// Sharing copies the bytes. Whoever begins to wait after this check fetches them again.
+  bool is_awaited() const {
+    const std::lock_guard lock(fetches_.mutex_);
+    return !fetches_.under_way_.at(key_).waiting.empty();
+  }
+
   SharedFetches& fetches_;
   const Key key_;
   Shared outcome_;

@@ -32,7 +32,8 @@ namespace kadenza::interface {
 namespace {
 
 constexpr std::size_t kRestoreWorkers = 4;
-constexpr std::uint64_t kRestorePieceBytes = 4U << 20U;
+/// Below the size from which the node maps fresh pages for each buffer.
+constexpr std::uint64_t kRestorePieceBytes = 2U << 20U;
 constexpr int kRestoreAttempts = 3;
 
 std::optional<std::vector<std::uint8_t>> base32_member(const boost::json::value& answer,
