@@ -18,6 +18,7 @@
 #include "distributed/streaming/demand.hpp"
 #include "distributed/streaming/song_cache.hpp"
 #include "services/blobs/blob_store.hpp"
+#include "services/library/file_references.hpp"
 #include "services/library/whole_copy.hpp"
 
 namespace kadenza::distributed::replication {
@@ -80,6 +81,13 @@ Result<core::ByteRange> inside(core::ByteRange range, std::uint64_t size) {
         fmt::format("the audio is {} bytes long; offset {} is out of range", size, range.offset));
   }
   return core::ByteRange{range.offset, std::min(range.length, size - range.offset)};
+}
+
+/// Repair asks for a record together with one byte, which it ignores. Of a file in a library folder, that byte
+/// would cost an open and the verification of a chunk, for the song and again for its hold.
+bool wants_only_record(const v1::ReadRequest& request, const core::Song& song, services::library::SongStore& store) {
+  return request.background() && request.with_record() && request.length() == 1 && store.references() != nullptr &&
+         store.references()->state(song.audio) == services::blobs::ReferenceState::kAvailable;
 }
 
 v1::CoverReply cover_reply(const core::Image& image, const v1::CoverRequest& request) {
@@ -391,7 +399,7 @@ core::Task<Result<v1::ReadReply>> Holder::serve_read(v1::ReadRequest request) {
   if (cached) {
     bytes = co_await read_cached(id, range, **record);
     reply.set_cached(true);
-  } else {
+  } else if (!wants_only_record(request, (*record)->song, parts_.store)) {
     bytes = co_await parts_.store.read(id, range);
   }
   if (!bytes) co_return std::unexpected(bytes.error());

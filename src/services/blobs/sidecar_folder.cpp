@@ -53,12 +53,16 @@ core::Result<void> SidecarFolder::write(const std::string& name, std::string_vie
                       });
   }
   const auto path = path_of(name);
-  for (const auto& folder : {folder_, path.parent_path()}) {
-    if (::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST)
-      return posix_failure(errno, "create a sidecar folder");
-  }
   const auto temporary = std::filesystem::path(path).replace_extension(".new");
-  auto done = write_new_file(temporary, sidecar_header(name, payload).append(payload));
+  const auto content = sidecar_header(name, payload).append(payload);
+  auto done = write_new_file(temporary, content);
+  if (!done) {  // it may be the first in its folder
+    for (const auto& folder : {folder_, path.parent_path()}) {
+      if (::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST)
+        return posix_failure(errno, "create a sidecar folder");
+    }
+    done = write_new_file(temporary, content);
+  }
   if (done && ::rename(temporary.c_str(), path.c_str()) != 0)
     done = posix_failure(errno, "replace a sidecar file");
   if (!done) ::unlink(temporary.c_str());
