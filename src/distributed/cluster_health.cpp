@@ -98,7 +98,7 @@ core::Task<ClusterHealth::NodeInventory> ClusterHealth::list_member(const cluste
   co_return unlisted;
 }
 
-core::Task<std::vector<ClusterHealth::NodeInventory>> ClusterHealth::list_members() {
+core::Task<std::vector<ClusterHealth::NodeInventory>> ClusterHealth::list_members(bool with_own_copies) {
   const auto view = parts_.document.view();
   std::vector<NodeInventory> all(view->members.size());
   std::size_t next = 0;
@@ -106,7 +106,7 @@ core::Task<std::vector<ClusterHealth::NodeInventory>> ClusterHealth::list_member
     if (next == all.size()) co_return false;
     const cluster::Member& member = view->members[next];
     NodeInventory& listed = all[next++];
-    listed = co_await list_member(member);
+    if (with_own_copies || member.id != parts_.document.self()) listed = co_await list_member(member);
     listed.node.id = member.id;
     listed.node.name = member.record.name;
     listed.node.stores = member.stores();
@@ -114,7 +114,7 @@ core::Task<std::vector<ClusterHealth::NodeInventory>> ClusterHealth::list_member
     co_return true;
   };
   co_await repair::in_lanes(list_next);
-  if (parts_.document.is_removed(parts_.document.self())) {  // it still serves its songs
+  if (with_own_copies && parts_.document.is_removed(parts_.document.self())) {  // it still serves its songs
     all.push_back(co_await services::library::own_inventory(parts_.songs));
     all.back().node.id = parts_.document.self();
     all.back().node.name = all.back().node.id.text().substr(0, 8);
@@ -124,14 +124,14 @@ core::Task<std::vector<ClusterHealth::NodeInventory>> ClusterHealth::list_member
 }
 
 core::Task<std::vector<ClusterHealth::NodeInventory>> ClusterHealth::inventories() {
-  auto on_strand = [this] { return list_members(); };
+  auto on_strand = [this] { return list_members(false); };
   co_return co_await core::await_on(boost::asio::make_strand(parts_.executor), std::move(on_strand));
 }
 
 core::Task<core::Result<core::LibraryHealth>> ClusterHealth::check() {
   auto on_strand = [this] {
     return services::library::check_health(
-        parts_.rows, parts_.document.view()->settings.replicas, [this] { return list_members(); },
+        parts_.rows, parts_.document.view()->settings.replicas, [this] { return list_members(true); },
         parts_.blocking);
   };
   co_return co_await core::await_on(boost::asio::make_strand(parts_.executor), std::move(on_strand));

@@ -40,13 +40,13 @@ class ClusterHealth {
   void serve(peers::Handlers& handlers);
   /// A member that does not answer is part of the result, not an error.
   core::Task<core::Result<core::LibraryHealth>> check();
-  /// What each member holds, this one included.
+  /// What each other member holds. This one is listed without its copies.
   core::Task<std::vector<services::library::NodeInventory>> inventories();
 
  private:
   using NodeInventory = services::library::NodeInventory;
 
-  core::Task<std::vector<NodeInventory>> list_members();
+  core::Task<std::vector<NodeInventory>> list_members(bool with_own_copies);
   core::Task<NodeInventory> list_member(const cluster::Member& member);
   core::Task<core::Result<NodeInventory>> fetch_inventory(kademlia::Contact contact);
   core::Task<core::Result<v1::InventoryReply>> serve_inventory(v1::InventoryRequest request);

@@ -83,10 +83,12 @@ Result<core::ByteRange> inside(core::ByteRange range, std::uint64_t size) {
   return core::ByteRange{range.offset, std::min(range.length, size - range.offset)};
 }
 
-/// Repair asks for a record together with one byte, which it ignores. Of a file in a library folder, that byte
-/// would cost an open and the verification of a chunk, for the song and again for its hold.
-bool wants_only_record(const v1::ReadRequest& request, const core::Song& song, services::library::SongStore& store) {
-  return request.background() && request.with_record() && request.length() == 1 && store.references() != nullptr &&
+/// Repair asks for a record together with one byte, which it ignores. Of a file in a library folder, that
+/// byte would cost an open and the verification of a chunk, for the song and again for its hold.
+bool wants_only_record(const v1::ReadRequest& request, const core::Song& song,
+                       services::library::SongStore& store) {
+  return request.background() && request.with_record() && request.length() == 1 &&
+         store.references() != nullptr &&
          store.references()->state(song.audio) == services::blobs::ReferenceState::kAvailable;
 }
 

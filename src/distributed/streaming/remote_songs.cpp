@@ -360,7 +360,8 @@ core::Task<Result<Piece>> RemoteSongs::ask(std::shared_ptr<const Request> reques
 /// Beside the listener, who need not wait for our disk.
 void RemoteSongs::keep(const Piece& piece) {
   if (!parts_.cache || keeping_ >= kKeepingMax) return;
-  // A restore reads each byte once, and no listener asks for a folder's hold. Only the record is needed again.
+  // A restore reads each byte once, and no listener asks for a folder's hold. Only the record is needed
+  // again.
   const auto hold = core::Hold::of(piece.record->song);
   if (hold && !hold->folder.empty() && parts_.cache->find(piece.record->song.id)) return;
   keeping_ += piece.bytes.size();

@@ -240,6 +240,22 @@ Result<std::vector<core::Song>> RecordStore::songs(
   });
 }
 
+Result<void> RecordStore::for_each_file(const std::function<void(const core::Song&)>& visit) const {
+  return database_.read([&](Connection& connection) -> Result<void> {
+    core::Song song;
+    for (Query query(connection, "SELECT id, audio, song FROM records"); query.step();) {
+      if (query.blob(1).size() != core::Digest::kBytes || !verified_song_message(query.blob(2))) {
+        database_.report_corruption();
+        continue;
+      }
+      song.id = query.id<core::SongId>(0);
+      song.audio = query.id<core::Digest>(1);
+      visit(song);
+    }
+    return {};
+  });
+}
+
 Result<void> RecordStore::put_facts(Transaction& transaction, core::SongId id,
                                     const core::DerivedFacts& facts) {
   auto& connection = transaction.connection();

@@ -57,6 +57,10 @@ class RecordStore {
   core::Result<std::vector<core::Song>> songs(std::optional<core::SongId> after, std::size_t limit,
                                               const std::function<void(const core::SongId&)>& damaged) const;
 
+  /// Visits every record that matches its checksum, in no order. Much faster than songs(), because the song
+  /// has only its id and audio. `visit` must not use the database.
+  core::Result<void> for_each_file(const std::function<void(const core::Song&)>& visit) const;
+
   /// What was computed from the audio lies beside the record; storing it again replaces it, and takes the
   /// song out of the queue. kNotFound when no record has this id.
   core::Result<void> put_facts(Transaction& transaction, core::SongId id, const core::DerivedFacts& facts);

@@ -31,7 +31,7 @@ std::vector<std::uint8_t> encode_song(const core::Song& song) {
   return out.take();
 }
 
-std::optional<core::Song> decode_song(std::span<const std::uint8_t> bytes) {
+std::optional<std::span<const std::uint8_t>> verified_song_message(std::span<const std::uint8_t> bytes) {
   VarintReader in(bytes);
   std::uint8_t version = 0;
   std::uint32_t expected = 0;
@@ -41,8 +41,13 @@ std::optional<core::Song> decode_song(std::span<const std::uint8_t> bytes) {
   in.number(length);
   const auto body = in.raw(length);
   if (version != kSongVersion || !in.complete() || checksum(body) != expected) return std::nullopt;
+  return body;
+}
+
+std::optional<core::Song> decode_song(std::span<const std::uint8_t> bytes) {
+  const auto body = verified_song_message(bytes);
   static thread_local v1::Song message;  // reuses its strings from row to row
-  if (!message.ParseFromArray(body.data(), static_cast<int>(body.size()))) return std::nullopt;
+  if (!body || !message.ParseFromArray(body->data(), static_cast<int>(body->size()))) return std::nullopt;
   return formats::from_proto(message);
 }
 

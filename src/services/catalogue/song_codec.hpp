@@ -17,6 +17,8 @@ std::uint32_t checksum(std::span<const std::uint8_t> bytes, std::uint32_t previo
 /// begins with its version. Decoding never trusts the bytes: none for anything that is not well formed.
 std::vector<std::uint8_t> encode_song(const core::Song& song);
 std::optional<core::Song> decode_song(std::span<const std::uint8_t> bytes);
+/// The Protobuf message of an encoded song, if it matches its checksum.
+std::optional<std::span<const std::uint8_t>> verified_song_message(std::span<const std::uint8_t> bytes);
 
 std::vector<std::uint8_t> encode_facts(const core::DerivedFacts& facts);
 std::optional<core::DerivedFacts> decode_facts(std::span<const std::uint8_t> bytes);

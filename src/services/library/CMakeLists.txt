@@ -8,11 +8,12 @@ kadenza_library(kadenza_services_copies HOT
 kadenza_library(kadenza_services_editing
   SOURCES editing/artist_picture.cpp editing/editing.cpp editing/editor.cpp editing/filed_upload.cpp editing/in_place_songs.cpp
           editing/conflicts.cpp editing/joined_rows.cpp editing/maintenance.cpp editing/matching.cpp copy_count.cpp
-          holds/alternates.cpp holds/expiry.cpp holds/folder_holds.cpp holds/library_trash.cpp
+          health_check.cpp holds/alternates.cpp holds/expiry.cpp holds/folder_holds.cpp holds/held_copy_counter.cpp
+          holds/library_trash.cpp
   LINK kadenza_core kadenza_core_ingest kadenza_services_catalogue kadenza_services_formats)
 
 kadenza_library(kadenza_services_library
-  SOURCES amendment_sidecars.cpp analyser.cpp blob_references.cpp commit_gate.cpp health_check.cpp
+  SOURCES amendment_sidecars.cpp analyser.cpp blob_references.cpp commit_gate.cpp
           local_library.cpp local_references.cpp local_rows.cpp local_search.cpp
           local_song_store.cpp local_upload.cpp record_sidecars.cpp record_writer.cpp short_calls.cpp
           recovery/database_file.cpp recovery/orphans.cpp recovery/recovery.cpp

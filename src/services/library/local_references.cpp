@@ -30,7 +30,8 @@ constexpr auto kCommitDelayMax = std::chrono::milliseconds(50);
 /// A larger file takes longer to read than to commit alone.
 constexpr std::uint64_t kBatchedFileBytesMax = std::uint64_t{1} << 20;
 constexpr std::uint64_t kHashedAtOnce = std::uint64_t{4} << 20;
-constexpr std::size_t kListedPerPage = 2000;
+/// For more files, one listing of the store is faster than a lookup of each.
+constexpr std::size_t kLookedUpMax = 2000;
 
 std::unexpected<core::Error> changed_while_read() {
   return core::fail(Errc::kConflict,
@@ -282,6 +283,17 @@ Task<void> LocalReferences::recheck() {
 Task<Result<std::vector<bool>>> LocalReferences::stored(std::vector<core::Digest> audio) {
   auto work = [&]() -> Result<std::vector<bool>> {
     std::vector<bool> found;
+    found.reserve(audio.size());
+    if (audio.size() > kLookedUpMax) {
+      std::vector<core::Digest> all;
+      KADENZA_TRY_VOID(library_.blobs.for_each([&all](const core::Digest& file) {
+        all.push_back(file);
+        return true;
+      }));
+      std::ranges::sort(all);
+      for (const auto& digest : audio) found.push_back(std::ranges::binary_search(all, digest));
+      return found;
+    }
     for (const auto& digest : audio) {
       KADENZA_TRY(const bool has, library_.blobs.has(digest));
       found.push_back(has);
@@ -297,17 +309,12 @@ Task<Result<FileReferences::Listing>> LocalReferences::inventory() {
                        // it
   auto work = [this]() -> Result<Listing> {
     Listing listing;
-    for (std::optional<core::SongId> after;;) {
-      KADENZA_TRY(const auto page, library_.records.songs(after, kListedPerPage, [](const core::SongId&) {}));
-      for (const auto& song : page) {
-        const auto found = state(song.audio);
-        if (found == blobs::ReferenceState::kNone) continue;
-        auto& list = found == blobs::ReferenceState::kAvailable ? listing.available : listing.unavailable;
-        list.push_back(copy_fingerprint(song));
-      }
-      if (page.size() < kListedPerPage) break;
-      after = page.back().id;
-    }
+    KADENZA_TRY_VOID(library_.records.for_each_file([&](const core::Song& song) {
+      const auto found = state(song.audio);
+      if (found == blobs::ReferenceState::kNone) return;
+      auto& list = found == blobs::ReferenceState::kAvailable ? listing.available : listing.unavailable;
+      list.push_back(copy_fingerprint(song));
+    }));
     std::ranges::sort(listing.available);
     std::ranges::sort(listing.unavailable);
     return listing;

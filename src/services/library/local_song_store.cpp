@@ -219,22 +219,16 @@ core::Task<Result<Inventory>> LocalSongStore::inventory() {
 
 /// Records first, because a song's file is in place before its record.
 Result<Inventory> LocalSongStore::inventory_now() {
-  constexpr std::size_t kRecordsPerPage = 2000;
   library_.blobs.disk()->probe(blobs::Disk::Probe::kLook);
   std::unique_lock lock(mutex_);
   const auto corrupt = corrupt_;
   lock.unlock();
   std::vector<std::pair<core::Digest, std::uint64_t>> recorded;
   std::set<core::Digest> corrupt_files;  // a song and its holds share one
-  for (std::optional<core::SongId> after;;) {
-    KADENZA_TRY(const auto page, library_.records.songs(after, kRecordsPerPage, [](const core::SongId&) {}));
-    for (const auto& song : page) {
-      if (corrupt.contains(song.id)) corrupt_files.insert(song.audio);
-      recorded.emplace_back(song.audio, copy_fingerprint(song));
-    }
-    if (page.size() < kRecordsPerPage) break;
-    after = page.back().id;
-  }
+  KADENZA_TRY_VOID(library_.records.for_each_file([&](const core::Song& song) {
+    if (corrupt.contains(song.id)) corrupt_files.insert(song.audio);
+    recorded.emplace_back(song.audio, copy_fingerprint(song));
+  }));
   std::erase_if(recorded, [&](const auto& copy) { return corrupt_files.contains(copy.first); });
   std::ranges::sort(recorded);
   Inventory found;
@@ -273,15 +267,18 @@ core::Task<bool> LocalSongStore::adopt(core::SongRecord record) {
   auto work = [this, record = std::move(record)] {
     const auto& song = record.song;
     const bool in_place = library_.folder_files.is_in_place(song.audio);
+    if (!in_place && !library_.blobs.contains(song.audio)) return false;
     const bool is_hold = core::Hold::of(song).has_value();
+    if (is_hold) library_.analyser.note_arrival();  // the backup waits for holds, and not for loudness
     std::optional<BlobReferences::Pin> cover_pin;
     if (song.cover) cover_pin.emplace(library_.references, *song.cover);
-    const auto held = library_.record(song.id);
-    // Another version of the record, for the file that is referenced already.
-    if (in_place && held && (*held)->song.audio == song.audio && (*held)->song.cover == song.cover)
-      return library_.writer.store({song, (*held)->chunks, {}}, OnConflict::kMerge).has_value();
-    if (in_place ? !is_hold || !formats::has_all_chunks(record)
-                 : !library_.blobs.contains(song.audio) || library_.references.is_arriving(song.audio))
+    if (in_place) {
+      const auto held = library_.record(song.id);
+      // Another version of the record, for the file that is referenced already.
+      if (held && (*held)->song.audio == song.audio && (*held)->song.cover == song.cover)
+        return library_.writer.store({song, (*held)->chunks, {}}, OnConflict::kMerge).has_value();
+    }
+    if (in_place ? !is_hold || !formats::has_all_chunks(record) : library_.references.is_arriving(song.audio))
       return false;
     if (song.cover && !library_.blobs.read_all(*song.cover, kCoverBytesMax)) return false;
     if (in_place) return library_.writer.store(record, OnConflict::kMerge).has_value();

@@ -20,6 +20,7 @@
 #include "services/library/editing/filed_upload.hpp"
 #include "services/library/file_references.hpp"
 #include "services/library/holds/folder_holds.hpp"
+#include "services/library/holds/held_copy_counter.hpp"
 
 namespace kadenza::services::library {
 namespace {
@@ -344,6 +345,7 @@ class FolderSongs final : public InPlaceSongs {
     std::vector<NodeInventory> others;
     Backup backup;
     if (const auto* cluster = node_->cluster()) {
+      co_await references().recheck();
       others = co_await list_nodes_();
       std::erase_if(others,
                     [self = cluster->self()](const NodeInventory& other) { return other.node.id == self; });
@@ -360,11 +362,7 @@ class FolderSongs final : public InPlaceSongs {
       KADENZA_CO_TRY_VOID(co_await count_song_copies(page, others, backup));
       rest = rest.subspan(page.size());
     }
-    for (std::span<const FileSong> rest(files); !rest.empty();) {
-      const auto page = rest.first(std::min(rest.size(), kBackupRowsAtOnce));
-      KADENZA_CO_TRY_VOID(co_await count_held_copies(node_->editing(), folder, page, others, backup));
-      rest = rest.subspan(page.size());
-    }
+    KADENZA_CO_TRY(backup.files, co_await held_copies_.count(std::move(folder), files, others));
     co_return backup;
   }
 
@@ -464,6 +462,7 @@ class FolderSongs final : public InPlaceSongs {
 
   const std::shared_ptr<WithoutQuorum> node_;
   const ListNodes list_nodes_;
+  HeldCopyCounter held_copies_{node_->editing()};
 };
 
 }  // namespace

@@ -4,12 +4,10 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <utility>
 
 #include "core/sha256.hpp"
-#include "services/library/copy_count.hpp"
 #include "services/library/file_references.hpp"
 #include "services/library/holds/alternates.hpp"
 
@@ -56,22 +54,6 @@ Task<Result<void>> store_hold(const Editing& editing, Song hold, FolderFile file
   const std::optional<core::Image> no_cover;
   KADENZA_CO_TRY_VOID(co_await opened->commit(std::move(record), no_cover, OnConflict::kMerge, deadline));
   co_return Result<void>();
-}
-
-/// Finds a row by which the file can be read. `here`: this node can read the bytes.
-Task<void> find_readable(const Editing& editing, std::span<const Song> rows, bool here,
-                         std::span<const NodeInventory> others, Backup::File& state) {
-  for (const Song& row : rows) {
-    const auto count = count_copies(row, others);
-    bool readable = count.readable() > 0;
-    if (!readable && here) {
-      const auto record = co_await editing.songs.record(row.id);
-      readable = record && (*record)->song.audio == row.audio;
-    }
-    if (!readable) continue;
-    state.readable_as = row.id;
-    co_return;
-  }
 }
 
 }  // namespace
@@ -152,42 +134,6 @@ Task<Result<std::vector<FileSong>>> active_holds_of(const Editing& editing, std:
     }
   }
   co_return files;
-}
-
-Task<Result<void>> count_held_copies(const Editing& editing, std::string folder,
-                                     std::span<const FileSong> files, std::span<const NodeInventory> others,
-                                     Backup& backup) {
-  auto& references = *editing.songs.references();
-  std::vector<core::SongId> ids;
-  std::vector<core::Digest> hashes;
-  for (const FileSong& file : files) {
-    ids.push_back(core::Hold{file.id, folder}.id(file.audio));
-    hashes.push_back(file.audio);
-  }
-  KADENZA_CO_TRY(const auto holds, co_await editing.rows.rows(ids));
-  KADENZA_CO_TRY(const auto stored, co_await references.stored(hashes));
-  std::map<core::SongId, const Song*> by_id;
-  for (const Song& hold : holds) by_id.emplace(hold.id, &hold);
-  for (std::size_t i = 0; i < files.size(); ++i) {
-    auto& state = backup.files.emplace_back();
-    state.stored_here = stored[i];
-    const bool here = stored[i] || references.state(hashes[i]) == blobs::ReferenceState::kAvailable;
-    if (const auto hold = by_id.find(ids[i]); hold != by_id.end() && core::is_active_hold(*hold->second)) {
-      state.held = true;
-      const auto count = count_copies(*hold->second, others);
-      for (const std::size_t node : count.stored) state.copies += others[node].node.stores ? 1 : 0;
-      const std::span<const Song> own(hold->second, 1);
-      co_await find_readable(editing, own, here, others, state);
-    }
-    if (state.readable_as) continue;
-    const auto query = RowQuery::of(RowQuery::By::kAudio, hashes[i]);
-    KADENZA_CO_TRY(auto rows, co_await editing.rows.find(query));
-    // Replicas keep the song's earlier file under its id until they have copied the later one.
-    rows.push_back({.id = files[i].id, .audio = hashes[i]});
-    rows.push_back({.id = ids[i], .audio = hashes[i]});  // a new node may not have the hold's row yet
-    co_await find_readable(editing, rows, here, others, state);
-  }
-  co_return Result<void>();
 }
 
 }  // namespace kadenza::services::library

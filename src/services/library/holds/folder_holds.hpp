@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
-#include <span>
 #include <string>
 #include <vector>
 
 #include "services/library/editing/editing.hpp"
-#include "services/library/health_check.hpp"
 #include "services/library/in_place.hpp"
 
 /// The holds of library folders, as InPlaceSongs describes them. They are committed on this node alone, and
@@ -21,10 +19,5 @@ core::Task<core::Result<void>> release_hold(const Editing& editing, std::string 
 core::Task<core::Result<void>> release_holds(const Editing& editing, std::string folder,
                                              core::Release release, bool own);
 core::Task<core::Result<std::vector<FileSong>>> active_holds_of(const Editing& editing, std::string folder);
-
-/// Appends the state of each file to `backup`. `others` are the inventories of the other nodes.
-core::Task<core::Result<void>> count_held_copies(const Editing& editing, std::string folder,
-                                                 std::span<const FileSong> files,
-                                                 std::span<const NodeInventory> others, Backup& backup);
 
 }  // namespace kadenza::services::library

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <map>
+#include <mutex>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "services/library/editing/editing.hpp"
+#include "services/library/health_check.hpp"
+#include "services/library/in_place.hpp"
+
+namespace kadenza::services::library {
+
+/// Counts the copies of a folder's files, for InPlaceSongs::backup(). Copies are counted anew each time.
+/// Reading the holds' rows would take most of that time, so which of them are active is remembered until the
+/// catalogue or the folder's files change. Thread-safe; `editing` outlives it.
+class HeldCopyCounter {
+ public:
+  explicit HeldCopyCounter(const Editing& editing) : editing_(editing) {}
+
+  /// In the order of `files`. Fails if this node cannot read its catalogue or its store.
+  core::Task<core::Result<std::vector<Backup::File>>> count(std::string folder,
+                                                            std::span<const FileSong> files,
+                                                            std::span<const NodeInventory> others);
+
+ private:
+  struct Remembered {
+    core::Digest inputs;  ///< of the catalogue's sequence number and the holds' ids
+    std::vector<bool> active;
+  };
+
+  core::Task<core::Result<std::vector<bool>>> are_active(std::string folder,
+                                                         std::span<const core::SongId> holds);
+
+  const Editing& editing_;
+  std::mutex mutex_;                              // guards the one below
+  std::map<std::string, Remembered> remembered_;  ///< by folder
+};
+
+}  // namespace kadenza::services::library
