@@ -55,7 +55,7 @@ constexpr std::array<std::string_view, kColumnCount> kHeaders{
     " isrc ",
     " addedat ",
     " uts dateuts listenedat playedat timestamp utctime ",
-    " date ",
+    " utctime date ",
     " playlistname playlist ",
     " type ",
 };
@@ -313,7 +313,8 @@ class SongTable {
     auto entry = entry_of(cells);
     if ((entry.kind == ItemKind::kArtist ? entry.artist : entry.title).empty()) return {};
     // A "Date" in any form but Last.fm's may be that of the release.
-    const auto time = lists_plays ? time_in_cell(cells[kPlayedAt]) : lastfm_time(cells[kDate]);
+    auto time = time_in_cell(cells[kPlayedAt]);
+    if (!time) time = lastfm_time(cells[kDate]);
     const bool starred = entry.starred || liked_;
     if (lists_plays && !time && !starred) {
       ++untimed_;
