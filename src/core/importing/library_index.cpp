@@ -362,7 +362,9 @@ Found LibraryIndex::by_names(const Track& track, const Facts& wanted) const {
     if (retitled.id || of_artist.empty()) return retitled;
     for (const auto row : of_artist) {
       const auto one = fit(wanted, row);
-      if (!track.is_file() && !one.plain_album && !one.contradicts(track)) likely.push_back(row);
+      const bool other_concert = (wanted.versions & versions_in("live")) != 0;
+      if (!track.is_file() && !one.plain_album && !other_concert && !one.contradicts(track))
+        likely.push_back(row);
     }
   }
   auto found = best_of(wanted, likely);

@@ -92,6 +92,7 @@ TEST_F(ImportMatching, DoesNotTakeALiveAlbumsSongForTheOriginal) {
   EXPECT_EQ(find(wanted("Rust - Remastered 2009", "The Gulls")), "?");
   EXPECT_EQ(find(wanted("Rust", "The Gulls", "Studio", 180)), "?");
   EXPECT_EQ(find(wanted("Rust", "The Gulls", "Live at Leeds")), "concert");
+  EXPECT_EQ(find(wanted("Rust", "The Gulls", "Live in Lima")), "?");
   EXPECT_EQ(find(wanted("Rust", "The Gulls", "The Live Box", 180)), "concert");
   for (const char* album : {"One Night Only [Live]", "For You Live", "Live: My Way"})
     EXPECT_EQ(find(wanted("Ferry", "Heron", album)), "?") << album;

@@ -182,8 +182,9 @@ TEST(ImportReaders, TakeThePlaysOfLastFmAndListenBrainz) {
   const std::string listen = R"({"listened_at":1612096440.000000,"recording_msid":"m",)"
                              R"("track_metadata":{"artist_name":"Heron","track_name":"Pier"}})";
   for (const auto& file :
-       Labels{"Heron,Gravel,Pier,31 Jan 2021 12:34\n", "uts,utc_time,artist,track\n1.61E+09,31 Jan 2021 12:34,Heron,Pier\n", "uts,utc_time,artist,track\n1612096440,,Heron,Pier\n",
-              listen, '[' + listen + ']'}) {
+       Labels{"Heron,Gravel,Pier,31 Jan 2021 12:34\n",
+              "uts,utc_time,artist,track\n1.61E+09,31 Jan 2021 12:34,Heron,Pier\n",
+              "uts,utc_time,artist,track\n1612096440,,Heron,Pier\n", listen, '[' + listen + ']'}) {
     const auto history = read_history(file, "").value();
     EXPECT_EQ(history.entries().at(0).label(), "Heron - Pier");
     EXPECT_EQ(history.entries().at(0).plays, std::vector{*parse_time("2021-01-31 12:34")}) << file;
