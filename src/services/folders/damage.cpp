@@ -2,12 +2,18 @@
 #include "services/folders/damage.hpp"
 
 #include <algorithm>
+#include <array>
+#include <cerrno>
 #include <chrono>
 #include <cstddef>
+#include <string_view>
 #include <utility>
 #include <vector>
 
+#include "core/amendments.hpp"
 #include "core/blocking.hpp"
+#include "core/file_system.hpp"
+#include "core/ingest/name_rules.hpp"
 #include "core/ingest/text.hpp"
 #include "core/log.hpp"
 #include "services/folders/backup_rules.hpp"
@@ -53,6 +59,89 @@ bool have_same_size_and_time(const core::ingest::FileStamp& a, const core::inges
   return a.size == b.size && a.modified_ns == b.modified_ns;
 }
 
+bool is_read_error(const std::optional<Damage>& damage) {
+  return damage && damage->hash == core::Digest{};
+}
+
+/// For a file whose bytes changed, but not its audio.
+Task<bool> has_rotten_tags(const FolderState& folder, const KnownFile& good, const SeenFile& file,
+                           library::InPlaceFile& opened) {
+  if (!have_same_size_and_time(good.stamp, file.stamp)) co_return false;
+  const auto examined = co_await examine_audio(folder.context, opened);
+  const auto cover = examined ? examined->record.song.cover : std::nullopt;
+  const core::TagPrint& was = good.songs.front().tags;
+  if (cover && !is_cue_image(good) && !was.has(core::kCoverField, "") &&
+      !was.has(core::kCoverField, cover->text()))
+    co_return true;
+  if (good.stamp != file.stamp) co_return false;
+  auto has_change_times = [&] {
+    const auto disk = core::file_system_of(folder.absolute(file.path));
+    return !disk.lacks_permissions() && (disk.reports_all_changes() || disk.type.starts_with("nfs"));
+  };
+  co_return co_await core::run_on(folder.context.disk, std::move(has_change_times));
+}
+
+/// Blocking. For a file without songs, which may well shrink in an edit: a picture or PDF has lost its end
+/// marker, audio has lost more than its tags are likely to take, or one of them or a CUE sheet is empty.
+bool is_cut_short(const std::string& path, std::uint64_t size, std::uint64_t good_size) {
+  struct Format {
+    std::string_view extension, start, end;
+  };
+  constexpr std::array<Format, 4> kFormats{{{".jpeg", "\xFF\xD8", "\xFF\xD9"},
+                                            {".jpg", "\xFF\xD8", "\xFF\xD9"},
+                                            {".pdf", "%PDF", "%%EOF"},
+                                            {".png", "\x89PNG", "IEND"}}};
+  constexpr std::uint64_t kTagBytes = 16U << 10U, kEndBytes = 1024;
+  if (size >= good_size) return false;
+  if (has_audio_name(path)) return size == 0 || good_size - size > std::max(kTagBytes, good_size / 10);
+  const auto extension = core::ingest::lower_extension(path);
+  const auto* format = std::ranges::find(kFormats, std::string_view(extension), &Format::extension);
+  if (format == kFormats.end()) return size == 0 && extension == ".cue";
+  if (size == 0) return true;
+  const auto length = std::min(size, kEndBytes);
+  const std::array<core::ByteRange, 2> ranges{{{0, length}, {size - length, length}}};
+  const auto ends = read_ranges(path, ranges);
+  if (!ends) return false;
+  const std::string head(ends->front().begin(), ends->front().end()),
+      tail(ends->back().begin(), ends->back().end());
+  return head.starts_with(format->start) && !tail.contains(format->end);
+}
+
+/// Blocking. Whether a picture, PDF or text begins with zeros or noise, as after a crash or ransomware.
+bool is_scrambled(const std::string& path, std::uint64_t size) {
+  constexpr auto kExtensions = std::to_array<std::string_view>(
+      {".cue", ".jpeg", ".jpg", ".log", ".lrc", ".m3u", ".m3u8", ".pdf", ".png", ".txt", ".webp"});
+  // A picture often has the extension of another format. The last two are UTF-16.
+  constexpr auto kSignatures =
+      std::to_array<std::string_view>({"\xFF\xD8", "\x89PNG", "GIF8", "RIFF", "BM", "\xFF\xFE", "\xFE\xFF"});
+  constexpr std::uint64_t kStartBytes = 1024;
+  constexpr int kBytesPerControl = 25;  // noise has one in twelve
+  if (std::ranges::count(kExtensions, core::ingest::lower_extension(path)) == 0) return false;
+  const std::array<core::ByteRange, 1> range{{{0, std::min(size, kStartBytes)}}};
+  const auto start = read_ranges(path, range);
+  if (!start) return false;
+  const std::string head(start->front().begin(), start->front().end());
+  const auto begins_it = [&head](std::string_view signature) { return head.starts_with(signature); };
+  if (std::ranges::any_of(kSignatures, begins_it) || head.contains("%PDF") || head.contains("ftyp"))
+    return false;
+  const auto is_control = [](unsigned char c) { return c < '\t' || (c > '\r' && c < 0x1A); };
+  return std::ranges::count_if(head, is_control) * kBytesPerControl > std::ssize(head);
+}
+
+Task<std::optional<Damage::Kind>> compare_plain(const FolderState& folder, const KnownFile& good,
+                                                const SeenFile& file) {
+  // An edit of a rotten file may still have the rot.
+  const bool was_rotten = good.suspect && good.suspect->kind == Damage::Kind::kSameTime;
+  if (was_rotten || have_same_size_and_time(good.stamp, file.stamp)) co_return Damage::Kind::kSameTime;
+  auto check = [&]() -> std::optional<Damage::Kind> {
+    const auto path = folder.absolute(file.path);
+    if (is_cut_short(path, file.stamp.size, good.stamp.size)) return Damage::Kind::kShorter;
+    if (is_scrambled(path, file.stamp.size)) return Damage::Kind::kUnparsable;
+    return std::nullopt;
+  };
+  co_return co_await core::run_on(folder.context.disk, std::move(check));
+}
+
 void admit(FolderState& folder, const std::string& path, Damage damage, bool stays_flagged) {
   damage.has_good_copy = !stays_flagged;
   folder.admitted[path] = damage;
@@ -62,17 +151,30 @@ void admit(FolderState& folder, const std::string& path, Damage damage, bool sta
 }  // namespace
 
 core::Message damage_reason(const Damage& damage) {
+  if (is_read_error(damage))
+    return core::message("folder_damage_read_error", "its disk reports a read error");
   switch (damage.kind) {
     case Damage::Kind::kUnparsable:
-      return core::message("folder_damage_unparsable", "it is no longer valid audio");
+      return core::message("folder_damage_unparsable", "it is no longer a valid file of its type");
     case Damage::Kind::kUndecodable:
       return core::message("folder_damage_undecodable", "its audio no longer decodes correctly");
     case Damage::Kind::kShorter:
-      return core::message("folder_damage_shorter", "its audio has become shorter");
+      return core::message("folder_damage_shorter", "it has been cut short");
     case Damage::Kind::kSameTime:
       break;
   }
   return core::message("folder_damage_same_time", "its content changed, but its modification time did not");
+}
+
+void note_read_error(FolderState& folder, const SeenFile& file, const core::Error& error) {
+  if (error.detail.id() != "stored_file_unreadable" &&
+      error.detail != read_failure(folder.absolute(file.path), EIO))
+    return;
+  const KnownFile* known = folder.list->known().find(file.path);
+  if (known == nullptr || known->deleted || known->suspect || !held_file(*known)) return;
+  KnownFile entry = *known;
+  entry.suspect = Damage{.stamp = file.stamp};
+  folder.list->put(file.path, std::move(entry));
 }
 
 DamageCheck::DamageCheck(const core::ingest::KnownFiles& known, const Walk& walk) {
@@ -97,6 +199,40 @@ DamageCheck::DamageCheck(const core::ingest::KnownFiles& known, const Walk& walk
   }
 }
 
+/// A move from another disk may have been cut short.
+Task<const KnownFile*> DamageCheck::longer_namesake(FolderState& folder, const SeenFile& file,
+                                                    library::InPlaceFile& opened) const {
+  const core::TagOverrides none;
+  const auto examined = co_await opened.examine(none, folder.context.clock.now() + kFileTimeout);
+  if (!examined) co_return nullptr;
+  const core::Tags& tags = examined->record.song.tags;
+  const std::string name(core::ingest::name_of(file.path));
+  for (auto gone = gone_.lower_bound({name, file.stamp.size + 1, 0});
+       gone != gone_.end() && std::get<0>(gone->first) == name; ++gone) {
+    const KnownFile* entry = folder.list->known().find(gone->second);
+    if (entry == nullptr || entry->songs.size() != 1) continue;
+    const core::TagPrint& was = entry->songs.front().tags;
+    if (was.has("title", tags.title) && was.has("artist", tags.artist) && was.has("album", tags.album))
+      co_return entry;
+  }
+  co_return nullptr;
+}
+
+/// A copy of a FLAC takes over when its original is deleted, and nothing has decoded it so far.
+std::optional<KnownFile> DamageCheck::deleted_original(const core::ingest::KnownFiles& known,
+                                                       const std::string& path,
+                                                       const core::Digest& hash) const {
+  const KnownFile* copy = known.find(path);
+  if (copy == nullptr || copy->suspect || copy->songs.empty() || is_cue_image(*copy)) return std::nullopt;
+  const core::FileIdentity& own = copy->songs.front();
+  const auto gone = gone_streams_.find(own.stream);
+  if (own.file != hash || !is_only_stated(own.stream) || gone == gone_streams_.end()) return std::nullopt;
+  const KnownFile* original = known.find(gone->second);
+  if (original == nullptr || original->songs.empty() || original->songs.front().song != own.song)
+    return std::nullopt;
+  return *original;
+}
+
 Task<std::optional<KnownFile>> DamageCheck::earlier_version(FolderState& folder, const SeenFile& file,
                                                             library::InPlaceFile& opened) const {
   const auto& known = folder.list->known();
@@ -117,6 +253,7 @@ Task<std::optional<KnownFile>> DamageCheck::earlier_version(FolderState& folder,
     const auto examined = co_await examine_audio(folder.context, opened);
     const auto stream = examined ? examined->record.song.stream : std::nullopt;
     if (stream && gone_streams_.contains(*stream)) entry = known.find(gone_streams_.at(*stream));
+    if (examined && entry == nullptr) entry = co_await longer_namesake(folder, file, opened);
   }
   if (entry == nullptr) co_return std::nullopt;
   co_return *entry;
@@ -160,20 +297,24 @@ Task<Result<DamageCheck::Checked>> DamageCheck::open(FolderState& folder, SeenFi
                                                                 context.clock.now() + kFileTimeout));
   const auto hash = checked.opened->audio();
   const auto admitted = folder.admitted.find(file.path);
-  if (song_files_.contains(hash) || (admitted != folder.admitted.end() && admitted->second.hash == hash))
-    co_return checked;
-  auto good = co_await earlier_version(folder, file, *checked.opened);
+  if (admitted != folder.admitted.end() && admitted->second.hash == hash) co_return checked;
+  auto good = deleted_original(folder.list->known(), file.path, hash);
+  if (!good && !song_files_.contains(hash)) good = co_await earlier_version(folder, file, *checked.opened);
   const auto held = good ? held_file(*good) : std::nullopt;
   if (!held || held->audio == hash || (good->suspect && !good->suspect->has_good_copy)) co_return checked;
 
+  if (is_read_error(good->suspect)) good->suspect.reset();
   Kind kind;
   if (good->suspect && good->suspect->hash == hash) {
     kind = good->suspect->kind;
   } else if (!good->songs.empty()) {
     KADENZA_CO_TRY(kind, co_await compare_audio(context, *good, file, *checked.opened));
-  } else if (!plain_files_.contains(hash) &&
-             (good->suspect || have_same_size_and_time(good->stamp, file.stamp))) {
-    kind = Damage::Kind::kSameTime;
+    if (!kind) {
+      const bool is_rotten = co_await has_rotten_tags(folder, *good, file, *checked.opened);
+      if (is_rotten) kind = Damage::Kind::kSameTime;
+    }
+  } else if (!plain_files_.contains(hash)) {
+    kind = co_await compare_plain(folder, *good, file);
   }
   if (!kind) co_return checked;
   auto look = [&] { return stamp_of(folder.absolute(file.path)); };
@@ -208,7 +349,8 @@ Task<Result<void>> confirm_suspects(FolderState& folder) {
     good.push_back(*held);
   };
   for (const auto& [path, file] : folder.list->known().files()) {
-    if (file.deleted || !file.suspect || !file.suspect->has_good_copy) continue;
+    if (file.deleted || !file.suspect || !file.suspect->has_good_copy || is_read_error(file.suspect))
+      continue;
     suspects.emplace(path, file);
     note(path, file);
   }
@@ -234,6 +376,7 @@ std::uint64_t accept_changes(FolderState& folder, const std::string& path) {
   for (const auto& [listed, file] : folder.list->known().files()) {
     if (file.deleted || (!file.suspect && !folder.postponed.contains(listed)) || !is_within(listed, scope))
       continue;
+    if (is_read_error(file.suspect)) continue;
     if (file.suspect) admit(folder, listed, *file.suspect, false);
     folder.hurried.insert(listed);
     ++count;

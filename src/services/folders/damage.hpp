@@ -15,13 +15,20 @@
 /// Tells damage from edits, so that damage never replaces a good copy. On the context's strand.
 ///
 /// A song's file is *suspect* if it no longer parses, or if its audio changed and it now fails to decode, is
-/// shorter, or kept its modification time. Any other file is suspect if its bytes changed under the same size
-/// and time. The entry then goes on describing the good version, and KnownFile::suspect the file on disk; the
+/// shorter, or kept its modification time. Taggers can keep size and time, so a change outside the audio is
+/// suspect only if it kept both and either altered the cover or left the change time alone. Any other file is
+/// suspect if its bytes changed under the same size and time, or if it was cut short or scrambled.
+///
+/// The entry then goes on describing the good version, and KnownFile::suspect the file on disk; the
 /// folder holds both. That ends when the good audio is back, when the owner accepts the change, or when it
 /// turns out that no node has the good version. The last two go through FolderState::admitted.
 namespace kadenza::services::folders {
 
 core::Message damage_reason(const core::ingest::Damage& damage);
+
+/// Makes a listed file suspect if `error` is an I/O error, which is how Btrfs, ZFS and bad sectors report
+/// rot. Such damage has no hash. It may pass, so the file keeps its references, and scans keep trying it.
+void note_read_error(FolderState& folder, const SeenFile& file, const core::Error& error);
 
 /// Compares the files of one scan with what the list had before it, also across renames.
 class DamageCheck {
@@ -43,6 +50,11 @@ class DamageCheck {
   core::Task<std::optional<core::ingest::KnownFile>> earlier_version(FolderState& folder,
                                                                      const SeenFile& file,
                                                                      library::InPlaceFile& opened) const;
+  core::Task<const core::ingest::KnownFile*> longer_namesake(FolderState& folder, const SeenFile& file,
+                                                             library::InPlaceFile& opened) const;
+  std::optional<core::ingest::KnownFile> deleted_original(const core::ingest::KnownFiles& known,
+                                                          const std::string& path,
+                                                          const core::Digest& hash) const;
   core::Task<core::Result<Kind>> compare_audio(const Context& context, const core::ingest::KnownFile& good,
                                                const SeenFile& file, library::InPlaceFile& opened) const;
 

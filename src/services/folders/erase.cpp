@@ -21,6 +21,7 @@
 #include "services/folders/file_reader.hpp"
 #include "services/folders/held_files.hpp"
 #include "services/folders/scan_progress.hpp"
+#include "services/folders/skipped_files.hpp"
 
 namespace kadenza::services::folders {
 namespace {
@@ -29,8 +30,6 @@ using core::Result;
 using core::Task;
 using core::ingest::KnownFile;
 
-/// The hashes of the files that were erased last, as keys.
-constexpr const char* kErasedDocument = "erased-files";
 constexpr std::size_t kErasedRememberedMax = 4000;
 constexpr auto kEvictionPeriod = std::chrono::minutes(5);
 

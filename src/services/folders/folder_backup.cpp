@@ -49,8 +49,9 @@ void add_backup_entry(const std::string& path, const KnownFile& known, const Bac
   if (is_displaced(path) || (query.suspect && (known.deleted || !known.suspect)) ||
       (has_gap && known.deleted && !held))
     return;
-  BackupFile file{path, known.stamp.modified_ns, held.value_or(library::FileSong{{}, {}, known.stamp.size}),
-                  known.deleted};
+  // To the command, a time of zero is unknown.
+  BackupFile file{path, std::max<std::uint64_t>(known.stamp.modified_ns, 1),
+                  held.value_or(library::FileSong{{}, {}, known.stamp.size}), known.deleted};
   if (query.suspect && !known.suspect->has_good_copy) {
     file.unavailable =
         core::message("folder_repair_no_copy",
@@ -174,6 +175,18 @@ Task<Result<void>> locate_files(const Context& context, std::string folder, Back
   co_return Result<void>();
 }
 
+/// A file may be damaged before its last retag was copied. The version before that has the same audio.
+void repair_with_earlier_tags(const core::ingest::KnownFiles& known, BackupListing& listing) {
+  for (BackupFile& file : listing.files) {
+    const KnownFile* entry = file.other_rip ? known.find(file.path) : nullptr;
+    if (entry == nullptr || entry->songs.empty() || file.other_rip->stream != entry->songs.front().stream)
+      continue;
+    file.stored = {file.other_rip->id, file.other_rip->audio, file.other_rip->size};
+    file.modified_ns = 0;
+    file.unavailable.reset();
+  }
+}
+
 }  // namespace
 
 Task<Result<BackupListing>> list_backup(const Context& context, SharedFileList& list, BackupQuery query) {
@@ -186,12 +199,18 @@ Task<Result<BackupListing>> list_backup(const Context& context, SharedFileList& 
     listing.complete = then.complete;
   } else {
     if (!query.suspect) KADENZA_CO_TRY_VOID(co_await add_unlisted_holds(context, list, listing, wanted));
-    for (const auto& entry : list->known().files())
-      add_backup_entry(entry.first, entry.second, query, listing, wanted);
+    const auto& files = list->known().files();
+    for (const auto& [path, file] : files) {
+      // A deleted file must not keep a directory of its name from being restored.
+      const auto below = file.deleted ? files.lower_bound(path + '/') : files.end();
+      const bool is_in_the_way = below != files.end() && below->first.starts_with(path + '/');
+      add_backup_entry(is_in_the_way ? path + ".deleted" : path, file, query, listing, wanted);
+    }
     listing.complete = list.is_complete();
   }
   if (!wanted.empty())
     KADENZA_CO_TRY_VOID(co_await locate_files(context, list->id(), listing, wanted, query.at.has_value()));
+  if (query.suspect) repair_with_earlier_tags(list->known(), listing);
   KADENZA_CO_TRY(listing.left_out,
                  co_await file_lists::left_out(context.documents, list->id(), context.deadline()));
   std::ranges::sort(listing.files, {}, &BackupFile::path);

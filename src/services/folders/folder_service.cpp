@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <chrono>
+#include <map>
 #include <set>
 #include <system_error>
 #include <utility>
@@ -18,6 +19,7 @@
 #include "core/song_editor.hpp"
 #include "core/trash.hpp"
 #include "services/folders/access_advice.hpp"
+#include "services/folders/backup_rules.hpp"
 #include "services/folders/damage.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/held_files.hpp"
@@ -58,6 +60,15 @@ std::unexpected<core::Error> unknown_folder(const std::string& selector) {
   return core::fail(Errc::kNotFound,
                     core::message("folder_unknown",
                                   "There is no library folder “{}”. See “kadenza folder list”.", selector));
+}
+
+/// Options die with a folder's node, but its list shows whether it had --all-files.
+bool needs_all_files(const core::ingest::KnownFiles& known) {
+  FolderSettings usual;
+  usual.companions = true;
+  return std::ranges::any_of(known.files(), [&usual](const auto& entry) {
+    return !entry.second.deleted && !is_backed_up(usual, {entry.first, entry.second.stamp}, true);
+  });
 }
 
 Result<void> check_readable(const AddRequest& request) {
@@ -265,6 +276,7 @@ Task<Result<FolderSettings>> FolderService::settings_for(AddRequest request) {
     }
     KADENZA_CO_TRY(const auto found, co_await find(request.id, true));
     if (!found.list->is_complete()) co_return incomplete_list();
+    if (settings.id != found.listed.id) settings.all_files = needs_all_files((*found.list)->known());
     settings.id = found.listed.id;
     settings.owner = found.listed.owner;
   }
@@ -556,6 +568,12 @@ Task<Result<Pruned>> FolderService::prune(std::string selector, bool with_copies
                         "remove” first.",
                         scanned.error().detail));
     }
+    std::map<std::string, library::FileSong> deleted;
+    for (const auto& [path, file] : (*found.list)->known().files()) {
+      if (const auto held = held_file(file); held && file.deleted)
+        deleted[std::string(path_of_key(path))] = *held;
+    }
+    KADENZA_CO_TRY_VOID(co_await mark_lost_files(found.local->state(), std::move(deleted)));
   }
   KADENZA_CO_TRY(auto request, co_await prune_request(found.listed.id, found.listed.owner, with_copies));
   request.whole_folder = !found.local;

@@ -114,6 +114,12 @@ class CoverageTally {
           backup_.complete ? Coverage::kPending : Coverage::kUnknown,
           core::message("folder_entry_pending", "no other node has its entry in the file list yet")};
     }
+    if (held == nullptr && !known.deleted && known.songs.empty() && held_file(known)) {
+      ++result_.retried;
+      if (reason.empty())
+        reason =
+            core::message("folder_file_needs_upgrade", "it is backed up once every node has been upgraded");
+    }
     if (!reason.empty()) file.state.reason = std::move(reason);
     if (file.suspect) name(result_.suspect, file);
     if (file.state.coverage != Coverage::kMissing) result_.bytes_needed += file.size;

@@ -13,6 +13,7 @@
 #include "core/ingest/text.hpp"
 #include "core/sha256.hpp"
 #include "core/song_editor.hpp"
+#include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/listeners/parallel.hpp"
 
@@ -172,7 +173,23 @@ std::uint64_t GroupImport::plan_hash(const std::vector<const Song*>& songs) cons
   return hash;
 }
 
+Task<bool> GroupImport::has_damaged_sidecar() {
+  for (std::size_t i = audio_; i < files_.size(); ++i) {
+    const auto* known = folder_.list->known().find(files_[i].seen.path);
+    if (known == nullptr) continue;
+    bool is_damaged = known->suspect && known->suspect->has_good_copy;
+    if (files_[i].changed) {
+      const auto checked = co_await scan_.damage.open(folder_, files_[i].seen, core::owner_key(scan_.owner));
+      is_damaged = checked && checked->suspect;
+    }
+    if (is_damaged) co_return true;
+  }
+  co_return false;
+}
+
 Task<void> GroupImport::store() {
+  // A first scan has to refer to the files, whatever the list says.
+  if (!scan_.walk.is_first()) damaged_sidecar_ = co_await has_damaged_sidecar();
   std::map<std::size_t, std::vector<const Song*>> songs;
   std::vector<std::size_t> together, in_order;
   for (const Song& song : plan_.songs) {
@@ -210,8 +227,18 @@ Task<void> GroupImport::store_file(std::size_t index, std::vector<const Song*> s
   // Also an unchanged file that is read for its new cover: it may have rotted.
   auto checked = co_await scan_.damage.open(folder_, file, core::owner_key(scan_.owner));
   Result<KnownFile> added;
+  const auto* known = folder_.list->known().find(file.path);
+  const bool keeps_songs =
+      damaged_sidecar_ && checked && known != nullptr && !known->deleted && !known->suspect &&
+      !known->songs.empty() &&
+      held_file(*known).value_or(library::FileSong()).audio == checked->opened->audio() &&
+      context_.in_place.is_referenced(checked->opened->audio());
   if (checked && checked->suspect) {
     added = *checked->suspect;
+  } else if (keeps_songs) {
+    added = *known;
+    added->stamp = file.stamp;
+    file.plan = 0;
   } else if (first.cut && (checked || checked.error().code == Errc::kTooLarge)) {
     const auto hash = checked ? std::exchange(checked->opened, nullptr)->audio() : core::Digest();
     added = co_await add_image(file, hash, std::move(songs));
@@ -362,8 +389,14 @@ Task<Result<KnownFile>> GroupImport::add_in_place(const SeenFile& file, const So
     rewritten = true;
   }
   // The owner uploaded this file before a retag. It takes the upload's place, so that it can be restored.
-  const bool was_uploaded = outcome.same_audio && outcome.song.owner == core::owner_key(scan_.owner) &&
-                            !outcome.song.source && !context_.in_place.is_referenced(outcome.song.audio);
+  bool was_uploaded = outcome.same_audio && outcome.song.owner == core::owner_key(scan_.owner) &&
+                      !outcome.song.source && !context_.in_place.is_referenced(outcome.song.audio);
+  if (was_uploaded && !outcome.song.removed && outcome.song.audio != opened.audio()) {
+    // A FLAC that has rotted since then still states the same audio.
+    const auto decoded = co_await opened.verify_audio(deadline);
+    if (!decoded && !is_lasting(decoded.error())) co_return std::unexpected(decoded.error());
+    was_uploaded = decoded.has_value();
+  }
   if ((outcome.song.missing || was_uploaded) && !outcome.song.removed &&
       outcome.song.audio != opened.audio()) {
     KADENZA_CO_TRY(outcome.song, co_await opened.replace(outcome.song.id, outcome.song.audio,

@@ -37,6 +37,7 @@ class GroupImport {
   core::Task<core::Result<core::TagOverrides>> overrides_for(const Song& song);
   core::Task<core::Result<std::optional<core::Image>>> picture(std::size_t file);
   core::Task<std::vector<core::PreviousFile>> previous_files(std::string path, core::Digest stream);
+  core::Task<bool> has_damaged_sidecar();
   std::uint64_t plan_hash(const std::vector<const Song*>& songs) const;
 
   core::Task<void> store_file(std::size_t index, std::vector<const Song*> songs);
@@ -60,6 +61,7 @@ class GroupImport {
   core::ingest::Folder input_;
   std::vector<std::size_t> sources_;  ///< for each file of `input_`, its index in `files_`
   core::ingest::FolderPlan plan_;
+  bool damaged_sidecar_ = false;  ///< the plan then does not apply to files that have kept their bytes
   core::Semaphore preparing_{1};
   std::map<std::size_t, std::optional<core::Image>> pictures_;  ///< by index in `input_`
 };

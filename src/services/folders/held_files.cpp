@@ -77,7 +77,7 @@ Task<Result<std::size_t>> hold_all_lists(const Context& context) {
 
 std::optional<library::FileSong> file_on_disk(const KnownFile& file) {
   const auto& damage = file.suspect;
-  if (!damage || !damage->has_good_copy) return held_file(file);
+  if (!damage || !damage->has_good_copy || damage->hash == core::Digest{}) return held_file(file);
   if (damage->stamp.size == 0) return std::nullopt;
   return library::FileSong{{damage->hash.bytes}, damage->hash, damage->stamp.size};
 }
@@ -139,6 +139,26 @@ Task<Result<void>> release_overwritten(FolderState& folder, std::string path, Kn
   co_return Result<void>();
 }
 
+Task<Result<void>> mark_lost_files(FolderState& folder, std::map<std::string, library::FileSong> deleted) {
+  if (deleted.empty()) co_return Result<void>();
+  const Context& context = folder.context;
+  const std::vector<library::FileSong> no_songs;
+  std::vector<library::FileSong> files;
+  files.reserve(deleted.size());
+  for (const auto& entry : deleted) files.push_back(entry.second);
+  KADENZA_CO_TRY(const auto backup,
+                 co_await context.in_place.backup(no_songs, folder.settings.id, std::move(files)));
+  std::size_t next = 0;
+  for (const auto& entry : deleted) {
+    const auto& audio = entry.second.audio;
+    if (backup.files[next++].readable_as || !backup.complete || context.in_place.is_referenced(audio))
+      continue;
+    KADENZA_CO_TRY_VOID(
+        co_await context.in_place.forget(folder.file(entry.first), audio, context.deadline()));
+  }
+  co_return Result<void>();
+}
+
 Task<Result<bool>> queue_all_holds(FolderState& folder) {
   const Context& context = folder.context;
   // If another node has forgotten the folder, its files must not leave the trash while no restore can find
@@ -153,8 +173,11 @@ Task<Result<bool>> queue_all_holds(FolderState& folder) {
         co_await file_lists::list_folder(context.documents, std::move(own), context.deadline()));
   }
   std::set<std::string> images;
+  std::map<std::string, library::FileSong> deleted;
   // Not through the folder's own list, which an unchanged folder need not have in memory.
   file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {
+    if (const auto held = held_file(file); held && file.deleted)
+      deleted[std::string(path_of_key(path))] = *held;
     if (file.deleted) return;
     queue_work(folder, path, file);
     if (!held_file(file) && !file.songs.empty() && file.gap == KnownFile::Gap::kNone) images.insert(path);
@@ -174,6 +197,7 @@ Task<Result<bool>> queue_all_holds(FolderState& folder) {
     list_file(folder, path, std::move(image), context.clock.wall_now());
   }
   KADENZA_CO_TRY_VOID(co_await folder.list.save());
+  KADENZA_CO_TRY_VOID(co_await mark_lost_files(folder, std::move(deleted)));
   co_return complete;
 }
 

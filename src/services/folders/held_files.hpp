@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -35,6 +36,11 @@ bool is_listed_elsewhere(const core::ingest::KnownFiles& known, const std::strin
 core::Task<core::Result<void>> release_overwritten(FolderState& folder, std::string path,
                                                    core::ingest::KnownFile old,
                                                    core::ingest::KnownFile successor);
+
+/// Marks as missing those of these deleted files that no node has. Deleting one does that too, but needs all
+/// nodes online, and a restart ends its retries.
+core::Task<core::Result<void>> mark_lost_files(FolderState& folder,
+                                               std::map<std::string, library::FileSong> deleted);
 
 /// Queues every present file of the saved list. False if parts of the list may be missing.
 core::Task<core::Result<bool>> queue_all_holds(FolderState& folder);

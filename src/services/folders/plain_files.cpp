@@ -140,6 +140,7 @@ Task<Result<std::vector<SeenFile>>> list_plain_files(ScanProgress& scan) {
     file.reason = damage ? damage_reason(**damage) : damage.error().detail;
     if (damage) {
       ++folder.counts.suspect;
+      scan.skipped.insert(file.path);  // a playlist keeps its entries
     } else if (const auto code = damage.error().code; code == Errc::kTooLarge) {
       list_gap(scan, file, KnownFile::Gap::kTooLarge);
       file.result = SeenFile::Result::kRefused;

@@ -136,6 +136,7 @@ class Scan : public std::enable_shared_from_this<Scan> {
   }
 
   Task<Result<void>> apply(bool full, Result<void> caught_up) {
+    KADENZA_CO_TRY_VOID(co_await withhold_erased_files(progress_));
     if (!caught_up) co_await skip_unknown_files(progress_);
     if (caught_up && !full) KADENZA_CO_TRY_VOID(co_await postpone_restless_files(progress_));
     if (full) folder_.postponed.clear();

@@ -58,6 +58,7 @@ void ScanProgress::record(SeenFile file, const core::Error& error) {
   if (is_about_the_file(error)) {
     ++folder.counts.refused;
   } else {
+    note_read_error(folder, file, error);
     failure = {error.code, core::message("folder_file_failed", "{} will be retried: {}",
                                          display_path(file.path), file.reason)};
   }

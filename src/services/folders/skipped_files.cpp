@@ -5,10 +5,14 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <utility>
 #include <vector>
 
+#include "core/ingest/text.hpp"
 #include "services/folders/coverage.hpp"
+#include "services/folders/file_reader.hpp"
+#include "services/folders/held_files.hpp"
 
 namespace kadenza::services::folders {
 namespace {
@@ -85,6 +89,39 @@ Task<void> skip_unknown_files(ScanProgress& scan) {
       scan.skipped.insert(file.seen.path);
     }
   }
+}
+
+Task<Result<void>> withhold_erased_files(ScanProgress& scan) {
+  FolderState& folder = scan.folder;
+  if (folder.settings.erased.empty()) co_return Result<void>();
+  const std::string document(kErasedDocument);
+  KADENZA_CO_TRY(const auto read,
+                 co_await folder.context.documents.read(document, folder.context.deadline()));
+  const auto& hashes = read.document.fields.entries();
+  PathSet withheld, named;
+  for (auto& directory : scan.walk.changed) {
+    for (const WalkedFile& file : directory.second) {
+      const std::string& path = file.seen.path;
+      if (!file.changed || folder.list->known().find(path) != nullptr) continue;
+      const auto was = std::ranges::find_if(folder.settings.erased, [&path](const std::string& erased) {
+        return ('/' + path + '/').contains('/' + std::string(core::ingest::name_of(erased)) + '/');
+      });
+      if (was == folder.settings.erased.end()) continue;
+      const auto hash = co_await hash_file(folder, path, file.seen.stamp);
+      const auto entry = hash ? hashes.find(hash->text()) : hashes.end();
+      if (entry == hashes.end() || !entry->second.value) continue;
+      withheld.insert(path);
+      if (!named.insert(*was).second) continue;
+      scan.walk.warnings.push_back(core::message("folder_erased_moved",
+                                                 "{} is left out, because {} was erased. Exclude the new "
+                                                 "path, or run “kadenza folder accept” on the old one.",
+                                                 display_path(folder.absolute(path)),
+                                                 display_path(folder.absolute(*was))));
+    }
+    std::erase_if(directory.second,
+                  [&withheld](const WalkedFile& file) { return withheld.contains(file.seen.path); });
+  }
+  co_return Result<void>();
 }
 
 }  // namespace kadenza::services::folders

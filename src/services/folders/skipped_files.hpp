@@ -14,4 +14,11 @@ core::Task<core::Result<void>> postpone_restless_files(ScanProgress& scan);
 /// Leaves only those whose entries and songs it has, so that they play meanwhile.
 core::Task<void> skip_unknown_files(ScanProgress& scan);
 
+/// The hashes of the files that were erased last, as keys.
+inline constexpr const char* kErasedDocument = "erased-files";
+
+/// Takes new files out of the walk, with a warning, if they have an erased name in their path and erased
+/// bytes: renaming a directory above an erased file must not publish it again.
+core::Task<core::Result<void>> withhold_erased_files(ScanProgress& scan);
+
 }  // namespace kadenza::services::folders
