@@ -8,6 +8,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "app/joining/detach.hpp"
 #include "app/machine_addresses.hpp"
 #include "app/member_probe.hpp"
 #include "app/standing.hpp"
@@ -246,7 +247,22 @@ Result<void> Cluster::build() {
     co_return co_await find_contact(id, deadline);
   };
   enrolment::add_rpc_command(*options_.control, *membership_, find_any, call, *options_.clock);
+  options_.control->add("detach", [this](const boost::json::object&) { return detach_at_next_start(); });
   return {};
+}
+
+Task<Result<boost::json::value>> Cluster::detach_at_next_start() {
+  if (!document_->is_removed(self_)) {
+    co_return fail(Errc::kConflict,
+                   core::message("detach_while_member",
+                                 "This node is still a member. First run “kadenza cluster remove” for it on "
+                                 "another node. If the others are gone for good, remove them here instead."));
+  }
+  auto request = [this] { return request_detach(options_.data); };
+  KADENZA_CO_TRY_VOID(co_await core::run_on(options_.blocking, std::move(request)));
+  boost::json::object answer;
+  answer["admins"] = admin_names();
+  co_return answer;
 }
 
 boost::json::array Cluster::admin_names() {

@@ -131,6 +131,7 @@ class Cluster {
   core::Task<void> note_contacts();
   std::vector<std::string> addresses() const;
   boost::json::array admin_names();
+  core::Task<core::Result<boost::json::value>> detach_at_next_start();
   core::Task<std::vector<distributed::kademlia::Contact>> seeds();
 
   Options options_;

@@ -53,6 +53,16 @@ bool may_store(const cluster::View& view, const core::NodeId& id) {
   return listed != nullptr ? !listed->record.no_replicas : !view.removed.contains(id);
 }
 
+CatchUpFile open_catch_up_file(const std::filesystem::path& data, const cluster::View& view,
+                               const core::NodeId& self) {
+  CatchUpFile file(data, fmt::format("{} {}", view.state.cluster.text(), self.text()));
+  const auto own = std::ranges::find(view.members, self, &cluster::Member::id);
+  // If that fails, the node waits for a neighbour as a new one does.
+  if (own != view.members.end() && !own->record.http_urls.empty() && own->record.feature_level < core::kHolds)
+    (void)file.adopt_upgraded();
+  return file;
+}
+
 }  // namespace
 
 /// In the order of construction; what is below uses what is above it.
@@ -141,8 +151,7 @@ Result<void> Music::Parts::open_member() {
   const repair::Retention::Options retention{
       .intermittent = [this, &document] { return intermittent_members(*document.view(), clock.wall_now()); },
       .has_spare_space = [this] { return has_spare_space(); }};
-  const CatchUpFile caught_up(
-      options.data, fmt::format("{} {}", document.view()->state.cluster.text(), options.self.id.text()));
+  const CatchUpFile caught_up = open_catch_up_file(options.data, *document.view(), options.self.id);
   member = std::make_unique<Member>(Member::Parts{
       .self = options.self,
       .peers = options.cluster.peers(),

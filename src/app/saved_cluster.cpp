@@ -65,6 +65,13 @@ core::Result<void> check_may_leave(const SavedDocument& document, const core::No
   const bool alone = !document || document->members.entries().size() ==
                                       document->members.entries().count(distributed::cluster::key_of(self));
   if (alone) return {};
+  if (document->members.was_removed(distributed::cluster::key_of(self))) {
+    return core::fail(
+        core::Errc::kConflict,
+        core::message(
+            "cluster_switch_after_removal",
+            "The join token is from another cluster, which this node can join once it has detached."));
+  }
   return core::fail(
       core::Errc::kConflict,
       core::message(

@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 
 #include "app/data_folder.hpp"
+#include "app/joining/detach.hpp"
 #include "app/joining/pending.hpp"
 #include "app/machine_addresses.hpp"
 #include "app/saved_cluster.hpp"
@@ -117,6 +118,7 @@ std::filesystem::path document_file(const std::filesystem::path& data) {
 Result<enrolment::Standing> take_standing(const interface::NetworkOptions& options,
                                           const std::filesystem::path& data, const core::Clock& clock,
                                           const std::function<Result<LibraryContents>()>& contents) {
+  KADENZA_TRY_VOID(detach_if_requested(data, clock.wall_now()));
   KADENZA_TRY(const auto saved, read_saved_document(data));
   if (!options.join) KADENZA_TRY_VOID(check_not_joining(data));
   asio::io_context io;

@@ -236,6 +236,8 @@ Task<Result<core::SearchResults>> DistributedLibrary::search(core::SearchRequest
 }
 Task<Result<core::Page<core::Song>>> DistributedLibrary::songs(core::SongListRequest request,
                                                                core::Deadline deadline) {
+  // Usually empty, and only a supplement to the lists of artists and albums, which would fail with it.
+  if (request.without_album && !catch_up_.is_filling()) return local_.songs(std::move(request), deadline);
   return when_caught_up<core::Page<core::Song>>(
       catch_up_, deadline,
       [this, request = std::move(request), deadline] { return local_.songs(request, deadline); });

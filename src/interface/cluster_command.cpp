@@ -63,9 +63,14 @@ bool names_loopback(const json::value& address) {
   return parsed && parsed->is_loopback();
 }
 
-void print_remaining_access(const json::value& removal, Console& console) {
+std::string admins_in(const json::value& answer) {
   std::vector<std::string> admins;
-  for (const json::value& name : list_of(removal, "admins")) admins.push_back(printable(name.as_string()));
+  for (const json::value& name : list_of(answer, "admins")) admins.push_back(printable(name.as_string()));
+  return fmt::format("{}", fmt::join(admins, ", "));
+}
+
+void print_remaining_access(const json::value& removal, Console& console) {
+  const std::string admins = admins_in(removal);
   if (admins.empty()) return;  // the running node is of an older release
   if (removal.at("signed_out") == true) {
     console.out << tr("All sessions, app passwords, sign-in links, invitations and join tokens have ended.");
@@ -79,7 +84,7 @@ void print_remaining_access(const json::value& removal, Console& console) {
               << trf("Passwords still work, and its owner may know any that was set or used there. Change "
                      "those of the "
                      "admins (kadenza account password NAME), or disable their accounts: {}",
-                     fmt::format("{}", fmt::join(admins, ", ")))
+                     admins)
               << '\n';
 }
 
@@ -173,6 +178,20 @@ ExitCode run_remove(const CommandLine& line, Console& console) {
                 << '\n';
   }
   print_warnings(json::object{{"warnings", list_of(*answer, "warnings")}}, console.err);
+  return ExitCode::kOk;
+}
+
+ExitCode run_detach(const CommandLine& line, Console& console) {
+  const auto answer = ask(line, "detach", {});
+  if (!answer) return failed(console, answer.error(), line.client.json);
+  if (line.client.json) {
+    print_json(console, *answer);
+    return ExitCode::kOk;
+  }
+  console.out << trf("Restart the node to make it a cluster of its own. It keeps all users, so then disable "
+                     "those who should not log in here (kadenza account disable NAME). The admins are: {}",
+                     admins_in(*answer))
+              << '\n';
   return ExitCode::kOk;
 }
 

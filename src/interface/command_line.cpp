@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <thread>
 
+#include "interface/cluster_command.hpp"
 #include "interface/doctor_command.hpp"
 #include "interface/domain_command.hpp"
 #include "interface/edit/edit_commands.hpp"
@@ -496,6 +497,9 @@ void CommandLine::add_members_and_issuers() {
   remove->add_flag("--untrusted")
       ->description(tr("Also end everybody's sessions, app passwords, invitations and join tokens"));
   add_node_options(*remove);
+  auto* detach = cluster->add_subcommand("detach", tr("Let a removed node continue on its own"));
+  add_node_options(*detach);
+  on_run(*detach, [this](Console& console) { return run_detach(*this, console); });
 }
 
 void CommandLine::add_authority() {

@@ -216,7 +216,8 @@ def test_a_server_that_is_stopped_while_it_announces_itself_ends_in_good_order(n
 
 # What is typed before Tab, and all that is offered then. The current folder holds a file, song.mp3.
 OFFERS = {"kadenza up": ["upload"],
-          "kadenza cluster ": ["ca", "domain", "export", "invite", "issuer", "members", "recover", "remove", "replication"],
+          "kadenza cluster ": ["ca", "detach", "domain", "export", "invite", "issuer", "members", "recover",
+                               "remove", "replication"],
           "kadenza cluster issuer ": ["add"],
           "kadenza node dr": ["drain"],
           "kadenza cluster invite --ex": ["--expires"],

@@ -122,6 +122,13 @@ Task<Result<void>> finish_join(std::filesystem::path data, services::library::Lo
   // Durably: if it came back after a power cut, the cluster's own data would be moved.
   if (join) KADENZA_CO_TRY_VOID(core::remove_file(data / PendingJoin::kFile));
   std::error_code error;
+  // A reunion that was given up has left the node alone, with nobody to compare with.
+  if (exists(data / kReunionMarker, error)) {
+    const PendingJoin reunion{.needs_member = view->members.size() > 1};
+    const LibraryImport steps{data, library, cluster, clock, reunion, std::identity()};
+    KADENZA_CO_TRY_VOID(co_await steps.songs());
+    KADENZA_CO_TRY_VOID(core::remove_file(data / kReunionMarker));
+  }
   if (!exists(data / kRejoinMarker, error) && !error) co_return Result<void>();
   KADENZA_CO_TRY_VOID(co_await services::listeners::withdraw_erasures(library.documents()));
   co_return core::remove_file(data / kRejoinMarker);

@@ -166,11 +166,16 @@ distributed::enrolment::SaveDocument save_document_in(std::filesystem::path data
     if (before && before->cluster == state.cluster) {
       KADENZA_TRY(const auto key, distributed::identity::NodeKey::load_or_create(files.node_key));
       const core::NodeId self = key.id();
+      const bool lived_apart = std::ranges::any_of(state.members.entries(), [&](const auto& member) {
+        return member.first != cluster::key_of(self) && before->members.was_removed(member.first);
+      });
+      const bool has_holds = state.feature_level() >= core::kHolds;
       if (state.merge(*before) && !state.members.was_removed(cluster::key_of(self))) {
         const std::string merged = state.encode();
         if (state.fits(merged)) return save(merged);
       }
       KADENZA_TRY_VOID(core::replace_file(data / kRejoinMarker, "", 0600));
+      if (lived_apart && has_holds) KADENZA_TRY_VOID(core::replace_file(data / kReunionMarker, "", 0600));
     }
     // They were issued for another library, or by a member that has been removed since.
     const auto invitations = data / services::accounts::kInvitationsFile;

@@ -20,6 +20,8 @@ namespace kadenza::app {
 
 /// Empty. The cluster document was replaced by another one of the same cluster.
 inline constexpr std::string_view kRejoinMarker = "rejoin-pending";
+/// Empty. The node had also removed the others, so each side has changed the library as if it were its own.
+inline constexpr std::string_view kReunionMarker = "reunion-pending";
 
 /// A library on its way into another cluster. It has the accounts, whose own files the join moves away.
 struct PendingJoin {

@@ -2,6 +2,7 @@
 #include "distributed/catch_up/catch_up_file.hpp"
 
 #include <fstream>
+#include <system_error>
 #include <utility>
 
 #include <fcntl.h>
@@ -21,6 +22,13 @@ std::string birth_of(const std::filesystem::path& file) {
   return fmt::format("{}.{:09}", status.stx_btime.tv_sec, status.stx_btime.tv_nsec);
 }
 
+/// For a file that is written once. Archivers restore its modification time.
+bool was_extracted(const std::filesystem::path& file) {
+  struct statx status {};
+  return ::statx(AT_FDCWD, file.c_str(), 0, STATX_BTIME | STATX_MTIME, &status) == 0 &&
+         (status.stx_mask & STATX_BTIME) != 0 && status.stx_btime.tv_sec > status.stx_mtime.tv_sec;
+}
+
 }  // namespace
 
 CatchUpFile::CatchUpFile(const std::filesystem::path& data, std::string membership)
@@ -35,6 +43,12 @@ CatchUpRecord CatchUpFile::load() const {
   in >> record.rows >> record.all_documents >> record.restored;
   if (!in || membership != membership_) return {};
   return birth == birth_ ? record : CatchUpRecord{.restored = true};
+}
+
+core::Result<void> CatchUpFile::adopt_upgraded() const {
+  std::error_code unknown;
+  if (exists(file_, unknown) || was_extracted(file_.parent_path() / "node.key")) return {};
+  return save({.rows = true});
 }
 
 core::Result<void> CatchUpFile::save(const CatchUpRecord& record) const {

@@ -20,6 +20,9 @@ class CatchUpFile {
 
   /// The record of a new node if the file is missing, malformed or about another membership.
   CatchUpRecord load() const;
+  /// For the first start after a release without this file: records that the node has the catalogue, as that
+  /// release assumed, unless the folder has been extracted from an archive. Errors as of save().
+  core::Result<void> adopt_upgraded() const;
   /// Errors as of core::replace_file().
   core::Result<void> save(const CatchUpRecord& record) const;
 

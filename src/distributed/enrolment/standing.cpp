@@ -132,7 +132,8 @@ Task<Result<NodeIdentity>> join_with_token(const TokenJoin& join, const identity
   co_return fail(joined.error().code,
                  core::message("rejoin_failed",
                                "This node was removed from its cluster. To join again it needs a new token "
-                               "(kadenza cluster invite); to run alone, start it without --join. {}",
+                               "(kadenza cluster invite); to run alone, start it without --join and run "
+                               "“kadenza cluster detach”. {}",
                                joined.error().detail));
 }
 
