@@ -162,6 +162,8 @@ def test_similar_and_top_songs_follow_tags_and_plays(ana, songs):
     ana.play(songs["F"], MARCH + 60_000)
     ana.play(songs["E"], MARCH + 86_400_000)
     ana.play(songs["C"], JANUARY, JANUARY + 1)
+    assert "F" not in similar(f"/songs/{songs['A']['id']}"), "one play next to it may be chance"
+    ana.play(songs["F"], MARCH + 120_000)
     assert sorted(similar(f"/songs/{songs['A']['id']}")) == ["B", "C", "D", "F"]
     assert [song["title"] for song in ana.items(f"/artists/{songs['A']['artist_id']}/top")] == ["C", "A", "B"]
 

@@ -16,6 +16,8 @@ constexpr double kYearsApartMax = 10;
 /// Plays count as together within this many songs and this time.
 constexpr std::size_t kNeighbourPlays = 3;
 constexpr auto kNeighbourTime = std::chrono::minutes(30);
+/// Two such plays make a tie. One may be chance, as in a shuffle of the whole library.
+constexpr double kNeighbourWeight = 0.5;
 /// A longer playlist says less about each pair of its songs.
 constexpr double kFocusedPlaylistSongs = 50;
 
@@ -24,9 +26,11 @@ constexpr auto kPlaceholderNames = std::to_array<std::string_view>(
      "misc", "genre", "none", "traditional", "anonymous", "desconocido", "artista desconocido",
      "varios artistas", "otros"});
 constexpr auto kSpokenGenreParts = std::to_array<std::string_view>(
-    {"audiobook", "audio book", "audiolibro", "hörbuch", "hörspiel", "livre audio", "аудиокнига", "podcast",
+    {"audiobook", "audio book", "audiolibro", "audio-book", "audiolivro", "hörbuch", "hörbücher", "hoerbuch", "hörspiel", "hoerspiel", "livre audio", "luisterboek", "ljudbok", "аудиокниг", "podcast",
      "spoken", "speech", "audio theatre", "audio drama", "radio drama", "radio play", "lecture", "interview",
-     "sermon", "stand-up", "fiction"});
+     "sermon", "stand-up", "fiction", "biography", "non-music"});
+/// Only as the whole genre: "Comedy Rock" and "Dub Poetry" are music.
+constexpr auto kSpokenGenres = std::to_array<std::string_view>({"book", "books", "comedy", "humor", "humour", "poetry", "news", "talk"});
 constexpr auto kChapterWords =
     std::to_array<std::string_view>({"chapter ", "capítulo ", "capitulo ", "kapitel ", "chapitre ",
                                      "capitolo ", "глава ", "episode ", "episodio "});
@@ -61,6 +65,11 @@ double overlap(const NameShares& shares, const std::set<std::string>& names) {
     if (const auto found = shares.find(name); found != shares.end()) sum += found->second;
   }
   return std::min(sum, 1.0);
+}
+
+bool has_numbered(std::string_view title, std::string_view word) {
+  const auto at = title.find(word);
+  return at != std::string_view::npos && title.find_first_of("0123456789", at) == at + word.size();
 }
 
 /// A factor from 0.7 to 1.3.
@@ -100,25 +109,27 @@ bool is_spoken_word(const core::Tags& tags) {
   const auto genres = telling_names(tags.genres);
   for (const auto& genre : genres) {
     if (std::ranges::any_of(kSpokenGenreParts, [&](auto part) { return genre.contains(part); })) return true;
+    if (std::ranges::find(kSpokenGenres, genre) != kSpokenGenres.end()) return true;
   }
   const auto album = core::normalise(tags.album);
   if (album.contains("abridged)") || album.contains("audiobook")) return true;
-  if (!genres.empty()) return false;
   const auto title = core::normalise(tags.title);
-  return std::ranges::any_of(kChapterWords, [&](auto word) { return title.contains(word); });
+  return std::ranges::any_of(kChapterWords, [&](auto word) { return genres.empty() ? title.contains(word) : has_numbered(title, word); });
 }
 
 std::map<core::SongId, double> song_ties(const SeedProfile& profile, const std::vector<core::Play>& history,
                                          const std::vector<std::vector<core::SongId>>& playlists) {
   std::map<core::SongId, double> ties;
+  std::set<std::size_t> neighbours;
   for (std::size_t i = 0; i < history.size(); ++i) {
     if (!profile.songs.contains(history[i].song)) continue;
     const auto end = std::min(history.size(), i + kNeighbourPlays + 1);
     for (auto j = i - std::min(i, kNeighbourPlays); j < end; ++j) {
       if (j != i && std::chrono::abs(history[j].time - history[i].time) <= kNeighbourTime)
-        ties[history[j].song] += 1;
+        neighbours.insert(j);
     }
   }
+  for (const auto play : neighbours) ties[history[play].song] += kNeighbourWeight;
   for (const auto& songs : playlists) {
     if (std::ranges::none_of(songs, [&](const auto& song) { return profile.songs.contains(song); })) continue;
     const double weight = 2 * std::min(1.0, kFocusedPlaylistSongs / static_cast<double>(songs.size()));

@@ -13,7 +13,7 @@
 /// How well a song fits a radio's seed songs. Pure.
 ///
 /// A song needs evidence: a genre, an artist or a credit in common, a playlist that it shares with a seed, or
-/// plays next to one. Its year and the listener's star or rating only rank songs that have such evidence.
+/// repeated plays next to one. Its year and the listener's star or rating only rank songs that have such evidence.
 /// Placeholders such as "Unknown Artist" are no evidence. Spoken word and songs rated 1 never fit.
 namespace kadenza::services::listeners {
 
@@ -30,7 +30,7 @@ SeedProfile profile_of(const std::vector<core::Song>& seeds);
 /// The most frequent names, with ties broken at random.
 std::vector<std::string> main_names(const NameShares& shares, std::size_t count, core::Random& random);
 
-/// By its genre. Without one, by a title such as "Chapter 3".
+/// By its genre, or by a title such as "Chapter 3": many audiobooks have a genre like Vocal or Blues.
 bool is_spoken_word(const core::Tags& tags);
 
 /// How strongly plays and playlists tie each song to the seeds.
