@@ -5,7 +5,7 @@ from datetime import datetime, timedelta
 import pytest
 from fixtures import formats, mp3
 from kadenza import wait_until
-from listening import User, ids, titles
+from listening import PASSWORD, User, ids, titles
 from subsonic import new_app
 
 
@@ -50,6 +50,34 @@ def test_the_owner_restores_what_a_friends_app_removed(ana, app, songs):
     assert [one["songCount"] for one in app.getPlaylists()["playlists"]["playlist"] if one["name"] == "Party"] == [4]
 
 
+def test_links_and_smart_rules_follow_a_restored_playlist(home, songs):
+    owner = User.create(home, "cleo")
+    playlist = owner.new_playlist("Source", songs[:2])
+    link = owner.share("playlist", playlist["id"])
+    smart = owner.new_playlist("Derived", rules={"all": [{"inPlaylist": {"id": playlist["id"]}}]})
+    for _ in range(2):
+        owner.do("DELETE", f"/playlists/{playlist['id']}")
+        assert titles(owner.playlist(smart)) == []
+        playlist = owner.do("POST", f"/playlists/{playlist['id']}/restore")
+    assert sorted(titles(owner.playlist(smart))) == ["A", "B"]
+    assert ids(User(home).get("/shared", token=link["token"])["songs"]) == ids(songs[:2])
+
+
+def test_a_clock_that_was_weeks_ahead_erases_no_removal(world):
+    node = world.join()
+    owner = User.create(node, "ana")
+    playlist = owner.new_playlist("Kept", [node.stored(mp3.tune(1, title="A", artist="Band"))] * 2)
+    for entry, next_day in zip(playlist["entries"], [42, 0], strict=True):
+        owner.edit(playlist, remove=[entry["id"]])
+        owner.do("DELETE", f"/playlists/{owner.new_playlist('Deleted')['id']}")
+        world.stop(node)
+        world.day = next_day
+        world.start(node)
+        owner = User(node, User(node).do("POST", "/session", {"user": "ana", "password": PASSWORD})["token"])
+    assert len(owner.items(f"/playlists/{playlist['id']}/removals")) == 2
+    assert len(owner.items("/me/deleted-playlists")) == 2
+
+
 def test_an_admin_limits_and_revokes_existing_links(home, ana, app, songs):
     admin = User.create(home, "boss", "admin")
     link = ana.share("album", songs[0]["album_id"], expires=None)
@@ -81,7 +109,9 @@ def test_radio_needs_more_than_a_year_and_skips_spoken_word(home, ana):
 
     seed = add("Seed", "Solo", composers=["Writer"])
     add("Same year", "Stranger")
-    spoken = [add("Chapter 1", "Solo"), add("Preface", "Solo", genres=["Audiobook"])]
+    spoken = [add("Chapter 1", "Solo"), add("Preface", "Solo", genres=["Audiobook"]),
+              add("Book, Chapter 02", "Solo", genres=["Blues"]), add("Teil 1", "Solo", genres=["Hörbücher"]),
+              add("Heckler", "Solo", genres=["Comedy"])]
     assert radio(f"/songs/{seed['id']}") == []
     playlist = ana.new_playlist("Mix", [seed, add("Listed", "Neighbour"), *spoken])
     add("Credited", "Interpreter", composers=["Writer"])

@@ -17,6 +17,7 @@ using core::Task;
 
 constexpr std::string_view kDeletedField = "deleted";
 constexpr int kCopiesExpiredAtOnce = 4;
+constexpr int kRestoresFollowedMax = 16;
 
 std::string deleted_copy(const PlaylistId& id) {
   return "deleted-playlist/" + id.text();
@@ -136,11 +137,23 @@ Task<Result<void>> DeletedPlaylists::expire_log(PlaylistId id) {
 Task<Result<void>> DeletedPlaylists::expire(core::Principal owner) {
   KADENZA_CO_TRY(auto found, co_await list_with_expired(owner));
   for (int i = 0; i < kCopiesExpiredAtOnce && !found.empty(); ++i, found.pop_back()) {
-    if (found.size() <= core::kPlaylistsMax && !expired(found.back().changed)) break;
+    if (found.size() <= core::kPlaylistsMax && now_ < found.back().changed + kPlaylistErasureAge) break;
     KADENZA_CO_TRY_VOID(co_await expire_log(found.back().id));
     KADENZA_CO_TRY_VOID(co_await erase(found.back().id, owner));
   }
   co_return Result<void>();
+}
+
+Task<std::optional<PlaylistId>> restored_playlist(LastKnownStore& documents, PlaylistId id,
+                                                  core::Deadline deadline) {
+  for (int restores = 0; restores <= kRestoresFollowedMax; ++restores) {
+    const auto known = co_await documents.read(playlist_document(id), deadline);
+    if (!known) break;
+    if (restores > 0 && playlist_header(**known)) co_return id;
+    if (!(*known)->removed) break;
+    id = DeletedPlaylists::restored_id(id);
+  }
+  co_return std::nullopt;
 }
 
 }  // namespace kadenza::services::listeners

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -12,8 +13,9 @@ namespace kadenza::services::listeners {
 /// Keeps a copy of each deleted playlist for core::kPlaylistRetention, and a list of them for each owner.
 ///
 /// Removing a document is final, so a playlist comes back under another id. That id follows from the old one
-/// and the copy keeps its stamps, so two restores at once give one playlist. Expired copies are erased by the
-/// owner's later deletions. Checks no permission. Made for one operation; `documents` outlives it.
+/// and the copy keeps its stamps, so two restores at once give one playlist. Expired copies are erased when
+/// their owner lists them or deletes another. Checks no permission. Made for one operation; `documents`
+/// outlives it.
 class DeletedPlaylists {
  public:
   template <class T = void>
@@ -34,7 +36,7 @@ class DeletedPlaylists {
   /// Writes the playlist restored_id(id), without listing it.
   Async<LastKnownStore::Known> restore(core::PlaylistId id, const Document& copy);
   Async<> erase(core::PlaylistId id, core::Principal owner);
-  /// Erases a few of the copies that have expired or exceed core::kPlaylistsMax.
+  /// Erases a few of the copies that have reached kPlaylistErasureAge or exceed core::kPlaylistsMax.
   Async<> expire(core::Principal owner);
 
  private:
@@ -47,5 +49,10 @@ class DeletedPlaylists {
   const core::Receipt receipt_;
   const core::Deadline deadline_;
 };
+
+/// The present id of a playlist that was deleted and restored, for the links and rules that name the old one.
+/// Nothing for any other playlist, or if it cannot be read. Checks no permission.
+core::Task<std::optional<core::PlaylistId>> restored_playlist(LastKnownStore& documents, core::PlaylistId id,
+                                                              core::Deadline deadline);
 
 }  // namespace kadenza::services::listeners

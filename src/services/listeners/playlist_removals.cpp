@@ -46,12 +46,14 @@ bool older_than(const LoggedRemoval& record, std::chrono::minutes age, core::Wal
   return time_of(record.removal.time()) + age <= now;
 }
 
-/// Drops the records whose entries are all back, such as those of an app that clears a playlist to reorder
-/// it.
-void drop_undone(Document& log, const Document& playlist, core::WallTime now, const NextStamp& next) {
+/// Drops the records that have expired, and those whose entries are all back, as when an app clears a
+/// playlist to reorder it.
+void drop_unneeded(Document& log, const Document& playlist, core::WallTime now, const NextStamp& next) {
   auto copies = song_copies(playlist);
   for (const auto& record : all_removals(log)) {
-    if (missing_entries(record.removal, copies).empty() && older_than(record, kRemovalSettled, now))
+    const bool undone = missing_entries(record.removal, copies).empty();
+    if (older_than(record, core::kPlaylistRetention, now) ||
+        (undone && older_than(record, kRemovalSettled, now)))
       drop_removal(log, record.id, next);
   }
 }
@@ -102,7 +104,7 @@ std::vector<LoggedRemoval> logged_removals(const Document& log, core::WallTime n
 
 void expire_removals(Document& log, core::WallTime now, const NextStamp& next) {
   for (const auto& record : all_removals(log)) {
-    if (older_than(record, core::kPlaylistRetention, now)) drop_removal(log, record.id, next);
+    if (older_than(record, kPlaylistErasureAge, now)) drop_removal(log, record.id, next);
   }
 }
 
@@ -119,7 +121,7 @@ core::Result<void> log_removal(Document& log, const LoggedRemoval& added, const 
                    bytes.substr(part * crdt::kValueBytesMax, crdt::kValueBytesMax), next());
 
   const auto full = [&] { return log.live_bytes() > documents::kDocumentBytesMax; };
-  if (full()) drop_undone(log, playlist, now, next);
+  if (full()) drop_unneeded(log, playlist, now, next);
   if (!full()) return {};
   if (!by_owner) {
     return core::fail(core::Errc::kTooLarge,

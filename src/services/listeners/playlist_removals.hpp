@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
+#include <chrono>
 #include <map>
 #include <string>
 #include <vector>
@@ -13,6 +14,10 @@
 /// entry counts as missing only while the playlist has fewer. So the record of an edit that failed is
 /// harmless, and so is restoring twice, or after somebody has added the song again.
 namespace kadenza::services::listeners {
+
+/// What has expired is hidden at once but erased only at this age, so that a clock that is weeks ahead for a
+/// moment destroys nothing.
+inline constexpr auto kPlaylistErasureAge = core::kPlaylistRetention + std::chrono::days(90);
 
 /// In a restored playlist, the name of the log that it had before its deletion.
 inline constexpr std::string_view kRemovalLogField = "removals";

@@ -469,7 +469,11 @@ Task<Result<std::vector<core::PlaylistRemoval>>> StoredListeners::playlist_remov
 
 Task<Result<std::vector<PlaylistInfo>>> StoredListeners::deleted_playlists(Principal who, Deadline deadline) {
   DeletedPlaylists deleted(documents_, clock_.wall_now(), who.receipt, deadline);
-  co_return co_await deleted.list(who);
+  KADENZA_CO_TRY(auto list, co_await deleted.list(who));
+  DeletedPlaylists earlier(documents_, clock_.wall_now(), {},
+                           std::min<Deadline>(deadline, clock_.now() + kIndexRepairTimeout));
+  if (!who.receipt.stale()) (void)co_await earlier.expire(who);
+  co_return list;
 }
 
 Task<Result<core::Playlist>> StoredListeners::restore_playlist(Principal who, PlaylistId id,

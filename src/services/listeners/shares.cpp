@@ -7,6 +7,7 @@
 #include "core/features.hpp"
 #include "core/sha256.hpp"
 #include "listeners.pb.h"
+#include "services/listeners/deleted_playlists.hpp"
 #include "services/listeners/fields.hpp"
 #include "services/listeners/song_table.hpp"
 #include "services/listeners/stored_listeners.hpp"
@@ -303,6 +304,14 @@ Task<Result<OpenedShare>> StoredListeners::share_content(Principal who, Share sh
   for (const auto& item : share.items) {
     if (opened.songs.size() >= core::kPlaylistSongsMax) break;
     auto content = co_await shared_item(who, item, deadline);
+    if (!content && content.error().code == Errc::kNotFound && item.kind == core::ItemKind::kPlaylist) {
+      const core::PlaylistId id{item.id.bytes};
+      const auto restored = co_await restored_playlist(documents_, id, deadline);
+      if (!restored) continue;
+      auto successor = item;
+      successor.id.bytes = restored->bytes;
+      content = co_await shared_item(who, successor, deadline);
+    }
     if (!content && content.error().code == Errc::kNotFound) continue;
     if (!content) co_return std::unexpected(std::move(content).error());
     if (share.items.size() == 1) opened.title = std::move(content->title);
@@ -325,7 +334,14 @@ Task<Result<OpenedShare>> StoredListeners::resolve_share(std::string token, bool
   if (!who || who->account_id != owner->account_id()) co_return dead_link();
   KADENZA_CO_TRY(auto list, co_await documents_.read(user_document("shares", *who), deadline));
   const auto id = share_id(token);
-  const auto policy = co_await known_share_policy(deadline);
+  // A node that is cut off goes by what it last knew, as it does for a revocation. Any other must know the
+  // limits before it serves a link.
+  core::SharePolicy policy;
+  if (list.complete && feature_level() >= core::kHolds) {
+    KADENZA_CO_TRY(policy, co_await share_policy(deadline));
+  } else {
+    policy = co_await known_share_policy(deadline);
+  }
   if (!policy.enabled) co_return dead_link();
   auto share = read_share(*list, id, *who, policy);
   if (!share && !list.complete) co_return unproven();

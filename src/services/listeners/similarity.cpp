@@ -26,11 +26,13 @@ constexpr auto kPlaceholderNames = std::to_array<std::string_view>(
      "misc", "genre", "none", "traditional", "anonymous", "desconocido", "artista desconocido",
      "varios artistas", "otros"});
 constexpr auto kSpokenGenreParts = std::to_array<std::string_view>(
-    {"audiobook", "audio book", "audiolibro", "audio-book", "audiolivro", "hörbuch", "hörbücher", "hoerbuch", "hörspiel", "hoerspiel", "livre audio", "luisterboek", "ljudbok", "аудиокниг", "podcast",
-     "spoken", "speech", "audio theatre", "audio drama", "radio drama", "radio play", "lecture", "interview",
-     "sermon", "stand-up", "fiction", "biography", "non-music"});
+    {"audiobook", "audio book", "audiolibro", "audio-book",    "audiolivro",  "hörbuch",     "hörbücher",
+     "hoerbuch",  "hörspiel",   "hoerspiel",  "livre audio",   "luisterboek", "ljudbok",     "аудиокниг",
+     "podcast",   "spoken",     "speech",     "audio theatre", "audio drama", "radio drama", "radio play",
+     "lecture",   "interview",  "sermon",     "stand-up",      "fiction",     "biography",   "non-music"});
 /// Only as the whole genre: "Comedy Rock" and "Dub Poetry" are music.
-constexpr auto kSpokenGenres = std::to_array<std::string_view>({"book", "books", "comedy", "humor", "humour", "poetry", "news", "talk"});
+constexpr auto kSpokenGenres =
+    std::to_array<std::string_view>({"book", "books", "comedy", "humor", "humour", "poetry", "news", "talk"});
 constexpr auto kChapterWords =
     std::to_array<std::string_view>({"chapter ", "capítulo ", "capitulo ", "kapitel ", "chapitre ",
                                      "capitolo ", "глава ", "episode ", "episodio "});
@@ -114,7 +116,9 @@ bool is_spoken_word(const core::Tags& tags) {
   const auto album = core::normalise(tags.album);
   if (album.contains("abridged)") || album.contains("audiobook")) return true;
   const auto title = core::normalise(tags.title);
-  return std::ranges::any_of(kChapterWords, [&](auto word) { return genres.empty() ? title.contains(word) : has_numbered(title, word); });
+  return std::ranges::any_of(kChapterWords, [&](auto word) {
+    return genres.empty() ? title.contains(word) : has_numbered(title, word);
+  });
 }
 
 std::map<core::SongId, double> song_ties(const SeedProfile& profile, const std::vector<core::Play>& history,

@@ -13,8 +13,8 @@
 /// How well a song fits a radio's seed songs. Pure.
 ///
 /// A song needs evidence: a genre, an artist or a credit in common, a playlist that it shares with a seed, or
-/// repeated plays next to one. Its year and the listener's star or rating only rank songs that have such evidence.
-/// Placeholders such as "Unknown Artist" are no evidence. Spoken word and songs rated 1 never fit.
+/// repeated plays next to one. Its year and the listener's star or rating only rank songs that have such
+/// evidence. Placeholders such as "Unknown Artist" are no evidence. Spoken word and songs rated 1 never fit.
 namespace kadenza::services::listeners {
 
 /// For each normalised name, the share of the seeds that have it.

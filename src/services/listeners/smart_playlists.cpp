@@ -5,6 +5,7 @@
 
 #include "core/blocking.hpp"
 #include "core/smart/nsp.hpp"
+#include "services/listeners/deleted_playlists.hpp"
 #include "services/listeners/playlist_document.hpp"
 
 namespace kadenza::services::listeners {
@@ -87,6 +88,10 @@ Task<Result<std::vector<core::SongId>>> SmartPlaylists::referenced_songs(core::P
   KADENZA_CO_TRY(const auto known,
                  co_await documents_.read(playlist_document(id), walk.deadline, reader.receipt));
   walk.complete &= known.complete;
+  if (known->removed) {
+    const auto restored = co_await restored_playlist(documents_, id, walk.deadline);
+    if (restored) co_return co_await referenced_songs(reader, *restored, walk);
+  }
   const auto header = playlist_header(*known);
   if (!header && !known.complete && !known->removed) co_return unproven();
   if (!header || !may_read(*header, reader)) co_return std::vector<core::SongId>();

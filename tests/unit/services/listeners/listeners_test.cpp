@@ -234,6 +234,7 @@ TEST_F(ListenersTest, AFullPlaylistComesBackAfterBeingClearedAndDeletedFor30Days
   EXPECT_EQ(run(one.listeners.deleted_playlists(ana, kNever)).value().at(0).song_count, songs.size());
   clock.elapsed += core::kPlaylistRetention;
   EXPECT_EQ(run(one.listeners.restore_playlist(ana, id, kNever)).error().code, Errc::kNotFound);
+  clock.elapsed += std::chrono::days(90);
   ASSERT_TRUE(run(one.listeners.remove_playlist(ana, create({}).info.id, kNever)));
   for (const auto& [document, state] : documents.states()) EXPECT_LT(state.size(), 10'000U);
 }

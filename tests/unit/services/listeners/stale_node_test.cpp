@@ -46,8 +46,8 @@ class StaleNode : public ::testing::Test {
                      [&test] { return test.level; }}) {}
 
     core::Task<core::Result<Read>> read(std::string name, core::Deadline deadline) override {
-      KADENZA_CO_TRY(auto found, co_await local.read(std::move(name), deadline));
-      found.complete = !cut_off;
+      KADENZA_CO_TRY(auto found, co_await local.read(name, deadline));
+      found.complete = !cut_off && name != out_of_reach;
       co_return found;
     }
     core::Task<core::Result<Document>> edit(std::string name, Change change,
@@ -74,6 +74,7 @@ class StaleNode : public ::testing::Test {
     core::SeededRandom random;
     StoredListeners listeners;
     bool cut_off = false;
+    std::string out_of_reach;  ///< a document whose replicas do not answer
     Node* stand_in = nullptr;  ///< takes the edits while the replicas are out of reach
   };
 
@@ -165,6 +166,15 @@ TEST_F(StaleNode, TwoRestoresOfADeletedPlaylistGiveOne) {
   const auto all = listed(one, ana);
   ASSERT_EQ(all.size(), 1U);
   EXPECT_EQ(call(one.listeners.playlist(ana, all[0].id, kForever)).value().entries.size(), 2U);
+}
+
+TEST_F(StaleNode, ServesNoLinkWhileOnlyTheLimitsAreUnknown) {
+  level = core::kHolds;
+  const auto share = call(one.listeners.create_share(ana, {core::ItemRef::of(song)}, {}, kForever)).value();
+  heal();
+  ASSERT_TRUE(call(one.listeners.set_share_policy(ana, {false, 0}, kForever)));
+  other.out_of_reach = "share-policy";
+  EXPECT_FALSE(call(other.listeners.open_share(share.token, false, kForever)));
 }
 
 TEST_F(StaleNode, RemovesMarksAndBookmarksThatItNeverSaw) {
