@@ -2,6 +2,7 @@
 #include "services/scrobbling/sender.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <chrono>
 #include <utility>
 
@@ -21,8 +22,16 @@ constexpr std::chrono::seconds kAnnouncementLifetime{30};
 constexpr std::chrono::seconds kDiskRetry{60};
 constexpr std::chrono::hours kSetAsideRetry{1};
 constexpr unsigned kAttemptsBeforeSetAside = 3;
-constexpr std::chrono::seconds kLongestShift{120};
+constexpr std::chrono::hours kLongestShift{10};  ///< room for a full queue of plays with one time
 constexpr std::size_t kFailuresShown = 10;
+
+/// The next try for a play whose second is taken: 1 s later, then 2 to 3 s, 4 to 7 s and so on. An app that
+/// comes online may report hundreds of plays without times, and steps of one second would take a quadratic
+/// number of requests. The id spreads the plays, and repeats the same steps after a restart.
+std::chrono::seconds next_shift(std::chrono::seconds shift, std::int64_t id) {
+  const auto range = static_cast<std::int64_t>(std::bit_ceil(static_cast<std::uint64_t>(shift.count()) + 1));
+  return std::chrono::seconds(range + id % range);
+}
 
 core::Message failure_of(const Queue::Entry& entry, const Verdict& verdict) {
   const Track& track = entry.listen->track;
@@ -188,7 +197,10 @@ bool Sender::work_around(User& user, const std::vector<Queue::Entry>& sent, cons
   if (sent.size() > 1) return time_taken;
   const Queue::Entry& entry = sent.front();
   if (user.attempts.id != entry.id) user.attempts = {.id = entry.id};
-  if (time_taken && ++user.attempts.shift <= kLongestShift) return true;
+  if (time_taken) {
+    user.attempts.shift = next_shift(user.attempts.shift, entry.id);
+    if (user.attempts.shift <= kLongestShift) return true;
+  }
   const bool again = user.set_aside.contains(entry.id);
   if (again || time_taken || ++user.attempts.failures >= kAttemptsBeforeSetAside) {
     user.set_aside[entry.id] = {parts_.clock.now() + kSetAsideRetry, failure_of(entry, verdict)};

@@ -5,6 +5,7 @@
 #include <deque>
 #include <filesystem>
 #include <fstream>
+#include <set>
 #include <functional>
 #include <iterator>
 #include <memory>
@@ -61,6 +62,7 @@ struct FakeWeb final : Web {
     if (!poison.empty() && call.body.contains(poison)) return HttpReply{500, R"({"error":"Database error"})"};
     const auto body = parse_json(call.body);
     for (const auto& listen : member_of(body, "payload").as_array()) {
+      if (one_per_second && !taken.insert(number_of(listen, "listened_at")).second) return HttpReply{409, "{}"};
       (text_of(body, "listen_type") == "playing_now" ? playing : listens)
           .push_back(text_of(member_of(listen, "track_metadata"), "track_name"));
     }
@@ -69,6 +71,8 @@ struct FakeWeb final : Web {
 
   const core::Clock& clock;
   bool down = false;
+  bool one_per_second = false;
+  std::set<std::int64_t> taken;
   std::string poison;
   std::deque<HttpReply> scripted;
   std::vector<HttpCall> calls;
@@ -417,6 +421,15 @@ TEST_F(Scrobbling, APlayThatKeepsFailingIsSetAsideAndSentLater) {
   pass(2s);
   EXPECT_EQ(web.listens, (Titles{"a", "c", "cursed"}));
   EXPECT_TRUE(status().failures.empty());
+}
+
+TEST_F(Scrobbling, ManyPlaysWithOneTimeAllFindAFreeSecond) {
+  web.one_per_second = true;
+  ASSERT_TRUE(run(node->configure(ana, kBrainz, {.url = "http://maloja.invalid"})));
+  connect(ana, "ana-token");
+  for (int i = 0; i < 150; ++i) play(ana, {std::to_string(i)});
+  pass(400s);
+  EXPECT_EQ(web.listens.size(), 150U);
 }
 
 TEST_F(Scrobbling, EveryNodeShowsTheServicesReasonWithoutTheToken) {
