@@ -32,6 +32,7 @@ enum class KeyKind : std::uint8_t {
   kIsrc,
   kByArtist,
   kRelated,  ///< the base title with each credited name
+  kGuest,  ///< the base title with each guest that the title names
   kOnAlbum,
   kAlbum,
   kArtist
@@ -137,6 +138,8 @@ void LibraryIndex::add(const Song& song) {
   add_key(index_key(KeyKind::kRecording, name_hash(tags.musicbrainz_recording)));
   add_key(index_key(KeyKind::kIsrc, name_hash(tags.isrc)));
   add_key(index_key(KeyKind::kOnAlbum, facts.plain_title, facts.plain_album));
+  for (const auto guest : guests_in(tags.title))
+    add_key(index_key(KeyKind::kGuest, facts.base_title, artist_hash(guest)));
   std::vector<std::string_view> artists{tags.artist, first_artist(tags.artist)};
   artists.insert(artists.end(), tags.artists.begin(), tags.artists.end());
   if (tags.listed_artist() != kVariousArtists) artists.push_back(tags.listed_artist());
@@ -360,8 +363,18 @@ Found LibraryIndex::by_names(const Track& track, const Facts& wanted) const {
   if (likely.empty()) {
     auto retitled = by_base_title(track, wanted);
     if (retitled.id || of_artist.empty()) return retitled;
+    // A song is often released again with a guest, so the copy on another album must credit one of them.
+    const auto guests = guests_in(track.title);
+    Rows with_guest;
+    for (const auto guest : guests) {
+      for (const auto kind : {KeyKind::kGuest, KeyKind::kRelated}) {
+        const auto more = rows_of(index_key(kind, wanted.base_title, artist_hash(guest)));
+        with_guest.insert(with_guest.end(), more.begin(), more.end());
+      }
+    }
     for (const auto row : of_artist) {
       const auto one = fit(wanted, row);
+      if (one.other_album && !guests.empty() && std::ranges::count(with_guest, row) == 0) continue;
       const bool other_concert = (wanted.versions & versions_in("live")) != 0;
       if (!track.is_file() && !one.plain_album && !other_concert && !one.contradicts(track))
         likely.push_back(row);

@@ -236,6 +236,18 @@ std::vector<std::string_view> credited_names(std::string_view artists) {
   return names;
 }
 
+std::vector<std::string_view> guests_in(std::string_view title) {
+  const auto additions = ingest::trim(title).substr(plain_title(title).size());
+  const auto lower = ingest::lower_ascii(additions);
+  for (const std::string_view marker : {"feat. ", "feat ", "ft. ", "featuring ", "(with ", "[with ", "- with "}) {
+    const auto at = lower.find(marker);
+    if (at == std::string::npos) continue;
+    const auto names = additions.substr(at + marker.size());
+    return credited_names(names.substr(0, std::min(names.find_first_of("()[]"), names.find(" - "))));
+  }
+  return {};
+}
+
 std::string artist_key(std::string_view artist) {
   auto words = words_of(artist);
   if (words.size() > 1 && words.front() == "the") words.erase(words.begin());

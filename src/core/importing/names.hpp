@@ -32,6 +32,8 @@ bool is_generic_title(const Words& title);
 std::string_view first_artist(std::string_view artists);
 /// The names that a credit may consist of, at most eight: "Ana", "Ben" and "Cy" of "Ana, Ben & Cy".
 std::vector<std::string_view> credited_names(std::string_view artists);
+/// "Ben" and "Cy" of "Pier (feat. Ben & Cy) - Remastered".
+std::vector<std::string_view> guests_in(std::string_view title);
 /// Equal for "The Gulls" and "Gulls, The", and for "Ana & Ben" and "Ana and Ben".
 std::string artist_key(std::string_view artist);
 

@@ -182,5 +182,13 @@ TEST_F(ImportMatching, KnowsAFileWhoseSubtitleTheServerAppended) {
   EXPECT_EQ(find(track), "live");
 }
 
+TEST_F(ImportMatching, DoubtsASongOnAnotherAlbumThatLacksTheGuest) {
+  EXPECT_EQ(find(wanted("Lantern (feat. Stoat)", "Heron", "Duets")), "?");
+  EXPECT_EQ(find(wanted("Pier (with Stoat)", "Heron", "Duets")), "?");
+  EXPECT_EQ(find(wanted("Pier (with Stoat & Vole) - Remastered", "Heron", "Duets")), "pier");
+  EXPECT_EQ(find(wanted("Lantern (feat. Stoat)", "Heron", "Duets", 120)), "lantern");
+  EXPECT_EQ(find(wanted("Lantern (feat. Stoat)", "Heron", "STAY.LIVE.NOW")), "lantern");
+}
+
 }  // namespace
 }  // namespace kadenza::core::importing
