@@ -293,6 +293,23 @@ def test_the_history_tells_the_length_of_a_liked_song(user):
     assert annotations(user) == {"dawn": (True, 0, 0), "noon": (True, 0, 0)}
 
 
+def test_tables_of_other_tools_become_what_they_are(user):
+    dated = "date,artist,track\n2020-04-13 05:01:31,Ana Ruiz,Noon\n"
+    for name, table, wanted in [
+        ("lastfmstats.csv", "Artist;Album;AlbumId;Track;Date#ana\nAna Ruiz;;;Noon;1612096440000\n", "plays"),
+        ("scrobbles.csv", dated, "plays"),
+        ("releases.csv", dated, "playlists"),
+        ("takeout.csv", "Video ID,Song Title,Album Title,Artist Name 1\nx,Noon,First Light,Ana Ruiz\n", "playlists"),
+        ("ids.csv", "Track URI,Track Name,Artist Name\n4I5QRJ,Noon,Ana Ruiz\n", "playlists"),
+        ("lieder.csv", "Titel;Künstler\nNoon;Ana Ruiz\n", "playlists"),
+        ("videos.csv", "Title,Artist,Playlist name,Type\nAna Ruiz - Noon,,Liked videos,Favorite\n", "stars"),
+    ]:
+        report = post(user, table.encode(), name=name)
+        assert (report["matched"], added(report)) == (1, {wanted: 1}), name
+    [skipped] = post(user, b"Ana Ruiz,First Light,Noon,01 Jan 1970 00:00\n")["skipped"]
+    assert skipped["message_id"] == "import_plays_implausible"
+
+
 def test_the_command_decides_uncertain_matches_and_names_the_files_that_it_skips(user, tmp_path):
     liked, other = tmp_path / "liked.csv", tmp_path / "notes.txt"
     liked.write_text("Title,Artist\nHammer,The Anvils\nNoon - Radio Edit,Ana Ruiz\n")

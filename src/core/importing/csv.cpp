@@ -45,8 +45,9 @@ enum Column : std::uint8_t {
 using Columns = std::array<std::size_t, kColumnCount>;
 /// The key_of() of each column's headers. The earliest wins: beside "Title", "Track" is a number.
 constexpr std::array<std::string_view, kColumnCount> kHeaders{
-    " trackname tracktitle songname songtitle title titulo song cancion track name ",
-    " artistnames artistname trackartist artists artist artistas artista ",
+    " trackname tracktitle songname songtitle title titulo titel titre titolo song cancion track name ",
+    " artistnames artistname artistname1 trackartist artists artist artistas artista artiste interpret "
+    "kunstler ",
     " albumname albumtitle album releasename ",
     " discnumber ",
     " tracknumber ",
@@ -117,7 +118,9 @@ std::optional<Columns> named_columns(const Row& row) {
   Columns ranks;
   ranks.fill(std::string_view::npos);
   for (std::size_t i = 0; i < row.size(); ++i) {
-    const auto header = fmt::format(" {} ", key_of(ingest::utf8_name(row[i], "")));
+    // lastfmstats writes "Date#USER".
+    const auto key = row[i].starts_with("Date#") ? "playedat" : key_of(ingest::utf8_name(row[i], ""));
+    const auto header = fmt::format(" {} ", key);
     for (std::size_t column = 0; column < kColumnCount; ++column) {
       if (const auto rank = kHeaders[column].find(header); rank < ranks[column]) {
         ranks[column] = rank;
@@ -221,12 +224,13 @@ std::optional<WallTime> time_in_cell(const std::string& cell) {
 /// Takes the rows of one file.
 class SongTable {
  public:
-  SongTable(const Input& file, UniqueEntries& entries, std::string encoding)
-      : file_(file), entries_(entries), encoding_(std::move(encoding)) {
+  SongTable(const Input& file, UniqueEntries& entries, std::string encoding, bool has_uris)
+      : file_(file), entries_(entries), encoding_(std::move(encoding)), has_uris_(has_uris) {
     name_ = ingest::lower_ascii(file.name()).ends_with(".csv") ? ingest::stem_of(file.name()) : file.name();
     std::ranges::replace(name_, '_', ' ');
     const auto key = key_of(name_);
     liked_ = key == "liked" || key == "likedsongs" || key.starts_with("lovedtracks");
+    scrobbles_ = key.contains("scrobble") || key.starts_with("recenttracks");
     if (name_.empty()) name_ = "Spotify";
   }
 
@@ -236,7 +240,7 @@ class SongTable {
       if (row == header_ || (!columns_ && read_header(row))) return {};
       if (!columns_ && is_lastfm_row(row))
         columns_ = columns_at(0, {{kArtists, 0}, {kAlbum, 1}, {kTitle, 2}, {kPlayedAt, 3}});
-      if (!columns_ || has_uris_) return {};  // a title, a translated header, a total or a podcast
+      if (!columns_ || needs_uri_) return {};  // a title, a translated header, a total or a podcast
     }
     const auto columns = columns_ ? columns_ : positional_columns(row, uri);
     if (!columns) {
@@ -272,8 +276,10 @@ class SongTable {
     columns_ = named_columns(row);
     if (!columns_) return false;
     header_ = row;
-    has_uris_ =
-        std::ranges::any_of(row, [](const auto& cell) { return ingest::lower_ascii(cell) == "track uri"; });
+    if (scrobbles_ && (*columns_)[kPlayedAt] == kColumnsMax) (*columns_)[kPlayedAt] = (*columns_)[kDate];
+    needs_uri_ = has_uris_ && std::ranges::any_of(row, [](const auto& cell) {
+                   return ingest::lower_ascii(cell) == "track uri";
+                 });
     lists_artists_ = ingest::lower_ascii(row[(*columns_)[kArtists]]).starts_with("artist name");
     return true;
   }
@@ -299,6 +305,12 @@ class SongTable {
       if (entry.artist.empty()) entry.artist = entry.title;
       entry.title.clear();
     } else {
+      // For YouTube it has only the video's title.
+      if (const auto dash = entry.title.find(" - ");
+          !type.empty() && entry.artist.empty() && dash != std::string::npos) {
+        entry.artist = entry.title.substr(0, dash);
+        entry.title.erase(0, dash + 3);
+      }
       entry.album = cells[kAlbum];
       entry.disc = static_cast<std::uint16_t>(parse_count(cells[kDisc], UINT16_MAX));
       entry.track = static_cast<std::uint16_t>(parse_count(cells[kTrack], UINT16_MAX));
@@ -336,8 +348,9 @@ class SongTable {
   const Input& file_;
   UniqueEntries& entries_;
   const std::string encoding_;
+  const bool has_uris_;  ///< some tools put links or bare ids under "Track URI"
   std::string name_;
-  bool liked_ = false, has_uris_ = false, lists_artists_ = false;
+  bool liked_ = false, scrobbles_ = false, needs_uri_ = false, lists_artists_ = false;
   Row header_;
   std::optional<Columns> columns_;
   std::vector<SavedPlaylist> playlists_;
@@ -354,7 +367,7 @@ bool is_csv_head(std::string_view head) {
 Result<bool> read_csv(std::string_view text, const Input& file, UniqueEntries& entries) {
   const char delimiter = delimiter_of(text).value_or(',');
   const auto before = entries.calls();
-  SongTable table(file, entries, legacy_encoding_of(text, delimiter));
+  SongTable table(file, entries, legacy_encoding_of(text, delimiter), text.contains("spotify:"));
   Result<void> result;
   const bool complete = for_each_row(text, delimiter, [&](const Row& row) {
     if (result) result = table.read(row);

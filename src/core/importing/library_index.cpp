@@ -32,7 +32,7 @@ enum class KeyKind : std::uint8_t {
   kIsrc,
   kByArtist,
   kRelated,  ///< the base title with each credited name
-  kGuest,  ///< the base title with each guest that the title names
+  kGuest,    ///< the base title with each guest that the title names
   kOnAlbum,
   kAlbum,
   kArtist

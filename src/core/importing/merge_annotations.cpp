@@ -49,12 +49,15 @@ std::vector<Play> new_plays(MergeRun& run) {
   const auto tolerance = exact ? std::chrono::milliseconds(0) : kSameStream;
   const bool scrobbled = run.source == Source::kListenBrainz || run.source == Source::kExportify;
   std::vector<Play> plays;
-  std::size_t over_limit = 0;
+  std::size_t over_limit = 0, implausible = 0;
   for (std::size_t i = 0; i < run.found.size(); ++i) {
     const auto song = run.song_of(i);
     if (!song) continue;
     for (const WallTime time : entries[i].plays) {
-      if (!run.plausible(time)) continue;
+      if (!run.plausible(time)) {
+        ++implausible;
+        continue;
+      }
       if (has_play(known, *song, time - tolerance, time + (scrobbled ? kScrobbleLead : tolerance)) ||
           has_play(added, *song, time - tolerance, time + tolerance))
         continue;
@@ -64,6 +67,12 @@ std::vector<Play> new_plays(MergeRun& run) {
       }
       added.insert(plays.emplace_back(Play{*song, time}));
     }
+  }
+  if (implausible > 0) {
+    run.report.skipped.push_back(
+        {core::message("import_part_plays", "Plays"),
+         core::message("import_plays_implausible",
+                       "Those dated before 1990 or in the future were left out ({}).", implausible)});
   }
   if (over_limit > 0) {
     run.report.skipped.push_back(

@@ -239,7 +239,8 @@ std::vector<std::string_view> credited_names(std::string_view artists) {
 std::vector<std::string_view> guests_in(std::string_view title) {
   const auto additions = ingest::trim(title).substr(plain_title(title).size());
   const auto lower = ingest::lower_ascii(additions);
-  for (const std::string_view marker : {"feat. ", "feat ", "ft. ", "featuring ", "(with ", "[with ", "- with "}) {
+  for (const std::string_view marker :
+       {"feat. ", "feat ", "ft. ", "featuring ", "(with ", "[with ", "- with "}) {
     const auto at = lower.find(marker);
     if (at == std::string::npos) continue;
     const auto names = additions.substr(at + marker.size());

@@ -5,11 +5,11 @@
 #include <deque>
 #include <filesystem>
 #include <fstream>
-#include <set>
 #include <functional>
 #include <iterator>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -62,7 +62,8 @@ struct FakeWeb final : Web {
     if (!poison.empty() && call.body.contains(poison)) return HttpReply{500, R"({"error":"Database error"})"};
     const auto body = parse_json(call.body);
     for (const auto& listen : member_of(body, "payload").as_array()) {
-      if (one_per_second && !taken.insert(number_of(listen, "listened_at")).second) return HttpReply{409, "{}"};
+      if (one_per_second && !taken.insert(number_of(listen, "listened_at")).second)
+        return HttpReply{409, "{}"};
       (text_of(body, "listen_type") == "playing_now" ? playing : listens)
           .push_back(text_of(member_of(listen, "track_metadata"), "track_name"));
     }
