@@ -138,9 +138,10 @@ class Providers(BaseHTTPRequestHandler):
                    for key, values in services.records.items() for value in values}
         call = self.command, path.removeprefix(f"/client/v4/zones/{ZONE_ID}/")
         if call == ("GET", "dns_records"):
-            return 200, [{"id": id_, "name": name, "content": f'"{value}"' if kind == "TXT" else value}
+            return 200, [{"id": id_, "name": name, "type": kind, "content": f'"{value}"' if kind == "TXT" else value}
                          for id_, ((name, kind), value) in records.items()
-                         if kind == query["type"] and name.endswith(query["name.endswith"])]
+                         if kind == query.get("type", kind) and name == query.get("name", name)
+                         and name.endswith(query.get("name.endswith", ""))]
         if call != ("POST", "dns_records/batch"):
             return 404, "No route for that URI"
         batch = json.loads(body)

@@ -122,6 +122,7 @@ def test_cloudflare_on_port_443_in_a_home_with_broken_ipv6(internet, new_service
     others = {(name, "A"): ["11.0.0.99"] for name in (f"my{CLOUDFLARE_NAME}", f"www.{CLOUDFLARE_NAME}")}
     services.records |= others
     node = found(services.client(router.host()), *SERVE, "--log-level", "debug")
+    assert "already has a record" in set_domain(node, services, f"www.{CLOUDFLARE_NAME}").stderr
     succeeded(set_domain(node, services, CLOUDFLARE_NAME, *services.options(), "--yes", "--port", 443))
     assert node.log().count("Deactivating auth") == 2 and "Unable to deactivate" not in node.log()
     links = {link["works"]: link["url"] for link in wait_until(lambda: status(node)["domain"]["links"], "links")}
@@ -164,6 +165,7 @@ def test_a_forwarded_port_that_nobody_can_test_is_not_called_closed(internet, ne
     router.forward(node.host, HTTP_PORT)
     succeeded(set_domain(node, services, DUCKDNS_NAME))
     wait_problem(node, "domain_untested")
+    assert f"router forwards {DUCKDNS_NAME}:{RPC_PORT}" in operate(node, "cluster", "invite").stderr
     assert Phone(internet, services).curl(f"https://{DUCKDNS_NAME}:{HTTP_PORT}/healthz") == b"ok\n"
 
 

@@ -277,6 +277,11 @@ core::Task<core::Result<void>> Domain::State::set_up(domain::Config config) {
   config.set_zone_id(*zone);
 
   const auto before = store.state();
+  if (!before->config || before->config->name() != config.name()) {
+    const auto in_zone = web.provider(config);
+    const auto unused = co_await in_zone->check_unused();
+    if (!unused) co_return std::unexpected<core::Error>(unused.error());
+  }
   const domain::Certificate* held = before->certificate_for(config);
   domain::State wanted = *before;
   wanted.config = config;

@@ -114,6 +114,11 @@ core::Task<Outcome<>> DnsProvider::replace(RecordType type, AddressRecords recor
   co_return Outcome<>();
 }
 
+// Dynamic DNS names often have an address from the day that they were registered.
+core::Task<Outcome<>> DnsProvider::check_unused() {
+  co_return Outcome<>();
+}
+
 core::Task<Outcome<>> DnsProvider::set_challenge(const std::string& value) {
   return replace(RecordType::kTxt, {{"_acme-challenge", RecordValues(value.empty() ? 0 : 1, value)}});
 }

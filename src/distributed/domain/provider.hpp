@@ -39,6 +39,8 @@ class DnsProvider {
 
   /// Fails unless the token gives access to the name. Returns the Config::zone_id that the other calls need.
   virtual core::Task<Outcome<std::string>> check_token() = 0;
+  /// Fails if the name seems to serve something else, whose addresses publishing would delete.
+  virtual core::Task<Outcome<>> check_unused();
   /// Empty without has_record_sets().
   virtual core::Task<Outcome<AddressRecords>> list(RecordType type) = 0;
   /// Points the name at the IPv4 address that the provider sees, and returns that.

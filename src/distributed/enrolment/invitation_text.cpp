@@ -43,8 +43,22 @@ std::string join_command(const identity::JoinToken& token) {
 
 std::optional<core::Message> reach_warning(const identity::JoinToken& token) {
   Reach widest = Reach::kMachine;
-  for (const std::string& address : token.addresses) widest = std::max(widest, reach_of(address));
+  // The cluster's domain follows the node's own addresses, and says nothing about its RPC port.
+  std::string domain;
+  for (const std::string& address : token.addresses) {
+    const bool is_domain = address != token.addresses.front() && reach_of(address) == Reach::kInternet &&
+                           !address.starts_with(identity::JoinToken::kRelayPrefix) && !kademlia::Endpoint::parse(address);
+    if (is_domain) {
+      domain = address;
+    } else {
+      widest = std::max(widest, reach_of(address));
+    }
+  }
   if (widest != Reach::kLocalNetwork) return std::nullopt;
+  if (!domain.empty()) {
+    return core::message("join_token_needs_forwarding",
+                         "From another network, this token works only if the router forwards {} (TCP and UDP) to this node.", domain);
+  }
   return core::message(
       "join_token_lan_only",
       "This token works only in this node's local network or VPN. For a node elsewhere, start "
