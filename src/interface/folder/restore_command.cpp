@@ -27,6 +27,7 @@
 #include "interface/i18n.hpp"
 #include "interface/node_socket.hpp"
 #include "interface/progress.hpp"
+#include "interface/stopped_node.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -277,15 +278,17 @@ std::string quoted_for_shell(const std::string& word) {
   return quoted + "'";
 }
 
+std::string folder_command_for(const RestoreOptions& options, const std::string& arguments) {
+  if (is_service_folder(options.data)) return "sudo kadenza folder " + arguments;
+  return fmt::format("{} folder {} --data {}", std::getenv("SUDO_UID") != nullptr ? "sudo kadenza" : "kadenza",
+                     arguments, quoted_for_shell(printable(options.data.string())));
+}
+
 /// The packaged service cannot see home directories, and needs kadenza-add-folder to mount one.
 std::string add_command_for(const RestoreOptions& options, const boost::json::value& report) {
-  std::error_code ignored;
   const auto arguments = quoted_for_shell(text_of(report, "to")) + " --id " + text_of(report, "id");
-  if (options.data == "/var/lib/kadenza/node" && std::filesystem::exists("/run/systemd/system", ignored))
-    return "sudo kadenza-add-folder " + arguments;
-  return fmt::format("{} folder add {} --data {}",
-                     std::getenv("SUDO_UID") != nullptr ? "sudo kadenza" : "kadenza", arguments,
-                     quoted_for_shell(printable(options.data.string())));
+  if (is_service_folder(options.data)) return "sudo kadenza-add-folder " + arguments;
+  return folder_command_for(options, "add " + arguments);
 }
 
 void print_omissions(const boost::json::value& report, Console& console) {
@@ -397,6 +400,10 @@ ExitCode run_folder_restore(const RestoreOptions& options, Console& console) {
           << '\n';
     if (!options.dry_run && !flag_at(*folder, "/local")) {
       console.out << trf("To read it in place on this node, run: {}", add_command_for(options, report))
+                  << '\n';
+    } else if (!options.dry_run && !options.at && (to / "").lexically_normal() != std::filesystem::path(text_of(*folder, "path")) / "") {
+      console.out << trf("To read it instead of {}, run: {}", text_of(*folder, "path"),
+                         folder_command_for(options, "remove " + text_of(report, "id")) + " && " + add_command_for(options, report))
                   << '\n';
     }
   }
