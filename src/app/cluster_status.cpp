@@ -33,6 +33,8 @@ void ClusterStatus::log_new_warnings() {
   const auto view = document_.view();
   for (const auto& warning : member_warnings(*view, document_.self(), exchange_.monitor())) {
     if (warning.code == "pending_join") continue;  // it shows for a moment in every join
+    // After an upgrade, until this node has announced its level.
+    if (warning.code == "old_release" && warning.node == document_.self()) continue;
     logged_.emplace(warning.code, warning.node);
     if (before.contains({warning.code, warning.node})) continue;
     if (warning.code == "old_release") {
