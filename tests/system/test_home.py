@@ -18,6 +18,7 @@ pytestmark = [pytest.mark.full, pytest.mark.timeout(1200)]
 
 INSTALL, SET_UP, ADD_FOLDER, INVITE, INVITE_NODE, JOIN, SET_DOMAIN = re.findall(
     r"^(sudo .*?)(?: +#.*)?$", (REPOSITORY / "README.md").read_text(), re.MULTILINE)
+IN_SANDBOX = "sudo nsenter --mount --target $(systemctl show --value -p MainPID kadenza)"
 
 
 @pytest.fixture
@@ -137,9 +138,8 @@ def test_dead_mounts_do_not_stop_the_service_and_folders_come_back(installed, ne
     mount_shares()
     for folder in (*shares.values(), "Music"):
         machine.run(f"sudo kadenza-add-folder {folder}")
-    inside = "sudo nsenter --mount --target $(systemctl show --value -p MainPID kadenza)"
-    assert machine.run(f"{inside} ls -A /home/ana").split() == ["Music", "nas"]
-    assert "Read-only" in machine.run(f"{inside} touch /home/ana/Music/new", check=False)
+    assert machine.run(f"{IN_SANDBOX} ls -A /home/ana").split() == ["Music", "nas"]
+    assert "Read-only" in machine.run(f"{IN_SANDBOX} touch /home/ana/Music/new", check=False)
 
     for name in ("STOP", "KILL"):
         signal_shares(name)
@@ -214,8 +214,41 @@ def test_advice_the_journal_and_a_restore_on_a_new_machine(installed, next_tune)
 def test_an_upgrade_takes_the_folders_out_of_the_unit(installed, next_tune):
     machine, folder = installed(), 'Ana\'s "100%" Music'
     machine.write(f"{folder}/01.mp3", next_tune(title="Kept"))
-    machine.write("old.conf", b'[Service]\nBindReadOnlyPaths=-"/home/ana/Ana\'s \\"100%%\\" Music"\n')
+    machine.write("/var/tmp/rips/01.mp3", next_tune(title="Temporary"))
+    machine.write("old.conf", b'[Service]\nBindReadOnlyPaths=-"/home/ana/Ana\'s \\"100%%\\" Music"\n'
+                              b'BindReadOnlyPaths=-"/var/tmp/rips"\n')
     machine.run(f"""{SET_UP}; sudo install -D old.conf /etc/systemd/system/kadenza.service.d/library-folders.conf
-        sudo dpkg --install build/package/*.deb; sudo kadenza folder add ~/{shlex.quote(folder)}""")
-    assert "Music" not in machine.run("systemctl cat kadenza")
+        sudo dpkg --install build/package/*.deb; sudo kadenza folder add ~/{shlex.quote(folder)}
+        sudo kadenza folder add /var/tmp/rips""")
+    assert "BindReadOnlyPaths" not in machine.run("systemctl cat kadenza")
     wait_song(machine, "Kept")
+    wait_song(machine, "Temporary")
+
+
+def test_the_service_sees_only_the_folders_that_root_named(installed, next_tune):
+    machine = installed()
+
+    def sees(path):
+        return not machine.run(f"{IN_SANDBOX} test -e {path} || echo no")
+
+    for folder in ("Music", "Private", "/tmp/rips"):
+        machine.write(f"{folder}/01.mp3", next_tune())
+    machine.run(f"{SET_UP}; {ADD_FOLDER}; sudo kadenza-add-folder /tmp/rips")
+    assert "/home/ana/Music" not in machine.run(SET_UP), "a warning, since set-up cannot read the folder"
+    assert "would lose /home/ana/Music" in machine.run("sudo kadenza-add-folder ~", check=False)
+    for folder in ("Private", "Music"):
+        assert "--typo" in machine.run(f"sudo kadenza-add-folder {folder} --typo", check=False)
+    assert sees("~/Music/01.mp3") and not sees("~/Private")
+
+    machine.run("sudo mv Music /srv; ln -s Private Music; sudo systemctl restart kadenza-folders")
+    assert not sees("~/Music/01.mp3")
+    machine.run("ln -sfn /srv/Music Music; sudo sed -i /rips/d /etc/kadenza/folders")
+    wait_until(lambda: sees("~/Music/01.mp3") and not sees("/tmp/rips"), "the link and the list are followed", 120)
+
+
+def test_the_command_that_a_restore_prints_reads_the_new_folder(installed, next_tune):
+    machine = installed()
+    machine.write("Music/01.mp3", next_tune(title="Moved"))
+    printed = machine.run(f"""{SET_UP}; {ADD_FOLDER}; sudo kadenza folder restore ~/Music --to "Ana's disk" """)
+    machine.run("rm -r Music; " + re.search("run: (.*)", printed)[1])
+    wait_song(machine, "Moved")

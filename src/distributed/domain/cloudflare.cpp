@@ -35,18 +35,19 @@ class Cloudflare final : public DnsProvider {
   }
 
   core::Task<Outcome<>> check_unused() override {
-    const HttpCall call = api_call(
-        fmt::format("/{}/dns_records?name={}&per_page=5000", config.zone_id(), config.name()));
+    const HttpCall call =
+        api_call(fmt::format("/{}/dns_records?name={}&per_page=5000", config.zone_id(), config.name()));
     KADENZA_CO_TRY(const auto existing, co_await results(call));
     for (const auto& record : existing) {
       const std::string type = string_at(record, "/type");
       if (string_at(record, "/name") != config.name() || (type != "A" && type != "AAAA" && type != "CNAME"))
         continue;
-      co_return core::fail(core::Errc::kConflict,
-                           core::message("domain_name_in_use",
-                                         "{} already has a record of type {}, and whatever it serves would go "
-                                         "offline. Choose an unused name in the zone, or delete the record at Cloudflare.",
-                                         config.name(), type));
+      co_return core::fail(
+          core::Errc::kConflict,
+          core::message("domain_name_in_use",
+                        "{} already has a record of type {}, and whatever it serves would go "
+                        "offline. Choose an unused name in the zone, or delete the record at Cloudflare.",
+                        config.name(), type));
     }
     co_return Outcome<>();
   }

@@ -47,7 +47,8 @@ std::optional<core::Message> reach_warning(const identity::JoinToken& token) {
   std::string domain;
   for (const std::string& address : token.addresses) {
     const bool is_domain = address != token.addresses.front() && reach_of(address) == Reach::kInternet &&
-                           !address.starts_with(identity::JoinToken::kRelayPrefix) && !kademlia::Endpoint::parse(address);
+                           !address.starts_with(identity::JoinToken::kRelayPrefix) &&
+                           !kademlia::Endpoint::parse(address);
     if (is_domain) {
       domain = address;
     } else {
@@ -56,8 +57,10 @@ std::optional<core::Message> reach_warning(const identity::JoinToken& token) {
   }
   if (widest != Reach::kLocalNetwork) return std::nullopt;
   if (!domain.empty()) {
-    return core::message("join_token_needs_forwarding",
-                         "From another network, this token works only if the router forwards {} (TCP and UDP) to this node.", domain);
+    return core::message(
+        "join_token_needs_forwarding",
+        "From another network, this token works only if the router forwards {} (TCP and UDP) to this node.",
+        domain);
   }
   return core::message(
       "join_token_lan_only",

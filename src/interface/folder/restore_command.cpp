@@ -280,8 +280,9 @@ std::string quoted_for_shell(const std::string& word) {
 
 std::string folder_command_for(const RestoreOptions& options, const std::string& arguments) {
   if (is_service_folder(options.data)) return "sudo kadenza folder " + arguments;
-  return fmt::format("{} folder {} --data {}", std::getenv("SUDO_UID") != nullptr ? "sudo kadenza" : "kadenza",
-                     arguments, quoted_for_shell(printable(options.data.string())));
+  return fmt::format("{} folder {} --data {}",
+                     std::getenv("SUDO_UID") != nullptr ? "sudo kadenza" : "kadenza", arguments,
+                     quoted_for_shell(printable(options.data.string())));
 }
 
 /// The packaged service cannot see home directories, and needs kadenza-add-folder to mount one.
@@ -401,9 +402,11 @@ ExitCode run_folder_restore(const RestoreOptions& options, Console& console) {
     if (!options.dry_run && !flag_at(*folder, "/local")) {
       console.out << trf("To read it in place on this node, run: {}", add_command_for(options, report))
                   << '\n';
-    } else if (!options.dry_run && !options.at && (to / "").lexically_normal() != std::filesystem::path(text_of(*folder, "path")) / "") {
+    } else if (!options.dry_run && !options.at &&
+               (to / "").lexically_normal() != std::filesystem::path(text_of(*folder, "path")) / "") {
       console.out << trf("To read it instead of {}, run: {}", text_of(*folder, "path"),
-                         folder_command_for(options, "remove " + text_of(report, "id")) + " && " + add_command_for(options, report))
+                         folder_command_for(options, "remove " + text_of(report, "id")) + " && " +
+                             add_command_for(options, report))
                   << '\n';
     }
   }
