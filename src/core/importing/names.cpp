@@ -30,6 +30,11 @@ constexpr std::array<std::string_view, 11> kFillers{"original", "motion",    "pi
 constexpr std::array<std::string_view, 3> kGuestWords{"feat", "ft", "featuring"};
 constexpr std::array<std::string_view, 6> kScreenWords{"soundtrack", "picture", "film",
                                                        "movie",      "series",  "musical"};
+// These make a guest's or a film's addition another recording.
+constexpr std::array<std::string_view, 4> kOtherTakeWords{"reprise", "edit", "philharmonic", "symphony"};
+constexpr std::array<std::string_view, 12> kVenueWords{"hall",    "arena",    "stadium",  "theatre",
+                                                       "theater", "ballroom", "bowl",     "festival",
+                                                       "prison",  "budokan",  "fillmore", "wembley"};
 // Next to these, "live" is the verb.
 constexpr std::array<std::string_view, 10> kBeforeVerb{"to",   "long", "i",    "we",   "you",
                                                        "they", "let",  "will", "only", "wanna"};
@@ -41,9 +46,10 @@ enum VersionBit : std::uint8_t {
   kDemoBit = 2,
   kAcousticBit = 4,
   kRemixBit = 8,
-  kNoVoiceBit = 16
+  kNoVoiceBit = 16,
+  kRemakeBit = 32
 };
-constexpr std::array<std::pair<std::string_view, VersionBit>, 22> kVersionWords{{
+constexpr std::array<std::pair<std::string_view, VersionBit>, 27> kVersionWords{{
     {"concerts", kLiveBit},
     {"concierto", kLiveBit},
     {"bbc", kLiveBit},
@@ -58,6 +64,11 @@ constexpr std::array<std::pair<std::string_view, VersionBit>, 22> kVersionWords{
     {"demos", kDemoBit},
     {"outtakes", kDemoBit},
     {"sessions", kDemoBit},
+    {"session", kDemoBit},
+    {"rerecorded", kRemakeBit},
+    {"reimagined", kRemakeBit},
+    {"symphonic", kRemakeBit},
+    {"stripped", kAcousticBit},
     {"acoustic", kAcousticBit},
     {"acustico", kAcousticBit},
     {"remix", kRemixBit},
@@ -78,7 +89,8 @@ bool has_word(Vocabulary words, std::string_view word) {
 
 bool is_neutral(std::string_view addition, Vocabulary more_markers) {
   const auto words = words_of(addition);
-  if (words.size() > 1 && versions_in(addition) == 0) {
+  const auto is_other_take = [](const std::string& word) { return has_word(kOtherTakeWords, word); };
+  if (words.size() > 1 && versions_in(addition) == 0 && std::ranges::none_of(words, is_other_take)) {
     if (has_word(kGuestWords, words.front()) || words.front() == "with") return true;
     if (joined(words) == "originalmix" || (!more_markers.empty() && words.back() == "edition")) return true;
     const auto is_screen = [](const std::string& word) { return has_word(kScreenWords, word); };
@@ -123,6 +135,18 @@ bool is_live_a_verb(std::string_view text, const Words& words, std::size_t at) {
   if (at > 0 && words[at - 1] == "to" && lower.contains("to live")) return true;
   return (has_word(kAfterVerb, next) && lower.contains("live " + next)) ||
          (next >= "a" && lower.contains("live." + next));
+}
+
+/// "At Carnegie Hall", "World Tour". Not a date: the album may be guessed from a folder's name.
+bool begins_concert_name(std::span<const std::string> words) {
+  const auto is_venue = [](const std::string& word) { return has_word(kVenueWords, word); };
+  if (words[0] == "at") return std::ranges::any_of(words, is_venue);
+  return (words[0] == "world" || words[0] == "on") && words.size() > 1 && words[1] == "tour";
+}
+
+/// "Re-Recorded", "Ana's Version"
+bool is_remake_label(std::string_view first, std::string_view second) {
+  return (first == "re" && second.starts_with("record")) || (first == "s" && second == "version");
 }
 
 Words ascii_words(std::string_view text) {
@@ -192,6 +216,8 @@ std::uint8_t versions_in(std::string_view text) {
   unsigned versions = 0;
   for (std::size_t i = 0; i < words.size(); ++i) {
     if (words[i] == "live" && is_live_a_verb(text, words, i)) continue;
+    if (begins_concert_name(std::span(words).subspan(i))) versions |= kLiveBit;
+    if (i > 0 && is_remake_label(words[i - 1], words[i])) versions |= kRemakeBit;
     for (const auto& [name, bit] : kVersionWords) {
       if (words[i] == name) versions |= bit;
     }

@@ -24,7 +24,7 @@ std::string_view plain_title(std::string_view title);
 std::string_view plain_album(std::string_view album);
 /// Without any addition: "Moss" of "Moss (Live) - Mono".
 std::string_view base_title(std::string_view title);
-/// A bit for each kind of version that the text names: live, demo, acoustic, remix, instrumental.
+/// A bit for each kind of version that the text names: live, demo, acoustic, remix, instrumental, remake.
 std::uint8_t versions_in(std::string_view text);
 /// "Intro", "Track 3", "II. Allegro": one artist has many of them.
 bool is_generic_title(const Words& title);

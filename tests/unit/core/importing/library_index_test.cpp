@@ -190,5 +190,15 @@ TEST_F(ImportMatching, DoubtsASongOnAnotherAlbumThatLacksTheGuest) {
   EXPECT_EQ(find(wanted("Lantern (feat. Stoat)", "Heron", "STAY.LIVE.NOW")), "lantern");
 }
 
+TEST_F(ImportMatching, KnowsConcertsAndRemakesByTheirNames) {
+  for (const char* album : {"Heron at Carnegie Hall", "Tide World Tour", "Hits (Re-Recorded)",
+                            "Debut (Heron’s Version)", "Debut (Stripped)"})
+    EXPECT_EQ(find(wanted("Ferry", "Heron", album)), "?") << album;
+  for (const char* album : {"At Last", "Mystery Tour", "Hall of Mirrors", "Hits 1962-1966"})
+    EXPECT_EQ(find(wanted("Ferry", "Heron", album)), "ferry") << album;
+  for (const char* title : {"Ferry (with the Lima Philharmonic)", "Ferry - From \"Some Film\" / Reprise"})
+    EXPECT_EQ(find(wanted(title, "Heron")), "?") << title;
+}
+
 }  // namespace
 }  // namespace kadenza::core::importing
