@@ -101,7 +101,7 @@ def rescan_row(bench: Any, music: Path, songs: int) -> Row:
     mpd.open(music)
     mpd.scan()
     seconds_until_searchable(node, music, songs, f"Song {songs - 1}")
-    name = f"scan of {songs:,} unchanged files"
+    name = f"rescan of {songs:,} unchanged files"
     row = no_slower(name, "MPD", lambda: folder_seconds(node, "scan")[0], lambda: seconds(mpd.scan), 5)
     row.note = "both while the node analyses its songs; Kadenza's time includes starting the command"
     return row
@@ -141,6 +141,10 @@ def status_rows(bench: Any) -> Iterator[Row]:
     write_songs(music, songs)
     owner, _ = two_friends(bench, "status")
     back_up(owner, music)
+    yield from rows_after_restart(owner, songs)
+
+
+def rows_after_restart(owner: Node, songs: int) -> Iterator[Row]:
     owner.stop()
     owner.start()
     folder_seconds(owner, "scan")
