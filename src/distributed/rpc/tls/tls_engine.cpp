@@ -25,7 +25,9 @@ struct MemoryBio {
 
   static int write(BIO* bio, const char* bytes, std::size_t size, std::size_t* written) {
     auto& out = engine(bio).out_;
-    out.insert(out.end(), bytes, bytes + size);
+    // From char, insert() would copy byte by byte.
+    const auto* from = reinterpret_cast<const std::uint8_t*>(bytes);
+    out.insert(out.end(), from, from + size);
     *written = size;
     return 1;
   }
