@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstring>
 #include <set>
 #include <utility>
 
@@ -26,6 +27,13 @@ using core::Result;
 namespace {
 
 constexpr std::uint64_t kCoverBytesMax = 32 << 20;
+
+/// As many bits as a copy_fingerprint() has. They sort much faster than whole hashes.
+std::uint64_t inventory_key(const core::Digest& file) {
+  std::uint64_t key = 0;
+  std::memcpy(&key, file.bytes.data(), sizeof key);
+  return key;
+}
 
 }  // namespace
 
@@ -223,18 +231,19 @@ Result<Inventory> LocalSongStore::inventory_now() {
   std::unique_lock lock(mutex_);
   const auto corrupt = corrupt_;
   lock.unlock();
-  std::vector<std::pair<core::Digest, std::uint64_t>> recorded;
-  std::set<core::Digest> corrupt_files;  // a song and its holds share one
+  std::vector<std::pair<std::uint64_t, std::uint64_t>> recorded;
+  std::set<std::uint64_t> corrupt_files;  // a song and its holds share one
   KADENZA_TRY_VOID(library_.records.for_each_file([&](const core::Song& song) {
-    if (corrupt.contains(song.id)) corrupt_files.insert(song.audio);
-    recorded.emplace_back(song.audio, copy_fingerprint(song));
+    if (corrupt.contains(song.id)) corrupt_files.insert(inventory_key(song.audio));
+    recorded.emplace_back(inventory_key(song.audio), copy_fingerprint(song));
   }));
   std::erase_if(recorded, [&](const auto& copy) { return corrupt_files.contains(copy.first); });
   std::ranges::sort(recorded);
   Inventory found;
   KADENZA_TRY_VOID(library_.blobs.for_each([&](const core::Digest& file) {
-    auto song = std::ranges::lower_bound(recorded, std::pair(file, std::uint64_t{0}));
-    for (; song != recorded.end() && song->first == file; ++song) found.push_back(song->second);
+    const auto key = inventory_key(file);
+    auto song = std::ranges::lower_bound(recorded, std::pair(key, std::uint64_t{0}));
+    for (; song != recorded.end() && song->first == key; ++song) found.push_back(song->second);
     return true;
   }));
   std::ranges::sort(found);

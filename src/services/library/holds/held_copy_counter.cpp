@@ -6,6 +6,10 @@
 #include <set>
 #include <utility>
 
+#include <boost/asio/post.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
+
 #include "core/holds.hpp"
 #include "core/sha256.hpp"
 #include "services/library/copy_count.hpp"
@@ -15,6 +19,13 @@ namespace kadenza::services::library {
 
 using core::Result;
 using core::Task;
+
+namespace {
+
+/// Streams that share the thread get it after this many files.
+constexpr std::size_t kCountedAtOnce = 2000;
+
+}  // namespace
 
 Task<Result<std::vector<bool>>> HeldCopyCounter::are_active(std::string folder,
                                                             std::span<const core::SongId> holds) {
@@ -51,9 +62,11 @@ Task<Result<std::vector<Backup::File>>> HeldCopyCounter::count(std::string folde
                                                                std::span<const NodeInventory> others) {
   std::vector<Backup::File> states(files.size());
   if (files.empty()) co_return states;
+  const auto executor = co_await boost::asio::this_coro::executor;
   std::vector<core::SongId> ids(files.size());
   std::vector<core::Digest> hashes(files.size());
   for (std::size_t i = 0; i < files.size(); ++i) {
+    if ((i + 1) % kCountedAtOnce == 0) co_await boost::asio::post(executor, boost::asio::use_awaitable);
     ids[i] = core::Hold{files[i].id, folder}.id(files[i].audio);
     hashes[i] = files[i].audio;
   }
@@ -66,6 +79,7 @@ Task<Result<std::vector<Backup::File>>> HeldCopyCounter::count(std::string folde
   };
   core::Song hold;
   for (std::size_t i = 0; i < files.size(); ++i) {
+    if ((i + 1) % kCountedAtOnce == 0) co_await boost::asio::post(executor, boost::asio::use_awaitable);
     Backup::File& state = states[i];
     state.stored_here = stored[i];
     state.held = active[i];
@@ -86,10 +100,15 @@ Task<Result<std::vector<Backup::File>>> HeldCopyCounter::count(std::string folde
       state.readable_as = hold.id;
       continue;
     }
+    const core::Song song{.id = files[i].id, .audio = hold.audio};
+    if (count_copies(song, own).readable() > 0) {  // as every file is between its scan and its hold
+      state.readable_as = song.id;
+      continue;
+    }
     const auto query = RowQuery::of(RowQuery::By::kAudio, hold.audio);
     KADENZA_CO_TRY(auto rows, co_await editing_.rows.find(query));
     // Replicas keep the song's earlier file under its id until they have copied the later one.
-    rows.push_back({.id = files[i].id, .audio = hold.audio});
+    rows.push_back(song);
     rows.push_back(hold);  // a new node may not have the hold's row yet
     if (const auto row = std::ranges::find_if(rows, is_readable); row != rows.end())
       state.readable_as = row->id;

@@ -215,6 +215,27 @@ TEST_F(InPlaceTest, ADuplicateIsReleasedOnlyForAWholeIndependentFile) {
   EXPECT_EQ(play(song), tone_);
 }
 
+TEST_F(InPlaceTest, RepeatedCountsOfALargeFolderFollowItsHolds) {
+  const auto song = upload(tone_);
+  add("a.wav", tone_);
+  const FileSong held{song.id, song.audio, song.size};
+  std::vector<FileSong> files(2500, held);
+  files.back().audio = core::sha256(changed());
+  const auto count = [&] { return await(songs().backup({}, "folder", files)).value().files; };
+  EXPECT_FALSE(count().front().held);
+  EXPECT_EQ(count().front().readable_as, song.id);
+
+  ASSERT_TRUE(await(songs().hold("folder", file("a.wav"), held, kNoDeadline)));
+  EXPECT_TRUE(count().front().held);
+  std::swap(files.front(), files.back());
+  const auto swapped = count();
+  EXPECT_FALSE(swapped.front().held || swapped.front().stored_here || swapped.front().readable_as);
+  EXPECT_TRUE(swapped.back().held && swapped.back().stored_here && swapped.back().readable_as);
+
+  ASSERT_TRUE(await(songs().release("folder", held, {})));
+  EXPECT_FALSE(count().back().held);
+}
+
 TEST_F(InPlaceTest, RefusesWhatIsNoStableFileAndWaitsForTheFeatureLevel) {
   ASSERT_EQ(::mkfifo((music_ / "pipe.wav").c_str(), 0600), 0);
   EXPECT_EQ(await(songs().open(file("pipe.wav"), "ana", kNoDeadline)).error().code, Errc::kNotFound);
