@@ -19,6 +19,7 @@ from measure.load import in_turn, median_ratio
 from measure.peer_servers import Mpd
 from measure.release import COMMIT
 from measure.table import Row, number
+from retention.world import control
 
 SCALE = 1.0
 SMALL_FILES, SCANNED_LARGE_FILES, RESTORED_FILES, STATUS_FILES = 20_000, 100, 500, 200_000
@@ -95,6 +96,14 @@ def first_scan_row(bench: Any, music: Path, songs: int, kind: str, release: str)
     return no_slower(name, f"release {COMMIT}", lambda: first_scan(BINARY), lambda: first_scan(release), bench.rounds)
 
 
+def rescan(node: Node) -> None:
+    folder = control(node, "folder.scan")["folders"][0]
+    requested = folder["requested"]
+    while folder["completed"] < requested:
+        folder = control(node, "folder.progress", scan=requested)["folders"][0]
+    assert "problem" not in folder, folder
+
+
 def rescan_row(bench: Any, music: Path, songs: int) -> Row:
     node, mpd = datasets.standalone(bench, "backup-rescan"), Mpd(scratch_folder(bench, "mpd"))
     bench.exit.callback(mpd.destroy)
@@ -102,8 +111,8 @@ def rescan_row(bench: Any, music: Path, songs: int) -> Row:
     mpd.scan()
     seconds_until_searchable(node, music, songs, f"Song {songs - 1}")
     name = f"rescan of {songs:,} unchanged files"
-    row = no_slower(name, "MPD", lambda: folder_seconds(node, "scan")[0], lambda: seconds(mpd.scan), 5)
-    row.note = "both while the node analyses its songs; Kadenza's time includes starting the command"
+    row = no_slower(name, "MPD", lambda: seconds(lambda: rescan(node)), lambda: seconds(mpd.scan), 5)
+    row.note = "both are asked over their sockets, while the node takes its holds and analyses its songs"
     return row
 
 

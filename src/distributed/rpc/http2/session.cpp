@@ -230,7 +230,8 @@ void Session::append_data(Outgoing& message, std::size_t length) {
     length -= count;
   }
   // From char, insert() would copy byte by byte.
-  const auto* from = reinterpret_cast<const std::uint8_t*>(message.bytes.data()) + (message.sent - kPrefixBytes);
+  const auto* from =
+      reinterpret_cast<const std::uint8_t*>(message.bytes.data()) + (message.sent - kPrefixBytes);
   out_->insert(out_->end(), from, from + length);
   message.sent += length;
 }
