@@ -17,7 +17,8 @@ std::vector<Warning> member_warnings(const View& view, const core::NodeId& self,
          core::message(
              "own_node_removed",
              "This node was removed from the cluster. To join again with its songs, run “kadenza "
-             "cluster invite” on a member and restart this node with --join TOKEN. It may hold "
+             "cluster invite” on a member and restart this node with --join TOKEN (with the package, "
+             "“sudo kadenza-setup --join TOKEN”). It may hold "
              "songs that no member has, so do that and drain it before you delete its data folder "
              "and its --audio folder. To continue on its own instead, run “kadenza cluster detach”.")});
     return warnings;

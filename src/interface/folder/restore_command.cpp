@@ -279,7 +279,7 @@ std::string quoted_for_shell(const std::string& word) {
 }
 
 std::string folder_command_for(const RestoreOptions& options, const std::string& arguments) {
-  if (is_service_folder(options.data)) return "sudo kadenza folder " + arguments;
+  if (is_service_folder(options.data)) return fmt::format("{} folder {}", "sudo kadenza", arguments);
   return fmt::format("{} folder {} --data {}",
                      std::getenv("SUDO_UID") != nullptr ? "sudo kadenza" : "kadenza", arguments,
                      quoted_for_shell(printable(options.data.string())));
