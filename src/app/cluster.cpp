@@ -68,6 +68,17 @@ std::optional<core::Digest> web_root_made_by(const core::NodeId& creator, const 
   return chain->back().fingerprint();
 }
 
+/// A join that was refused or given up leaves a member that stores nothing and never announces a level.
+core::FeatureLevel level_of_joined_members(const cluster::View& view, core::WallTime now) {
+  constexpr std::chrono::minutes kJoinTime{10};
+  std::optional<core::FeatureLevel> lowest;
+  for (const auto& member : view.members) {
+    if (member.pending() && now - member.record.since > kJoinTime) continue;
+    lowest = std::min(lowest.value_or(core::kFeatureLevel), member.record.feature_level);
+  }
+  return lowest.value_or(view.feature_level);
+}
+
 }  // namespace
 
 Cluster::Cluster(Options options)
@@ -401,8 +412,9 @@ Task<void> Cluster::write(cluster::ClusterDocument::Write change) {
 
 Task<void> Cluster::update_feature_level() {
   const auto view = document_->view();
-  if (view->supported_level() > view->feature_level) {
-    auto raise = cluster::raise_feature_level(view->supported_level());
+  if (const auto supported = level_of_joined_members(*view, options_.clock->wall_now());
+      supported > view->feature_level) {
+    auto raise = cluster::raise_feature_level(supported);
     co_await write(std::move(raise));
   }
   const core::FeatureLevel level = document_->view()->feature_level;

@@ -115,9 +115,12 @@ def test_a_friend_in_another_home_joins(internet, installed, next_tune):
     first, friend = installed(router.host()), installed(internet.router().host())
     first.write("Music/01.mp3", next_tune(title="Shared"))
     first.run(f"{SET_UP}; {ADD_FOLDER}")
+    friend.write("Music/01.mp3", next_tune(title="Brought"))
+    friend.run(f"{SET_UP}; {ADD_FOLDER}")
     wait_until(router.mappings, "the RPC port is mapped")
     friend.run(JOIN.replace("TOKEN", re.search(r"kadenza-join-\S+", first.run(INVITE_NODE))[0]))
     wait_song(friend, "Shared")
+    wait_song(first, "Brought")
 
 
 @pytest.mark.skipif(not os.path.exists("/dev/fuse"), reason="needs FUSE")

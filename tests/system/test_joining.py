@@ -212,9 +212,36 @@ def test_a_library_waits_until_the_cluster_is_upgraded(world, pre_holds_released
     assert f"{home.name}. Upgrade them" in refusal(friend)
     assert (friend.data / "membership").read_bytes() == before
     world.upgrade(home)
+    world.pass_days(1)
+    wait_equal(world.has_holds, True, "the refused node does not hold back the feature level")
+    friend.options[-1] = invite(home)
     start_as_member(world, friend)
     wait_playing(world, [his])
     back_up(friend, {})
+
+
+@pytest.mark.full
+@pytest.mark.timeout(900)
+def test_a_library_without_holds_joins_an_earlier_release(world, pre_holds_released_binary):
+    home = world.join(binary=pre_holds_released_binary)
+    friend = begin_alone(world, standalone=True, binary=pre_holds_released_binary)
+    hers, his, both, flacs = single("Hers", 10), single("His", 20), single("Both", 30), single("Tides", 40, "flac")
+    upload(home, hers | both | single("Tides", 40))
+    remove(home, "Both", "Tides")
+    upload(friend, both | flacs)
+    scan(friend, his)
+    ben = Person(friend, "ben", song_of(friend, "His"))
+    give_token(friend, home)
+    friend.binary = BINARY
+    start_as_member(world, friend)
+    wait_playing(world, [hers, his, both, flacs])
+    world.settle(home)
+    ben.check(home, [ben])
+    world.upgrade(home)
+    wait_equal(world.has_holds, True, "the feature level rises")
+    world.pass_days(33)
+    wait_playing(world, [hers, his, both, flacs])
+    check_restore(world, home, friend, his)
 
 
 def test_an_interrupted_join_is_repeated_and_namesakes_keep_their_own_songs(world, next_tune):
@@ -278,6 +305,15 @@ def test_a_backup_from_before_the_join_joins_again_with_the_same_accounts(world,
     back_up(friend, single("New", 20))
     assert sorted(one["name"] for one in ana.items("/playlists")) == ["After", "Before"]
     assert len(account(friend, "list")["users"]) == 3
+
+
+@pytest.mark.full
+def test_a_host_whose_admin_has_another_name_keeps_that_admin(world):
+    home, friend = world.join(), begin_alone(world)
+    User.create(friend, "ben", "admin")
+    account(friend, "remove", "admin")
+    give_token(friend, home)
+    assert account(friend.start(), "link")["user"] == "ben"
 
 
 def test_a_join_that_is_declined_at_the_terminal_changes_nothing(world, next_tune):

@@ -87,6 +87,17 @@ def test_one_node_does_everything_after_a_restart(cluster, next_tune, tmp_path):
     wait_until(lambda: friend.get(f"{path}/lyrics").json().get("text") == "La la", "and the lyrics")
 
 
+@pytest.mark.full
+def test_a_node_that_is_upgraded_while_the_other_is_off_goes_on(world, pre_holds_released_binary):
+    home, friend = (world.join(binary=pre_holds_released_binary) for _ in range(2))
+    world.stop(friend)
+    for _ in range(2):
+        world.upgrade(home)
+        assert home.json("/genres")["items"] == []
+    write_album(home.disk.root, "Scanned", 0, 1)
+    assert folder(home, "add", home.disk.root)["scan"]["added"] == 1
+
+
 def test_a_song_of_a_sleeping_node_names_it(cluster, next_tune):
     home = cluster.add("--replicas", "1", "--write-quorum", "1")
     laptop = cluster.grow(2)[1]
@@ -104,6 +115,17 @@ def test_a_song_of_a_sleeping_node_names_it(cluster, next_tune):
         home.start()
         check_refusal()
     wait_until(lambda: home.audio(song["id"]).ok, "it plays again", 90)
+
+
+def test_the_rest_of_a_partly_cached_song_names_the_sleeping_node(cluster, next_tune):
+    home = cluster.add()
+    song = home.stored(next_tune(seconds=200))
+    laptop = cluster.add("--no-replicas")
+    assert laptop.audio(song["id"], Range="bytes=0-100").ok
+    with Stopped(home):
+        wait_offline(laptop, home)
+        problem = assert_problem(laptop.audio(song["id"], Range="bytes=-10"), 503, "unavailable")
+        assert problem["message_args"] == [home.name]
 
 
 def test_a_node_that_has_just_woken_gives_no_false_answer(cluster, next_tune):
@@ -169,6 +191,8 @@ def test_a_backup_restored_while_the_friend_is_off_doubles_nothing(cluster, tmp_
     assert set(ids(collection.songs(home).values())) <= set(songs.values())
     assert_problem(home.get(f"/songs/{songs['Third']}"), 503, "unavailable")
     assert home.search("Third")["partial"]
+    app = new_app(home, "ben")
+    assert app.getArtists()["artists"]["index"] and app.getAlbumList2(type="newest")["albumList2"]["album"]
     unreplicated(home.request("POST", "/me/plays", json={"plays": [{"song": songs["Third"]}]}, headers=ASYNC))
 
     friend.start()

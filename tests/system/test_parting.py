@@ -7,9 +7,11 @@ from cluster import Cluster, id_of, invite, wait_held
 from kadenza import wait_until
 from listening import PASSWORD, User
 from machines import members_report, operate, refusal
-from retention.world import Refused, control
+from retention.world import Refused, control, wait_for_none
 from subsonic import new_app
 from test_account import account
+from test_holds import back_up, check_restore, scan, upload
+from test_joining import empty_trash, remove, single, wait_playing
 
 
 @pytest.fixture
@@ -111,6 +113,71 @@ def test_two_nodes_that_removed_each_other_reunite(cluster, next_tune):
     cluster.wait_complete()
     wait_held(home, his, 90)
     wait_held(friend, hers, 90)
+
+
+def detach(world, node):
+    wait_for_none(lambda: not control(node, "detach"), "it has heard of its removal")
+    assert "Restart the node" in operate(node, "cluster", "detach").stdout
+    world.stop(node)
+    world.start(node)
+
+
+@pytest.mark.timeout(900)
+def test_a_removed_friend_continues_alone_and_a_reunion_loses_no_song(world):
+    home, friend = world.join(), world.join()
+    folders = {home: single("Hers", 10), friend: single("His", 20)}
+    sent, given, later = single("Sent", 30), single("Given", 40), single("Later", 50)
+    upload(home, sent | given)
+    for node, files in folders.items():
+        back_up(node, files)
+    app = new_app(friend, "ben")
+    app.createPlaylist(name="Together")
+    with pytest.raises(Refused, match="still a member"):
+        control(friend, "detach")
+    operate(home, "cluster", "remove", friend.name, "--yes")
+    detach(world, friend)
+
+    upload(friend, later)
+    app.createPlaylist(name="Alone")
+    for node, other, unwanted in ((home, friend, ("His", "Given")), (friend, home, ("Hers", "Sent"))):
+        assert [member["name"] for member in members_report(node)["members"]] == [node.name]
+        remove(node, *unwanted)
+        control(node, "folder.remove", folder=other.disk.id, forget=True)
+        empty_trash(node)
+
+    world.stop(friend)
+    friend.options[-1] = invite(home)
+    del friend.id
+    world.start(friend)
+    world.connect()
+    for days in (0, 33):
+        if days:
+            world.pass_days(days)
+        wait_playing(world, [*folders.values(), sent, given, later])
+        for node, files in folders.items():
+            back_up(node, {})
+            check_restore(world, *world.others(node), node, files)
+    assert sorted(one["name"] for one in app.getPlaylists()["playlists"]["playlist"]) == ["Alone", "Together"]
+
+
+@pytest.mark.full
+@pytest.mark.timeout(900)
+def test_a_removed_laptop_takes_its_library_to_another_cluster(world):
+    home, laptop = world.join(), world.join("--no-replicas")
+    his = single("His", 10)
+    scan(laptop, his)
+    app = new_app(laptop, "ben")
+    operate(home, "cluster", "remove", laptop.name, "--yes")
+    detach(world, laptop)
+    assert invite(laptop)
+    for node in (home, laptop):
+        world.stop(node)
+    world.nodes.clear()
+    laptop.options[-1] = invite(world.join())
+    world.nodes.append(laptop)
+    world.start(laptop)
+    wait_playing(world, [his])
+    app.ping()
 
 
 def test_a_drained_node_has_no_personal_data_to_warn_of(cluster):

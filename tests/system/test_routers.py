@@ -134,6 +134,21 @@ def test_joining_an_issuer_behind_nat(internet, next_tune):
     assert "the issuer is not connected" in refusal(late)
 
 
+@pytest.mark.full
+@pytest.mark.timeout(600)
+def test_a_library_joins_through_a_relay(internet, next_tune):
+    public = found(internet.host())
+    [issuer] = join(public, internet.router().host())
+    wait_relays(issuer)
+    operate(public, "cluster", "issuer", "add", issuer.name)
+    friend = found(internet.router().host())
+    song = friend.stored(next_tune())
+    friend.stop()
+    friend.options += ["--join", token_of(issuer)]
+    friend.start()
+    wait_until(lambda: issuer.holds(song), "the song is replicated", 120)
+
+
 @pytest.mark.timeout(600)
 def test_without_a_reachable_member_the_errors_say_so(internet, next_tune):
     alone = found(internet.router().host())

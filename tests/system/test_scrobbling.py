@@ -6,7 +6,7 @@ import time
 import pytest
 from fixtures import mp3
 from kadenza import assert_problem, wait_until
-from machines import first_node, form_cluster, operate
+from machines import first_node, form_cluster, operate, token_of
 from scrobblers import API_KEY, API_SECRET, SECRETS, TOKEN, Scrobblers
 
 ALONE = ("--standalone", "--http", "127.0.0.1:4747")
@@ -96,6 +96,21 @@ def test_plays_of_apps_and_the_player_survive_an_outage_and_a_crash(hosts, lan, 
     shown = [node.get(path).content for path in ("/scrobbling", "/scrobbling-services", "/me/export", "/metrics")]
     shown += [file.read_bytes() for file in [node.log_file, *node.data.iterdir()] if file.is_file()]
     assert [secret for secret in SECRETS if any(secret.encode() in content for content in shown)] == []
+
+
+@pytest.mark.full
+def test_unsent_plays_follow_their_user_into_a_cluster(hosts, lan, services, next_tune):
+    home, friend = (first_node(hosts.host(lan)).start() for _ in range(2))
+    connect_listenbrainz(friend, services)
+    services.down = True
+    started = int(time.time()) - 3600
+    play(friend, friend.stored(next_tune(seconds=32, title=TITLE)), started)
+    wait_until(lambda: status(friend)["problem"], "the outage shows")
+    friend.stop()
+    services.down = False
+    friend.options += ["--join", token_of(home)]
+    friend.start()
+    wait_until(lambda: services.listens == [(TITLE, started)], "the play is sent")
 
 
 def test_every_play_reaches_maloja(hosts, lan, services):

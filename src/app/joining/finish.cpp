@@ -20,6 +20,7 @@
 #include "services/library/local_replication.hpp"
 #include "services/listeners/foreign_documents.hpp"
 #include "services/listeners/local_store.hpp"
+#include "services/scrobbling/queue.hpp"
 
 namespace kadenza::app {
 namespace {
@@ -88,10 +89,26 @@ struct LibraryImport {
     co_return registry.empty() ? Result<void>() : services::folders::save_registry(file, registry);
   }
 
+  Result<void> unsent_scrobbles() const {
+    services::scrobbling::Queue queue(data / "scrobbles.db", {});
+    KADENZA_TRY_VOID(queue.load());
+    for (const auto& [key, count] : queue.waiting()) KADENZA_TRY_VOID(queue.move(key, new_key(key.second)));
+    return {};
+  }
+
+  /// Where `admin` was removed, the host's commands must not fall to the cluster's user of that name.
+  std::string host_admin() const {
+    if (join.accounts.users.find(join.admin) != nullptr) return join.admin;
+    for (const auto& [key, entry] : join.accounts.users.entries()) {
+      if (join.accounts.role_of(key) == core::Role::kAdmin) return key;
+    }
+    return join.admin;
+  }
+
   Result<void> accounts() const {
     auto& document = cluster.document();
     KADENZA_TRY_VOID(document.write(distributed::cluster::put_joined_accounts(
-        join.accounts, *cluster.account_keys(), join.stamp, document.self(), join.admin)));
+        join.accounts, *cluster.account_keys(), join.stamp, document.self(), host_admin())));
     const auto view = document.view();
     for (const auto& [key, entry] : join.accounts.users.entries()) {
       const auto renamed = view->renamed.find(new_key(key));
@@ -117,6 +134,7 @@ Task<Result<void>> finish_join(std::filesystem::path data, services::library::Lo
     KADENZA_CO_TRY_VOID(co_await steps.songs());
     KADENZA_CO_TRY_VOID(co_await steps.personal_data());
     KADENZA_CO_TRY_VOID(co_await steps.folders());
+    KADENZA_CO_TRY_VOID(steps.unsent_scrobbles());
     KADENZA_CO_TRY_VOID(steps.accounts());
   }
   // Durably: if it came back after a power cut, the cluster's own data would be moved.

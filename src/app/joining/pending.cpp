@@ -47,13 +47,15 @@ Result<cluster::ClusterState> accounts_of(const std::filesystem::path& data, con
   return cluster::portable_accounts(state, keys, stamp);
 }
 
-/// Older nodes would expire the library's holds, and could not tell its songs from removed ones.
-Result<void> check_can_take_library(const cluster::ClusterState& state) {
+/// Older nodes would expire the library's holds, and could not tell its songs from removed ones. Other
+/// libraries only need account keys.
+Result<void> check_can_take_library(const cluster::ClusterState& state, bool needs_holds) {
+  const auto needed = needs_holds ? core::kHolds : core::kPartitionTolerance;
   std::vector<std::string> behind;
   for (const auto& [id, entry] : state.members.entries()) {
     const auto member = cluster::MemberRecord::decode(*entry.value);
     // A node that is still joining, like this one, has announced neither its URLs nor its level.
-    if (!member->http_urls.empty() && member->feature_level < core::kHolds) behind.push_back(member->name);
+    if (!member->http_urls.empty() && member->feature_level < needed) behind.push_back(member->name);
   }
   if (behind.empty()) return {};
   return core::fail(
@@ -128,14 +130,14 @@ bool began_apart(const std::filesystem::path& data, const SavedDocument& before,
 }
 
 Result<void> begin_join(const std::filesystem::path& data, const SavedDocument& before,
-                        const cluster::ClusterState& cluster, core::WallTime now) {
+                        const cluster::ClusterState& cluster, bool needs_holds, core::WallTime now) {
   KADENZA_TRY(auto join, PendingJoin::load(data, cluster, now));
   // Only an interrupted attempt has the accounts of a cluster whose document it has moved away.
   if (before || !join || join->was_standalone) {
     if (!began_apart(data, before, cluster.cluster)) return {};
     KADENZA_TRY(join, PendingJoin::plan(data, before, cluster, now));
   }
-  KADENZA_TRY_VOID(check_can_take_library(cluster));
+  KADENZA_TRY_VOID(check_can_take_library(cluster, needs_holds));
   if (join->accounts.users.entries().size() + cluster.users.entries().size() > cluster::kUsersMax) {
     return core::fail(core::Errc::kConflict,
                       core::message("user_limit_reached", "A cluster has at most {} users. Remove one first.",

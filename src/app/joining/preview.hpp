@@ -17,7 +17,8 @@ namespace kadenza::app {
 
 struct LibraryContents {
   std::uint64_t songs = 0, bytes = 0;
-  bool is_used = false;  ///< it has any row, audio file or document
+  bool is_used = false;      ///< it has any row, audio file or document
+  bool needs_holds = false;  ///< it has holds or removed songs
 };
 core::Task<core::Result<LibraryContents>> contents_of(services::library::LocalLibrary& library,
                                                       std::filesystem::path data);

@@ -112,7 +112,9 @@ core::Task<Result<std::unique_ptr<core::AudioStream>>> RemoteSongs::open(core::S
   if (cached && cached->record()->song.audio != audio) cached.reset();
   std::shared_ptr<const core::SongRecord> record = cached ? cached->record() : nullptr;
   std::optional<Piece> first;
-  if (!record) {
+  // Once the stream is open, an error can only break the connection and names no node.
+  if (!record ||
+      (range.offset < record->song.size && !cached->holds({range.offset, 1}) && offline_members_error())) {
     KADENZA_CO_TRY(first, co_await fetch_first(id, audio, range.offset, deadline));
     record = first->record;
   }

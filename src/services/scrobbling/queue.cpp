@@ -156,6 +156,16 @@ core::Result<std::vector<Queue::Entry>> Queue::front(const Key& key, std::size_t
   return entries;
 }
 
+core::Result<void> Queue::move(const Key& key, const std::string& account) {
+  return transact([&](catalogue::Connection& database, Counts& counts) {
+    Query(database, "UPDATE plays SET account = ? WHERE service = ? AND account = ?", account,
+          service_column(key), key.second)
+        .run();
+    counts.erase(key);
+    counts[{key.first, account}] += changed_rows(database);
+  });
+}
+
 core::Result<void> Queue::remove(const Key& key, std::span<const std::int64_t> ids) {
   return transact([&](catalogue::Connection& database, Counts& counts) {
     if (!counts.contains(key)) return;

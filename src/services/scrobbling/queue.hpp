@@ -52,6 +52,8 @@ class Queue {
   /// Oldest first.
   core::Result<std::vector<Entry>> front(const Key& key, std::size_t limit);
   core::Result<void> remove(const Key& key, std::span<const std::int64_t> ids);
+  /// For an account that has got a new key.
+  core::Result<void> move(const Key& key, const std::string& account);
 
   /// Without empty queues.
   Counts waiting() const;

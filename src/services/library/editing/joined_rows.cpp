@@ -97,7 +97,10 @@ Task<Result<void>> prepare_page(const Editing& editing, const ClusterRows& clust
       row = core::with_owner(row, new_key(row.owner));
     if (is_shared) {
       const Song& loser = prevails(row, *other) ? *other : row;
-      if (row.audio != other->audio && !loser.missing && !core::is_expired(loser)) losers.push_back(loser);
+      // Older members must get no hold. This library brings removed songs only if there are none.
+      const bool may_hold = &loser == &row || editing.songs.has_holds();
+      if (may_hold && row.audio != other->audio && !loser.missing && !core::is_expired(loser))
+        losers.push_back(loser);
       Song joined = joined_row(editing, row, *other);
       if (joined != catalogue::merged_row(row, *other)) row = std::move(joined);
       if (row.first_stored == other->first_stored && row.audio == other->audio && row.stamp > other->stamp)
