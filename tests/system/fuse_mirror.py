@@ -2,9 +2,12 @@
 """A FUSE mount of a directory, with the weaknesses of several file systems at once.
 
 All directories have one inode number, as Btrfs subvolumes over NFS do. There is no change time, as on exFAT, and
-neither RENAME_NOREPLACE nor hard links. inotify misses changes to the source. It can hang or die, as a NAS does."""
+neither RENAME_NOREPLACE nor hard links. inotify misses changes to the source. It can hang or die, as a NAS does.
+A file with the sticky bit gives read errors, as a rotten one does on ZFS."""
+import errno
 import os
 import signal
+import stat
 import subprocess
 import sys
 
@@ -36,6 +39,8 @@ class Operations(fusepy.Operations):
         return os.open(path, os.O_RDWR | os.O_CREAT, mode)
 
     def read(self, _, size, offset, file):
+        if os.fstat(file).st_mode & stat.S_ISVTX:
+            raise fusepy.FuseOSError(errno.EIO)
         return os.pread(file, size, offset)
 
     def write(self, _, data, offset, file):

@@ -156,6 +156,55 @@ def test_a_restore_accounts_for_every_file_that_it_does_not_write(new_node, tmp_
     assert {path.name for path in tree(tmp_path / "out")} == {song.name, other.name}
 
 
+def test_erased_files_stay_out_when_their_directory_is_renamed(new_node, tmp_path):
+    node, music = new_node(), tmp_path / "Music"
+    _, memo = write_album(music, "One", 0)
+    memo.with_name("passport.pdf").write_text("private")
+    add(node, music)
+    for path in (memo, memo.with_name("passport.pdf")):
+        folder(node, "erase", path, "--yes")
+    memo.parent.rename(music / "Renamed")
+    assert "Renamed/passport.pdf is left out" in said(node, "folder", "scan")
+    assert sum(coverage(node).values()) == 1 and list(collection.songs(node)) == ["One 1"]
+    folder(node, "accept", memo)
+    wait_song(node, "One 2")
+
+
+@pytest.mark.full
+def test_odd_files_are_restored_and_stay_in_the_backup_of_the_next_node(new_node, tmp_path):
+    (ben, ana), music, out = Cluster(new_node).grow(2), tmp_path / "Music", tmp_path / "out"
+    (song,) = write_album(music, "One", 0, 1)
+    os.utime(song, (0, 0))
+    (music / "notes").write_text("a file")
+    listed = add(ana, music, "--all-files")
+    wait_backed_up(ana)
+    (music / "notes").unlink()
+    (music / "notes").mkdir()
+    (music / "notes" / "concerts.ods").write_text("in a directory")
+    wait_backed_up(ana)
+    folder(ben, "restore", listed, "--to", out)
+    assert {path.name for path in tree(out)} == {song.name, "notes.deleted", "concerts.ods"}
+    assert (out / song.relative_to(music)).stat().st_mtime < 1
+    assert "Every file" in said(ben, "folder", "add", out, "--id", listed)
+
+
+@pytest.mark.full
+def test_a_file_that_was_deleted_before_its_backup_is_pruned_after_a_restart(new_node, tmp_path):
+    (ben, ana), music = Cluster(new_node).grow(2), tmp_path / "Music"
+    write_album(music, "One", 0, 1)
+    add(ana, music)
+    wait_backed_up(ana)
+    ben.stop()
+    (path,) = write_album(music, "Two", 10, 1)
+    folder(ana, "scan")
+    path.unlink()
+    folder(ana, "scan")
+    ana.stop()
+    ana.start()
+    ben.start()
+    wait_until(lambda: folder(ana, "prune")["removed"] == 1, "the lost song is pruned")
+
+
 def test_status_says_why_a_backup_is_stuck(new_node, tmp_path):
     cluster, music = Cluster(new_node), tmp_path / "Music"
     (path,) = write_album(music, "One", 0, 1, seconds=250)
