@@ -62,7 +62,7 @@ def test_damage_outside_the_audio_changes_nothing_and_is_repaired(pair):
     for name in ("encore.tta", "back.png"):
         os.truncate(file[name], file[name].stat().st_size // 2)
     os.truncate(file["booklet.pdf"], 0)
-    file["cover.jpg"].write_bytes(noise)
+    file["cover.jpg"].write_bytes(noise[::-1])
     file["rip.log"].write_text("Edited")
     ana.start()
     names = "image.cue", "Favourites.m3u", "encore.tta", "back.png", "booklet.pdf", "cover.jpg"
@@ -73,7 +73,7 @@ def test_damage_outside_the_audio_changes_nothing_and_is_repaired(pair):
 
 def test_a_rotten_copy_or_a_move_cut_short_does_not_replace_the_original(pair):
     _, ana, music = pair
-    (moved,) = write_album(music, "One", 0, 1, seconds=12)
+    moved, replaced = write_album(music, "One", 0, seconds=12)
     original, uploaded = (collection.track(music / f"{name}.flac", name, "Ana") for name in ("Copied", "Uploaded"))
     good = {path.name: path.read_bytes() for path in (moved, original, uploaded)}
     ana.stored(uploaded)
@@ -87,6 +87,8 @@ def test_a_rotten_copy_or_a_move_cut_short_does_not_replace_the_original(pair):
 
     ana.stop()
     original.unlink()
+    replaced.unlink()
+    (music / replaced.name).write_bytes(mp3.tune(9, 11, title="One 2", artist="Ana", album="One", track=2))  # a new rip
     moved = moved.rename(music / moved.name)
     os.truncate(moved, moved.stat().st_size // 3)
     ana.start()

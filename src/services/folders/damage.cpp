@@ -13,12 +13,14 @@
 #include "core/amendments.hpp"
 #include "core/blocking.hpp"
 #include "core/file_system.hpp"
+#include "core/holds.hpp"
 #include "core/ingest/name_rules.hpp"
 #include "core/ingest/text.hpp"
 #include "core/log.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
+#include "services/folders/folder_backup.hpp"
 #include "services/folders/scan_progress.hpp"
 
 namespace kadenza::services::folders {
@@ -142,6 +144,17 @@ Task<std::optional<Damage::Kind>> compare_plain(const FolderState& folder, const
   co_return co_await core::run_on(folder.context.disk, std::move(check));
 }
 
+/// Compares the end of a file with that place of a longer one. False if either cannot be read.
+Task<bool> differs_from_backup(const FolderState& folder, const SeenFile& file, core::FileIdentity longer) {
+  const auto length = std::min<std::uint64_t>(file.stamp.size, 4096);
+  const std::array<core::ByteRange, 1> range{{{file.stamp.size - length, length}}};
+  auto read = [&] { return read_ranges(folder.absolute(file.path), range); };
+  const auto end = co_await core::run_on(folder.context.disk, std::move(read));
+  const auto hold = core::Hold{longer.song, folder.settings.id}.id(longer.file);
+  const auto stored = co_await read_backup(folder.context, hold, longer.file, range.front());
+  co_return end&& stored && !std::ranges::equal(end->front(), *stored);
+}
+
 void admit(FolderState& folder, const std::string& path, Damage damage, bool stays_flagged) {
   damage.has_good_copy = !stays_flagged;
   folder.admitted[path] = damage;
@@ -212,8 +225,10 @@ Task<const KnownFile*> DamageCheck::longer_namesake(FolderState& folder, const S
     const KnownFile* entry = folder.list->known().find(gone->second);
     if (entry == nullptr || entry->songs.size() != 1) continue;
     const core::TagPrint& was = entry->songs.front().tags;
-    if (was.has("title", tags.title) && was.has("artist", tags.artist) && was.has("album", tags.album))
-      co_return entry;
+    if (!was.has("title", tags.title) || !was.has("artist", tags.artist) || !was.has("album", tags.album))
+      continue;
+    const bool is_other_rip = co_await differs_from_backup(folder, file, entry->songs.front());
+    if (!is_other_rip) co_return folder.list->known().find(gone->second);
   }
   co_return nullptr;
 }
@@ -224,6 +239,7 @@ std::optional<KnownFile> DamageCheck::deleted_original(const core::ingest::Known
                                                        const core::Digest& hash) const {
   const KnownFile* copy = known.find(path);
   if (copy == nullptr || copy->suspect || copy->songs.empty() || is_cue_image(*copy)) return std::nullopt;
+  if (copy->changes > 0) return std::nullopt;  // its change was decoded, or accepted
   const core::FileIdentity& own = copy->songs.front();
   const auto gone = gone_streams_.find(own.stream);
   if (own.file != hash || !is_only_stated(own.stream) || gone == gone_streams_.end()) return std::nullopt;
