@@ -32,6 +32,7 @@ class ScriptedNode {
       : acceptor_(io_, asio::local::stream_protocol::endpoint((data / "control.sock").string())),
         thread_([this, answer = std::move(answer)] {
           auto socket = acceptor_.accept();
+          acceptor_.close();  // a further request must fail rather than wait
           std::string line;
           asio::read_until(socket, asio::dynamic_buffer(line), '\n');
           seen_ = json::parse(line);
