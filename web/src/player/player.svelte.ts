@@ -136,7 +136,7 @@ export class Player {
   playSongs(songs: Song[], index = 0, atS = 0, rest: queues.Rest | null = null): void {
     if (songs.length === 0) return;
     this.#choices += 1;
-    this.#setQueue(queues.playAll(this.queue, songs, index, Math.random, rest));
+    this.#setQueue(queues.playAll(this.#outgoing, songs, index, Math.random, rest));
     this.#playback.begin(atS);
     this.#picked = true;
   }
@@ -144,7 +144,7 @@ export class Player {
   playShuffled(songs: Song[], rest: queues.Rest | null = null): void {
     if (songs.length === 0) return;
     this.#choices += 1;
-    const plain = { ...this.queue, unshuffled: null };
+    const plain = { ...this.#outgoing, unshuffled: null };
     const first = Math.floor(Math.random() * songs.length);
     this.#setQueue(queues.shuffle(queues.playAll(plain, songs, first, Math.random, rest), Math.random));
     this.#playback.begin(0);
@@ -167,7 +167,7 @@ export class Player {
     const songs = await loading;
     if (choice !== this.#choices) return;
     const starts = !this.playing && this.song?.id !== seed.id;
-    const queue = starts ? queues.playAll(this.queue, songs.slice(0, 1), 0, Math.random) : this.queue;
+    const queue = starts ? queues.playAll(this.#outgoing, songs.slice(0, 1), 0, Math.random) : this.queue;
     this.#setQueue(queues.startRadio(queue, seed, songs.slice(starts ? 1 : 0)));
     if (starts) this.#playback.begin(0);
   }
@@ -279,6 +279,12 @@ export class Player {
   }
 
   // ---- the order of play
+
+  /** The queue that another list replaces. A song added to an empty queue is current, but belongs to Up next until it plays. */
+  get #outgoing(): queues.Queue {
+    const unheard = this.queue.index === 0 && !this.playing && this.timeS === 0 && !this.#awaitsMore;
+    return unheard ? { ...this.queue, index: -1 } : this.queue;
+  }
 
   #setQueue(queue: queues.Queue): void {
     this.#superseded = false;

@@ -164,8 +164,14 @@ export function pick(queue: Queue, key: number): Queue {
   return index < 0 ? queue : { ...queue, entries: spliced(others, index + 1, 0, chosen), index };
 }
 
-/** Next and Previous. When the list repeats, the chosen songs that were played do not return to Up next. */
-export const step = (queue: Queue, index: number): Queue => (index < queue.index - 1 ? pick(queue, queue.entries[index].key) : { ...queue, index });
+/**
+ * Next and Previous. Chosen songs that are passed over, as they are offline, stay in Up next. When the list repeats,
+ * those that were played do not return to it.
+ */
+export function step(queue: Queue, index: number): Queue {
+  const leaps = index < queue.index - 1 || (index > queue.index + 1 && upNext(queue).length > 0);
+  return leaps ? pick(queue, queue.entries[index].key) : { ...queue, index };
+}
 
 /** Without one entry; when it is the one that plays, its follower takes its place. */
 export function remove(queue: Queue, key: number): Queue {

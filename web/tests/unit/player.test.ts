@@ -398,3 +398,20 @@ it('keeps a queue for each user', async () => {
   await player.open('ana');
   expect([player.queue.entries.length, player.song?.id, player.timeS]).toEqual([3, 'b', 10]);
 });
+
+it('keeps all songs that were added to an empty queue when an album is started', () => {
+  player.close();
+  player.add([song('x'), song('y')], 'last');
+  player.playSongs([song('a'), song('b')]);
+  expect(player.queue.entries.map((entry) => entry.song.id)).toEqual(['a', 'x', 'y', 'b']);
+});
+
+it('plays a chosen song that was passed over offline once a node is back', () => {
+  player.add([song('x')], 'last');
+  [connection.reachable, kept.songs] = [false, [{ id: 'b', song: song('b'), keptAt: 0 }]];
+  player.next();
+  expect(heard()).toEqual(['b']);
+  connection.reachable = true;
+  player.next();
+  expect(heard()).toEqual(['x']);
+});
