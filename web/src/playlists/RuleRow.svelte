@@ -31,7 +31,9 @@
       {#if !playlists.some(({ id }) => id === rule.value)}
         <option value={rule.value}>{rule.value ? t('smart.playlist_gone') : ''}</option>
       {/if}
-      {#each playlists as { id, name } (id)}<option value={id}>{name}</option>{/each}
+      {#each playlists as { id, name, owner, owned } (id)}
+        <option value={id}>{owned ? name : `${name} · ${owner}`}</option>
+      {/each}
     </select>
   {:else if input === 'days'}
     <label
