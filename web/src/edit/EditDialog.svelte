@@ -2,9 +2,9 @@
   Edits the tags and cover of a song or an album, and a song's lyrics. -->
 <script lang="ts">
   import { untrack } from 'svelte';
-  import { lyrics } from '../api/client';
+  import { getFromNode } from '../api/client';
   import { editTags, setCover, setLyrics } from '../api/corrections';
-  import type { AlbumDetail, Song } from '../api/types';
+  import type { AlbumDetail, Lyrics, Song } from '../api/types';
   import { t } from '../i18n/index.svelte';
   import { current, go, reloadPage } from '../router.svelte';
   import { explaining } from '../ui/attempt';
@@ -29,8 +29,9 @@
   /** Null until the stored lyrics are loaded. */
   let storedLyrics = $state<string | null>(song?.lyrics_hash ? null : '');
   let text = $state('');
+  // Not from a download, whose older text would overwrite a friend's correction.
   if (song?.lyrics_hash)
-    lyrics(id).then(
+    getFromNode<Lyrics>(`/songs/${id}/lyrics`).then(
       (found) => (storedLyrics = text = found.text),
       () => {},
     );

@@ -89,7 +89,8 @@ async function fallsSilent(asking: Promise<unknown>): Promise<boolean> {
 async function read(path: string, query: Query, ask: () => Promise<unknown>): Promise<unknown> {
   if (untrack(() => kept.songs.length + kept.missing.length) === 0) return ask();
   const detail = await storedDetail(path);
-  if (detail) return detail;
+  // After an edit of the song, the stored one is only a fallback until it is renewed.
+  if (detail && kept.get(path.split('/')[2])?.hasDetails) return detail;
   const asking = connection.reachable ? ask() : null;
   if (asking && !(await fallsSilent(asking))) {
     try {
@@ -98,7 +99,7 @@ async function read(path: string, query: Query, ask: () => Promise<unknown>): Pr
       if (!(error instanceof ApiError && error.unreachable)) throw error;
     }
   }
-  const local = await answer(path, query);
+  const local = detail ?? (await answer(path, query));
   if (local === undefined) return asking ?? ask();
   [connection.reachable, connection.stale] = [false, true];
   return local;
@@ -119,12 +120,19 @@ function followDevice(): void {
   connection.reachable = connection.online && !connection.offlineMode;
 }
 
-export async function setOfflineMode(on: boolean): Promise<void> {
-  await setSetting('offlineMode', on);
-  middleware.sessionChanged();
+/** All tabs share the switch, since they share the worker. */
+async function followOfflineMode(): Promise<void> {
+  const on = (await setting('offlineMode').catch(() => false)) ?? false;
+  if (on === connection.offlineMode) return;
   connection.offlineMode = on;
   connection.stale ||= !on;
   followDevice();
+}
+
+export async function setOfflineMode(on: boolean): Promise<void> {
+  await setSetting('offlineMode', on);
+  middleware.sessionChanged();
+  await followOfflineMode();
 }
 
 export async function startOffline(): Promise<void> {
@@ -134,9 +142,9 @@ export async function startOffline(): Promise<void> {
     if (connection.replicated && !replicated) toast(t('state.unreplicated'));
     connection.replicated = replicated;
   };
-  connection.offlineMode = (await setting('offlineMode').catch(() => false)) ?? false;
   followDevice();
   addEventListener('online', followDevice);
   addEventListener('offline', followDevice);
-  await Promise.all([kept.start(), downloadedPlaylists.start()]);
+  addEventListener('focus', () => void Promise.all([followOfflineMode(), kept.reload()]));
+  await Promise.all([followOfflineMode(), kept.start()]);
 }

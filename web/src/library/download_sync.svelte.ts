@@ -30,6 +30,7 @@ async function follow(stored: Playlist): Promise<void> {
 }
 
 export async function syncDownloads(): Promise<void> {
+  await kept.reload();
   void kept.resume();
   for (const playlist of downloadedPlaylists.mine) await follow(playlist);
 }

@@ -7,7 +7,7 @@ import type { Song } from '../api/types';
 import { t } from '../i18n/index.svelte';
 import { middleware } from '../middleware.svelte';
 import { downloadedPlaylists } from '../playlists/downloaded.svelte';
-import { keptSongs, putKept, removeKept, setSetting, setting, updateSetting, type KeptSong } from '../storage/database';
+import { keptSong, keptSongs, putKept, removeKept, setSetting, setting, updateSetting, type KeptSong } from '../storage/database';
 import { removeBytes } from '../storage/kept';
 import { toast } from '../ui/toasts.svelte';
 
@@ -46,10 +46,16 @@ class Kept {
   #playlistOnly = $state.raw<ReadonlySet<string>>(new Set());
 
   async start(): Promise<void> {
-    const [songs, playlistOnly, wanted] = await Promise.all([keptSongs(), setting('playlistOnly'), setting('wanted')]).catch(() => []);
-    this.songs = songs ?? [];
-    this.#playlistOnly = new Set(playlistOnly);
+    const [wanted] = await Promise.all([setting('wanted').catch(() => []), this.reload()]);
     for (const song of wanted ?? []) if (this.#lacksAudio(song)) this.#wanted.set(song.id, song);
+  }
+
+  /** Takes up what other tabs have downloaded or removed. What this tab changes meanwhile is newer. */
+  async reload(): Promise<void> {
+    const before = [this.songs, this.#playlistOnly];
+    const [songs, playlistOnly] = await Promise.all([keptSongs(), setting('playlistOnly'), downloadedPlaylists.reload()]).catch(() => []);
+    if (songs && this.songs === before[0]) this.songs = songs;
+    if (songs && this.#playlistOnly === before[1]) this.#playlistOnly = new Set(playlistOnly);
   }
 
   has(id: string): boolean {
@@ -171,19 +177,26 @@ class Kept {
     const { id } = song;
     const controller = new AbortController();
     this.#transfer = { id, controller };
+    // Another tab may be working through the same wishes, and its download must survive a failure here.
+    let wrote = false;
     try {
       const { downloadAudio, downloadDetails } = await import('./download');
-      const needsAudio = this.#wanted.has(id);
+      const stored = await keptSong(id);
+      if (stored && !this.has(id)) this.songs = [...this.songs, stored];
+      const needsAudio = this.#wanted.has(id) && this.#lacksAudio(song);
+      // Removed in another tab.
+      if (!needsAudio && !stored) return await this.drop([id]).then(() => true);
       const transcodedBytes = needsAudio
         ? await downloadAudio(song, this.#converted.has(id), controller.signal, (share) => this.fetching.set(id, share))
         : this.get(id)?.transcodedBytes;
+      wrote = true;
       const hasDetails = await downloadDetails(song);
       controller.signal.throwIfAborted();
       await this.#put({ id, song, keptAt: Date.now(), transcodedBytes, hasDetails });
       if (!this.#lacksAudio(this.#wanted.get(id) ?? song)) this.#wanted.delete(id);
       return needsAudio || hasDetails;
     } catch (error) {
-      if (!this.has(id)) await removeBytes(id).catch(() => {});
+      if (wrote && !this.has(id)) await Promise.all([removeKept(id), removeBytes(id)]).catch(() => {});
       if (!controller.signal.aborted) await this.#failed(song, error as Error);
       return controller.signal.aborted;
     } finally {

@@ -7,8 +7,10 @@ import { setSetting, setting, type KeptPlaylist } from '../storage/database';
 class DownloadedPlaylists {
   #all = $state.raw<KeptPlaylist[]>([]);
 
-  async start(): Promise<void> {
-    this.#all = (await setting('playlists').catch(() => undefined)) ?? [];
+  async reload(): Promise<void> {
+    const before = this.#all;
+    const stored = await setting('playlists');
+    if (this.#all === before) this.#all = stored ?? [];
   }
 
   /** Those of the signed-in user. */

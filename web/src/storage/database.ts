@@ -92,6 +92,9 @@ export async function updateSetting<K extends keyof Settings>(
 export async function keptSongs(): Promise<KeptSong[]> {
   return settled((await store('kept', 'readonly')).getAll());
 }
+export async function keptSong(id: string): Promise<KeptSong | undefined> {
+  return settled((await store('kept', 'readonly')).get(id));
+}
 export async function putKept(kept: KeptSong): Promise<void> {
   await write('kept', (songs) => songs.put(kept));
 }

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+// Two tabs that share one store of downloads.
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+
+import type { Playlist } from '../../src/api/personal';
+import type { Song } from '../../src/api/types';
+import type { KeptSong } from '../../src/storage/database';
+import { song } from './fixtures';
+import { settings } from './storage';
+
+const records = new Map<string, KeptSong>();
+const audio = new Set<string>();
+let transfer: () => Promise<void>;
+let served: Playlist;
+
+vi.mock('../../src/middleware.svelte', () => ({ middleware: {} }));
+vi.mock('../../src/storage/kept', () => ({ removeBytes: async (id: string) => audio.delete(id) }));
+vi.mock('../../src/storage/database', async () => ({
+  ...(await import('./storage')),
+  keptSongs: async () => [...records.values()],
+  keptSong: async (id: string) => records.get(id),
+  putKept: async (one: KeptSong) => records.set(one.id, one),
+  removeKept: async (id: string) => records.delete(id),
+}));
+vi.mock('../../src/library/download', () => ({
+  downloadAudio: ({ id }: Song) => transfer().then(() => void audio.add(id)),
+  downloadDetails: async () => true,
+}));
+vi.setConfig({ testTimeout: 120_000 });
+
+async function openTab() {
+  vi.resetModules();
+  const { kept } = await import('../../src/library/kept.svelte');
+  const { syncDownloads } = await import('../../src/library/download_sync.svelte');
+  await kept.start();
+  return { kept, syncDownloads, idle: () => vi.waitUntil(() => !kept.running, 60_000) };
+}
+const playlist = (id: string, ...songs: string[]) =>
+  ({ id, song_count: songs.length, entries: songs.map((one) => ({ song: song(one) })) }) as Playlist;
+
+beforeEach(() => {
+  for (const store of [records, audio, settings]) store.clear();
+  transfer = async () => {};
+  vi.stubGlobal('navigator', {});
+  vi.stubGlobal('fetch', async (url: string) =>
+    url.includes('/playlists/trip') ? new Response(JSON.stringify(served)) : new Response('{}', { status: 503 }),
+  );
+});
+afterEach(() => vi.unstubAllGlobals());
+
+it('keeps a song that one tab has finished when its download fails in the other', async () => {
+  const [slow, fast] = [await openTab(), await openTab()];
+  transfer = async () => {
+    transfer = async () => {};
+    await fast.kept.keep([song('a')]).then(fast.idle);
+    throw new Error('the network is gone');
+  };
+  await slow.kept.keep([song('a')]).then(slow.idle);
+  expect([[...records.keys()], [...audio]]).toEqual([['a'], ['a']]);
+});
+
+it('keeps what another tab has downloaded when an idle tab follows a playlist', async () => {
+  const old = await openTab();
+  await old.kept.keepPlaylist(playlist('trip', 'a', 'b')).then(old.idle);
+  const used = await openTab();
+  await used.kept.keep([song('a')]);
+  await used.kept.keepPlaylist(playlist('gym', 'c')).then(used.idle);
+  served = playlist('trip');
+  await old.syncDownloads();
+  expect([...audio]).toEqual(['a', 'c']);
+  expect(settings.get('playlists')).toHaveLength(2);
+});
