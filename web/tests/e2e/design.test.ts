@@ -210,6 +210,8 @@ it('opens menus at the pointer on a right click, and tells Download from Save fi
   await item(large, 'Add to queue').click();
   await large.locator('.dock .title').click();
   await large.getByRole('list', { name: 'Queue' }).getByRole('button', { name: 'Play Zenith' }).last().waitFor();
+  // Up next would outlast this test.
+  await button(large.getByRole('dialog'), 'Clear').click();
 });
 
 it('jumps to a letter', async () => {
