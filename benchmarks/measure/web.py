@@ -10,7 +10,7 @@ from measure.table import Row
 WEB = Path(__file__).resolve().parents[2] / "web"
 ROUNDS = 30
 SEARCHES = ("one word", "two words", "3-letter prefix", "typo")
-SCRIPT_MAX = 150_000  # bytes
+SCRIPT_MAX = 70_000  # bytes
 FIRST_VIEW_MAX = 1000  # ms
 PLAYLIST_MAX = 500  # ms
 
@@ -26,7 +26,7 @@ def rows(bench):
     samples = json.loads(ran.stdout)
     first, scripts = samples["firstView"], max(samples["scriptBytes"])
     beside = f"node with {bench.songs:,} songs"
-    yield Row("player: scripts of the first view, compressed", "KB", [scripts / 1000], target="< 150 KB", reached=scripts < SCRIPT_MAX)
+    yield Row("player: scripts of the first view, compressed", "KB", [scripts / 1000], target="< 70 KB", reached=scripts < SCRIPT_MAX)
     yield Row("player: one-time link opened, nothing cached, until the albums are drawn", "ms", first, peer=beside,
               target="< 1 s", reached=max(first) < FIRST_VIEW_MAX)
     yield Row("player: opened again, from its service worker", "ms", samples["secondView"], peer=beside)
