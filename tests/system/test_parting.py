@@ -168,6 +168,7 @@ def test_a_removed_laptop_takes_its_library_to_another_cluster(world):
     scan(laptop, his)
     app = new_app(laptop, "ben")
     operate(home, "cluster", "remove", laptop.name, "--yes")
+    laptop.options.remove("--no-replicas")
     detach(world, laptop)
     assert invite(laptop)
     for node in (home, laptop):
