@@ -45,8 +45,8 @@ class Machine:
     def set_up(self, line):
         """There is no systemd in the root, so the command prints how to start the service."""
         printed = self.run(f"{line} --name {self.suite}-{self.host.name}").decode()
-        self.service = subprocess.Popen(self.command(f"exec {printed.splitlines()[-1]} --log-level warning"),
-                                        stdout=subprocess.PIPE)
+        [start] = re.findall(r"^  (runuser .*)", printed, re.MULTILINE)
+        self.service = subprocess.Popen(self.command(f"exec {start} --log-level warning"), stdout=subprocess.PIPE)
         assert b"ready" in self.service.stdout.readline()
 
     def stop(self):
