@@ -8,7 +8,7 @@
   import FromFriends from '../home/FromFriends.svelte';
   import Listening from '../home/Listening.svelte';
   import { t } from '../i18n/index.svelte';
-  import ContinueQueue from '../personal/ContinueQueue.svelte';
+  import { queueElsewhere } from '../personal/sync.svelte';
   import { player } from '../player/player.svelte';
   import { remember } from '../router.svelte';
   import AlbumCard from '../ui/AlbumCard.svelte';
@@ -47,7 +47,7 @@
 </script>
 
 <PageTitle title={t('nav.home')} hidden />
-<ContinueQueue />
+{#if queueElsewhere()}<Lazy load={() => import('../personal/ContinueQueue.svelte')} />{/if}
 
 {#snippet skeleton()}<div class="hero"></div><SkeletonGrid count={6} row />{/snippet}
 
