@@ -105,7 +105,7 @@ it('plays formats that the browser lacks, and seeks in them', async () => {
     await playsFor(friend, 0.5);
     expect(await friend.locator('.dock .title').innerText()).toBe(`${title.slice(work.length + 2)} · ${work}`);
   }
-  expect(await friend.locator('.row .title').allInnerTexts()).toEqual([
+  expect(await friend.locator('li .row .title').allInnerTexts()).toEqual([
     'I. Allegro',
     'II. Molto vivace',
     'III. Adagio',
