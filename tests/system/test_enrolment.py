@@ -257,7 +257,7 @@ def test_a_removed_node_is_refused_everywhere(cluster):
     know_each_other(first, second, third)
     before = (second.data / "cluster.key").read_text()
     removed = cluster_json(first, "remove", id_of(third)[:12])
-    assert removed == {"id": id_of(third), "name": "third", "unreached": []}
+    assert removed == {"id": id_of(third), "name": "third", "unreached": [], "signed_out": False, "admins": ["admin"]}
     wait_until(lambda: set(members(second)) == {"first", "second"}, "the others know", 10)
     after = (first.data / "cluster.key").read_text()
     assert "stage settled" in after and after != before

@@ -119,8 +119,8 @@ void Documents::report_progress() const {
 }
 
 bool Documents::is_synchronised(const core::DocumentId& id) const {
-  // In a larger cluster, placement may have changed while this node was off.
-  if (parts_.catch_up.record().all_documents && stores_all()) return true;
+  // From three members on, the others may have written with a quorum while this node was off.
+  if (parts_.catch_up.record().all_documents && stores_all() && parts_.enrolled() <= 2) return true;
   const auto settings = parts_.settings.get();
   return documents::is_synchronised(parts_.copies.catch_up(), parts_.directory.self().id,
                                     members_ ? members_() : std::vector<kademlia::Contact>(),
