@@ -10,6 +10,7 @@ from cluster import Cluster
 from fixtures import collection, mp3
 from fuse_mirror import FuseMirror
 from kadenza import wait_until
+from retention.pool import flac
 from test_folder_backup import add, status, wait_backed_up, write_collection
 from test_folders import folder, tree, wait_song, write_album
 
@@ -74,16 +75,19 @@ def test_damage_outside_the_audio_changes_nothing_and_is_repaired(pair):
 def test_a_rotten_copy_or_a_move_cut_short_does_not_replace_the_original(pair):
     _, ana, music = pair
     moved, replaced = write_album(music, "One", 0, seconds=12)
-    original, uploaded = (collection.track(music / f"{name}.flac", name, "Ana") for name in ("Copied", "Uploaded"))
+    original, uploaded = music / "Copied.flac", music / "Uploaded.flac"
+    for seed, path in ((4, original), (1, uploaded)):
+        path.write_bytes(flac(seed, 30, track=seed, title=path.stem, artist="Ana"))
     good = {path.name: path.read_bytes() for path in (moved, original, uploaded)}
     ana.stored(uploaded)
-    rot(uploaded, -100)
+    rot(uploaded, uploaded.stat().st_size // 2)  # a first scan decodes only the start and the end
     add(ana, music)
     assert ana.audio(wait_song(ana, "Uploaded")["id"]).content == good[uploaded.name]
     copy = shutil.copy(original, music.with_name("copy.flac"))
-    rot(copy, -100)
+    rot(copy, copy.stat().st_size // 2)
     copy = copy.rename(music / copy.name)
     wait_backed_up(ana)
+    assert all("song" in file for file in folder(ana, "status", "--files")["folders"][0]["files"])
 
     ana.stop()
     original.unlink()
@@ -93,7 +97,7 @@ def test_a_rotten_copy_or_a_move_cut_short_does_not_replace_the_original(pair):
     os.truncate(moved, moved.stat().st_size // 3)
     ana.start()
     wait_suspect(ana, copy, moved)
-    assert folder(ana, "prune", "--all")["removed"] == 0
+    assert [song["title"] for song in folder(ana, "prune", "--all")["songs"]] == ["One 2"]  # the earlier rip
     repaired(ana, music)
     assert (copy.read_bytes(), moved.read_bytes()) == (good[original.name], good[moved.name])
 
