@@ -125,7 +125,7 @@ def test_no_upload_limit_admits_a_file_that_replicas_would_refuse(new_node, tmp_
     with path.open("ab") as file:
         file.write(tune)  # or the tag reader searches megabytes of zeros for the last frame
     folder(node, "add", tmp_path / "Music")
-    assert "4294967296" in files(node)["Ana/One/01.mp3"]["reason"]["detail"]
+    assert "4 GiB" in files(node)["Ana/One/01.mp3"]["reason"]["detail"]
     with contextlib.closing(http.client.HTTPConnection(node.url.removeprefix("http://"))) as connection:
         headers = {"Authorization": f"Bearer {node.token}", "Content-Length": 5 << 30}
         connection.request("POST", "/api/v1/songs", headers=headers)
