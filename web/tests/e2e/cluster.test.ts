@@ -39,12 +39,12 @@ afterAll(async () => {
 });
 
 /** The nodes that the worker has taken the song's bytes from. */
-async function noteSources(page: Page): Promise<() => Promise<string[]>> {
-  await page.addInitScript(() => {
+async function noteSources(page: Page, id: string): Promise<() => Promise<string[]>> {
+  await page.addInitScript((wanted) => {
     const sources: string[] = [];
     (window as unknown as { sources: string[] }).sources = sources;
-    navigator.serviceWorker.addEventListener('message', ({ data }) => data.type === 'source' && sources.push(data.node));
-  });
+    navigator.serviceWorker.addEventListener('message', ({ data }) => data.type === 'source' && data.song === wanted && sources.push(data.node));
+  }, id);
   return () => page.evaluate(() => (window as unknown as { sources: string[] }).sources);
 }
 
@@ -83,7 +83,7 @@ it('shows the nodes, where the song is stored, and who dies and who joins', asyn
   await page.getByRole('button', { name: 'Set up a domain' }).click();
   await page.getByLabel('Domain name').fill('not a name'); // refused before any outside service is asked
   await page.getByLabel('Token').fill('token');
-  await page.getByRole('checkbox').check();
+  await page.getByRole('dialog').getByRole('checkbox').check();
   await page.getByRole('button', { name: 'Set up', exact: true }).click();
   await page.getByRole('alert').getByText('That is not a domain name').waitFor();
   await context.close();
@@ -97,7 +97,7 @@ it('plays a song to its end though the node that the page came from is killed', 
   await Promise.all([found(first, 'unbroken'), found(first, 'small')]);
   const { page, context, complaints } = await visitor(browser);
   await listen(page);
-  const sources = await noteSources(page);
+  const sources = await noteSources(page, id);
   await signIn(page, first);
   await page.goto(`${first.url}/search?q=unbroken`);
   await page.getByRole('button', { name: 'Play Unbroken by Test' }).click();
