@@ -26,8 +26,10 @@ class RowLibrary final : public core::MusicLibrary {
 
   Async<core::LookupResult> lookup(core::LookupRequest request, Deadline deadline) override {
     const auto is_unknown = [this](const core::SongId& id) { return !rows_.row(id); };
-    if (std::ranges::any_of(request.songs, is_unknown))
-      KADENZA_CO_TRY_VOID(co_await catch_up_.await_rows(deadline));
+    if (std::ranges::any_of(request.songs, is_unknown)) {
+      const auto has_rows = co_await catch_up_.await_rows(deadline);
+      if (!has_rows && !request.best_effort) co_return std::unexpected(has_rows.error());
+    }
     core::LookupResult found;
     for (const auto& id : request.songs) found.songs.push_back(visible(id));
     found.albums.resize(request.albums.size());
