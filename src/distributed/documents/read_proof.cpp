@@ -54,9 +54,8 @@ bool is_synchronised(const CatchUp& catch_up, const core::NodeId& self,
                      const cluster::Settings& settings) {
   if (catch_up.with.empty()) return false;
   const std::size_t replicas = settings.replicas_in_use();
-  // A new disk may have taken one of the copies with it, which matters where one reply is a read quorum.
-  const bool one_lost = catch_up.began_empty && replies_needed(settings, members.size()) == 1;
-  const auto copies = std::max<std::size_t>(replicas_repaired(settings) - (one_lost ? 1 : 0), 1);
+  // A new disk may have taken one of the copies with it.
+  const auto copies = std::max<std::size_t>(replicas_repaired(settings) - (catch_up.began_empty ? 1 : 0), 1);
   std::erase_if(members, [&](const auto& member) { return member.id == self; });
   const auto unseen = [&] {
     return static_cast<std::size_t>(std::ranges::count_if(
