@@ -195,7 +195,12 @@ TEST_F(DocumentsTest, ALostCopyIsMadeAgain) {
 }
 
 /// The disk goes back in time under a running node, so that no comparison notices: only who reads can.
-TEST_F(DocumentsTest, WhoeverReadsACopyThatIsBehindBringsItUpToDate) {
+class ThreeMemberDocumentsTest : public DocumentsTest {
+ protected:
+  ThreeMemberDocumentsTest() : DocumentsTest(3) {}
+};
+
+TEST_F(ThreeMemberDocumentsTest, WhoeverReadsACopyThatIsBehindBringsItUpToDate) {
   start(0, 3);
   ASSERT_TRUE(add(0, "a"));
   ASSERT_TRUE(comes_true(60s, [&] { return copies() == 3; }));

@@ -55,8 +55,9 @@ TEST(ReadProof, ANodeIsSynchronisedWhenTheNodesThatItMissedCannotHaveAllCopies) 
   EXPECT_TRUE(synchronised("y--yyy---")) << "the last three have no part in this partition";
 }
 
-TEST(ReadProof, ANewDiskMustHaveCaughtUpWithOneMoreNodeIfItsWordAloneCounts) {
-  EXPECT_TRUE(synchronised("--yy", true));
+TEST(ReadProof, ANewDiskMustHaveCaughtUpWithOneMoreNode) {
+  EXPECT_FALSE(synchronised("--yy", true)) << "its old disk may have had the third copy";
+  EXPECT_TRUE(synchronised("-yyy", true));
   EXPECT_FALSE(synchronised("--yy", true, {.write_quorum = 1}));
   EXPECT_TRUE(synchronised("-yyy", true, {.write_quorum = 1}));
 }
