@@ -65,7 +65,9 @@ def write_library(node):
 
 
 def documented_settings():
-    cells = re.findall(r"^\| (`[^|]+)\|", released_file("docs/configuration.md"), re.M)
+    places = ["docs/reference/configuration.md", "docs/configuration.md"]  # the second up to 0.5.0
+    page = subprocess.check_output(["git", "ls-tree", "--name-only", RELEASE.commit, *places], cwd=REPOSITORY, text=True)
+    cells = re.findall(r"^\| (`[^|]+)\|", released_file(page.strip()), re.M)
     return re.findall(r"`([^`]+)`", " ".join(cells))
 
 
