@@ -687,6 +687,7 @@ paths:
   /api/v1/albums/{id}/loudness:
     get:
       summary: The loudness of a whole album; 503 until all its songs are analysed
+      description: It gates whole tracks instead of 400 ms blocks, so it can differ slightly from measuring the joined audio.
       parameters:
         - { name: id, in: path, required: true, schema: { $ref: "#/components/schemas/Id" } }
       responses:
@@ -811,7 +812,7 @@ paths:
         default: { $ref: "#/components/responses/Problem" }
     post:
       summary: Create a playlist
-      description: With `rules` instead of `songs` it is a smart playlist, which needs feature level 7.
+      description: With `rules` instead of `songs` it is a smart playlist.
       parameters:
         - { $ref: "#/components/parameters/entries" }
       requestBody:
@@ -1424,7 +1425,7 @@ paths:
   /api/v1/scrobbling/{service}:
     put:
       summary: Connect a service
-      description: "The node checks the token with the service. 400 if the service refuses it or Last.fm access is not approved yet; 409 if the service is unreachable or not configured, if `url` differs, or below feature level 7."
+      description: "The node checks the token with the service. 400 if the service refuses it or Last.fm access is not approved yet; 409 if the service is unreachable or not configured, if `url` differs, or while a member needs an upgrade."
       parameters:
         - { name: service, in: path, required: true, schema: { enum: [listenbrainz, lastfm] } }
       requestBody:

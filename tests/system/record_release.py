@@ -66,7 +66,8 @@ def write_library(node):
 
 def documented_settings():
     places = ["docs/reference/configuration.md", "docs/configuration.md"]  # the second up to 0.5.0
-    page = subprocess.check_output(["git", "ls-tree", "--name-only", RELEASE.commit, *places], cwd=REPOSITORY, text=True)
+    command = ["git", "ls-tree", "--name-only", RELEASE.commit, *places]
+    page = subprocess.check_output(command, cwd=REPOSITORY, text=True)
     cells = re.findall(r"^\| (`[^|]+)\|", released_file(page.strip()), re.M)
     return re.findall(r"`([^`]+)`", " ".join(cells))
 
