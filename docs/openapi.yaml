@@ -18,7 +18,7 @@ info:
     data is proven; a node that cannot know answers 503. So does one whose catalogue is behind (`node_catching_up`,
     `node_not_caught_up`). A song that only offline nodes have answers 503 with `song_node_offline` and their names.
 
-    An overloaded node queues requests or answers 503 with `Retry-After`. http-limits.md lists the limits and timeouts.
+    An overloaded node queues requests or answers 503 with `Retry-After`. docs/reference/http-limits.md lists the limits and timeouts.
 servers:
   - url: http://127.0.0.1:4747
 security:
@@ -695,7 +695,7 @@ paths:
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/uploads/inspect:
     post:
-      summary: Read the tags of files from their excerpts (docs/folder-uploads.md)
+      summary: Read the tags of files from their excerpts (docs/reference/folder-uploads.md)
       requestBody:
         required: true
         description: 'A 4-byte big-endian length, that much JSON ({"files":[{"path","size","ranges":[[offset,length]]}]}), then the bytes of all ranges.'
@@ -737,7 +737,7 @@ paths:
         - { name: start, in: query, description: In CUE frames of 1/75 s., schema: { type: integer, minimum: 0 } }
         - { name: end, in: query, description: In CUE frames; 0 = the end of the image., schema: { type: integer, minimum: 0 } }
         - { name: match, in: query, description: "From the plan. Default: equal names are one song, whatever their lengths.", schema: { type: string, enum: [copy, recording, exact] } }
-        - { name: previous, in: query, description: "The `source` of an earlier upload; see folder-uploads.md.", schema: { type: array, maxItems: 64, items: { type: string } } }
+        - { name: previous, in: query, description: "The `source` of an earlier upload; see docs/reference/folder-uploads.md.", schema: { type: array, maxItems: 64, items: { type: string } } }
         - { name: upgrade, in: query, description: A lossless file replaces its lossy song if the caller may edit it., schema: { type: string, enum: ["0", "1"] } }
       requestBody:
         content: { application/octet-stream: { schema: { type: string, contentEncoding: binary } } }
@@ -1243,7 +1243,7 @@ paths:
       parameters:
         - { $ref: "#/components/parameters/access_token" }
       responses:
-        "200": { description: "See docs/formats/personal-data.md.", content: { "application/json": { schema: { type: object } } } }
+        "200": { description: "See docs/reference/formats/personal-data.md.", content: { "application/json": { schema: { type: object } } } }
         default: { $ref: "#/components/responses/Problem" }
   /api/v1/me/import:
     post:
@@ -1256,7 +1256,7 @@ paths:
         - { name: name, in: query, description: "The file's name, which names the playlist of a CSV file.", schema: { type: string } }
       requestBody:
         required: true
-        description: At most 64 MiB, recognised by content. See docs/importing.md.
+        description: At most 64 MiB, recognised by content. See docs/guides/importing.md.
         content:
           application/json:
             schema: { type: object }
@@ -1276,7 +1276,7 @@ paths:
         - { name: refuse, in: query, description: "Codes of candidates not to offer again, or `all`.", schema: { type: string } }
       requestBody:
         required: true
-        description: At most 64 MiB, recognised by content. See docs/importing.md.
+        description: At most 64 MiB, recognised by content. See docs/guides/importing.md.
         content:
           application/json:
             schema: { type: object }
@@ -2341,7 +2341,7 @@ components:
     Playlist: { allOf: [{ $ref: "#/components/schemas/PlaylistInfo" }, { type: object, properties: { rules: { $ref: "#/components/schemas/SmartRules" }, matched: { type: integer, minimum: 0, description: "Songs that meet the rules, before limit and offset." }, removal: { type: string, description: "After an edit that removed entries: the value of `restore` that undoes it." }, entries: { type: array, items: { type: object, required: [id, song], properties: { id: { type: string }, added_by: { type: string }, song: { $ref: "#/components/schemas/Song" } } } } } }] }
     SmartRules:
       type: object
-      description: Navidrome's .nsp format, with exactly one of `all` and `any`. See smart-playlists.md. Responses have it in canonical form.
+      description: Navidrome's .nsp format, with exactly one of `all` and `any`. See docs/reference/smart-playlist-rules.md. Responses have it in canonical form.
       properties:
         all: { type: array, items: { type: object } }
         any: { type: array, items: { type: object } }
