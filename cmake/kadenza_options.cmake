@@ -1,7 +1,7 @@
 # How everything is compiled: language, warnings, sanitizers, linker, compiler cache.
 
 option(KADENZA_TESTS "Add the tests, if GoogleTest is installed" ON)
-option(KADENZA_PLANTED_BUGS "Faults that kadenza-sim can switch on (docs/simulation.md)" OFF)
+option(KADENZA_PLANTED_BUGS "Faults that kadenza-sim can switch on (docs/design/simulation.md)" OFF)
 option(KADENZA_FUZZ "Build the fuzzers (clang only)" OFF)
 set(KADENZA_SANITIZE "" CACHE STRING "Sanitizers, as for -fsanitize: 'address,undefined' or 'thread'")
 

@@ -1,4 +1,4 @@
-# Every target is compiled in one of three tiers (docs/decisions/compiled-together.md):
+# Every target is compiled in one of three tiers (docs/design/decisions/build.md):
 #
 #   hot      search, the catalogue and the HTTP path, with KADENZA_HOT_FLAGS
 #   default  the rest of the program, and the simulator

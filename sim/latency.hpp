@@ -13,7 +13,7 @@ struct Place {
 };
 
 /// How long packets travel: great-circle distance in fibre times a detour, both ends' lines, and jitter. The
-/// model, its sources and the resulting percentiles are in docs/simulation.md.
+/// model, its sources and the resulting percentiles are in docs/design/simulation.md.
 class LatencyModel {
  public:
   /// Homes and rented machines of people who share music, spread over the continents.

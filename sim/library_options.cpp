@@ -75,7 +75,7 @@ LibraryOptions LibraryOptions::draw(std::uint64_t seed) {
     options.absent_hosts =
         random.chance(0.3) ? options.hosts : static_cast<std::uint32_t>(random.between(1, options.hosts - 1));
     // Absence is proven only if at most R members join while replicas are away
-    // (docs/decisions/proof-of-absence.md).
+    // (docs/design/decisions/consistency.md).
     options.late_hosts = std::min(options.late_hosts, settings.replicas);
   }
   options.stream_hashes = random.chance(0.5);

@@ -36,7 +36,7 @@ GROUPS = {"import": lambda bench: bench.import_rows(), "audio": audio.rows, "log
           "backup": backup.first_backup_rows, "backup-status": backup.status_rows, "backup-restore": backup.restore_rows}
 OF_A_CLUSTER = {"cluster", "cluster-upload", "million-cluster", "lost-index", "documents", "scrobble", "repair", "failover",
                 "slow-links", "relay", "idle-cluster", "subsonic", "backup", "backup-status", "backup-restore"}
-PAGE = "docs/benchmarks.md"
+PAGE = "docs/reference/benchmarks.md"
 NEEDS_LIBRARY = {"search", "lists", "peers", "idle", "listeners", "web"}
 
 

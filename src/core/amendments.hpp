@@ -12,7 +12,7 @@
 #include "core/song.hpp"
 
 /// What changes about a song after it was stored: a last-writer-wins map over its immutable record
-/// (docs/corrections.md). Pure functions.
+/// (docs/reference/formats/library.md). Pure functions.
 namespace kadenza::core {
 
 /// Where a recording lies on its album; 0 = not given.

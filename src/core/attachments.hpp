@@ -9,7 +9,7 @@
 #include "core/song.hpp"
 
 /// Attachments are files that are stored, repaired and handed off as hidden songs: covers, lyrics
-/// (docs/corrections.md) and holds (core/holds.hpp). Pure functions.
+/// (docs/design/decisions/consistency.md) and holds (core/holds.hpp). Pure functions.
 namespace kadenza::core {
 
 /// The id under which the cover or lyrics with this hash are stored.

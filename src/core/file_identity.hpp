@@ -12,7 +12,7 @@
 #include "core/song.hpp"
 #include "core/tag_fields.hpp"
 
-/// What ties a file to the song that it became (docs/song-id.md). Pure.
+/// What ties a file to the song that it became (docs/reference/song-id.md). Pure.
 namespace kadenza::core {
 
 /// The tags, cover and lyrics of a file as they were read: a short hash of each field that had a value. That

@@ -14,7 +14,8 @@
 
 namespace kadenza::core {
 
-/// The state of the disk that holds a node's audio (docs/disks.md). The values are those of node.proto.
+/// The state of the disk that holds a node's audio (docs/operations/disks.md). The values are those of
+/// node.proto.
 enum class DiskState : std::uint8_t { kWorking, kFull, kReadOnly, kMissing, kNotResponding };
 
 inline constexpr std::array<std::string_view, 5> kDiskStateNames{"working", "full", "read_only", "missing",

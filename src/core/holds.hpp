@@ -10,7 +10,8 @@
 #include "core/song.hpp"
 
 /// A file is kept while a record names it. A song's record names its audio, and every other reason to keep a
-/// file is a hold: an attachment that is keyed by its holder and the file's hash (docs/decisions/holds.md).
+/// file is a hold: an attachment that is keyed by its holder and the file's hash
+/// (docs/design/decisions/holds.md).
 ///
 /// A hold is active until an amendment releases it. It is then in the trash until another marks it as
 /// expired. A release names the hold's version, which is the stamp and generation of its record, and an

@@ -15,7 +15,7 @@ std::string normalise(std::string_view utf8);
 
 /// Two songs are the same song when title, artist and album are equal after normalise(): SHA-256 over the
 /// three, each preceded by its length in bytes (4 bytes, big-endian). A missing album is the empty string.
-/// Test vectors: docs/song-id.md.
+/// Test vectors: docs/reference/song-id.md.
 SongId song_id(std::string_view title, std::string_view artist, std::string_view album);
 
 /// Catalogue shard of an artist's albums and songs, 0…255: the first byte of the artist's id, so that every

@@ -19,7 +19,8 @@
 
 namespace kadenza::core {
 
-// Limits (docs/personal-data.md). Exceeding a count is kTooLarge, exceeding a text length kInvalidArgument.
+// Limits (docs/guides/personal-data.md). Exceeding a count is kTooLarge, exceeding a text length
+// kInvalidArgument.
 inline constexpr std::size_t kPlaylistSongsMax = 10'000;          ///< also of the play queue
 inline constexpr std::size_t kPlaylistsMax = 1'000;               ///< per user
 inline constexpr std::size_t kStarsMax = 100'000;                 ///< per user; as many ratings

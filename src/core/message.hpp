@@ -73,7 +73,7 @@ Message message(std::string_view id, MessagePattern<sizeof...(Args)> pattern, co
   return message_from(id, pattern.text, std::move(all));
 }
 
-/// The form for RPC headers and the media process (docs/wire.md).
+/// The form for RPC headers and the media process (docs/reference/wire.md).
 std::string pack(const Message& message);
 /// None if it is malformed or over the limits.
 std::optional<Message> unpack_message(std::string_view packed);

@@ -48,7 +48,7 @@ struct TagOverrides {
   bool by_admin = false;
   Receipt receipt;
 
-  // Which song it is (docs/song-id.md).
+  // Which song it is (docs/reference/song-id.md).
   Matching match = Matching::kNames;
   std::vector<PreviousFile> previous{};
   bool upgrade = false;  ///< a lossless file replaces its lossy song, as with `update`, if that is permitted

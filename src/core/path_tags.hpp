@@ -11,7 +11,7 @@ namespace kadenza::core {
 inline constexpr std::string_view kUnknownArtist = "Unknown Artist";
 
 /// Guesses title, artist, album, album artist, year, disc and track from the path of an untagged file, for
-/// people to confirm. docs/cli.md lists the recognised forms. Pure.
+/// people to confirm. docs/reference/music-files.md lists the recognised forms. Pure.
 Tags tags_from_path(std::string_view path);
 
 }  // namespace kadenza::core

@@ -6,7 +6,7 @@
 namespace kadenza::core {
 
 /// Faults that a build with KADENZA_PLANTED_BUGS can switch on, one at a time, to show that the simulator's
-/// checkers find them (docs/simulation.md). In every other build there are none.
+/// checkers find them (docs/design/simulation.md). In every other build there are none.
 enum class PlantedBug : std::uint8_t {
   kNone,
   // Kademlia

@@ -79,8 +79,9 @@ struct ScrobbleCounts {
   std::uint64_t failed_requests = 0;
 };
 
-/// Forwards plays to ListenBrainz and Last.fm (docs/scrobbling.md). Thread-safe. No call returns a secret.
-/// Changes are kConflict below feature level 7, and note a missed write quorum in the caller's receipt.
+/// Forwards plays to ListenBrainz and Last.fm (docs/guides/scrobbling.md). Thread-safe. No call returns a
+/// secret. Changes are kConflict below feature level 7, and note a missed write quorum in the caller's
+/// receipt.
 class Scrobbling {
  public:
   virtual ~Scrobbling() = default;

@@ -57,7 +57,7 @@ struct DateAdded {
 
 class Trash;  // core/trash.hpp
 
-/// Corrects, removes and restores songs (docs/corrections.md). Threading as for MusicLibrary.
+/// Corrects, removes and restores songs (docs/guides/corrections.md). Threading as for MusicLibrary.
 class SongEditor {
  public:
   virtual ~SongEditor() = default;

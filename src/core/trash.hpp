@@ -35,8 +35,8 @@ struct Alternate {
 };
 
 /// The files that are kept although no listed song plays them: the trash, and the alternates of songs
-/// (docs/trash.md). Only admins may use the trash; alternates are changed by those who may correct their
-/// song. Others get kForbidden. Threading as for MusicLibrary.
+/// (docs/guides/trash.md). Only admins may use the trash; alternates are changed by those who may correct
+/// their song. Others get kForbidden. Threading as for MusicLibrary.
 class Trash {
  public:
   struct Emptied {

@@ -23,9 +23,10 @@ struct DrainParts {
   std::function<core::Task<core::Result<core::LibraryHealth>>()> check_health;
 };
 
-/// The control socket's requests `drain`, `drain.progress` and `drain.cancel` (docs/control-socket.md): the
-/// node begins to empty itself, says how far it is, or stays after all. Asking how far it is never begins
-/// it: whoever follows a drain that another takes back must not start it anew.
+/// The control socket's requests `drain`, `drain.progress` and `drain.cancel`
+/// (docs/reference/control-socket.md): the node begins to empty itself, says how far it is, or stays after
+/// all. Asking how far it is never begins it: whoever follows a drain that another takes back must not start
+/// it anew.
 void add_drain_commands(control::ControlServer& control, DrainParts parts);
 
 }  // namespace kadenza::distributed

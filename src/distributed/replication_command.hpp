@@ -18,7 +18,7 @@ struct ReplicationCommandParts {
   boost::asio::any_io_executor blocking;
 };
 
-/// The control socket's request `replication` (docs/control-socket.md): shows or changes R and W.
+/// The control socket's request `replication` (docs/reference/control-socket.md): shows or changes R and W.
 void add_replication_command(control::ControlServer& control, ReplicationCommandParts parts);
 
 }  // namespace kadenza::distributed

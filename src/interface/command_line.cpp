@@ -504,13 +504,14 @@ void CommandLine::add_members_and_issuers() {
 
 void CommandLine::add_authority() {
   authority = cluster->add_subcommand("ca", tr("Print the certificate that listeners' devices install"));
-  authority->footer(tr(
-      "For nodes that are started with --https. docs/https.md says how each device installs it; compare the\n"
-      "fingerprint before you do.\n"
-      "Examples:\n"
-      "  kadenza cluster ca\n"
-      "  kadenza cluster ca --output kadenza-ca.pem\n"
-      "  kadenza cluster ca --json | jq -r .certificate.expires"));
+  authority->footer(
+      tr("For nodes that are started with --https. docs/guides/https.md says how each device installs it; "
+         "compare the\n"
+         "fingerprint before you do.\n"
+         "Examples:\n"
+         "  kadenza cluster ca\n"
+         "  kadenza cluster ca --output kadenza-ca.pem\n"
+         "  kadenza cluster ca --json | jq -r .certificate.expires"));
   authority->add_option("-o,--output", authority_options.output, tr("File to write instead"))
       ->type_name(tr("FILE"));
   authority->add_flag("--rotate", authority_options.rotate,

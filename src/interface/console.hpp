@@ -27,7 +27,7 @@ struct Console {
 /// The process's own: standard output and error. NO_COLOR and TERM=dumb are honoured.
 Console standard_console();
 
-/// What the process ends with; part of the interface (docs/cli.md).
+/// What the process ends with; part of the interface (docs/reference/cli.md).
 enum class ExitCode : int {
   kOk = 0,
   kFailed = 1,       ///< something was refused, or was not found

@@ -16,8 +16,9 @@
 
 namespace kadenza::interface {
 
-/// Asks the node that runs with the data folder `data`, through its control socket (docs/control-socket.md).
-/// Blocking. kUnavailable: no node runs there; kForbidden: it is another account's; what the node answered.
+/// Asks the node that runs with the data folder `data`, through its control socket
+/// (docs/reference/control-socket.md). Blocking. kUnavailable: no node runs there; kForbidden: it is another
+/// account's; what the node answered.
 core::Result<boost::json::value> ask_node(const std::filesystem::path& data, std::string_view method,
                                           boost::json::object params);
 /// The same for a method whose answer is followed by raw bytes.

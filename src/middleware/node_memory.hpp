@@ -13,8 +13,8 @@
 namespace kadenza::middleware {
 
 /// Which further nodes were met through a given one, from one run of the program to the next: the file
-/// `nodes.json` (docs/formats/nodes.md). It holds no secret and may be lost without harm. Blocking; what it
-/// cannot read counts as not there.
+/// `nodes.json` (docs/reference/formats/cluster.md). It holds no secret and may be lost without harm.
+/// Blocking; what it cannot read counts as not there.
 class NodeMemory {
  public:
   static constexpr std::size_t kServersMax = 16;  ///< the ones heard of longest ago go first

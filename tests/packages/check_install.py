@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""Installs each package in a clean Debian root, forms a cluster as docs/install.md says, and plays an album.
+"""Installs each package in a clean Debian root, forms a cluster as docs/guides/install.md says, and plays an album.
 
 Usage, as root: tests/packages/check_install.py kadenza_*+deb12_*.deb kadenza_*+deb13_*.deb
 """
@@ -21,7 +21,7 @@ from hosts import Hosts  # noqa: E402
 from kadenza import REPOSITORY, wait_until  # noqa: E402
 
 SUITES = {"12": "bookworm", "13": "trixie"}
-GUIDE = (REPOSITORY / "docs/install.md").read_text()
+GUIDE = (REPOSITORY / "docs/guides/install.md").read_text()
 CREATE, INVITE, JOIN, DOCTOR = re.findall(r"^sudo (kadenza[^#\n]*)", GUIDE, re.MULTILINE)[:4]
 ENTER = """mount -t proc proc "$0/proc" && mount --rbind /dev "$0/dev" &&
 exec chroot "$0" env -i HOME=/root PATH=/usr/sbin:/usr/bin LC_ALL=C.UTF-8 sh -c "$1" """

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""Placement must give each node its fair share, and the table in docs/decisions/holders-of-a-partition.md must say what
+"""Placement must give each node its fair share, and the table in docs/design/decisions/placement.md must say what
 the program measures. Usage: balance.py PROGRAM"""
 import json
 import pathlib
@@ -9,7 +9,7 @@ import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
 
-TABLE = pathlib.Path(__file__).resolve().parents[2] / "docs/decisions/holders-of-a-partition.md"
+TABLE = pathlib.Path(__file__).resolve().parents[2] / "docs/design/decisions/placement.md"
 ROW = re.compile(r"^\| ([\d,]+) \| (equal|1 : 2 : 4) \| ([\d.]+)[^|]* \| ([\d.]+) \| ([\d.]+) \|$", re.MULTILINE)
 CLASSES = {"equal": [], "1 : 2 : 4": ["--class", "8", "--class", "9", "--class", "10"]}
 

@@ -12,7 +12,7 @@ HOMES, DRAIN, CONFLICTS, DISKS = ([*LIBRARY, "--scenario", name]
 CUT_OFF, ABSENCE, CLOCKS = ([*LIBRARY, "--scenario", name] for name in ("cut-off", "absence", "wrong-clocks"))
 SEEDS = range(1, 13)  # any change of the protocols changes what a seed does
 
-# bug: (run, what the checker says); docs/simulation.md has the list for people.
+# bug: (run, what the checker says); docs/design/simulation.md has the list for people.
 CAUGHT = {
     1: (SWARM, "has a live contact that never answered it"),
     2: (SWARM, "nodes that did not answer"),

@@ -74,7 +74,7 @@ class Cluster:
         return {raw_id(id_of(node)): node for node in self.nodes}
 
     def tags_placed_on(self, node):
-        """Title, artist and album of a song of which this node is the first holder; by docs/song-id.md."""
+        """Title, artist and album of a song of which this node is the first holder; by docs/reference/song-id.md."""
         members = self.members()
         for number in itertools.count():
             tags = {"title": f"tune {number}", "artist": "system test", "album": "placed"}

@@ -14,7 +14,7 @@ from subsonic import new_app, wait_signed_in
 
 SHARDS = 256
 PARTIAL = ("--search-index", "0")
-# Tiers that join or split words by each node's own vocabulary: docs/search.md.
+# Tiers that join or split words by each node's own vocabulary: docs/guides/search.md.
 RESPACED_RANKS = {56, 55, 54, 13, 12, 11}
 
 

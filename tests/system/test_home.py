@@ -201,7 +201,7 @@ def test_advice_the_journal_and_a_restore_on_a_new_machine(installed, next_tune)
     journal = machine.run("sudo journalctl --output=cat --unit=kadenza")
     assert "q=***" in journal and "q=Secretive" not in journal and not re.search(r"^(\d{4}-|<\d>)", journal, re.M)
 
-    page = (REPOSITORY / "docs/operations.md").read_text()
+    page = (REPOSITORY / "docs/operations/nodes.md").read_text()
     back_up = re.findall(r"^    ((?:install|tar --create) .*)$", page, re.MULTILINE)
     machine.run("sudo systemctl stop kadenza")
     for command in back_up:

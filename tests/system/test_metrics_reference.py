@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""docs/metrics.md lists exactly the metrics that a node has, with their types and labels."""
+"""docs/reference/metrics.md lists exactly the metrics that a node has, with their types and labels."""
 import re
 
 from cluster import Cluster
@@ -7,7 +7,7 @@ from kadenza import REPOSITORY, wait_until
 
 ONLY_WITH_HTTPS = "kadenza_tls_certificate_expiry_timestamp_seconds"
 ONLY_WITH_DOMAIN = "kadenza_domain_certificate_expiry_timestamp_seconds"
-REFERENCE = (REPOSITORY / "docs/metrics.md").read_text()
+REFERENCE = (REPOSITORY / "docs/reference/metrics.md").read_text()
 DOCUMENTED = {name: (kind, set(re.findall(r"`(\w+)`", labels)))
               for name, kind, labels in re.findall(r"^\| `(\w+)` \| (\w+) \|([^|]*)\|", REFERENCE, re.MULTILINE)}
 

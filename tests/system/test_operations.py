@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: AGPL-3.0-or-later
-"""The procedures of docs/operations.md, with the commands as that page prints them."""
+"""The procedures of docs/operations/nodes.md, with the commands as that page prints them."""
 import re
 import shlex
 import shutil
@@ -13,7 +13,7 @@ from machines import (ADD_ACCOUNT, PASSWORD, check_shared, first_node, form_clus
 
 def follow(heading, *places, **values):
     """Runs a section's commands, each at its node in `places`. `kadenza serve` starts that node."""
-    page = (REPOSITORY / "docs/operations.md").read_text()
+    page = (REPOSITORY / "docs/operations/nodes.md").read_text()
     section = page.partition(f"## {heading}\n")[2].partition("\n## ")[0]
     for line, node in zip(re.findall(r"^    (.*)$", section, re.MULTILINE), places, strict=True):
         words = [str((values | {"DIR": node.data}).get(word, word)) for word in shlex.split(line)]

@@ -21,9 +21,9 @@
 
 namespace kadenza::app {
 
-/// This node's part in the cluster's domain (docs/https.md): the commands, the certificate, the HTTPS port
-/// and the DNS records. Without a domain it sends nothing. Thread-safe. Owned by Node, which stops it after
-/// the HTTP server and before the cluster.
+/// This node's part in the cluster's domain (docs/guides/https.md): the commands, the certificate, the HTTPS
+/// port and the DNS records. Without a domain it sends nothing. Thread-safe. Owned by Node, which stops it
+/// after the HTTP server and before the cluster.
 class Domain final : public views::DomainSource {
  public:
   struct Parts {

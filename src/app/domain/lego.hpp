@@ -11,9 +11,10 @@
 
 namespace kadenza::app {
 
-/// One run of the ACME client lego, in a folder that is deleted afterwards (docs/decisions/acme-client.md).
-/// lego never gets the DNS token: it prints each challenge, and is suspended until `OnChallenge` returns.
-/// The process ends with its coroutine or with the node. One at a time, on the domain's strand.
+/// One run of the ACME client lego, in a folder that is deleted afterwards
+/// (docs/design/decisions/certificates.md). lego never gets the DNS token: it prints each challenge, and is
+/// suspended until `OnChallenge` returns. The process ends with its coroutine or with the node. One at a
+/// time, on the domain's strand.
 class Lego {
  public:
   using OnChallenge = std::function<core::Task<domain::Outcome<>>(std::string value)>;

@@ -12,8 +12,8 @@
 
 #include "core/listeners.hpp"
 
-/// Importing personal data (docs/importing.md): readers turn each source into a History, the matcher finds
-/// its songs in the library, and merge() adds what the user lacks.
+/// Importing personal data (docs/guides/importing.md): readers turn each source into a History, the matcher
+/// finds its songs in the library, and merge() adds what the user lacks.
 namespace kadenza::core::importing {
 
 // Limits of one import.

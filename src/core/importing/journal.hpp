@@ -14,7 +14,7 @@ namespace kadenza::core::importing {
 /// on purpose. Threading, deadlines and errors are those of Listeners.
 class Journal {
  public:
-  using Key = std::uint64_t;  ///< a hash: docs/formats/personal-data.md
+  using Key = std::uint64_t;  ///< a hash: docs/reference/formats/personal-data.md
   struct Records {
     std::unordered_set<Key> items;
     std::map<Key, Digest> targets;  ///< the playlist or song that one of a source went into

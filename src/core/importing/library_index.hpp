@@ -32,8 +32,8 @@ struct Guess {
 };
 
 /// Hashes of what identifies the songs, albums and artists of a library: about 300 bytes a song. The rules
-/// are in docs/importing.md. Add songs, seal(), add paths, albums and artists, seal() again, then find(). No
-/// I/O; one owner.
+/// are in docs/guides/importing.md. Add songs, seal(), add paths, albums and artists, seal() again, then
+/// find(). No I/O; one owner.
 class LibraryIndex {
  public:
   void add(const Song& song);

@@ -10,8 +10,8 @@
 #include "core/importing/input.hpp"
 
 /// Kadenza's own files: the export of one user's data, and the JSON Lines in which the command line sends
-/// what it has read (docs/formats/personal-data.md). Unlike the other readers, these refuse a value of the
-/// wrong type.
+/// what it has read (docs/reference/formats/personal-data.md). Unlike the other readers, these refuse a value
+/// of the wrong type.
 namespace kadenza::core::importing {
 
 inline constexpr std::string_view kBackupFormat = "kadenza-personal-data";

@@ -10,7 +10,7 @@
 
 #include "core/error.hpp"
 
-// Text in legacy code pages. Pure; docs/decisions/legacy-encodings.md explains the detection.
+// Text in legacy code pages. Pure; docs/design/decisions/ingest.md explains the detection.
 namespace kadenza::core::ingest {
 
 inline constexpr std::string_view kWesternEncoding = "windows-1252";

@@ -14,7 +14,8 @@
 #include "core/music_library.hpp"
 #include "core/tag_fields.hpp"
 
-// Decides how the files of one folder and its disc folders are uploaded (docs/music-files.md). Pure.
+// Decides how the files of one folder and its disc folders are uploaded (docs/reference/music-files.md).
+// Pure.
 namespace kadenza::core::ingest {
 
 inline constexpr std::uint64_t kFolderCoverBytesMax = 64U << 20U;

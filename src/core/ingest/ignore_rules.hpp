@@ -11,9 +11,9 @@ namespace kadenza::core::ingest {
 inline constexpr std::array<std::string_view, 2> kIgnoreFileNames{".ndignore", ".kadenzaignore"};
 inline constexpr std::size_t kIgnoreFileBytesMax = 256U << 10U;
 
-/// The exclusions in effect in one folder (docs/music-files.md#excluding-files). Paths are relative to the
-/// root of the scan, which is the empty path. A walk asks about each entry and does not enter an ignored
-/// folder. Immutable, cheap to copy, and free of I/O. web/src/upload/ignore.ts has the same rules.
+/// The exclusions in effect in one folder (docs/reference/music-files.md#excluding-files). Paths are relative
+/// to the root of the scan, which is the empty path. A walk asks about each entry and does not enter an
+/// ignored folder. Immutable, cheap to copy, and free of I/O. web/src/upload/ignore.ts has the same rules.
 class IgnoreRules {
  public:
   /// These rules, and then those of an ignore file in `folder`. A file without patterns ignores everything.

@@ -14,7 +14,7 @@
 
 #include "core/file_identity.hpp"
 
-/// Which file became which song (docs/formats/known-files.md). No I/O.
+/// Which file became which song (docs/reference/formats/folders.md). No I/O.
 namespace kadenza::core::ingest {
 
 /// Changes when a file is written, replaced or given other permissions.

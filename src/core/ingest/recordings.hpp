@@ -10,7 +10,7 @@
 #include "core/ingest/media_reader.hpp"
 #include "core/song.hpp"
 
-// The evidence that two files with equal tags are one recording (docs/song-id.md). Pure.
+// The evidence that two files with equal tags are one recording (docs/reference/song-id.md). Pure.
 namespace kadenza::core::ingest {
 
 /// Encoder delay and padding change the length of a copy by less.

@@ -9,7 +9,7 @@
 
 #include "core/song.hpp"
 
-/// What the rules of a smart playlist can test and sort by (docs/smart-playlists.md). Pure.
+/// What the rules of a smart playlist can test and sort by (docs/reference/smart-playlist-rules.md). Pure.
 namespace kadenza::core::smart {
 
 /// Every field that is no text has a number: a date in milliseconds since 1970, a flag 0 or 1. NaN is

@@ -10,7 +10,7 @@
 #include "core/listeners.hpp"
 #include "core/smart/fields.hpp"
 
-/// The rules of a smart playlist as checked values (docs/smart-playlists.md).
+/// The rules of a smart playlist as checked values (docs/reference/smart-playlist-rules.md).
 namespace kadenza::core::smart {
 
 inline constexpr std::size_t kNspBytesMax = 100U << 10U;

@@ -25,7 +25,7 @@
 namespace kadenza::distributed::catalogue {
 
 /// The catalogue that all nodes share: brings this node's rows to the holders of their shards, follows the
-/// rows of its neighbours, and answers those that follow this node (docs/catalogue.md). Thread-safe;
+/// rows of its neighbours, and answers those that follow this node (docs/design/replication.md). Thread-safe;
 /// everything runs on a strand of its own.
 class SharedCatalogue : public std::enable_shared_from_this<SharedCatalogue> {
  public:

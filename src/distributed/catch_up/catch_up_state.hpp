@@ -21,7 +21,7 @@ struct CatchUpRecord {
 };
 
 /// Answers whether this node has caught up with the cluster's rows and documents, file lists included, and so
-/// whether it means anything that it lacks something (docs/decisions/proof-of-absence.md).
+/// whether it means anything that it lacks something (docs/design/decisions/consistency.md).
 ///
 /// A node falls behind when it starts, wakes from sleep or loses its last neighbour. It is then *catching up*
 /// while it has a neighbour, and for the few seconds that finding one may take; otherwise it is *cut off*. It

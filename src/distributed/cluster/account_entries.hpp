@@ -11,7 +11,7 @@
 #include "distributed/cluster/state.hpp"
 
 /// The entries of an account in the cluster document, and how revocations stay final in bounded space
-/// (docs/decisions/bounded-revocations.md). `account` is a key of ClusterState::users. Pure.
+/// (docs/design/decisions/accounts.md). `account` is a key of ClusterState::users. Pure.
 ///
 /// From feature level 3 no revocation expires, and only the newest are kept. A node that has seen a
 /// credential's revocation therefore either still has it, or has a full set of newer ones. In the second case

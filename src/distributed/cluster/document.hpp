@@ -80,9 +80,9 @@ struct View {
   core::Result<void> require_level(core::FeatureLevel level) const;
 };
 
-/// This node's copy of the cluster document (docs/formats/cluster-document.md). Thread-safe: writers come one
-/// after the other, each makes a new View; readers take the one that is there. A write takes milliseconds in
-/// a large cluster and waits for the disk: on a blocking pool only.
+/// This node's copy of the cluster document (docs/reference/formats/cluster.md). Thread-safe: writers come
+/// one after the other, each makes a new View; readers take the one that is there. A write takes milliseconds
+/// in a large cluster and waits for the disk: on a blocking pool only.
 class ClusterDocument {
  public:
   struct Options {

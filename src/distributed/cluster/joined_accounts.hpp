@@ -7,7 +7,7 @@
 #include "distributed/cluster/document.hpp"
 #include "services/accounts/account_keys.hpp"
 
-/// Carries the accounts of a library into the cluster that it joins (docs/decisions/account-keys.md). Each
+/// Carries the accounts of a library into the cluster that it joins (docs/design/decisions/accounts.md). Each
 /// gets a new key there, so it never merges with an account of the same name. Pure.
 namespace kadenza::distributed::cluster {
 

@@ -8,7 +8,7 @@
 #include "services/crdt/final_map.hpp"
 #include "services/crdt/stamp.hpp"
 
-/// Which account has which login name (docs/decisions/account-keys.md). Pure.
+/// Which account has which login name (docs/design/decisions/accounts.md). Pure.
 namespace kadenza::distributed::cluster {
 
 /// The id of the account that the write with this stamp creates. Ids sort in the order of creation.

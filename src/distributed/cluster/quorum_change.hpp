@@ -9,8 +9,9 @@
 #include "core/error.hpp"
 #include "distributed/cluster/document.hpp"
 
-/// Changing R and W on a running cluster (docs/repair.md). Every storing member first confirms that it has
-/// applied the change. Once all have, each runs repair and confirms again; then the change is done.
+/// Changing R and W on a running cluster (docs/operations/replicas.md). Every storing member first confirms
+/// that it has applied the change. Once all have, each runs repair and confirms again; then the change is
+/// done.
 namespace kadenza::distributed::cluster {
 
 struct QuorumRequest {

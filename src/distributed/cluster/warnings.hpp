@@ -14,7 +14,7 @@ namespace kadenza::distributed::cluster {
 
 /// Something about a member that its operator should fix.
 struct Warning {
-  std::string_view code;  ///< stable (docs/control-socket.md); points to a literal
+  std::string_view code;  ///< stable (docs/reference/control-socket.md); points to a literal
   core::NodeId node;
   core::Message detail;  ///< the cause and the remedy
 };

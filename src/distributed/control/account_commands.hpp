@@ -22,7 +22,7 @@ struct AccountParts {
   std::function<std::string()> host_admin = nullptr;   ///< the user of a command that names none
 };
 
-/// Adds what `kadenza account` asks for (docs/control-socket.md).
+/// Adds what `kadenza account` asks for (docs/reference/control-socket.md).
 void add_account_commands(ControlServer& control, AccountParts parts);
 
 }  // namespace kadenza::distributed::control

@@ -45,8 +45,9 @@ class ReadDocumentRequest;
 namespace kadenza::distributed::documents {
 
 /// Keeps documents on as many nodes as shall hold them, by the trees, duties and promises with which songs
-/// are kept (docs/repair.md): what the other holders have is merged, what others shall hold is handed over
-/// and let go of when R of them have promised to keep it. Also this node's side of the others' calls.
+/// are kept (docs/design/replication.md): what the other holders have is merged, what others shall hold is
+/// handed over and let go of when R of them have promised to keep it. Also this node's side of the others'
+/// calls.
 ///
 /// Lives until stop() has answered. Served methods and state() on any thread; all else on a strand of its
 /// own.

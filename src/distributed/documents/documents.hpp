@@ -37,10 +37,11 @@ namespace kadenza::distributed::documents {
 
 class LargeStates;
 
-/// Reads and changes the cluster's documents from this node (docs/documents.md): min(W, M) durable copies
-/// before an acknowledgement, so many copies read that one of them has seen the last write, whatever is read
-/// merged and written back where it was out of date. No node is asked for leave: two that change a document
-/// at the same time both succeed, and the changes merge. Thread-safe; all work runs on a strand of its own.
+/// Reads and changes the cluster's documents from this node (docs/design/replication.md): min(W, M) durable
+/// copies before an acknowledgement, so many copies read that one of them has seen the last write, whatever
+/// is read merged and written back where it was out of date. No node is asked for leave: two that change a
+/// document at the same time both succeed, and the changes merge. Thread-safe; all work runs on a strand of
+/// its own.
 class Documents : public std::enable_shared_from_this<Documents> {
  public:
   struct Parts {

@@ -11,7 +11,7 @@
 #include "distributed/placement/directory.hpp"
 #include "distributed/placement/partition.hpp"
 
-/// What the replies to a read of a document prove (docs/documents.md). Pure.
+/// What the replies to a read of a document prove (docs/design/replication.md). Pure.
 namespace kadenza::distributed::documents {
 
 struct ReadReplies {

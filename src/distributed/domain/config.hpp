@@ -13,8 +13,8 @@
 
 namespace kadenza::distributed::domain {
 
-/// Checks the parameters of `domain.set` (docs/control-socket.md). A setting that they omit keeps its value
-/// in `previous`, or gets its default. kInvalidArgument; no error repeats the token.
+/// Checks the parameters of `domain.set` (docs/reference/control-socket.md). A setting that they omit keeps
+/// its value in `previous`, or gets its default. kInvalidArgument; no error repeats the token.
 core::Result<Config> parse_config(const boost::json::object& params, const std::optional<Config>& previous);
 
 /// deSEC and Cloudflare have several addresses for a name, and names below it. DuckDNS has one address.

@@ -15,7 +15,7 @@
 #include "domain.pb.h"
 #include "services/accounts/account_keys.hpp"
 
-/// The cluster's domain (docs/https.md). Nothing in this namespace does I/O or reads a clock.
+/// The cluster's domain (docs/guides/https.md). Nothing in this namespace does I/O or reads a clock.
 namespace kadenza::distributed::domain {
 
 using Config = v1::DomainConfig;

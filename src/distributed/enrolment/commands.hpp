@@ -24,8 +24,8 @@ struct ClusterReports {
   std::function<core::Task<core::Result<void>>()> sign_out_all;
 };
 
-/// Adds what `kadenza cluster` asks for: invite, members, issuer.add, remove, export. docs/control-socket.md.
-/// `enrolment` and `membership` outlive the server.
+/// Adds what `kadenza cluster` asks for: invite, members, issuer.add, remove, export.
+/// docs/reference/control-socket.md. `enrolment` and `membership` outlive the server.
 void add_cluster_commands(control::ControlServer& control, Enrolment& enrolment, const Membership& membership,
                           core::NodeId self, const ClusterReports& reports);
 

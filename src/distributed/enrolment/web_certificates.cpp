@@ -95,7 +95,7 @@ Result<void> WebCertificates::take(WebCertificate fresh, const identity::WebKey&
                       "the cluster's web authority cannot issue a certificate for {}. It covers private "
                       "network names and addresses, and the domains passed to the issuer with --https-domain "
                       "before it issued its first certificate. For a public name, use a certificate from a "
-                      "public CA: --tls-cert and --tls-key (docs/https.md)",
+                      "public CA: --tls-cert and --tls-key (docs/guides/https.md)",
                       fmt::join(left_out, ", ")));
   }
   KADENZA_TRY(const std::string key_pem, key.pem());

@@ -15,7 +15,7 @@ namespace kadenza::distributed::identity {
 /// All secrets that the members of a cluster share, and how far their replacement is. A cluster key is
 /// replaced in three steps, each of which all reachable members have taken before the next begins, so that
 /// any two that are one step apart understand each other: the new key opens, then it seals, then it is
-/// alone. docs/formats/cluster-keys.md.
+/// alone. docs/reference/formats/cluster.md.
 struct ClusterKeys {
   enum class Stage : std::uint8_t {
     kSettled,    ///< one cluster key

@@ -13,9 +13,9 @@
 
 namespace kadenza::distributed::identity {
 
-/// The invitations that an issuer has given out, kept in a file (mode 0600, docs/formats/invitations.md) so
-/// that a token is accepted once also across restarts. The file knows hashes of the secrets only. One owner,
-/// one thread at a time; all calls may block on the disk.
+/// The invitations that an issuer has given out, kept in a file (mode 0600,
+/// docs/reference/formats/cluster.md) so that a token is accepted once also across restarts. The file knows
+/// hashes of the secrets only. One owner, one thread at a time; all calls may block on the disk.
 class Invitations {
  public:
   static constexpr std::size_t kOutstandingMax = 1000;

@@ -14,7 +14,8 @@
 namespace kadenza::distributed::identity {
 
 /// What a person carries from an issuer to a new node: where the issuer is, by which authority to know it,
-/// and a secret that it accepts once. Written as one word, "kadenza-join-…"; docs/formats/join-token.md.
+/// and a secret that it accepts once. Written as one word, "kadenza-join-…";
+/// docs/reference/formats/cluster.md.
 struct JoinToken {
   static constexpr std::string_view kPrefix = "kadenza-join-";
   /// Before an address that is not the issuer's own but that of its relay.

@@ -15,7 +15,7 @@ namespace kadenza::distributed::identity {
 
 /// A node's place in its cluster: what proves it to other members, and what it knows of them before it has
 /// met any. Kept in one file of the data folder that is written in one step and last, so that a node is a
-/// member or is not; docs/formats/membership.md. The key itself is NodeKey.
+/// member or is not; docs/reference/formats/cluster.md. The key itself is NodeKey.
 struct NodeIdentity {
   core::Digest cluster;     ///< fingerprint of the first node's authority: names the cluster
   std::string name;         ///< for people

@@ -12,7 +12,7 @@ namespace kadenza::distributed::identity {
 inline constexpr std::size_t kPassphraseMin = 8;
 
 /// Encrypts with a key made from a passphrase by Argon2id (RFC 9106), sealed with XChaCha20-Poly1305;
-/// docs/formats/cluster-export.md. Blocking: half a second and 256 MiB by design. kInvalidArgument: the
+/// docs/reference/formats/cluster.md. Blocking: half a second and 256 MiB by design. kInvalidArgument: the
 /// passphrase is too short; kUnavailable: too little memory.
 core::Result<std::string> seal_backup(std::string_view plain, std::string_view passphrase);
 

@@ -15,7 +15,8 @@ namespace kadenza::distributed::kademlia {
 /// The version of the datagrams that this program speaks.
 inline constexpr std::uint32_t kWireVersion = 1;
 
-/// The longest encoded message: a full answer. With the seal (docs/wire.md) it stays under 1,200 bytes.
+/// The longest encoded message: a full answer. With the seal (docs/reference/wire.md) it stays under 1,200
+/// bytes.
 inline constexpr std::size_t kMessageBytesMax = 1140;
 
 /// Message ↔ protobuf (proto/kademlia.proto). Reuses its buffers, so that nothing is allocated per message.

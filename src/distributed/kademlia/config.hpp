@@ -15,7 +15,8 @@ using namespace std::chrono_literals;
 
 inline constexpr std::size_t kBucketSizeMax = 64;
 
-/// The constants of one node. The defaults are what production runs; docs/scaling.md says what was measured.
+/// The constants of one node. The defaults are what production runs; docs/design/scaling.md says what was
+/// measured.
 struct Config {
   std::size_t bucket_size = 20;          ///< k of the paper; at most kBucketSizeMax
   std::size_t cache_size = 6;            ///< replacements kept per bucket

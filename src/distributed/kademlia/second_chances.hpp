@@ -12,8 +12,8 @@
 namespace kadenza::distributed::kademlia {
 
 /// Strangers that were silent, to be asked again a little later. Nothing else would bring them back soon:
-/// they are in no bucket, and lookups skip them while they count as dead (docs/scaling.md has the recall
-/// without this). A fixed number. Owned by KademliaNode.
+/// they are in no bucket, and lookups skip them while they count as dead (docs/design/scaling.md has the
+/// recall without this). A fixed number. Owned by KademliaNode.
 class SecondChances {
  public:
   static constexpr std::size_t kMax = 64;

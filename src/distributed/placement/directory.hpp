@@ -46,7 +46,7 @@ Order for_writing(Order order);
 /// call's outcome; the order of a partition is computed from the members that were heard within the grace
 /// period. Answers come from memory while the part of the id space that they depend on is known. The regions
 /// in use and this node's vicinity are looked up again in the background: soon after a change, otherwise
-/// within a fixed traffic budget (docs/scaling.md).
+/// within a fixed traffic budget (docs/design/scaling.md).
 ///
 /// Thread-safe: one lock, never held across a suspension, because every read of a song passes here on its way
 /// and a strand would cost two hops.

@@ -19,7 +19,7 @@
 
 namespace kadenza::distributed::repair {
 
-/// Decides which files in library folders count as this node's copies (docs/replication.md).
+/// Decides which files in library folders count as this node's copies (docs/design/replication.md).
 ///
 /// Several nodes may refer to one file on a shared mount, so only the reference of the row's source node
 /// counts. It stays among the held copies while it is unavailable, until the grace period ends. A reference

@@ -16,7 +16,7 @@
 namespace kadenza::distributed::repair {
 
 /// Which surplus copies stay: those that this node would have to copy again the next time an intermittent
-/// member is away (docs/repair.md). One coroutine at a time.
+/// member is away (docs/operations/replicas.md). One coroutine at a time.
 class Retention {
  public:
   struct Options {

@@ -41,9 +41,9 @@
 
 namespace kadenza::distributed::repair {
 
-/// Keeps songs on as many nodes as shall hold them (docs/repair.md): compares what this node holds with the
-/// other holders, copies to this node what it lacks, and reads its own disk for rot. Each node makes itself
-/// whole; nobody copies for others, so nothing is copied twice.
+/// Keeps songs on as many nodes as shall hold them (docs/design/replication.md): compares what this node
+/// holds with the other holders, copies to this node what it lacks, and reads its own disk for rot. Each node
+/// makes itself whole; nobody copies for others, so nothing is copied twice.
 ///
 /// Lives until stop() has answered. state() and the served methods may be called on any thread; all else runs
 /// on a strand of its own.

@@ -34,9 +34,10 @@ class SongCache;
 
 namespace kadenza::distributed::replication {
 
-/// Further copies of songs that are in demand (docs/replication.md). As a holder: asks the nodes at the ranks
-/// R+1… of the song's order to have it in their caches, so that readers, who are told how many ranks have it,
-/// spread over them. As one of these: copies the songs, one after the other. They never count as replicas.
+/// Further copies of songs that are in demand (docs/design/replication.md). As a holder: asks the nodes at
+/// the ranks R+1… of the song's order to have it in their caches, so that readers, who are told how many
+/// ranks have it, spread over them. As one of these: copies the songs, one after the other. They never count
+/// as replicas.
 class FurtherCopies {
  public:
   /// Songs waiting to be copied here; more are refused, and asked for again.

@@ -53,7 +53,7 @@ namespace kadenza::distributed::replication {
 /// the song that is there.
 using ClaimOutcome = std::variant<core::WallTime, core::Digest, core::Song>;
 
-/// This node as a holder of songs: it serves the Replicas service (docs/replication.md). Thread-safe;
+/// This node as a holder of songs: it serves the Replicas service (docs/design/replication.md). Thread-safe;
 /// outlives the server that calls it.
 class Holder {
  public:

@@ -29,8 +29,8 @@
 
 namespace kadenza::distributed::replication {
 
-/// Makes songs that this node received durable on the nodes that shall hold them (docs/replication.md).
-/// Thread-safe; lives until stop() has answered.
+/// Makes songs that this node received durable on the nodes that shall hold them
+/// (docs/design/replication.md). Thread-safe; lives until stop() has answered.
 class Replicator final : public services::library::Replication,
                          public services::library::InPlaceCluster,
                          public std::enable_shared_from_this<Replicator> {

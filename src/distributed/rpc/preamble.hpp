@@ -11,7 +11,7 @@
 namespace kadenza::distributed::rpc {
 
 /// What a connection to the RPC port begins with, instead of TLS, when it is not a request for that node's
-/// server but one end of a reversed or relayed link (docs/wire.md).
+/// server but one end of a reversed or relayed link (docs/reference/wire.md).
 struct Preamble {
   enum class Kind : std::uint8_t {
     kTicket = 'T',  ///< `value` is a one-time secret that was agreed on over TLS

@@ -55,9 +55,9 @@ struct RpcServerSnapshot {
   RefusalCounters::Snapshot refusals{};
 };
 
-/// Serves other nodes' calls: HTTP/2 in gRPC's form over mutual TLS 1.3 (docs/wire.md). Each connection has a
-/// strand, each call another one, on `executor`, an io_context's, run by any number of threads. All members
-/// are thread-safe.
+/// Serves other nodes' calls: HTTP/2 in gRPC's form over mutual TLS 1.3 (docs/reference/wire.md). Each
+/// connection has a strand, each call another one, on `executor`, an io_context's, run by any number of
+/// threads. All members are thread-safe.
 class RpcServer {
  public:
   struct Options {

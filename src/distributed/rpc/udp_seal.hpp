@@ -12,8 +12,8 @@
 
 namespace kadenza::distributed::rpc {
 
-/// Seals and opens datagrams with XChaCha20-Poly1305 under the cluster's keys; docs/wire.md has the format.
-/// The nonce is random: 192 bits are enough for that. One owner, one thread at a time.
+/// Seals and opens datagrams with XChaCha20-Poly1305 under the cluster's keys; docs/reference/wire.md has the
+/// format. The nonce is random: 192 bits are enough for that. One owner, one thread at a time.
 class UdpSeal {
  public:
   static constexpr std::size_t kHeaderBytes = 8;  ///< "KDZ", version, key id (big-endian)

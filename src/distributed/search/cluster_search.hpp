@@ -17,8 +17,8 @@
 namespace kadenza::distributed::search {
 
 /// Searches the whole library: in this node's index if that has every shard, otherwise also through other
-/// nodes (docs/search.md). Thread-safe. Must live as long as `executor` runs, since slow requests outlast
-/// their search.
+/// nodes (docs/design/decisions/search.md). Thread-safe. Must live as long as `executor` runs, since slow
+/// requests outlast their search.
 class ClusterSearch {
  public:
   explicit ClusterSearch(SearchParts parts);

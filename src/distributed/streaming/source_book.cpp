@@ -17,7 +17,7 @@ constexpr core::Duration kPatienceMax = 1s;
 /// A source that was slow once is measured again after this time.
 constexpr core::Duration kForgotten = 30s;
 /// Of a source that was not read from lately: two round trips to connect, one to ask, and two because a new
-/// connection sends a chunk in three flights (docs/simulation.md).
+/// connection sends a chunk in three flights (docs/design/simulation.md).
 constexpr int kRoundTripsAtFirst = 5;
 /// Of a member whose nearness nobody measured.
 constexpr core::Duration kUnknown = 20ms;

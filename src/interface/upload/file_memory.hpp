@@ -17,7 +17,7 @@
 
 namespace kadenza::interface {
 
-/// Which of this user's files became which song, across uploads (docs/formats/known-files.md). The node
+/// Which of this user's files became which song, across uploads (docs/reference/formats/folders.md). The node
 /// checks every hint against the audio, so the memory of another library is harmless, and a lost one only
 /// leaves the node to judge a retag by the names. Blocking; one thread.
 class FileMemory {

@@ -20,7 +20,7 @@
 
 namespace kadenza::interface {
 
-/// A song as the node plans it (docs/folder-uploads.md).
+/// A song as the node plans it (docs/reference/folder-uploads.md).
 struct PlannedUpload {
   const UploadFile* file = nullptr;
   const UploadFile* cover = nullptr;

@@ -20,8 +20,8 @@ struct Reference {
   FolderFile file;
 };
 
-/// The append-only file of references (docs/formats/references.md). An entry is named by its offset. Calls
-/// block. The caller serialises add(), remove() and sync(); read() may run beside them.
+/// The append-only file of references (docs/reference/formats/folders.md). An entry is named by its offset.
+/// Calls block. The caller serialises add(), remove() and sync(); read() may run beside them.
 class ReferenceLog {
  public:
   using Visit = std::function<void(std::uint64_t offset, const Reference&)>;

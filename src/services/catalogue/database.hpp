@@ -28,8 +28,8 @@ class Transaction {
   Connection& connection_;
 };
 
-/// One node's library.db (docs/formats/library-db.md): SQLite in WAL mode with synchronous=FULL, so what
-/// write() acknowledged survives the machine's crash. Thread-safe; every call may block on the disk, so
+/// One node's library.db (docs/reference/formats/library.md): SQLite in WAL mode with synchronous=FULL, so
+/// what write() acknowledged survives the machine's crash. Thread-safe; every call may block on the disk, so
 /// call it from a pool for blocking work. Errors: kNoSpace when the disk is full, kCorrupted when the file
 /// is not a sound database, kInternal otherwise.
 class Database {

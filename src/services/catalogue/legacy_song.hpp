@@ -10,7 +10,7 @@
 
 #include "core/song.hpp"
 
-/// The song encoding of library.db up to schema 5 (docs/formats/library-db.md). It is frozen.
+/// The song encoding of library.db up to schema 5 (docs/reference/formats/library.md). It is frozen.
 namespace kadenza::services::catalogue {
 
 std::optional<core::Song> decode_legacy_song(std::span<const std::uint8_t> bytes);

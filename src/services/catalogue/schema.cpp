@@ -19,8 +19,8 @@
 namespace kadenza::services::catalogue {
 namespace {
 
-// What each column means is in docs/formats/library-db.md. Once released, a step never changes: a later
-// version appends one.
+// What each column means is in docs/reference/formats/library.md. Once released, a step never changes: a
+// later version appends one.
 constexpr const char* kTables = R"sql(
 CREATE TABLE meta(key TEXT PRIMARY KEY, value NOT NULL) WITHOUT ROWID;
 INSERT INTO meta VALUES ('identity', randomblob(16));

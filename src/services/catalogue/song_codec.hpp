@@ -13,8 +13,8 @@ namespace kadenza::services::catalogue {
 /// CRC-32, continued from `previous`. SQLite itself does not notice a changed byte inside a value.
 std::uint32_t checksum(std::span<const std::uint8_t> bytes, std::uint32_t previous = 0);
 
-/// The binary forms of songs and derived facts in library.db, described in docs/formats/library-db.md. Each
-/// begins with its version. Decoding never trusts the bytes: none for anything that is not well formed.
+/// The binary forms of songs and derived facts in library.db, described in docs/reference/formats/library.md.
+/// Each begins with its version. Decoding never trusts the bytes: none for anything that is not well formed.
 std::vector<std::uint8_t> encode_song(const core::Song& song);
 std::optional<core::Song> decode_song(std::span<const std::uint8_t> bytes);
 /// The Protobuf message of an encoded song, if it matches its checksum.

@@ -9,7 +9,7 @@
 
 namespace kadenza::services::documents {
 
-/// A document as bytes (docs/formats/document.md): equal documents have equal bytes.
+/// A document as bytes (docs/reference/formats/personal-data.md): equal documents have equal bytes.
 std::string encode(const Document& document);
 /// kCorrupted with what is wrong.
 core::Result<Document> decode(std::string_view bytes);

@@ -14,8 +14,8 @@
 #include "services/listeners/store.hpp"
 
 /// The known files of library folders, in documents, so that they outlive a folder's node
-/// (docs/formats/known-files.md). Errors are those of listeners::Store, which must outlive all calls. Writes
-/// succeed on a node that is cut off.
+/// (docs/reference/formats/folders.md). Errors are those of listeners::Store, which must outlive all calls.
+/// Writes succeed on a node that is cut off.
 namespace kadenza::services::file_lists {
 
 struct ListedFolder {

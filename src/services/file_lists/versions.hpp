@@ -8,8 +8,9 @@
 #include "services/file_lists/file_lists.hpp"
 
 /// The entries that a folder's file list had earlier, each valid from its `since` to just before its `until`
-/// (docs/formats/known-files.md). They keep no bytes: those are in the trash, or under another path. They are
-/// only appended, to shards of their own, so no scan needs them in memory. Errors are those of the store.
+/// (docs/reference/formats/folders.md). They keep no bytes: those are in the trash, or under another path.
+/// They are only appended, to shards of their own, so no scan needs them in memory. Errors are those of the
+/// store.
 namespace kadenza::services::file_lists {
 
 struct Version {

@@ -36,8 +36,8 @@ struct FoundFolder {
   std::shared_ptr<SharedFileList> list;
 };
 
-/// The library folders of this node (docs/library-folders.md). All members but open() run on the context's
-/// strand. A `selector` is a folder's id or absolute path. Lives until stop() has answered.
+/// The library folders of this node (docs/guides/library-folders.md). All members but open() run on the
+/// context's strand. A `selector` is a folder's id or absolute path. Lives until stop() has answered.
 class FolderService {
  public:
   /// Reads the registry and brings it in line with the `configured` paths. Blocking.

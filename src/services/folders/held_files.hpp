@@ -8,10 +8,10 @@
 
 #include "services/folders/folder_state.hpp"
 
-/// Keeps a folder's holds in step with its file list (docs/decisions/holds.md). A scan lists files and queues
-/// them in FolderState::unheld, and the holds follow. A hold is released only by an event that names its
-/// file: a newer version, a prune, or forgetting the folder. That the list lacks a file releases nothing. On
-/// the context's strand.
+/// Keeps a folder's holds in step with its file list (docs/design/decisions/holds.md). A scan lists files and
+/// queues them in FolderState::unheld, and the holds follow. A hold is released only by an event that names
+/// its file: a newer version, a prune, or forgetting the folder. That the list lacks a file releases nothing.
+/// On the context's strand.
 namespace kadenza::services::folders {
 
 /// As held_file(), but the damaged version of a suspect file.

@@ -9,7 +9,7 @@
 
 #include "core/error.hpp"
 
-/// The library folders of this node, in folders/folders.json (docs/formats/folders.md). Blocking.
+/// The library folders of this node, in folders/folders.json (docs/reference/formats/folders.md). Blocking.
 namespace kadenza::services::folders {
 
 inline constexpr std::size_t kFoldersMax = 64;

@@ -11,8 +11,8 @@ class Song;
 class SongRecord;
 }  // namespace kadenza::v1
 
-/// Songs as protobuf, for both the disk and the network (docs/formats/song.md). Unknown fields and audio
-/// formats survive a round trip. Pure functions.
+/// Songs as protobuf, for both the disk and the network (docs/reference/formats/library.md). Unknown fields
+/// and audio formats survive a round trip. Pure functions.
 namespace kadenza::services::formats {
 
 void to_proto(const core::Song& song, v1::Song& message);

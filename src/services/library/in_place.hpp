@@ -15,7 +15,7 @@
 #include "services/blobs/folder_file.hpp"
 #include "services/library/song_store.hpp"
 
-/// Songs whose files stay in a library folder (docs/replication.md). Nothing here writes to a folder.
+/// Songs whose files stay in a library folder (docs/design/replication.md). Nothing here writes to a folder.
 namespace kadenza::services::library {
 
 using blobs::FolderFile;

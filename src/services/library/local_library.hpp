@@ -49,7 +49,7 @@ class LocalLibrary final : public core::MusicLibrary {
     /// Other nodes may know the songs of files that have no record here. Such files then wait for
     /// RowStore::note_synchronized() or SongStore::note_alone() before their own tags are used.
     bool clustered = false;
-    /// Fails while the cluster lacks feature level 2 (docs/formats/song.md). Null: it never does.
+    /// Fails while the cluster lacks feature level 2 (docs/operations/upgrading.md). Null: it never does.
     std::function<core::Result<void>()> check_extended;
     /// Whether the cluster has feature level 3. Null: it has.
     std::function<bool()> is_partition_tolerant;
@@ -65,8 +65,8 @@ class LocalLibrary final : public core::MusicLibrary {
     std::uint64_t search_budget = UINT64_MAX;
   };
 
-  /// Opens the library, rebuilding library.db if necessary (docs/recovery.md), and starts indexing, analysis
-  /// and periodic checks. Blocks, but waits for neither executor.
+  /// Opens the library, rebuilding library.db if necessary (docs/operations/recovery.md), and starts
+  /// indexing, analysis and periodic checks. Blocks, but waits for neither executor.
   static core::Result<std::unique_ptr<LocalLibrary>> open(Options options);
   ~LocalLibrary() override;
 

@@ -19,7 +19,7 @@ struct ThreadUse {
 };
 
 /// Tells whether calls of one kind are so short that an event loop may run them itself: to hand a call to
-/// another thread and back costs more than most searches take (docs/decisions/short-calls-stay.md).
+/// another thread and back costs more than most searches take (docs/design/decisions/server.md).
 /// A call is expected to take what those before it took on average, the last ones above all. The first ones
 /// are expected to be long. Thread-safe.
 class ShortCalls {

@@ -180,7 +180,8 @@ class SongStore {
                                                      core::Deadline /*deadline*/) {
     co_return core::Result<void>();
   }
-  /// Fails while older nodes would damage what needs feature level 2 (docs/formats/song.md). Never blocks.
+  /// Fails while older nodes would damage what needs feature level 2 (docs/operations/upgrading.md). Never
+  /// blocks.
   virtual core::Result<void> check_extended() const { return {}; }
   /// Whether the cluster has feature level 3. Never blocks.
   virtual bool is_partition_tolerant() const { return true; }

@@ -18,7 +18,7 @@
 
 namespace kadenza::services::listeners {
 
-/// Erases the personal data of removed accounts from this node's documents (docs/personal-data.md).
+/// Erases the personal data of removed accounts from this node's documents (docs/guides/personal-data.md).
 ///
 /// Every node does this by itself, on the evidence of the removal alone, so it needs no other node and an
 /// interrupted erasure resumes at the next start. In a cluster, the tombstones replicate like any other

@@ -10,7 +10,7 @@
 #include "core/listeners.hpp"
 #include "services/listeners/store.hpp"
 
-/// How personal data is named and encoded in documents (docs/formats/personal-data.md). Pure.
+/// How personal data is named and encoded in documents (docs/reference/formats/personal-data.md). Pure.
 namespace kadenza::services::listeners {
 
 /// The name of one of a user's documents. The user comes last, since only that part may contain a slash.

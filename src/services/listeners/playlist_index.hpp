@@ -12,7 +12,7 @@
 
 namespace kadenza::services::listeners {
 
-/// Lists playlists without reading them (docs/formats/personal-data.md).
+/// Lists playlists without reading them (docs/reference/formats/personal-data.md).
 ///
 /// Each owner has an index of their playlists, which is also their shard of the shared list; a directory
 /// names the owners who have shared one. Only creation lists a playlist, so no late summary brings a removed

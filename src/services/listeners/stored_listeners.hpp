@@ -25,8 +25,8 @@
 
 namespace kadenza::services::listeners {
 
-/// Personal data on a document store (docs/formats/personal-data.md). Each subject is implemented in its own
-/// file. It runs on its callers' strands and has no background work.
+/// Personal data on a document store (docs/reference/formats/personal-data.md). Each subject is implemented
+/// in its own file. It runs on its callers' strands and has no background work.
 class StoredListeners final : public core::Listeners, public core::importing::Journal {
  public:
   template <class T = void>

@@ -24,8 +24,9 @@ struct Connection {
   core::Message problem = {};  ///< why `token` is empty
 };
 
-/// Connections and service settings, as secrets of the AccountBook (docs/formats/scrobbling.md). Thread-safe;
-/// `book` outlives it. Reads are from memory, and kUnavailable if this node cannot unseal. Writes block.
+/// Connections and service settings, as secrets of the AccountBook (docs/reference/formats/personal-data.md).
+/// Thread-safe; `book` outlives it. Reads are from memory, and kUnavailable if this node cannot unseal.
+/// Writes block.
 class Connections {
  public:
   explicit Connections(accounts::AccountBook& book) : book_(book) {}

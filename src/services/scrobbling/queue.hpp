@@ -30,8 +30,8 @@ struct QueueLimits {
 };
 
 /// The plays that this node has yet to send, in a SQLite file that the first play creates
-/// (docs/formats/scrobbling.md). Thread-safe. All but waiting() block; changes are durable when they return.
-/// A corrupt file is renamed, and the queue starts empty. Errors are those of the disk.
+/// (docs/reference/formats/personal-data.md). Thread-safe. All but waiting() block; changes are durable when
+/// they return. A corrupt file is renamed, and the queue starts empty. Errors are those of the disk.
 class Queue {
  public:
   using Key = std::pair<Service, std::string>;  ///< with an account key

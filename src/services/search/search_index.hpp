@@ -16,7 +16,7 @@ namespace kadenza::services::search {
 /// what the catalogue has and the index lacks, so a crash between the two, a lost, damaged or foreign index
 /// all heal in the same way. Thread-safe; calls block on the disk. `catalogue` must outlive the index.
 ///
-/// How results are found and scored, and what is on disk: docs/formats/search-index.md.
+/// How results are found and scored, and what is on disk: docs/reference/formats/library.md.
 class SearchIndex {
  public:
   struct Options {

@@ -13,7 +13,7 @@
 
 namespace kadenza::services::search {
 
-/// How rows become documents of the index: docs/formats/search-index.md.
+/// How rows become documents of the index: docs/reference/formats/library.md.
 enum class RowKind : std::uint8_t { kSong = 0, kAlbum = 1, kArtist = 2 };
 constexpr std::size_t fields_of(RowKind kind) {
   return 3 - static_cast<std::size_t>(kind);

@@ -13,8 +13,8 @@ namespace kadenza::views {
 /// logins and small responses keep working when a budget is exhausted.
 inline constexpr std::size_t kUnbudgetedBytes = 8 * 1024;
 
-/// The memory that all requests share (docs/http-limits.md). Each kind of work has its own budget, so that
-/// none can starve another. Thread-safe; must outlive the connections.
+/// The memory that all requests share (docs/reference/http-limits.md). Each kind of work has its own budget,
+/// so that none can starve another. Thread-safe; must outlive the connections.
 struct Budgets {
   explicit Budgets(const HttpLimits& limits)
       : cover_loads(limits.cover_loads),

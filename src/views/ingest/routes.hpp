@@ -6,7 +6,7 @@
 #include "core/ingest/media_reader.hpp"
 #include "views/router.hpp"
 
-// /api/v1/uploads: the steps of a folder upload besides sending songs (docs/folder-uploads.md).
+// /api/v1/uploads: the steps of a folder upload besides sending songs (docs/reference/folder-uploads.md).
 namespace kadenza::views {
 
 std::vector<Route> ingest_routes();

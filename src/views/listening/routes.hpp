@@ -5,7 +5,7 @@
 
 #include "views/router.hpp"
 
-/// The REST routes of personal data (docs/personal-data.md).
+/// The REST routes of personal data (docs/guides/personal-data.md).
 namespace kadenza::views::listening {
 
 std::vector<Route> annotation_routes();

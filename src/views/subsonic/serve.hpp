@@ -10,8 +10,9 @@
 
 namespace kadenza::views::subsonic {
 
-/// Answers a GET, HEAD or POST under /rest (docs/apps.md); failures are Subsonic error responses. Apps use
-/// GET and POST interchangeably, so `request.method` becomes GET for a read and POST for a write.
+/// Answers a GET, HEAD or POST under /rest (docs/reference/subsonic.md); failures are Subsonic error
+/// responses. Apps use GET and POST interchangeably, so `request.method` becomes GET for a read and POST for
+/// a write.
 core::Task<Dispatched> serve(Environment& environment, Request& request);
 
 /// The error response to a request that cannot be parsed, in the format that `raw_target` asks for.

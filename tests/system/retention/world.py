@@ -240,7 +240,7 @@ class World(Cluster):
         self._enrol(node)
 
     def back_up(self, node):
-        """As docs/operations.md says. tar exits with 1 if a running node changes a file."""
+        """As docs/operations/nodes.md says. tar exits with 1 if a running node changes a file."""
         archive = node.home / "backup.tar"
         left_out = ["library.db*", "search", "cache", "transcodes", "invitations", "account-invitations"]
         result = subprocess.run(["tar", "--create", "--file", archive, "--directory", node.data,

@@ -53,7 +53,7 @@ TEST(SongId, IgnoresCaseAndSpacingButNotWhereAFieldEnds) {
   EXPECT_NE(song_id("a", "b", "c"), song_id("a", "c", "b"));
 }
 
-// The published vectors of docs/song-id.md: they must never change.
+// The published vectors of docs/reference/song-id.md: they must never change.
 TEST(SongId, MatchesThePublishedVectors) {
   struct Vector {
     const char *title, *artist, *album, *id;

@@ -5,7 +5,7 @@
 #include "core/music_library.hpp"
 
 /// An artist's picture is an attachment that a song of the artist names in an amendment, so it is replicated,
-/// repaired and freed as a corrected cover is (docs/corrections.md).
+/// repaired and freed as a corrected cover is (docs/design/decisions/consistency.md).
 namespace kadenza::services::library {
 
 struct Editing;

@@ -3,9 +3,9 @@
 
 #include "services/library/editing/editing.hpp"
 
-/// What becomes of a record that lost its id to other audio (docs/song-id.md#conflicts). These rules decide
-/// only what is listed and played: the store keeps the loser's file whatever they say. Every step can be
-/// repeated, also by several replicas at once. Threading as in editing.hpp.
+/// What becomes of a record that lost its id to other audio (docs/reference/song-id.md#conflicts). These
+/// rules decide only what is listed and played: the store keeps the loser's file whatever they say. Every
+/// step can be repeated, also by several replicas at once. Threading as in editing.hpp.
 namespace kadenza::services::library {
 
 /// Whether the loser has yet to become a song of its own. Otherwise it is an alternate, an earlier version of

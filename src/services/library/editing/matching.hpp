@@ -6,7 +6,7 @@
 
 #include "services/library/editing/editing.hpp"
 
-/// Which song an upload is, and under which names a new one is filed (docs/song-id.md).
+/// Which song an upload is, and under which names a new one is filed (docs/reference/song-id.md).
 namespace kadenza::services::library {
 
 struct Filing {

@@ -5,9 +5,10 @@
 
 #include "services/library/editing/editing.hpp"
 
-/// The only way out of the library (docs/decisions/holds.md), in two steps. One node exchanges a row with all
-/// of its replicas and marks it as expired. Each replica then deletes its record, and the file goes with the
-/// last record that names it. Both steps fail as SongStore::check_expiry() does. Threading as in editing.hpp.
+/// The only way out of the library (docs/design/decisions/holds.md), in two steps. One node exchanges a row
+/// with all of its replicas and marks it as expired. Each replica then deletes its record, and the file goes
+/// with the last record that names it. Both steps fail as SongStore::check_expiry() does. Threading as in
+/// editing.hpp.
 namespace kadenza::services::library {
 
 /// Marks the row. False if it is not in the trash, or has been restored or released anew since it was read.

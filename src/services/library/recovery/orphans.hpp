@@ -14,7 +14,8 @@
 
 namespace kadenza::services::library {
 
-/// Adopts or quarantines stored files that no record names (docs/recovery.md). Never deletes. Calls block.
+/// Adopts or quarantines stored files that no record names (docs/operations/recovery.md). Never deletes.
+/// Calls block.
 class Orphans {
  public:
   /// All of it must outlive the object.

@@ -234,7 +234,7 @@ class FolderFixture : public testing::LocalLibraryTest<core::SystemClock> {
     return must(service_->prune(or_default(root), options.all, options.dry_run));
   }
   Pruned prune() { return prune(PruneOptions()); }
-  /// Files by the names of docs/folder-backup.md.
+  /// Files by the names of docs/guides/folder-backup.md.
   Counts coverage(const Path& root = {}) {
     const auto found = must(folder(root).coverage(false));
     Counts counts;
