@@ -28,7 +28,7 @@ namespace kadenza::services::scrobbling {
 /// other failure delays only that user, so that one account cannot block the others.
 ///
 /// Nor can one play block the others. After an error that a play may have caused, the batch goes singly. A
-/// play whose second is taken moves to the next; the same steps after a restart end at the copy that the
+/// play whose second is taken moves to a later one; the same steps after a restart end at the copy that the
 /// service has. A play that keeps failing is set aside: it stays in the queue, and is tried hourly when no
 /// other waits.
 class Sender {
