@@ -97,6 +97,8 @@ it('plays a song to its end though the node that the page came from is killed', 
   await Promise.all([found(first, 'unbroken'), found(first, 'small')]);
   const { page, context, complaints } = await visitor(browser);
   await listen(page);
+  // A song that hands over to the next may never report its end.
+  await page.addInitScript(() => localStorage.setItem('kadenza.preferences', '{"autoplay":false}'));
   const sources = await noteSources(page, id);
   await signIn(page, first);
   await page.goto(`${first.url}/search?q=unbroken`);
