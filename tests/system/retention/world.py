@@ -58,8 +58,10 @@ def call(node, method, path, **options):
 
 
 def items(node, path, **params):
-    """Empty if the route is newer than the node."""
+    """Empty if the route is newer than the node, or the node has not caught up and so shows nothing."""
     response = node.get(path, params=params)
+    if response.status_code == 503 and response.json().get("message_id") in ("node_catching_up", "node_not_caught_up"):
+        return []
     assert response.status_code in (200, 404), f"{path}: {response.text}"
     return response.json().get("items", [])
 
