@@ -17,7 +17,3 @@ set_source_files_properties(background.cpp log.cpp PROPERTIES SKIP_UNITY_BUILD_I
 # Apart, so that the media process links no JSON library.
 find_package(Boost 1.81 REQUIRED COMPONENTS json)
 kadenza_library(kadenza_core_json SOURCES json_input.cpp LINK kadenza_core Boost::json)
-
-add_subdirectory(importing)
-add_subdirectory(ingest)
-add_subdirectory(smart)

@@ -171,7 +171,7 @@ struct PlaylistEntry {
 struct Playlist {
   PlaylistInfo info;
   std::vector<PlaylistEntry> entries;
-  std::string rules = {};    ///< of a smart playlist, as canonical JSON (core/smart/nsp.hpp)
+  std::string rules = {};    ///< of a smart playlist, as canonical JSON (rules/smart/nsp.hpp)
   std::size_t matched = 0;   ///< songs that meet the rules, before their limit and offset
   std::string removal = {};  ///< after an edit that removed entries: the PlaylistRemoval that undoes it
 };
@@ -204,7 +204,7 @@ struct PlaylistEdit {
   std::vector<Move> moves;
   std::vector<SongId> add;
   std::optional<std::size_t> add_at;  ///< default: at the end
-  /// JSON (core/smart/nsp.hpp); owner only. Given at creation, it makes the playlist smart for life, which
+  /// JSON (rules/smart/nsp.hpp); owner only. Given at creation, it makes the playlist smart for life, which
   /// needs feature level 7 (kUnavailable). The songs of a smart playlist cannot be edited (kForbidden).
   std::optional<std::string> rules = {};
   /// The id of a PlaylistRemoval whose entries go back to their places. Repeating it changes nothing.

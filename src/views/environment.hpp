@@ -56,7 +56,7 @@ struct Environment {
   core::Transcoder* transcoder;                     ///< likewise
   /// As in HttpDependencies.
   std::function<core::Task<core::Result<std::string>>(std::string name, std::chrono::seconds)> invite_node;
-  core::ingest::MediaReader* ingest;                         ///< likewise
+  rules::ingest::MediaReader* ingest;                        ///< likewise
   std::function<core::Result<void>()> write_check;           ///< likewise
   std::function<std::vector<std::string>()> announced_urls;  ///< likewise
   DomainSource* domain;                                      ///< likewise

@@ -63,7 +63,7 @@ struct HttpDependencies {
   core::Transcoder* transcoder = nullptr;  ///< null = no transcoding
   /// Creates a join token and returns the JSON of POST /api/v1/network/invitations; null = standalone.
   std::function<core::Task<core::Result<std::string>>(std::string name, std::chrono::seconds)> invite_node;
-  core::ingest::MediaReader* ingest = nullptr;         ///< null = no folder rules
+  rules::ingest::MediaReader* ingest = nullptr;        ///< null = no folder rules
   std::function<core::Result<void>()> check_writable;  ///< why changes are refused; may be null
   /// Where listeners are told to reach this node; may be null.
   std::function<std::vector<std::string>()> announced_urls;

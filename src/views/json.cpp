@@ -4,9 +4,9 @@
 #include "core/amendments.hpp"
 #include "core/date_added.hpp"
 #include "core/identity.hpp"
-#include "core/ingest/known_files.hpp"
 #include "core/song_editor.hpp"
 #include "core/tag_fields.hpp"
+#include "rules/ingest/known_files.hpp"
 #include "views/http_date.hpp"
 #include "views/message_writer.hpp"
 #include "views/partial_reason.hpp"
@@ -287,7 +287,7 @@ std::string to_json(const core::UploadOutcome& outcome, bool guessed) {
   texts(json, "differences", outcome.differences);
   write_warnings(json, outcome.warnings);
   json.member("source",
-              core::ingest::encode_previous_file({core::PreviousFile::Relation::kSamePath, outcome.source}));
+              rules::ingest::encode_previous_file({core::PreviousFile::Relation::kSamePath, outcome.source}));
   json.member("updated", outcome.updated).member("removed", outcome.song.removed.has_value());
   json.member("searchable", outcome.searchable).member("guessed", guessed).end_object();
   return json.take();

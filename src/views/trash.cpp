@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "core/base32.hpp"
-#include "core/ingest/encoding.hpp"
 #include "core/song_editor.hpp"
+#include "rules/ingest/encoding.hpp"
 #include "views/corrections.hpp"
 #include "views/handlers.hpp"
 #include "views/http_date.hpp"
@@ -26,7 +26,7 @@ constexpr std::size_t kTrashIdsBytesMax = std::size_t{64} * 1024;
 
 /// A release comes from another node, and a path may have any bytes.
 std::string released_text(std::string_view bytes) {
-  return core::ingest::decode_legacy(bytes, std::string(core::ingest::kUtf8Encoding));
+  return rules::ingest::decode_legacy(bytes, std::string(rules::ingest::kUtf8Encoding));
 }
 
 void write_release(JsonWriter& json, const core::Release& release) {

@@ -4,10 +4,10 @@
 #include <algorithm>
 #include <cstring>
 
-#include "core/ingest/encoding.hpp"
-#include "core/ingest/media_reader.hpp"
 #include "core/path_tags.hpp"
 #include "core/song_editor.hpp"
+#include "rules/ingest/encoding.hpp"
+#include "rules/ingest/media_reader.hpp"
 #include "views/answer.hpp"
 #include "views/handlers.hpp"
 #include "views/ingest/routes.hpp"
@@ -99,7 +99,7 @@ class Receiver {
     std::vector<std::uint8_t> bytes(parameters_.lyrics_bytes);
     KADENZA_CO_TRY_VOID(co_await read_exactly(bytes));
     overrides_.lyrics.emplace(bytes.begin(), bytes.end());
-    if (!core::ingest::is_utf8(*overrides_.lyrics))
+    if (!rules::ingest::is_utf8(*overrides_.lyrics))
       co_return fail(Errc::kInvalidArgument,
                      core::message("upload_lyrics_not_utf8", "The lyrics are not UTF-8."));
     co_return core::Result<void>{};
@@ -137,7 +137,7 @@ class Receiver {
     KADENZA_CO_TRY(auto* const media, media_reader(environment_));
     KADENZA_CO_TRY(auto tags, core::checked_tags(overrides_.apply_to({})));
     KADENZA_CO_TRY_VOID(co_await start(std::nullopt));
-    core::ingest::CueTrack track{std::move(tags), parameters_.range};
+    rules::ingest::CueTrack track{std::move(tags), parameters_.range};
     const auto deadline = environment_.clock.now() + kCutTimeout;
     KADENZA_CO_TRY(size_, co_await media->cut(parameters_.image, request_.principal->key(), std::move(track),
                                               *upload_, deadline));

@@ -11,12 +11,13 @@ import sys
 # What each folder of src/ may include. The composition root, app, may include everything.
 MAY_INCLUDE = {
     "core": {"core"},
-    "services": {"core", "services"},
-    "distributed": {"core", "services", "distributed"},
-    "views": {"core", "views"},
-    "middleware": {"core", "middleware"},
-    "interface": {"core", "middleware", "interface"},
-    "app": {"core", "services", "distributed", "views", "middleware", "interface", "app"},
+    "rules": {"core", "rules"},
+    "services": {"core", "rules", "services"},
+    "distributed": {"core", "rules", "services", "distributed"},
+    "views": {"core", "rules", "views"},
+    "middleware": {"core", "rules", "middleware"},
+    "interface": {"core", "rules", "middleware", "interface"},
+    "app": {"core", "rules", "services", "distributed", "views", "middleware", "interface", "app"},
 }
 
 # The pure rooms: time, randomness and the network are parameters there.

@@ -9,7 +9,6 @@
 #include <fmt/format.h>
 
 #include "core/ids.hpp"
-#include "core/ingest/tag_rules.hpp"
 #include "core/lyrics.hpp"
 #include "interface/client_command.hpp"
 #include "interface/command_line.hpp"
@@ -19,6 +18,7 @@
 #include "interface/node_socket.hpp"
 #include "interface/table.hpp"
 #include "middleware/json_answers.hpp"
+#include "rules/ingest/tag_rules.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -95,7 +95,7 @@ EditAnswer send_cover(middleware::Client& client, const EditArguments& arguments
 }
 
 core::Result<std::string> decoded_lyrics(std::string_view bytes, const std::string& encoding) {
-  namespace ingest = core::ingest;
+  namespace ingest = rules::ingest;
   auto text = ingest::unify_text_file(bytes);
   if (ingest::is_utf8(text)) return text;
   if (!encoding.empty()) return ingest::decode_legacy(text, encoding);
@@ -218,7 +218,8 @@ core::Result<void> check_patch(const EditArguments& arguments) {
 core::Result<void> check_attachment(const EditArguments& arguments) {
   if (arguments.clear != arguments.file.empty())
     return core::fail(core::Errc::kInvalidArgument, tr("Give either a file or --clear."));
-  return arguments.encoding.empty() ? core::Result<void>() : core::ingest::check_encoding(arguments.encoding);
+  return arguments.encoding.empty() ? core::Result<void>()
+                                    : rules::ingest::check_encoding(arguments.encoding);
 }
 
 core::Result<void> check_alternate(const EditArguments& arguments) {

@@ -4,9 +4,9 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "core/ingest/encoding.hpp"
 #include "core/tag_fields.hpp"
 #include "interface/i18n.hpp"
+#include "rules/ingest/encoding.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -20,7 +20,7 @@ core::Result<boost::json::value> tag_json(const core::TagField& field, std::vect
   if (field.type == Type::kFlag)
     text = text == "true" || text == "yes" ? "1" : text == "false" || text == "no" ? "0" : text;
   core::Tags scratch;
-  if (!std::ranges::all_of(values, core::ingest::is_utf8) || !field.set(scratch, text))
+  if (!std::ranges::all_of(values, rules::ingest::is_utf8) || !field.set(scratch, text))
     return core::fail(core::Errc::kInvalidArgument,
                       trf("“{}” is not a valid value for {}.", text, field.name));
   switch (field.type) {

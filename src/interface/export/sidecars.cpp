@@ -10,14 +10,14 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "core/ingest/file_roles.hpp"
-#include "core/ingest/folder_plan.hpp"
 #include "core/replace_file.hpp"
 #include "core/sha256.hpp"
 #include "interface/i18n.hpp"
 #include "interface/song_file.hpp"
 #include "interface/upload/planner.hpp"
 #include "middleware/json_answers.hpp"
+#include "rules/ingest/file_roles.hpp"
+#include "rules/ingest/folder_plan.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -35,7 +35,7 @@ std::string_view picture_extension(std::string_view bytes) {
 /// Empty if it cannot be read or is too large to be a sidecar.
 std::string sidecar_content(const std::filesystem::path& path) {
   std::error_code error;
-  if (std::filesystem::file_size(path, error) > core::ingest::kFolderCoverBytesMax || error) return {};
+  if (std::filesystem::file_size(path, error) > rules::ingest::kFolderCoverBytesMax || error) return {};
   std::ostringstream content;
   content << std::ifstream(path, std::ios::binary).rdbuf();
   return std::move(content).str();
@@ -72,7 +72,7 @@ class FolderSidecars {
       KADENZA_CO_TRY(auto name, co_await save_lyrics(song));
       lyrics_.emplace(&song, std::move(name));
     }
-    bool needed = is_taken(folder_ / core::ingest::kManifestName);
+    bool needed = is_taken(folder_ / rules::ingest::kManifestName);
     if (!needed) needed = !co_await upload_gives_same_songs();
     co_return needed ? write_manifest() : core::Result<void>();
   }
@@ -175,7 +175,7 @@ class FolderSidecars {
 
   /// Keeps the entries of songs that an earlier export wrote with other filters.
   core::Result<void> write_manifest() const {
-    const auto path = folder_ / core::ingest::kManifestName;
+    const auto path = folder_ / rules::ingest::kManifestName;
     const std::string before = sidecar_content(path);
     boost::system::error_code malformed;
     const auto old = boost::json::parse(before, malformed);

@@ -15,9 +15,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "core/ingest/text.hpp"
 #include "core/sha256.hpp"
 #include "interface/i18n.hpp"
+#include "rules/ingest/text.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -127,12 +127,12 @@ void RestoreTarget::adopt(int file) const {
 }
 
 core::Result<core::UniqueFd> RestoreTarget::parent_of(std::string_view path, bool create) const {
-  if (!stays_inside(create && path.ends_with('/') ? core::ingest::folder_of(path) : path))
+  if (!stays_inside(create && path.ends_with('/') ? rules::ingest::folder_of(path) : path))
     return core::fail(core::Errc::kInvalidArgument, trf("The path {} is outside the folder.", path));
   if (!root_) return core::UniqueFd();
   core::UniqueFd directory(::openat(root_.get(), ".", kRestoreDirectoryFlags));
   if (!directory) return failure(path, errno);
-  for (const auto& name : std::filesystem::path(core::ingest::folder_of(path))) {
+  for (const auto& name : std::filesystem::path(rules::ingest::folder_of(path))) {
     const bool made = create && ::mkdirat(directory.get(), name.c_str(), 0777) == 0;
     if (create && !made && errno != EEXIST) return failure(path, errno);
     core::UniqueFd next(::openat(directory.get(), name.c_str(), kRestoreDirectoryFlags));
@@ -147,7 +147,7 @@ core::Result<core::UniqueFd> RestoreTarget::parent_of(std::string_view path, boo
 core::Result<RestoreTarget::State> RestoreTarget::state_of(const RestoredFile& file) const {
   KADENZA_TRY(const auto directory, parent_of(file.path, false));
   if (!directory) return State::kAbsent;
-  const std::string name(core::ingest::name_of(file.path));
+  const std::string name(rules::ingest::name_of(file.path));
   struct stat status {};
   if (::fstatat(directory.get(), name.c_str(), &status, AT_SYMLINK_NOFOLLOW) != 0) {
     if (errno == ENOENT) return State::kAbsent;
@@ -197,7 +197,7 @@ core::Result<void> RestoreTarget::make_directory(const std::string& path) const 
 }
 
 core::Result<std::string> RestoreTarget::repair(const RestoredFile& file, const Source& source) const {
-  const std::string name(core::ingest::name_of(file.path));
+  const std::string name(rules::ingest::name_of(file.path));
   std::optional<std::string> aside;
   const auto make_way = [&](int directory, int output) {
     struct stat damaged {};
@@ -219,7 +219,7 @@ core::Result<void> RestoreTarget::write(const RestoredFile& file, const Source& 
                                         const std::function<bool(int, int)>& make_way) const {
   KADENZA_TRY_VOID(parent_of(file.path, false));
   KADENZA_TRY(const auto directory, parent_of(file.path, true));
-  const std::string name(core::ingest::name_of(file.path));
+  const std::string name(rules::ingest::name_of(file.path));
   // The same name in every run, so that the next one cleans up after an interrupted one.
   const auto partial = ".kadenza-restore-" + core::sha256(name).text().substr(0, 16);
   ::unlinkat(directory.get(), partial.c_str(), 0);

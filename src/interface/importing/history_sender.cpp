@@ -6,9 +6,9 @@
 
 #include <fmt/format.h>
 
-#include "core/importing/own_formats.hpp"
 #include "interface/i18n.hpp"
 #include "interface/listening/requests.hpp"
+#include "rules/importing/own_formats.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -16,7 +16,7 @@ namespace {
 /// The node answers when it has written everything.
 constexpr auto kImportTimeout = std::chrono::minutes(30);
 
-bool is_local_file(const core::importing::Entry& song) {
+bool is_local_file(const rules::importing::Entry& song) {
   const auto stamp = song.path.starts_with('/') && song.size > 0 ? file_stamp(song.path) : std::nullopt;
   return stamp && stamp->size == song.size;
 }
@@ -44,11 +44,11 @@ core::Task<core::Result<boost::json::value>> HistorySender::send_backup(std::str
   co_return co_await post(std::move(bytes), "", false);
 }
 
-bool HistorySender::identify(core::importing::History& history) {
+bool HistorySender::identify(rules::importing::History& history) {
   // A server's paths say nothing about this machine.
-  if (history.source == core::importing::Source::kSubsonic) return false;
+  if (history.source == rules::importing::Source::kSubsonic) return false;
   bool any_local = false;
-  for (core::importing::EntryIndex index = 0; index < history.entries().size(); ++index) {
+  for (rules::importing::EntryIndex index = 0; index < history.entries().size(); ++index) {
     auto& song = history[index];
     if (!song.path.starts_with('/')) continue;
     if (!memory_) memory_.emplace();
@@ -60,11 +60,11 @@ bool HistorySender::identify(core::importing::History& history) {
   return any_local;
 }
 
-core::Task<core::Result<void>> HistorySender::hash_wanted(core::importing::History& history) {
-  KADENZA_CO_TRY(const auto report, co_await post(core::importing::write_lines(history), "", true));
+core::Task<core::Result<void>> HistorySender::hash_wanted(rules::importing::History& history) {
+  KADENZA_CO_TRY(const auto report, co_await post(rules::importing::write_lines(history), "", true));
   for (const auto& wanted : list_in(report, "hash_wanted")) {
     boost::system::error_code other;
-    const auto index = wanted.to_number<core::importing::EntryIndex>(other);
+    const auto index = wanted.to_number<rules::importing::EntryIndex>(other);
     if (other || index >= history.entries().size() || !is_local_file(history[index])) continue;
     const auto file = middleware::FileBody::open(history[index].path, {});
     if (!file) continue;
@@ -76,11 +76,11 @@ core::Task<core::Result<void>> HistorySender::hash_wanted(core::importing::Histo
   co_return core::Result<void>();
 }
 
-core::Task<core::Result<boost::json::value>> HistorySender::send(core::importing::History history,
+core::Task<core::Result<boost::json::value>> HistorySender::send(rules::importing::History history,
                                                                  std::string user, bool hash_files) {
   if (identify(history) && hash_files) KADENZA_CO_TRY_VOID(co_await hash_wanted(history));
-  auto lines = core::importing::write_lines(history);
-  history = core::importing::History();
+  auto lines = rules::importing::write_lines(history);
+  history = rules::importing::History();
   auto report = co_await post(std::move(lines), std::move(user), options_.dry_run);
   if (!report && report.error().detail.id() == "incomplete_personal_export") {
     co_return core::fail(core::Errc::kConflict, tr("This node has no dry run and imports only Kadenza's own "

@@ -9,9 +9,9 @@
 
 #include <boost/json/value.hpp>
 
-#include "core/importing/history.hpp"
 #include "interface/upload/file_memory.hpp"
 #include "middleware/client.hpp"
+#include "rules/importing/history.hpp"
 
 namespace kadenza::interface {
 
@@ -22,7 +22,7 @@ class HistorySender {
  public:
   struct Options {
     bool dry_run = false, restore = false;
-    std::vector<std::string> accepted, refused;  ///< as in core::importing::Choices
+    std::vector<std::string> accepted, refused;  ///< as in rules::importing::Choices
   };
   HistorySender(middleware::Client& client, Options options)
       : client_(client), options_(std::move(options)) {}
@@ -32,14 +32,14 @@ class HistorySender {
   /// For the account `user`; empty: the caller's. With `hash_files`, a dry run first tells the few files
   /// whose hash could decide their match, since hashing a whole collection takes hours. Later calls reuse
   /// those hashes.
-  core::Task<core::Result<boost::json::value>> send(core::importing::History history, std::string user,
+  core::Task<core::Result<boost::json::value>> send(rules::importing::History history, std::string user,
                                                     bool hash_files);
 
  private:
   core::Task<core::Result<boost::json::value>> post(std::string bytes, std::string user, bool dry_run);
   /// Returns whether the file of a song that stays unidentified is on this machine.
-  bool identify(core::importing::History& history);
-  core::Task<core::Result<void>> hash_wanted(core::importing::History& history);
+  bool identify(rules::importing::History& history);
+  core::Task<core::Result<void>> hash_wanted(rules::importing::History& history);
 
   middleware::Client& client_;
   const Options options_;

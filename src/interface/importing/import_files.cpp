@@ -9,12 +9,12 @@
 #include <system_error>
 #include <utility>
 
-#include "core/importing/reader.hpp"
-#include "core/ingest/name_rules.hpp"
 #include "interface/console.hpp"
 #include "interface/i18n.hpp"
 #include "interface/listening/personal_export.hpp"
 #include "middleware/file_body.hpp"
+#include "rules/importing/reader.hpp"
+#include "rules/ingest/name_rules.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -51,7 +51,8 @@ core::Result<ImportPaths> importable_files(const std::filesystem::path& path) {
   for (auto& file : files_near(path)) {
     if (file.filename() == kPersonalDataFile) {
       exports.push_back(std::move(file));
-    } else if (std::ranges::count(kExtensions, core::ingest::lower_extension(file.filename().native())) > 0) {
+    } else if (std::ranges::count(kExtensions, rules::ingest::lower_extension(file.filename().native())) >
+               0) {
       others.push_back(std::move(file));
     }
   }
@@ -68,7 +69,7 @@ core::Result<ImportPaths> importable_files(const std::filesystem::path& path) {
 bool is_database_file(const std::filesystem::path& file) {
   std::array<char, 16> head{};
   std::ifstream(file, std::ios::binary).read(head.data(), head.size());
-  return core::importing::recognise({head.data(), head.size()}) == core::importing::Format::kSqlite;
+  return rules::importing::recognise({head.data(), head.size()}) == rules::importing::Format::kSqlite;
 }
 
 std::unexpected<core::Error> cannot_unpack() {
@@ -79,7 +80,7 @@ std::unexpected<core::Error> cannot_unpack() {
 
 /// Creates `folder` if it is empty.
 core::Result<void> unpack_into(std::filesystem::path& folder, const char* name,
-                               core::importing::Input& file) {
+                               rules::importing::Input& file) {
   if (folder.empty()) {
     std::error_code error;
     std::string pattern = std::filesystem::temp_directory_path(error) / "kadenza-import-XXXXXX";
@@ -103,18 +104,18 @@ ImportFiles::~ImportFiles() {
 }
 
 core::Result<void> ImportFiles::read(const std::vector<std::string>& paths, bool dry_run) {
-  using core::importing::Format;
-  core::importing::Reader reader;
+  using rules::importing::Format;
+  rules::importing::Reader reader;
   std::filesystem::path database;
   std::size_t exclusive = 0;  // files that must be the only one
-  const core::importing::Visitor visit = [&](core::importing::Input& file) -> core::Result<void> {
+  const rules::importing::Visitor visit = [&](rules::importing::Input& file) -> core::Result<void> {
     KADENZA_TRY(const auto head, file.head());
-    const auto format = core::importing::recognise(head);
+    const auto format = rules::importing::recognise(head);
     if (format == Format::kSqliteLog) return unpack_into(unpacked_, "navidrome.db-wal", file);
     if (format != Format::kSqlite && (format != Format::kBackup || dry_run)) return reader.read(file);
     ++exclusive;
     if (format == Format::kBackup) {
-      KADENZA_TRY(backup, file.all(core::importing::kImportBytesMax));
+      KADENZA_TRY(backup, file.all(rules::importing::kImportBytesMax));
       return {};
     }
     KADENZA_TRY_VOID(unpack_into(unpacked_, "navidrome.db", file));
@@ -129,7 +130,7 @@ core::Result<void> ImportFiles::read(const std::vector<std::string>& paths, bool
         ++exclusive;
         database = file;
       } else {
-        KADENZA_TRY_VOID(core::importing::visit_files(file, visit));
+        KADENZA_TRY_VOID(rules::importing::visit_files(file, visit));
       }
     }
     if (exclusive + reader.recognised() == before && !path.ends_with("-wal") && !path.ends_with("-shm"))

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "core/importing/history.hpp"
 #include "interface/importing/navidrome_database.hpp"
+#include "rules/importing/history.hpp"
 
 namespace kadenza::interface {
 
@@ -26,10 +26,10 @@ class ImportFiles {
 
   std::optional<std::string> backup;  ///< Kadenza's export, to be sent as it is, which older nodes take too
   std::unique_ptr<NavidromeDatabase> navidrome;
-  std::optional<core::importing::History> history;
+  std::optional<rules::importing::History> history;
 
   /// Also each path that held nothing to import. Other files in a folder or an archive are not listed.
-  std::vector<core::importing::Skipped> skipped;
+  std::vector<rules::importing::Skipped> skipped;
 
  private:
   std::filesystem::path unpacked_;  ///< a private folder for a database from an archive

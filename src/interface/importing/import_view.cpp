@@ -112,7 +112,7 @@ void print_navidrome_import(const boost::json::value& result, const boost::json:
 
 }  // namespace
 
-void add_skipped(boost::json::value& result, std::span<const core::importing::Skipped> skipped) {
+void add_skipped(boost::json::value& result, std::span<const rules::importing::Skipped> skipped) {
   auto* library = result.get_object().if_contains("library");
   for (const auto& [name, reason] : skipped) {
     boost::json::object item{{"name", std::string_view(name)}, {"reason", std::string_view(reason)}};

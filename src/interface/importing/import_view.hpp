@@ -5,13 +5,13 @@
 
 #include <boost/json/value.hpp>
 
-#include "core/importing/history.hpp"
 #include "interface/console.hpp"
+#include "rules/importing/history.hpp"
 
 namespace kadenza::interface {
 
 /// Adds what the command itself left out to a result such as print_import() takes.
-void add_skipped(boost::json::value& result, std::span<const core::importing::Skipped> skipped);
+void add_skipped(boost::json::value& result, std::span<const rules::importing::Skipped> skipped);
 
 /// For a node's report, also an older node's, or the result of import_navidrome().
 void print_import(const boost::json::value& result, bool dry_run, Console& console);

@@ -13,10 +13,10 @@
 #include <fmt/format.h>
 #include <sqlite3.h>
 
-#include "core/ingest/text.hpp"
 #include "interface/console.hpp"
 #include "interface/i18n.hpp"
 #include "middleware/client.hpp"
+#include "rules/ingest/text.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -28,7 +28,7 @@ constexpr std::size_t kNavidromeUsersMax = 10'000;
 int deny_passwords(void* /*data*/, int action, const char* /*table*/, const char* column,
                    const char* /*database*/, const char* /*view*/) {
   const bool password =
-      action == SQLITE_READ && column != nullptr && core::ingest::lower_ascii(column).contains("password");
+      action == SQLITE_READ && column != nullptr && rules::ingest::lower_ascii(column).contains("password");
   return password ? SQLITE_DENY : SQLITE_OK;
 }
 
@@ -56,9 +56,9 @@ auto reading_database(Read read) -> decltype(read()) {
 /// Text, or seconds since 1970.
 std::optional<core::WallTime> time_in_column(const SQLite::Column& column) {
   const auto text = column.getString();
-  if (const auto time = core::importing::parse_time(text)) return time;
+  if (const auto time = rules::importing::parse_time(text)) return time;
   if (text.empty() || text.find_first_not_of("0123456789") != std::string::npos) return std::nullopt;
-  return core::WallTime(std::chrono::seconds(core::importing::parse_count(text, UINT32_MAX)));
+  return core::WallTime(std::chrono::seconds(rules::importing::parse_count(text, UINT32_MAX)));
 }
 
 template <class Number>
@@ -68,7 +68,7 @@ Number number_in_column(const SQLite::Column& column, std::int64_t largest) {
 }
 
 bool flag_in_column(const SQLite::Column& column) {
-  const auto text = core::ingest::lower_ascii(column.getString());
+  const auto text = rules::ingest::lower_ascii(column.getString());
   return text == "1" || text == "true";
 }
 
@@ -146,8 +146,8 @@ class NavidromeDatabase::Tables {
   }
 
   /// Of the current row of select_songs().
-  core::importing::Entry song_of(const SQLite::Statement& row) const {
-    core::importing::Entry song;
+  rules::importing::Entry song_of(const SQLite::Statement& row) const {
+    rules::importing::Entry song;
     song.title = row.getColumn(0).getString();
     song.artist = row.getColumn(1).getString();
     song.album = row.getColumn(2).getString();
@@ -194,8 +194,8 @@ class NavidromeDatabase::UserReader {
         albums_(tables.select("album", {"name", "album_artist", "max_year"}, "rowid")),
         artists_(tables.select("artist", {"name"}, "rowid")) {}
 
-  core::Result<core::importing::History> read() {
-    history_.source = core::importing::Source::kNavidrome;
+  core::Result<rules::importing::History> read() {
+    history_.source = rules::importing::Source::kNavidrome;
     KADENZA_TRY_VOID(read_annotations());
     KADENZA_TRY_VOID(read_scrobbles());
     KADENZA_TRY_VOID(read_playlists());
@@ -205,8 +205,8 @@ class NavidromeDatabase::UserReader {
 
  private:
   /// None if the item is gone, or of another type.
-  core::Result<std::optional<core::importing::EntryIndex>> entry_of(const std::string& table,
-                                                                    const std::string& id) {
+  core::Result<std::optional<rules::importing::EntryIndex>> entry_of(const std::string& table,
+                                                                     const std::string& id) {
     auto* row = table == "media_file" ? &songs_
                 : table == "album"    ? &albums_
                 : table == "artist"   ? &artists_
@@ -217,7 +217,7 @@ class NavidromeDatabase::UserReader {
     row->reset();
     row->bind(1, *number);
     if (!row->executeStep()) return std::nullopt;
-    auto entry = row == &songs_ ? tables_.song_of(*row) : core::importing::Entry();
+    auto entry = row == &songs_ ? tables_.song_of(*row) : rules::importing::Entry();
     if (row == &albums_) {
       entry.kind = core::ItemKind::kAlbum;
       entry.title = row->getColumn(0).getString();
@@ -271,7 +271,7 @@ class NavidromeDatabase::UserReader {
                               by_id ? "owner_id" : "owner", "rowid");
     auto track = tables_.select("playlist_tracks", {"media_file_id"}, "playlist_id", "id");
     for (row.bind(1, by_id ? user_ : user_name_); row.executeStep();) {
-      core::importing::SavedPlaylist playlist;
+      rules::importing::SavedPlaylist playlist;
       playlist.key = row.getColumn(0).getString();
       playlist.name = row.getColumn(1).getString();
       playlist.comment = row.getColumn(2).getString();
@@ -296,7 +296,7 @@ class NavidromeDatabase::UserReader {
       if (!song) continue;
       const std::chrono::milliseconds position(number_in_column<std::int64_t>(row.getColumn(1), UINT32_MAX));
       KADENZA_TRY_VOID(
-          history_.add(core::importing::SavedBookmark{*song, position, row.getColumn(2).getString()}));
+          history_.add(rules::importing::SavedBookmark{*song, position, row.getColumn(2).getString()}));
     }
     return {};
   }
@@ -304,8 +304,8 @@ class NavidromeDatabase::UserReader {
   Tables& tables_;
   const std::string user_, user_name_;
   SQLite::Statement songs_, albums_, artists_;
-  std::map<std::pair<SQLite::Statement*, std::int64_t>, core::importing::EntryIndex> known_;
-  core::importing::History history_;
+  std::map<std::pair<SQLite::Statement*, std::int64_t>, rules::importing::EntryIndex> known_;
+  rules::importing::History history_;
 };
 
 NavidromeDatabase::~NavidromeDatabase() = default;
@@ -333,10 +333,10 @@ core::Result<std::unique_ptr<NavidromeDatabase>> NavidromeDatabase::open(const s
   });
 }
 
-core::Result<core::importing::History> NavidromeDatabase::library() {
-  return reading_database([this]() -> core::Result<core::importing::History> {
-    core::importing::History history;
-    history.source = core::importing::Source::kNavidrome;
+core::Result<rules::importing::History> NavidromeDatabase::library() {
+  return reading_database([this]() -> core::Result<rules::importing::History> {
+    rules::importing::History history;
+    history.source = rules::importing::Source::kNavidrome;
     const auto album_dates = tables_->album_dates();
     for (auto row = tables_->select_songs(); row.executeStep();) {
       if (flag_in_column(row.getColumn(Tables::kMissingColumn))) continue;
@@ -345,8 +345,8 @@ core::Result<core::importing::History> NavidromeDatabase::library() {
       const auto album = album_dates.find(row.getColumn(Tables::kAlbumColumn).getString());
       if (album != album_dates.end() && !song.album.empty()) {
         const auto& [date, first_song] = album->second;
-        song.added =
-            core::importing::date_added_on_server(song.added.value_or(date), first_song.value_or(date), date);
+        song.added = rules::importing::date_added_on_server(song.added.value_or(date),
+                                                            first_song.value_or(date), date);
       }
       KADENZA_TRY_VOID(history.add(std::move(song)));
     }
@@ -358,7 +358,7 @@ core::Result<core::importing::History> NavidromeDatabase::library() {
   });
 }
 
-core::Result<core::importing::History> NavidromeDatabase::history_of(const User& user) {
+core::Result<rules::importing::History> NavidromeDatabase::history_of(const User& user) {
   return reading_database([&] { return UserReader(*tables_, user).read(); });
 }
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "core/importing/history.hpp"
+#include "rules/importing/history.hpp"
 
 namespace kadenza::interface {
 
@@ -25,8 +25,8 @@ class NavidromeDatabase {
   /// By name.
   const std::vector<User>& users() const { return users_; }
   /// What belongs to no user: every song with its date added, and the radio stations.
-  core::Result<core::importing::History> library();
-  core::Result<core::importing::History> history_of(const User& user);
+  core::Result<rules::importing::History> library();
+  core::Result<rules::importing::History> history_of(const User& user);
 
  private:
   class Tables;

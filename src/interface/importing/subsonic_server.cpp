@@ -13,12 +13,12 @@
 #include <openssl/evp.h>
 
 #include "core/check.hpp"
-#include "core/importing/reader.hpp"
-#include "core/importing/subsonic.hpp"
 #include "interface/console.hpp"
 #include "interface/i18n.hpp"
 #include "interface/listening/requests.hpp"
 #include "middleware/client.hpp"
+#include "rules/importing/reader.hpp"
+#include "rules/importing/subsonic.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -54,14 +54,14 @@ class SubsonicFetch {
   SubsonicFetch(middleware::Endpoint endpoint, SubsonicLogin login)
       : endpoint_(std::move(endpoint)), login_(std::move(login)), http_(http_config()) {}
 
-  core::Task<core::Result<core::importing::History>> run(bool server_play_counts) {
-    history_.source = core::importing::Source::kSubsonic;
+  core::Task<core::Result<rules::importing::History>> run(bool server_play_counts) {
+    history_.source = rules::importing::Source::kSubsonic;
     KADENZA_CO_TRY_VOID(co_await log_in());
     KADENZA_CO_TRY_VOID(co_await read_songs());
     KADENZA_CO_TRY_VOID(co_await read("getStarred2", ""));
     KADENZA_CO_TRY_VOID(if_supported(co_await read("getStarred", "")));
     KADENZA_CO_TRY(const auto playlists, co_await call("getPlaylists", ""));
-    const auto ids = core::importing::SubsonicReader::playlist_ids(playlists, login_.user);
+    const auto ids = rules::importing::SubsonicReader::playlist_ids(playlists, login_.user);
     for (const auto& id : ids) KADENZA_CO_TRY_VOID(co_await read("getPlaylist", id_parameter(id)));
     KADENZA_CO_TRY_VOID(if_supported(co_await read("getBookmarks", "")));
     KADENZA_CO_TRY_VOID(if_supported(co_await read("getInternetRadioStations", "")));
@@ -94,7 +94,7 @@ class SubsonicFetch {
     request.body = &body;
     request.repeatable = true;
     KADENZA_CO_TRY(auto response, co_await http_.send(endpoint_, request));
-    KADENZA_CO_TRY(const auto text, co_await response.read_all(core::importing::kImportBytesMax));
+    KADENZA_CO_TRY(const auto text, co_await response.read_all(rules::importing::kImportBytesMax));
     boost::system::error_code malformed;
     auto parsed = boost::json::parse(text, malformed);
     auto* content = parsed.is_object() ? parsed.get_object().if_contains("subsonic-response") : nullptr;
@@ -160,15 +160,15 @@ class SubsonicFetch {
   middleware::HttpClient http_;
   std::string credentials_;
   std::uint64_t last_code_ = 0;  ///< of the last refusal
-  core::importing::History history_;
-  core::importing::SubsonicReader reader_{
+  rules::importing::History history_;
+  rules::importing::SubsonicReader reader_{
       history_, fmt::format("{}:{}{}", endpoint_.host, endpoint_.port, endpoint_.prefix)};
 };
 
 }  // namespace
 
-core::Task<core::Result<core::importing::History>> fetch_subsonic(SubsonicLogin login,
-                                                                  bool server_play_counts) {
+core::Task<core::Result<rules::importing::History>> fetch_subsonic(SubsonicLogin login,
+                                                                   bool server_play_counts) {
   KADENZA_CO_TRY(auto endpoint, subsonic_endpoint(login.url));
   SubsonicFetch fetch(std::move(endpoint), std::move(login));
   auto history = co_await fetch.run(server_play_counts);

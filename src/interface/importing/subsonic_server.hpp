@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "core/importing/history.hpp"
 #include "core/task.hpp"
+#include "rules/importing/history.hpp"
 
 namespace kadenza::interface {
 
@@ -15,7 +15,7 @@ struct SubsonicLogin {
 /// Reads one user's data from a Subsonic server, and changes nothing there. Only the command line does this,
 /// so that no user can make a node contact an address. kInvalidArgument if it refuses; kUnavailable;
 /// kTooLarge.
-core::Task<core::Result<core::importing::History>> fetch_subsonic(SubsonicLogin login,
-                                                                  bool server_play_counts);
+core::Task<core::Result<rules::importing::History>> fetch_subsonic(SubsonicLogin login,
+                                                                   bool server_play_counts);
 
 }  // namespace kadenza::interface

@@ -7,8 +7,6 @@
 #include <fmt/format.h>
 
 #include "core/identity.hpp"
-#include "core/ingest/encoding.hpp"
-#include "core/ingest/playlist_files.hpp"
 #include "interface/client_command.hpp"
 #include "interface/command_line.hpp"
 #include "interface/i18n.hpp"
@@ -16,6 +14,8 @@
 #include "interface/listening/requests.hpp"
 #include "interface/table.hpp"
 #include "interface/upload/playlists.hpp"
+#include "rules/ingest/encoding.hpp"
+#include "rules/ingest/playlist_files.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -155,8 +155,8 @@ class PlaylistCommand {
                                                            std::string file) const {
     KADENZA_CO_TRY(auto text, co_await resolved_playlist(client, memory, file));
     middleware::TextBody body(std::move(text));
-    const auto source = middleware::percent_encoded(core::ingest::utf8_name(memory.key(file), ""));
-    if (core::ingest::is_nsp_name(file)) co_return co_await post_body(client, nsp_target(source), body);
+    const auto source = middleware::percent_encoded(rules::ingest::utf8_name(memory.key(file), ""));
+    if (rules::ingest::is_nsp_name(file)) co_return co_await post_body(client, nsp_target(source), body);
     co_return co_await post_body(client, import_target(file) + "&source=" + source, body);
   }
 

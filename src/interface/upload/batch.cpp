@@ -20,13 +20,13 @@
 
 #include "core/await_tuple.hpp"
 #include "core/identity.hpp"
-#include "core/ingest/name_rules.hpp"
-#include "core/ingest/text.hpp"
 #include "interface/i18n.hpp"
 #include "interface/upload/file_memory.hpp"
 #include "interface/upload/sender.hpp"
 #include "interface/upload/upload_cache.hpp"
 #include "middleware/json_answers.hpp"
+#include "rules/ingest/name_rules.hpp"
+#include "rules/ingest/text.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -164,7 +164,7 @@ class UploadRun {
       }
       for (const auto& entry : known) cache_->add(entry.key, entry.song);
       if (memory_.find(file.path) == nullptr) {
-        core::ingest::KnownFile cached;
+        rules::ingest::KnownFile cached;
         cached.stamp = file.stamp;
         for (const auto& entry : known) cached.songs.emplace_back().song = entry.song;
         memory_.remember(file.path, std::move(cached));
@@ -287,7 +287,7 @@ class UploadRun {
     if (song.lossless && added_lossy_.contains(song.source->song)) query += "&upgrade=1";
     for (const auto& file :
          memory_.previous(song.file->path, index, song.source->tags, song.duration, batch_.options.update)) {
-      const auto parameter = "&previous=" + core::ingest::encode_previous_file(file);
+      const auto parameter = "&previous=" + rules::ingest::encode_previous_file(file);
       if (query.size() + parameter.size() <= kIdentityBytesMax) query += parameter;
     }
     return query;
@@ -319,7 +319,7 @@ class UploadRun {
 
   /// A file that was not sent is the song's own.
   core::FileIdentity identity_from(const middleware::UploadAnswer& answer, const PlannedUpload& song) {
-    if (auto source = core::ingest::decode_previous_file(answer.source)) return std::move(source->identity);
+    if (auto source = rules::ingest::decode_previous_file(answer.source)) return std::move(source->identity);
     core::FileIdentity identity;
     identity.song = core::SongId::parse(answer.song.id).value_or(core::SongId{});
     if (!answer.sent) identity.file = core::Digest::parse(answer.song.audio_hash).value_or(core::Digest{});
@@ -359,7 +359,7 @@ class UploadRun {
     FileSender sender(batch_, progress_, retry_);
     std::optional<core::Error> refusal;
     std::vector<core::SongId> stored;
-    core::ingest::KnownFile known{.stamp = file.stamp, .songs = {}, .duration = songs.front().duration};
+    rules::ingest::KnownFile known{.stamp = file.stamp, .songs = {}, .duration = songs.front().duration};
     for (const PlannedUpload& song : songs) {
       const auto answer = co_await send_song(sender, song, static_cast<std::size_t>(&song - songs.data()));
       // Planning has shown that this user may upload, so kForbidden is about another user's song.
@@ -412,7 +412,7 @@ class UploadRun {
     for (std::size_t i = 0; i < used_.size(); ++i) {
       const UploadFile& sidecar = batch_.sidecars[i];
       if (!used_[i] && !sidecar.loose)
-        ++unused.other_files[core::ingest::lower_extension(core::ingest::name_of(sidecar.path))];
+        ++unused.other_files[rules::ingest::lower_extension(rules::ingest::name_of(sidecar.path))];
     }
     batch_.report.exclude(std::move(unused));
   }

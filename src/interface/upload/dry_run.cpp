@@ -33,7 +33,7 @@ const std::string* DryRun::add(const PlannedUpload& song) {
         core::is_other_recording(tags, song.duration, theirs, earlier.audio.duration))
       continue;
     if (song.match != "copy" &&
-        core::ingest::compare_audio(song.audio, earlier.audio) == core::ingest::Likeness::kDifferent)
+        rules::ingest::compare_audio(song.audio, earlier.audio) == rules::ingest::Likeness::kDifferent)
       continue;
     if (!song.lossless || std::exchange(earlier.lossless, true)) return earlier.path;
     count_bytes(song.file);  // it will replace the lossy one

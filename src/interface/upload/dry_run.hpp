@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "core/ingest/recordings.hpp"
 #include "core/tag_fields.hpp"
 #include "interface/console.hpp"
+#include "rules/ingest/recordings.hpp"
 
 namespace kadenza::interface {
 
@@ -51,7 +51,7 @@ class DryRun {
 
   struct Recording {
     core::TagValues tags;  ///< those that tell recordings apart
-    core::ingest::AudioTraits audio;
+    rules::ingest::AudioTraits audio;
     bool lossless = false;
     const std::string* path = nullptr;
   };

@@ -6,16 +6,16 @@
 #include <fstream>
 #include <utility>
 
-#include "core/ingest/text.hpp"
 #include "core/replace_file.hpp"
 #include "middleware/user_folders.hpp"
+#include "rules/ingest/text.hpp"
 
 namespace kadenza::interface {
 namespace {
 
 using core::PreviousFile;
-using core::ingest::KnownFile;
-using core::ingest::KnownFiles;
+using rules::ingest::KnownFile;
+using rules::ingest::KnownFiles;
 
 constexpr std::size_t kRememberedBytesMax = 1U << 20U;  ///< of one file
 
@@ -28,7 +28,7 @@ KnownFiles read_known_files(const std::filesystem::path& path) {
     std::from_chars(length.data(), length.data() + length.size(), size);
     std::string value(std::min(size, kRememberedBytesMax), '\0');
     auto file =
-        in.read(value.data(), std::ssize(value)) ? core::ingest::decode_known_file(value) : std::nullopt;
+        in.read(value.data(), std::ssize(value)) ? rules::ingest::decode_known_file(value) : std::nullopt;
     if (!file) break;
     known.put(name, std::move(*file));
   }
@@ -46,7 +46,7 @@ FileMemory::FileMemory() {
 }
 
 std::string FileMemory::key(const std::string& path) {
-  const auto name = core::ingest::name_of(path);
+  const auto name = rules::ingest::name_of(path);
   const auto folder = std::string_view(path).substr(0, path.size() - name.size());
   auto found = folders_.find(folder);
   if (found == folders_.end()) {
@@ -163,7 +163,7 @@ void FileMemory::save() {
   }
   std::string content;
   for (const auto& [path, file] : known_.files()) {
-    const auto value = core::ingest::encode_known_file(file);
+    const auto value = rules::ingest::encode_known_file(file);
     content.append(path).append(1, '\0').append(std::to_string(value.size())).append(1, '\0').append(value);
   }
   std::error_code ignored;

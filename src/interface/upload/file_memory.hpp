@@ -12,8 +12,8 @@
 #include <string>
 #include <vector>
 
-#include "core/ingest/known_files.hpp"
 #include "interface/upload/folder_scan.hpp"
+#include "rules/ingest/known_files.hpp"
 
 namespace kadenza::interface {
 
@@ -27,7 +27,7 @@ class FileMemory {
   /// Absolute, and without links among its folders.
   std::string key(const std::string& path);
   /// Null if unknown. Valid until the next change.
-  const core::ingest::KnownFile* find(const std::string& path) { return known_.find(key(path)); }
+  const rules::ingest::KnownFile* find(const std::string& path) { return known_.find(key(path)); }
 
   /// Notes the known files below these folders that are gone. Only they can have moved: a file that is
   /// missing elsewhere may be on a disk that is unplugged.
@@ -48,7 +48,7 @@ class FileMemory {
                                        std::chrono::milliseconds duration);
 
   /// Also forgets the vanished files that became these songs.
-  void remember(const std::string& path, core::ingest::KnownFile file);
+  void remember(const std::string& path, rules::ingest::KnownFile file);
   /// Keeps what other uploads have saved meanwhile.
   void save();
 
@@ -57,7 +57,7 @@ class FileMemory {
 
   std::filesystem::path file_;
   std::optional<FileStamp> loaded_;
-  core::ingest::KnownFiles known_, vanished_, claims_;
+  rules::ingest::KnownFiles known_, vanished_, claims_;
   std::set<std::string> changed_;
   std::map<std::string, std::string, std::less<>> folders_;
   std::map<std::string, bool> exists_;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "interface/upload/folder_groups.hpp"
 
-#include "core/ingest/grouping.hpp"
+#include "rules/ingest/grouping.hpp"
 
 namespace kadenza::interface {
 
@@ -14,7 +14,7 @@ std::vector<FolderGroup> group_by_folder(std::span<const UploadFile> audio,
     return paths;
   };
   std::vector<FolderGroup> groups;
-  for (const auto& found : core::ingest::group_files(paths_of(audio), paths_of(sidecars))) {
+  for (const auto& found : rules::ingest::group_files(paths_of(audio), paths_of(sidecars))) {
     FolderGroup& group = groups.emplace_back();
     group.folder = found.folder;
     for (const std::size_t file : found.audio) group.audio.push_back(&audio[file]);

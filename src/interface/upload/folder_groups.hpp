@@ -15,7 +15,7 @@ struct FolderGroup {
   std::vector<const UploadFile*> audio, sidecars;
 };
 
-/// As core::ingest::group_files(). Pure.
+/// As rules::ingest::group_files(). Pure.
 std::vector<FolderGroup> group_by_folder(std::span<const UploadFile> audio,
                                          std::span<const UploadFile> sidecars);
 

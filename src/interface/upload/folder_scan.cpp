@@ -8,21 +8,21 @@
 
 #include <sys/stat.h>
 
-#include "core/ingest/file_roles.hpp"
-#include "core/ingest/name_rules.hpp"
-#include "core/ingest/playlist_files.hpp"
 #include "interface/i18n.hpp"
 #include "interface/listening/personal_export.hpp"
+#include "rules/ingest/file_roles.hpp"
+#include "rules/ingest/name_rules.hpp"
+#include "rules/ingest/playlist_files.hpp"
 
 namespace kadenza::interface {
 namespace {
 
 namespace fs = std::filesystem;
-using core::ingest::file_kind;
-using core::ingest::FileKind;
-using core::ingest::IgnoreRules;
-using core::ingest::is_hidden_folder;
-using core::ingest::lower_extension;
+using rules::ingest::file_kind;
+using rules::ingest::FileKind;
+using rules::ingest::IgnoreRules;
+using rules::ingest::is_hidden_folder;
+using rules::ingest::lower_extension;
 
 FileStamp to_stamp(const struct stat& status) {
   const auto nanoseconds = [](const timespec& time) {
@@ -36,7 +36,7 @@ FileStamp to_stamp(const struct stat& status) {
 /// The playlists of an export are left to `kadenza import`, which also knows their comments and visibility.
 bool is_own_playlist(const fs::path& path) {
   std::error_code ignored;
-  return core::ingest::is_playlist_name(path.native()) &&
+  return rules::ingest::is_playlist_name(path.native()) &&
          !fs::exists(path.parent_path() / kPersonalDataFile, ignored);
 }
 
@@ -83,14 +83,14 @@ void FolderScan::step() {
 /// An ignore file that cannot be read may exclude anything.
 bool FolderScan::read_ignore_files(const std::string& folder, const std::string& absolute,
                                    IgnoreRules& rules) {
-  for (const std::string_view name : core::ingest::kIgnoreFileNames) {
+  for (const std::string_view name : rules::ingest::kIgnoreFileNames) {
     const std::string path = fs::path(folder) / name;
     std::error_code error;
     const auto type = fs::symlink_status(path, error).type();
     if (error) continue;
     // A folder of that name, as Windows users make, is an empty marker.
     const auto size = type == fs::file_type::directory ? 0 : fs::file_size(path, error);
-    if (!error && size > core::ingest::kIgnoreFileBytesMax)
+    if (!error && size > rules::ingest::kIgnoreFileBytesMax)
       error = std::make_error_code(std::errc::file_too_large);
     std::string text(error ? 0 : size, '\0');
     if (!text.empty() && !std::ifstream(path, std::ios::binary).read(text.data(), std::ssize(text)))
@@ -155,7 +155,7 @@ void FolderScan::visit(const fs::directory_entry& entry, const IgnoreRules& rule
   const bool is_folder = entry.is_directory(error);
   const std::string below = path.substr(root_length_);
   if (root_exclusions_.ignores(below, is_folder) || rules.ignores(absolute_root_ + below, is_folder)) {
-    if (is_folder || file_kind(name) == FileKind::kAudio || core::ingest::is_playlist_name(name))
+    if (is_folder || file_kind(name) == FileKind::kAudio || rules::ingest::is_playlist_name(name))
       excluded.ignored.insert(path);
     return;
   }
@@ -190,7 +190,7 @@ void FolderScan::visit(const fs::directory_entry& entry, const IgnoreRules& rule
 
 /// A CUE sheet stands for the audio files of its name. Any other file is uploaded whatever its name.
 void FolderScan::add_loose_file(const fs::path& file) {
-  const bool is_sheet = core::ingest::role_of(file.native()) == core::ingest::FileRole::kCueSheet;
+  const bool is_sheet = rules::ingest::role_of(file.native()) == rules::ingest::FileRole::kCueSheet;
   const bool is_new_folder = loose_folders_.insert(file.parent_path().native()).second;
   const std::size_t before = files.size();
   std::error_code error;
@@ -208,7 +208,7 @@ void FolderScan::add_loose_file(const fs::path& file) {
 }
 
 void FolderScan::add_sidecar(const std::string& path, bool loose) {
-  const bool is_sidecar = core::ingest::role_of(path) != core::ingest::FileRole::kAudio;
+  const bool is_sidecar = rules::ingest::role_of(path) != rules::ingest::FileRole::kAudio;
   struct stat status {};
   if (is_sidecar && ::stat(path.c_str(), &status) == 0 && S_ISREG(status.st_mode)) {
     sidecars.push_back({path, root_length_, to_stamp(status), loose});

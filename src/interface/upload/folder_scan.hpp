@@ -11,12 +11,12 @@
 #include <vector>
 
 #include "core/error.hpp"
-#include "core/ingest/ignore_rules.hpp"
-#include "core/ingest/known_files.hpp"
+#include "rules/ingest/ignore_rules.hpp"
+#include "rules/ingest/known_files.hpp"
 
 namespace kadenza::interface {
 
-using core::ingest::FileStamp;
+using rules::ingest::FileStamp;
 
 /// None if the file is not accessible.
 std::optional<FileStamp> file_stamp(const std::string& path);
@@ -56,21 +56,21 @@ class FolderScan {
   void start_root(const std::filesystem::path& root);
   /// False if the folder is to be skipped.
   bool read_ignore_files(const std::string& folder, const std::string& absolute,
-                         core::ingest::IgnoreRules& rules);
+                         rules::ingest::IgnoreRules& rules);
   /// The rules of the folders above the root; none if they exclude it.
-  std::optional<core::ingest::IgnoreRules> rules_above(const std::string& root);
-  void visit(const std::filesystem::directory_entry& entry, const core::ingest::IgnoreRules& rules);
+  std::optional<rules::ingest::IgnoreRules> rules_above(const std::string& root);
+  void visit(const std::filesystem::directory_entry& entry, const rules::ingest::IgnoreRules& rules);
   void add_loose_file(const std::filesystem::path& file);
   void add_file(const std::string& path, bool loose = false);
   void add_sidecar(const std::string& path, bool loose);
   void unreadable(const std::string& path, const std::error_code& error);
 
   std::vector<std::string> roots_;  ///< a stack
-  std::vector<std::pair<std::string, core::ingest::IgnoreRules>>
+  std::vector<std::pair<std::string, rules::ingest::IgnoreRules>>
       folders_;  ///< likewise; rules by absolute path
   const std::vector<std::string> exclude_;
-  core::ingest::IgnoreRules root_exclusions_;  ///< by path below the root
-  std::string absolute_root_;                  ///< ends with a slash
+  rules::ingest::IgnoreRules root_exclusions_;  ///< by path below the root
+  std::string absolute_root_;                   ///< ends with a slash
   std::set<std::string> link_targets_, loose_folders_;
   std::size_t root_length_ = 0;
   std::ptrdiff_t root_first_file_ = 0;

@@ -11,13 +11,13 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "core/ingest/encoding.hpp"
-#include "core/ingest/file_roles.hpp"
-#include "core/ingest/media_reader.hpp"
 #include "core/message_json.hpp"
 #include "core/unique_fd.hpp"
 #include "interface/i18n.hpp"
 #include "middleware/json_answers.hpp"
+#include "rules/ingest/encoding.hpp"
+#include "rules/ingest/file_roles.hpp"
+#include "rules/ingest/media_reader.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -72,7 +72,7 @@ class GroupPaths {
     names.insert(names.end(), own.begin() + static_cast<std::ptrdiff_t>(shared), own.end());
     std::string path;
     for (const std::string& name : names)
-      path += (path.empty() ? "" : "/") + core::ingest::utf8_name(name, encoding_);
+      path += (path.empty() ? "" : "/") + rules::ingest::utf8_name(name, encoding_);
     return path;
   }
 
@@ -144,7 +144,8 @@ bool take_finding(InspectedFile& inspected, const boost::json::value& finding) {
   if (need.size() != 2 || !need[0].is_int64() || !need[1].is_int64()) return false;
   const core::ByteRange range{static_cast<std::uint64_t>(need[0].get_int64()),
                               static_cast<std::uint64_t>(need[1].get_int64())};
-  if (range.length > core::ingest::kExcerptBytesMax || inspected.ranges.size() >= core::ingest::kExcerptsMax)
+  if (range.length > rules::ingest::kExcerptBytesMax ||
+      inspected.ranges.size() >= rules::ingest::kExcerptsMax)
     return false;
   inspected.ranges.push_back(range);
   return true;
@@ -153,7 +154,7 @@ bool take_finding(InspectedFile& inspected, const boost::json::value& finding) {
 core::Task<core::Result<void>> inspect_files(middleware::Client& client, std::vector<InspectedFile>& files) {
   std::deque<InspectedFile*> queue;
   for (InspectedFile& inspected : files) {
-    if (core::ingest::role_of(inspected.path) == core::ingest::FileRole::kPicture) continue;
+    if (rules::ingest::role_of(inspected.path) == rules::ingest::FileRole::kPicture) continue;
     const std::uint64_t size = inspected.file->stamp.size;
     inspected.ranges.push_back({0, size <= kHeadBytes + kTailBytes ? size : kHeadBytes});
     if (size > kHeadBytes + kTailBytes) inspected.ranges.push_back({size - kTailBytes, kTailBytes});
@@ -196,7 +197,7 @@ PlannedUpload read_planned_song(const boost::json::object& object, std::span<con
   song.artist_picture = file_at(files, object.if_contains("artist_picture"));
   song.query = text(object, "query");
   song.match = text(object, "match");
-  if (auto source = core::ingest::decode_previous_file(text(object, "source")))
+  if (auto source = rules::ingest::decode_previous_file(text(object, "source")))
     song.source = std::move(source->identity);
   song.duration = std::chrono::milliseconds(whole_number(object, "duration_ms"));
   song.lossless = middleware::flag(object, "lossless");
@@ -249,7 +250,7 @@ GroupPlan read_plan(const boost::json::object& answer, std::span<const UploadFil
 }
 
 bool has_sidecar_name(const UploadFile& file) {
-  return core::ingest::role_of(file.path) != core::ingest::FileRole::kAudio;
+  return rules::ingest::role_of(file.path) != rules::ingest::FileRole::kAudio;
 }
 
 PlannedUpload as_it_is(const UploadFile* file, std::optional<core::Error> error = std::nullopt) {

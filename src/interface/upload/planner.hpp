@@ -11,12 +11,12 @@
 #include <vector>
 
 #include "core/file_identity.hpp"
-#include "core/ingest/recordings.hpp"
 #include "core/tag_fields.hpp"
 #include "interface/upload/file_memory.hpp"
 #include "interface/upload/folder_groups.hpp"
 #include "interface/upload/upload_options.hpp"
 #include "middleware/client.hpp"
+#include "rules/ingest/recordings.hpp"
 
 namespace kadenza::interface {
 
@@ -30,7 +30,7 @@ struct PlannedUpload {
   std::optional<core::FileIdentity> source;  ///< the id of its names, and its tags
   std::chrono::milliseconds duration{0};
   bool lossless = false;
-  core::ingest::AudioTraits audio;  ///< for --dry-run
+  rules::ingest::AudioTraits audio;  ///< for --dry-run
   /// For --dry-run: set if the library seems to have the song, to whether it has it in a lossless format.
   std::optional<bool> stored_lossless;
   std::string title, artist, album, album_artist, album_qualifier;

@@ -12,15 +12,15 @@
 
 #include <fmt/format.h>
 
-#include "core/ingest/encoding.hpp"
-#include "core/ingest/m3u.hpp"
-#include "core/ingest/name_rules.hpp"
-#include "core/ingest/playlist_files.hpp"
-#include "core/ingest/text.hpp"
-#include "core/smart/rules.hpp"
 #include "interface/i18n.hpp"
 #include "middleware/file_body.hpp"
 #include "middleware/json_answers.hpp"
+#include "rules/ingest/encoding.hpp"
+#include "rules/ingest/m3u.hpp"
+#include "rules/ingest/name_rules.hpp"
+#include "rules/ingest/playlist_files.hpp"
+#include "rules/ingest/text.hpp"
+#include "rules/smart/rules.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -35,10 +35,10 @@ std::string as_spelt_on_disk(const std::filesystem::path& path) {
     auto next = found / name;
     if (!std::filesystem::exists(next, error)) {
       next.clear();
-      const auto wanted = core::ingest::path_key(name.native());
+      const auto wanted = rules::ingest::path_key(name.native());
       for (std::filesystem::directory_iterator entry(found, error), end; !error && entry != end;
            entry.increment(error)) {
-        if (core::ingest::path_key(entry->path().filename().native()) == wanted) next = entry->path();
+        if (rules::ingest::path_key(entry->path().filename().native()) == wanted) next = entry->path();
       }
       if (next.empty()) return path.native();
     }
@@ -67,9 +67,9 @@ core::Task<FoundSong> song_at(middleware::Client& client, FileMemory& memory, st
 
 core::Task<FoundSong> song_of_entry(middleware::Client& client, FileMemory& memory, std::string playlist,
                                     std::string location) {
-  auto paths = core::ingest::entry_paths(playlist, location);
+  auto paths = rules::ingest::entry_paths(playlist, location);
   std::erase_if(paths, [](const std::string& path) {
-    return core::ingest::file_kind(core::ingest::name_of(path)) == core::ingest::FileKind::kOther;
+    return rules::ingest::file_kind(rules::ingest::name_of(path)) == rules::ingest::FileKind::kOther;
   });
   for (std::size_t i = 0; i < paths.size() * 2; ++i) {
     const std::string& literal = paths[i % paths.size()];
@@ -84,7 +84,7 @@ core::Task<core::Result<boost::json::object>> sync_playlist(middleware::Client& 
                                                             std::string path) {
   KADENZA_CO_TRY(auto text, co_await resolved_playlist(client, memory, path));
   middleware::TextBody body(std::move(text));
-  const auto source = middleware::percent_encoded(core::ingest::utf8_name(memory.key(path), ""));
+  const auto source = middleware::percent_encoded(rules::ingest::utf8_name(memory.key(path), ""));
   auto request =
       client.call(boost::beast::http::verb::put, "/api/v1/playlists/import?source=" + source, &body);
   co_return co_await std::move(request);
@@ -95,18 +95,18 @@ core::Task<core::Result<boost::json::object>> sync_playlist(middleware::Client& 
 core::Task<core::Result<std::string>> resolved_playlist(middleware::Client& client, FileMemory& memory,
                                                         std::string path) {
   KADENZA_CO_TRY(const auto file, middleware::FileBody::open(path, {}));
-  if (file->size() > core::ingest::kPlaylistFileBytesMax) {
+  if (file->size() > rules::ingest::kPlaylistFileBytesMax) {
     co_return core::fail(core::Errc::kTooLarge, trf("A playlist file is limited to {} MiB. Split it.",
-                                                    core::ingest::kPlaylistFileBytesMax >> 20U));
+                                                    rules::ingest::kPlaylistFileBytesMax >> 20U));
   }
   std::string bytes(file->size(), '\0');
   for (std::span rest(reinterpret_cast<std::uint8_t*>(bytes.data()), bytes.size()); !rest.empty();) {
     KADENZA_CO_TRY(const std::size_t count, co_await file->read(rest));
     rest = rest.subspan(count > 0 ? count : rest.size());
   }
-  if (core::ingest::is_nsp_name(path)) co_return bytes;
-  const std::string text = core::ingest::unify_text_file(bytes);
-  const auto playlist = core::ingest::parse_m3u(text);
+  if (rules::ingest::is_nsp_name(path)) co_return bytes;
+  const std::string text = rules::ingest::unify_text_file(bytes);
+  const auto playlist = rules::ingest::parse_m3u(text);
   if (!playlist) co_return bytes;  // the node says what is wrong
   std::map<std::size_t, core::SongId> songs;
   for (const auto& entry : playlist->entries) {
@@ -114,7 +114,7 @@ core::Task<core::Result<std::string>> resolved_playlist(middleware::Client& clie
     const auto song = co_await song_of_entry(client, memory, memory.key(path), entry.location);
     if (song) songs.emplace(entry.line, *song);
   }
-  co_return songs.empty() ? bytes : text + core::ingest::resolved_lines(songs);
+  co_return songs.empty() ? bytes : text + rules::ingest::resolved_lines(songs);
 }
 
 core::Task<void> sync_playlists(middleware::Client& client, std::span<const UploadFile> playlists,
@@ -123,8 +123,8 @@ core::Task<void> sync_playlists(middleware::Client& client, std::span<const Uplo
   FileMemory memory;
   // Rules may refer to the other playlists.
   std::vector<UploadFile> ordered(playlists.begin(), playlists.end());
-  std::ranges::stable_partition(ordered,
-                                [](const UploadFile& file) { return !core::ingest::is_nsp_name(file.path); });
+  std::ranges::stable_partition(
+      ordered, [](const UploadFile& file) { return !rules::ingest::is_nsp_name(file.path); });
   std::map<std::string, std::size_t> retries;
   for (std::size_t next = 0; next < ordered.size(); ++next) {
     const UploadFile playlist = std::move(ordered[next]);
@@ -134,7 +134,7 @@ core::Task<void> sync_playlists(middleware::Client& client, std::span<const Uplo
     } else if (answer.error().code == core::Errc::kCancelled) {
       co_return;
     } else if (answer.error().detail.id() == "smart_playlist_reference_unknown" &&
-               ++retries[playlist.path] <= core::smart::kPlaylistDepthMax) {
+               ++retries[playlist.path] <= rules::smart::kPlaylistDepthMax) {
       ordered.push_back(playlist);  // it may refer to a smart playlist that comes later
     } else {
       report.warn(playlist.path,

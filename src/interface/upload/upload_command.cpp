@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include <utility>
 
-#include "core/ingest/encoding.hpp"
 #include "interface/client_command.hpp"
 #include "interface/command_line.hpp"
 #include "interface/i18n.hpp"
 #include "interface/upload/batch.hpp"
 #include "interface/upload/playlists.hpp"
 #include "interface/upload/watch.hpp"
+#include "rules/ingest/encoding.hpp"
 
 namespace kadenza::interface {
 
@@ -22,7 +22,7 @@ ExitCode run_upload(const CommandLine& line, Console& console, const middleware:
     return misused(console, {core::Errc::kInvalidArgument, tr("--dry-run cannot be used with --watch.")},
                    line.client.json);
   if (!options.encoding.empty()) {
-    if (const auto known = core::ingest::check_encoding(options.encoding); !known)
+    if (const auto known = rules::ingest::check_encoding(options.encoding); !known)
       return misused(console, known.error(), line.client.json);
   }
   if (options.watch) return run_upload_watch(line, console, tokens);

@@ -17,13 +17,13 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
-#include "core/ingest/file_roles.hpp"
 #include "interface/client_command.hpp"
 #include "interface/command_line.hpp"
 #include "interface/i18n.hpp"
 #include "interface/upload/batch.hpp"
 #include "interface/upload/change_tracker.hpp"
 #include "interface/upload/playlists.hpp"
+#include "rules/ingest/file_roles.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -105,14 +105,14 @@ class FolderWatch {
     const auto settled = sidecar_tracker_.due(scan.sidecars, now);
     for (const UploadFile& sidecar : settled) {
       sidecar_tracker_.finish(sidecar.path, nullptr, now);
-      changed.insert(core::ingest::album_folder_of(sidecar.path));
+      changed.insert(rules::ingest::album_folder_of(sidecar.path));
     }
     for (const UploadFile& sidecar : scan.sidecars) {
       if (!sidecar_tracker_.is_finished(sidecar.path))
-        unsettled.insert(core::ingest::album_folder_of(sidecar.path));
+        unsettled.insert(rules::ingest::album_folder_of(sidecar.path));
     }
     const auto is_in = [](const std::set<std::string_view>& folders, const UploadFile& file) {
-      return !folders.empty() && folders.contains(core::ingest::album_folder_of(file.path));
+      return !folders.empty() && folders.contains(rules::ingest::album_folder_of(file.path));
     };
     for (const UploadFile& file : scan.files) {
       if (is_in(changed, file)) tracker_.reopen(file.path);

@@ -16,9 +16,9 @@ namespace {
 
 using core::Result;
 using core::Task;
-using core::ingest::KnownFile;
 using listeners::Document;
 using listeners::Store;
+using rules::ingest::KnownFile;
 
 constexpr std::string_view kFoldersDocument = "library-folders";
 constexpr std::string_view kLeftOutField = "left_out";
@@ -78,7 +78,7 @@ Task<Result<bool>> visit_files(Store& store, std::string folder_id, FileVisitor 
     complete = complete && read.complete;
     for (const auto& field : read.document.fields.entries()) {
       if (!field.second.value) continue;
-      auto file = core::ingest::decode_known_file(*field.second.value);
+      auto file = rules::ingest::decode_known_file(*field.second.value);
       if (!file) continue;
       file->shard = shard;
       visit(field.first, *file);
@@ -120,7 +120,7 @@ Task<Result<bool>> FileList::load(core::Deadline deadline) {
 void FileList::take_shard(std::uint32_t shard, const Document& document) {
   if (shard == shards_) last_shard_bytes_ = std::max(last_shard_bytes_, document.live_bytes());
   for (const auto& [path, entry] : document.fields.entries()) {
-    auto file = entry.value ? core::ingest::decode_known_file(*entry.value) : std::nullopt;
+    auto file = entry.value ? rules::ingest::decode_known_file(*entry.value) : std::nullopt;
     if (unsaved_.contains({shard, path})) continue;
     const KnownFile* other = known_.find(path);
     if (!entry.value && other != nullptr && other->shard == shard) {
@@ -149,7 +149,7 @@ void FileList::put(std::string_view path, KnownFile file) {
       last_shard_bytes_ = 0;
     }
     file.shard = shards_;
-    last_shard_bytes_ += entry_bytes(path, core::ingest::encode_known_file(file));
+    last_shard_bytes_ += entry_bytes(path, rules::ingest::encode_known_file(file));
   }
   unsaved_.emplace(file.shard, path);
   known_.put(path, std::move(file));
@@ -178,7 +178,7 @@ Task<Result<void>> FileList::save(core::Deadline deadline) {
       auto path = std::move(unsaved_.extract(unsaved_.begin()).value().second);
       const KnownFile* file = known_.find(path);
       auto& value = fields[std::move(path)];
-      if (file != nullptr && file->shard == shard) value = core::ingest::encode_known_file(*file);
+      if (file != nullptr && file->shard == shard) value = rules::ingest::encode_known_file(*file);
     }
     saving_ = shard;
     auto written = co_await write_fields(store_, shard_name(id_, shard), fields, deadline);

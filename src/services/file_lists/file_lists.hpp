@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/ingest/known_files.hpp"
+#include "rules/ingest/known_files.hpp"
 #include "services/listeners/store.hpp"
 
 /// The known files of library folders, in documents, so that they outlive a folder's node
@@ -50,7 +50,7 @@ core::Task<core::Result<std::uint64_t>> left_out(listeners::Store& store, std::s
 core::Task<core::Result<void>> set_left_out(listeners::Store& store, std::string_view folder_id,
                                             std::uint64_t files, core::Deadline deadline);
 
-using FileVisitor = std::function<void(const std::string& path, const core::ingest::KnownFile& file)>;
+using FileVisitor = std::function<void(const std::string& path, const rules::ingest::KnownFile& file)>;
 /// Passes the saved files of a folder to `visit`, with one shard in memory at a time. If a path comes twice,
 /// the later entry counts. False if too few nodes answered, so that files may be missing.
 core::Task<core::Result<bool>> visit_files(listeners::Store& store, std::string folder_id, FileVisitor visit,
@@ -69,9 +69,9 @@ class FileList {
   std::vector<std::string> take_merged() { return std::exchange(merged_, {}); }
 
   const std::string& id() const { return id_; }
-  const core::ingest::KnownFiles& known() const { return known_; }
+  const rules::ingest::KnownFiles& known() const { return known_; }
   /// Only after load(). `file.shard` is ignored.
-  void put(std::string_view path, core::ingest::KnownFile file);
+  void put(std::string_view path, rules::ingest::KnownFile file);
   void erase(std::string_view path);
 
   std::size_t unsaved() const { return unsaved_.size(); }
@@ -87,7 +87,7 @@ class FileList {
 
   listeners::Store& store_;
   const std::string id_;
-  core::ingest::KnownFiles known_;
+  rules::ingest::KnownFiles known_;
   std::set<std::pair<std::uint32_t, std::string>> unsaved_;  ///< shard and path
   std::uint32_t shards_ = 0, announced_shards_ = 0, saving_ = 0;
   std::size_t last_shard_bytes_ = 0;

@@ -19,8 +19,8 @@ namespace {
 
 using core::Result;
 using core::Task;
-using core::ingest::KnownFile;
 using listeners::Store;
+using rules::ingest::KnownFile;
 
 /// The trash counts only the days on which a node runs, so it may keep a file for longer than kRetention.
 constexpr auto kVersionLifetime = 3 * core::kRetention;
@@ -32,7 +32,7 @@ std::string versions_index(std::string_view folder_id) {
 
 std::string encode_version(Version version) {
   for (core::FileIdentity& song : version.file.songs) song.tags = {};  // only a retag needs them
-  return version.path + '\0' + core::ingest::encode_known_file(version.file);
+  return version.path + '\0' + rules::ingest::encode_known_file(version.file);
 }
 
 Task<Result<bool>> drop_from_shard(Store& store, std::string name, const VersionFilter& matches,
@@ -42,7 +42,7 @@ Task<Result<bool>> drop_from_shard(Store& store, std::string name, const Version
   for (const auto& [key, entry] : read.document.fields.entries()) {
     const auto end = entry.value ? entry.value->find('\0') : std::string::npos;
     if (end == std::string::npos) continue;
-    const auto file = core::ingest::decode_known_file(std::string_view(*entry.value).substr(end + 1));
+    const auto file = rules::ingest::decode_known_file(std::string_view(*entry.value).substr(end + 1));
     if (file && matches(entry.value->substr(0, end), *file)) dropped.emplace(key, std::nullopt);
   }
   if (!dropped.empty()) KADENZA_CO_TRY_VOID(co_await write_fields(store, name, std::move(dropped), deadline));

@@ -15,7 +15,7 @@ namespace kadenza::services::file_lists {
 
 struct Version {
   std::string path;
-  core::ingest::KnownFile file;
+  rules::ingest::KnownFile file;
 };
 
 /// May be repeated after a failure. Also drops the shards whose versions have long left the trash.
@@ -24,13 +24,13 @@ core::Task<core::Result<void>> add_versions(listeners::Store& store, std::string
 /// In no particular order. False if too few nodes answered, so that some may be missing.
 core::Task<core::Result<bool>> visit_versions(listeners::Store& store, std::string folder_id,
                                               FileVisitor visit, core::Deadline deadline);
-using VersionFilter = std::function<bool(const std::string& path, const core::ingest::KnownFile& file)>;
+using VersionFilter = std::function<bool(const std::string& path, const rules::ingest::KnownFile& file)>;
 /// Deletes those that match. False as above.
 core::Task<core::Result<bool>> drop_versions(listeners::Store& store, std::string folder_id,
                                              VersionFilter matches, core::Deadline deadline);
 
 struct Snapshot {
-  core::ingest::KnownFiles::Files files;  ///< none is marked as deleted
+  rules::ingest::KnownFiles::Files files;  ///< none is marked as deleted
   bool complete = true;
 };
 /// The folder as its last scan before `time` left it. Empty before its first scan.

@@ -14,9 +14,9 @@
 #include <boost/asio/this_coro.hpp>
 
 #include "core/blocking.hpp"
-#include "core/ingest/file_roles.hpp"
-#include "core/ingest/grouping.hpp"
-#include "core/ingest/text.hpp"
+#include "rules/ingest/file_roles.hpp"
+#include "rules/ingest/grouping.hpp"
+#include "rules/ingest/text.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/group_import.hpp"
 
@@ -33,7 +33,7 @@ constexpr std::size_t kGroupSlots = 40, kSlotsPerGroupMax = 8;
 constexpr std::size_t kReplannedFilesMax = 500;
 
 bool is_sidecar_path(std::string_view path) {
-  return core::ingest::role_of(path) != core::ingest::FileRole::kAudio && !is_hidden_path(path);
+  return rules::ingest::role_of(path) != rules::ingest::FileRole::kAudio && !is_hidden_path(path);
 }
 
 class AlbumImport : public std::enable_shared_from_this<AlbumImport> {
@@ -53,10 +53,10 @@ class AlbumImport : public std::enable_shared_from_this<AlbumImport> {
   /// Blocking. The files of unchanged directories that are planned with changed ones: other discs of an
   /// album, pictures further up, and albums below a changed picture.
   Result<std::vector<WalkedFile>> related_files() {
-    using core::ingest::folder_of;
+    using rules::ingest::folder_of;
     PathSet touched, with_new_pictures, above;
     const auto note = [&](std::string_view path) {
-      if (core::ingest::role_of(path) == core::ingest::FileRole::kPicture)
+      if (rules::ingest::role_of(path) == rules::ingest::FileRole::kPicture)
         with_new_pictures.emplace(folder_of(path));
       if (is_song_path(path) || is_sidecar_path(path)) touched.emplace(folder_of(path));
     };
@@ -114,8 +114,8 @@ class AlbumImport : public std::enable_shared_from_this<AlbumImport> {
       return paths;
     };
     const auto audio_paths = sorted_paths(audio), sidecar_paths = sorted_paths(sidecars);
-    const auto groups = core::ingest::group_files(audio_paths, sidecar_paths);
-    for (const core::ingest::FileGroup& group : groups) {
+    const auto groups = rules::ingest::group_files(audio_paths, sidecar_paths);
+    for (const rules::ingest::FileGroup& group : groups) {
       if (!albums_.contains(group.folder)) continue;
       const auto is_changed = [&sidecars](std::size_t index) { return sidecars[index]->changed; };
       const bool whole = group.audio.size() <= kReplannedFilesMax || lost_sidecars_.contains(group.folder) ||

@@ -5,11 +5,11 @@
 #include <array>
 #include <string>
 
-#include "core/ingest/grouping.hpp"
-#include "core/ingest/ignore_rules.hpp"
-#include "core/ingest/name_rules.hpp"
-#include "core/ingest/playlist_files.hpp"
-#include "core/ingest/text.hpp"
+#include "rules/ingest/grouping.hpp"
+#include "rules/ingest/ignore_rules.hpp"
+#include "rules/ingest/name_rules.hpp"
+#include "rules/ingest/playlist_files.hpp"
+#include "rules/ingest/text.hpp"
 
 namespace kadenza::services::folders {
 namespace {
@@ -31,54 +31,54 @@ constexpr auto kHostDirectories = std::to_array<std::string_view>(
 }  // namespace
 
 bool stays_on_host(std::string_view path, bool is_directory) {
-  const auto name = core::ingest::name_of(path);
+  const auto name = rules::ingest::name_of(path);
   if (!is_directory) return name.ends_with(".damaged") || name.starts_with(".kadenza-restore-");
   if (!name.starts_with('.'))
-    return core::ingest::is_hidden_folder(name) || path.ends_with(".local/share/Trash");
-  const auto lower = core::ingest::lower_ascii(name);
+    return rules::ingest::is_hidden_folder(name) || path.ends_with(".local/share/Trash");
+  const auto lower = rules::ingest::lower_ascii(name);
   return lower.starts_with(".trash") || std::ranges::count(kHostDirectories, lower) > 0;
 }
 
 bool is_ignore_file(std::string_view name) {
-  return std::ranges::count(core::ingest::kIgnoreFileNames, name) > 0;
+  return std::ranges::count(rules::ingest::kIgnoreFileNames, name) > 0;
 }
 
 bool is_hidden_path(std::string_view path) {
-  using core::ingest::FileKind;
+  using rules::ingest::FileKind;
   if (!path.starts_with('.') && !path.contains("/.")) return false;
-  const auto kind = core::ingest::file_kind(core::ingest::name_of(path));
-  for (path = core::ingest::folder_of(path); !path.empty(); path = core::ingest::folder_of(path)) {
-    if (core::ingest::is_hidden_folder(core::ingest::name_of(path))) return true;
+  const auto kind = rules::ingest::file_kind(rules::ingest::name_of(path));
+  for (path = rules::ingest::folder_of(path); !path.empty(); path = rules::ingest::folder_of(path)) {
+    if (rules::ingest::is_hidden_folder(rules::ingest::name_of(path))) return true;
   }
   return kind == FileKind::kHidden || kind == FileKind::kMetadata;
 }
 
 bool is_song_path(std::string_view path) {
-  return core::ingest::file_kind(core::ingest::name_of(path)) == core::ingest::FileKind::kAudio &&
+  return rules::ingest::file_kind(rules::ingest::name_of(path)) == rules::ingest::FileKind::kAudio &&
          !is_hidden_path(path);
 }
 
 bool has_audio_name(std::string_view path) {
-  const auto kind = core::ingest::file_kind(core::ingest::name_of(path));
-  return kind != core::ingest::FileKind::kOther && kind != core::ingest::FileKind::kMetadata;
+  const auto kind = rules::ingest::file_kind(rules::ingest::name_of(path));
+  return kind != rules::ingest::FileKind::kOther && kind != rules::ingest::FileKind::kMetadata;
 }
 
 std::string album_directory(std::string_view directory) {
   const std::string file = directory.empty() ? "x" : std::string(directory) + "/x";
-  return std::string(core::ingest::group_folder_of(file));
+  return std::string(rules::ingest::group_folder_of(file));
 }
 
 void MusicDirectories::note(std::string_view file) {
-  const auto directory = core::ingest::folder_of(file);
+  const auto directory = rules::ingest::folder_of(file);
   if (with_audio_.contains(directory) || !has_audio_name(file)) return;
   for (const std::string& one : {std::string(directory), album_directory(directory)}) {
     with_audio_.insert(one);
-    above_.emplace(core::ingest::folder_of(one));
+    above_.emplace(rules::ingest::folder_of(one));
   }
 }
 
 bool MusicDirectories::contains(std::string_view directory) const {
-  const auto parent = core::ingest::folder_of(directory);
+  const auto parent = rules::ingest::folder_of(directory);
   return with_audio_.contains(directory) || above_.contains(directory) ||
          (!parent.empty() && with_audio_.contains(parent));
 }
@@ -86,18 +86,18 @@ bool MusicDirectories::contains(std::string_view directory) const {
 bool is_backed_up(const FolderSettings& settings, const SeenFile& file, bool near_music) {
   if (!settings.companions) return false;
   if (settings.all_files) return true;
-  const auto name = core::ingest::name_of(file.path);
+  const auto name = rules::ingest::name_of(file.path);
   if (name.starts_with("._")) return false;
-  const auto extension = core::ingest::lower_extension(name);
-  if (has_audio_name(name) || is_ignore_file(name) || core::ingest::is_playlist_name(name) ||
+  const auto extension = rules::ingest::lower_extension(name);
+  if (has_audio_name(name) || is_ignore_file(name) || rules::ingest::is_playlist_name(name) ||
       std::ranges::count(kOtherPlaylistExtensions, extension) > 0)
     return true;
   return near_music && (file.stamp.size == 0 || std::ranges::count(kCompanionExtensions, extension) > 0 ||
-                        std::ranges::count(kChecksumNames, core::ingest::lower_ascii(name)) > 0);
+                        std::ranges::count(kChecksumNames, rules::ingest::lower_ascii(name)) > 0);
 }
 
-core::Message gap_reason(core::ingest::KnownFile::Gap gap) {
-  if (gap == core::ingest::KnownFile::Gap::kTooLarge)
+core::Message gap_reason(rules::ingest::KnownFile::Gap gap) {
+  if (gap == rules::ingest::KnownFile::Gap::kTooLarge)
     return core::message("folder_gap_too_large", "not backed up: it is larger than 4 GiB");
   return core::message("folder_gap_unreadable", "not backed up: the node may not read it");
 }

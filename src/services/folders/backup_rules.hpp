@@ -3,8 +3,8 @@
 
 #include <string_view>
 
-#include "core/ingest/known_files.hpp"
 #include "core/message.hpp"
+#include "rules/ingest/known_files.hpp"
 #include "services/folders/registry.hpp"
 #include "services/folders/walk.hpp"
 
@@ -41,6 +41,6 @@ class MusicDirectories {
 
 /// For a file that is no song.
 bool is_backed_up(const FolderSettings& settings, const SeenFile& file, bool near_music);
-core::Message gap_reason(core::ingest::KnownFile::Gap gap);
+core::Message gap_reason(rules::ingest::KnownFile::Gap gap);
 
 }  // namespace kadenza::services::folders

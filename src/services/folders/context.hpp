@@ -12,10 +12,10 @@
 
 #include "core/accounts.hpp"
 #include "core/clock.hpp"
-#include "core/ingest/media_reader.hpp"
 #include "core/listeners.hpp"
 #include "core/music_library.hpp"
 #include "core/timers.hpp"
+#include "rules/ingest/media_reader.hpp"
 #include "services/library/in_place.hpp"
 #include "services/listeners/store.hpp"
 
@@ -25,7 +25,7 @@ namespace kadenza::services::folders {
 struct Context {
   core::MusicLibrary& library;
   library::InPlaceSongs& in_place;
-  core::ingest::MediaReader& media;
+  rules::ingest::MediaReader& media;
   listeners::Store& documents;
   core::Listeners& listeners;
   const core::Accounts& accounts;

@@ -7,7 +7,7 @@
 
 namespace kadenza::services::folders {
 
-FileCoverage coverage_of(const core::ingest::KnownFile& file, std::span<const library::Backup::Song> songs,
+FileCoverage coverage_of(const rules::ingest::KnownFile& file, std::span<const library::Backup::Song> songs,
                          bool complete) {
   using Song = library::Backup::Song;
   if (songs.empty() || std::ranges::all_of(songs, &Song::removed)) {
@@ -31,7 +31,7 @@ FileCoverage coverage_of(const core::ingest::KnownFile& file, std::span<const li
           core::message("folder_other_file", "its song uses another file, which has no backup")};
 }
 
-std::optional<library::FileSong> held_file(const core::ingest::KnownFile& file) {
+std::optional<library::FileSong> held_file(const rules::ingest::KnownFile& file) {
   if (file.hash != core::Digest{}) return library::FileSong{{file.hash.bytes}, file.hash, file.stamp.size};
   if (file.songs.empty() || is_cue_image(file)) return std::nullopt;
   return library::FileSong{file.songs.front().song, file.songs.front().file, file.stamp.size};

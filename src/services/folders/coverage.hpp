@@ -10,8 +10,8 @@
 #include <string_view>
 
 #include "core/clock.hpp"
-#include "core/ingest/known_files.hpp"
 #include "core/message.hpp"
+#include "rules/ingest/known_files.hpp"
 #include "services/library/in_place.hpp"
 
 /// What a restore could do for a file, and how long the backup takes. Pure.
@@ -28,17 +28,17 @@ struct FileCoverage {
 
 /// Scans list an image without a duration, because its songs are its tracks. A file without songs has none
 /// either.
-inline bool is_cue_image(const core::ingest::KnownFile& file) {
+inline bool is_cue_image(const rules::ingest::KnownFile& file) {
   return file.duration.count() == 0;
 }
 
 /// What the folder holds for this entry. None for a CUE image that an earlier release listed without its
 /// hash.
-std::optional<library::FileSong> held_file(const core::ingest::KnownFile& file);
+std::optional<library::FileSong> held_file(const rules::ingest::KnownFile& file);
 
 /// `songs` are the states of `file.songs`, and `complete` is Backup::complete. A present file counts as
 /// backed up only by copies on other nodes, because this node's store may share the folder's disk.
-FileCoverage coverage_of(const core::ingest::KnownFile& file, std::span<const library::Backup::Song> songs,
+FileCoverage coverage_of(const rules::ingest::KnownFile& file, std::span<const library::Backup::Song> songs,
                          bool complete);
 
 /// The same at feature level 8, where the backup is of the file itself. `by_songs` is the result above.

@@ -14,9 +14,9 @@
 #include "core/blocking.hpp"
 #include "core/file_system.hpp"
 #include "core/holds.hpp"
-#include "core/ingest/name_rules.hpp"
-#include "core/ingest/text.hpp"
 #include "core/log.hpp"
+#include "rules/ingest/name_rules.hpp"
+#include "rules/ingest/text.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
@@ -28,8 +28,8 @@ namespace {
 
 using core::Result;
 using core::Task;
-using core::ingest::Damage;
-using core::ingest::KnownFile;
+using rules::ingest::Damage;
+using rules::ingest::KnownFile;
 
 /// Succeeds for valid audio, whatever its tags.
 Task<Result<library::ExaminedSong>> examine_audio(const Context& context, library::InPlaceFile& opened) {
@@ -57,7 +57,7 @@ Task<Result<std::chrono::milliseconds>> least_duration(const Context& context, c
   co_return duration;
 }
 
-bool have_same_size_and_time(const core::ingest::FileStamp& a, const core::ingest::FileStamp& b) {
+bool have_same_size_and_time(const rules::ingest::FileStamp& a, const rules::ingest::FileStamp& b) {
   return a.size == b.size && a.modified_ns == b.modified_ns;
 }
 
@@ -96,7 +96,7 @@ bool is_cut_short(const std::string& path, std::uint64_t size, std::uint64_t goo
   constexpr std::uint64_t kTagBytes = 16U << 10U, kEndBytes = 1024;
   if (size >= good_size) return false;
   if (has_audio_name(path)) return size == 0 || good_size - size > std::max(kTagBytes, good_size / 10);
-  const auto extension = core::ingest::lower_extension(path);
+  const auto extension = rules::ingest::lower_extension(path);
   const auto* format = std::ranges::find(kFormats, std::string_view(extension), &Format::extension);
   if (format == kFormats.end()) return size == 0 && extension == ".cue";
   if (size == 0) return true;
@@ -118,7 +118,7 @@ bool is_scrambled(const std::string& path, std::uint64_t size) {
       std::to_array<std::string_view>({"\xFF\xD8", "\x89PNG", "GIF8", "RIFF", "BM", "\xFF\xFE", "\xFE\xFF"});
   constexpr std::uint64_t kStartBytes = 1024;
   constexpr int kBytesPerControl = 25;  // noise has one in twelve
-  if (std::ranges::count(kExtensions, core::ingest::lower_extension(path)) == 0) return false;
+  if (std::ranges::count(kExtensions, rules::ingest::lower_extension(path)) == 0) return false;
   const std::array<core::ByteRange, 1> range{{{0, std::min(size, kStartBytes)}}};
   const auto start = read_ranges(path, range);
   if (!start) return false;
@@ -190,7 +190,7 @@ void note_read_error(FolderState& folder, const SeenFile& file, const core::Erro
   folder.list->put(file.path, std::move(entry));
 }
 
-DamageCheck::DamageCheck(const core::ingest::KnownFiles& known, const Walk& walk) {
+DamageCheck::DamageCheck(const rules::ingest::KnownFiles& known, const Walk& walk) {
   const auto note = [this](const KnownFile& file) {
     if (const auto held = held_file(file))
       (file.songs.empty() ? plain_files_ : song_files_).insert(held->audio);
@@ -206,7 +206,7 @@ DamageCheck::DamageCheck(const core::ingest::KnownFiles& known, const Walk& walk
     if (!file.deleted && !walk.is_gone(path)) continue;
     note(file);
     if (!file.deleted)
-      gone_[{std::string(core::ingest::name_of(path)), file.stamp.size, file.stamp.modified_ns}] = path;
+      gone_[{std::string(rules::ingest::name_of(path)), file.stamp.size, file.stamp.modified_ns}] = path;
     if (!is_displaced(path) && !is_cue_image(file) && !file.songs.empty())
       gone_streams_[file.songs.front().stream] = path;
   }
@@ -219,7 +219,7 @@ Task<const KnownFile*> DamageCheck::longer_namesake(FolderState& folder, const S
   const auto examined = co_await opened.examine(none, folder.context.clock.now() + kFileTimeout);
   if (!examined) co_return nullptr;
   const core::Tags& tags = examined->record.song.tags;
-  const std::string name(core::ingest::name_of(file.path));
+  const std::string name(rules::ingest::name_of(file.path));
   for (auto gone = gone_.lower_bound({name, file.stamp.size + 1, 0});
        gone != gone_.end() && std::get<0>(gone->first) == name; ++gone) {
     const KnownFile* entry = folder.list->known().find(gone->second);
@@ -234,7 +234,7 @@ Task<const KnownFile*> DamageCheck::longer_namesake(FolderState& folder, const S
 }
 
 /// A copy of a FLAC takes over when its original is deleted, and nothing has decoded it so far.
-std::optional<KnownFile> DamageCheck::deleted_original(const core::ingest::KnownFiles& known,
+std::optional<KnownFile> DamageCheck::deleted_original(const rules::ingest::KnownFiles& known,
                                                        const std::string& path,
                                                        const core::Digest& hash) const {
   const KnownFile* copy = known.find(path);
@@ -262,7 +262,7 @@ Task<std::optional<KnownFile>> DamageCheck::earlier_version(FolderState& folder,
   }
   if (entry != nullptr) co_return *entry;
   const auto namesake =
-      gone_.find({std::string(core::ingest::name_of(file.path)), file.stamp.size, file.stamp.modified_ns});
+      gone_.find({std::string(rules::ingest::name_of(file.path)), file.stamp.size, file.stamp.modified_ns});
   if (namesake != gone_.end()) {
     entry = known.find(namesake->second);
   } else if (!gone_streams_.empty() && is_song_path(file.path)) {

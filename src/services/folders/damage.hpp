@@ -24,7 +24,7 @@
 /// turns out that no node has the good version. The last two go through FolderState::admitted.
 namespace kadenza::services::folders {
 
-core::Message damage_reason(const core::ingest::Damage& damage);
+core::Message damage_reason(const rules::ingest::Damage& damage);
 
 /// Makes a listed file suspect if `error` is an I/O error, which is how Btrfs, ZFS and bad sectors report
 /// rot. Such damage has no hash. It may pass, so the file keeps its references, and scans keep trying it.
@@ -34,33 +34,33 @@ void note_read_error(FolderState& folder, const SeenFile& file, const core::Erro
 class DamageCheck {
  public:
   struct Checked {
-    std::unique_ptr<library::InPlaceFile> opened;    ///< the very bytes that were checked
-    std::optional<core::ingest::KnownFile> suspect;  ///< the entry to list instead of importing the file
+    std::unique_ptr<library::InPlaceFile> opened;     ///< the very bytes that were checked
+    std::optional<rules::ingest::KnownFile> suspect;  ///< the entry to list instead of importing the file
   };
 
   DamageCheck() = default;
-  DamageCheck(const core::ingest::KnownFiles& known, const Walk& walk);
+  DamageCheck(const rules::ingest::KnownFiles& known, const Walk& walk);
 
   /// Fails as InPlaceSongs::open() does, and with kConflict if the file no longer has its stamp.
   core::Task<core::Result<Checked>> open(FolderState& folder, SeenFile file, std::string owner) const;
 
  private:
-  using Kind = std::optional<core::ingest::Damage::Kind>;
+  using Kind = std::optional<rules::ingest::Damage::Kind>;
 
-  core::Task<std::optional<core::ingest::KnownFile>> earlier_version(FolderState& folder,
-                                                                     const SeenFile& file,
-                                                                     library::InPlaceFile& opened) const;
-  core::Task<const core::ingest::KnownFile*> longer_namesake(FolderState& folder, const SeenFile& file,
-                                                             library::InPlaceFile& opened) const;
-  std::optional<core::ingest::KnownFile> deleted_original(const core::ingest::KnownFiles& known,
-                                                          const std::string& path,
-                                                          const core::Digest& hash) const;
-  core::Task<core::Result<Kind>> compare_audio(const Context& context, const core::ingest::KnownFile& good,
+  core::Task<std::optional<rules::ingest::KnownFile>> earlier_version(FolderState& folder,
+                                                                      const SeenFile& file,
+                                                                      library::InPlaceFile& opened) const;
+  core::Task<const rules::ingest::KnownFile*> longer_namesake(FolderState& folder, const SeenFile& file,
+                                                              library::InPlaceFile& opened) const;
+  std::optional<rules::ingest::KnownFile> deleted_original(const rules::ingest::KnownFiles& known,
+                                                           const std::string& path,
+                                                           const core::Digest& hash) const;
+  core::Task<core::Result<Kind>> compare_audio(const Context& context, const rules::ingest::KnownFile& good,
                                                const SeenFile& file, library::InPlaceFile& opened) const;
 
   // Of the entries whose files have changed or gone, and so may be at another path now.
   std::set<core::Digest> song_files_, plain_files_, streams_;
-  std::map<core::Digest, core::ingest::KnownFile> suspects_;  ///< by the damaged version's hash
+  std::map<core::Digest, rules::ingest::KnownFile> suspects_;  ///< by the damaged version's hash
   /// The paths that have gone in this scan, by name, size and modification time, and by their audio.
   std::map<std::tuple<std::string, std::uint64_t, std::uint64_t>, std::string> gone_;
   std::map<core::Digest, std::string> gone_streams_;

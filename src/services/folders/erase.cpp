@@ -12,9 +12,9 @@
 #include "core/amendments.hpp"
 #include "core/blocking.hpp"
 #include "core/holds.hpp"
-#include "core/ingest/text.hpp"
 #include "core/song_editor.hpp"
 #include "core/trash.hpp"
+#include "rules/ingest/text.hpp"
 #include "services/file_lists/shards.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/coverage.hpp"
@@ -28,7 +28,7 @@ namespace {
 
 using core::Result;
 using core::Task;
-using core::ingest::KnownFile;
+using rules::ingest::KnownFile;
 
 constexpr std::size_t kErasedRememberedMax = 4000;
 constexpr auto kEvictionPeriod = std::chrono::minutes(5);
@@ -141,7 +141,7 @@ class Erasure {
     for (const core::Digest& file : files_) {
       if (ids_.contains({file.bytes})) plain.push_back(file.text());
     }
-    const auto directory = core::ingest::folder_of(request_.within);
+    const auto directory = rules::ingest::folder_of(request_.within);
     const PathSet nearby{album_directory(directory)};
     for (const auto& [path, file] : folder_.list->known().files()) {
       if (is_target(path) || is_displaced(path)) continue;

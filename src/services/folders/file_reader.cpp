@@ -11,8 +11,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "core/ingest/encoding.hpp"
 #include "core/unique_fd.hpp"
+#include "rules/ingest/encoding.hpp"
 #include "services/folders/walk.hpp"
 
 namespace kadenza::services::folders {
@@ -47,7 +47,7 @@ core::Result<void> read_exactly(int file, const std::string& path, std::uint64_t
 }  // namespace
 
 std::string display_path(std::string_view path) {
-  return core::ingest::is_utf8(path) ? std::string(path) : core::ingest::utf8_name(std::string(path), "");
+  return rules::ingest::is_utf8(path) ? std::string(path) : rules::ingest::utf8_name(std::string(path), "");
 }
 
 core::Message read_failure(std::string_view path, int error) {

@@ -13,10 +13,10 @@
 
 #include "core/await_tuple.hpp"
 #include "core/blocking.hpp"
-#include "core/ingest/text.hpp"
 #include "core/log.hpp"
 #include "core/mount_table.hpp"
 #include "core/song_editor.hpp"
+#include "rules/ingest/text.hpp"
 #include "services/folders/held_files.hpp"
 #include "services/folders/lost_references.hpp"
 #include "services/folders/scrub.hpp"
@@ -82,7 +82,7 @@ std::uint64_t Folder::request_scan(bool full, bool release_copies) {
 
 void Folder::read_again(const std::string& path) {
   state_.reread.insert(path);
-  next_.scope.emplace(core::ingest::folder_of(path));
+  next_.scope.emplace(rules::ingest::folder_of(path));
   scan_by(context_.clock.now() + kEventDelay);
 }
 

@@ -20,7 +20,7 @@ namespace {
 
 using core::Result;
 using core::Task;
-using core::ingest::KnownFile;
+using rules::ingest::KnownFile;
 
 constexpr auto kBackupReadTimeout = std::chrono::minutes(10);
 constexpr std::string_view kRecoveredDirectory = "Kadenza recovered/";
@@ -176,7 +176,7 @@ Task<Result<void>> locate_files(const Context& context, std::string folder, Back
 }
 
 /// A file may be damaged before its last retag was copied. The version before that has the same audio.
-void repair_with_earlier_tags(const core::ingest::KnownFiles& known, BackupListing& listing) {
+void repair_with_earlier_tags(const rules::ingest::KnownFiles& known, BackupListing& listing) {
   for (BackupFile& file : listing.files) {
     const KnownFile* entry = file.other_rip ? known.find(file.path) : nullptr;
     if (entry == nullptr || entry->songs.empty() || file.other_rip->stream != entry->songs.front().stream)

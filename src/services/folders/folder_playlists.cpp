@@ -12,12 +12,12 @@
 #include <vector>
 
 #include "core/blocking.hpp"
-#include "core/ingest/encoding.hpp"
-#include "core/ingest/m3u.hpp"
-#include "core/ingest/playlist_files.hpp"
-#include "core/ingest/text.hpp"
 #include "core/sha256.hpp"
-#include "core/smart/rules.hpp"
+#include "rules/ingest/encoding.hpp"
+#include "rules/ingest/m3u.hpp"
+#include "rules/ingest/playlist_files.hpp"
+#include "rules/ingest/text.hpp"
+#include "rules/smart/rules.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/scan_progress.hpp"
@@ -72,14 +72,14 @@ class PlaylistImport {
     // Rules may refer to the other playlists.
     std::vector<std::pair<std::string, SeenFile>> ordered(playlists.begin(), playlists.end());
     std::ranges::stable_partition(ordered,
-                                  [](const auto& one) { return !core::ingest::is_nsp_name(one.first); });
+                                  [](const auto& one) { return !rules::ingest::is_nsp_name(one.first); });
     std::map<std::string, std::size_t> retries;
     for (std::size_t next = 0; next < ordered.size(); ++next) {
       SeenFile file = std::move(ordered[next].second);
       const auto complete = co_await import_playlist(file.path);
       // It may refer to a smart playlist that comes later.
       if (!complete && complete.error().detail.id() == "smart_playlist_reference_unknown" &&
-          ++retries[file.path] <= core::smart::kPlaylistDepthMax) {
+          ++retries[file.path] <= rules::smart::kPlaylistDepthMax) {
         ordered.emplace_back(file.path, file);
         continue;
       }
@@ -110,7 +110,7 @@ class PlaylistImport {
     }
     for (const auto& [directory, files] : scan_.walk.changed) {
       for (const WalkedFile& file : files) {
-        if (file.changed && core::ingest::is_playlist_name(core::ingest::name_of(file.seen.path)) &&
+        if (file.changed && rules::ingest::is_playlist_name(rules::ingest::name_of(file.seen.path)) &&
             !is_hidden_path(file.seen.path) && !scan_.skipped.contains(file.seen.path))
           playlists[file.seen.path] = file.seen;
       }
@@ -119,7 +119,7 @@ class PlaylistImport {
   }
 
   /// Playlists from Windows and macOS may spell a path in another case or Unicode form.
-  const core::ingest::KnownFile* first_known(std::vector<std::string> paths) {
+  const rules::ingest::KnownFile* first_known(std::vector<std::string> paths) {
     const auto& known = folder_.list->known();
     const auto root = folder_.absolute("");
     std::erase_if(paths, [&root](const std::string& path) { return !path.starts_with(root); });
@@ -129,10 +129,10 @@ class PlaylistImport {
     }
     if (!paths.empty() && path_by_normal_form_.empty()) {
       for (const auto& [path, file] : known.files())
-        path_by_normal_form_.emplace(core::ingest::path_key(path), path);
+        path_by_normal_form_.emplace(rules::ingest::path_key(path), path);
     }
     for (const std::string& path : paths) {
-      const auto found = path_by_normal_form_.find(core::ingest::path_key(path));
+      const auto found = path_by_normal_form_.find(rules::ingest::path_key(path));
       if (found != path_by_normal_form_.end()) return known.find(found->second);
     }
     return nullptr;
@@ -140,8 +140,8 @@ class PlaylistImport {
 
   /// Blocking. Fills in what earlier scans knew of the file, and returns its entries of then. A new file
   /// has those of a vanished one with its name, which it may have been.
-  Result<ResolvedEntries> recall(core::ingest::FolderPlaylist& file) {
-    using core::ingest::name_of;
+  Result<ResolvedEntries> recall(rules::ingest::FolderPlaylist& file) {
+    using rules::ingest::name_of;
     KADENZA_TRY(const auto own, folder_.cache.playlist(file.path));
     if (own) {
       auto entries = decode_resolved(*own);
@@ -149,7 +149,7 @@ class PlaylistImport {
       file.base = resolved_songs(entries);
       return entries;
     }
-    KADENZA_TRY(const auto seen, folder_.cache.files_in(std::string(core::ingest::folder_of(file.path))));
+    KADENZA_TRY(const auto seen, folder_.cache.files_in(std::string(rules::ingest::folder_of(file.path))));
     const auto cached = std::ranges::find(seen, file.path, &SeenFile::path);
     file.is_new = scan_.walk.is_first() || cached == seen.end() || cached->result == SeenFile::Result::kRetry;
     const auto has_its_name = [&file](const std::string& path) {
@@ -161,8 +161,8 @@ class PlaylistImport {
   }
 
   /// Gives `playlist` the songs of the entries: by their paths, or else as they were `before`.
-  Task<Result<ResolvedEntries>> resolve(const core::ingest::M3u& parsed, const ResolvedEntries& before,
-                                        core::ingest::PlaylistFile& playlist) {
+  Task<Result<ResolvedEntries>> resolve(const rules::ingest::M3u& parsed, const ResolvedEntries& before,
+                                        rules::ingest::PlaylistFile& playlist) {
     constexpr std::size_t kLocationDigits = 16;
     std::map<std::string, std::vector<core::SongId>> remembered;
     for (const ResolvedEntry& entry : before) {
@@ -173,7 +173,7 @@ class PlaylistImport {
     ResolvedEntries entries;
     for (const auto& entry : parsed.entries) {
       const auto location = core::sha256(entry.location).text().substr(0, kLocationDigits);
-      const auto* known = first_known(core::ingest::entry_paths(playlist.source, entry.location));
+      const auto* known = first_known(rules::ingest::entry_paths(playlist.source, entry.location));
       if (known != nullptr && !known->songs.empty()) {
         for (const core::FileIdentity& song : known->songs) entries.push_back({location, song.song});
       } else {
@@ -204,12 +204,12 @@ class PlaylistImport {
 
   /// Returns whether every entry is a song.
   Task<Result<bool>> import_playlist(std::string path) {
-    core::ingest::PlaylistFile playlist;
+    rules::ingest::PlaylistFile playlist;
     playlist.source = folder_.absolute(path);
     auto read = [&]() -> Result<std::string> {
       // The playlists of an export are left to `kadenza import`.
-      if (stamp_of(std::string(core::ingest::folder_of(playlist.source)) + "/personal-data.json")) return "";
-      return read_whole_file(playlist.source, core::ingest::kPlaylistFileBytesMax,
+      if (stamp_of(std::string(rules::ingest::folder_of(playlist.source)) + "/personal-data.json")) return "";
+      return read_whole_file(playlist.source, rules::ingest::kPlaylistFileBytesMax,
                              context_.private_directories);
     };
     KADENZA_CO_TRY(const auto bytes, co_await core::run_on(context_.disk, std::move(read)));
@@ -221,18 +221,18 @@ class PlaylistImport {
     auto read_cache = [&] { return recall(file); };
     KADENZA_CO_TRY(const auto before, co_await core::run_on(context_.blocking, std::move(read_cache)));
     ResolvedEntries entries;
-    if (core::ingest::is_nsp_name(path)) {
+    if (rules::ingest::is_nsp_name(path)) {
       playlist.nsp = bytes;
     } else {
-      KADENZA_CO_TRY(const auto parsed, core::ingest::parse_m3u(core::ingest::unify_text_file(bytes)));
+      KADENZA_CO_TRY(const auto parsed, rules::ingest::parse_m3u(rules::ingest::unify_text_file(bytes)));
       playlist.name = display_path(parsed.name);
       KADENZA_CO_TRY(entries, co_await resolve(parsed, before, playlist));
       if (entries.empty()) co_return file.is_complete;
     }
     auto owner = scan_.owner;
     owner.receipt = core::Receipt(true);  // a node that is cut off imports all the same
-    KADENZA_CO_TRY_VOID(co_await core::ingest::sync_playlist(context_.listeners, std::move(owner), playlist,
-                                                             context_.deadline()));
+    KADENZA_CO_TRY_VOID(co_await rules::ingest::sync_playlist(context_.listeners, std::move(owner), playlist,
+                                                              context_.deadline()));
     scan_.results.playlists[path] = encode_resolved(entries);
     co_return file.is_complete;
   }

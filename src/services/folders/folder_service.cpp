@@ -13,11 +13,11 @@
 #include <unistd.h>
 
 #include "core/blocking.hpp"
-#include "core/ingest/encoding.hpp"
 #include "core/log.hpp"
 #include "core/sha256.hpp"
 #include "core/song_editor.hpp"
 #include "core/trash.hpp"
+#include "rules/ingest/encoding.hpp"
 #include "services/folders/access_advice.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/damage.hpp"
@@ -63,7 +63,7 @@ std::unexpected<core::Error> unknown_folder(const std::string& selector) {
 }
 
 /// Options die with a folder's node, but its list shows whether it had --all-files.
-bool needs_all_files(const core::ingest::KnownFiles& known) {
+bool needs_all_files(const rules::ingest::KnownFiles& known) {
   FolderSettings usual;
   usual.companions = true;
   return std::ranges::any_of(known.files(), [&usual](const auto& entry) {
@@ -224,7 +224,7 @@ Result<void> FolderService::check_path(const AddRequest& request,
                                        const std::vector<FolderSettings>& registry) const {
   const std::string& path = request.path;
   if (!path.starts_with('/') || path == "/" || path.size() > kFolderPathBytesMax ||
-      !core::ingest::is_utf8(path) || path.find('\0') != std::string::npos) {
+      !rules::ingest::is_utf8(path) || path.find('\0') != std::string::npos) {
     return core::fail(
         Errc::kInvalidArgument,
         core::message("folder_path_invalid",
@@ -309,7 +309,7 @@ Task<Result<FolderSettings>> FolderService::settings_for(AddRequest request) {
   settings.all_files = request.all_files.value_or(settings.all_files);
   settings.guess = request.guess.value_or(settings.guess);
   settings.encoding = request.encoding.value_or(settings.encoding);
-  if (!settings.encoding.empty()) KADENZA_CO_TRY_VOID(core::ingest::check_encoding(settings.encoding));
+  if (!settings.encoding.empty()) KADENZA_CO_TRY_VOID(rules::ingest::check_encoding(settings.encoding));
   co_return settings;
 }
 
@@ -384,7 +384,7 @@ Task<Result<void>> FolderService::release(std::shared_ptr<Folder> folder) {
   if (!state.list.is_complete()) co_return incomplete_list();
   KADENZA_CO_TRY_VOID(co_await state.list.save());
   const auto& known = state.list->known().files();
-  const std::vector<std::pair<std::string, core::ingest::KnownFile>> files(known.begin(), known.end());
+  const std::vector<std::pair<std::string, rules::ingest::KnownFile>> files(known.begin(), known.end());
   listeners::IndexedJob forget = [&](std::size_t index) {
     return forget_references(state, files[index].first, files[index].second);
   };
@@ -457,7 +457,7 @@ Task<Result<ListedFolder>> FolderService::remove(std::string selector, bool forg
     while (!is_foreign && !list->known().files().empty())
       list->erase(std::string(list->known().files().begin()->first));
     KADENZA_CO_TRY_VOID(co_await list.save());
-    const file_lists::VersionFilter all = [](const std::string&, const core::ingest::KnownFile&) {
+    const file_lists::VersionFilter all = [](const std::string&, const rules::ingest::KnownFile&) {
       return true;
     };
     if (!is_foreign)

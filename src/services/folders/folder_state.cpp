@@ -12,7 +12,7 @@ namespace {
 
 using core::Result;
 using core::Task;
-using core::ingest::KnownFile;
+using rules::ingest::KnownFile;
 
 constexpr core::Duration kListFreshMin = std::chrono::seconds(5), kListFreshMax = std::chrono::hours(1);
 constexpr auto kListTurnTimeout = std::chrono::hours(1);

@@ -63,11 +63,11 @@ class SharedFileList {
   core::Task<core::Result<void>> save();
 
   /// As those of FileList, but they date the entry, and keep the one that it replaces as a version.
-  void put(const std::string& path, core::ingest::KnownFile file, core::WallTime now);
+  void put(const std::string& path, rules::ingest::KnownFile file, core::WallTime now);
   void erase(const std::string& path, core::WallTime now);
 
  private:
-  void keep_version(const std::string& path, core::ingest::KnownFile file, core::WallTime now);
+  void keep_version(const std::string& path, rules::ingest::KnownFile file, core::WallTime now);
 
   const Context& context_;
   file_lists::FileList list_;
@@ -105,7 +105,7 @@ struct FolderState {
 
   std::set<std::string> reread;  ///< paths that the next scan reads, whatever their stamps
   /// By path: suspect versions that the next scan takes as edits. One without a good copy stays flagged.
-  std::map<std::string, core::ingest::Damage> admitted;
+  std::map<std::string, rules::ingest::Damage> admitted;
   bool unconfirmed_suspects = false;  ///< it is not known whether all of them have a good copy
   std::set<std::string> postponed;    ///< paths that change too often, and wait for their next backup
   std::set<std::string> hurried;      ///< those whose owner does not want to wait

@@ -19,13 +19,13 @@ namespace kadenza::services::folders {
 
 using core::Result;
 using core::Task;
-using core::ingest::KnownFile;
+using rules::ingest::KnownFile;
 
 /// A copy of the list, which a scan may change while the nodes are asked.
 struct CoverageCounter::Listing {
   struct Entry {
     std::size_t path_hash = 0;
-    core::ingest::FileStamp stamp;
+    rules::ingest::FileStamp stamp;
     std::optional<library::FileSong> held;
     std::uint32_t shard = 0;
     bool saved = true, has_songs = false;

@@ -9,10 +9,10 @@
 
 #include "core/amendments.hpp"
 #include "core/blocking.hpp"
-#include "core/ingest/file_roles.hpp"
-#include "core/ingest/text.hpp"
 #include "core/sha256.hpp"
 #include "core/song_editor.hpp"
+#include "rules/ingest/file_roles.hpp"
+#include "rules/ingest/text.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/listeners/parallel.hpp"
@@ -23,8 +23,8 @@ namespace {
 using core::Errc;
 using core::Result;
 using core::Task;
-using core::ingest::FileFacts;
-using core::ingest::KnownFile;
+using rules::ingest::FileFacts;
+using rules::ingest::KnownFile;
 
 constexpr std::uint64_t kHeadBytes = 32U << 10U, kTailBytes = 4U << 10U, kMoreBytes = 64U << 10U;
 constexpr std::uint64_t kImagePieceBytes = 1U << 20U;
@@ -55,31 +55,31 @@ Task<Result<FileFacts>> GroupImport::facts_of(const SeenFile& file, bool audio) 
   const auto path = folder_.absolute(file.path);
   const auto size = file.stamp.size;
   if (!audio) {
-    const auto role = core::ingest::role_of(file.path);
-    if (role == core::ingest::FileRole::kPicture) co_return FileFacts();
-    const auto limit = core::ingest::text_bytes_max(role);
-    if (size > limit) co_return core::ingest::text_facts(role, size, {});
+    const auto role = rules::ingest::role_of(file.path);
+    if (role == rules::ingest::FileRole::kPicture) co_return FileFacts();
+    const auto limit = rules::ingest::text_bytes_max(role);
+    if (size > limit) co_return rules::ingest::text_facts(role, size, {});
     auto read_text = [&] { return read_whole_file(path, limit, context_.private_directories); };
     KADENZA_CO_TRY(const auto text, co_await core::run_on(context_.disk, std::move(read_text)));
-    co_return core::ingest::text_facts(role, text.size(), text);
+    co_return rules::ingest::text_facts(role, text.size(), text);
   }
   std::vector<core::ByteRange> ranges{{0, size}};
   if (size > kHeadBytes + kTailBytes) ranges = {{0, kHeadBytes}, {size - kTailBytes, kTailBytes}};
   for (std::uint64_t total = kHeadBytes + kTailBytes;;) {
     auto read_parts = [&] { return read_ranges(path, ranges); };
     KADENZA_CO_TRY(auto parts, co_await core::run_on(context_.disk, std::move(read_parts)));
-    core::ingest::Excerpts excerpts{size, {}};
+    rules::ingest::Excerpts excerpts{size, {}};
     for (std::size_t i = 0; i < ranges.size(); ++i)
       excerpts.parts.push_back({ranges[i].offset, std::move(parts[i])});
-    auto print = core::ingest::audio_print(excerpts);
+    auto print = rules::ingest::audio_print(excerpts);
     KADENZA_CO_TRY(auto found, co_await context_.media.inspect(
                                    std::move(excerpts), core::owner_key(scan_.owner), context_.deadline()));
-    if (found.missing && found.missing->offset < size && ranges.size() < core::ingest::kExcerptsMax) {
+    if (found.missing && found.missing->offset < size && ranges.size() < rules::ingest::kExcerptsMax) {
       ranges.push_back(widened(*found.missing, size, ranges.size() - 1));
       total += ranges.back().length;
-      if (total <= core::ingest::kExcerptBytesMax) continue;
+      if (total <= rules::ingest::kExcerptBytesMax) continue;
     }
-    co_return core::ingest::audio_facts(std::move(found), std::move(print));
+    co_return rules::ingest::audio_facts(std::move(found), std::move(print));
   }
 }
 
@@ -125,7 +125,7 @@ Task<bool> GroupImport::read() {
       continue;
     }
     auto& planned = input_.files.emplace_back();
-    planned.path = core::ingest::utf8_name(file.path, "");
+    planned.path = rules::ingest::utf8_name(file.path, "");
     planned.size = file.stamp.size;
     if (facts[i]) {
       planned.facts = std::move(*facts[i]);
@@ -140,10 +140,10 @@ Task<bool> GroupImport::read() {
 }
 
 Task<Result<std::vector<core::AlbumId>>> GroupImport::plan() {
-  std::vector<core::ingest::Release> none;
+  std::vector<rules::ingest::Release> none;
   KADENZA_CO_TRY(auto planned,
-                 co_await core::ingest::plan_for_library(context_.library, context_.clock, input_,
-                                                         std::move(none), context_.deadline()));
+                 co_await rules::ingest::plan_for_library(context_.library, context_.clock, input_,
+                                                          std::move(none), context_.deadline()));
   plan_ = std::move(planned.plan);
   std::vector<core::AlbumId> albums;
   albums.reserve(planned.releases.size());
@@ -158,12 +158,12 @@ bool GroupImport::has_cue_image() const {
 std::uint64_t GroupImport::plan_hash(const std::vector<const Song*>& songs) const {
   std::string text;
   for (const Song* song : songs) {
-    for (const auto& [name, value] : core::ingest::planned_values(*song))
+    for (const auto& [name, value] : rules::ingest::planned_values(*song))
       text.append(name).append("=").append(value).append(1, '\0');
     text += song->encoding + '\0' + song->lyrics.value_or("") + '\0';
     if (song->cut) text += fmt::format("{}-{}", song->cut->start, song->cut->end);
     for (const auto& image : {song->cover, song->artist_picture}) {
-      const auto stamp = image ? files_[sources_[*image]].seen.stamp : core::ingest::FileStamp();
+      const auto stamp = image ? files_[sources_[*image]].seen.stamp : rules::ingest::FileStamp();
       text += fmt::format(" {} {} {}", stamp.size, stamp.modified_ns, stamp.changed_ns);
     }
   }
@@ -275,7 +275,7 @@ Task<Result<std::optional<core::Image>>> GroupImport::picture(std::size_t file) 
   KADENZA_CO_TRY(const auto turn, co_await preparing_.acquire(kFileTimeout));
   if (const auto kept = pictures_.find(file); kept != pictures_.end()) co_return kept->second;
   auto read_picture = [this, path = folder_.absolute(files_[sources_[file]].seen.path)] {
-    return read_whole_file(path, core::ingest::kFolderCoverBytesMax, context_.private_directories);
+    return read_whole_file(path, rules::ingest::kFolderCoverBytesMax, context_.private_directories);
   };
   const auto bytes = co_await core::run_on(context_.disk, std::move(read_picture));
   Result<core::Image> image;
@@ -295,7 +295,7 @@ Task<Result<std::optional<core::Image>>> GroupImport::picture(std::size_t file) 
 }
 
 Task<Result<core::TagOverrides>> GroupImport::overrides_for(const Song& song) {
-  auto overrides = core::ingest::planned_overrides(song);
+  auto overrides = rules::ingest::planned_overrides(song);
   overrides.follow = true;
   overrides.by_admin = scan_.owner.role == core::Role::kAdmin;
   if (song.cover) {
@@ -310,8 +310,8 @@ Task<Result<core::TagOverrides>> GroupImport::overrides_for(const Song& song) {
 /// A file may have moved after the walk, or from outside its scope, so candidates are looked up again.
 Task<std::vector<core::PreviousFile>> GroupImport::previous_files(std::string path, core::Digest stream) {
   PathSet candidates, gone;
-  const core::ingest::KnownFiles::IsGone is_gone = [&](const std::string& other,
-                                                       const KnownFile& known) -> std::optional<bool> {
+  const rules::ingest::KnownFiles::IsGone is_gone = [&](const std::string& other,
+                                                        const KnownFile& known) -> std::optional<bool> {
     if (known.deleted || scan_.walk.is_gone(other) || gone.contains(other)) return true;
     if (is_within(other, scan_.walk.unreachable)) return std::nullopt;
     candidates.insert(other);
@@ -444,7 +444,7 @@ Task<Result<core::UploadOutcome>> GroupImport::add_track(const SeenFile& file, s
   KADENZA_CO_TRY(auto tags, core::checked_tags(overrides.apply_to({})));
   const std::optional<std::uint64_t> unknown_size;
   KADENZA_CO_TRY(const auto upload, co_await context_.library.start_upload(unknown_size, owner, deadline));
-  core::ingest::CueTrack cut{std::move(tags), *track.cut};
+  rules::ingest::CueTrack cut{std::move(tags), *track.cut};
   KADENZA_CO_TRY_VOID(
       co_await context_.media.cut(std::move(image), owner, std::move(cut), *upload, deadline));
   co_return co_await upload->finish(std::move(overrides), deadline);

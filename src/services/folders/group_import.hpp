@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "core/ingest/library_plan.hpp"
 #include "core/semaphore.hpp"
+#include "rules/ingest/library_plan.hpp"
 #include "services/folders/scan_progress.hpp"
 #include "services/folders/walk.hpp"
 
@@ -31,9 +31,9 @@ class GroupImport {
   bool has_cue_image() const;
 
  private:
-  using Song = core::ingest::PlannedSong;
+  using Song = rules::ingest::PlannedSong;
 
-  core::Task<core::Result<core::ingest::FileFacts>> facts_of(const SeenFile& file, bool audio);
+  core::Task<core::Result<rules::ingest::FileFacts>> facts_of(const SeenFile& file, bool audio);
   core::Task<core::Result<core::TagOverrides>> overrides_for(const Song& song);
   core::Task<core::Result<std::optional<core::Image>>> picture(std::size_t file);
   core::Task<std::vector<core::PreviousFile>> previous_files(std::string path, core::Digest stream);
@@ -41,13 +41,13 @@ class GroupImport {
   std::uint64_t plan_hash(const std::vector<const Song*>& songs) const;
 
   core::Task<void> store_file(std::size_t index, std::vector<const Song*> songs);
-  core::Task<core::Result<core::ingest::KnownFile>> add_in_place(const SeenFile& file, const Song& song,
-                                                                 library::InPlaceFile& opened, bool restore);
+  core::Task<core::Result<rules::ingest::KnownFile>> add_in_place(const SeenFile& file, const Song& song,
+                                                                  library::InPlaceFile& opened, bool restore);
   core::Task<core::Result<void>> drop_deleted_sidecars(library::InPlaceFile& opened,
                                                        const core::UploadOutcome& outcome,
                                                        const core::FileIdentity& was);
-  core::Task<core::Result<core::ingest::KnownFile>> add_image(const SeenFile& file, core::Digest hash,
-                                                              std::vector<const Song*> tracks);
+  core::Task<core::Result<rules::ingest::KnownFile>> add_image(const SeenFile& file, core::Digest hash,
+                                                               std::vector<const Song*> tracks);
   core::Task<core::Result<std::string>> receive_image(const SeenFile& file);
   core::Task<core::Result<core::UploadOutcome>> add_track(const SeenFile& file, std::string image,
                                                           const Song& track);
@@ -58,9 +58,9 @@ class GroupImport {
   const Context& context_;
   std::vector<WalkedFile> files_;
   const std::size_t audio_;
-  core::ingest::Folder input_;
+  rules::ingest::Folder input_;
   std::vector<std::size_t> sources_;  ///< for each file of `input_`, its index in `files_`
-  core::ingest::FolderPlan plan_;
+  rules::ingest::FolderPlan plan_;
   bool damaged_sidecar_ = false;  ///< the plan then does not apply to files that have kept their bytes
   core::Semaphore preparing_{1};
   std::map<std::size_t, std::optional<core::Image>> pictures_;  ///< by index in `input_`

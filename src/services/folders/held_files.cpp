@@ -25,7 +25,7 @@ namespace {
 using core::Errc;
 using core::Result;
 using core::Task;
-using core::ingest::KnownFile;
+using rules::ingest::KnownFile;
 
 /// A scan that is due waits for no more than these.
 constexpr std::size_t kHoldsAtOnce = 128;
@@ -95,7 +95,7 @@ void list_file(FolderState& folder, const std::string& path, KnownFile file, cor
   folder.list.put(path, std::move(file), now);
 }
 
-Task<Result<core::Digest>> hash_file(FolderState& folder, std::string path, core::ingest::FileStamp stamp) {
+Task<Result<core::Digest>> hash_file(FolderState& folder, std::string path, rules::ingest::FileStamp stamp) {
   const Context& context = folder.context;
   KADENZA_CO_TRY(const auto opened, co_await context.in_place.open(folder.file(path), folder.settings.owner,
                                                                    context.clock.now() + kHashTimeout));
@@ -115,7 +115,7 @@ Task<Result<void>> forget_references(FolderState& folder, std::string path, Know
                                                     folder.context.deadline());
 }
 
-bool is_listed_elsewhere(const core::ingest::KnownFiles& known, const std::string& path,
+bool is_listed_elsewhere(const rules::ingest::KnownFiles& known, const std::string& path,
                          const library::FileSong& file) {
   return std::ranges::any_of(known.paths_of(file.id), [&](const std::string& other) {
     return other != path && !is_displaced(other) && needs_hold(*known.find(other), file);

@@ -15,27 +15,27 @@
 namespace kadenza::services::folders {
 
 /// As held_file(), but the damaged version of a suspect file.
-std::optional<library::FileSong> file_on_disk(const core::ingest::KnownFile& file);
+std::optional<library::FileSong> file_on_disk(const rules::ingest::KnownFile& file);
 /// Both of them.
-std::vector<library::FileSong> holds_of(const core::ingest::KnownFile& file);
+std::vector<library::FileSong> holds_of(const rules::ingest::KnownFile& file);
 
 /// Lists a present file and queues its hold. The list must be loaded.
-void list_file(FolderState& folder, const std::string& path, core::ingest::KnownFile file,
+void list_file(FolderState& folder, const std::string& path, rules::ingest::KnownFile file,
                core::WallTime now);
 /// Hashes a file that is no song's audio. kConflict if it no longer has `stamp`.
 core::Task<core::Result<core::Digest>> hash_file(FolderState& folder, std::string path,
-                                                 core::ingest::FileStamp stamp);
+                                                 rules::ingest::FileStamp stamp);
 /// Ends the references of a listed file, except that to the bytes `kept`.
 core::Task<core::Result<void>> forget_references(FolderState& folder, std::string path,
-                                                 core::ingest::KnownFile file, core::Digest kept = {});
+                                                 rules::ingest::KnownFile file, core::Digest kept = {});
 
 /// Whether an entry other than `path`, present or deleted, needs the same hold.
-bool is_listed_elsewhere(const core::ingest::KnownFiles& known, const std::string& path,
+bool is_listed_elsewhere(const rules::ingest::KnownFiles& known, const std::string& path,
                          const library::FileSong& file);
 /// Moves `old`, which was at `path`, to the trash in favour of `successor`, unless another entry needs it.
 core::Task<core::Result<void>> release_overwritten(FolderState& folder, std::string path,
-                                                   core::ingest::KnownFile old,
-                                                   core::ingest::KnownFile successor);
+                                                   rules::ingest::KnownFile old,
+                                                   rules::ingest::KnownFile successor);
 
 /// Marks as missing those of these deleted files that no node has. Deleting one does that too, but needs all
 /// nodes online, and a restart ends its retries.

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "core/blocking.hpp"
-#include "core/ingest/text.hpp"
 #include "core/log.hpp"
+#include "rules/ingest/text.hpp"
 #include "services/folders/coverage.hpp"
 
 namespace kadenza::services::folders {
@@ -24,7 +24,7 @@ core::Task<core::Result<bool>> queue_unreferenced_files(FolderState& folder) {
   if (directories.empty()) co_return true;
   // Not through the folder's own list, which an unchanged folder need not have in memory.
   std::map<std::string, core::FileIdentity> unreferenced;
-  file_lists::FileVisitor note = [&](const std::string& path, const core::ingest::KnownFile& known) {
+  file_lists::FileVisitor note = [&](const std::string& path, const rules::ingest::KnownFile& known) {
     unreferenced.erase(path);
     if (!known.deleted && !known.songs.empty() && !is_cue_image(known) &&
         !context.in_place.is_referenced(known.songs.front().file))
@@ -35,7 +35,7 @@ core::Task<core::Result<bool>> queue_unreferenced_files(FolderState& folder) {
   if (unreferenced.empty()) co_return complete;
   auto read = [&]() -> core::Result<std::vector<SeenFile>> {
     std::set<std::string> parents;
-    for (const auto& entry : unreferenced) parents.emplace(core::ingest::folder_of(entry.first));
+    for (const auto& entry : unreferenced) parents.emplace(rules::ingest::folder_of(entry.first));
     std::vector<SeenFile> found;
     for (const std::string& parent : parents) {
       auto files = folder.cache.files_in(parent);

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "core/blocking.hpp"
-#include "core/ingest/name_rules.hpp"
-#include "core/ingest/text.hpp"
+#include "rules/ingest/name_rules.hpp"
+#include "rules/ingest/text.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
@@ -19,7 +19,7 @@ namespace {
 using core::Errc;
 using core::Result;
 using core::Task;
-using core::ingest::KnownFile;
+using rules::ingest::KnownFile;
 
 /// Notes in the list that a file cannot be backed up, so that a restore can name it. An earlier version
 /// stays.
@@ -36,8 +36,8 @@ void list_gap(ScanProgress& scan, const SeenFile& file, KnownFile::Gap gap) {
 }
 
 /// A file that is not `wanted` is only checked for damage.
-Task<Result<std::optional<core::ingest::Damage>>> list_plain_file(ScanProgress& scan, SeenFile file,
-                                                                  bool wanted) {
+Task<Result<std::optional<rules::ingest::Damage>>> list_plain_file(ScanProgress& scan, SeenFile file,
+                                                                   bool wanted) {
   FolderState& folder = scan.folder;
   KADENZA_CO_TRY(const auto slot, co_await scan.start_reading(file));
   KADENZA_CO_TRY(auto checked, co_await scan.damage.open(folder, file, core::owner_key(scan.owner)));
@@ -81,7 +81,7 @@ Task<Result<std::vector<SeenFile>>> plain_candidates(ScanProgress& scan, const M
       } else if (!is_song_path(path)) {
         scan.record(file.seen, {Errc::kUnsupportedMedia,
                                 core::message("folder_format_unsupported", "the format {} is not supported",
-                                              display_path(core::ingest::lower_extension(path)))});
+                                              display_path(rules::ingest::lower_extension(path)))});
       }
     }
   }
@@ -92,7 +92,7 @@ Task<Result<std::vector<SeenFile>>> plain_candidates(ScanProgress& scan, const M
   for (SeenFile& file : left_out) {
     if (!changed.contains(file.path) && !scan.walk.is_gone(file.path) &&
         !is_within(file.path, scan.walk.unreachable) &&
-        is_backed_up(scan.folder.settings, file, music.contains(core::ingest::folder_of(file.path))))
+        is_backed_up(scan.folder.settings, file, music.contains(rules::ingest::folder_of(file.path))))
       files.push_back(std::move(file));
   }
   co_return files;
@@ -101,7 +101,7 @@ Task<Result<std::vector<SeenFile>>> plain_candidates(ScanProgress& scan, const M
 void list_empty_directories(ScanProgress& scan, const MusicDirectories& music) {
   const FolderSettings& settings = scan.folder.settings;
   for (const std::string& directory : scan.walk.empty_directories) {
-    const auto parent = core::ingest::folder_of(directory);
+    const auto parent = rules::ingest::folder_of(directory);
     if (settings.companions && (settings.all_files || parent.empty() || music.contains(parent)))
       scan.folder.list.put(directory + '/', {}, scan.time);
   }
@@ -128,8 +128,8 @@ Task<Result<std::vector<SeenFile>>> list_plain_files(ScanProgress& scan) {
     const auto* known = folder.list->known().find(file.path);
     const bool is_listed = known != nullptr && !known->deleted;
     const bool wanted =
-        is_backed_up(folder.settings, file, music.contains(core::ingest::folder_of(file.path)));
-    Result<std::optional<core::ingest::Damage>> damage;
+        is_backed_up(folder.settings, file, music.contains(rules::ingest::folder_of(file.path)));
+    Result<std::optional<rules::ingest::Damage>> damage;
     if (wanted || is_listed) damage = co_await list_plain_file(scan, file, wanted);
     if (damage && !*damage) {
       scan.results.files.push_back(std::move(file));

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "core/blocking.hpp"
-#include "core/ingest/text.hpp"
 #include "core/song_editor.hpp"
+#include "rules/ingest/text.hpp"
 #include "services/folders/album_import.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/folder_playlists.hpp"
@@ -217,7 +217,7 @@ Task<Result<void>> queue_rereads(FolderState& folder, PathSet& scope) {
   ScanCache::Changes changes;
   for (const std::string& path : std::exchange(folder.reread, {})) {
     if (is_displaced(path) || path.ends_with('/')) continue;
-    scope.emplace(core::ingest::folder_of(path));
+    scope.emplace(rules::ingest::folder_of(path));
     changes.files.push_back({path,
                              {},
                              SeenFile::Result::kRetry,
@@ -229,7 +229,7 @@ Task<Result<void>> queue_rereads(FolderState& folder, PathSet& scope) {
     // The walk would never clear a file of a directory that it does not know.
     KADENZA_TRY(const auto directories, folder.cache.directories());
     for (const SeenFile& file : changes.files) {
-      const std::string directory(core::ingest::folder_of(file.path));
+      const std::string directory(rules::ingest::folder_of(file.path));
       if (!directory.empty() && !directories.contains(directory)) changes.directories[directory] = false;
     }
     return folder.cache.apply(changes);

@@ -8,7 +8,7 @@
 #include <SQLiteCpp/Exception.h>
 #include <SQLiteCpp/Transaction.h>
 
-#include "core/ingest/text.hpp"
+#include "rules/ingest/text.hpp"
 #include "services/catalogue/connection.hpp"
 
 namespace kadenza::services::folders {
@@ -173,11 +173,12 @@ core::Result<void> ScanCache::apply(const Changes& changes) {
       Query(connection, "DELETE FROM files WHERE directory = ?1", path).run();
     }
     for (const std::string& path : changes.gone_files) {
-      const std::string directory(core::ingest::folder_of(path)), name(core::ingest::name_of(path));
+      const std::string directory(rules::ingest::folder_of(path)), name(rules::ingest::name_of(path));
       Query(connection, "DELETE FROM files WHERE directory = ?1 AND name = ?2", directory, name).run();
     }
     for (const SeenFile& file : changes.files) {
-      const std::string directory(core::ingest::folder_of(file.path)), name(core::ingest::name_of(file.path));
+      const std::string directory(rules::ingest::folder_of(file.path)),
+          name(rules::ingest::name_of(file.path));
       const std::string reason = file.reason.empty() ? std::string() : core::pack(file.reason);
       Query(connection, "REPLACE INTO files VALUES (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)", directory, name,
             file.stamp.size, file.stamp.modified_ns, file.stamp.changed_ns,

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "core/error.hpp"
-#include "core/ingest/known_files.hpp"
+#include "rules/ingest/known_files.hpp"
 
 namespace kadenza::services::catalogue {
 class Connection;
@@ -33,7 +33,7 @@ struct SeenFile {
   };
 
   std::string path;  ///< relative to the folder; any bytes
-  core::ingest::FileStamp stamp = {};
+  rules::ingest::FileStamp stamp = {};
   Result result = Result::kOther;
   std::uint64_t plan = 0;  ///< of a song: a hash of what its neighbours contributed, such as the cover
   core::Message reason = {};

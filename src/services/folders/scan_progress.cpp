@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "core/blocking.hpp"
-#include "core/ingest/text.hpp"
+#include "rules/ingest/text.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
@@ -18,7 +18,7 @@ namespace {
 using core::Errc;
 using core::Result;
 using core::Task;
-using core::ingest::KnownFile;
+using rules::ingest::KnownFile;
 
 /// A file that is open for writing, such as a finished torrent, is read when it has been unchanged this long.
 constexpr auto kOpenFileTimeout = std::chrono::minutes(10);
@@ -68,7 +68,7 @@ void ScanProgress::record(SeenFile file, const core::Error& error) {
 
 void ScanProgress::record_unsettled(SeenFile file) {
   ++folder.counts.unsettled;
-  unsettled.emplace(core::ingest::folder_of(file.path));
+  unsettled.emplace(rules::ingest::folder_of(file.path));
   file.result = SeenFile::Result::kRetry;
   file.reason = core::message("folder_file_unsettled", "it is being written");
   results.files.push_back(std::move(file));

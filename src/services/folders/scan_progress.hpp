@@ -46,7 +46,7 @@ struct ScanProgress {
   void record_unsettled(SeenFile file);
 
   /// Puts `successor` in the place of what the list has at `path`, which goes to the trash.
-  core::Task<core::Result<void>> retire(std::string path, core::ingest::KnownFile successor);
+  core::Task<core::Result<void>> retire(std::string path, rules::ingest::KnownFile successor);
   /// What the list has at `path` is no longer there. It stays restorable until it is pruned.
   core::Task<core::Result<void>> mark_deleted(std::string path);
   /// Makes the results so far durable.

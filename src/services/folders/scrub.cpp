@@ -14,7 +14,7 @@ namespace kadenza::services::folders {
 
 using core::Result;
 using core::Task;
-using core::ingest::KnownFile;
+using rules::ingest::KnownFile;
 
 Task<Result<std::vector<std::string>>> scrub_folder(FolderState& folder, std::chrono::milliseconds period) {
   constexpr std::int64_t kSlices = 64, kSlicesAtOnce = 8;

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/ingest/text.hpp"
+#include "rules/ingest/text.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/held_files.hpp"
@@ -19,7 +19,7 @@ namespace {
 
 using core::Result;
 using core::Task;
-using core::ingest::KnownFile;
+using rules::ingest::KnownFile;
 
 constexpr std::uint32_t kQuickChangesMax = 10;
 constexpr auto kRestlessPeriod = std::chrono::days(1);
@@ -104,7 +104,7 @@ Task<Result<void>> withhold_erased_files(ScanProgress& scan) {
       const std::string& path = file.seen.path;
       if (!file.changed || folder.list->known().find(path) != nullptr) continue;
       const auto was = std::ranges::find_if(folder.settings.erased, [&path](const std::string& erased) {
-        return ('/' + path + '/').contains('/' + std::string(core::ingest::name_of(erased)) + '/');
+        return ('/' + path + '/').contains('/' + std::string(rules::ingest::name_of(erased)) + '/');
       });
       if (was == folder.settings.erased.end()) continue;
       const auto hash = co_await hash_file(folder, path, file.seen.stamp);

@@ -15,7 +15,7 @@ namespace {
 
 using core::Result;
 using core::Task;
-using core::ingest::KnownFile;
+using rules::ingest::KnownFile;
 
 using Heirs = std::map<core::SongId, core::SongId>;
 
@@ -35,7 +35,7 @@ Task<Result<std::vector<core::PlaylistInfo>>> own_playlists(const Context& conte
 }
 
 /// The song of the newest present file that has the audio of `original` and came after it.
-std::optional<core::SongId> heir_of(const core::ingest::KnownFiles& known, const KnownFile& original) {
+std::optional<core::SongId> heir_of(const rules::ingest::KnownFiles& known, const KnownFile& original) {
   const auto is_present = [&known](const std::string& path) { return !known.find(path)->deleted; };
   if (is_cue_image(original) || std::ranges::any_of(known.paths_of(original.songs.front().song), is_present))
     return std::nullopt;

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "core/blocking.hpp"
-#include "core/ingest/text.hpp"
 #include "core/log.hpp"
+#include "rules/ingest/text.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/held_files.hpp"
@@ -24,7 +24,7 @@ namespace {
 
 using core::Result;
 using core::Task;
-using core::ingest::KnownFile;
+using rules::ingest::KnownFile;
 
 /// New audio files are strays if at least this many have gone for each.
 constexpr std::size_t kGonePerStray = 3;
@@ -64,7 +64,7 @@ Task<Result<void>> promote_other_rips(ScanProgress& scan, core::FileIdentity gon
   for (const std::string& path : known.paths_of(gone.song)) {
     const auto& other = *known.find(path);
     if (other.deleted) continue;
-    scan.unsettled.emplace(core::ingest::folder_of(path));
+    scan.unsettled.emplace(rules::ingest::folder_of(path));
     scan.results.files.push_back({path, other.stamp, SeenFile::Result::kRetry, 0,
                                   core::message("folder_file_queued", "it will be read again")});
   }

@@ -15,9 +15,9 @@
 #include <sys/stat.h>
 
 #include "core/file_system.hpp"
-#include "core/ingest/ignore_rules.hpp"
-#include "core/ingest/name_rules.hpp"
-#include "core/ingest/text.hpp"
+#include "rules/ingest/ignore_rules.hpp"
+#include "rules/ingest/name_rules.hpp"
+#include "rules/ingest/text.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/hung_paths.hpp"
@@ -25,12 +25,12 @@
 namespace kadenza::services::folders {
 namespace {
 
-using core::ingest::FileKind;
-using core::ingest::IgnoreRules;
+using rules::ingest::FileKind;
+using rules::ingest::IgnoreRules;
 
 constexpr std::size_t kWalkWarningsMax = 10;
 
-core::ingest::FileStamp stamp_from(const struct stat& status) {
+rules::ingest::FileStamp stamp_from(const struct stat& status) {
   const auto nanoseconds = [](const timespec& time) {
     return static_cast<std::uint64_t>(time.tv_sec) * 1'000'000'000U +
            static_cast<std::uint64_t>(time.tv_nsec);
@@ -54,7 +54,7 @@ class Walker {
     if (!responds("")) return core::fail(core::Errc::kUnavailable, not_responding(request_.root));
     walk_.scope = request_.scope;
     for (std::string_view above : request_.scope) {
-      while (!above.empty()) on_the_way_.emplace(above = core::ingest::folder_of(above));
+      while (!above.empty()) on_the_way_.emplace(above = rules::ingest::folder_of(above));
     }
     std::error_code unknown;
     real_root_ = std::filesystem::canonical(request_.root, unknown).string();
@@ -148,7 +148,7 @@ class Walker {
                                     const std::vector<Entry>& entries) {
     if (entries.empty()) return true;
     const auto may_be_music = [](const Entry& entry) {
-      return entry.type != DT_REG || core::ingest::file_kind(entry.name) == FileKind::kAudio;
+      return entry.type != DT_REG || rules::ingest::file_kind(entry.name) == FileKind::kAudio;
     };
     if (directory.linked ? std::ranges::any_of(entries, may_be_music) : device != directory.parent_device)
       return false;
@@ -250,10 +250,10 @@ class Walker {
   /// An ignore file that cannot be read must not publish what it hides.
   core::Result<IgnoreRules> rules_in(const Directory& directory, const std::vector<Entry>& entries) const {
     IgnoreRules rules = directory.rules;
-    for (const std::string_view name : core::ingest::kIgnoreFileNames) {
+    for (const std::string_view name : rules::ingest::kIgnoreFileNames) {
       if (!std::ranges::binary_search(entries, name, std::less<>(), &Entry::name)) continue;
       KADENZA_TRY(const auto text, read_whole_file(absolute(directory.path) + '/' + std::string(name),
-                                                   core::ingest::kIgnoreFileBytesMax, {}));
+                                                   rules::ingest::kIgnoreFileBytesMax, {}));
       rules = rules.with_file(directory.path, text);
     }
     return rules;
@@ -280,8 +280,8 @@ class Walker {
     if (linked) readable = ::fstatat(descriptor, entry.name.c_str(), &status, 0) == 0;
     const int error = errno;
     const bool is_directory = readable && S_ISDIR(status.st_mode);
-    const auto kind = core::ingest::file_kind(entry.name);
-    const bool hidden = is_directory ? core::ingest::is_hidden_folder(entry.name)
+    const auto kind = rules::ingest::file_kind(entry.name);
+    const bool hidden = is_directory ? rules::ingest::is_hidden_folder(entry.name)
                                      : kind == FileKind::kHidden || kind == FileKind::kMetadata;
     if ((hidden && (!request_.hidden || !readable)) || stays_on_host(path, is_directory)) return;
     const bool is_rule = !is_directory && is_ignore_file(entry.name);
@@ -344,7 +344,7 @@ class Walker {
   PathSet on_the_way_;  ///< directories above the scope
   std::vector<Directory> pending_;
   std::set<std::string> entered_;  ///< real paths outside the folder
-  std::vector<std::tuple<dev_t, ino_t, core::ingest::FileStamp, std::string>> ancestors_;
+  std::vector<std::tuple<dev_t, ino_t, rules::ingest::FileStamp, std::string>> ancestors_;
   std::map<dev_t, core::FileSystem> file_systems_;
 };
 
@@ -352,7 +352,7 @@ class Walker {
 
 bool is_within(std::string_view path, const PathSet& directories) {
   if (directories.empty()) return false;
-  for (; !path.empty(); path = core::ingest::folder_of(path)) {
+  for (; !path.empty(); path = rules::ingest::folder_of(path)) {
     if (directories.contains(path)) return true;
   }
   return directories.contains("");
@@ -363,7 +363,7 @@ bool is_below(std::string_view path, std::string_view directory) {
          (path.size() == directory.size() || directory.ends_with('/') || path[directory.size()] == '/');
 }
 
-std::optional<core::ingest::FileStamp> stamp_of(const std::string& absolute_path) {
+std::optional<rules::ingest::FileStamp> stamp_of(const std::string& absolute_path) {
   struct stat status {};
   if (::stat(absolute_path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return std::nullopt;
   return stamp_from(status);
@@ -371,7 +371,7 @@ std::optional<core::ingest::FileStamp> stamp_of(const std::string& absolute_path
 
 bool Walk::is_gone(std::string_view file) const {
   if (is_within(file, unreachable)) return false;
-  const auto directory = core::ingest::folder_of(file);
+  const auto directory = rules::ingest::folder_of(file);
   if (!visited.contains(directory)) return is_within(directory, scope);
   if (file.ends_with('/')) return !empty_directories.contains(directory);
   const auto listing = changed.find(directory);

@@ -23,7 +23,7 @@ using PathSet = std::set<std::string, std::less<>>;
 bool is_within(std::string_view path, const PathSet& directories);
 
 /// None unless it is a regular file, perhaps through a link. Blocking.
-std::optional<core::ingest::FileStamp> stamp_of(const std::string& absolute_path);
+std::optional<rules::ingest::FileStamp> stamp_of(const std::string& absolute_path);
 
 /// Whether `path` is `directory` or lies in it. Both are absolute.
 bool is_below(std::string_view path, std::string_view directory);

@@ -187,7 +187,7 @@ Result<std::unique_ptr<LocalLibrary>> LocalLibrary::open(Options options) {
 LocalLibrary::LocalLibrary(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}
 LocalLibrary::~LocalLibrary() = default;
 
-core::ingest::MediaReader& LocalLibrary::ingest() {
+rules::ingest::MediaReader& LocalLibrary::ingest() {
   return parts_->ingest;
 }
 

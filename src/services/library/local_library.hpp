@@ -9,8 +9,8 @@
 
 #include <boost/asio/any_io_executor.hpp>
 
-#include "core/ingest/media_reader.hpp"
 #include "core/music_library.hpp"
+#include "rules/ingest/media_reader.hpp"
 
 namespace kadenza::services::documents {
 class DocumentStore;
@@ -85,7 +85,7 @@ class LocalLibrary final : public core::MusicLibrary {
   /// Library folders on a standalone node. Lives as long as the library.
   InPlaceSongs& in_place();
   /// For folder uploads. Lives as long as the library.
-  core::ingest::MediaReader& ingest();
+  rules::ingest::MediaReader& ingest();
 
   /// The catalogue as other nodes exchange it with this one. It may have rows of songs that are held
   /// elsewhere: open(), cover() and derived_facts() answer kNotFound for those.

@@ -4,8 +4,8 @@
 #include <fmt/format.h>
 
 #include "core/blocking.hpp"
-#include "core/ingest/tag_rules.hpp"
 #include "core/sha256.hpp"
+#include "rules/ingest/tag_rules.hpp"
 #include "services/media/interpret.hpp"
 
 namespace kadenza::services::library {
@@ -119,7 +119,7 @@ Result<ExaminedSong> examined_song(media::Probe probed, core::TagOverrides overr
   examined.lyrics = std::move(overrides.lyrics ? overrides.lyrics : probed.lyrics);
   if (examined.lyrics && examined.lyrics->empty()) examined.lyrics.reset();
   examined.warnings = std::move(probed.warnings);
-  if (auto warning = core::ingest::placeholder_warning(song.tags))
+  if (auto warning = rules::ingest::placeholder_warning(song.tags))
     examined.warnings.push_back(std::move(*warning));
   if (examined.cover) song.cover = core::sha256(examined.cover->bytes);
   song.audio = info.digest;

@@ -7,4 +7,4 @@ kadenza_library(kadenza_services_listeners
     playlists.cpp radio.cpp recommendations.cpp resume.cpp shares.cpp song_table.cpp
     deleted_playlists.cpp entry_authors.cpp playlist_removals.cpp similarity.cpp
     import_journal.cpp smart_playlists.cpp smart_selection.cpp song_columns.cpp
-  LINK kadenza_services_document kadenza_proto_listeners kadenza_core kadenza_core_ingest kadenza_core_smart fmt)
+  LINK kadenza_services_document kadenza_proto_listeners kadenza_core kadenza_rules_ingest kadenza_rules_smart fmt)

@@ -20,7 +20,7 @@ namespace {
 
 using core::Result;
 using core::Task;
-using core::importing::Journal;
+using rules::importing::Journal;
 
 std::string journal_field(Journal::Key key) {
   std::string field(sizeof key, '\0');

@@ -8,7 +8,7 @@
 
 #include <fmt/format.h>
 
-#include "core/ingest/playlist_mark.hpp"
+#include "rules/ingest/playlist_mark.hpp"
 #include "services/listeners/entry_authors.hpp"
 #include "services/listeners/fields.hpp"
 
@@ -243,7 +243,7 @@ core::PlaylistInfo playlist_info(const core::PlaylistId& id, const v1::PlaylistS
   info.owned = info.owner == who.user && summary.owner().account_id() == who.account_id;
   if (info.owned) info.owner = who.login();
   // Those of release 0.5 have a path on the owner's machine.
-  if (!info.owned && core::ingest::PlaylistMark::parse(info.comment)) info.comment.clear();
+  if (!info.owned && rules::ingest::PlaylistMark::parse(info.comment)) info.comment.clear();
   info.smart = summary.smart();
   info.editable = !info.smart && (info.owned || info.visibility == kCollaborative);
   info.song_count = summary.song_count();

@@ -6,7 +6,7 @@
 
 #include "core/features.hpp"
 #include "core/identity.hpp"
-#include "core/smart/nsp.hpp"
+#include "rules/smart/nsp.hpp"
 #include "services/crdt/codec.hpp"
 #include "services/documents/edit.hpp"
 #include "services/listeners/deleted_playlists.hpp"
@@ -95,12 +95,12 @@ bool publishes(const PlaylistEdit& edit) {
 Result<void> prepare_smart_edit(PlaylistEdit& edit, core::FeatureLevel level) {
   if (edit.visibility == Visibility::kCollaborative) edit.visibility = Visibility::kShared;
   if (!edit.rules) return {};
-  KADENZA_TRY(edit.rules, core::smart::canonical_rules(*edit.rules));
+  KADENZA_TRY(edit.rules, rules::smart::canonical_rules(*edit.rules));
   if (level >= core::kHolds) return {};
   constexpr std::size_t kOlderRulesMax = 300;
-  KADENZA_TRY(const auto file, core::smart::parse_nsp(*edit.rules));
+  KADENZA_TRY(const auto file, rules::smart::parse_nsp(*edit.rules));
   std::size_t count = 0;
-  file.rules.root.visit([&count](const core::smart::Rule& rule) { count += rule.rules.size(); });
+  file.rules.root.visit([&count](const rules::smart::Rule& rule) { count += rule.rules.size(); });
   if (count > kOlderRulesMax) {
     return core::fail(
         core::Errc::kTooLarge,
@@ -306,7 +306,7 @@ Task<Result<core::Playlist>> StoredListeners::playlist(Principal who, PlaylistId
 Task<Result<core::Playlist>> StoredListeners::preview_playlist(Principal who, std::string rules,
                                                                std::size_t limit, Deadline deadline) {
   core::Playlist playlist;
-  KADENZA_CO_TRY(playlist.rules, core::smart::canonical_rules(rules));
+  KADENZA_CO_TRY(playlist.rules, rules::smart::canonical_rules(rules));
   SmartPlaylists::Request request{std::move(who), std::nullopt, playlist.rules, true};
   KADENZA_CO_TRY(auto chosen, co_await smart_.evaluate(std::move(request), deadline));
   auto& selection = chosen.selection;

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "core/blocking.hpp"
-#include "core/smart/nsp.hpp"
+#include "rules/smart/nsp.hpp"
 #include "services/listeners/deleted_playlists.hpp"
 #include "services/listeners/playlist_document.hpp"
 
@@ -16,12 +16,12 @@ using core::Task;
 
 constexpr std::size_t kSongChangesPerRead = 2'000;
 
-bool needs_annotations(const core::smart::Rules& rules) {
-  const auto needs = [](const core::smart::Field* field) {
+bool needs_annotations(const rules::smart::Rules& rules) {
+  const auto needs = [](const rules::smart::Field* field) {
     return field != nullptr && field->is_annotation();
   };
-  bool any = std::ranges::any_of(rules.sort, needs, &core::smart::SortKey::field);
-  rules.root.visit([&](const core::smart::Rule& rule) { any |= needs(rule.field); });
+  bool any = std::ranges::any_of(rules.sort, needs, &rules::smart::SortKey::field);
+  rules.root.visit([&](const rules::smart::Rule& rule) { any |= needs(rule.field); });
   return any;
 }
 
@@ -37,7 +37,7 @@ std::unexpected<core::Error> too_many_references() {
       core::Errc::kTooLarge,
       core::message("smart_references_too_many",
                     "A smart playlist may depend on {} playlists, {} levels deep. Refer to fewer.",
-                    core::smart::kPlaylistReferencesMax, core::smart::kPlaylistDepthMax));
+                    rules::smart::kPlaylistReferencesMax, rules::smart::kPlaylistDepthMax));
 }
 
 }  // namespace
@@ -56,13 +56,13 @@ Task<Result<SmartPlaylists::Evaluation>> SmartPlaylists::evaluate(Request reques
 }
 
 Task<Result<SmartSelection>> SmartPlaylists::select(core::Principal owner, std::string json, Walk& walk) {
-  KADENZA_CO_TRY(const auto file, core::smart::parse_nsp(json));
+  KADENZA_CO_TRY(const auto file, rules::smart::parse_nsp(json));
   SmartInput input;
   input.owner = owner.key();
   input.now = walk.now;
   input.as_set = walk.path.size() > 1;
-  file.rules.root.visit([&input](const core::smart::Rule& rule) {
-    if (rule.op == core::smart::Operator::kInPlaylist || rule.op == core::smart::Operator::kNotInPlaylist)
+  file.rules.root.visit([&input](const rules::smart::Rule& rule) {
+    if (rule.op == rules::smart::Operator::kInPlaylist || rule.op == rules::smart::Operator::kNotInPlaylist)
       input.playlists.try_emplace(rule.playlist);
   });
   for (auto& referenced : input.playlists) {
@@ -80,8 +80,8 @@ Task<Result<SmartSelection>> SmartPlaylists::select(core::Principal owner, std::
 Task<Result<std::vector<core::SongId>>> SmartPlaylists::referenced_songs(core::Principal reader,
                                                                          core::PlaylistId id, Walk& walk) {
   const bool cyclic = std::ranges::find(walk.path, std::optional(id)) != walk.path.end();
-  if (cyclic || walk.path.size() > core::smart::kPlaylistDepthMax ||
-      ++walk.references > core::smart::kPlaylistReferencesMax) {
+  if (cyclic || walk.path.size() > rules::smart::kPlaylistDepthMax ||
+      ++walk.references > rules::smart::kPlaylistReferencesMax) {
     if (walk.strict) co_return cyclic ? reference_cycle() : too_many_references();
     co_return std::vector<core::SongId>();
   }
@@ -104,7 +104,7 @@ Task<Result<std::vector<core::SongId>>> SmartPlaylists::referenced_songs(core::P
   co_return std::move(selection.songs);
 }
 
-Task<Result<SmartSelection>> SmartPlaylists::run(const core::smart::Rules& rules, const SmartInput& input,
+Task<Result<SmartSelection>> SmartPlaylists::run(const rules::smart::Rules& rules, const SmartInput& input,
                                                  core::Deadline deadline) {
   const auto turn = co_await turn_.acquire(deadline - clock_.now());
   if (!turn) {

@@ -64,7 +64,7 @@ class SmartPlaylists {
   Async<SmartSelection> select(core::Principal owner, std::string json, Walk& walk);
   /// Empty if `reader` may not read it.
   Async<std::vector<core::SongId>> referenced_songs(core::Principal reader, core::PlaylistId id, Walk& walk);
-  Async<SmartSelection> run(const core::smart::Rules& rules, const SmartInput& input,
+  Async<SmartSelection> run(const rules::smart::Rules& rules, const SmartInput& input,
                             core::Deadline deadline);
   core::Task<void> compute(const std::function<void()>& work);
 

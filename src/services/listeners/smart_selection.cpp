@@ -16,12 +16,12 @@
 #include <fmt/format.h>
 
 #include "core/sha256.hpp"
-#include "core/smart/nsp.hpp"
+#include "rules/smart/nsp.hpp"
 
 namespace kadenza::services::listeners {
 namespace {
 
-namespace smart = core::smart;
+namespace smart = rules::smart;
 using SmartField = smart::Field;
 /// Ascending.
 using Rows = std::vector<SongColumns::Row>;
@@ -345,7 +345,7 @@ class SongSelector {
 
 }  // namespace
 
-SmartSelection select_songs(const SongColumns& columns, const core::smart::Rules& rules,
+SmartSelection select_songs(const SongColumns& columns, const rules::smart::Rules& rules,
                             const SmartInput& input) {
   return SongSelector(columns, rules, input).select();
 }

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/listeners.hpp"
-#include "core/smart/rules.hpp"
+#include "rules/smart/rules.hpp"
 #include "services/listeners/song_columns.hpp"
 
 namespace kadenza::services::listeners {
@@ -33,7 +33,7 @@ struct SmartSelection {
 
 /// `columns` must be prepared for `rules`. Pure, and independent of the order of rows, so that all nodes
 /// agree: ties are broken by ids, and `now` counts only as a day or as a period of the refresh delay.
-SmartSelection select_songs(const SongColumns& columns, const core::smart::Rules& rules,
+SmartSelection select_songs(const SongColumns& columns, const rules::smart::Rules& rules,
                             const SmartInput& input);
 
 }  // namespace kadenza::services::listeners

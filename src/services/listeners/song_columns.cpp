@@ -54,13 +54,13 @@ bool SongColumns::add_column(const Field* field, bool for_sorting) {
   return (for_sorting && field->type == Field::Type::kText ? sort_keys_ : texts_).try_emplace(field).second;
 }
 
-void SongColumns::prepare(const core::smart::Rules& rules) {
+void SongColumns::prepare(const rules::smart::Rules& rules) {
   // The usual fields come with the first pass over the catalogue, so that few rules need another.
   for (const auto* name : {"title", "artist", "album", "genre", "addedbyme", "year", "dateadded", "duration"})
-    add_column(core::smart::find_field(name), false);
-  add_column(core::smart::find_field("title"), true);
+    add_column(rules::smart::find_field(name), false);
+  add_column(rules::smart::find_field("title"), true);
   bool added = false;
-  rules.root.visit([&](const core::smart::Rule& rule) { added |= add_column(rule.field, false); });
+  rules.root.visit([&](const rules::smart::Rule& rule) { added |= add_column(rule.field, false); });
   for (const auto& key : rules.sort) added |= add_column(key.field, true);
   if (added || rows_.size() > 2 * row_of_slot_.size() + kDeadRowsTolerated) clear_rows();
 }

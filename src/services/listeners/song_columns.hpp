@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/music_library.hpp"
-#include "core/smart/rules.hpp"
+#include "rules/smart/rules.hpp"
 
 namespace kadenza::services::listeners {
 
@@ -18,7 +18,7 @@ namespace kadenza::services::listeners {
 /// change feed: a changed song gets a new row, and its old one is marked dead. One owner.
 class SongColumns {
  public:
-  using Field = core::smart::Field;
+  using Field = rules::smart::Field;
   using Row = std::uint32_t;
   static constexpr std::uint32_t kNoAlbum = UINT32_MAX;
 
@@ -52,7 +52,7 @@ class SongColumns {
   static std::string comparable(std::string_view text);
 
   /// Starts again from the beginning of the feed if `rules` need another column, or half the rows are dead.
-  void prepare(const core::smart::Rules& rules);
+  void prepare(const rules::smart::Rules& rules);
   void apply(const core::SongChanges& changes);
   std::uint64_t last_change() const { return last_change_; }
 

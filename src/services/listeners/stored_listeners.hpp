@@ -11,12 +11,12 @@
 #include <boost/asio/any_io_executor.hpp>
 
 #include "core/feature_level.hpp"
-#include "core/importing/journal.hpp"
 #include "core/listeners.hpp"
 #include "core/lru_cache.hpp"
 #include "core/music_library.hpp"
 #include "core/random.hpp"
 #include "core/semaphore.hpp"
+#include "rules/importing/journal.hpp"
 #include "services/listeners/annotation_cache.hpp"
 #include "services/listeners/last_known_store.hpp"
 #include "services/listeners/play_writer.hpp"
@@ -27,7 +27,7 @@ namespace kadenza::services::listeners {
 
 /// Personal data on a document store (docs/reference/formats/personal-data.md). Each subject is implemented
 /// in its own file. It runs on its callers' strands and has no background work.
-class StoredListeners final : public core::Listeners, public core::importing::Journal {
+class StoredListeners final : public core::Listeners, public rules::importing::Journal {
  public:
   template <class T = void>
   using Async = core::Task<core::Result<T>>;

@@ -5,6 +5,6 @@ kadenza_library(kadenza_services_media_messages
 
 kadenza_library(kadenza_services_media
   SOURCES early_probe.cpp ingest_flac.cpp ingest_media.cpp interpret.cpp job_reply.cpp media_process.cpp media_service.cpp reference_file.cpp
-  LINK kadenza_services_media_messages kadenza_core_ingest kadenza_core fmt)
+  LINK kadenza_services_media_messages kadenza_rules_ingest kadenza_core fmt)
 
 add_subdirectory(worker)

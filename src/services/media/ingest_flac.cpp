@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 
 #include "core/features.hpp"
-#include "core/ingest/text.hpp"
 #include "core/tag_fields.hpp"
+#include "rules/ingest/text.hpp"
 
 namespace kadenza::services::media {
 namespace {
@@ -36,7 +36,7 @@ std::vector<std::string> vorbis_comments(const core::Tags& tags) {
     if (field.level < core::kLibraryFolders || field.file_keys.empty()) continue;
     const auto key = field.file_keys.substr(0, field.file_keys.find('|'));
     const auto values = field.get(tags);
-    for (std::string_view rest = values; !rest.empty();) add(key, core::ingest::take_line(rest));
+    for (std::string_view rest = values; !rest.empty();) add(key, rules::ingest::take_line(rest));
   }
   return comments;
 }

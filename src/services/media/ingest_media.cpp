@@ -30,7 +30,7 @@ std::unexpected<core::Error> temporary_file_error() {
 
 }  // namespace
 
-class IngestMedia::Receiver final : public core::ingest::ImageUpload {
+class IngestMedia::Receiver final : public rules::ingest::ImageUpload {
  public:
   Receiver(IngestMedia& owner, File file, std::string uploader)
       : owner_(owner), file_(std::move(file)), uploader_(std::move(uploader)) {}
@@ -53,9 +53,9 @@ class IngestMedia::Receiver final : public core::ingest::ImageUpload {
   core::Sha256 hash_;
 };
 
-core::Task<core::Result<core::ingest::Inspection>> IngestMedia::inspect(core::ingest::Excerpts excerpts,
-                                                                        std::string uploader,
-                                                                        core::Deadline deadline) {
+core::Task<core::Result<rules::ingest::Inspection>> IngestMedia::inspect(rules::ingest::Excerpts excerpts,
+                                                                         std::string uploader,
+                                                                         core::Deadline deadline) {
   drop_expired();
   return media_.inspect(std::move(excerpts), std::move(uploader), deadline);
 }
@@ -84,7 +84,7 @@ core::Task<core::Result<void>> IngestMedia::append(int file, std::span<const std
   co_return co_await core::run_on(blocking_, std::move(write));
 }
 
-core::Task<core::Result<std::unique_ptr<core::ingest::ImageUpload>>> IngestMedia::receive_image(
+core::Task<core::Result<std::unique_ptr<rules::ingest::ImageUpload>>> IngestMedia::receive_image(
     std::string uploader) {
   KADENZA_CO_TRY(auto file, co_await temporary_file());
   co_return std::make_unique<Receiver>(*this, std::move(file), std::move(uploader));
@@ -107,7 +107,7 @@ core::Task<core::Result<void>> IngestMedia::copy(int file, std::uint64_t size, c
 }
 
 core::Task<core::Result<std::uint64_t>> IngestMedia::cut(std::string image, std::string uploader,
-                                                         core::ingest::CueTrack track, core::Upload& upload,
+                                                         rules::ingest::CueTrack track, core::Upload& upload,
                                                          core::Deadline deadline) {
   const File source = find(image, uploader);
   if (!source)

@@ -10,8 +10,8 @@
 
 #include <boost/asio/any_io_executor.hpp>
 
-#include "core/ingest/media_reader.hpp"
 #include "core/unique_fd.hpp"
+#include "rules/ingest/media_reader.hpp"
 #include "services/media/media_service.hpp"
 
 namespace kadenza::services::media {
@@ -19,7 +19,7 @@ namespace kadenza::services::media {
 /// Keeps album images in unlinked files of `folder`, so a crash leaves none behind. The least recently used
 /// image makes room for a new one, and one that was unused for an hour goes with the next call. The service
 /// and the clock must outlive it.
-class IngestMedia final : public core::ingest::MediaReader {
+class IngestMedia final : public rules::ingest::MediaReader {
  public:
   IngestMedia(MediaService& media, const core::Clock& clock, boost::asio::any_io_executor blocking,
               std::filesystem::path folder, std::function<bool(const core::Digest&)> has_blob)
@@ -29,17 +29,17 @@ class IngestMedia final : public core::ingest::MediaReader {
         folder_(std::move(folder)),
         has_blob_(std::move(has_blob)) {}
 
-  core::Task<core::Result<core::ingest::Inspection>> inspect(core::ingest::Excerpts excerpts,
-                                                             std::string uploader,
-                                                             core::Deadline deadline) override;
+  core::Task<core::Result<rules::ingest::Inspection>> inspect(rules::ingest::Excerpts excerpts,
+                                                              std::string uploader,
+                                                              core::Deadline deadline) override;
   core::Task<core::Result<core::Image>> prepare_cover(std::vector<std::uint8_t> picture, std::string uploader,
                                                       core::Deadline deadline) override {
     return media_.prepare_cover(std::move(picture), std::move(uploader), deadline);
   }
-  core::Task<core::Result<std::unique_ptr<core::ingest::ImageUpload>>> receive_image(
+  core::Task<core::Result<std::unique_ptr<rules::ingest::ImageUpload>>> receive_image(
       std::string uploader) override;
   core::Task<core::Result<std::uint64_t>> cut(std::string image, std::string uploader,
-                                              core::ingest::CueTrack track, core::Upload& upload,
+                                              rules::ingest::CueTrack track, core::Upload& upload,
                                               core::Deadline deadline) override;
   void release_image(const std::string& image, const std::string& uploader) override;
   core::Task<std::vector<bool>> stores(std::vector<core::Digest> files) override;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "services/media/interpret.hpp"
 
-#include "core/ingest/tag_rules.hpp"
 #include "core/lyrics.hpp"
+#include "rules/ingest/tag_rules.hpp"
 
 namespace kadenza::services::media {
 
 void interpret(Probe& probe, std::string encoding) {
-  namespace ingest = core::ingest;
+  namespace ingest = rules::ingest;
   if (encoding.empty()) {
     auto texts = ingest::legacy_texts(probe.tags);
     if (probe.legacy_text && texts.empty()) texts = ingest::legacy_lines(probe.lyrics.value_or(""));

@@ -113,7 +113,7 @@ class MediaService::Impl {
     co_return core::fail(Errc::kUnavailable, "the media process exited without responding; check its log");
   }
 
-  core::Task<core::Result<Bytes>> cut(int file, core::ingest::CueRange range, Sink sink,
+  core::Task<core::Result<Bytes>> cut(int file, rules::ingest::CueRange range, Sink sink,
                                       core::Deadline deadline) {
     const auto slot = co_await cuts_.acquire(time_left(deadline));
     if (!slot) co_return std::unexpected(queue_error(slot.error().code));
@@ -262,9 +262,9 @@ core::Task<core::Result<core::Image>> MediaService::resize(std::vector<std::uint
   co_return co_await impl_->judged(std::move(resized), JobKind::kProbe, deadline);
 }
 
-core::Task<core::Result<core::ingest::Inspection>> MediaService::inspect(core::ingest::Excerpts excerpts,
-                                                                         std::string uploader,
-                                                                         core::Deadline deadline) {
+core::Task<core::Result<rules::ingest::Inspection>> MediaService::inspect(rules::ingest::Excerpts excerpts,
+                                                                          std::string uploader,
+                                                                          core::Deadline deadline) {
   KADENZA_CO_TRY(const auto file, in_memory_file(encode_excerpts(std::exchange(excerpts, {}))));
   KADENZA_CO_TRY(const auto body,
                  co_await impl_->run(JobKind::kInspect, file.get(), std::move(uploader), 0, deadline));
@@ -282,7 +282,7 @@ core::Task<core::Result<core::Image>> MediaService::prepare_cover(std::vector<st
   co_return co_await impl_->judged(std::move(cover), JobKind::kProbe, deadline);
 }
 
-core::Task<core::Result<std::vector<std::uint8_t>>> MediaService::cut(int file, core::ingest::CueRange range,
+core::Task<core::Result<std::vector<std::uint8_t>>> MediaService::cut(int file, rules::ingest::CueRange range,
                                                                       Sink sink, core::Deadline deadline) {
   auto stream_info = co_await impl_->cut(file, range, std::move(sink), deadline);
   co_return co_await impl_->judged(std::move(stream_info), JobKind::kProbe, deadline);

@@ -14,11 +14,11 @@
 
 #include "core/clock.hpp"
 #include "core/error.hpp"
-#include "core/ingest/media_reader.hpp"
 #include "core/music_library.hpp"
 #include "core/song.hpp"
 #include "core/task.hpp"
 #include "core/unique_fd.hpp"
+#include "rules/ingest/media_reader.hpp"
 #include "services/media/transcode_messages.hpp"
 
 namespace kadenza::services::media {
@@ -98,8 +98,8 @@ class MediaService {
                                                core::Deadline deadline);
 
   /// Reads the tags from parts of a file, or says which part is missing.
-  core::Task<core::Result<core::ingest::Inspection>> inspect(core::ingest::Excerpts excerpts,
-                                                             std::string uploader, core::Deadline deadline);
+  core::Task<core::Result<rules::ingest::Inspection>> inspect(rules::ingest::Excerpts excerpts,
+                                                              std::string uploader, core::Deadline deadline);
 
   /// A picture as a cover that can be stored: unchanged, or scaled down. kTooLarge if it has too many pixels.
   core::Task<core::Result<core::Image>> prepare_cover(std::vector<std::uint8_t> picture, std::string uploader,
@@ -107,7 +107,7 @@ class MediaService {
 
   using Sink = std::function<core::Task<core::Result<void>>(std::span<const std::uint8_t>)>;
   /// Encodes a range of a lossless file as FLAC frames into `sink`, and returns their STREAMINFO block.
-  core::Task<core::Result<std::vector<std::uint8_t>>> cut(int file, core::ingest::CueRange range, Sink sink,
+  core::Task<core::Result<std::vector<std::uint8_t>>> cut(int file, rules::ingest::CueRange range, Sink sink,
                                                           core::Deadline deadline);
 
  private:

@@ -266,7 +266,7 @@ std::vector<std::uint8_t> encode_reply(const Probe& probe) {
   return out.take();
 }
 
-std::vector<std::uint8_t> encode_reply(const core::ingest::Inspection& inspection) {
+std::vector<std::uint8_t> encode_reply(const rules::ingest::Inspection& inspection) {
   Writer out;
   out.number(kSuccess);
   const auto missing = inspection.missing.value_or(core::ByteRange{});
@@ -288,7 +288,7 @@ std::vector<std::uint8_t> encode_reply(const CutPiece& piece) {
   return out.take();
 }
 
-std::vector<std::uint8_t> encode_excerpts(const core::ingest::Excerpts& excerpts) {
+std::vector<std::uint8_t> encode_excerpts(const rules::ingest::Excerpts& excerpts) {
   Writer out;
   out.number(excerpts.file_size);
   out.number(static_cast<std::uint8_t>(excerpts.parts.size()));
@@ -299,14 +299,14 @@ std::vector<std::uint8_t> encode_excerpts(const core::ingest::Excerpts& excerpts
   return out.take();
 }
 
-core::ingest::Excerpts decode_excerpts(std::span<const std::uint8_t> bytes) {
+rules::ingest::Excerpts decode_excerpts(std::span<const std::uint8_t> bytes) {
   Reader in(bytes);
-  core::ingest::Excerpts excerpts;
+  rules::ingest::Excerpts excerpts;
   excerpts.file_size = in.number<std::uint64_t>();
   excerpts.parts.resize(in.number<std::uint8_t>());
   for (auto& part : excerpts.parts) {
     part.offset = in.number<std::uint64_t>();
-    const auto content = in.blob(core::ingest::kExcerptBytesMax);
+    const auto content = in.blob(rules::ingest::kExcerptBytesMax);
     part.bytes.assign(content.begin(), content.end());
   }
   return excerpts;
@@ -350,9 +350,9 @@ core::Result<Probe> decode_probe(std::span<const std::uint8_t> body) {
   });
 }
 
-core::Result<core::ingest::Inspection> decode_inspection(std::span<const std::uint8_t> body) {
-  return decode<core::ingest::Inspection>(body, [](Reader& in) {
-    core::ingest::Inspection inspection;
+core::Result<rules::ingest::Inspection> decode_inspection(std::span<const std::uint8_t> body) {
+  return decode<rules::ingest::Inspection>(body, [](Reader& in) {
+    rules::ingest::Inspection inspection;
     const core::ByteRange missing{in.number<std::uint64_t>(), in.number<std::uint64_t>()};
     if (missing.length > 0) inspection.missing = missing;
     inspection.tags = read_tags(in);

@@ -43,7 +43,7 @@ struct Job {
   /// is more of it.
   bool arriving = false;
   std::uint64_t memory_bytes = 0;
-  core::ingest::CueRange range{};  ///< kCut
+  rules::ingest::CueRange range{};  ///< kCut
 };
 
 /// kCut has several replies: FLAC frames, and at last the STREAMINFO block.
@@ -73,19 +73,19 @@ std::vector<std::uint8_t> encode_failure(const core::Error& error);
 std::vector<std::uint8_t> encode_reply(const Probe& probe);
 std::vector<std::uint8_t> encode_reply(const core::DerivedFacts& facts);
 std::vector<std::uint8_t> encode_reply(const core::Image& image);
-std::vector<std::uint8_t> encode_reply(const core::ingest::Inspection& inspection);
+std::vector<std::uint8_t> encode_reply(const rules::ingest::Inspection& inspection);
 std::vector<std::uint8_t> encode_reply(const CutPiece& piece);
 
 /// The file of a kInspect job, written by the trusted side.
-std::vector<std::uint8_t> encode_excerpts(const core::ingest::Excerpts& excerpts);
-core::ingest::Excerpts decode_excerpts(std::span<const std::uint8_t> bytes);
+std::vector<std::uint8_t> encode_excerpts(const rules::ingest::Excerpts& excerpts);
+rules::ingest::Excerpts decode_excerpts(std::span<const std::uint8_t> bytes);
 
 /// The result that a body tells, or kDamagedMedia when it is malformed: a worker that writes nonsense has
 /// been led astray by its file.
 core::Result<Probe> decode_probe(std::span<const std::uint8_t> body);
 core::Result<core::DerivedFacts> decode_facts(std::span<const std::uint8_t> body);
 core::Result<core::Image> decode_image(std::span<const std::uint8_t> body);
-core::Result<core::ingest::Inspection> decode_inspection(std::span<const std::uint8_t> body);
+core::Result<rules::ingest::Inspection> decode_inspection(std::span<const std::uint8_t> body);
 core::Result<CutPiece> decode_cut_piece(std::span<const std::uint8_t> body);
 
 }  // namespace kadenza::services::media

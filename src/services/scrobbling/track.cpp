@@ -8,8 +8,8 @@
 #include <boost/json/serialize.hpp>
 #include <fmt/format.h>
 
-#include "core/ingest/text.hpp"
 #include "core/path_tags.hpp"
+#include "rules/ingest/text.hpp"
 #include "services/scrobbling/json.hpp"
 
 namespace kadenza::services::scrobbling {
@@ -38,8 +38,8 @@ std::vector<std::string> uuids_in(const std::string& text) {
 }
 
 std::string known_artist(const std::string& name) {
-  const auto lower = core::ingest::lower_ascii(name),
-             unknown = core::ingest::lower_ascii(core::kUnknownArtist);
+  const auto lower = rules::ingest::lower_ascii(name),
+             unknown = rules::ingest::lower_ascii(core::kUnknownArtist);
   return lower == unknown || lower == '[' + unknown + ']' || lower == "[unknown]" ? std::string()
                                                                                   : clipped(name);
 }

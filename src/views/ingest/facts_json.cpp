@@ -28,7 +28,7 @@ core::Tags read_tag_values(const boost::json::object& values) {
 /// A tag may be cut within a character or hold NUL, which neither JSON nor a query takes.
 std::string clean_fact(std::string text) {
   std::ranges::replace(text, '\0', ' ');
-  return core::ingest::is_utf8(text) ? text : core::ingest::decode_legacy(text, "UTF-8");
+  return rules::ingest::is_utf8(text) ? text : rules::ingest::decode_legacy(text, "UTF-8");
 }
 
 std::uint64_t as_number(const boost::json::value& value) {
@@ -68,7 +68,7 @@ void write_error(JsonWriter& json, std::string_view name, const core::Error& err
   write_message(json, error.detail).end_object();
 }
 
-void write_facts(JsonWriter& json, const core::ingest::FileFacts& facts) {
+void write_facts(JsonWriter& json, const rules::ingest::FileFacts& facts) {
   json.begin_object().key("tags").begin_object();
   for (const auto& [name, value] : core::changed_tags({}, facts.tags)) json.member(name, clean_fact(value));
   json.end_object();
@@ -82,8 +82,8 @@ void write_facts(JsonWriter& json, const core::ingest::FileFacts& facts) {
   json.end_object();
 }
 
-core::ingest::FileFacts read_facts(const boost::json::object& object) {
-  core::ingest::FileFacts facts;
+rules::ingest::FileFacts read_facts(const boost::json::object& object) {
+  rules::ingest::FileFacts facts;
   facts.tags = read_tag_values(json_object(object.if_contains("tags")));
   facts.text = json_text(object, "text");
   facts.legacy_text = json_flag(object, "legacy_text");
@@ -98,13 +98,13 @@ core::ingest::FileFacts read_facts(const boost::json::object& object) {
   return facts;
 }
 
-void write_audio(JsonWriter& json, const core::ingest::AudioTraits& audio) {
+void write_audio(JsonWriter& json, const rules::ingest::AudioTraits& audio) {
   json.member("duration_ms", audio.duration.count()).member("channels", unsigned{audio.channels});
   json.member("lossless", audio.lossless).member("format", audio.format);
   json.member("bit_rate", audio.bit_rate).member("print", audio.print);
 }
 
-void write_release(JsonWriter& json, const core::ingest::Release& release) {
+void write_release(JsonWriter& json, const rules::ingest::Release& release) {
   json.begin_object().member("name", release.name.text()).member("qualifier", release.qualifier);
   json.member("musicbrainz", release.musicbrainz)
       .member("year", release.year)
@@ -121,8 +121,8 @@ void write_release(JsonWriter& json, const core::ingest::Release& release) {
   json.end_array().end_object();
 }
 
-core::ingest::Release read_release(const boost::json::object& object) {
-  core::ingest::Release release;
+rules::ingest::Release read_release(const boost::json::object& object) {
+  rules::ingest::Release release;
   release.name = core::AlbumId::parse(json_text(object, "name")).value_or(core::AlbumId{});
   release.qualifier = json_text(object, "qualifier");
   release.musicbrainz = json_text(object, "musicbrainz");

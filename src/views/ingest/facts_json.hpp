@@ -8,8 +8,8 @@
 
 #include <boost/json/object.hpp>
 
-#include "core/ingest/albums.hpp"
-#include "core/ingest/folder_plan.hpp"
+#include "rules/ingest/albums.hpp"
+#include "rules/ingest/folder_plan.hpp"
 #include "views/json_writer.hpp"
 
 // What clients carry from one step of a folder upload to the next. They may send anything, so a member of the
@@ -25,12 +25,12 @@ const boost::json::object& json_object(const boost::json::value* value);
 
 void write_error(JsonWriter& json, std::string_view name, const core::Error& error);
 
-void write_facts(JsonWriter& json, const core::ingest::FileFacts& facts);
-core::ingest::FileFacts read_facts(const boost::json::object& object);
+void write_facts(JsonWriter& json, const rules::ingest::FileFacts& facts);
+rules::ingest::FileFacts read_facts(const boost::json::object& object);
 
 /// As members of the open object.
-void write_audio(JsonWriter& json, const core::ingest::AudioTraits& audio);
-void write_release(JsonWriter& json, const core::ingest::Release& release);
-core::ingest::Release read_release(const boost::json::object& object);
+void write_audio(JsonWriter& json, const rules::ingest::AudioTraits& audio);
+void write_release(JsonWriter& json, const rules::ingest::Release& release);
+rules::ingest::Release read_release(const boost::json::object& object);
 
 }  // namespace kadenza::views

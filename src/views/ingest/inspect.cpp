@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "core/ingest/file_roles.hpp"
-#include "core/ingest/library_plan.hpp"
+#include "rules/ingest/file_roles.hpp"
+#include "rules/ingest/library_plan.hpp"
 #include "views/ingest/facts_json.hpp"
 #include "views/ingest/routes.hpp"
 #include "views/problem.hpp"
@@ -14,11 +14,11 @@
 namespace kadenza::views {
 namespace {
 
-using core::ingest::Excerpts;
-using core::ingest::FileFacts;
-using core::ingest::FileRole;
-using core::ingest::kExcerptBytesMax;
-using core::ingest::kExcerptsMax;
+using rules::ingest::Excerpts;
+using rules::ingest::FileFacts;
+using rules::ingest::FileRole;
+using rules::ingest::kExcerptBytesMax;
+using rules::ingest::kExcerptsMax;
 
 constexpr std::size_t kInspectedFilesMax = 256;
 constexpr std::size_t kInspectHeaderBytesMax = 1U << 20U;
@@ -79,9 +79,9 @@ Finding inspect_text(Excerpts excerpts, FileRole role) {
   Finding finding;
   const auto size = excerpts.file_size;
   const auto bytes = joined_start(std::move(excerpts));
-  if (bytes.size() < size && size <= core::ingest::text_bytes_max(role))
+  if (bytes.size() < size && size <= rules::ingest::text_bytes_max(role))
     finding.missing = {bytes.size(), size - bytes.size()};
-  finding.facts = core::ingest::text_facts(role, size, bytes);
+  finding.facts = rules::ingest::text_facts(role, size, bytes);
   return finding;
 }
 
@@ -133,7 +133,7 @@ class Inspector {
     }
     const auto size = excerpts.file_size;
     Finding finding;
-    if (const auto role = core::ingest::role_of(json_text(file, "path")); role == FileRole::kAudio) {
+    if (const auto role = rules::ingest::role_of(json_text(file, "path")); role == FileRole::kAudio) {
       KADENZA_CO_TRY(finding, co_await inspect_audio(std::move(excerpts)));
     } else {
       finding = inspect_text(std::move(excerpts), role);
@@ -147,7 +147,7 @@ class Inspector {
 
   core::Task<core::Result<Finding>> inspect_audio(Excerpts excerpts) {
     const auto deadline = environment_.clock.now() + environment_.options.timeouts.store;
-    auto print = core::ingest::audio_print(excerpts);
+    auto print = rules::ingest::audio_print(excerpts);
     auto found = co_await media_->inspect(std::move(excerpts), request_.principal->key(), deadline);
     if (!found && !is_fault_of_file(found.error())) co_return std::unexpected(found.error());
     Finding finding;
@@ -156,7 +156,7 @@ class Inspector {
       co_return finding;
     }
     finding.missing = found->missing;
-    finding.facts = core::ingest::audio_facts(std::move(*found), std::move(print));
+    finding.facts = rules::ingest::audio_facts(std::move(*found), std::move(print));
     co_return finding;
   }
 
@@ -181,7 +181,7 @@ class Inspector {
 
   Environment& environment_;
   Request& request_;
-  core::ingest::MediaReader* media_ = nullptr;
+  rules::ingest::MediaReader* media_ = nullptr;
   JsonWriter json_;
   std::size_t text_bytes_ = 0;
 };

@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "core/ingest/known_files.hpp"
-#include "core/ingest/library_plan.hpp"
+#include "rules/ingest/known_files.hpp"
+#include "rules/ingest/library_plan.hpp"
 #include "views/ingest/facts_json.hpp"
 #include "views/ingest/routes.hpp"
 #include "views/ingest/upload_parameters.hpp"
@@ -16,10 +16,10 @@
 namespace kadenza::views {
 namespace {
 
-using core::ingest::Folder;
-using core::ingest::FolderPlan;
-using core::ingest::PlannedSong;
-using core::ingest::Release;
+using rules::ingest::Folder;
+using rules::ingest::FolderPlan;
+using rules::ingest::PlannedSong;
+using rules::ingest::Release;
 
 constexpr std::size_t kPlanBytesMax = 24U << 20U;
 constexpr std::size_t kPlannedFilesMax = 8000;
@@ -72,11 +72,11 @@ void write_planned_song(JsonWriter& json, const Folder& folder, const PlannedSon
   json.member("disc", tags.disc).member("track", tags.track).member("year", tags.year);
   json.member("guessed", song.guessed).member("cut", song.cut.has_value());
   json.member("match", matching_name(song.match));
-  write_audio(json, core::ingest::planned_audio(folder, song));
+  write_audio(json, rules::ingest::planned_audio(folder, song));
   core::PreviousFile planned;
   planned.identity.song = tags.song_id();
   planned.identity.tags = core::TagPrint::of(tags);
-  json.member("source", core::ingest::encode_previous_file(planned));
+  json.member("source", rules::ingest::encode_previous_file(planned));
   if (stored) {
     json.key("stored").begin_object().member("id", stored->id.text());
     json.member("lossless", core::is_lossless(stored->properties)).end_object();
@@ -131,13 +131,13 @@ core::Task<core::Result<std::string>> make_plan(Environment& environment, Reques
     earlier.push_back(read_release(json_object(&item)));
   const auto deadline = environment.clock.now() + environment.options.timeouts.call;
   KADENZA_CO_TRY(const auto planned,
-                 co_await core::ingest::plan_for_library(environment.library, environment.clock, folder,
-                                                         std::move(earlier), deadline));
+                 co_await rules::ingest::plan_for_library(environment.library, environment.clock, folder,
+                                                          std::move(earlier), deadline));
   std::vector<std::optional<core::Song>> stored(planned.plan.songs.size());
   if (json_flag(body, "predict")) {
     KADENZA_CO_TRY(stored,
-                   co_await core::ingest::predict_stored(environment.library, environment.clock, folder,
-                                                         planned.plan, json_flag(body, "update"), deadline));
+                   co_await rules::ingest::predict_stored(environment.library, environment.clock, folder,
+                                                          planned.plan, json_flag(body, "update"), deadline));
   }
   co_return plan_json(folder, planned.plan, planned.releases, stored, json_flag(body, "full"));
 }

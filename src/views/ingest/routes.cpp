@@ -97,7 +97,7 @@ core::Task<Response> post_check(Environment& environment, Request& request) {
 
 }  // namespace
 
-core::Result<core::ingest::MediaReader*> media_reader(const Environment& environment) {
+core::Result<rules::ingest::MediaReader*> media_reader(const Environment& environment) {
   if (environment.ingest == nullptr)
     return core::fail(core::Errc::kNotFound, "This server does not read folders.");
   return environment.ingest;

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "core/ingest/media_reader.hpp"
+#include "rules/ingest/media_reader.hpp"
 #include "views/router.hpp"
 
 // /api/v1/uploads: the steps of a folder upload besides sending songs (docs/reference/folder-uploads.md).
@@ -15,7 +15,7 @@ core::Task<Response> post_inspect(Environment& environment, Request& request);
 core::Task<Response> post_plan(Environment& environment, Request& request);
 
 /// kNotFound on a server without one, as on an older node.
-core::Result<core::ingest::MediaReader*> media_reader(const Environment& environment);
+core::Result<rules::ingest::MediaReader*> media_reader(const Environment& environment);
 
 /// Whether sending the same bytes again would fail again.
 bool is_fault_of_file(const core::Error& error);

@@ -7,8 +7,8 @@
 #include <boost/url/rfc/unreserved_chars.hpp>
 #include <fmt/format.h>
 
-#include "core/ingest/known_files.hpp"
 #include "core/lyrics.hpp"
+#include "rules/ingest/known_files.hpp"
 #include "views/request.hpp"
 
 namespace kadenza::views {
@@ -53,7 +53,7 @@ core::Result<void> set_tag_field(core::TagValues& fields, std::string_view text)
 
 core::Result<void> add_previous(core::TagOverrides& overrides, std::string_view text) {
   constexpr std::size_t kPreviousFilesMax = 64;
-  auto file = core::ingest::decode_previous_file(text);
+  auto file = rules::ingest::decode_previous_file(text);
   if (!file || overrides.previous.size() == kPreviousFilesMax)
     return fail(Errc::kInvalidArgument,
                 "The parameter previous must be the source of an earlier upload, at most 64 times.");
@@ -74,12 +74,12 @@ core::Result<void> set_number(T& field, std::string_view name, std::string_view 
 core::Result<void> UploadParameters::take(std::string_view name, std::string value) {
   KADENZA_TRY_VOID(set_override(overrides, name, value));
   if (name == "tag") return set_tag_field(overrides.fields, value);
-  if (name == "cover_bytes") return set_number(cover_bytes, name, value, core::ingest::kFolderCoverBytesMax);
+  if (name == "cover_bytes") return set_number(cover_bytes, name, value, rules::ingest::kFolderCoverBytesMax);
   if (name == "lyrics_bytes") return set_number(lyrics_bytes, name, value, core::kLyricsBytesMax);
   if (name == "start") return set_number(range.start, name, value);
   if (name == "end") return set_number(range.end, name, value);
   if (name == "artist_picture_bytes")
-    return set_number(artist_picture_bytes, name, value, core::ingest::kFolderCoverBytesMax);
+    return set_number(artist_picture_bytes, name, value, rules::ingest::kFolderCoverBytesMax);
   if (name == "previous") return add_previous(overrides, value);
   if (name == "match" && value == "copy") overrides.match = core::Matching::kCopy;
   if (name == "match" && value == "recording") overrides.match = core::Matching::kRecording;
@@ -93,7 +93,7 @@ core::Result<void> UploadParameters::take(std::string_view name, std::string val
   if (name == "path") path = value;
   if (name == "image") image = value;
   if (name == "encoding" && !value.empty()) {
-    KADENZA_TRY_VOID(core::ingest::check_encoding(value));
+    KADENZA_TRY_VOID(rules::ingest::check_encoding(value));
     overrides.encoding = value;
   }
   if (name == "replace") {
@@ -104,14 +104,14 @@ core::Result<void> UploadParameters::take(std::string_view name, std::string val
   return {};
 }
 
-std::string upload_query(const core::ingest::PlannedSong& song) {
+std::string upload_query(const rules::ingest::PlannedSong& song) {
   std::vector<std::string> parameters;
   const auto add = [&parameters](std::string_view name, std::string_view value) {
     parameters.push_back(
         fmt::format("{}={}", name, boost::urls::encode(value, boost::urls::unreserved_chars)));
   };
   if (!song.encoding.empty()) add("encoding", song.encoding);
-  for (const auto& [name, value] : core::ingest::planned_values(song))
+  for (const auto& [name, value] : rules::ingest::planned_values(song))
     add("tag", fmt::format("{}={}", name, value));
   if (song.cut) add("start", std::to_string(song.cut->start));
   if (song.cut) add("end", std::to_string(song.cut->end));

@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/ingest/folder_plan.hpp"
 #include "core/music_library.hpp"
+#include "rules/ingest/folder_plan.hpp"
 
 namespace kadenza::views {
 
@@ -18,13 +18,13 @@ struct UploadParameters {
   /// At the start of a raw body, in this order.
   std::size_t cover_bytes = 0, artist_picture_bytes = 0, lyrics_bytes = 0;
   std::string image;  ///< the audio is `range` of this image instead of the body
-  core::ingest::CueRange range;
+  rules::ingest::CueRange range;
 
   /// Ignores unknown names. kInvalidArgument for a bad value.
   core::Result<void> take(std::string_view name, std::string value);
 };
 
 /// The parameters with which a song is stored as planned.
-std::string upload_query(const core::ingest::PlannedSong& song);
+std::string upload_query(const rules::ingest::PlannedSong& song);
 
 }  // namespace kadenza::views

@@ -4,5 +4,5 @@ kadenza_library(kadenza_views_listening
     scrobbling.cpp
     annotations.cpp backup_export.cpp handler.cpp import.cpp
     playback.cpp playlists.cpp radio.cpp share_page.cpp shares.cpp
-  LINK kadenza_views kadenza_core_importing kadenza_core_ingest kadenza_core_ingest_library kadenza_core_smart)
+  LINK kadenza_views kadenza_rules_importing kadenza_rules_ingest kadenza_rules_ingest_library kadenza_rules_smart)
 target_link_libraries(kadenza_views PUBLIC kadenza_views_listening)

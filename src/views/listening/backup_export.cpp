@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "core/date_added.hpp"
-#include "core/importing/own_formats.hpp"
 #include "core/song_editor.hpp"
+#include "rules/importing/own_formats.hpp"
 #include "views/listening/handler.hpp"
 #include "views/listening/routes.hpp"
 #include "views/paged_body.hpp"
@@ -234,8 +234,8 @@ Reply export_backup(Environment& environment, Request& request) {
     file->mentions[ItemRef::of(play.song)].plays.push_back(play.time);
 
   file->json.begin_object()
-      .member("format", core::importing::kBackupFormat)
-      .member("version", core::importing::kBackupVersion)
+      .member("format", rules::importing::kBackupFormat)
+      .member("version", rules::importing::kBackupVersion)
       .member("user", who.login());
   file->json.key("playlists").begin_array();
   NextPage next = [file](std::string& body) -> Task<Result<bool>> {

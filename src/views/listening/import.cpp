@@ -9,9 +9,9 @@
 #include <fmt/format.h>
 
 #include "core/blocking.hpp"
-#include "core/importing/merge.hpp"
-#include "core/importing/reader.hpp"
 #include "core/system_timers.hpp"
+#include "rules/importing/merge.hpp"
+#include "rules/importing/reader.hpp"
 #include "views/folder_source.hpp"
 #include "views/listening/routes.hpp"
 #include "views/message_writer.hpp"
@@ -19,7 +19,7 @@
 namespace kadenza::views::listening {
 namespace {
 
-namespace importing = core::importing;
+namespace importing = rules::importing;
 
 void write_texts(JsonWriter& json, std::string_view name, const std::vector<std::string>& texts) {
   json.key(name).begin_array();

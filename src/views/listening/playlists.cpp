@@ -4,10 +4,10 @@
 
 #include <boost/json/serialize.hpp>
 
-#include "core/importing/m3u_import.hpp"
-#include "core/ingest/m3u.hpp"
-#include "core/ingest/playlist_files.hpp"
-#include "core/smart/nsp.hpp"
+#include "rules/importing/m3u_import.hpp"
+#include "rules/ingest/m3u.hpp"
+#include "rules/ingest/playlist_files.hpp"
+#include "rules/smart/nsp.hpp"
 #include "views/batches.hpp"
 #include "views/handlers.hpp"
 #include "views/json.hpp"
@@ -88,10 +88,10 @@ core::Task<Result<std::optional<std::string>>> rules_member(Environment& environ
   const auto* member = JsonInput::member(object, "rules");
   if (member == nullptr) co_return std::nullopt;
   const auto text = boost::json::serialize(*member);
-  if (auto rules = core::smart::canonical_rules(text)) co_return std::move(*rules);
+  if (auto rules = rules::smart::canonical_rules(text)) co_return std::move(*rules);
   KADENZA_CO_TRY(const auto known,
                  co_await environment.listeners->playlists(caller(request), request.deadline));
-  KADENZA_CO_TRY(auto resolved, core::smart::canonical_rules(text, known));
+  KADENZA_CO_TRY(auto resolved, rules::smart::canonical_rules(text, known));
   co_return std::move(resolved);
 }
 
@@ -205,7 +205,7 @@ Reply get_removals(Environment& environment, Request& request) {
 Reply get_m3u(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto playlist, co_await playlist_argument(environment, request));
   co_return download(playlist.info.name + ".m3u8", "audio/x-mpegurl; charset=utf-8",
-                     core::ingest::write_m3u(playlist));
+                     rules::ingest::write_m3u(playlist));
 }
 
 Reply get_nsp(Environment& environment, Request& request) {
@@ -215,20 +215,20 @@ Reply get_nsp(Environment& environment, Request& request) {
         core::Errc::kInvalidArgument,
         core::message("playlist_without_rules", "This playlist has no rules. Export it as M3U."));
   }
-  KADENZA_CO_TRY(auto file, core::smart::parse_nsp(playlist.rules));
+  KADENZA_CO_TRY(auto file, rules::smart::parse_nsp(playlist.rules));
   file.name = playlist.info.name;
   file.comment = playlist.info.comment;
   file.is_public = playlist.info.visibility != core::Visibility::kPrivate;
-  co_return download(file.name + ".nsp", "application/json", core::smart::write_nsp(file));
+  co_return download(file.name + ".nsp", "application/json", rules::smart::write_nsp(file));
 }
 
-std::string_view change_name(const core::ingest::SyncedPlaylist& synced) {
+std::string_view change_name(const rules::ingest::SyncedPlaylist& synced) {
   static constexpr std::array<std::string_view, 3> kChanges{"created", "updated", "unchanged"};
   return kChanges[static_cast<std::size_t>(synced.change)];
 }
 
 /// In the shape of import_report().
-Response nsp_report(const core::ingest::SyncedPlaylist& synced, http::status status) {
+Response nsp_report(const rules::ingest::SyncedPlaylist& synced, http::status status) {
   JsonWriter json;
   write_info_members(json.begin_object().key("playlist").begin_object(), synced.info);
   json.end_object().member("matched", synced.info.song_count).member("encoding", "UTF-8");
@@ -237,7 +237,7 @@ Response nsp_report(const core::ingest::SyncedPlaylist& synced, http::status sta
 }
 
 Reply import_nsp(Environment& environment, Request& request) {
-  core::ingest::NspImport file;
+  rules::ingest::NspImport file;
   file.source = request.parameter("source").value_or("");
   if (const auto name = request.parameter("name")) file.name = *name;
   if (const auto visibility = request.parameter("visibility")) {
@@ -245,26 +245,27 @@ Reply import_nsp(Environment& environment, Request& request) {
   }
   KADENZA_CO_TRY(const auto replace, request.number("replace", 0, 1, 0));
   file.replace = replace != 0;
-  KADENZA_CO_TRY(auto body, co_await read_body(environment, request, core::smart::kNspBytesMax));
+  KADENZA_CO_TRY(auto body, co_await read_body(environment, request, rules::smart::kNspBytesMax));
   file.text = std::move(body.bytes);
-  KADENZA_CO_TRY(const auto synced, co_await core::ingest::import_nsp(*environment.listeners, caller(request),
-                                                                      std::move(file), request.deadline));
-  const bool created = synced.change == core::ingest::SyncedPlaylist::Change::kCreated;
+  KADENZA_CO_TRY(const auto synced,
+                 co_await rules::ingest::import_nsp(*environment.listeners, caller(request), std::move(file),
+                                                    request.deadline));
+  const bool created = synced.change == rules::ingest::SyncedPlaylist::Change::kCreated;
   co_return with_location(request, nsp_report(synced, created ? http::status::created : http::status::ok),
                           synced.info.id);
 }
 
-Reply sync_nsp(Environment& environment, Request& request, core::ingest::PlaylistFile file) {
-  KADENZA_CO_TRY(auto body, co_await read_body(environment, request, core::smart::kNspBytesMax));
+Reply sync_nsp(Environment& environment, Request& request, rules::ingest::PlaylistFile file) {
+  KADENZA_CO_TRY(auto body, co_await read_body(environment, request, rules::smart::kNspBytesMax));
   file.nsp = std::move(body.bytes);
   KADENZA_CO_TRY(const auto synced,
-                 co_await core::ingest::sync_playlist(*environment.listeners, caller(request),
-                                                      std::move(file), request.deadline));
+                 co_await rules::ingest::sync_playlist(*environment.listeners, caller(request),
+                                                       std::move(file), request.deadline));
   co_return nsp_report(synced, http::status::ok);
 }
 
 /// The object stays open.
-JsonWriter import_report(const core::PlaylistInfo& playlist, const core::importing::MatchedM3u& read) {
+JsonWriter import_report(const core::PlaylistInfo& playlist, const rules::importing::MatchedM3u& read) {
   JsonWriter json;
   write_info_members(json.begin_object().key("playlist").begin_object(), playlist);
   json.end_object().member("matched", read.songs.size()).member("encoding", read.encoding);
@@ -276,11 +277,11 @@ JsonWriter import_report(const core::PlaylistInfo& playlist, const core::importi
   return json;
 }
 
-core::Task<core::Result<core::importing::MatchedM3u>> read_m3u(Environment& environment, Request& request) {
+core::Task<core::Result<rules::importing::MatchedM3u>> read_m3u(Environment& environment, Request& request) {
   KADENZA_CO_TRY(const auto body, co_await read_body(environment, request, kM3uBytesMax));
   std::string encoding(request.parameter("encoding").value_or(""));
   auto matcher = song_matcher(environment);
-  co_return co_await core::importing::match_m3u(matcher, body.bytes, std::move(encoding));
+  co_return co_await rules::importing::match_m3u(matcher, body.bytes, std::move(encoding));
 }
 
 Reply import_m3u(Environment& environment, Request& request) {
@@ -295,8 +296,8 @@ Reply import_m3u(Environment& environment, Request& request) {
   if (const std::string source(request.parameter("source").value_or("")); !source.empty()) {
     auto reader = caller(request);
     reader.receipt = core::Receipt(true);  // a node that is cut off imports all the same
-    auto found = co_await core::ingest::find_synced_playlist(listeners, std::move(reader), source, read.songs,
-                                                             deadline);
+    auto found = co_await rules::ingest::find_synced_playlist(listeners, std::move(reader), source,
+                                                              read.songs, deadline);
     if (found) synced = std::move(*found);
     deadline = step_deadline(environment);
   }
@@ -317,12 +318,12 @@ Reply import_m3u(Environment& environment, Request& request) {
 }
 
 Reply sync_m3u(Environment& environment, Request& request) {
-  core::ingest::PlaylistFile file;
+  rules::ingest::PlaylistFile file;
   file.source = request.parameter("source").value_or("");
   if (file.source.empty())
     co_return core::fail(core::Errc::kInvalidArgument,
                          "The parameter source is missing: give the file's path.");
-  if (core::ingest::is_nsp_name(file.source))
+  if (rules::ingest::is_nsp_name(file.source))
     co_return co_await sync_nsp(environment, request, std::move(file));
   KADENZA_CO_TRY(const auto read, co_await read_m3u(environment, request));
   if (read.songs.empty()) {
@@ -331,8 +332,8 @@ Reply sync_m3u(Environment& environment, Request& request) {
   }
   file.songs = read.songs;
   KADENZA_CO_TRY(const auto synced,
-                 co_await core::ingest::sync_playlist(*environment.listeners, caller(request),
-                                                      std::move(file), step_deadline(environment)));
+                 co_await rules::ingest::sync_playlist(*environment.listeners, caller(request),
+                                                       std::move(file), step_deadline(environment)));
   auto json = import_report(synced.info, read);
   json.member("change", change_name(synced));
   co_return json_response(json.end_object().take());

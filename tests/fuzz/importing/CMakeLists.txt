@@ -1,1 +1,1 @@
-kadenza_fuzzer(import_readers_fuzz LINK kadenza_core_import_readers)
+kadenza_fuzzer(import_readers_fuzz LINK kadenza_rules_import_readers)

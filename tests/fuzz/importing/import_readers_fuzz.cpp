@@ -7,21 +7,21 @@
 #include <boost/json/parse.hpp>
 
 #include "core/check.hpp"
-#include "core/importing/library_index.hpp"
-#include "core/importing/own_formats.hpp"
-#include "core/importing/reader.hpp"
-#include "core/importing/rule_references.hpp"
-#include "core/importing/subsonic.hpp"
-#include "core/ingest/encoding.hpp"
+#include "rules/importing/library_index.hpp"
+#include "rules/importing/own_formats.hpp"
+#include "rules/importing/reader.hpp"
+#include "rules/importing/rule_references.hpp"
+#include "rules/importing/subsonic.hpp"
+#include "rules/ingest/encoding.hpp"
 
 namespace {
 
-using namespace kadenza::core::importing;
+using namespace kadenza::rules::importing;
 
 void check_history(const History& history) {
   LibraryIndex index;
   for (const Entry& entry : history.entries()) {
-    KADENZA_CHECK(kadenza::core::ingest::is_utf8(entry.label()));
+    KADENZA_CHECK(kadenza::rules::ingest::is_utf8(entry.label()));
     kadenza::core::Song song;
     song.tags.title = entry.title;
     song.tags.artist = entry.artist;

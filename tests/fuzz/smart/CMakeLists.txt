@@ -1,1 +1,1 @@
-kadenza_fuzzer(smart_nsp_fuzz LINK kadenza_core_smart)
+kadenza_fuzzer(smart_nsp_fuzz LINK kadenza_rules_smart)

@@ -6,10 +6,11 @@
 #include <string_view>
 
 #include "core/check.hpp"
-#include "core/smart/nsp.hpp"
+#include "rules/smart/nsp.hpp"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace kadenza::core;
+  using namespace kadenza::rules;
   std::array<PlaylistInfo, 1> playlists;
   playlists[0].name = "a";
   auto file = smart::parse_nsp({reinterpret_cast<const char*>(data), size}, playlists);

@@ -22,7 +22,6 @@
 #include "core/amendments.hpp"
 #include "core/features.hpp"
 #include "core/holds.hpp"
-#include "core/ingest/cue_sheet.hpp"
 #include "core/random.hpp"
 #include "core/sha256.hpp"
 #include "core/spawn.hpp"
@@ -35,6 +34,7 @@
 #include "distributed/identity/authority.hpp"
 #include "distributed/messages/song_message.hpp"
 #include "distributed/peers/peers.hpp"
+#include "rules/ingest/cue_sheet.hpp"
 #include "services/accounts/names.hpp"
 #include "services/crdt/codec.hpp"
 #include "services/documents/codec.hpp"
@@ -364,15 +364,15 @@ TEST_F(ReplicatedFormats, FileLists) {
     services::file_lists::FileList written(store, "music"), read(store, "music");
     bool supported = true;
     for (int files = 0; files < 4; ++files) {
-      core::ingest::KnownFile file{.stamp = {random_.next(), random_.next(), random_.next()},
-                                   .deleted = one_in(2)};
-      file.songs.assign(around(core::ingest::kCueTracksMax), {{digest().bytes},
-                                                              digest(),
-                                                              digest(),
-                                                              core::TagPrint::of({.title = text(100)}),
-                                                              clock_.wall_now()});
+      rules::ingest::KnownFile file{.stamp = {random_.next(), random_.next(), random_.next()},
+                                    .deleted = one_in(2)};
+      file.songs.assign(around(rules::ingest::kCueTracksMax), {{digest().bytes},
+                                                               digest(),
+                                                               digest(),
+                                                               core::TagPrint::of({.title = text(100)}),
+                                                               clock_.wall_now()});
       const auto path = text(one_in(2) ? 4096 : crdt::kFieldKeyBytesMax);
-      supported &= path.size() <= 4096 && file.songs.size() <= core::ingest::kCueTracksMax;
+      supported &= path.size() <= 4096 && file.songs.size() <= rules::ingest::kCueTracksMax;
       written.put(path, std::move(file));
     }
     const bool saved = run(written.save(kNever)).has_value();

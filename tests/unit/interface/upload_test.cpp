@@ -5,17 +5,17 @@
 #include <boost/json.hpp>
 #include <gtest/gtest.h>
 
-#include "core/ingest/name_rules.hpp"
 #include "core/song.hpp"
 #include "interface/upload/change_tracker.hpp"
 #include "interface/upload/report.hpp"
+#include "rules/ingest/name_rules.hpp"
 
 namespace kadenza::interface {
 namespace {
 
-using core::ingest::file_kind;
-using core::ingest::FileKind;
-using core::ingest::is_hidden_folder;
+using rules::ingest::file_kind;
+using rules::ingest::FileKind;
+using rules::ingest::is_hidden_folder;
 
 TEST(UploadNames, FollowTheSharedTable) {
   const std::ifstream file(KADENZA_UPLOAD_NAMES);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-// The fields of src/core/smart/fields.cpp, and the operators that the editor offers for them.
+// The fields of src/rules/smart/fields.cpp, and the operators that the editor offers for them.
 import type { Messages } from '../i18n/en';
 import { t } from '../i18n/index.svelte';
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-// The rules of .ndignore and .kadenzaignore. src/core/ingest/ignore_rules.hpp has the same ones.
+// The rules of .ndignore and .kadenzaignore. src/rules/ingest/ignore_rules.hpp has the same ones.
 
 export const isIgnoreFile = (name: string): boolean => name === '.ndignore' || name === '.kadenzaignore';
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
-// Pure rules for the entries of an uploaded folder. src/core/ingest/name_rules.hpp has the same ones, and
+// Pure rules for the entries of an uploaded folder. src/rules/ingest/name_rules.hpp has the same ones, and
 // tests/unit/interface/upload_names.json tests both.
 
 export type FileKind = 'audio' | 'unsupported' | 'hidden' | 'other' | 'metadata';

@@ -10,7 +10,7 @@ import { changed, fromDraft, newCondition, templates, toDraft } from '../../src/
 vi.mock('../../src/i18n/index.svelte', () => ({ t: (key: keyof typeof messages) => messages[key] }));
 
 it('the editor offers and names every field of the node', () => {
-  const source = readFileSync(new URL('../../../src/core/smart/fields.cpp', import.meta.url), 'utf8');
+  const source = readFileSync(new URL('../../../src/rules/smart/fields.cpp', import.meta.url), 'utf8');
   const known = [...source.matchAll(/(?:_field\(\s*|^ {4}\{)"(\w+)"/gm)].map((match) => match[1]);
   const offered = Object.entries(fieldGroups).flatMap(([group, fields]) =>
     Object.keys(fields).map((field) => ({ field, label: `${fieldLabel(group as FieldGroup, field)}` })),

@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "core/attachments.hpp"
-#include "core/ingest/albums.hpp"
-#include "core/ingest/recordings.hpp"
 #include "core/log.hpp"
+#include "rules/ingest/albums.hpp"
+#include "rules/ingest/recordings.hpp"
 #include "services/formats/song_proto.hpp"
 #include "services/library/editing/matching.hpp"
 #include "services/library/holds/alternates.hpp"
@@ -32,8 +32,8 @@ constexpr auto kWinnerRefreshTimeout = std::chrono::seconds(2);
 constexpr auto kTakeoverTimeout = std::chrono::hours(6);
 
 bool is_other_encoding(const Song& a, const Song& b) {
-  using core::ingest::AudioTraits;
-  return compare_audio(AudioTraits::of(a), AudioTraits::of(b)) == core::ingest::Likeness::kOtherEncoding;
+  using rules::ingest::AudioTraits;
+  return compare_audio(AudioTraits::of(a), AudioTraits::of(b)) == rules::ingest::Likeness::kOtherEncoding;
 }
 
 /// A replacement keeps `first_stored`. Without both streams a retag cannot be told from other audio.
@@ -180,7 +180,7 @@ Task<Result<void>> file_again(const Editing& editing, core::SongRecord loser, So
   KADENZA_CO_TRY(bool filed, co_await has_replaced(editing, song));
   for (std::size_t edition = 2; !filed; ++edition) {
     if (by_edition) {
-      song.tags.album_qualifier = core::ingest::edition_qualifier(edition);
+      song.tags.album_qualifier = rules::ingest::edition_qualifier(edition);
       song.id = song.tags.song_id();
       if (song.id == id) continue;
     } else {

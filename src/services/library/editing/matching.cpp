@@ -6,7 +6,7 @@
 
 #include "core/attachments.hpp"
 #include "core/identity.hpp"
-#include "core/ingest/recordings.hpp"
+#include "rules/ingest/recordings.hpp"
 
 namespace kadenza::services::library {
 namespace {
@@ -191,9 +191,9 @@ bool stands_for(const Song& existing, const Song& upload, const core::TagOverrid
   };
   if (existing.missing || (overrides.follow && std::ranges::any_of(overrides.previous, was_here)))
     return true;
-  return core::ingest::compare_audio(core::ingest::AudioTraits::of(existing),
-                                     core::ingest::AudioTraits::of(upload)) ==
-         core::ingest::Likeness::kOtherEncoding;
+  return rules::ingest::compare_audio(rules::ingest::AudioTraits::of(existing),
+                                      rules::ingest::AudioTraits::of(upload)) ==
+         rules::ingest::Likeness::kOtherEncoding;
 }
 
 /// Years alone never tell two releases apart: the album must be of one other year and have this track number.

@@ -125,7 +125,7 @@ class FlacEncoder {
 
 class TrackCutter {
  public:
-  TrackCutter(AudioFile& file, Decoder& decoder, core::ingest::CueRange range, const Emit& emit)
+  TrackCutter(AudioFile& file, Decoder& decoder, rules::ingest::CueRange range, const Emit& emit)
       : file_(file), decoder_(decoder), range_(range), emit_(emit) {}
 
   core::Result<std::vector<std::uint8_t>> run(bool exact_timestamps) {
@@ -164,7 +164,7 @@ class TrackCutter {
  private:
   int rate() const { return std::max({decoder_.context().sample_rate, 1}); }
   std::int64_t sample_at(std::uint32_t cue_frame) const {
-    return std::int64_t{cue_frame} * rate() / core::ingest::kCueFramesPerSecond;
+    return std::int64_t{cue_frame} * rate() / rules::ingest::kCueFramesPerSecond;
   }
   std::int64_t start_of(const AVPacket& packet) const {
     return av_rescale_q(packet.pts, file_.stream().time_base, AVRational{1, rate()});
@@ -193,7 +193,7 @@ class TrackCutter {
 
   AudioFile& file_;
   Decoder& decoder_;
-  const core::ingest::CueRange range_;
+  const rules::ingest::CueRange range_;
   const Emit& emit_;
   std::optional<FlacEncoder> encoder_;
   std::int64_t position_ = 0;  ///< of the next decoded sample
@@ -203,7 +203,7 @@ class TrackCutter {
 
 }  // namespace
 
-core::Result<CutPiece> cut(FileSource& source, core::ingest::CueRange range, const Emit& emit) {
+core::Result<CutPiece> cut(FileSource& source, rules::ingest::CueRange range, const Emit& emit) {
   KADENZA_TRY(const auto container, recognise(source));
   KADENZA_TRY(const auto file, AudioFile::open(source, container));
   if (!file->is_lossless()) return cannot_split("its format is lossy");

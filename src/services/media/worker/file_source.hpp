@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/ingest/media_reader.hpp"
+#include "rules/ingest/media_reader.hpp"
 
 namespace kadenza::services::media {
 
@@ -22,7 +22,7 @@ class FileSource {
       : descriptor_(descriptor), size_(size), news_(news) {}
 
   /// A file of which only parts are known; they must outlive it. Reading anything else fails.
-  explicit FileSource(const core::ingest::Excerpts& excerpts)
+  explicit FileSource(const rules::ingest::Excerpts& excerpts)
       : descriptor_(-1), size_(excerpts.file_size), excerpts_(&excerpts) {}
 
   /// What the first read that went beyond the excerpts lacked.
@@ -48,7 +48,7 @@ class FileSource {
 
   const int descriptor_;
   const std::uint64_t size_;
-  const core::ingest::Excerpts* excerpts_ = nullptr;
+  const rules::ingest::Excerpts* excerpts_ = nullptr;
   std::optional<core::ByteRange> missing_;
   int news_ = -1;  ///< none when the file is whole
   int read_error_ = 0;

@@ -16,11 +16,11 @@
 namespace kadenza::services::media {
 
 core::Result<Probe> probe(FileSource& source);
-core::Result<core::ingest::Inspection> inspect(const core::ingest::Excerpts& excerpts);
+core::Result<rules::ingest::Inspection> inspect(const rules::ingest::Excerpts& excerpts);
 /// Takes output that precedes a job's result.
 using Emit = std::function<void(std::span<const std::uint8_t>)>;
 /// Emits the FLAC frames and returns the last piece.
-core::Result<CutPiece> cut(FileSource& source, core::ingest::CueRange range, const Emit& emit);
+core::Result<CutPiece> cut(FileSource& source, rules::ingest::CueRange range, const Emit& emit);
 core::Result<core::DerivedFacts> analyse(FileSource& source);
 /// The facts are empty.
 core::Result<core::DerivedFacts> verify(FileSource& source);

@@ -185,9 +185,9 @@ core::Result<Probe> probe(FileSource& source) {
   return probed;
 }
 
-core::Result<core::ingest::Inspection> inspect(const core::ingest::Excerpts& excerpts) {
+core::Result<rules::ingest::Inspection> inspect(const rules::ingest::Excerpts& excerpts) {
   FileSource source(excerpts);
-  core::ingest::Inspection inspection;
+  rules::ingest::Inspection inspection;
   const auto container = recognise(source);
   if (!container && !source.missing()) return std::unexpected(container.error());
   if (!source.missing()) {

@@ -24,14 +24,14 @@
 namespace kadenza::services::media {
 namespace {
 
-void set_stated(core::ingest::Inspection& inspection, std::int64_t milliseconds, int channels) {
+void set_stated(rules::ingest::Inspection& inspection, std::int64_t milliseconds, int channels) {
   inspection.duration = std::chrono::milliseconds(std::max<std::int64_t>(milliseconds, 0));
   inspection.channels = static_cast<std::uint8_t>(std::clamp(channels, 0, 255));
 }
 
 /// False if the file is not of this type.
 template <class File>
-bool stated_by_taglib(FileSource& source, core::ingest::Inspection& inspection) {
+bool stated_by_taglib(FileSource& source, rules::ingest::Inspection& inspection) {
   TagStream stream(source);
   const File file = [&stream] {
     if constexpr (requires { File(&stream, true); }) {
@@ -46,7 +46,7 @@ bool stated_by_taglib(FileSource& source, core::ingest::Inspection& inspection) 
   return properties != nullptr;
 }
 
-void stated_by_ffmpeg(FileSource& source, Container container, core::ingest::Inspection& inspection) {
+void stated_by_ffmpeg(FileSource& source, Container container, rules::ingest::Inspection& inspection) {
   const auto file = AudioFile::open(source, container);
   if (!file) return;
   const AVStream& stream = (*file)->stream();
@@ -57,7 +57,7 @@ void stated_by_ffmpeg(FileSource& source, Container container, core::ingest::Ins
 
 }  // namespace
 
-void read_stated_audio(FileSource& source, Container container, core::ingest::Inspection& inspection) {
+void read_stated_audio(FileSource& source, Container container, rules::ingest::Inspection& inspection) {
   switch (container) {
     case Container::kMpeg:
     case Container::kMp2:

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
-#include "core/ingest/media_reader.hpp"
+#include "rules/ingest/media_reader.hpp"
 #include "services/media/worker/container.hpp"
 #include "services/media/worker/file_source.hpp"
 
@@ -9,6 +9,6 @@ namespace kadenza::services::media {
 
 /// Sets the duration and channels that the file's headers state, without reading its audio. They stay zero
 /// where no header states them.
-void read_stated_audio(FileSource& source, Container container, core::ingest::Inspection& inspection);
+void read_stated_audio(FileSource& source, Container container, rules::ingest::Inspection& inspection);
 
 }  // namespace kadenza::services::media

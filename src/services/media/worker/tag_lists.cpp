@@ -7,13 +7,13 @@
 #include <fmt/format.h>
 #include <taglib/id3v1genres.h>
 
-#include "core/ingest/text.hpp"
+#include "rules/ingest/text.hpp"
 #include "services/media/messages.hpp"
 
 namespace kadenza::services::media {
 namespace {
 
-using core::ingest::trim;
+using rules::ingest::trim;
 
 /// Calls `add` for each part of a text that holds several values.
 template <class F>
@@ -66,7 +66,7 @@ std::size_t compound_genre_length(std::string_view text) {
   constexpr auto kCompounds =
       std::to_array<std::string_view>({"folk, world, & country", "folk, world & country", "hip-hop/rap",
                                        "hip hop/rap", "r&b/soul", "singer/songwriter", "pop/funk"});
-  const auto start = core::ingest::lower_ascii(text.substr(0, kCompounds.front().size()));
+  const auto start = rules::ingest::lower_ascii(text.substr(0, kCompounds.front().size()));
   const auto* found = std::ranges::find_if(kCompounds, [&](auto name) { return start.starts_with(name); });
   return found == kCompounds.end() ? 0 : found->size();
 }

@@ -11,14 +11,14 @@
 
 #include <fmt/format.h>
 
-#include "core/ingest/text.hpp"
 #include "core/tag_fields.hpp"
+#include "rules/ingest/text.hpp"
 #include "services/media/worker/tag_lists.hpp"
 
 namespace kadenza::services::media {
 namespace {
 
-using core::ingest::trim;
+using rules::ingest::trim;
 
 std::string utf8(const TagLib::String& text) {
   return text.to8Bit(true);
@@ -199,7 +199,7 @@ core::Tags to_tags(const TagLib::PropertyMap& map) {
   for (const auto& [key, values] : map) {
     constexpr std::string_view kPrefix = "PERFORMER:";
     if (!utf8(key).starts_with(kPrefix)) continue;
-    const auto role = core::ingest::lower_ascii(utf8(key).substr(kPrefix.size()));
+    const auto role = rules::ingest::lower_ascii(utf8(key).substr(kPrefix.size()));
     for (const auto& name : values)
       add_distinct(tags.performers, role.empty() ? utf8(name) : fmt::format("{} ({})", utf8(name), role));
   }

@@ -9,9 +9,9 @@
 #include <boost/asio/io_context.hpp>
 #include <gtest/gtest.h>
 
-#include "core/ingest/cue_sheet.hpp"
 #include "core/sha256.hpp"
 #include "core/tag_fields.hpp"
+#include "rules/ingest/cue_sheet.hpp"
 #include "services/documents/codec.hpp"
 #include "services/documents/edit.hpp"
 #include "services/file_lists/versions.hpp"
@@ -19,7 +19,7 @@
 namespace kadenza::services::file_lists {
 namespace {
 
-using core::ingest::KnownFile;
+using rules::ingest::KnownFile;
 using Relation = core::PreviousFile::Relation;
 
 constexpr auto kNoDeadline = core::Deadline::max();
@@ -100,7 +100,7 @@ TEST(FileList, HoldsTheLongestPathAndTheLongestCueSheet) {
     ASSERT_TRUE(field.set(tags, field.is(core::TagField::kDate) ? "1999" : "1")) << field.name;
   KnownFile image = file_of("image");
   image.songs.front().tags = core::TagPrint::of(tags);
-  image.songs.resize(core::ingest::kCueTracksMax, core::FileIdentity(image.songs.front()));
+  image.songs.resize(rules::ingest::kCueTracksMax, core::FileIdentity(image.songs.front()));
   const std::string path(4096, 'p');
 
   MemoryStore store;
@@ -206,7 +206,7 @@ TEST(FileList, VersionsFillSeveralShardsAndOldShardsAreDropped) {
 }
 
 TEST(KnownFiles, TellsAMovedFileFromOneThatStillExists) {
-  core::ingest::KnownFiles known;
+  rules::ingest::KnownFiles known;
   for (const auto* path : {"gone", "here", "offline"}) known.put(path, file_of("x"));
   known.put("own", file_of("y"));
   known.put("other", file_of("z"));
@@ -222,10 +222,10 @@ TEST(KnownFiles, TellsAMovedFileFromOneThatStillExists) {
 }
 
 TEST(KnownFiles, TruncatedEntriesAreRefusedAndLongerOnesRead) {
-  const auto bytes = core::ingest::encode_known_file(file_of("x"));
+  const auto bytes = rules::ingest::encode_known_file(file_of("x"));
   for (std::size_t size = 0; size < bytes.size(); ++size)
-    EXPECT_FALSE(core::ingest::decode_known_file(bytes.substr(0, size))) << size;
-  EXPECT_EQ(core::ingest::decode_known_file(bytes + "later"), file_of("x"));
+    EXPECT_FALSE(rules::ingest::decode_known_file(bytes.substr(0, size))) << size;
+  EXPECT_EQ(rules::ingest::decode_known_file(bytes + "later"), file_of("x"));
 }
 
 }  // namespace

@@ -106,7 +106,7 @@ TEST_F(FolderContents, AFileOverTheSizeLimitIsListedAsNotBackedUp) {
     std::filesystem::resize_file(music_ / path, 5ULL << 30U);
   }
   add();
-  for (const auto& path : large) EXPECT_EQ(entry(path).gap, core::ingest::KnownFile::Gap::kTooLarge) << path;
+  for (const auto& path : large) EXPECT_EQ(entry(path).gap, rules::ingest::KnownFile::Gap::kTooLarge) << path;
 }
 
 TEST_F(FolderContents, EveryEarlierStateCanBeListed) {

@@ -14,7 +14,7 @@ namespace {
 using Stored = library::Backup::Song;
 
 Coverage covered(const std::vector<Stored>& songs, bool deleted = false, bool complete = true) {
-  core::ingest::KnownFile file;
+  rules::ingest::KnownFile file;
   file.deleted = deleted;
   file.duration = std::chrono::seconds(songs.size() == 1 ? 60 : 0);
   return coverage_of(file, songs, complete).coverage;

@@ -15,7 +15,7 @@ namespace {
 
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
-using DamageKind = core::ingest::Damage::Kind;
+using DamageKind = rules::ingest::Damage::Kind;
 
 /// Only the first song has a good copy outside the folder.
 class FolderDamage : public FolderFixture {

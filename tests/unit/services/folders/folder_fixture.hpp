@@ -263,7 +263,7 @@ class FolderFixture : public testing::LocalLibraryTest<core::SystemClock> {
       return held == expected;
     });
   }
-  const core::ingest::KnownFile& entry(const std::string& path) {
+  const rules::ingest::KnownFile& entry(const std::string& path) {
     return folder().state().list->known().files().at(path);
   }
   /// The present files of the list.

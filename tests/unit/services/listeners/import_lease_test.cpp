@@ -17,7 +17,7 @@ namespace {
 
 class ImportLease : public ::testing::Test {
  protected:
-  using Journal = core::importing::Journal;
+  using Journal = rules::importing::Journal;
 
   template <class T>
   static T finish(core::Task<T> task) {

@@ -12,8 +12,8 @@
 #include <gtest/gtest.h>
 
 #include "core/features.hpp"
-#include "core/smart/nsp.hpp"
 #include "core/spawn.hpp"
+#include "rules/smart/nsp.hpp"
 #include "services/listeners/local_store.hpp"
 #include "services/listeners/playlist_document.hpp"
 #include "services/listeners/stored_listeners.hpp"
@@ -287,7 +287,7 @@ TEST_F(SmartPlaylistsTest, CyclesAndLongChainsAreRefusedButEndWhenStored) {
   const std::string is_a = R"({"is":{"title":"A"}})";
   const auto first = create(ana, all(is_a)).value().info.id;
   std::vector chain{first};
-  for (std::size_t i = 0; i < core::smart::kPlaylistDepthMax; ++i)
+  for (std::size_t i = 0; i < rules::smart::kPlaylistDepthMax; ++i)
     chain.push_back(create(ana, all(in(chain.back()))).value().info.id);
   EXPECT_EQ(read(other, ana, chain.back()), "A");
   EXPECT_EQ(shown(create(ana, all(in(chain.back())))), "smart_references_too_many");
@@ -315,7 +315,7 @@ TEST_F(SmartPlaylistsTest, WaitsForItsFeatureLevel) {
 TEST(Nsp, IsReadAsPeopleWriteItAndWrittenInOneForm) {
   std::vector<core::PlaylistInfo> known(1);
   known[0].name = "Road Trip";
-  const auto file = core::smart::parse_nsp(
+  const auto file = rules::smart::parse_nsp(
       "\xef\xbb\xbf"
       R"({"Name":"80s","public":1, /* why */ "ANY":[
         {"IS":{"Loved":"true"}}, {"is":{"album":1989}}, {"lt":{"rgtrackgain":-1.25}}, {"isPresent":{"bpm":0}},
@@ -330,15 +330,15 @@ TEST(Nsp, IsReadAsPeopleWriteItAndWrittenInOneForm) {
       R"({"isMissing":{"bpm":true}},{"all":[{"inTheRange":{"lastplayed":["2020-01-01","2021-02-03"]}},)"
       R"({"inPlaylist":{"id":")" +
       known[0].id.text() + R"("}}]}],"sort":"-year,title","limit":25,"refreshDelay":"90m"})";
-  EXPECT_EQ(core::smart::to_json(file->rules), expected);
-  EXPECT_EQ(core::smart::canonical_rules(core::smart::write_nsp(*file)).value(), expected);
+  EXPECT_EQ(rules::smart::to_json(file->rules), expected);
+  EXPECT_EQ(rules::smart::canonical_rules(rules::smart::write_nsp(*file)).value(), expected);
 }
 
 TEST(Nsp, RefusesWhatItCannotKeepByName) {
   std::string deep = R"({"is":{"year":1}})";
-  for (std::size_t i = 0; i <= core::smart::kGroupDepthMax; ++i) deep.insert(0, R"({"all":[)").append("]}");
+  for (std::size_t i = 0; i <= rules::smart::kGroupDepthMax; ++i) deep.insert(0, R"({"all":[)").append("]}");
   std::string many = R"({"any":[)";
-  for (std::size_t i = 0; i <= core::smart::kRulesMax; ++i) many += R"({"is":{"year":1}},)";
+  for (std::size_t i = 0; i <= rules::smart::kRulesMax; ++i) many += R"({"is":{"year":1}},)";
   const std::vector<std::pair<std::string, std::string>> cases{
       {R"({"all":[{"contains":{"filepath":"x"}}]})", "no field “filepath”"},
       {R"({"all":[],"sort":"title; DROP TABLE songs"})", "no field “title; DROP TABLE songs”"},
@@ -360,7 +360,7 @@ TEST(Nsp, RefusesWhatItCannotKeepByName) {
       {std::string(50'000, '['), "limits"},
   };
   for (const auto& [text, error] : cases) {
-    const auto file = core::smart::canonical_rules(text);
+    const auto file = rules::smart::canonical_rules(text);
     ASSERT_FALSE(file) << text;
     EXPECT_THAT(std::string(file.error().detail), ::testing::HasSubstr(error));
   }

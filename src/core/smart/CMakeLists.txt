@@ -1,5 +1,0 @@
-find_package(Boost 1.81 REQUIRED COMPONENTS json)
-
-kadenza_library(kadenza_core_smart
-  SOURCES fields.cpp nsp.cpp
-  LINK kadenza_core Boost::json fmt::fmt)

@@ -1,0 +1,3 @@
+add_subdirectory(importing)
+add_subdirectory(ingest)
+add_subdirectory(smart)

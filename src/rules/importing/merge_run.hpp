@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <optional>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "rules/importing/lease.hpp"
+#include "rules/importing/merge.hpp"
+
+namespace kadenza::rules::importing {
+
+/// Of a description such as "star ID". Stored, so descriptions never change.
+Journal::Key journal_key(std::string_view description);
+
+/// What the steps of one merge() share. A step offer()s each item, writes those that are wanted, and
+/// settle()s the result, so the journal lists only what was stored. One strand; the references outlive it.
+struct MergeRun {
+  const History& history;
+  Matcher& matcher;
+  core::Listeners& listeners;
+  Lease& lease;
+  const Source source;
+  const core::Principal who;
+  const core::WallTime now;
+  const bool dry_run, restore, on_behalf;
+  std::vector<Found> found;  ///< for each entry
+
+  std::shared_ptr<const core::Annotations> mine = {};  ///< before the import
+  Journal::Records earlier = {}, noted = {};
+  std::vector<Journal::Key> unsettled = {};
+  std::size_t left_removed = 0;
+  Report report = {};
+
+  /// Such a run must read nothing of the user's.
+  bool is_blind() const { return on_behalf && dry_run; }
+  /// Before each step that is not idempotent. The lease may expire during the others.
+  core::Task<core::Result<void>> hold_lease();
+  core::Deadline deadline() const { return matcher.deadline(); }
+  /// For one call that writes so many items.
+  core::Deadline deadline_for(std::size_t items) const;
+  /// kUnavailable if a read so far was stale.
+  core::Result<void> require_complete() const;
+
+  std::optional<core::SongId> song_of(std::size_t index) const;
+  std::optional<core::WallTime> plausible(std::optional<core::WallTime> time) const;
+
+  /// Whether to add an item of the source. The next settle() decides whether the journal gets it.
+  bool offer(std::string_view description, bool user_has_it);
+  /// What only this part fails for is reported, and the import goes on. Otherwise `counter` grows by `count`.
+  template <class T>
+  core::Result<void> settle(const core::Result<T>& written, core::Message name, std::size_t& counter,
+                            std::size_t count = 1) {
+    const auto offered = std::exchange(unsettled, {});
+    if (written) {
+      noted.items.insert(offered.begin(), offered.end());
+      counter += count;
+      return {};
+    }
+    const core::Error& error = written.error();
+    if (error.code != core::Errc::kInvalidArgument && error.code != core::Errc::kTooLarge &&
+        error.code != core::Errc::kConflict && error.detail.id() != "smart_playlists_need_upgrade")
+      return std::unexpected(error);
+    report.skipped.push_back({std::move(name), error.detail});
+    return {};
+  }
+};
+
+}  // namespace kadenza::rules::importing

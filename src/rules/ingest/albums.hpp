@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "rules/ingest/folder_plan.hpp"
+
+// Rules that look at all songs of an album. Pure.
+namespace kadenza::rules::ingest {
+
+/// Takes missing disc and track numbers and album versions from the paths, and "(Disc 2)" out of album
+/// titles.
+void number_songs(const Folder& folder, std::span<PlannedSong> songs);
+
+/// Gives songs that share a folder and an album title one album artist, or marks them as a compilation.
+void unify_album_artists(std::span<PlannedSong> songs);
+
+/// Whether the last name of `folder` contains `name`, apart from case, punctuation and a leading "The".
+bool is_named_after(std::string_view folder, std::string_view name);
+
+/// What tells apart albums with the same artist and title.
+struct Release {
+  struct Track {
+    std::string title;
+    std::uint16_t year = 0;
+    AudioTraits audio;
+    std::optional<core::SongId> song{};  ///< if it is stored
+  };
+
+  core::AlbumId name;  ///< the id without a qualifier
+  std::string qualifier, musicbrainz, version;
+  std::uint16_t year = 0;
+  std::map<std::uint32_t, Track> tracks;  ///< by disc and track
+  std::set<core::SongId> songs;           ///< the stored songs that it has, or that its files became
+
+  /// Of two songs at one position, the first counts.
+  void add(const core::Tags& tags, AudioTraits audio, std::optional<core::SongId> song = std::nullopt);
+};
+
+/// The qualifiers that `release` may get, the preferred one first. After them come the numbered ones.
+std::vector<std::string> possible_qualifiers(const Release& release);
+/// From 2.
+std::string edition_qualifier(std::size_t number);
+
+/// For a release without disc numbers in `folder`: the disc that it is of the album with its plain name, if
+/// it has other titles than the discs before it. Otherwise 0. `known` are the releases with its name.
+std::uint16_t choose_disc(const Release& release, const core::Tags& names, std::string_view folder,
+                          std::span<const Release> known);
+
+struct Edition {
+  std::string qualifier;     ///< empty unless it differs from the release that has the plain name
+  bool is_distinct = false;  ///< it is no copy of the others, even if it shares audio with them
+};
+
+/// `known` are the releases with its name.
+Edition choose_edition(const Release& release, std::span<const Release> known);
+
+}  // namespace kadenza::rules::ingest

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include "rules/ingest/folder_plan.hpp"
+
+namespace kadenza::rules::ingest {
+
+/// Gives each song without an embedded cover the best picture of its folder, by name. Pure.
+void choose_covers(const Folder& folder, FolderPlan& plan);
+
+/// Gives the first song of each album the nearest artist.jpg that shows its album artist. Pure.
+void choose_artist_pictures(const Folder& folder, FolderPlan& plan);
+
+}  // namespace kadenza::rules::ingest

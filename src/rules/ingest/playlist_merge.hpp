@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <vector>
+
+#include "core/ids.hpp"
+
+namespace kadenza::rules::ingest {
+
+/// The three-way merge of a playlist and its file, which both had the songs `base`. An entry goes if either
+/// side removed it, and an added one stays behind its predecessor. The order is the playlist's, unless the
+/// file's has changed. Pure.
+std::vector<core::SongId> merge_playlist(const std::vector<core::SongId>& base,
+                                         const std::vector<core::SongId>& file,
+                                         const std::vector<core::SongId>& playlist);
+
+}  // namespace kadenza::rules::ingest
