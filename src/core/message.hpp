@@ -19,6 +19,12 @@ namespace kadenza::core {
 inline constexpr std::size_t kMessageArgumentsMax = 8;
 inline constexpr int kMessageDepthMax = 10;
 
+/// One of the constants in message_ids.hpp.
+struct MessageId {
+  explicit consteval MessageId(std::string_view id) : text(id) {}
+  std::string_view text;
+};
+
 /// English text for people. One made by message() also has a stable id and arguments, by which a client
 /// translates it: a node does not know who reads it, and logs in English. Compares as its text.
 class Message : public std::string {
@@ -30,6 +36,7 @@ class Message : public std::string {
 
   /// Empty for plain text.
   std::string_view id() const noexcept;
+  bool is(MessageId expected) const noexcept { return id() == expected.text; }
   std::span<const Message> arguments() const noexcept;
 
   /// The id would no longer describe the text. Make the message an argument of another one.
@@ -71,6 +78,11 @@ Message message(std::string_view id, MessagePattern<sizeof...(Args)> pattern, co
   };
   (add(arguments), ...);
   return message_from(id, pattern.text, std::move(all));
+}
+
+template <class... Args>
+Message message(MessageId id, MessagePattern<sizeof...(Args)> pattern, const Args&... arguments) {
+  return message(id.text, pattern, arguments...);
 }
 
 /// The form for RPC headers and the media process (docs/reference/wire.md).
