@@ -8,10 +8,6 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
-#include "app/joining/detach.hpp"
-#include "app/machine_addresses.hpp"
-#include "app/member_probe.hpp"
-#include "app/standing.hpp"
 #include "core/await_on.hpp"
 #include "core/blocking.hpp"
 #include "core/features.hpp"
@@ -24,6 +20,10 @@
 #include "distributed/enrolment/removal_risks.hpp"
 #include "distributed/identity/secret_file.hpp"
 #include "distributed/rpc/json_call.hpp"
+#include "net/machine_addresses.hpp"
+#include "operations/health/member_probe.hpp"
+#include "operations/joining/detach.hpp"
+#include "operations/joining/standing.hpp"
 #include "services/accounts/session_journal.hpp"
 
 namespace kadenza::app {
@@ -96,7 +96,7 @@ Result<std::unique_ptr<Cluster>> Cluster::open(Options options) {
 }
 
 Result<void> Cluster::open_document() {
-  const std::string file = document_file(options_.data).string();
+  const std::string file = operations::document_file(options_.data).string();
   cluster::ClusterDocument::Options document{
       .self = self_, .clock = options_.clock, .save = cluster::save_to(file)};
   document.append = [file](std::string_view delta) {
@@ -185,7 +185,7 @@ Result<void> Cluster::build() {
                                       .instance = random_.next(),
                                       .location = addresses().front() + " (" + options_.data.string() + ")"});
   ledger_ = std::make_unique<cluster::DocumentLedger>(*document_, *exchange_);
-  status_ = std::make_unique<ClusterStatus>(*document_, *exchange_);
+  status_ = std::make_unique<operations::ClusterStatus>(*document_, *exchange_);
   membership_ = std::make_unique<enrolment::DocumentMembership>(*document_, options_.blocking,
                                                                 [this] { return exchange_->spread(); });
   const enrolment::FindContact find = [this](core::NodeId id, core::Deadline deadline) {
@@ -269,7 +269,7 @@ Task<Result<boost::json::value>> Cluster::detach_at_next_start() {
                                  "This node is still a member. First run “kadenza cluster remove” for it on "
                                  "another node. If the others are gone for good, remove them here instead."));
   }
-  auto request = [this] { return request_detach(options_.data); };
+  auto request = [this] { return operations::request_detach(options_.data); };
   KADENZA_CO_TRY_VOID(co_await core::run_on(options_.blocking, std::move(request)));
   boost::json::object answer;
   answer["admins"] = admin_names();
@@ -308,9 +308,9 @@ Result<void> Cluster::start() {
 
 void Cluster::watch_addresses(std::function<void()> changed) {
   loops_.spawn([this, changed = std::move(changed)]() -> Task<void> {
-    for (auto seen = machine_addresses(true);;) {
+    for (auto seen = net::machine_addresses(true);;) {
       co_await timers_.sleep_until(options_.clock->now() + kAddressCheckInterval);
-      const auto current = machine_addresses(true);
+      const auto current = net::machine_addresses(true);
       if (std::exchange(seen, current) != current) changed();
     }
   });
@@ -463,8 +463,9 @@ Task<void> Cluster::copy_web_authority() {
 
 Task<Result<void>> Cluster::check_removal(enrolment::Member member) {
   enrolment::RemovalFacts facts{.member = std::move(member), .members = membership_->members()};
-  auto probing = [this] { return probe_members(*this, *options_.clock); };
-  const MemberProbe probe = co_await core::await_on(asio::make_strand(options_.io), std::move(probing));
+  auto probing = [this] { return operations::probe_members(*this, *options_.clock); };
+  const operations::MemberProbe probe =
+      co_await core::await_on(asio::make_strand(options_.io), std::move(probing));
   facts.online[self_] = 0;
   for (const auto& [id, answer] : probe.answered) facts.online[id] = answer.undelivered_documents;
   const auto health = co_await check_health_();
@@ -535,7 +536,7 @@ Task<Result<kademlia::Contact>> Cluster::find_contact(core::NodeId id, core::Dea
 }
 
 std::vector<std::string> Cluster::addresses() const {
-  return own_addresses(options_.network, options_.kademlia->local().port);
+  return operations::own_addresses(options_.network, options_.kademlia->local().port);
 }
 
 /// Whoever starts from these may find nobody else alive, so they include whoever was met just now.

@@ -13,7 +13,6 @@
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/strand.hpp>
 
-#include "app/cluster_status.hpp"
 #include "core/background.hpp"
 #include "core/clock.hpp"
 #include "core/error.hpp"
@@ -38,13 +37,15 @@
 #include "distributed/rpc/secure_random.hpp"
 #include "distributed/rpc/tls/tls_identity.hpp"
 #include "interface/serve_options.hpp"
+#include "operations/cluster_access.hpp"
+#include "operations/health/cluster_status.hpp"
 #include "services/accounts/account_keys.hpp"
 
 namespace kadenza::app {
 
 /// A node as a member of its cluster: its identity towards the others, the cluster document, calls to and
 /// from other members. Owned by Node, which stops it before it destroys it.
-class Cluster {
+class Cluster final : public operations::ClusterAccess {
  public:
   struct Options {
     distributed::enrolment::Standing standing;
@@ -64,15 +65,17 @@ class Cluster {
   Cluster(const Cluster&) = delete;
   Cluster& operator=(const Cluster&) = delete;
 
-  distributed::peers::Handlers& handlers() noexcept { return handlers_; }
-  distributed::peers::Peers& peers() noexcept { return *peers_; }
-  distributed::cluster::ClusterDocument& document() noexcept { return *document_; }
-  distributed::cluster::ClusterExchange& exchange() noexcept { return *exchange_; }
-  distributed::control::ControlServer& control() noexcept { return *options_.control; }
-  std::shared_ptr<const services::accounts::AccountKeys> account_keys() const { return account_keys_; }
+  distributed::peers::Handlers& handlers() noexcept override { return handlers_; }
+  distributed::peers::Peers& peers() noexcept override { return *peers_; }
+  distributed::cluster::ClusterDocument& document() noexcept override { return *document_; }
+  distributed::cluster::ClusterExchange& exchange() noexcept override { return *exchange_; }
+  distributed::control::ControlServer& control() noexcept override { return *options_.control; }
+  std::shared_ptr<const services::accounts::AccountKeys> account_keys() const override {
+    return account_keys_;
+  }
   services::accounts::InvitationLedger& ledger() noexcept { return *ledger_; }
-  ClusterStatus& status() noexcept { return *status_; }
-  const std::string& name() const noexcept { return options_.standing.identity.name; }
+  operations::ClusterStatus& status() noexcept { return *status_; }
+  const std::string& name() const noexcept override { return options_.standing.identity.name; }
   /// Who certifies nodes to browsers.
   std::vector<distributed::enrolment::WebSource> web_sources();
   /// As WebIssuer::rotate(); kConflict while a member could not serve the new chain, or on an issuer that
@@ -84,12 +87,12 @@ class Cluster {
   /// Connections of others that this node refused, and answers to its own that it did not believe.
   distributed::rpc::RefusalCounters::Snapshot refusals() const;
 
-  distributed::connectivity::Connectivity& connectivity() noexcept { return *connectivity_; }
+  distributed::connectivity::Connectivity& connectivity() noexcept override { return *connectivity_; }
   bool cut_off() const { return connectivity_->cut_off(); }
   void describe_paths(core::NetworkSnapshot& snapshot) const { connectivity_->describe(snapshot); }
 
   /// Where a member has been verified to accept connections.
-  std::optional<distributed::kademlia::Endpoint> dialled_endpoint(const core::NodeId& member) const;
+  std::optional<distributed::kademlia::Endpoint> dialled_endpoint(const core::NodeId& member) const override;
 
   /// Before start(). `check` tells a removal which songs it would lose.
   void set_health_check(std::function<core::Task<core::Result<core::LibraryHealth>>()> check) {
@@ -104,10 +107,10 @@ class Cluster {
   core::Task<void> stop();
 
   /// Before start(), the seeds.
-  std::vector<distributed::kademlia::Contact> known_contacts() const;
+  std::vector<distributed::kademlia::Contact> known_contacts() const override;
   /// Where a member is; from memory or by a lookup.
   core::Task<core::Result<distributed::kademlia::Contact>> find_contact(core::NodeId id,
-                                                                        core::Deadline deadline);
+                                                                        core::Deadline deadline) override;
 
  private:
   explicit Cluster(Options options);
@@ -148,7 +151,7 @@ class Cluster {
   std::unique_ptr<distributed::rpc::PeerConnections> peers_;
   std::unique_ptr<distributed::cluster::ClusterExchange> exchange_;
   std::unique_ptr<distributed::cluster::DocumentLedger> ledger_;
-  std::unique_ptr<ClusterStatus> status_;
+  std::unique_ptr<operations::ClusterStatus> status_;
   std::shared_ptr<services::accounts::AccountKeys> account_keys_ =
       std::make_shared<services::accounts::AccountKeys>();
   std::unique_ptr<distributed::enrolment::DocumentMembership> membership_;

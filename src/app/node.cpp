@@ -23,21 +23,10 @@
 #include <prometheus/registry.h>
 #include <spdlog/spdlog.h>
 
-#include "app/ballast.hpp"
 #include "app/cluster.hpp"
-#include "app/data_folder.hpp"
-#include "app/doctor/doctor.hpp"
-#include "app/domain/domain.hpp"
-#include "app/health_monitor.hpp"
-#include "app/https.hpp"
-#include "app/joining/finish.hpp"
-#include "app/library_folders.hpp"
 #include "app/music.hpp"
 #include "app/network.hpp"
 #include "app/personal_data.hpp"
-#include "app/public_urls.hpp"
-#include "app/scrobbling.hpp"
-#include "app/standing.hpp"
 #include "core/background.hpp"
 #include "core/clock.hpp"
 #include "core/features.hpp"
@@ -49,6 +38,17 @@
 #include "distributed/control/account_commands.hpp"
 #include "distributed/documents/copies.hpp"
 #include "middleware/token_store.hpp"
+#include "operations/doctor/doctor.hpp"
+#include "operations/domain/domain.hpp"
+#include "operations/folders/library_folders.hpp"
+#include "operations/health/health_monitor.hpp"
+#include "operations/https/https.hpp"
+#include "operations/https/public_urls.hpp"
+#include "operations/joining/finish.hpp"
+#include "operations/joining/standing.hpp"
+#include "operations/scrobbling.hpp"
+#include "operations/storage/ballast.hpp"
+#include "operations/storage/data_folder.hpp"
 #include "services/accounts/local_accounts.hpp"
 #include "services/accounts/user_manager.hpp"
 #include "services/blobs/blob_store.hpp"
@@ -191,22 +191,22 @@ struct Node::Parts {
   std::unique_ptr<NodeNetwork> network;                             ///< none: --standalone
   std::unique_ptr<Cluster> cluster;                                 ///< likewise
   std::unique_ptr<Music> music;                                     ///< likewise
-  std::unique_ptr<Domain> cluster_domain;                           ///< likewise
+  std::unique_ptr<operations::Domain> cluster_domain;               ///< likewise
   std::unique_ptr<services::accounts::UserManager> users;
   core::SystemTimers eraser_timers;
   std::unique_ptr<services::listeners::Eraser> eraser;
   std::unique_ptr<core::Background> erasing;
   bool began_cluster = false;
   std::unique_ptr<PersonalData> personal_data;
-  std::unique_ptr<Scrobbling> scrobbling;
+  std::unique_ptr<operations::Scrobbling> scrobbling;
   core::SystemTimers folder_timers;
-  std::unique_ptr<LibraryFolders> folders;
+  std::unique_ptr<operations::LibraryFolders> folders;
   std::unique_ptr<services::transcoding::SandboxTranscoder> transcoder;
   std::atomic<bool> has_transcoder = false;  ///< the folders start before it
-  std::unique_ptr<Https> https;
-  std::optional<Ballast> ballast;
-  std::unique_ptr<HealthMonitor> health;
-  std::unique_ptr<Doctor> doctor;
+  std::unique_ptr<operations::Https> https;
+  std::optional<operations::Ballast> ballast;
+  std::unique_ptr<operations::HealthMonitor> health;
+  std::unique_ptr<operations::Doctor> doctor;
   std::unique_ptr<views::HttpServer> http;
   std::vector<std::string> public_urls;  ///< set before `listening`
   std::atomic<bool> listening = false;   ///< `http` has its addresses
@@ -217,11 +217,11 @@ struct Node::Parts {
 };
 
 Result<void> Node::Parts::start(const interface::ServeOptions& options) {
-  if (options.require_data) KADENZA_TRY_VOID(check_has_node(options.data));
-  KADENZA_TRY_VOID(prepare_data_folder(options.data));
-  Ballast::make_room(options.data);
-  if (const auto problem = file_system_problem(options.data)) core::log::warn("{}", *problem);
-  if (options.audio) KADENZA_TRY_VOID(link_audio_folder(options.data, *options.audio));
+  if (options.require_data) KADENZA_TRY_VOID(operations::check_has_node(options.data));
+  KADENZA_TRY_VOID(operations::prepare_data_folder(options.data));
+  operations::Ballast::make_room(options.data);
+  if (const auto problem = operations::file_system_problem(options.data)) core::log::warn("{}", *problem);
+  if (options.audio) KADENZA_TRY_VOID(operations::link_audio_folder(options.data, *options.audio));
   wait_for_clock(options, clock);
 
   services::library::LocalLibrary::Options library_options;
@@ -282,7 +282,7 @@ Result<void> Node::Parts::start(const interface::ServeOptions& options) {
 void Node::Parts::announce_urls(const interface::ServeOptions& options) {
   using distributed::cluster::MemberRecord;
   const std::lock_guard lock(announcing);
-  auto all = app::public_urls(options, http->addresses());
+  auto all = operations::public_urls(options, http->addresses());
   const auto named = cluster_domain->node_urls();
   all.insert(options.public_url ? all.end() : all.begin(), named.begin(), named.end());
   std::erase_if(all, [](const auto& url) { return url.size() > MemberRecord::kUrlBytesMax; });
@@ -293,10 +293,10 @@ void Node::Parts::announce_urls(const interface::ServeOptions& options) {
 Result<void> Node::Parts::start_network(const interface::ServeOptions& options) {
   KADENZA_TRY(const auto capacity, space_for(options));
   const auto& choice = options.network->cluster;
-  KADENZA_TRY(const auto settings, chosen_settings(choice));  // before anything is written
-  KADENZA_TRY(auto domains, web_domains(options));
-  const auto contents = [&] { return wait_for(contents_of(*library, options.data)); };
-  KADENZA_TRY(auto standing, take_standing(*options.network, options.data, clock, contents));
+  KADENZA_TRY(const auto settings, operations::chosen_settings(choice));  // before anything is written
+  KADENZA_TRY(auto domains, operations::web_domains(options));
+  const auto contents = [&] { return wait_for(operations::contents_of(*library, options.data)); };
+  KADENZA_TRY(auto standing, operations::take_standing(*options.network, options.data, clock, contents));
   began_cluster = standing.how == distributed::enrolment::Standing::How::kBegan;
   KADENZA_TRY(network, NodeNetwork::start({.network = *options.network,
                                            .id = standing.key->id(),
@@ -322,8 +322,8 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
   auto expected = choice;
   // The founder's configuration file may still have the numbers from before `kadenza cluster replication`.
   if (!agreed->quorum_change.empty()) expected.replicas = expected.write_quorum = std::nullopt;
-  KADENZA_TRY_VOID(check_confirmed(expected, agreed->settings));
-  KADENZA_TRY_VOID(wait_for(finish_join(options.data, *library, *cluster, clock)));
+  KADENZA_TRY_VOID(operations::check_confirmed(expected, agreed->settings));
+  KADENZA_TRY_VOID(wait_for(operations::finish_join(options.data, *library, *cluster, clock)));
   KADENZA_TRY_VOID(open_https(options));
   KADENZA_TRY(music, Music::open({.cluster = *cluster,
                                   .local = *library,
@@ -340,8 +340,8 @@ Result<void> Node::Parts::start_network(const interface::ServeOptions& options) 
                                   .blocking = blocking.get_executor(),
                                   .clock = &clock,
                                   .on_drained = on_drained}));
-  cluster_domain = std::make_unique<Domain>(Domain::Parts{*cluster, music->network(), accounts(), options,
-                                                          io.get_executor(), blocking.get_executor(), clock});
+  cluster_domain = std::make_unique<operations::Domain>(operations::Domain::Parts{
+      *cluster, music->network(), accounts(), options, io.get_executor(), blocking.get_executor(), clock});
   start_eraser();
   KADENZA_TRY_VOID(cluster->start());
   music->start();
@@ -428,7 +428,7 @@ Result<void> Node::Parts::open_folders(const interface::ServeOptions& options) {
     if (has_transcoder) transcoder->evict(row.audio);
   };
   KADENZA_TRY(auto service, services::folders::FolderService::open(std::move(context), options.folders));
-  folders = std::make_unique<LibraryFolders>(std::move(service));
+  folders = std::make_unique<operations::LibraryFolders>(std::move(service));
   folders->add_commands(control);
   wait_for(folders->start());
   return {};
@@ -440,23 +440,25 @@ Result<void> Node::Parts::start_control(const interface::ServeOptions& options) 
     co_return https->describe();
   });
   control.add("ca.rotate", [this](boost::json::object) { return https->rotate(); });
-  HealthMonitor::Parts health_parts{*library, {}, clock, io.get_executor(), blocking.get_executor()};
+  operations::HealthMonitor::Parts health_parts{
+      *library, {}, clock, io.get_executor(), blocking.get_executor()};
   if (music) health_parts.check_cluster = [this] { return music->check_health(); };
-  health = std::make_unique<HealthMonitor>(std::move(health_parts));
+  health = std::make_unique<operations::HealthMonitor>(std::move(health_parts));
   control.add("health", [this](boost::json::object) { return health->check_as_json(); });
-  doctor = std::make_unique<Doctor>(Doctor::Parts{.data = options.data,
-                                                  .capacity = options.capacity,
-                                                  .media_program = media_program(),
-                                                  .library = *library,
-                                                  .health = *health,
-                                                  .folders = *folders,
-                                                  .https = *https,
-                                                  .cluster = cluster.get(),
-                                                  .domain = cluster_domain.get(),
-                                                  .network = music ? &music->network() : nullptr,
-                                                  .clock = clock,
-                                                  .io = io.get_executor(),
-                                                  .blocking = blocking.get_executor()});
+  doctor = std::make_unique<operations::Doctor>(
+      operations::Doctor::Parts{.data = options.data,
+                                .capacity = options.capacity,
+                                .media_program = media_program(),
+                                .library = *library,
+                                .health = *health,
+                                .folders = *folders,
+                                .https = *https,
+                                .cluster = cluster.get(),
+                                .domain = cluster_domain.get(),
+                                .network = music ? &music->network() : nullptr,
+                                .clock = clock,
+                                .io = io.get_executor(),
+                                .blocking = blocking.get_executor()});
   control.add("doctor", [this](boost::json::object) -> core::Task<Result<boost::json::value>> {
     co_return co_await doctor->examine();
   });
@@ -492,13 +494,13 @@ std::vector<std::string> Node::Parts::urls() const {
 }
 
 Result<void> Node::Parts::open_https(const interface::ServeOptions& options) {
-  Https::Options wanted{
+  operations::Https::Options wanted{
       .serve = options, .io = io.get_executor(), .blocking = blocking.get_executor(), .clock = &clock};
   if (cluster) {
     wanted.sources = [this] { return cluster->web_sources(); };
     wanted.rotate = [this] { return cluster->rotate_web_authority(); };
   }
-  KADENZA_TRY(https, Https::open(std::move(wanted)));
+  KADENZA_TRY(https, operations::Https::open(std::move(wanted)));
   return {};
 }
 
@@ -534,9 +536,9 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
   const auto check_level = [this] {
     return cluster ? cluster->document().view()->require_level(core::kImportedHistory) : Result<void>();
   };
-  scrobbling = std::make_unique<Scrobbling>(
-      Scrobbling::Parts{personal_data->listeners(), everything, accounts().book(), clock, io.get_executor(),
-                        blocking.get_executor(), options.data, check_level});
+  scrobbling = std::make_unique<operations::Scrobbling>(
+      operations::Scrobbling::Parts{personal_data->listeners(), everything, accounts().book(), clock,
+                                    io.get_executor(), blocking.get_executor(), options.data, check_level});
   dependencies.scrobbling = &scrobbling->scrobbler();
   dependencies.transcoder = transcoder.get();
   has_transcoder = true;
@@ -557,7 +559,7 @@ Result<void> Node::Parts::start_http(const interface::ServeOptions& options) {
                                              std::move(http_settings));
   KADENZA_TRY_VOID(http->listen());
   leave_local_tokens();  // who is refused with the token of the last start looks for the new one at once
-  public_urls = app::public_urls(options, http->addresses());
+  public_urls = operations::public_urls(options, http->addresses());
   http->start();
   listening = true;
   https->keep([this] { return http->reload_tls(); });

@@ -21,7 +21,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "app/data_folder.hpp"
 #include "app/logging.hpp"
 #include "app/node.hpp"
 #include "app/systemd.hpp"
@@ -29,6 +28,7 @@
 #include "interface/console.hpp"
 #include "interface/i18n.hpp"
 #include "interface/stopped_node.hpp"
+#include "operations/storage/data_folder.hpp"
 
 namespace kadenza::app {
 namespace {
@@ -150,7 +150,7 @@ int serve(const interface::ServeOptions& options) {
   // There is one way out: the one by which its owner ends it, too.
   Node node(options.threads, [] { ::kill(::getpid(), SIGTERM); });
   const auto started = node.start(options);
-  if (check_has_node(options.data) && check_owner(options.data))
+  if (operations::check_has_node(options.data) && operations::check_owner(options.data))
     interface::record_start(options.data, started);
   if (!started) {
     report_start(node, options, started);

@@ -86,17 +86,6 @@ bool adds_to(const UploadDetails& details, const std::string& cover_hash, const 
 
 }  // namespace
 
-core::Task<core::Result<std::size_t>> TextBody::read(std::span<std::uint8_t> into) {
-  const std::size_t count = text_.copy(reinterpret_cast<char*>(into.data()), into.size(), offset_);
-  offset_ += count;
-  co_return count;
-}
-
-core::Result<void> TextBody::rewind() {
-  offset_ = 0;
-  return {};
-}
-
 std::string percent_encoded(std::string_view text) {
   std::string encoded;
   for (const unsigned char c : text) {

@@ -160,19 +160,6 @@ struct UploadAnswer {
   std::string source{};  ///< what the node read of the file; empty if it was not sent
 };
 
-/// A body that is in memory.
-class TextBody final : public RequestBody {
- public:
-  explicit TextBody(std::string text) : text_(std::move(text)) {}
-  std::uint64_t size() const override { return text_.size(); }
-  core::Task<core::Result<std::size_t>> read(std::span<std::uint8_t> into) override;
-  core::Result<void> rewind() override;
-
- private:
-  std::string text_;
-  std::size_t offset_ = 0;
-};
-
 struct LogIn {
   Endpoint endpoint;  ///< of the server that gave the token
   std::string token, user, role;

@@ -12,8 +12,8 @@
 #include "core/error.hpp"
 #include "core/random.hpp"
 #include "core/task.hpp"
-#include "middleware/http_client.hpp"
 #include "middleware/node_book.hpp"
+#include "middleware/request.hpp"
 
 namespace kadenza::middleware {
 

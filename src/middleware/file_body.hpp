@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "core/ids.hpp"
-#include "middleware/http_client.hpp"
+#include "middleware/request.hpp"
 
 namespace kadenza::middleware {
 

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "core/clock.hpp"
-#include "middleware/http_client.hpp"
+#include "middleware/request.hpp"
 
 namespace kadenza::middleware {
 

@@ -10,7 +10,7 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "core/clock.hpp"
-#include "middleware/http_client.hpp"
+#include "middleware/request.hpp"
 
 namespace kadenza::middleware {
 

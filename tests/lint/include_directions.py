@@ -12,13 +12,17 @@ import sys
 MAY_INCLUDE = {
     "core": {"core"},
     "rules": {"core", "rules"},
+    "net": {"core", "net"},
     "services": {"core", "rules", "services"},
     "distributed": {"core", "rules", "services", "distributed"},
     "views": {"core", "rules", "views"},
-    "middleware": {"core", "rules", "middleware"},
-    "interface": {"core", "rules", "middleware", "interface"},
-    "app": {"core", "rules", "services", "distributed", "views", "middleware", "interface", "app"},
+    "operations": {"core", "rules", "net", "services", "distributed", "views", "operations"},
+    "middleware": {"core", "rules", "net", "middleware"},
+    "interface": {"core", "rules", "net", "middleware", "interface"},
+    "app": {"core", "rules", "net", "services", "distributed", "views", "operations", "middleware", "interface", "app"},
 }
+# All that operations may include of the command line: the options and prompts of `serve` and `cluster recover`.
+SERVE_HEADERS = {f"interface/{name}.hpp" for name in ("cluster_command", "join_view", "serve_options", "stopped_node")}
 
 # The pure rooms: time, randomness and the network are parameters there.
 PURE = ("services/crdt", "distributed/kademlia")
@@ -37,7 +41,7 @@ def violations(path: str, text: str) -> list[str]:
     for number, line in enumerate(text.splitlines(), 1):
         included = INCLUDE.match(line)
         if included and (target := included[1].split("/", 1)[0]) in MAY_INCLUDE:
-            if target not in MAY_INCLUDE[layer]:
+            if target not in MAY_INCLUDE[layer] and not (layer == "operations" and included[1] in SERVE_HEADERS):
                 found.append(f"src/{path}:{number}: {layer} must not include {included[1]}")
         if path.startswith(PURE) and IMPURE.search(line):
             found.append(f"src/{path}:{number}: a pure room must not use: {line.strip()}")
@@ -47,6 +51,9 @@ def violations(path: str, text: str) -> list[str]:
 def self_test() -> None:
     assert violations("core/a.hpp", '#include "services/b.hpp"')
     assert violations("views/a.cpp", '#include "services/b.hpp"')
+    assert violations("net/a.cpp", '#include "middleware/b.hpp"')
+    assert violations("operations/a.cpp", '#include "app/b.hpp"')
+    assert violations("operations/a.cpp", '#include "interface/b.hpp"')
     assert violations("middleware/a.cpp", '#include "views/b.hpp"')
     assert violations("distributed/kademlia/a.cpp", "auto t = std::chrono::steady_clock::now();")
     assert not violations("distributed/kademlia/a.cpp", '#include "core/ids.hpp"')

@@ -17,8 +17,8 @@ COMMAND_LINE = [*sorted((ROOT / "src/interface").rglob("*.cpp")), ROOT / "src/ap
 # Patterns of CLI11's English, and scripts for shells.
 NO_TEXTS = {"usage_error.cpp", "completion.cpp"}
 # Layers that speak to whoever runs a node or types a command: in whole sentences, with a capital and a full stop.
-SPEAKING = ["app", "middleware", "services/accounts", "distributed/cluster", "distributed/control", "distributed/enrolment",
-            "distributed/identity"]
+SPEAKING = ["app", "middleware", "net", "operations", "services/accounts", "distributed/cluster", "distributed/control",
+            "distributed/enrolment", "distributed/identity"]
 # Their subfolders count too, except this one: like src/views, it answers apps with problem documents in English.
 HTTP_ONLY = "middleware/proxy"
 

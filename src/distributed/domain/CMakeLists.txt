@@ -3,7 +3,7 @@ find_package(fmt REQUIRED)
 
 kadenza_proto(kadenza_proto_domain domain.proto)
 
-# Formats and decisions, without I/O. src/app/domain runs them.
+# Formats and decisions, without I/O. src/operations/domain runs them.
 kadenza_library(kadenza_distributed_domain
   SOURCES cloudflare.cpp config.cpp desec.cpp duckdns.cpp lego_output.cpp links.cpp provider.cpp publishing.cpp records.cpp renewal.cpp replies.cpp
   LINK kadenza_distributed_cluster kadenza_distributed_identity kadenza_proto_domain kadenza_core Boost::json fmt::fmt)

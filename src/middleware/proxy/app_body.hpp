@@ -6,8 +6,8 @@
 #include <boost/beast/http/buffer_body.hpp>
 #include <boost/beast/http/parser.hpp>
 
-#include "middleware/http_client.hpp"
 #include "middleware/proxy/spool.hpp"
+#include "middleware/request.hpp"
 
 namespace kadenza::middleware {
 

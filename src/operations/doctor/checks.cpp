@@ -1,0 +1,402 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "operations/doctor/checks.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "core/plausible_time.hpp"
+#include "distributed/cluster/settings.hpp"
+
+namespace kadenza::operations {
+namespace {
+
+constexpr std::uint64_t kDiskFullBytes = 100'000'000;
+constexpr std::uint64_t kDiskLowBytes = 2'000'000'000;
+/// Certificates are renewed when a third of their validity is left: 30 days for HTTPS, 121 for nodes.
+constexpr std::chrono::days kHttpsOverdue{14};
+constexpr std::chrono::days kNodeOverdue{90};
+
+/// Collects the findings of one check.
+class Check {
+ public:
+  Check(std::vector<Finding>& all, std::string_view name) : all_(all), name_(name), before_(all.size()) {}
+
+  void error(core::Message detail) { all_.push_back({name_, Finding::Severity::kError, std::move(detail)}); }
+  void warn(core::Message detail) { all_.push_back({name_, Finding::Severity::kWarning, std::move(detail)}); }
+  void ok(core::Message detail) { all_.push_back({name_, Finding::Severity::kOk, std::move(detail)}); }
+  void otherwise_ok(core::Message detail) {
+    if (all_.size() == before_) ok(std::move(detail));
+  }
+
+ private:
+  std::vector<Finding>& all_;
+  std::string_view name_;
+  std::size_t before_;
+};
+
+void check_audio_disk(const NodeFacts& facts, Check& check) {
+  const std::string folder = facts.audio_folder.string();
+  switch (facts.audio_disk) {
+    case core::DiskState::kWorking:
+      return;
+    case core::DiskState::kFull:
+      return check.warn(core::message("audio_disk_full",
+                                      "The disk of {} is full, so this node stores no more songs. Free some "
+                                      "space, move the audio to a larger disk with --audio, or add a node.",
+                                      folder));
+    case core::DiskState::kReadOnly:
+      return check.error(
+          core::message("audio_disk_read_only",
+                        "{} is read-only, so this node cannot store songs. Check the disk and "
+                        "the folder's permissions, and mount it read-write. No restart is needed.",
+                        folder));
+    case core::DiskState::kMissing:
+      return check.error(
+          core::message("audio_disk_missing",
+                        "The disk of {} is missing or failing. Plug it in and mount it again; no "
+                        "restart is needed. If it is dead, stop the node, delete the link “blobs” in "
+                        "the data folder, mount a new disk and start the node.",
+                        folder));
+    case core::DiskState::kNotResponding:
+      return check.error(
+          core::message("audio_disk_not_responding",
+                        "The disk of {} does not respond. Check the NAS or the cable. The node "
+                        "uses it again when it answers.",
+                        folder));
+  }
+}
+
+void check_member_disks(const NodeFacts& facts, Check& check) {
+  if (!facts.cluster || !facts.health) return;
+  for (const auto& node : facts.health->nodes) {
+    if (!node.disk || !node.stores || node.id == facts.cluster->network.self) continue;
+    if (node.disk->state == core::DiskState::kFull) {
+      check.warn(core::message("member_disk_full",
+                               "The disk of {} is full. Free some space there, or add a node.", node.name));
+    } else if (!core::is_writable(node.disk->state)) {
+      check.warn(core::message("member_disk_down",
+                               "The audio disk of {} is down ({}). Run “kadenza doctor” on its host.",
+                               node.name, core::name_of(node.disk->state)));
+    }
+  }
+}
+
+void check_disks(const NodeFacts& facts, Check check) {
+  check_audio_disk(facts, check);
+  check_member_disks(facts, check);
+  if (facts.read_only_data) {
+    check.error(core::message("data_disk_read_only",
+                              "The data folder {} is read-only. Check its disk, and mount it read-write.",
+                              facts.read_only_data->string()));
+  }
+  for (const DiskFacts& disk : facts.disks) {
+    const bool critical = disk.available < std::min(kDiskFullBytes, disk.size / 20);
+    if (!critical && disk.available >= std::min(kDiskLowBytes, disk.size / 10)) continue;
+    auto detail =
+        core::message("disk_space_low", "The disk of {} has only {} MB free. Free some space, or add a node.",
+                      disk.folder.string(), disk.available / 1'000'000);
+    critical ? check.error(std::move(detail)) : check.warn(std::move(detail));
+  }
+  if (facts.capacity && facts.stored_bytes > *facts.capacity - *facts.capacity / 10) {
+    check.warn(
+        core::message("node_capacity_low",
+                      "This node has used more than 90 % of its capacity. Raise --capacity, or add a node."));
+  }
+  check.otherwise_ok(core::message("disk_space_ok", "There is enough free disk space."));
+}
+
+void check_host(const NodeFacts& facts, std::vector<Finding>& all) {
+  check_disks(facts, {all, "disk"});
+  Check file_system(all, "file_system");
+  if (facts.file_system_problem) file_system.warn(*facts.file_system_problem);
+  file_system.otherwise_ok(
+      core::message("file_system_ok", "The file system is suitable for the database and keys."));
+  Check sandbox(all, "sandbox");
+  if (facts.sandbox_problem)
+    sandbox.error(
+        core::message("sandbox_check_failed", "Uploads cannot be read: {}.", *facts.sandbox_problem));
+  sandbox.otherwise_ok(core::message("sandbox_ok", "The media sandbox works."));
+}
+
+void add_warnings(const NodeFacts& facts, std::string_view code, Check& check) {
+  if (!facts.cluster) return;
+  for (const auto& warning : facts.cluster->warnings) {
+    if (warning.code == code) check.warn(warning.detail);
+  }
+}
+
+void check_clock(const NodeFacts& facts, Check check) {
+  if (!core::is_plausible(facts.now))
+    check.error(core::message("clock_not_set", "This machine's clock is not set. Enable NTP."));
+  add_warnings(facts, "clock_skew", check);
+  check.otherwise_ok(core::message("clock_ok", "No clock problem was found."));
+}
+
+void check_certificates(const NodeFacts& facts, Check check) {
+  const auto days_until = [&](core::WallTime end) {
+    return std::chrono::floor<std::chrono::days>(end - facts.now);
+  };
+  if (facts.https_end) {
+    const auto left = days_until(*facts.https_end);
+    if (left.count() < 0) {
+      check.error(core::message(
+          "https_certificate_expired",
+          "The HTTPS certificate has expired. Renew the --tls-cert file or, with --https, start an issuer."));
+    } else if (left < kHttpsOverdue) {
+      check.warn(core::message("https_certificate_expiring",
+                               "The HTTPS certificate expires in {} days. Renew the --tls-cert file or, with "
+                               "--https, start an issuer.",
+                               left.count()));
+    } else {
+      check.ok(core::message("https_certificate_valid", "The HTTPS certificate is valid for {} more days.",
+                             left.count()));
+    }
+  }
+  if (!facts.cluster || !facts.cluster->certificate_end) return;
+  const auto left = days_until(*facts.cluster->certificate_end);
+  if (left < kNodeOverdue) {
+    check.warn(
+        core::message("node_certificate_expiring",
+                      "This node's certificate was not renewed, and nodes of older releases refuse it in {} "
+                      "days. Start a node that stores songs.",
+                      std::max(left, {}).count()));
+  } else {
+    check.ok(core::message("node_certificate_valid", "This node's certificate is valid for {} more days.",
+                           left.count()));
+  }
+}
+
+void check_issuers(const ClusterFacts& cluster, Check check) {
+  std::vector<std::string> online;
+  std::vector<std::string> offline;
+  for (const auto& member : cluster.network.members) {
+    if (std::ranges::find(cluster.issuers, member.id) == cluster.issuers.end()) continue;
+    (cluster.versions.contains(member.id) ? online : offline).push_back(member.name);
+  }
+  if (online.empty()) {
+    check.error(
+        core::message("no_issuer_online",
+                      "No issuer is online, so no node can join. Start {}, or restart this node without "
+                      "--no-replicas to make it an issuer.",
+                      fmt::join(offline, ", ")));
+  } else if (cluster.issuers.size() == 1 && cluster.storing_members > 1) {
+    check.warn(
+        core::message("single_issuer_online",
+                      "{} is the only issuer. Upgrade the other nodes, which then become issuers, or run "
+                      "“kadenza cluster issuer add NODE” there.",
+                      online.front()));
+  } else {
+    check.ok(core::message("issuers_online", "Issuers online: {}.", fmt::join(online, ", ")));
+  }
+}
+
+void check_versions(const NodeFacts& facts, Check check) {
+  add_warnings(facts, "old_release", check);
+  const auto& versions = facts.cluster->versions;
+  const std::string& own = versions.at(facts.cluster->network.self);
+  for (const auto& member : facts.cluster->network.members) {
+    const auto theirs = versions.find(member.id);
+    if (theirs == versions.end() || theirs->second == own) continue;
+    check.warn(core::message("node_version_mismatch",
+                             "{} runs version {} and this node runs {}. Upgrade the older one.", member.name,
+                             theirs->second, own));
+  }
+  check.otherwise_ok(core::message("node_versions_match", "All online nodes run version {}.", own));
+}
+
+void check_membership(const NodeFacts& facts, Check check) {
+  add_warnings(facts, "duplicate_node", check);
+  add_warnings(facts, "pending_join", check);
+  check.otherwise_ok(core::message("membership_ok", "Every member has finished joining and runs only once."));
+}
+
+bool has_outdated_node(const core::LibraryHealth& health) {
+  return std::ranges::any_of(health.nodes, [](const core::NodeHealth& node) {
+    return node.stores && node.status == core::NodeHealth::Status::kOutdated;
+  });
+}
+
+void check_missing_songs(const NodeFacts& facts, Check& check) {
+  if (!facts.health) {
+    return check.error(core::message("health_check_failed", "The copies of the songs cannot be counted: {}.",
+                                     facts.health.error().detail));
+  }
+  if (facts.health->lost.count > 0) {
+    check.error(core::message("songs_lost",
+                              "Lost songs, of which no node has a copy: {}. “kadenza health” lists them. "
+                              "If you still have their disk, mount it and restart its node. Otherwise upload "
+                              "them again, or remove them with “kadenza song remove”.",
+                              facts.health->lost.count));
+  }
+  if (facts.health->unavailable.count > 0 && !has_outdated_node(*facts.health)) {
+    check.error(core::message("songs_unavailable",
+                              "Songs that cannot be played now: {}. “kadenza health” lists them. Start the "
+                              "offline nodes and reconnect the missing disks.",
+                              facts.health->unavailable.count));
+  }
+}
+
+void check_held_files(const core::LibraryHealth& health, Check& check) {
+  if (health.lost_files.count > 0) {
+    check.error(core::message(
+        "held_files_lost",
+        "Alternates and files of library folders of which no node has a copy: {}. “kadenza health” lists "
+        "them. If you still have their disk, mount it and restart its node. Otherwise run “kadenza folder "
+        "restore --other-rips”, “kadenza folder add --id” and “kadenza folder prune”, or for an alternate "
+        "“kadenza song alternate ID HASH --remove”.",
+        health.lost_files.count));
+  }
+  if (health.unavailable_files.count > 0) {
+    check.warn(core::message("held_files_unavailable",
+                             "Alternates and files of library folders that cannot be read now: {}. “kadenza "
+                             "health” lists them. Start the offline nodes and reconnect the missing disks.",
+                             health.unavailable_files.count));
+  }
+}
+
+core::Message enough_copies(bool counted, std::size_t copies, std::size_t replicas) {
+  if (!counted)
+    return core::message("replication_ok",
+                         "The songs that this node is responsible for have enough replicas.");
+  if (copies == replicas) return core::message("all_songs_replicated", "Every song has enough copies.");
+  return core::message("small_cluster_replicated",
+                       "Every song has as many copies as there are nodes that store songs: {}. More nodes "
+                       "would raise that to {}.",
+                       copies, replicas);
+}
+
+void check_replication(const NodeFacts& facts, Check check) {
+  check_missing_songs(facts, check);
+  if (facts.health) check_held_files(*facts.health, check);
+  if (!facts.cluster) return;
+  const ClusterFacts& cluster = *facts.cluster;
+  for (const auto& refusal : cluster.refusals) check.error(refusal);
+  // Older releases cannot list their copies, which leaves what this node knows of its own partitions.
+  const bool counted = facts.health && !has_outdated_node(*facts.health);
+  const core::NetworkSnapshot& network = cluster.network;
+  const std::size_t replicas = network.settings.replicas;
+  const std::size_t possible = std::min(replicas, cluster.storing_members);
+  // One or two nodes are an ordinary cluster, unless its operator has asked for more than the default.
+  if (possible < replicas && (possible == 0 || replicas > distributed::cluster::Settings().replicas)) {
+    check.warn(core::message("fewer_nodes_than_replicas",
+                             "Each song should have {} replicas, but the number of nodes that store songs is "
+                             "{}. Add nodes, or lower the replicas with “kadenza cluster replication”.",
+                             network.settings.replicas, cluster.storing_members));
+  } else if (counted && facts.health->with_fewer_copies(possible) > 0) {
+    check.warn(
+        core::message("songs_too_few_copies",
+                      "Songs with fewer than {} copies: {}. Repair restores them. If the number does not "
+                      "fall, start the offline nodes, reconnect the missing disks or add capacity.",
+                      possible, facts.health->with_fewer_copies(possible)));
+  } else if (!counted && possible == replicas && network.repair.under_replicated > 0) {
+    check.warn(core::message("songs_under_replicated",
+                             "Under-replicated songs that this node is responsible for: {}. Repair restores "
+                             "them. If the number does not fall, start the offline nodes or add capacity.",
+                             network.repair.under_replicated));
+  }
+  if (network.repair.rotten > network.repair.healed) {
+    check.error(core::message("corrupt_songs_unrepaired",
+                              "Corrupt songs on this node that are not repaired yet: {}. Check its disk. If "
+                              "no other node has them, upload them again.",
+                              network.repair.rotten - network.repair.healed));
+  }
+  check.otherwise_ok(enough_copies(counted, possible, replicas));
+}
+
+std::string name_of(const core::NetworkSnapshot& network, const core::NodeId& id) {
+  const auto member = std::ranges::find(network.members, id, &core::NetworkMember::id);
+  return member == network.members.end() ? id.text() : member->name;
+}
+
+void check_paths(const ClusterFacts& cluster, Check check) {
+  const auto responds = [&](const core::NetworkMember& member) {
+    return !member.self && cluster.versions.contains(member.id);
+  };
+  if (cluster.network.members.size() > 1 && std::ranges::none_of(cluster.network.members, responds)) {
+    check.warn(core::message("no_member_responds",
+                             "No other member responds. If one is running, do not remove it: check this "
+                             "node's connection. If the member that invited this node has been removed, the "
+                             "others may refuse it: stop it, delete “membership” in its data folder, and "
+                             "start it with a new token (--join)."));
+  }
+  for (const auto& member : cluster.network.members) {
+    if (member.self) continue;
+    if (const auto stalled = cluster.stalled.find(member.id); stalled != cluster.stalled.end()) {
+      check.warn(
+          core::message("member_connection_stalled",
+                        "{} accepts connections but does not answer ({}). Run “kadenza doctor” there. If "
+                        "it runs normally, the path may drop large packets: lower the MTU on one of the "
+                        "two machines, for example to 1000.",
+                        member.name, stalled->second));
+    } else if (!cluster.versions.contains(member.id)) {
+      check.warn(core::message("member_not_responding",
+                               "{} does not respond. Start it and check its connection, or remove it with "
+                               "“kadenza cluster remove”.",
+                               member.name));
+    } else if (member.path.relay) {
+      check.ok(core::message("member_connection_relayed", "{} is reached through the relay {}.", member.name,
+                             name_of(cluster.network, *member.path.relay)));
+    } else {
+      check.ok(core::message("member_connection_direct", "{} is reached directly.", member.name));
+    }
+  }
+}
+
+void check_reachability(const core::NetworkSnapshot& network, Check check) {
+  const auto& own = network.connectivity;
+  if (own.reachability == core::Reachability::kReachable)
+    return check.ok(core::message("node_reachable", "Other nodes can connect to this node."));
+  if (own.reachability == core::Reachability::kUnknown) {
+    return check.ok(core::message("reachability_untested",
+                                  "No other node has tested yet whether it can connect to this node."));
+  }
+  if (own.port_mapping.state == core::PortMapping::State::kFailed) {
+    check.warn(core::message("port_mapping_failed",
+                             "The router did not forward the RPC port ({}). For direct connections, enable "
+                             "UPnP or NAT-PMP on it, or forward the port by hand.",
+                             own.port_mapping.error));
+  }
+  if (own.relays.empty()) {
+    check.error(core::message("nat_no_reachable_member",
+                              "This node is behind NAT and no member is reachable. On one node, forward the "
+                              "RPC port (TCP and UDP) on its router, or use --port-mapping."));
+  } else if (own.relays.size() == 1 && network.members.size() > 2) {
+    check.warn(core::message("nat_single_relay",
+                             "This node is behind NAT and depends on one relay, {}. Make a second node "
+                             "reachable by forwarding its RPC port.",
+                             name_of(network, own.relays.front())));
+  } else {
+    check.ok(
+        core::message("nat_connected", "This node is behind NAT and is connected to reachable members."));
+  }
+}
+
+}  // namespace
+
+std::vector<Finding> diagnose(const NodeFacts& facts) {
+  std::vector<Finding> all;
+  if (facts.cluster && !facts.cluster->warnings.empty() &&
+      facts.cluster->warnings.front().code == "removed") {
+    Check(all, "membership").error(facts.cluster->warnings.front().detail);
+  } else if (facts.cluster) {
+    check_reachability(facts.cluster->network, {all, "reachability"});
+    check_paths(*facts.cluster, {all, "path"});
+    check_membership(facts, {all, "membership"});
+    check_versions(facts, {all, "version"});
+    check_issuers(*facts.cluster, {all, "issuer"});
+  }
+  check_replication(facts, {all, "replication"});
+  all.insert(all.end(), facts.folders.begin(), facts.folders.end());
+  check_certificates(facts, {all, "certificate"});
+  all.insert(all.end(), facts.domain.begin(), facts.domain.end());
+  check_clock(facts, {all, "clock"});
+  check_host(facts, all);
+  std::ranges::stable_sort(all, {}, &Finding::severity);
+  return all;
+}
+
+}  // namespace kadenza::operations

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "core/clock.hpp"
+#include "core/error.hpp"
+#include "core/health.hpp"
+#include "core/ids.hpp"
+#include "core/message.hpp"
+#include "core/network.hpp"
+#include "distributed/cluster/warnings.hpp"
+
+namespace kadenza::operations {
+
+struct DiskFacts {
+  std::filesystem::path folder;
+  std::uint64_t available = 0;  ///< bytes
+  std::uint64_t size = 0;
+};
+
+struct ClusterFacts {
+  core::NetworkSnapshot network;
+  std::map<core::NodeId, std::string> versions;  ///< of the members that answered just now, this one included
+  std::map<core::NodeId, core::Message> stalled;  ///< as MemberProbe::stalled
+  std::vector<core::NodeId> issuers;
+  std::size_t storing_members = 0;
+  std::vector<distributed::cluster::Warning> warnings;
+  std::vector<core::Message> refusals;  ///< of other nodes' data, as in peers::RefusalLog
+  std::optional<core::WallTime> certificate_end;
+};
+
+struct Finding {
+  enum class Severity : std::uint8_t { kError, kWarning, kOk };
+
+  std::string_view check;  ///< stable; points to a literal
+  Severity severity = Severity::kOk;
+  core::Message detail;  ///< what was found and, unless all is well, what to do
+};
+
+/// What the checks look at.
+struct NodeFacts {
+  core::WallTime now;
+  std::vector<DiskFacts> disks;
+  std::filesystem::path audio_folder;
+  core::DiskState audio_disk = core::DiskState::kWorking;
+  std::optional<std::filesystem::path> read_only_data;  ///< the data folder, if the audio is elsewhere
+  core::Result<core::LibraryHealth> health;
+  std::uint64_t stored_bytes = 0;
+  std::optional<std::uint64_t> capacity;
+  std::optional<core::Message> file_system_problem;
+  std::optional<core::Message> sandbox_problem;
+  std::optional<core::WallTime> https_end;  ///< none: no HTTPS
+  std::optional<ClusterFacts> cluster;      ///< none: --standalone
+  std::vector<Finding> domain;
+  std::vector<Finding> folders = {};
+};
+
+/// At least one finding for each check that applies, the worst first. Pure.
+std::vector<Finding> diagnose(const NodeFacts& facts);
+
+}  // namespace kadenza::operations

@@ -1,0 +1,574 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "operations/folders/library_folders.hpp"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string_view>
+
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+
+#include "core/await_on.hpp"
+#include "core/base32.hpp"
+#include "core/blocking.hpp"
+#include "core/json_input.hpp"
+#include "core/message_json.hpp"
+#include "core/song_editor.hpp"
+#include "services/folders/file_reader.hpp"
+#include "views/trash.hpp"
+
+namespace kadenza::operations {
+namespace {
+
+namespace folders = services::folders;
+
+constexpr std::size_t kListedFilesPerPage = 5000;
+constexpr auto kProgressWait = std::chrono::milliseconds(500), kProgressPoll = std::chrono::milliseconds(10);
+/// Nodes come and go during a long restore.
+constexpr auto kRestoreListingLifetime = std::chrono::minutes(5);
+/// A count wakes the disks of all nodes, so metrics start one rarely, and for at most one part in
+/// kGaugesShare of the time.
+constexpr core::Duration kGaugesPeriodMin = std::chrono::minutes(1), kGaugesPeriodMax = std::chrono::hours(1);
+constexpr int kGaugesShare = 100;
+
+std::optional<std::string> folder_text(const boost::json::object& params, std::string_view name) {
+  const auto* value = params.if_contains(name);
+  if (value == nullptr || !value->is_string()) return std::nullopt;
+  return std::string(value->get_string());
+}
+
+std::string folder_param(const boost::json::object& params) {
+  return folder_text(params, "folder").value_or("");
+}
+
+bool folder_flag(const boost::json::object& params, std::string_view name) {
+  const auto* value = params.if_contains(name);
+  return value != nullptr && value->is_bool() && value->get_bool();
+}
+
+std::uint64_t folder_number(const boost::json::object& params, std::string_view name) {
+  const auto* value = params.if_contains(name);
+  boost::system::error_code zero;
+  return value != nullptr ? value->to_number<std::uint64_t>(zero) : 0;
+}
+
+std::string path_in_base32(const std::string& path) {
+  return core::base32_encode(std::vector<std::uint8_t>(path.begin(), path.end()));
+}
+
+core::Result<std::string> path_param(const boost::json::object& params, std::string_view name) {
+  const auto text = folder_text(params, name).value_or("");
+  std::vector<std::uint8_t> raw(text.size() * 5 / 8);
+  if (!core::base32_decode(text, raw))
+    return core::fail(core::Errc::kInvalidArgument, "invalid " + std::string(name));
+  return std::string(raw.begin(), raw.end());
+}
+
+boost::json::array messages_json(const std::vector<core::Message>& messages) {
+  boost::json::array list;
+  for (const core::Message& message : messages) list.emplace_back(core::with_message({}, message));
+  return list;
+}
+
+boost::json::value under_key(std::string_view key, boost::json::array list) {
+  boost::json::object answer;
+  answer[key] = std::move(list);
+  return answer;
+}
+
+boost::json::object covered_file_json(const folders::FolderCoverage::File& file) {
+  boost::json::object json{
+      {"path", folders::display_path(file.path)},
+      {"size", file.size},
+      {"coverage", folders::kCoverageNames[static_cast<std::size_t>(file.state.coverage)]}};
+  if (file.song) json["song"] = file.song->text();
+  if (file.suspect) json["suspect"] = true;
+  if (!file.state.reason.empty()) json["reason"] = core::with_message({}, file.state.reason);
+  return json;
+}
+
+void add_coverage(boost::json::object& folder, const folders::FolderCoverage& coverage,
+                  const folders::Verdict& verdict) {
+  boost::json::object counts;
+  for (std::size_t i = 0; i < coverage.counts.size(); ++i) {
+    counts[folders::kCoverageNames[i]] =
+        boost::json::object{{"files", coverage.counts[i].files}, {"bytes", coverage.counts[i].bytes}};
+  }
+  const auto rate = verdict.copying ? coverage.bytes_per_second : 0;
+  boost::json::object backup{{"possible", coverage.backup_possible},
+                             {"bytes_needed", coverage.bytes_needed},
+                             {"bytes_left", coverage.bytes_left},
+                             {"bytes_per_second", rate},
+                             {"seconds_left", nullptr}};
+  if (rate > 0) backup["seconds_left"] = (coverage.bytes_left + rate - 1) / rate;
+  folder["coverage"] = std::move(counts);
+  folder["backup"] = std::move(backup);
+  // While the folder is offline, a stored copy is no duplicate.
+  const bool has_problem = folder.contains("problem");
+  folder["duplicate_bytes"] = has_problem ? 0 : coverage.duplicate_bytes;
+  folder["verdict"] = folders::Verdict::kStateNames[static_cast<std::size_t>(verdict.state)];
+  boost::json::array causes, suspects;
+  for (const auto& cause : verdict.causes)
+    causes.emplace_back(core::with_message({{"kind", cause.kind}}, cause.detail));
+  for (const auto& file : coverage.suspect.files) suspects.emplace_back(covered_file_json(file));
+  folder["causes"] = std::move(causes);
+  folder["suspect"] = boost::json::object{{"count", coverage.suspect.count}, {"files", std::move(suspects)}};
+}
+
+void add_folder_findings(const std::string& path, const folders::Verdict& verdict,
+                         std::vector<Finding>& all) {
+  for (const auto& cause : verdict.causes) {
+    all.push_back({"folder",
+                   cause.kind == "damaged" ? Finding::Severity::kError : Finding::Severity::kWarning,
+                   core::message("folder_finding", "Library folder {}: {}", path, cause.detail)});
+  }
+  if (!verdict.causes.empty()) return;
+  all.push_back({"folder", Finding::Severity::kOk,
+                 verdict.state == folders::Verdict::State::kBackedUp
+                     ? core::message("folder_backed_up", "{} is backed up.", path)
+                     : core::message("folder_backing_up", "The backup of {} is in progress.", path)});
+}
+
+boost::json::object backup_file_json(const folders::BackupFile& entry) {
+  boost::json::object file{{"path_base32", path_in_base32(entry.path)},
+                           {"size", entry.stored.size},
+                           {"modified_ns", entry.modified_ns},
+                           {"deleted", entry.deleted},
+                           {"song", entry.stored.id.text()},
+                           {"hash", entry.stored.audio.text()}};
+  if (entry.unlisted) file["unlisted"] = true;
+  if (entry.outdated) file["outdated"] = core::with_message({}, *entry.outdated);
+  if (entry.unavailable) file["unavailable"] = core::with_message({}, *entry.unavailable);
+  if (const auto& rip = entry.other_rip) {
+    file["other_rip"] = boost::json::object{{"hash", rip->audio.text()},
+                                            {"size", rip->size},
+                                            {"extension", core::file_extension(rip->properties.format)}};
+  }
+  return file;
+}
+
+}  // namespace
+
+void LibraryFolders::add_commands(distributed::control::ControlServer& control) {
+  const std::array<std::pair<const char*, Method>, 13> methods{{{"add", &LibraryFolders::add},
+                                                                {"list", &LibraryFolders::list},
+                                                                {"progress", &LibraryFolders::progress},
+                                                                {"status", &LibraryFolders::status},
+                                                                {"files", &LibraryFolders::files},
+                                                                {"scan", &LibraryFolders::scan},
+                                                                {"remove", &LibraryFolders::remove},
+                                                                {"prune", &LibraryFolders::prune},
+                                                                {"accept", &LibraryFolders::accept},
+                                                                {"erase", &LibraryFolders::erase},
+                                                                {"find", &LibraryFolders::find},
+                                                                {"backup", &LibraryFolders::backup},
+                                                                {"read", &LibraryFolders::read}}};
+  for (const auto& entry : methods) {
+    control.add(std::string("folder.") + entry.first,
+                [this, method = entry.second](boost::json::object params) {
+                  return call(method, std::move(params));
+                });
+  }
+  control.add("trash.list",
+              [this](boost::json::object params) { return call(&LibraryFolders::trash, std::move(params)); });
+}
+
+LibraryFolders::Answer LibraryFolders::call(Method method, boost::json::object params) {
+  auto run = [this, method, &params] { return (this->*method)(std::move(params)); };
+  co_return co_await core::await_on(service_->context().strand, std::move(run));
+}
+
+core::Task<void> LibraryFolders::start() {
+  auto run = [this]() -> core::Task<void> {
+    service_->start();
+    co_return;
+  };
+  co_await core::await_on(service_->context().strand, std::move(run));
+}
+
+core::Task<void> LibraryFolders::stop() {
+  co_await background_.stop();
+  auto run = [this] { return service_->stop(); };
+  co_await core::await_on(service_->context().strand, std::move(run));
+}
+
+core::Task<core::Result<std::string>> LibraryFolders::report() {
+  boost::json::object all;
+  KADENZA_CO_TRY(const auto answer, co_await call(&LibraryFolders::status, std::move(all)));
+  co_return boost::json::serialize(answer);
+}
+
+core::Task<void> LibraryFolders::start_scan() {
+  boost::json::object all;
+  (void)co_await call(&LibraryFolders::scan, std::move(all));
+}
+
+core::Task<LibraryFolders::SongFiles> LibraryFolders::song_files() {
+  auto collect = [this]() -> core::Task<SongFiles> {
+    std::vector<std::shared_ptr<folders::SharedFileList>> lists;
+    const auto own = service_->select("");
+    for (const auto& folder : *own) lists.emplace_back(folder, &folder->state().list);
+    if (const auto others = co_await service_->others()) {
+      for (const auto& other : *others)
+        lists.push_back(std::make_shared<folders::SharedFileList>(service_->context(), other.id));
+    }
+    SongFiles files;
+    for (auto& list : lists) {
+      (void)co_await list->load();
+      for (const auto& [path, file] : (*list)->known().files()) {
+        if (file.songs.size() == 1 && !folders::is_displaced(path))
+          files.emplace_back(path, file.songs[0].song);
+      }
+      list.reset();
+    }
+    co_return files;
+  };
+  co_return co_await core::await_on(service_->context().strand, std::move(collect));
+}
+
+core::Task<bool> LibraryFolders::is_scanning() {
+  auto ask = [this]() -> core::Task<bool> {
+    const auto all = service_->select("");
+    co_return std::ranges::any_of(*all, [](const auto& folder) {
+      return folder->progress().state == folders::FolderProgress::State::kScanning;
+    });
+  };
+  co_return co_await core::await_on(service_->context().strand, std::move(ask));
+}
+
+core::Task<LibraryFolders::Examined> LibraryFolders::examine(std::shared_ptr<folders::Folder> folder) {
+  const core::Clock& clock = service_->context().clock;
+  const auto began = clock.now();
+  const auto progress = folder->progress();  // first, since a scan that ends meanwhile may not be counted
+  Examined examined;
+  examined.coverage = co_await folder->coverage(false);
+  examined.verdict = folders::judge(progress, examined.coverage);
+
+  Monitored& monitored = monitored_[progress.settings.id];
+  monitored.last_scan = progress.last_scan;
+  monitored.latest = monitored.earliest =
+      began + std::max(kGaugesPeriodMin, kGaugesShare * (clock.now() - began));
+  if (examined.verdict.state == folders::Verdict::State::kBackedUp) monitored.latest += kGaugesPeriodMax;
+  monitored.gauges.stuck = examined.verdict.state == folders::Verdict::State::kStuck;
+  if (const auto& coverage = examined.coverage) {
+    monitored.gauges.pending_bytes = coverage->bytes_left;
+    monitored.gauges.suspect_files = coverage->suspect.count;
+    monitored.gauges.unreadable = coverage->gaps.count + progress.unreadable;
+  }
+  co_return examined;
+}
+
+core::Task<std::vector<views::FolderGauges>> LibraryFolders::gauges() {
+  auto collect = [this]() -> core::Task<std::vector<views::FolderGauges>> {
+    const auto now = service_->context().clock.now();
+    const auto selected = service_->select("");
+    std::vector<views::FolderGauges> all;
+    for (const auto& folder : *selected) {
+      const auto progress = folder->progress();
+      Monitored& monitored = monitored_[progress.settings.id];
+      monitored.gauges.id = progress.settings.id;
+      monitored.gauges.offline = progress.state == folders::FolderProgress::State::kOffline;
+      all.push_back(monitored.gauges);
+      if (now < (progress.last_scan != monitored.last_scan ? monitored.earliest : monitored.latest)) continue;
+      monitored.earliest = monitored.latest = now + kGaugesPeriodMax;  // until this count ends
+      auto count = [this, folder]() -> core::Task<void> { (void)co_await examine(folder); };
+      background_.spawn(std::move(count));
+    }
+    co_return all;
+  };
+  co_return co_await core::await_on(service_->context().strand, std::move(collect));
+}
+
+core::Task<std::vector<Finding>> LibraryFolders::findings() {
+  auto collect = [this]() -> core::Task<std::vector<Finding>> {
+    const auto selected = service_->select("");
+    std::vector<Finding> all;
+    for (const auto& folder : *selected) {
+      const auto examined = co_await examine(folder);
+      add_folder_findings(folder->state().settings.path, examined.verdict, all);
+    }
+    co_return all;
+  };
+  co_return co_await core::await_on(service_->context().strand, std::move(collect));
+}
+
+std::string LibraryFolders::login_of(const std::string& owner) const {
+  const auto principal = service_->context().accounts.principal_of(owner);
+  return principal ? principal->login() : std::string(core::owner_name(owner));
+}
+
+boost::json::object LibraryFolders::folder_json(const folders::Folder& folder, std::uint64_t awaited) const {
+  constexpr std::array kStates{"idle", "scanning", "offline", "waiting"};
+  const auto now = folder.progress();
+  const folders::ScanCounts& counts =
+      awaited > 0 && now.completed >= awaited ? now.completed_counts : now.counts;
+  boost::json::object json{{"id", now.settings.id},
+                           {"path", now.settings.path},
+                           {"owner", login_of(now.settings.owner)},
+                           {"source", now.settings.configured ? "config" : "command"},
+                           {"state", kStates[static_cast<std::size_t>(now.state)]},
+                           {"watching", now.watching},
+                           {"all_files", now.settings.all_files},
+                           {"companions", now.settings.companions},
+                           {"requested", now.requested},
+                           {"completed", now.completed}};
+  json["exclude"] = boost::json::array(now.settings.exclude.begin(), now.settings.exclude.end());
+  json["warnings"] = messages_json(now.warnings);
+  json["scan"] = boost::json::object{{"files", counts.files},
+                                     {"files_done", counts.files_done},
+                                     {"bytes", counts.bytes},
+                                     {"bytes_done", counts.bytes_done},
+                                     {"added", counts.added},
+                                     {"existing", counts.existing},
+                                     {"updated", counts.updated},
+                                     {"moved", counts.moved},
+                                     {"deleted", counts.deleted},
+                                     {"refused", counts.refused},
+                                     {"suspect", counts.suspect},
+                                     {"unsettled", counts.unsettled},
+                                     {"released_bytes", counts.released_bytes}};
+  if (now.problem) json["problem"] = core::with_message({}, *now.problem);
+  if (now.last_scan) json["last_scan_ms"] = now.last_scan->time_since_epoch().count();
+  return json;
+}
+
+boost::json::object LibraryFolders::listed_json(const services::file_lists::ListedFolder& folder) const {
+  return {{"id", folder.id},
+          {"path", folders::display_path(folder.root)},
+          {"owner", login_of(folder.owner)},
+          {"node", folder.node}};
+}
+
+LibraryFolders::Answer LibraryFolders::add(boost::json::object params) {
+  folders::AddRequest request;
+  KADENZA_CO_TRY(request.path, distributed::control::text_param(params, "path"));
+  request.owner = folder_text(params, "owner").value_or("");
+  request.id = folder_text(params, "id").value_or("");
+  request.encoding = folder_text(params, "encoding");
+  if (params.contains("all_files")) request.all_files = folder_flag(params, "all_files");
+  if (params.contains("guess")) request.guess = folder_flag(params, "guess");
+  if (const auto* patterns = params.if_contains("exclude"); patterns != nullptr && patterns->is_array()) {
+    request.exclude.emplace();
+    for (const auto& pattern : patterns->get_array()) {
+      if (pattern.is_string()) request.exclude->emplace_back(pattern.get_string());
+    }
+  }
+  request.release_copies = folder_flag(params, "release_copies");
+  request.visible = folder_flag(params, "visible");
+  KADENZA_CO_TRY(const auto folder, co_await service_->add(std::move(request)));
+  co_return folder_json(*folder);
+}
+
+LibraryFolders::Answer LibraryFolders::list(boost::json::object params) {
+  const auto listed = co_await service_->others();
+  KADENZA_CO_TRY(auto answer, co_await progress(std::move(params)));
+  boost::json::array others;
+  if (listed) {
+    for (const auto& folder : *listed) others.emplace_back(listed_json(folder));
+  } else {
+    answer.as_object()["warnings"] = messages_json({listed.error().detail});
+  }
+  answer.as_object()["others"] = std::move(others);
+  co_return answer;
+}
+
+LibraryFolders::Answer LibraryFolders::progress(boost::json::object params) {
+  const folders::Context& context = service_->context();
+  KADENZA_CO_TRY(const auto selected, service_->select(folder_param(params)));
+  const auto awaited = folder_number(params, "scan");
+  const auto until = context.clock.now() + kProgressWait;
+  boost::json::array all;
+  for (const auto& folder : selected) {
+    const auto is_pending = [&] {
+      const auto now = folder->progress();
+      return now.completed < std::min(awaited, now.requested);
+    };
+    while (is_pending() && context.clock.now() < until)
+      co_await context.timers.sleep_until(context.clock.now() + kProgressPoll);
+    all.emplace_back(folder_json(*folder, awaited));
+  }
+  co_return under_key("folders", std::move(all));
+}
+
+LibraryFolders::Answer LibraryFolders::status(boost::json::object params) {
+  KADENZA_CO_TRY(const auto selected, service_->select(folder_param(params)));
+  boost::json::array all;
+  for (const auto& folder : selected) {
+    auto json =
+        folder_json(*folder);  // first, so that "idle" never comes with the counts of an unfinished scan
+    const auto examined = co_await examine(folder);
+    const auto& coverage = examined.coverage;
+    folders::FolderCoverage unknown;
+    unknown.backup_possible = true;
+    add_coverage(json, coverage.value_or(unknown), examined.verdict);
+    if (!coverage) json["warnings"].as_array().emplace_back(core::with_message({}, coverage.error().detail));
+    all.emplace_back(std::move(json));
+  }
+  co_return under_key("folders", std::move(all));
+}
+
+LibraryFolders::Answer LibraryFolders::files(boost::json::object params) {
+  KADENZA_CO_TRY(const auto found, co_await service_->find(folder_param(params), false));
+  KADENZA_CO_TRY(const auto selected, service_->select(found.listed.id));
+  const auto cursor = folder_text(params, "cursor").value_or("");
+  std::size_t first = 0;
+  std::from_chars(cursor.data(), cursor.data() + cursor.size(), first);
+  if (first == 0 || listed_id_ != found.listed.id) {
+    KADENZA_CO_TRY(auto coverage, co_await selected.front()->coverage(true));
+    listed_files_ = std::move(coverage.files);
+    listed_id_ = found.listed.id;
+  }
+  boost::json::array page;
+  for (; first < listed_files_.size() && page.size() < kListedFilesPerPage; ++first) {
+    page.emplace_back(covered_file_json(listed_files_[first]));
+  }
+  auto answer = under_key("files", std::move(page));
+  if (first < listed_files_.size()) {
+    answer.as_object()["next"] = std::to_string(first);
+  } else {
+    listed_id_.clear();
+    listed_files_ = decltype(listed_files_)();
+  }
+  co_return answer;
+}
+
+LibraryFolders::Answer LibraryFolders::scan(boost::json::object params) {
+  KADENZA_CO_TRY(const auto selected, service_->select(folder_param(params)));
+  boost::json::array all;
+  for (const auto& folder : selected) {
+    if (folder_flag(params, "suspect")) {  // a repaired file may have the size and times of the damaged one
+      KADENZA_CO_TRY_VOID(co_await folder->state().list.load());
+      for (const auto& entry : folder->state().list->known().files()) {
+        if (entry.second.suspect && !entry.second.deleted) folder->read_again(entry.first);
+      }
+    }
+    folder->request_scan(folder_flag(params, "full"), folder_flag(params, "release_copies"));
+    all.emplace_back(folder_json(*folder));
+  }
+  co_return under_key("folders", std::move(all));
+}
+
+LibraryFolders::Answer LibraryFolders::remove(boost::json::object params) {
+  const bool forget = folder_flag(params, "forget");
+  KADENZA_CO_TRY(const auto removed, co_await service_->remove(folder_param(params), forget));
+  co_return listed_json(removed);
+}
+
+LibraryFolders::Answer LibraryFolders::prune(boost::json::object params) {
+  const bool all = folder_flag(params, "all"), dry_run = folder_flag(params, "dry_run");
+  KADENZA_CO_TRY(const auto pruned, co_await service_->prune(folder_param(params), all, dry_run));
+  boost::json::array songs;
+  for (const core::Song& song : pruned.songs) {
+    songs.emplace_back(boost::json::object{
+        {"id", song.id.text()}, {"title", song.tags.title}, {"artist", song.tags.artist}});
+  }
+  boost::json::object answer{{"removed", pruned.removed},
+                             {"kept", pruned.kept},
+                             {"released", pruned.released},
+                             {"dry_run", dry_run}};
+  boost::json::array in_use;
+  for (const auto& used : pruned.in_use) {
+    in_use.emplace_back(boost::json::object{{"id", used.song.id.text()},
+                                            {"title", used.song.tags.title},
+                                            {"artist", used.song.tags.artist},
+                                            {"stars", used.stars},
+                                            {"playlist_entries", used.playlist_entries}});
+  }
+  answer["in_use"] = std::move(in_use);
+  answer["songs"] = std::move(songs);
+  answer["warnings"] = messages_json(pruned.warnings);
+  co_return answer;
+}
+
+LibraryFolders::Answer LibraryFolders::accept(boost::json::object params) {
+  KADENZA_CO_TRY(const auto path, path_param(params, "path_base32"));
+  KADENZA_CO_TRY(const auto accepted, co_await service_->accept(folder_param(params), path));
+  boost::json::object answer;
+  answer["accepted"] = accepted;
+  co_return answer;
+}
+
+LibraryFolders::Answer LibraryFolders::erase(boost::json::object params) {
+  const bool dry_run = folder_flag(params, "dry_run");
+  KADENZA_CO_TRY(const auto path, path_param(params, "path_base32"));
+  KADENZA_CO_TRY(const auto erased, co_await service_->erase(folder_param(params), path, dry_run));
+  boost::json::object answer{
+      {"erased", erased.files}, {"bytes", erased.bytes}, {"complete", erased.complete}, {"dry_run", dry_run}};
+  answer["still_held"] = messages_json(erased.still_held);
+  co_return answer;
+}
+
+LibraryFolders::Answer LibraryFolders::find(boost::json::object params) {
+  KADENZA_CO_TRY(const auto found, co_await service_->find(folder_param(params), true));
+  std::uint64_t bytes = 0;
+  for (const auto& [path, file] : (*found.list)->known().files())
+    bytes += folders::is_displaced(path) ? 0 : file.stamp.size;
+  auto answer = listed_json(found.listed);
+  answer["bytes"] = bytes;
+  answer["local"] = found.local != nullptr;
+  answer["complete"] = found.list->is_complete();
+  co_return answer;
+}
+
+LibraryFolders::Answer LibraryFolders::backup(boost::json::object params) {
+  const folders::Context& context = service_->context();
+  KADENZA_CO_TRY(const auto found, co_await service_->find(folder_param(params), false));
+  KADENZA_CO_TRY(const auto after, path_param(params, "cursor"));
+  core::JsonInput input;
+  const folders::BackupQuery query{input.time(core::JsonInput::member(params, "at"), "at"),
+                                   folder_flag(params, "suspect")};
+  KADENZA_CO_TRY_VOID(core::Result<void>(input.result()));
+  if (after.empty() || !restoring_ || restoring_->id != found.listed.id || restoring_->query != query ||
+      context.clock.now() > restoring_->valid_until) {
+    KADENZA_CO_TRY(auto fresh, co_await folders::list_backup(context, *found.list, query));
+    restoring_ = {found.listed.id, query, std::move(fresh), context.clock.now() + kRestoreListingLifetime};
+  }
+  const auto& listing = restoring_->listing;
+  boost::json::object answer{
+      {"complete", listing.complete}, {"bytes", listing.bytes}, {"left_out", listing.left_out}};
+  boost::json::array page;
+  auto next = std::ranges::upper_bound(listing.files, after, {}, &folders::BackupFile::path);
+  for (; next != listing.files.end() && page.size() < folders::kBackupPageFiles; ++next)
+    page.emplace_back(backup_file_json(*next));
+  answer["files"] = std::move(page);
+  if (next != listing.files.end()) {
+    answer["next"] = path_in_base32((next - 1)->path);
+  } else {
+    restoring_.reset();
+  }
+  co_return answer;
+}
+
+LibraryFolders::Answer LibraryFolders::read(boost::json::object params) {
+  const auto song = core::SongId::parse(folder_text(params, "song").value_or(""));
+  const auto hash = core::Digest::parse(folder_text(params, "hash").value_or(""));
+  if (!song || !hash) co_return core::fail(core::Errc::kInvalidArgument, "“song” and “hash” must be ids");
+  const core::ByteRange range{folder_number(params, "offset"), folder_number(params, "length")};
+  KADENZA_CO_TRY(const auto bytes, co_await folders::read_backup(service_->context(), *song, *hash, range));
+  boost::json::object answer;
+  if (folder_flag(params, "raw")) {
+    answer["payload"] = std::string_view(reinterpret_cast<const char*>(bytes.data()), bytes.size());
+    co_return answer;
+  }
+  auto encode = [&bytes] { return core::base32_encode(bytes); };
+  const auto text = co_await core::run_on(service_->context().blocking, std::move(encode));
+  answer["bytes"] = text;
+  co_return answer;
+}
+
+LibraryFolders::Answer LibraryFolders::trash(boost::json::object params) {
+  const folders::Context& context = service_->context();
+  const core::Principal on_host{"", core::Role::kAdmin};
+  const core::PageRequest page{core::kPageLimitMax, folder_text(params, "cursor").value_or("")};
+  KADENZA_CO_TRY(const auto text, co_await views::trash_page_json(context.library.editor()->trash(), on_host,
+                                                                  page, context.deadline()));
+  co_return boost::json::parse(text);
+}
+
+}  // namespace kadenza::operations

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <set>
+#include <string_view>
+#include <utility>
+
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+
+#include "core/ids.hpp"
+#include "core/task.hpp"
+#include "distributed/cluster/document.hpp"
+#include "distributed/cluster/exchange.hpp"
+
+namespace kadenza::operations {
+
+/// Reports the cluster's state to the operator, in the log and on the control socket. Document and exchange
+/// must outlive it. Thread-safe, except that one strand calls log_new_warnings().
+class ClusterStatus {
+ public:
+  ClusterStatus(const distributed::cluster::ClusterDocument& document,
+                distributed::cluster::ClusterExchange& exchange)
+      : document_(document), exchange_(exchange) {}
+
+  /// `feature_level` and `warnings`.
+  boost::json::object describe() const;
+  /// `[{id, name}]` of ClusterExchange::unreached().
+  core::Task<boost::json::array> unreached();
+  void log_new_warnings();
+
+ private:
+  const distributed::cluster::ClusterDocument& document_;
+  distributed::cluster::ClusterExchange& exchange_;
+  std::set<std::pair<std::string_view, core::NodeId>> logged_;
+};
+
+}  // namespace kadenza::operations

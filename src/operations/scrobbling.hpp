@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <memory>
+
+#include <boost/asio/any_io_executor.hpp>
+
+#include "core/background.hpp"
+#include "core/scrobbling.hpp"
+#include "core/system_timers.hpp"
+#include "services/scrobbling/scrobbler.hpp"
+
+namespace kadenza::operations {
+
+/// The scrobbler on the real network, with its senders running from construction until stop(). Thread-safe.
+class Scrobbling {
+ public:
+  /// The references outlive it.
+  struct Parts {
+    core::Listeners& listeners;
+    core::MusicLibrary& library;
+    services::accounts::AccountBook& book;
+    const core::Clock& clock;
+    boost::asio::any_io_executor io, blocking;
+    std::filesystem::path data;
+    std::function<core::Result<void>()> check_level;
+  };
+  /// Blocking.
+  explicit Scrobbling(const Parts& parts);
+
+  core::Scrobbling& scrobbler() { return scrobbler_; }
+  core::Task<void> stop() { return sending_.stop(); }
+
+ private:
+  core::Task<void> keep_sending(core::ScrobbleService service);
+
+  core::SystemTimers timers_;
+  core::Background sending_;
+  std::unique_ptr<services::scrobbling::Web> web_;
+  services::scrobbling::Scrobbler scrobbler_;
+};
+
+}  // namespace kadenza::operations
