@@ -12,6 +12,7 @@
 
 #include "core/check.hpp"
 #include "core/sha256.hpp"
+#include "core/text.hpp"
 
 namespace kadenza::core {
 namespace {
@@ -51,10 +52,6 @@ Digest hash_parts(std::initializer_list<std::string_view> parts) {
     hash.update(prefix).update(part);
   }
   return hash.finish();
-}
-
-bool is_ascii(std::string_view text) {
-  return std::ranges::all_of(text, [](char c) { return static_cast<unsigned char>(c) < 0x80; });
 }
 
 /// What normalise() is for ASCII, without ICU's round trip through UTF-16: lists name thousands of albums.

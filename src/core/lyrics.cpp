@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "core/text.hpp"
+
 namespace kadenza::core {
 namespace {
 
@@ -41,11 +43,6 @@ std::optional<std::chrono::milliseconds> parse_timestamp(std::string_view text) 
   return whole + std::chrono::milliseconds(take_digits(fraction, 3).value_or(0));
 }
 
-std::string_view without_blanks(std::string_view text) {
-  text.remove_prefix(std::min(text.size(), text.find_first_not_of(" \t")));
-  return text.substr(0, text.find_last_not_of(" \t") + 1);
-}
-
 std::string without_word_timestamps(std::string_view text) {
   constexpr std::size_t kTimestampBytesMax = 16;
   std::string plain;
@@ -61,7 +58,7 @@ std::string without_word_timestamps(std::string_view text) {
       text.remove_prefix(1);
     }
   }
-  return std::string(without_blanks(plain));
+  return std::string(trimmed(plain));
 }
 
 void add_timed_lines(std::string_view line, std::vector<Lyrics::Line>& lines) {
@@ -72,14 +69,14 @@ void add_timed_lines(std::string_view line, std::vector<Lyrics::Line>& lines) {
     if (!start) break;
     if (starts.size() < kLineRepeatsMax && std::ranges::find(starts, *start) == starts.end())
       starts.push_back(*start);
-    line = without_blanks(line.substr(end + 1));
+    line = trimmed(line.substr(end + 1));
   }
   const auto text = without_word_timestamps(line);
   for (const auto start : starts) lines.push_back({start, text});
 }
 
 std::chrono::milliseconds parse_offset(std::string_view text) {
-  text = without_blanks(text);
+  text = trimmed(text);
   const bool negative = text.starts_with('-');
   if (negative || text.starts_with('+')) text.remove_prefix(1);
   return std::chrono::milliseconds(take_digits(text, 7).value_or(0) * (negative ? -1 : 1));
@@ -94,7 +91,7 @@ Lyrics parse_lyrics(std::string_view text) {
   std::chrono::milliseconds offset{0};
   while (!text.empty()) {
     const auto end = std::min(text.size(), text.find_first_of("\r\n"));
-    const auto line = without_blanks(text.substr(0, end));
+    const auto line = trimmed(text.substr(0, end));
     text.remove_prefix(end);
     text.remove_prefix(text.starts_with("\r\n") ? 2 : std::min<std::size_t>(1, text.size()));
     if (line.starts_with(kOffset)) offset = parse_offset(line.substr(kOffset.size()));

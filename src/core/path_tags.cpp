@@ -8,18 +8,12 @@
 #include <vector>
 
 #include "core/identity.hpp"
+#include "core/text.hpp"
 
 namespace kadenza::core {
 namespace {
 
-constexpr std::string_view kSpaces = " \t";
 constexpr std::string_view kDash = " - ";
-
-std::string_view trimmed(std::string_view text) {
-  const auto first = text.find_first_not_of(kSpaces);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(kSpaces) - first + 1);
-}
 
 std::size_t count_digits(std::string_view text) {
   const auto end = text.find_first_not_of("0123456789");
@@ -206,7 +200,7 @@ void take_track(std::string_view& name, Tags& tags) {
   const auto behind = trimmed(rest.substr(digits));
   const bool has_mark = behind.size() > 1 && behind.find_first_of("-._)") == 0 && !behind.starts_with("..");
   const bool spaced = rest.substr(digits).starts_with(' ');
-  const bool marked = has_mark && (kSpaces.contains(behind[1]) ||
+  const bool marked = has_mark && (kBlanks.contains(behind[1]) ||
                                    (!spaced && (padded || (in_album && (digits > 1 || disc > 0) &&
                                                            count_digits(behind.substr(1)) == 0))));
   const bool bare = spaced && (padded || in_album);

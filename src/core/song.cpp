@@ -15,6 +15,7 @@
 #include "core/features.hpp"
 #include "core/identity.hpp"
 #include "core/tag_fields.hpp"
+#include "core/text.hpp"
 
 namespace kadenza::core {
 namespace {
@@ -62,12 +63,6 @@ bool turns_direction(UChar32 c) {
 bool is_control(UChar32 c) {
   const auto type = u_charType(c);
   return type == U_CONTROL_CHAR || type == U_LINE_SEPARATOR || type == U_PARAGRAPH_SEPARATOR;
-}
-
-void truncate_utf8(std::string& text, std::size_t bytes) {
-  if (text.size() <= bytes) return;
-  while (bytes > 0 && (static_cast<unsigned char>(text[bytes]) & 0xC0) == 0x80) --bytes;
-  text.resize(bytes);
 }
 
 /// Valid UTF-8 without control characters, trimmed, at most kTagTextBytesMax bytes. Joiners stay: Persian

@@ -16,6 +16,10 @@ namespace kadenza::core {
 inline constexpr std::string_view kBlanks = " \t";
 inline constexpr std::string_view kWhitespace = " \t\r\n";
 
+constexpr bool is_ascii(std::string_view text) {
+  return std::ranges::all_of(text, [](unsigned char byte) { return byte < 0x80; });
+}
+
 constexpr bool is_utf8_continuation(char byte) noexcept {
   return (static_cast<unsigned char>(byte) & 0xC0U) == 0x80U;
 }
@@ -32,7 +36,7 @@ inline void truncate_utf8(std::string& text, std::size_t bytes_max) {
 }
 
 /// Without any of `characters` at either end.
-constexpr std::string_view trimmed(std::string_view text, std::string_view characters) {
+constexpr std::string_view trimmed(std::string_view text, std::string_view characters = kBlanks) {
   text.remove_prefix(std::min(text.find_first_not_of(characters), text.size()));
   return text.substr(0, text.find_last_not_of(characters) + 1);
 }

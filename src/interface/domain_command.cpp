@@ -12,6 +12,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/message_json.hpp"
+#include "core/text.hpp"
 #include "interface/command_line.hpp"
 #include "interface/i18n.hpp"
 #include "interface/node_socket.hpp"
@@ -59,8 +60,7 @@ core::Result<std::string> read_token(const DomainOptions& options, Console& cons
 
 core::Result<boost::json::object> domain_params(const DomainOptions& options, Console& console) {
   KADENZA_TRY(std::string token, read_token(options, console));
-  token.erase(token.find_last_not_of(" \t\r\n") + 1);
-  token.erase(0, token.find_first_not_of(" \t\r\n"));
+  token = std::string(core::trimmed(token, core::kWhitespace));
   boost::json::object params{{"name", valid_utf8(options.name)},
                              {"provider", valid_utf8(options.provider)},
                              {"token", valid_utf8(token)},

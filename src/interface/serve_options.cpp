@@ -11,6 +11,7 @@
 #include <boost/asio/ip/address.hpp>
 
 #include "core/loopback.hpp"
+#include "core/text.hpp"
 #include "interface/i18n.hpp"
 #include "middleware/endpoint.hpp"
 
@@ -39,10 +40,9 @@ core::Result<ListenAddress> parse_address(std::string_view text) {
     return bad(tr("an IPv6 address needs brackets"));
   }
   if (host.empty()) return bad(tr("the host is missing (0.0.0.0 means all addresses)"));
-  ListenAddress address{std::string(host), 0};
-  const auto [end, error] = std::from_chars(port.data(), port.data() + port.size(), address.port);
-  if (error != std::errc() || end != port.data() + port.size()) return bad(tr("the port must be 0 to 65535"));
-  return address;
+  const auto number = core::parse_integer<std::uint16_t>(port);
+  if (!number) return bad(tr("the port must be 0 to 65535"));
+  return ListenAddress{std::string(host), *number};
 }
 
 core::Result<void> check_network(const NetworkOptions& network) {

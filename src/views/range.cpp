@@ -7,6 +7,7 @@
 
 #include <boost/beast/core/string.hpp>
 
+#include "core/text.hpp"
 #include "views/http_date.hpp"
 
 namespace kadenza::views {
@@ -16,12 +17,6 @@ namespace {
 constexpr RangeAnswer kWhole{RangeAnswer::Kind::kWhole, {}};
 constexpr RangeAnswer kUnsatisfiable{RangeAnswer::Kind::kUnsatisfiable, {}};
 
-std::string_view trimmed(std::string_view text) {
-  const auto first = text.find_first_not_of(" \t");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t") - first + 1);
-}
-
 /// Calls `visit` with each element of a comma-separated list that is not empty; quoted commas do not split.
 template <class Visit>
 void for_each_element(std::string_view list, Visit&& visit) {
@@ -30,7 +25,7 @@ void for_each_element(std::string_view list, Visit&& visit) {
   for (std::size_t i = 0; i <= list.size(); ++i) {
     if (i < list.size() && list[i] == '"') quoted = !quoted;
     if (i < list.size() && (list[i] != ',' || quoted)) continue;
-    if (const auto element = trimmed(list.substr(start, i - start)); !element.empty()) visit(element);
+    if (const auto element = core::trimmed(list.substr(start, i - start)); !element.empty()) visit(element);
     start = i + 1;
   }
 }
@@ -63,7 +58,7 @@ RangeAnswer select_one(std::string_view spec, std::uint64_t size) {
 
 /// Whether a list of entity tags, or "*", names the representation; weak tags match only weakly.
 bool names(std::string_view list, std::string_view etag, bool weak_comparison) {
-  if (trimmed(list) == "*") return true;
+  if (core::trimmed(list) == "*") return true;
   bool found = false;
   for_each_element(list, [&](std::string_view tag) {
     if (weak_comparison && tag.starts_with("W/")) tag.remove_prefix(2);
@@ -76,7 +71,8 @@ bool names(std::string_view list, std::string_view etag, bool weak_comparison) {
 
 RangeAnswer select_range(std::string_view field, std::uint64_t size) {
   const auto equals = field.find('=');
-  if (equals == std::string_view::npos || !boost::beast::iequals(trimmed(field.substr(0, equals)), "bytes"))
+  if (equals == std::string_view::npos ||
+      !boost::beast::iequals(core::trimmed(field.substr(0, equals)), "bytes"))
     return kWhole;
   std::size_t count = 0;
   std::string_view only;
@@ -106,7 +102,7 @@ Precondition evaluate(const Conditions& conditions, const Validators& validators
 
 bool range_applies(const Conditions& conditions, const Validators& validators) {
   if (!conditions.if_range) return true;
-  const auto field = trimmed(*conditions.if_range);
+  const auto field = core::trimmed(*conditions.if_range);
   if (field.starts_with('"') || field.starts_with("W/")) return field == validators.etag;
   const auto date = parse_http_date(field);
   return date && *date == std::chrono::floor<std::chrono::seconds>(validators.last_modified);

@@ -3,12 +3,12 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 
 #include <boost/json/parse.hpp>
 #include <fmt/format.h>
 
 #include "core/source.hpp"
+#include "core/text.hpp"
 
 namespace kadenza::views {
 
@@ -85,13 +85,11 @@ core::Result<std::uint64_t> Request::number(std::string_view name, std::uint64_t
 
 core::Result<std::uint64_t> parse_number(std::string_view name, std::string_view text, std::uint64_t smallest,
                                          std::uint64_t largest) {
-  std::uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (text.empty() || error != std::errc{} || end != text.data() + text.size() || value < smallest ||
-      value > largest)
+  const auto value = core::parse_integer<std::uint64_t>(text);
+  if (!value || *value < smallest || *value > largest)
     return fail(Errc::kInvalidArgument,
                 fmt::format("{} must be a number from {} to {}.", name, smallest, largest));
-  return value;
+  return *value;
 }
 
 core::Result<boost::json::object> parse_json_object(std::string_view text) {

@@ -2,7 +2,6 @@
 #include "views/tls_context.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <string>
 #include <utility>
 
@@ -13,6 +12,7 @@
 #include <openssl/x509.h>
 
 #include "core/check.hpp"
+#include "core/text.hpp"
 
 namespace kadenza::views {
 
@@ -100,9 +100,7 @@ void NamedCertificate::offer_on(SSL_CTX& context) {
 
 int NamedCertificate::select(SSL* session, int* /*alert*/, void* self) {
   const char* requested = SSL_get_servername(session, TLSEXT_NAMETYPE_host_name);
-  std::string host = requested != nullptr ? requested : "";
-  std::ranges::transform(host, host.begin(),
-                         [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  const std::string host = core::lower_ascii(requested != nullptr ? requested : "");
   auto& named = *static_cast<NamedCertificate*>(self);
   const std::lock_guard lock(named.mutex_);
   if (!named.context_ || (host != named.name_ && !host.ends_with("." + named.name_)))

@@ -11,6 +11,8 @@
 #include <fmt/format.h>
 #include <unicode/utf8.h>
 
+#include "core/text.hpp"
+
 namespace kadenza::views {
 
 using core::Errc;
@@ -29,8 +31,8 @@ bool is_clean_utf8(std::string_view text) {
 
 std::size_t code_points(std::string_view text, std::size_t bytes) {
   const auto part = text.substr(0, bytes);
-  return static_cast<std::size_t>(std::count_if(
-      part.begin(), part.end(), [](char c) { return (static_cast<unsigned char>(c) & 0xC0) != 0x80; }));
+  return static_cast<std::size_t>(
+      std::count_if(part.begin(), part.end(), [](char c) { return !core::is_utf8_continuation(c); }));
 }
 
 namespace {

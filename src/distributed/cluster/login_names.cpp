@@ -12,6 +12,7 @@
 
 #include "core/accounts.hpp"
 #include "core/sha256.hpp"
+#include "core/text.hpp"
 #include "services/accounts/names.hpp"
 
 namespace kadenza::distributed::cluster {
@@ -21,10 +22,10 @@ namespace {
 std::string suffixed_name(std::string_view key, unsigned attempt) {
   constexpr std::size_t kSuffixLength = 4;
   const std::string_view name = core::account_name_of(key);
-  std::size_t kept = std::min(name.size(), services::accounts::kNameBytesMax - kSuffixLength - 1);
-  while (kept > 0 && kept < name.size() && (static_cast<unsigned char>(name[kept]) & 0xc0U) == 0x80U) --kept;
+  const std::string_view kept =
+      core::utf8_prefix(name, services::accounts::kNameBytesMax - kSuffixLength - 1);
   const std::string hash = core::sha256(fmt::format("{} {}", key, attempt)).text();
-  return fmt::format("{}-{}", name.substr(0, kept), hash.substr(0, kSuffixLength));
+  return fmt::format("{}-{}", kept, hash.substr(0, kSuffixLength));
 }
 
 }  // namespace

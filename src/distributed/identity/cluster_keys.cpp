@@ -2,7 +2,6 @@
 #include "distributed/identity/cluster_keys.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <utility>
 
@@ -11,6 +10,7 @@
 #include "core/base32.hpp"
 #include "core/check.hpp"
 #include "core/replace_file.hpp"
+#include "core/text.hpp"
 #include "distributed/crdt.hpp"
 #include "distributed/identity/secret_file.hpp"
 
@@ -48,8 +48,8 @@ bool read_line(std::string_view line, ClusterKeys& keys) {
   if (name == "cluster") return read_key(value, keys.cluster);
   if (name == "account") return read_key(value, keys.account);
   if (name == "revision") {
-    const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), keys.revision);
-    return error == std::errc() && end == value.data() + value.size() && keys.revision > 0;
+    keys.revision = core::parse_integer<decltype(keys.revision)>(value).value_or(0);
+    return keys.revision > 0;
   }
   if (name != "stage") return false;
   const auto* stage =

@@ -10,6 +10,7 @@
 #include "core/base32.hpp"
 #include "core/check.hpp"
 #include "core/sha256.hpp"
+#include "core/text.hpp"
 
 namespace kadenza::distributed::identity {
 namespace {
@@ -46,13 +47,6 @@ core::Result<JoinToken> mistyped() {
   return fail(Errc::kInvalidArgument, core::message("join_token_malformed",
                                                     "The join token is incomplete or was mistyped. Copy all "
                                                     "of it, as “kadenza cluster invite” printed it."));
-}
-
-std::string_view trimmed(std::string_view text) {
-  constexpr std::string_view kSpace = " \t\r\n";
-  const std::size_t first = text.find_first_not_of(kSpace);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(kSpace) - first + 1);
 }
 
 core::Result<JoinToken> decode(std::span<const std::uint8_t> bytes) {
@@ -102,7 +96,7 @@ std::string JoinToken::text() const {
 }
 
 core::Result<JoinToken> JoinToken::parse(std::string_view text) {
-  text = trimmed(text);
+  text = core::trimmed(text, core::kWhitespace);
   if (!text.starts_with(kPrefix) || text.size() > kTextMax) {
     return fail(Errc::kInvalidArgument,
                 core::message("join_token_prefix_invalid",

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 #include <openssl/x509v3.h>
 
+#include "core/text.hpp"
 #include "distributed/identity/openssl.hpp"
 
 namespace kadenza::distributed::identity {
@@ -69,9 +70,8 @@ std::string text_of(const GENERAL_NAME& name) {
 }  // namespace
 
 core::Result<std::string> web_name(std::string_view text) {
-  std::string name(text);
+  std::string name = core::lower_ascii(text);
   if (name.starts_with('[') && name.ends_with(']')) name = name.substr(1, name.size() - 2);
-  std::ranges::transform(name, name.begin(), [](unsigned char letter) { return std::tolower(letter); });
   if (std::string address = written_address(name); !address.empty()) return address;
   if (name.ends_with('.')) name.pop_back();
   if (is_dns_name(name)) return name;

@@ -2,9 +2,10 @@
 #include "distributed/kademlia/endpoint.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include <arpa/inet.h>
+
+#include "core/text.hpp"
 
 namespace kadenza::distributed::kademlia {
 namespace {
@@ -12,9 +13,8 @@ namespace {
 constexpr std::array<std::uint8_t, 12> kMappedPrefix{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};
 
 std::optional<std::uint16_t> parse_port(std::string_view text) {
-  std::uint16_t port = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-  if (error != std::errc{} || end != text.data() + text.size() || port == 0) return std::nullopt;
+  const auto port = core::parse_integer<std::uint16_t>(text);
+  if (port == 0) return std::nullopt;
   return port;
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "core/identity.hpp"
+#include "core/text.hpp"
 #include "services/formats/song_limits.hpp"
 #include "services/formats/song_proto.hpp"
 #include "song.pb.h"
@@ -15,15 +16,11 @@ namespace {
 using core::Errc;
 using core::Result;
 
-bool is_ascii(const std::string& text) {
-  return std::ranges::all_of(text, [](unsigned char c) { return c < 0x80; });
-}
-
 /// Only ASCII is normalised alike by every ICU version, and a newer node may hash fields unknown here.
 bool has_wrong_id(const core::Song& song) {
   const auto& tags = song.tags;
-  return !services::formats::is_extended(song) && is_ascii(tags.title) && is_ascii(tags.artist) &&
-         is_ascii(tags.album) && song.id != core::song_id(tags.title, tags.artist, tags.album);
+  return !services::formats::is_extended(song) && core::is_ascii(tags.title) && core::is_ascii(tags.artist) &&
+         core::is_ascii(tags.album) && song.id != core::song_id(tags.title, tags.artist, tags.album);
 }
 
 Result<void> check_received(const core::Song& song) {

@@ -2,7 +2,6 @@
 #include "distributed/rpc/json_call.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <memory>
 #include <numeric>
 
@@ -12,6 +11,8 @@
 #include <google/protobuf/descriptor_database.h>
 #include <google/protobuf/message.h>
 #include <google/protobuf/util/json_util.h>
+
+#include "core/text.hpp"
 
 namespace kadenza::distributed::rpc {
 
@@ -23,12 +24,6 @@ namespace {
 
 constexpr std::string_view kPackage = "kadenza.v1";
 constexpr std::size_t kNearMax = 5;
-
-std::string lower(std::string_view text) {
-  std::string copy(text);
-  std::ranges::transform(copy, copy.begin(), [](unsigned char letter) { return std::tolower(letter); });
-  return copy;
-}
 
 std::string short_name(const pb::MethodDescriptor& method) {
   return method.service()->name() + "." + method.name();
@@ -70,7 +65,7 @@ std::size_t edits_between(std::string_view a, std::string_view b) {
 
 /// "/kadenza.v1.Node/Describe", "Node/Describe" and "node.describe" are all "node.describe".
 std::string normalise(std::string_view method) {
-  auto name = lower(method.starts_with('/') ? method.substr(1) : method);
+  auto name = core::lower_ascii(method.starts_with('/') ? method.substr(1) : method);
   std::ranges::replace(name, '/', '.');
   const auto prefix = std::string(kPackage) + ".";
   return name.starts_with(prefix) ? name.substr(prefix.size()) : name;
@@ -79,7 +74,7 @@ std::string normalise(std::string_view method) {
 std::string no_such_method(std::string_view wanted, std::vector<std::string> names) {
   const auto name = normalise(wanted);
   const auto distance = [&name](const std::string& known) {
-    const auto candidate = lower(known);
+    const auto candidate = core::lower_ascii(known);
     return !name.empty() && candidate.find(name) != std::string::npos ? 0 : edits_between(name, candidate);
   };
   std::ranges::stable_sort(names, {}, distance);
@@ -122,8 +117,8 @@ std::vector<std::string> list_methods() {
 core::Task<core::Result<std::string>> call_json(peers::Peers& peers, kademlia::Contact to, std::string method,
                                                 std::string json, core::Deadline deadline) {
   const auto methods = all_methods();
-  const auto found = std::ranges::find(methods, normalise(method),
-                                       [](const auto* known) { return lower(short_name(*known)); });
+  const auto found = std::ranges::find(
+      methods, normalise(method), [](const auto* known) { return core::lower_ascii(short_name(*known)); });
   if (found == methods.end()) co_return fail(Errc::kInvalidArgument, no_such_method(method, list_methods()));
   KADENZA_CO_TRY(auto request, encode(**found, json));
   const auto path = path_of(**found);

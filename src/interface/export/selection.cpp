@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "core/identity.hpp"
+#include "core/percent_encoding.hpp"
 #include "core/song.hpp"
 #include "core/tag_fields.hpp"
 #include "interface/i18n.hpp"
@@ -96,7 +97,7 @@ class TrackLister {
     auto listed = co_await for_each_item(std::move(albums), "items", std::move(match));
     for (const auto& id : ids) {
       if (!listed) break;
-      auto target = fmt::format("/api/v1/albums/{}", middleware::percent_encoded(id));
+      auto target = fmt::format("/api/v1/albums/{}", core::percent_encoded(id));
       listed = co_await add_songs(std::move(target), "songs");
     }
     co_return listed;
@@ -132,7 +133,7 @@ class TrackLister {
       }
       const auto next = middleware::text(list, "next");
       if (next.empty()) co_return core::Result<void>();
-      target = fmt::format("{}&cursor={}", first, middleware::percent_encoded(next));
+      target = fmt::format("{}&cursor={}", first, core::percent_encoded(next));
     }
   }
 

@@ -16,6 +16,7 @@
 #include <unistd.h>
 
 #include "core/sha256.hpp"
+#include "core/text.hpp"
 #include "interface/i18n.hpp"
 #include "rules/ingest/text.hpp"
 
@@ -62,8 +63,7 @@ bool rename_without_replacing(int directory, const char* from, const char* to) {
 std::optional<std::string> set_damaged_aside(int directory, const std::string& name) {
   constexpr std::size_t kStemBytesMax = 240;
   constexpr int kNamesMax = 1000;
-  auto length = std::min(name.size(), kStemBytesMax);
-  while (length > 1 && (static_cast<unsigned char>(name[length]) & 0xC0U) == 0x80U) --length;  // inside UTF-8
+  const auto length = std::max<std::size_t>(core::utf8_prefix(name, kStemBytesMax).size(), 1);
   for (int number = 1; number <= kNamesMax; ++number) {
     auto aside = name.substr(0, length) + (number > 1 ? "." + std::to_string(number) : "") + ".damaged";
     if (rename_without_replacing(directory, name.c_str(), aside.c_str())) return aside;

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/identity.hpp"
+#include "core/percent_encoding.hpp"
 #include "interface/client_command.hpp"
 #include "interface/command_line.hpp"
 #include "interface/i18n.hpp"
@@ -80,7 +81,7 @@ class PlaylistCommand {
     KADENZA_CO_TRY(const auto answer, parse_response_json(text));
     KADENZA_CO_TRY(const auto id, find_playlist(answer));
     const bool json = options_.nsp || line_.client.json;
-    auto target = fmt::format("/api/v1/playlists/{}{}", middleware::percent_encoded(id),
+    auto target = fmt::format("/api/v1/playlists/{}{}", core::percent_encoded(id),
                               options_.nsp ? "/nsp"
                               : json       ? ""
                                            : "/m3u");
@@ -155,7 +156,7 @@ class PlaylistCommand {
                                                            std::string file) const {
     KADENZA_CO_TRY(auto text, co_await resolved_playlist(client, memory, file));
     middleware::TextBody body(std::move(text));
-    const auto source = middleware::percent_encoded(rules::ingest::utf8_name(memory.key(file), ""));
+    const auto source = core::percent_encoded(rules::ingest::utf8_name(memory.key(file), ""));
     if (rules::ingest::is_nsp_name(file)) co_return co_await post_body(client, nsp_target(source), body);
     co_return co_await post_body(client, import_target(file) + "&source=" + source, body);
   }
@@ -163,14 +164,14 @@ class PlaylistCommand {
   std::string import_target(const std::filesystem::path& file) const {
     const auto name = options_.name.empty() ? valid_utf8(file.stem().string()) : options_.name;
     return fmt::format("/api/v1/playlists/import?name={}&visibility={}&encoding={}",
-                       middleware::percent_encoded(name),
+                       core::percent_encoded(name),
                        options_.visibility.empty() ? "private" : options_.visibility,
-                       middleware::percent_encoded(options_.encoding));
+                       core::percent_encoded(options_.encoding));
   }
 
   std::string nsp_target(const std::string& source) const {
     auto target = fmt::format("/api/v1/playlists/nsp?source={}&replace={:d}", source, options_.replace);
-    if (!options_.name.empty()) target += "&name=" + middleware::percent_encoded(options_.name);
+    if (!options_.name.empty()) target += "&name=" + core::percent_encoded(options_.name);
     if (!options_.visibility.empty()) target += "&visibility=" + options_.visibility;
     return target;
   }

@@ -15,6 +15,7 @@
 
 #include "core/message_json.hpp"
 #include "core/music_library.hpp"
+#include "core/percent_encoding.hpp"
 #include "interface/client_command.hpp"
 #include "interface/command_line.hpp"
 #include "interface/folder/folder_view.hpp"
@@ -62,7 +63,7 @@ struct TrashListing {
 TrashStep fetch_trash_pages(middleware::Client& client, TrashListing& trash) {
   do {
     auto target = fmt::format("/api/v1/trash?limit={}", core::kPageLimitMax);
-    if (!trash.cursor.empty()) target += "&cursor=" + middleware::percent_encoded(trash.cursor);
+    if (!trash.cursor.empty()) target += "&cursor=" + core::percent_encoded(trash.cursor);
     KADENZA_CO_TRY(auto page, co_await client.call(boost::beast::http::verb::get, std::move(target)));
     trash.add(std::move(page));
   } while (!trash.cursor.empty());
@@ -144,7 +145,7 @@ TrashStep restore_to_library(middleware::Client& client, const TrashRun& run, bo
                              boost::json::array& problems) {
   for (const auto& entry : run.selected) {
     const auto id = text_of(entry, "id");
-    auto target = "/api/v1/trash/" + middleware::percent_encoded(id) + "/restore";
+    auto target = "/api/v1/trash/" + core::percent_encoded(id) + "/restore";
     auto song = co_await client.call(boost::beast::http::verb::post, std::move(target));
     if (song) {
       songs.emplace_back(std::move(*song));

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include <algorithm>
-#include <cctype>
 #include <utility>
 
 #include <fmt/format.h>
 
 #include "core/identity.hpp"
+#include "core/text.hpp"
 #include "listeners.pb.h"
 #include "services/listeners/fields.hpp"
 #include "services/listeners/stored_listeners.hpp"
@@ -37,8 +37,7 @@ std::unexpected<core::Error> no_such_station() {
 Result<void> check_url(std::string_view what, const std::string& url) {
   KADENZA_TRY_VOID(check_text(what, url, core::kCommentBytesMax));
   const auto host = url.find("://");
-  auto scheme = url.substr(0, host);
-  for (char& c : scheme) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const auto scheme = core::lower_ascii(url.substr(0, host));
   const bool plain = std::ranges::none_of(url, [](unsigned char c) { return c <= ' ' || c == 0x7f; });
   if (plain && host != std::string::npos && host + 3 < url.size() && (scheme == "http" || scheme == "https"))
     return {};

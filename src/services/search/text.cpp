@@ -12,6 +12,7 @@
 #include <unicode/utf8.h>
 
 #include "core/check.hpp"
+#include "core/text.hpp"
 
 namespace kadenza::services::search {
 namespace {
@@ -206,16 +207,6 @@ class ClusterReader {
   std::forward_list<Letter> others_;  // those that no table has
 };
 
-bool is_continuation(char c) noexcept {
-  return (static_cast<unsigned char>(c) & 0xC0) == 0x80;
-}
-
-void cut(std::string& text, std::size_t bytes) {
-  if (text.size() <= bytes) return;
-  while (bytes > 0 && is_continuation(text[bytes])) --bytes;
-  text.resize(bytes);
-}
-
 /// append() calls memcpy even for the single byte that nearly every letter is.
 void append(std::string& to, std::string_view letter) {
   letter.size() == 1 ? to.push_back(letter.front()) : void(to.append(letter));
@@ -250,7 +241,7 @@ class ChunkReader {
       append(token.text, chunk_[i].text);
       token.end = chunk_[i].end;
     }
-    cut(token.text, kTokenBytesMax);
+    core::truncate_utf8(token.text, kTokenBytesMax);
     ++words_;
     tokens_.push_back(std::move(token));
     return i;
@@ -278,7 +269,7 @@ class ChunkReader {
       all.end = tokens_[i].end;
       all.text += tokens_[i].text;
     }
-    cut(all.text, kTokenBytesMax);
+    core::truncate_utf8(all.text, kTokenBytesMax);
     return all;
   }
 
@@ -291,7 +282,7 @@ class ChunkReader {
 Token symbols(std::span<const Cluster> chunk) {
   Token token{.text = {}, .begin = chunk.front().begin, .end = chunk.back().end};
   for (const auto& cluster : chunk) token.text += cluster.text;
-  cut(token.text, kTokenBytesMax);
+  core::truncate_utf8(token.text, kTokenBytesMax);
   return token;
 }
 
@@ -342,7 +333,7 @@ std::string whole_name(const std::vector<Token>& tokens) {
     name += token.text;
     if (name.size() > kWholeBytesMax) break;
   }
-  cut(name, kWholeBytesMax);
+  core::truncate_utf8(name, kWholeBytesMax);
   return name;
 }
 
@@ -366,13 +357,13 @@ UScriptCode script_of(std::string_view text) noexcept {
 }
 
 std::size_t count_characters(std::string_view folded) noexcept {
-  return folded.size() - static_cast<std::size_t>(std::ranges::count_if(folded, is_continuation));
+  return folded.size() - static_cast<std::size_t>(std::ranges::count_if(folded, core::is_utf8_continuation));
 }
 
 std::string_view first_characters(std::string_view folded, std::size_t count) noexcept {
   std::size_t end = 0;
-  while (end < folded.size() && (count > 0 || is_continuation(folded[end]))) {
-    if (!is_continuation(folded[end])) --count;
+  while (end < folded.size() && (count > 0 || core::is_utf8_continuation(folded[end]))) {
+    if (!core::is_utf8_continuation(folded[end])) --count;
     ++end;
   }
   return folded.substr(0, end);

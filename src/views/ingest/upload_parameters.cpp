@@ -3,11 +3,10 @@
 
 #include <limits>
 
-#include <boost/url/encode.hpp>
-#include <boost/url/rfc/unreserved_chars.hpp>
 #include <fmt/format.h>
 
 #include "core/lyrics.hpp"
+#include "core/percent_encoding.hpp"
 #include "rules/ingest/known_files.hpp"
 #include "views/request.hpp"
 
@@ -107,8 +106,7 @@ core::Result<void> UploadParameters::take(std::string_view name, std::string val
 std::string upload_query(const rules::ingest::PlannedSong& song) {
   std::vector<std::string> parameters;
   const auto add = [&parameters](std::string_view name, std::string_view value) {
-    parameters.push_back(
-        fmt::format("{}={}", name, boost::urls::encode(value, boost::urls::unreserved_chars)));
+    parameters.push_back(fmt::format("{}={}", name, core::percent_encoded(value)));
   };
   if (!song.encoding.empty()) add("encoding", song.encoding);
   for (const auto& [name, value] : rules::ingest::planned_values(song))

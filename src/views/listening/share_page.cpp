@@ -14,6 +14,7 @@
 
 #include "core/links.hpp"
 #include "core/listeners.hpp"
+#include "core/text.hpp"
 #include "views/link_base.hpp"
 
 namespace kadenza::views::listening {
@@ -37,9 +38,8 @@ std::string html_escaped(std::string_view text) {
 
 std::string shortened(std::string text) {
   if (text.size() <= kPreviewTextBytesMax) return text;
-  auto end = kPreviewTextBytesMax;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xC0U) == 0x80) --end;
-  return text.erase(end).append("…");
+  core::truncate_utf8(text, kPreviewTextBytesMax);
+  return text.append("…");
 }
 
 std::string first_artists(const std::vector<core::Song>& songs) {

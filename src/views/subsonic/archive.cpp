@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "core/identity.hpp"
+#include "core/text.hpp"
 #include "views/attachment.hpp"
 #include "views/subsonic/catalogue.hpp"
 #include "views/subsonic/zip_stream.hpp"
@@ -21,9 +22,7 @@ namespace {
 /// One path segment that every file system accepts, with room for a number and an extension.
 std::string archive_segment(std::string name) {
   constexpr std::size_t kBytesMax = 200;
-  auto end = std::min(name.size(), kBytesMax);
-  while (end > 0 && (static_cast<unsigned char>(name[end]) & 0xC0U) == 0x80) --end;
-  name.resize(end);
+  core::truncate_utf8(name, kBytesMax);
   const auto is_special = [](char c) {
     return static_cast<unsigned char>(c) < ' ' || std::string_view("/\\:*?\"<>|\x7F").contains(c);
   };

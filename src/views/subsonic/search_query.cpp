@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "core/identity.hpp"
+#include "core/text.hpp"
 
 namespace kadenza::views::subsonic {
 namespace {
@@ -14,8 +15,7 @@ namespace {
 /// Symfonium quotes the query and DSub appends '*'. The last word is a prefix anyway.
 std::string bare_query(std::string_view query) {
   constexpr std::string_view kDecoration = "\"* ";
-  query.remove_prefix(std::min(query.find_first_not_of(kDecoration), query.size()));
-  return std::string(query.substr(0, query.find_last_not_of(kDecoration) + 1));
+  return std::string(core::trimmed(query, kDecoration));
 }
 
 /// None unless the whole text consists of fields. Quotes inside a value are not escaped.

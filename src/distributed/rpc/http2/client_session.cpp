@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "distributed/rpc/http2/client_session.hpp"
 
-#include <charconv>
 #include <vector>
 
 #include <fmt/format.h>
 #include <nghttp2/nghttp2.h>
+
+#include "core/text.hpp"
 
 namespace kadenza::distributed::rpc::http2 {
 
@@ -50,9 +51,7 @@ void ClientSession::on_field(Stream stream, std::string_view name, std::string_v
   } else if (name == "content-type") {
     reply.grpc = value.starts_with(kContentType);
   } else if (name == "grpc-status") {
-    unsigned status = 0;
-    const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), status);
-    if (error == std::errc() && end == value.data() + value.size()) reply.status = status;
+    if (const auto status = core::parse_integer<unsigned>(value)) reply.status = status;
   } else if (name == "grpc-message") {
     reply.detail = decode_detail(value);
   } else if (name == kMessageField) {

@@ -5,6 +5,9 @@
 #include <charconv>
 #include <utility>
 
+#include "core/percent_encoding.hpp"
+#include "core/text.hpp"
+
 namespace kadenza::distributed::rpc::http2 {
 namespace {
 
@@ -19,16 +22,6 @@ constexpr std::array<std::pair<char, std::int64_t>, 6> kUnits = {{
     {'M', 60'000'000'000},
     {'H', 3'600'000'000'000},
 }};
-
-constexpr std::string_view kHex = "0123456789ABCDEF";
-
-/// No UTF-8 character is left half.
-std::string_view cut(std::string_view text) {
-  if (text.size() <= kDetailBytesMax) return text;
-  std::size_t end = kDetailBytesMax;
-  while (end > 0 && (static_cast<unsigned char>(text[end]) & 0xc0u) == 0x80u) --end;
-  return text.substr(0, end);
-}
 
 }  // namespace
 
@@ -122,18 +115,8 @@ Errc errc_of(unsigned status) noexcept {
 }
 
 std::string encode_detail(std::string_view detail) {
-  std::string text;
-  for (const char letter : cut(detail)) {
-    const auto byte = static_cast<unsigned char>(letter);
-    if (byte >= 0x20 && byte < 0x7f && byte != '%') {
-      text += letter;
-    } else {
-      text += '%';
-      text += kHex[byte >> 4];
-      text += kHex[byte & 0xfu];
-    }
-  }
-  return text;
+  const auto is_plain = [](unsigned char byte) { return byte >= 0x20 && byte < 0x7f && byte != '%'; };
+  return core::percent_encoded(core::utf8_prefix(detail, kDetailBytesMax), is_plain);
 }
 
 std::string decode_detail(std::string_view text) {
@@ -146,7 +129,7 @@ std::string decode_detail(std::string_view text) {
     }
     detail += byte < 0x20 || byte == 0x7f ? ' ' : static_cast<char>(byte);
   }
-  return std::string(cut(detail));
+  return std::string(core::utf8_prefix(detail, kDetailBytesMax));
 }
 
 }  // namespace kadenza::distributed::rpc::http2

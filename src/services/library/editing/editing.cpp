@@ -2,12 +2,12 @@
 #include "services/library/editing/editing.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include <fmt/format.h>
 
 #include "core/attachments.hpp"
 #include "core/sha256.hpp"
+#include "core/text.hpp"
 #include "services/catalogue/former_ids.hpp"
 #include "services/formats/song_proto.hpp"
 
@@ -31,10 +31,8 @@ Task<Result<std::vector<Song>>> rows_with_audio(const Editing& editing, core::Di
 }
 
 Result<std::uint64_t> page_offset(const core::PageRequest& page) {
-  const std::string_view text = page.cursor;
-  std::uint64_t offset = page.offset;
-  const auto [end, error] = std::from_chars(text.begin(), text.end(), offset);
-  if (text.empty() || (error == std::errc() && end == text.end())) return offset;
+  if (page.cursor.empty()) return page.offset;
+  if (const auto offset = core::parse_integer<std::uint64_t>(page.cursor)) return *offset;
   return core::fail(Errc::kInvalidArgument,
                     "the cursor does not belong to this library; start again without one");
 }
