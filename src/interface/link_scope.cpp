@@ -9,22 +9,13 @@
 #include <boost/url/parse.hpp>
 
 #include "core/loopback.hpp"
+#include "core/private_address.hpp"
 #include "interface/i18n.hpp"
 #include "interface/node_socket.hpp"
 #include "interface/qr_code.hpp"
 
 namespace kadenza::interface {
 namespace {
-
-bool is_private_address(const boost::asio::ip::address& address) {
-  if (address.is_loopback()) return true;
-  if (address.is_v6())
-    return address.to_v6().is_link_local() || (address.to_v6().to_bytes()[0] & 0xfe) == 0xfc;
-  const auto bytes = address.to_v4().to_bytes();
-  return bytes[0] == 10 || (bytes[0] == 172 && (bytes[1] & 0xf0) == 16) ||
-         (bytes[0] == 192 && bytes[1] == 168) || (bytes[0] == 169 && bytes[1] == 254) ||
-         (bytes[0] == 100 && (bytes[1] & 0xc0) == 64);
-}
 
 const char* link_label(std::string_view works) {
   if (works == "anywhere") return tr("At home and outside:");
@@ -49,7 +40,7 @@ bool is_local_link(std::string_view url) {
   const std::string host = parsed->host_address();
   boost::system::error_code not_an_address;
   const auto address = boost::asio::ip::make_address(host, not_an_address);
-  if (!not_an_address) return is_private_address(address);
+  if (!not_an_address) return core::is_private_address(address);
   constexpr std::array kHomeSuffixes{".local", ".lan", ".home", ".home.arpa", ".internal", ".localhost"};
   return !host.contains('.') ||
          std::ranges::any_of(kHomeSuffixes, [&](const char* suffix) { return host.ends_with(suffix); });

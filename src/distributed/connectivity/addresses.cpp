@@ -11,6 +11,7 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "core/private_address.hpp"
 #include "distributed/rpc/udp_socket.hpp"
 
 namespace kadenza::distributed::connectivity {
@@ -39,12 +40,9 @@ bool is_ready(const std::shared_future<T>& future) {
 bool is_public(const kademlia::Endpoint& endpoint) noexcept {
   if (!endpoint.usable()) return false;
   if (!endpoint.is_v4()) return (endpoint.address[0] & 0xe0U) == 0x20;
-  const unsigned first = endpoint.address[12];
-  const unsigned second = endpoint.address[13];
-  const bool local = first == 10 || first == 127 || (first == 172 && (second & 0xf0U) == 16) ||
-                     (first == 192 && second == 168) || (first == 169 && second == 254) ||
-                     (first == 100 && (second & 0xc0U) == 64);
-  return !local;
+  const auto& bytes = endpoint.address;
+  const boost::asio::ip::address_v4::bytes_type v4{bytes[12], bytes[13], bytes[14], bytes[15]};
+  return !core::is_private_address(boost::asio::ip::address_v4(v4));
 }
 
 Resolver::Query Resolver::query(const std::string& address) {

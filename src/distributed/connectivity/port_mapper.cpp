@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "core/backoff.hpp"
 #include "core/log.hpp"
 
 namespace kadenza::distributed::connectivity {
@@ -16,8 +17,7 @@ namespace {
 constexpr std::chrono::minutes kMappingLease{10};
 /// Much more often than the lease needs: a router forgets its mappings when it reboots.
 constexpr std::chrono::seconds kMappingRenewal{60};
-constexpr std::chrono::seconds kMappingRetryMin{5};
-constexpr std::chrono::minutes kMappingRetryMax{10};
+constexpr core::Backoff kMappingRetry{std::chrono::seconds(5), std::chrono::minutes(10)};
 
 }  // namespace
 
@@ -50,7 +50,7 @@ core::Duration PortMapper::renew() {
     return kMappingRenewal;
   }
   show({core::PortMapping::State::kFailed, {}, {}, errors});
-  back_off_ = std::clamp<core::Duration>(2 * back_off_, kMappingRetryMin, kMappingRetryMax);
+  back_off_ = kMappingRetry.next(back_off_);
   return back_off_;
 }
 

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <utility>
 
+#include "core/backoff.hpp"
 #include "core/blocking.hpp"
 #include "core/log.hpp"
 
@@ -18,9 +19,9 @@ constexpr std::chrono::seconds kAddressCheck{3};
 constexpr std::chrono::seconds kOwnNameCheck{60};
 constexpr std::chrono::minutes kRetest{5};
 constexpr std::chrono::seconds kRetestAfterBreak{10};
-constexpr std::chrono::seconds kTestRetryMax{30};
+constexpr core::Backoff kTestRetry{kPresenceTick, std::chrono::seconds(30)};
 constexpr std::chrono::seconds kRejoinInterval{3};
-constexpr std::chrono::minutes kRepublishMax{10};
+constexpr core::Backoff kRepublishRetry{kPresenceTick, std::chrono::minutes(10)};
 constexpr std::chrono::seconds kNoRelayWarning{10};
 constexpr std::chrono::milliseconds kListedPoll{20};
 constexpr int kListedPolls = 100;
@@ -154,8 +155,7 @@ core::Task<void> Presence::test_reachability() {
     const auto outcome = co_await parts_.dial_back.test(record_.addresses, parts_.node.kademlia.local().port,
                                                         std::move(on_failure));
     const bool answered = outcome.reachability != Reachability::kUnknown;
-    back_off =
-        answered ? core::Duration() : std::clamp<core::Duration>(2 * back_off, kPresenceTick, kTestRetryMax);
+    back_off = answered ? core::Duration() : kTestRetry.next(back_off);
     test_at_ = std::min(test_at_, parts_.node.clock.now() + (answered ? core::Duration(kRetest) : back_off));
     if (answered) set_reachability(outcome);
   }
@@ -198,7 +198,7 @@ core::Task<void> Presence::publish() {
     if (record_ == published) {
       if (parts_.book.own_bytes() == bytes || now < restore_at) continue;
       // Overwritten, perhaps by a copy of this node: the two must not take turns every second.
-      back_off = std::min<core::Duration>(2 * back_off, kRepublishMax);
+      back_off = kRepublishRetry.next(back_off);
       restore_at = now + back_off;
     }
     // By the clock, so that it also exceeds the numbers that a restored backup has forgotten.

@@ -5,6 +5,7 @@
 #include <iterator>
 #include <optional>
 
+#include "core/backoff.hpp"
 #include "distributed/connectivity/addresses.hpp"
 #include "distributed/connectivity/rendezvous.hpp"
 
@@ -15,8 +16,7 @@ constexpr int kRelaysWanted = 2;
 constexpr std::chrono::seconds kFirstPollTimeout{8};
 constexpr std::chrono::seconds kPollTimeout{75};
 constexpr std::chrono::seconds kAcceptTimeout{5};
-constexpr std::chrono::seconds kRelayBackOffMin{1};
-constexpr std::chrono::seconds kRelayBackOffMax{15};
+constexpr core::Backoff kRelayRetry{std::chrono::seconds(1), std::chrono::seconds(15)};
 
 }  // namespace
 
@@ -69,10 +69,10 @@ core::Task<void> RelayClient::run(core::NodeId relay) {
     const core::Instant began = parts_.clock.now();
     const bool answered = co_await poll(relay);
     disconnected(relay);
-    if (!answered || parts_.clock.now() - began < kRelayBackOffMin) break;
+    if (!answered || parts_.clock.now() - began < kRelayRetry.first) break;
     candidate.back_off = {};
   }
-  candidate.back_off = std::clamp<core::Duration>(2 * candidate.back_off, kRelayBackOffMin, kRelayBackOffMax);
+  candidate.back_off = kRelayRetry.next(candidate.back_off);
   candidate.retry_at = parts_.clock.now() + candidate.back_off;
 }
 

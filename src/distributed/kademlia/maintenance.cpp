@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/backoff.hpp"
+
 namespace kadenza::distributed::kademlia {
 namespace {
 
@@ -60,7 +62,7 @@ bool Maintenance::lookup_due(Instant now, core::Random& random) {
 
 bool Maintenance::seeds_due(Instant now, core::Random& random) {
   if (now < next_seeds_) return false;
-  backoff_ = std::clamp(backoff_ * 2, config_.seed_backoff_min, config_.seed_backoff_max);
+  backoff_ = core::Backoff{config_.seed_backoff_min, config_.seed_backoff_max}.next(backoff_);
   next_seeds_ = seeds_.empty() && saved_.empty() ? Instant::max() : now + jittered(backoff_, random);
   ++attempts_;
   return true;

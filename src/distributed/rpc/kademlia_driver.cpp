@@ -12,6 +12,7 @@
 
 #include "core/await_on.hpp"
 #include "core/await_tuple.hpp"
+#include "core/backoff.hpp"
 #include "core/blocking.hpp"
 #include "core/log.hpp"
 #include "core/replace_file.hpp"
@@ -321,7 +322,7 @@ std::vector<Contact> KademliaDriver::contacts_to_save() const {
 void KademliaDriver::save_later() {
   if (options_.saved_table.empty()) return;
   save_timer_.expires_after(save_interval_);
-  save_interval_ = std::min(2 * save_interval_, options_.save_interval_max);
+  save_interval_ = core::Backoff{options_.save_interval_min, options_.save_interval_max}.next(save_interval_);
   save_timer_.async_wait([self = shared_from_this()](const boost::system::error_code& error) {
     if (error || self->stopped_) return;
     core::spawn(self->strand_, self->save(), [self](std::exception_ptr) {

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <utility>
 
+#include "core/backoff.hpp"
 #include "distributed/peers/method_traits.hpp"
 
 namespace kadenza::distributed::rpc {
@@ -149,11 +150,11 @@ void Peer::failed(kademlia::Endpoint endpoint, const Error& why) {
   connection_.reset();
   show({false, std::nullopt, why.detail});
   const auto& times = shared_->times;
-  const auto back_off = times.back_off * (1u << std::min(failures_, 10u));
+  const auto back_off = core::Backoff{times.back_off, times.back_off_max}.doubled(failures_);
   ++failures_;
   failed_at_ = endpoint;
   last_error_ = why;
-  retry_at_ = shared_->clock.now() + std::min(back_off, times.back_off_max);
+  retry_at_ = shared_->clock.now() + back_off;
   const auto waiting = waiting_;
   for (const auto& call : waiting)
     if (call->endpoint == endpoint || shared_->stopping) give_up(call, why);

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "core/backoff.hpp"
+
 namespace kadenza::services::accounts {
 
 std::string Backoff::counted_as(const std::string& name, const std::string& source) const {
@@ -32,8 +34,7 @@ void Backoff::failed(const std::string& name, const std::string& source, core::I
   Failures& failures = by_source[counted_as(name, source)];
   failures.open_again = now;
   if (++failures.count >= kFreeFailures) {
-    const unsigned doublings = std::min(failures.count - kFreeFailures, 6u);
-    failures.open_again += std::min<core::Duration>(kFirstWait * (1u << doublings), kLongestWait);
+    failures.open_again += core::Backoff{kFirstWait, kLongestWait}.doubled(failures.count - kFreeFailures);
   }
   if (names_.size() > kNamesMax) {
     names_.erase(by_age_.front());

@@ -2,24 +2,16 @@
 #include "views/admission/connection_gate.hpp"
 
 #include <algorithm>
-#include <cstdint>
 
+#include "core/private_address.hpp"
 #include "core/source.hpp"
 
 namespace kadenza::views {
 namespace {
 
-/// Not loopback, link-local, RFC 1918, RFC 6598 (which VPNs use) or a unique local address.
+/// source_of() unmaps IPv4, but also clears the last bit of ::1.
 bool is_public_peer(const ConnectionGate::Address& peer) {
-  if (peer.is_loopback()) return false;
-  const auto source = core::source_of(peer);
-  if (source.is_v6())
-    return !source.to_v6().is_link_local() && (source.to_v6().to_bytes()[0] & 0xFEU) != 0xFC;
-  const auto within = [address = source.to_v4().to_uint()](std::uint32_t network, unsigned bits) {
-    return (address ^ network) >> (32 - bits) == 0;
-  };
-  return !within(0x7F000000, 8) && !within(0x0A000000, 8) && !within(0xAC100000, 12) &&
-         !within(0xC0A80000, 16) && !within(0xA9FE0000, 16) && !within(0x64400000, 10);
+  return !peer.is_loopback() && !core::is_private_address(core::source_of(peer));
 }
 
 }  // namespace
