@@ -62,6 +62,16 @@ inline bool json_flag(const boost::json::value& value) {
   return value.is_bool() && value.get_bool();
 }
 
+inline const boost::json::array& json_array(const boost::json::value& value) {
+  static const boost::json::array kEmpty;
+  return value.is_array() ? value.get_array() : kEmpty;
+}
+
+inline const boost::json::object& json_object(const boost::json::value& value) {
+  static const boost::json::object kEmpty;
+  return value.is_object() ? value.get_object() : kEmpty;
+}
+
 std::string json_text(const JsonParent auto& parent, std::string_view name) {
   return json_text(json_member(parent, name));
 }
@@ -76,9 +86,8 @@ bool json_flag(const JsonParent auto& parent, std::string_view name, bool otherw
 }
 
 std::span<const boost::json::value> json_items(const JsonParent auto& parent, std::string_view name) {
-  const boost::json::array* items = json_member(parent, name).if_array();
-  if (items == nullptr) return {};
-  return {items->data(), items->size()};
+  const boost::json::array& items = json_array(json_member(parent, name));
+  return {items.data(), items.size()};
 }
 
 /// The strings among the items.

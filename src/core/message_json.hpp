@@ -7,6 +7,7 @@
 
 #include <boost/json.hpp>
 
+#include "core/json_getters.hpp"
 #include "core/message.hpp"
 
 /// A message as the members `detail`, `message_id` and `message_args` of a JSON object. Inline, so that the
@@ -33,17 +34,12 @@ inline Message message_in(const boost::json::value& value, int depth = 1) {
   if (const auto* text = value.if_string()) return std::string(*text);
   const auto* object = value.if_object();
   if (object == nullptr) return {};
-  const auto text_at = [object](std::string_view key) {
-    const auto* member = object->if_contains(key);
-    return member != nullptr && member->is_string() ? std::string(member->get_string()) : std::string();
-  };
-  const auto* listed = object->if_contains("message_args");
-  const auto* list = listed != nullptr ? listed->if_array() : nullptr;
+  const auto* list = json_member(*object, "message_args").if_array();
   if (list == nullptr || list->size() > kMessageArgumentsMax || depth >= kMessageDepthMax)
-    return text_at("detail");
+    return json_text(*object, "detail");
   std::vector<Message> arguments;
   for (const auto& argument : *list) arguments.push_back(message_in(argument, depth + 1));
-  return {text_at("detail"), text_at("message_id"), std::move(arguments)};
+  return {json_text(*object, "detail"), json_text(*object, "message_id"), std::move(arguments)};
 }
 
 }  // namespace kadenza::core

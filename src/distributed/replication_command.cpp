@@ -12,6 +12,7 @@
 
 #include "core/blocking.hpp"
 #include "core/features.hpp"
+#include "core/json_getters.hpp"
 #include "distributed/cluster/quorum_change.hpp"
 
 namespace kadenza::distributed {
@@ -49,8 +50,7 @@ core::Task<core::Result<boost::json::value>> run_replication(ReplicationCommandP
   cluster::QuorumRequest request;
   KADENZA_CO_TRY(request.replicas, count_param(params, "replicas"));
   KADENZA_CO_TRY(request.write_quorum, count_param(params, "write_quorum"));
-  const auto* confirmed = params.if_contains("confirmed");
-  request.confirmed = confirmed != nullptr && confirmed->is_bool() && confirmed->get_bool();
+  request.confirmed = core::json_flag(params, "confirmed");
   if (request.replicas || request.write_quorum) {
     KADENZA_CO_TRY_VOID(parts.document.view()->require_level(core::kExtensibleFormats));
     auto write = [document = &parts.document, request] {

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "core/base32.hpp"
+#include "core/json_getters.hpp"
 #include "core/replace_file.hpp"
 #include "interface/command_line.hpp"
 #include "interface/folder/folder_command.hpp"
@@ -132,12 +133,9 @@ ExitCode run_members(const CommandLine& line, Console& console) {
   Table table({true, false, false, false});
   table.add({{tr("name")}, {tr("id")}, {tr("since")}, {tr("role")}});
   for (const json::value& member : list_of(*answer, "members")) {
-    const auto* object = member.if_object();
-    const auto* issuer = object != nullptr ? object->if_contains("issuer") : nullptr;
-    const auto* self = object != nullptr ? object->if_contains("self") : nullptr;
-    const bool invites = issuer != nullptr && issuer->is_bool() && issuer->get_bool();
+    const bool invites = core::json_flag(member, "issuer");
     std::string role = invites ? tr("issuer") : tr("member");
-    if (self != nullptr && self->is_bool() && self->get_bool()) role += tr(" (this node)");
+    if (core::json_flag(member, "self")) role += tr(" (this node)");
     table.add({{text_of(member, "name")}, {text_of(member, "id")}, {text_of(member, "since")}, {role}});
   }
   table.print(console, 0);

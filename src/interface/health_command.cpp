@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "interface/health_command.hpp"
 
-#include <cstdint>
 #include <string>
 #include <string_view>
 
 #include <boost/json/serialize.hpp>
 #include <boost/json/value.hpp>
 
+#include "core/json_getters.hpp"
 #include "interface/command_line.hpp"
 #include "interface/i18n.hpp"
 #include "interface/node_socket.hpp"
@@ -15,13 +15,6 @@
 
 namespace kadenza::interface {
 namespace {
-
-/// `pointer` is a JSON pointer. 0 if nothing is there.
-std::uint64_t health_number(const boost::json::value& answer, std::string_view pointer) {
-  boost::system::error_code error;
-  const auto* found = answer.find_pointer(pointer, error);
-  return found != nullptr ? found->to_number<std::uint64_t>(error) : 0;
-}
 
 const char* node_condition(const boost::json::value& node) {
   const std::string status = text_of(node, "status");
@@ -36,14 +29,14 @@ const char* node_condition(const boost::json::value& node) {
 }
 
 void print_copy_counts(Console& console, const boost::json::value& health) {
-  console.out << trf("Songs: {}. Copies wanted of each: {}.", health_number(health, "/songs"),
-                     health_number(health, "/replicas"))
+  console.out << trf("Songs: {}. Copies wanted of each: {}.", core::json_number(health, "songs"),
+                     core::json_number(health, "replicas"))
               << "\n\n";
   Table table({false, false});
   table.add({{tr("Copies")}, {tr("Songs")}});
   for (const auto& row : list_of(health, "copies"))
-    table.add(
-        {{std::to_string(health_number(row, "/copies"))}, {std::to_string(health_number(row, "/songs"))}});
+    table.add({{std::to_string(core::json_number(row, "copies"))},
+               {std::to_string(core::json_number(row, "songs"))}});
   table.print(console, 0);
 }
 
@@ -53,18 +46,18 @@ void print_node_health(Console& console, const boost::json::value& health) {
   table.add({{tr("Node")}, {tr("Status")}, {tr("Songs")}, {tr("Only here")}, {tr("Free")}});
   for (const auto& node : list_of(health, "nodes")) {
     const bool counted = node.as_object().contains("songs");
-    const auto free = static_cast<double>(health_number(node, "/free_bytes"));
+    const auto free = static_cast<double>(core::json_number(node, "free_bytes"));
     table.add({{text_of(node, "name")},
                {node_condition(node)},
-               {counted ? std::to_string(health_number(node, "/songs")) : "?"},
-               {counted ? std::to_string(health_number(node, "/only_here/count")) : "?"},
+               {counted ? std::to_string(core::json_number(node, "songs")) : "?"},
+               {counted ? std::to_string(core::json_number(core::json_at(node, "/only_here/count"))) : "?"},
                {counted ? format_bytes(free) : "?"}});
   }
   table.print(console, 0);
 }
 
 void print_song_set(Console& console, const boost::json::value& set, const std::string& heading) {
-  const auto count = health_number(set, "/count");
+  const auto count = core::json_number(set, "count");
   if (count == 0) return;
   console.out << '\n' << heading << '\n';
   const auto& songs = list_of(set, "songs");
@@ -82,7 +75,7 @@ void print_song_set(Console& console, const boost::json::value& set, const std::
 /// Nodes of 0.5.0 send no such set.
 void print_held_files(Console& console, const boost::json::value& health, const std::string& name,
                       const std::string& heading) {
-  const auto count = health_number(health, "/" + name + "/count");
+  const auto count = core::json_number(core::json_at(health, "/" + name + "/count"));
   if (count == 0) return;
   console.out << '\n' << heading << '\n';
   const auto& files = list_of(health.at(name), "files");
@@ -112,7 +105,7 @@ ExitCode run_health(const CommandLine& line, Console& console) {
                      tr("Other lost files. “kadenza doctor” says what to do:"));
     print_held_files(console, *health, "unavailable_files", tr("Other unavailable files:"));
   }
-  return health_number(*health, "/copies/0/songs") > 0 ? ExitCode::kFailed : ExitCode::kOk;
+  return core::json_number(core::json_at(*health, "/copies/0/songs")) > 0 ? ExitCode::kFailed : ExitCode::kOk;
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "core/json_getters.hpp"
 #include "interface/console.hpp"
 #include "interface/i18n.hpp"
 #include "interface/node_socket.hpp"
@@ -39,9 +40,9 @@ core::Result<std::string> expand_prefix(const boost::json::array& items, std::st
   const auto lower = rules::ingest::lower_ascii(prefix);
   std::string_view found;
   for (const auto& item : items) {
-    const auto* member = item.is_object() ? item.get_object().if_contains(key) : nullptr;
-    if (member == nullptr || !member->is_string()) continue;
-    const std::string_view value = member->get_string();
+    const auto* member = core::json_member(item, key).if_string();
+    if (member == nullptr) continue;
+    const std::string_view value = *member;
     if (!value.starts_with(lower)) continue;
     if (!found.empty() && found != value)
       return core::fail(core::Errc::kConflict,

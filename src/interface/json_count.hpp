@@ -7,13 +7,13 @@
 
 #include <boost/json/value.hpp>
 
+#include "core/json_getters.hpp"
+
 namespace kadenza::interface {
 
 /// A whole number of an answer; none when it is not there.
 inline std::optional<std::uint64_t> count_of(const boost::json::value& answer, std::string_view key) {
-  const auto* value = answer.is_object() ? answer.get_object().if_contains(key) : nullptr;
-  if (value == nullptr || !value->is_int64() || value->get_int64() < 0) return std::nullopt;
-  return static_cast<std::uint64_t>(value->get_int64());
+  return core::json_number_as<std::uint64_t>(core::json_member(answer, key));
 }
 
 }  // namespace kadenza::interface

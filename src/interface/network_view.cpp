@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "core/json_getters.hpp"
 #include "interface/i18n.hpp"
 #include "interface/json_count.hpp"
 #include "interface/node_socket.hpp"
@@ -52,11 +53,6 @@ std::string node_name(const NodeNames& names, const std::string& id) {
   return found == names.end() ? short_id(id) : found->second;
 }
 
-bool is_true(const boost::json::value& object, std::string_view key) {
-  const auto* value = object.is_object() ? object.get_object().if_contains(key) : nullptr;
-  return value != nullptr && *value == true;
-}
-
 std::string reachability_text(const boost::json::value& own, const NodeNames& names) {
   const std::string reachability = text_of(own, "reachability");
   if (reachability == "reachable") return tr("yes");
@@ -85,7 +81,7 @@ void add_connectivity(Table& table, const boost::json::object& answer, const Nod
 }
 
 std::string path_text(const boost::json::value& node, const NodeNames& names) {
-  if (is_true(node, "self")) return tr("this node");
+  if (core::json_flag(node, "self")) return tr("this node");
   const std::string path = text_of(node, "path");
   if (path == "direct") return tr("direct");
   if (path == "relayed") return trf("relayed through {}", node_name(names, text_of(node, "relay")));
@@ -107,7 +103,7 @@ void print_search_index(Console& console, const boost::json::value& search) {
   const auto row = [&](const char* name, std::string text) { table.add({{name}, {std::move(text)}}); };
   row(tr("indexed"), trf("{} of {} shards, {} songs, {}", count("indexed"), count("shards"), count("songs"),
                          format_bytes(static_cast<double>(count("bytes")))));
-  if (is_true(search, "building")) row(tr("building"), trf("{} shards assigned", count("assigned")));
+  if (core::json_flag(search, "building")) row(tr("building"), trf("{} shards assigned", count("assigned")));
   row(tr("searches"),
       trf("{} local, {} across nodes, {} partial", count("local"), count("distributed"), count("partial")));
   table.print(console, Table::kGap);
@@ -121,7 +117,7 @@ void print_members(Console& console, const boost::json::array& nodes, const Node
   for (const auto& node : nodes) {
     table.add({{text_of(node, "name")},
                {short_id(text_of(node, "id"))},
-               {is_true(node, "healthy") ? tr("online") : tr("offline")},
+               {core::json_flag(node, "healthy") ? tr("online") : tr("offline")},
                {path_text(node, names)},
                {search_share(node, search)}});
   }

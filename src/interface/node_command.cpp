@@ -8,6 +8,7 @@
 #include <boost/json/serialize.hpp>
 #include <fmt/format.h>
 
+#include "core/json_getters.hpp"
 #include "interface/command_line.hpp"
 #include "interface/i18n.hpp"
 #include "interface/node_socket.hpp"
@@ -18,22 +19,15 @@ namespace {
 
 namespace json = boost::json;
 
-std::uint64_t number(const json::value& answer, std::string_view name) {
-  const auto* object = answer.if_object();
-  const auto* value = object != nullptr ? object->if_contains(name) : nullptr;
-  return value != nullptr && value->is_number() ? value->to_number<std::uint64_t>() : 0;
-}
-
 bool is_done(const json::value& answer) {
-  const auto* object = answer.if_object();
-  const auto* done = object != nullptr ? object->if_contains("done") : nullptr;
-  return done != nullptr && done->is_bool() && done->get_bool();
+  return core::json_flag(answer, "done");
 }
 
 /// All that is left are songs that too few others can take.
 bool is_stuck(const json::value& answer) {
-  const auto homeless = number(answer, "homeless_songs");
-  return homeless > 0 && number(answer, "safe_songs") + homeless == number(answer, "songs");
+  const auto homeless = core::json_number(answer, "homeless_songs");
+  return homeless > 0 &&
+         core::json_number(answer, "safe_songs") + homeless == core::json_number(answer, "songs");
 }
 
 /// Begins, then asks the node how far it is, until it is done or stuck.
@@ -41,12 +35,12 @@ core::Result<json::value> drain(const CommandLine& line, Console& console) {
   Progress progress(console, 0, 0);
   KADENZA_TRY(json::value answer, ask_node(line.data_folder(), "drain", {}));
   // What was safe when this command began says nothing of the speed.
-  const auto safe_before = number(answer, "safe_bytes");
+  const auto safe_before = core::json_number(answer, "safe_bytes");
   auto shown = static_cast<std::int64_t>(safe_before);
   while (!is_done(answer) && !is_stuck(answer)) {
     KADENZA_TRY(answer, ask_node(line.data_folder(), "drain.progress", {}));
-    const auto safe = static_cast<std::int64_t>(number(answer, "safe_bytes"));
-    progress.set_total(number(answer, "bytes") - safe_before);
+    const auto safe = static_cast<std::int64_t>(core::json_number(answer, "safe_bytes"));
+    progress.set_total(core::json_number(answer, "bytes") - safe_before);
     progress.moved(safe - shown);
     shown = safe;
   }
@@ -54,7 +48,7 @@ core::Result<json::value> drain(const CommandLine& line, Console& console) {
 }
 
 void print_outcome(Console& console, const json::value& answer) {
-  const auto songs = number(answer, "songs");
+  const auto songs = core::json_number(answer, "songs");
   console.out << fmt::format(fmt::runtime(trn("{} song is stored on other nodes now. The node is stopping; "
                                               "its data folder is no longer needed.",
                                               "{} songs are stored on other nodes now. The node is stopping; "
@@ -66,7 +60,7 @@ void print_outcome(Console& console, const json::value& answer) {
 }
 
 core::Error no_room(const json::value& answer) {
-  const auto homeless = number(answer, "homeless_songs");
+  const auto homeless = core::json_number(answer, "homeless_songs");
   return {core::Errc::kNoSpace,
           fmt::format(
               fmt::runtime(trn(

@@ -11,6 +11,7 @@
 #include <sys/socket.h>
 #include <sys/un.h>
 
+#include "core/json_getters.hpp"
 #include "core/message_json.hpp"
 #include "core/unique_fd.hpp"
 #include "interface/console.hpp"
@@ -134,18 +135,11 @@ core::Result<json::value> ask_node(const std::filesystem::path& data, std::strin
 }
 
 std::string text_of(const json::value& answer, std::string_view key) {
-  const auto* object = answer.if_object();
-  const auto* value = object != nullptr ? object->if_contains(key) : nullptr;
-  const auto* text = value != nullptr ? value->if_string() : nullptr;
-  return text != nullptr ? printable(*text) : std::string();
+  return printable(core::json_text(answer, key));
 }
 
 const json::array& list_of(const json::value& answer, std::string_view key) {
-  static const json::array kNone;
-  const auto* object = answer.if_object();
-  const auto* value = object != nullptr ? object->if_contains(key) : nullptr;
-  const auto* list = value != nullptr ? value->if_array() : nullptr;
-  return list != nullptr ? *list : kNone;
+  return core::json_array(core::json_member(answer, key));
 }
 
 void print_warnings(const json::value& answer, std::ostream& out) {

@@ -13,6 +13,7 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "core/json_getters.hpp"
 #include "core/message_json.hpp"
 #include "interface/client_command.hpp"
 #include "interface/command_line.hpp"
@@ -47,21 +48,21 @@ class ScrobbleCommand {
   Done status(middleware::Client& client) {
     KADENZA_CO_TRY(const auto answer, co_await call(client, Verb::get, "/api/v1/scrobbling", std::string()));
     if (print_json(answer)) co_return core::Result<void>();
-    for (const auto& item : list_in(answer, "items")) print_status(item);
+    for (const auto& item : core::json_items(answer, "items")) print_status(item);
     co_return core::Result<void>();
   }
 
   Done connect(middleware::Client& client) {
     KADENZA_CO_TRY(const auto all, co_await call(client, Verb::get, "/api/v1/scrobbling", std::string()));
     boost::json::object body;
-    for (const auto& item : list_in(all, "items")) {
-      if (text_in(item, "service") == options_.service) body["url"] = text_in(item, "url");
+    for (const auto& item : core::json_items(all, "items")) {
+      if (core::json_text(item, "service") == options_.service) body["url"] = core::json_text(item, "url");
     }
     core::Result<boost::json::value> connected;
     if (options_.service == "lastfm") {
       connected = co_await approve(client, body);
     } else {
-      const auto prompt = trf("User token for {}: ", printable(text_in(body, "url")));
+      const auto prompt = trf("User token for {}: ", printable(core::json_text(body, "url")));
       KADENZA_CO_TRY(body["token"], read_secret(prompt));
       connected = co_await call(client, Verb::put, connection_path(), boost::json::serialize(body));
     }
@@ -92,12 +93,14 @@ class ScrobbleCommand {
     const std::string path = "/api/v1/scrobbling-services/" + options_.service;
     KADENZA_CO_TRY(const auto answer, co_await call(client, Verb::patch, path, boost::json::serialize(body)));
     if (print_json(answer)) co_return core::Result<void>();
-    console_.out << printable(text_in(answer, "name")) << ": " << printable(text_in(answer, "url")) << '\n';
-    if (const auto contact = text_in(answer, "contact"); !contact.empty())
+    console_.out << printable(core::json_text(answer, "name")) << ": "
+                 << printable(core::json_text(answer, "url")) << '\n';
+    if (const auto contact = core::json_text(answer, "contact"); !contact.empty())
       console_.out << "  " << trf("Contact: {}", printable(contact)) << '\n';
     if (const auto* has_key = answer.get_object().if_contains("has_api_key")) {
-      console_.out << "  " << trf("Approval page: {}", printable(text_in(answer, "approval_url"))) << "\n  "
-                   << (*has_key == true ? tr("The API key is set.") : tr("No API key is set.")) << '\n';
+      console_.out << "  " << trf("Approval page: {}", printable(core::json_text(answer, "approval_url")))
+                   << "\n  " << (*has_key == true ? tr("The API key is set.") : tr("No API key is set."))
+                   << '\n';
     }
     co_return core::Result<void>();
   }
@@ -131,8 +134,8 @@ class ScrobbleCommand {
     const std::string path = connection_path() + "/approval";
     KADENZA_CO_TRY(const auto approval, co_await call(client, Verb::post, path, std::string()));
     console_.err << tr("Open this link and allow access. Waiting up to five minutes.") << "\n  "
-                 << printable(text_in(approval, "url")) << std::endl;
-    body["token"] = text_in(approval, "token");
+                 << printable(core::json_text(approval, "url")) << std::endl;
+    body["token"] = core::json_text(approval, "token");
     const auto executor = co_await boost::asio::this_coro::executor;
     boost::asio::steady_timer timer(executor);
     for (int poll = 1;; ++poll) {
@@ -159,26 +162,29 @@ class ScrobbleCommand {
   }
 
   void print_status(const boost::json::value& item) {
-    const auto state = text_in(item, "state");
-    const auto user = printable(text_in(item, "user"));
+    const auto state = core::json_text(item, "state");
+    const auto user = printable(core::json_text(item, "user"));
     std::string summary = tr("not connected");
     if (state == "connected")
       summary = user.empty() ? std::string(tr("connected")) : trf("connected as {}", user);
     if (state == "needs_reconnect")
-      summary = trf("paused; run: kadenza scrobble connect {}", printable(text_in(item, "service")));
-    console_.out << printable(text_in(item, "name")) << ": " << summary << '\n';
+      summary = trf("paused; run: kadenza scrobble connect {}", printable(core::json_text(item, "service")));
+    console_.out << printable(core::json_text(item, "name")) << ": " << summary << '\n';
     const auto detail = [this](const std::string& text) { console_.out << "  " << printable(text) << '\n'; };
-    const auto* problem = item.is_object() ? item.get_object().if_contains("problem") : nullptr;
-    if (problem != nullptr && problem->is_object()) detail(translated(core::message_in(*problem)));
-    if (const auto count = number_in(item, "waiting"); count > 0)
+    const auto& problem = core::json_member(item, "problem");
+    if (problem.is_object()) detail(translated(core::message_in(problem)));
+    if (const auto count = core::json_number(item, "waiting"); count > 0)
       detail(trf("Plays waiting on this node: {}", count));
-    if (const auto time = text_in(item, "retry_at"); !time.empty()) detail(trf("Next attempt: {}", time));
-    if (const auto time = text_in(item, "last_sent"); !time.empty()) detail(trf("Last sent: {}", time));
-    if (const auto count = number_in(item, "discarded"); count > 0)
+    if (const auto time = core::json_text(item, "retry_at"); !time.empty())
+      detail(trf("Next attempt: {}", time));
+    if (const auto time = core::json_text(item, "last_sent"); !time.empty())
+      detail(trf("Last sent: {}", time));
+    if (const auto count = core::json_number(item, "discarded"); count > 0)
       detail(trf("Plays refused or dropped: {}", count));
-    if (const auto count = number_in(item, "set_aside"); count > 0)
+    if (const auto count = core::json_number(item, "set_aside"); count > 0)
       detail(trf("Plays set aside and retried every hour: {}", count));
-    for (const auto& failure : list_in(item, "failures")) detail(translated(core::message_in(failure)));
+    for (const auto& failure : core::json_items(item, "failures"))
+      detail(translated(core::message_in(failure)));
   }
 
   const CommandLine& line_;

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "core/base32.hpp"
+#include "core/json_getters.hpp"
 #include "core/song_editor.hpp"
 #include "rules/ingest/encoding.hpp"
 #include "views/corrections.hpp"
@@ -62,8 +63,7 @@ core::Result<std::vector<core::SongId>> trash_ids_in(const boost::json::object& 
       core::Errc::kInvalidArgument,
       core::message("trash_ids_invalid", "ids must be a list of 1 to {} ids of files in the trash.",
                     core::kPageLimitMax));
-  const auto* member = body.if_contains("ids");
-  const auto* list = member != nullptr ? member->if_array() : nullptr;
+  const auto* list = core::json_member(body, "ids").if_array();
   if (list == nullptr || list->empty() || list->size() > core::kPageLimitMax) return invalid;
   std::vector<core::SongId> ids;
   for (const auto& item : *list) {

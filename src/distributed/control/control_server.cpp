@@ -22,6 +22,7 @@
 
 #include "core/await_on.hpp"
 #include "core/await_tuple.hpp"
+#include "core/json_getters.hpp"
 #include "core/message_json.hpp"
 #include "core/spawn.hpp"
 #include "core/unique_fd.hpp"
@@ -89,8 +90,7 @@ json::object to_answer(Result<json::value> result) {
 }  // namespace
 
 Result<std::string> text_param(const json::object& params, std::string_view name) {
-  const auto* value = params.if_contains(name);
-  const auto* text = value != nullptr ? value->if_string() : nullptr;
+  const auto* text = core::json_member(params, name).if_string();
   if (text == nullptr) return fail(Errc::kInvalidArgument, fmt::format("the text “{}” is missing", name));
   return std::string(*text);
 }

@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 
 #include "core/base32.hpp"
+#include "core/json_getters.hpp"
 #include "core/message_json.hpp"
 #include "distributed/enrolment/invitation_text.hpp"
 
@@ -79,8 +80,7 @@ Task<Result<json::object>> remove_member(Enrolment& enrolment, const Membership&
                                          core::NodeId self, ClusterReports reports, json::object params) {
   KADENZA_CO_TRY(const Member member, member_param(params, membership));
   auto may = co_await enrolment.check_issuer();
-  const auto* confirmed = params.if_contains("confirmed");
-  if (may && member.id != self && (confirmed == nullptr || *confirmed != true))
+  if (may && member.id != self && !core::json_flag(params, "confirmed"))
     may = co_await reports.check_removal(member);
   if (!may) co_return std::unexpected(std::move(may).error());
   auto unreached = co_await enrolment.remove(member.id);

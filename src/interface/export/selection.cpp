@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 
 #include "core/identity.hpp"
+#include "core/json_getters.hpp"
 #include "core/percent_encoding.hpp"
 #include "core/song.hpp"
 #include "core/tag_fields.hpp"
@@ -27,7 +28,7 @@ std::string tag_text(const boost::json::value& value) {
   if (value.is_string()) return std::string(value.get_string());
   if (value.is_bool()) return value.get_bool() ? "1" : "";
   if (value.is_number()) return fmt::format("{}", value.to_number<double>());
-  if (value.is_object()) return middleware::text(value.get_object(), "name");
+  if (value.is_object()) return core::json_text(value.get_object(), "name");
   if (!value.is_array()) return {};
   std::vector<std::string> items;
   for (const auto& item : value.get_array()) items.push_back(tag_text(item));
@@ -52,7 +53,7 @@ core::Result<ExportTrack> read_track(const boost::json::object& object) {
     return core::fail(core::Errc::kInvalidArgument, tr("The server sent a song with an invalid id or hash."));
   const core::Tags tags = song_tags(object);
   track.album_artist = tags.listed_artist();
-  track.album_id = middleware::text(object, "album_id");
+  track.album_id = core::json_text(object, "album_id");
   track.disc = tags.disc;
   track.number = tags.track;
   track.multi_disc = tags.disc > 1 || tags.disc_total > 1;
@@ -60,13 +61,13 @@ core::Result<ExportTrack> read_track(const boost::json::object& object) {
   track.tags = boost::json::serialize(boost::json::value_from(core::changed_tags({}, tags)));
   // Parts of file names too.
   const auto hash = [&object](std::string_view key) {
-    auto text = middleware::text(object, key);
+    auto text = core::json_text(object, key);
     return core::Digest::parse(text) ? text : std::string();
   };
   track.cover_hash = hash("cover_hash");
   track.lyrics_hash = hash("lyrics_hash");
   track.attachments_corrected =
-      std::ranges::any_of(middleware::texts(object, "corrected"),
+      std::ranges::any_of(core::json_texts(object, "corrected"),
                           [](const std::string& field) { return field == "cover" || field == "lyrics"; });
   return track;
 }
@@ -89,8 +90,8 @@ class TrackLister {
     const auto wanted = core::normalise(title_or_id);
     std::set<std::string> ids;
     Visit match = [&](const boost::json::object& album) -> core::Result<void> {
-      const auto id = middleware::text(album, "id");
-      if (id == wanted || core::normalise(middleware::text(album, "title")) == wanted) ids.insert(id);
+      const auto id = core::json_text(album, "id");
+      if (id == wanted || core::normalise(core::json_text(album, "title")) == wanted) ids.insert(id);
       return {};
     };
     std::string albums = "/api/v1/albums?order=title&limit=500";
@@ -127,11 +128,11 @@ class TrackLister {
   core::Task<core::Result<void>> for_each_item(std::string first, const char* key, Visit visit) {
     for (std::string target = first;;) {
       KADENZA_CO_TRY(const auto list, co_await page(target, key));
-      selection_.partial = selection_.partial || middleware::flag(list, "partial");
+      selection_.partial = selection_.partial || core::json_flag(list, "partial");
       for (const auto& item : list.at(key).get_array()) {
         if (item.is_object()) KADENZA_CO_TRY_VOID(visit(item.get_object()));
       }
-      const auto next = middleware::text(list, "next");
+      const auto next = core::json_text(list, "next");
       if (next.empty()) co_return core::Result<void>();
       target = fmt::format("{}&cursor={}", first, core::percent_encoded(next));
     }

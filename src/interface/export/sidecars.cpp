@@ -10,6 +10,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "core/json_getters.hpp"
 #include "core/replace_file.hpp"
 #include "core/sha256.hpp"
 #include "interface/i18n.hpp"
@@ -120,7 +121,7 @@ class FolderSidecars {
                                 fmt::format("/api/v1/songs/{}/lyrics", song.track->song.id));
     KADENZA_CO_TRY(const auto answer, co_await std::move(request));
     const std::vector<std::string> stems{stem, fmt::format("{} [{:.8}]", stem, song.track->lyrics_hash)};
-    co_return save(stems, ".lrc", middleware::text(answer, "text"));
+    co_return save(stems, ".lrc", core::json_text(answer, "text"));
   }
 
   std::string cover_of(const ExportTrack& track) const {
@@ -179,12 +180,12 @@ class FolderSidecars {
     const std::string before = sidecar_content(path);
     boost::system::error_code malformed;
     const auto old = boost::json::parse(before, malformed);
-    if (is_taken(path) && (!old.is_object() || middleware::whole_number(old.get_object(), "version") != 1))
+    if (is_taken(path) && (!old.is_object() || core::json_number(old.get_object(), "version") != 1))
       return std::unexpected(write_error(path, EEXIST));
     std::map<std::string, boost::json::value> entries;
-    for (const auto& entry : old.is_object() ? middleware::items(old.get_object(), "songs")
+    for (const auto& entry : old.is_object() ? core::json_items(old.get_object(), "songs")
                                              : std::span<const boost::json::value>()) {
-      if (entry.is_object()) entries[middleware::text(entry.get_object(), "file")] = entry;
+      if (entry.is_object()) entries[core::json_text(entry.get_object(), "file")] = entry;
     }
     for (const ExportedFile& song : songs_) {
       const std::string name = valid_utf8(song.file.filename().string());

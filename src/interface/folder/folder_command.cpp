@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "core/base32.hpp"
+#include "core/json_getters.hpp"
 #include "core/message_json.hpp"
 #include "interface/command_line.hpp"
 #include "interface/folder/folder_view.hpp"
@@ -71,17 +72,17 @@ ExitCode show_folder_answer(const CommandLine& line, Console& console,
 core::Result<boost::json::value> await_folder_scan(const CommandLine& line, Console& console,
                                                    const boost::json::value& folder) {
   const boost::json::object params{{"folder", text_of(folder, "id")},
-                                   {"scan", number_at(folder, "/requested")}};
+                                   {"scan", core::json_number(folder, "requested")}};
   Progress progress(console, 0, 0);
   for (std::int64_t shown = 0;;) {
     KADENZA_TRY(const auto answer, ask_node(line.data_folder(), "folder.progress", params));
     const auto& now = list_of(answer, "folders").at(0);
     // The count starts again if the folder's options are changed meanwhile.
-    if (number_at(now, "/completed") >=
-        std::min(number_at(folder, "/requested"), number_at(now, "/requested")))
+    if (core::json_number(now, "completed") >=
+        std::min(core::json_number(folder, "requested"), core::json_number(now, "requested")))
       return now;
-    progress.set_total(number_at(now, "/scan/bytes"));
-    const auto done = static_cast<std::int64_t>(number_at(now, "/scan/bytes_done"));
+    progress.set_total(core::json_number(core::json_at(now, "/scan/bytes")));
+    const auto done = static_cast<std::int64_t>(core::json_number(core::json_at(now, "/scan/bytes_done")));
     progress.moved(done - std::exchange(shown, done));
   }
 }
@@ -209,7 +210,8 @@ ExitCode run_folder_remove(const CommandLine& line, const FolderOptions& options
 void print_songs_in_use(const boost::json::value& pruned, std::ostream& out) {
   for (const auto& song : list_of(pruned, "in_use")) {
     out << trf("In use: {} – {} (stars: {}, playlist entries: {})", text_of(song, "artist"),
-               text_of(song, "title"), number_at(song, "/stars"), number_at(song, "/playlist_entries"))
+               text_of(song, "title"), core::json_number(song, "stars"),
+               core::json_number(song, "playlist_entries"))
         << '\n';
   }
 }
@@ -238,11 +240,11 @@ ExitCode run_folder_prune(const CommandLine& line, const FolderOptions& options,
     print_songs_in_use(pruned, console.out);
     for (const auto& song : list_of(pruned, "songs"))
       console.out << text_of(song, "artist") << " – " << text_of(song, "title") << '\n';
-    const auto removed = number_at(pruned, "/removed"), kept = number_at(pruned, "/kept");
+    const auto removed = core::json_number(pruned, "removed"), kept = core::json_number(pruned, "kept");
     console.out << (options.restore.dry_run ? trf("Songs to remove: {}.", removed)
                                             : trf("Songs removed: {}.", removed))
                 << '\n';
-    if (const auto released = number_at(pruned, "/released"); released > 0) {
+    if (const auto released = core::json_number(pruned, "released"); released > 0) {
       console.out << (options.restore.dry_run ? trf("Files to move to the trash: {}.", released)
                                               : trf("Files moved to the trash: {}.", released))
                   << '\n';
@@ -320,12 +322,12 @@ ExitCode run_folder_repair(const CommandLine& line, const FolderOptions& options
       console.out << (kept.empty() ? path : trf("Repaired {}. The damaged file is now {}.", path, kept))
                   << '\n';
     }
-    const auto done = number_at(report, "/repaired"), left = number_at(report, "/failed");
+    const auto done = core::json_number(report, "repaired"), left = core::json_number(report, "failed");
     console.out << (options.restore.dry_run ? trf("{} to repair, {} not repairable", done, left)
                                             : trf("{} repaired, {} not repaired", done, left))
                 << '\n';
   });
-  return answer && number_at(*answer, "/failed") > 0 ? ExitCode::kFailed : shown;
+  return answer && core::json_number(*answer, "failed") > 0 ? ExitCode::kFailed : shown;
 }
 
 ExitCode run_folder_accept(const CommandLine& line, const FolderOptions& options, Console& console) {
@@ -333,14 +335,14 @@ ExitCode run_folder_accept(const CommandLine& line, const FolderOptions& options
   if (!place) return failed(console, place.error(), line.client.json);
   const auto answer = ask_node(line.data_folder(), "folder.accept", place->params());
   return show_folder_answer(line, console, answer, [&](const boost::json::value& done) {
-    console.out << trf("Changes accepted: {}.", number_at(done, "/accepted")) << '\n';
+    console.out << trf("Changes accepted: {}.", core::json_number(done, "accepted")) << '\n';
   });
 }
 
 void print_erased(const boost::json::value& answer, std::ostream& out) {
-  const auto count = number_at(answer, "/erased");
-  const auto size = format_bytes(static_cast<double>(number_at(answer, "/bytes")));
-  out << (flag_at(answer, "/dry_run")
+  const auto count = core::json_number(answer, "erased");
+  const auto size = format_bytes(static_cast<double>(core::json_number(answer, "bytes")));
+  out << (core::json_flag(answer, "dry_run")
               ? trf("Files and versions to erase from the backup: {} ({}).", count, size)
               : trf("Files and versions erased from the backup: {} ({}). The path is now excluded; nothing "
                     "in the folder was changed.",
@@ -369,7 +371,7 @@ ExitCode run_folder_erase(const CommandLine& line, const FolderOptions& options,
   const auto answer = erase_place(line, options, console);
   const auto shown = show_folder_answer(
       line, console, answer, [&](const boost::json::value& erased) { print_erased(erased, console.out); });
-  if (!answer || flag_at(*answer, "/complete")) return shown;
+  if (!answer || core::json_flag(*answer, "complete")) return shown;
   console.err << tr("A node that is offline may still have a copy. Run this again when it is back.") << '\n';
   return ExitCode::kFailed;
 }
@@ -406,7 +408,8 @@ std::uint64_t folder_backup_bytes(const CommandLine& line) {
   for (const auto& folder : list_of(own, "folders")) {
     const auto found = ask_node(line.data_folder(), "folder.find", {{"folder", text_of(folder, "id")}});
     // The first scan may still be running.
-    bytes += std::max(number_at(found.value_or(nullptr), "/bytes"), number_at(folder, "/scan/bytes"));
+    bytes += std::max(core::json_number(found.value_or(nullptr), "bytes"),
+                      core::json_number(core::json_at(folder, "/scan/bytes")));
   }
   return bytes;
 }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <string>
 
+#include "core/json_getters.hpp"
 #include "core/message_json.hpp"
 #include "interface/i18n.hpp"
 #include "interface/node_socket.hpp"
@@ -51,21 +52,22 @@ std::string time_left(std::uint64_t seconds) {
 }
 
 std::string size_at(const boost::json::value& answer, std::string_view pointer) {
-  return format_bytes(static_cast<double>(number_at(answer, pointer)));
+  return format_bytes(static_cast<double>(core::json_number(core::json_at(answer, pointer))));
 }
 
 void print_backup_estimate(Console& console, const boost::json::value& folder) {
-  if (number_at(folder, "/backup/bytes_needed") > 0)
+  if (core::json_number(core::json_at(folder, "/backup/bytes_needed")) > 0)
     console.out << "  "
                 << trf("A whole backup takes {} on other nodes.", size_at(folder, "/backup/bytes_needed"))
                 << '\n';
-  if (number_at(folder, "/backup/bytes_per_second") > 0) {
+  if (core::json_number(core::json_at(folder, "/backup/bytes_per_second")) > 0) {
     console.out << "  "
                 << trf("Backup: {} left at {}/s, about {}.", size_at(folder, "/backup/bytes_left"),
                        size_at(folder, "/backup/bytes_per_second"),
-                       time_left(number_at(folder, "/backup/seconds_left")))
+                       time_left(core::json_number(core::json_at(folder, "/backup/seconds_left"))))
                 << '\n';
-  } else if (number_at(folder, "/backup/bytes_left") > 0 && text_of(folder, "verdict") != "stuck") {
+  } else if (core::json_number(core::json_at(folder, "/backup/bytes_left")) > 0 &&
+             text_of(folder, "verdict") != "stuck") {
     console.out << "  "
                 << trf("Backup: {} left. An estimate follows once files are being copied.",
                        size_at(folder, "/backup/bytes_left"))
@@ -74,18 +76,6 @@ void print_backup_estimate(Console& console, const boost::json::value& folder) {
 }
 
 }  // namespace
-
-std::uint64_t number_at(const boost::json::value& answer, std::string_view pointer) {
-  boost::system::error_code error;
-  const auto* found = answer.find_pointer(pointer, error);
-  return found != nullptr ? found->to_number<std::uint64_t>(error) : 0;
-}
-
-bool flag_at(const boost::json::value& answer, std::string_view pointer) {
-  boost::system::error_code error;
-  const auto* found = answer.find_pointer(pointer, error);
-  return found != nullptr && found->is_bool() && found->get_bool();
-}
 
 void print_folder_list(Console& console, const boost::json::value& answer) {
   if (const auto& folders = list_of(answer, "folders"); folders.empty()) {
@@ -116,7 +106,9 @@ void print_folder_list(Console& console, const boost::json::value& answer) {
 }
 
 void print_scan_result(Console& console, const boost::json::value& folder) {
-  const auto count = [&folder](const char* name) { return number_at(folder, std::string("/scan/") + name); };
+  const auto count = [&folder](const char* name) {
+    return core::json_number(core::json_at(folder, std::string("/scan/") + name));
+  };
   console.out << text_of(folder, "path") << ": ";
   if (const auto problem = translated_member(folder, "problem"); !problem.empty()) {
     console.out << problem << '\n';
@@ -141,7 +133,8 @@ void print_folder_status(Console& console, const boost::json::value& folder) {
   console.out << styled(console, Style::kBold, text_of(folder, "path")) << "  " << verdict_label(folder);
   if (text_of(folder, "state") != "idle") console.out << "  " << folder_state_label(folder);
   if (text_of(folder, "state") == "scanning")
-    console.out << ' ' << number_at(folder, "/scan/files_done") << '/' << number_at(folder, "/scan/files");
+    console.out << ' ' << core::json_number(core::json_at(folder, "/scan/files_done")) << '/'
+                << core::json_number(core::json_at(folder, "/scan/files"));
   console.out << '\n';
   if (const auto problem = translated_member(folder, "problem");
       !problem.empty() && list_of(folder, "causes").empty())
@@ -157,7 +150,7 @@ void print_folder_status(Console& console, const boost::json::value& folder) {
   Table table({false, false, false});
   for (const std::string name :
        {"exact", "pending", "other_rip", "not_covered", "unknown", "deleted", "missing"}) {
-    const auto files = number_at(folder, "/coverage/" + name + "/files");
+    const auto files = core::json_number(core::json_at(folder, "/coverage/" + name + "/files"));
     if (files == 0 && name != "exact") continue;
     table.add({{coverage_label(name)},
                {fmt::format(fmt::runtime(trn("{} file", "{} files", files)), files)},
@@ -165,7 +158,7 @@ void print_folder_status(Console& console, const boost::json::value& folder) {
   }
   table.print(console, 2);
   print_backup_estimate(console, folder);
-  if (folder.as_object().contains("companions") && !flag_at(folder, "/companions"))
+  if (folder.as_object().contains("companions") && !core::json_flag(folder, "companions"))
     console.out << "  "
                 << tr("Only songs are backed up. Run “kadenza folder add” on it again to include covers, "
                       "logs and other audio.")
@@ -174,7 +167,7 @@ void print_folder_status(Console& console, const boost::json::value& folder) {
   const auto is_harmless = [](const boost::json::value& cause) {
     return text_of(cause, "kind") == "no_other_node";
   };
-  if (number_at(folder, "/duplicate_bytes") > 0 &&
+  if (core::json_number(folder, "duplicate_bytes") > 0 &&
       std::ranges::all_of(list_of(folder, "causes"), is_harmless)) {
     console.out << "  "
                 << trf("This node also stores {} of these files. “kadenza folder scan --release-copies” "
@@ -185,7 +178,7 @@ void print_folder_status(Console& console, const boost::json::value& folder) {
 }
 
 void print_backup_scope(Console& console, const boost::json::value& folder) {
-  console.out << (flag_at(folder, "/all_files")
+  console.out << (core::json_flag(folder, "all_files")
                       ? tr("Every file in this folder will be copied to the other nodes, unencrypted.")
                       : tr("Its audio files and playlists, and the pictures, texts, logs and PDFs beside "
                            "them, will be "
@@ -197,7 +190,8 @@ void print_backup_scope(Console& console, const boost::json::value& folder) {
 
 void print_folder_file(Console& console, const boost::json::value& file) {
   console.out << "  "
-              << (flag_at(file, "/suspect") ? tr("Damaged") : coverage_label(text_of(file, "coverage")))
+              << (core::json_flag(file, "suspect") ? tr("Damaged")
+                                                   : coverage_label(text_of(file, "coverage")))
               << ": " << text_of(file, "path");
   if (const auto reason = translated_member(file, "reason"); !reason.empty())
     console.out << " (" << reason << ')';

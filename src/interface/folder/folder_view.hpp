@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #pragma once
 
-#include <cstdint>
 #include <string_view>
 
 #include <boost/json/value.hpp>
@@ -10,10 +9,6 @@
 
 // Prints the answers of the control socket's folder methods for people.
 namespace kadenza::interface {
-
-/// The number at a JSON pointer; 0 if there is none.
-std::uint64_t number_at(const boost::json::value& answer, std::string_view pointer);
-bool flag_at(const boost::json::value& answer, std::string_view pointer);
 
 void print_folder_list(Console& console, const boost::json::value& answer);
 void print_scan_result(Console& console, const boost::json::value& folder);

@@ -20,6 +20,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/base32.hpp"
+#include "core/json_getters.hpp"
 #include "core/json_input.hpp"
 #include "core/message_json.hpp"
 #include "interface/folder/folder_view.hpp"
@@ -49,8 +50,8 @@ std::optional<std::vector<std::uint8_t>> base32_member(const boost::json::value&
 /// The song's current file, under the original name with its own extension.
 RestoreItem other_rip_item(RestoreItem item, const boost::json::value& rip) {
   item.file = {std::filesystem::path(item.file.path).replace_extension(text_of(rip, "extension")).string(),
-               number_at(rip, "/size"), core::Digest::parse(text_of(rip, "hash")).value_or(core::Digest()),
-               0};
+               core::json_number(rip, "size"),
+               core::Digest::parse(text_of(rip, "hash")).value_or(core::Digest()), 0};
   return item;
 }
 
@@ -128,9 +129,9 @@ class FileRestore {
       if (is_older && (params.contains("at") || params.contains("suspect")))
         return core::fail(core::Errc::kUnavailable,
                           tr("The running node is too old for this. Restart it with this version."));
-      complete_ = complete_ && (is_older || flag_at(page, "/complete"));
-      left_out_ = number_at(page, "/left_out");
-      progress_->set_total(number_at(page, "/bytes"));
+      complete_ = complete_ && (is_older || core::json_flag(page, "complete"));
+      left_out_ = core::json_number(page, "left_out");
+      progress_->set_total(core::json_number(page, "bytes"));
       const auto& files = list_of(page, "files");
       if (files.empty() && options_.at && complete_ && !params.contains("cursor"))
         return core::fail(
@@ -165,13 +166,13 @@ class FileRestore {
   }
 
   void restore(const boost::json::value& entry) {
-    if (options_.skip_deleted && flag_at(entry, "/deleted")) {
+    if (options_.skip_deleted && core::json_flag(entry, "deleted")) {
       ++skipped_;
       return;
     }
     const RestoreItem item{restored_file(entry), text_of(entry, "song")};
     if (item.file.path.ends_with('/')) {
-      if (options_.dry_run || flag_at(entry, "/deleted")) return;
+      if (options_.dry_run || core::json_flag(entry, "deleted")) return;
       if (const auto made = target_.make_directory(item.file.path); !made) note_problem(item, made.error());
       return;
     }
@@ -188,7 +189,7 @@ class FileRestore {
       }
     }
     if (!done) return note_problem(item, done.error());
-    if (flag_at(entry, "/unlisted")) ++unlisted_;
+    if (core::json_flag(entry, "unlisted")) ++unlisted_;
     if (const auto* outdated = entry.as_object().if_contains("outdated"))
       note_problem(item, {core::Errc::kNotFound, core::message_in(*outdated)});
   }
@@ -293,14 +294,14 @@ std::string add_command_for(const RestoreOptions& options, const boost::json::va
 }
 
 void print_omissions(const boost::json::value& report, Console& console) {
-  if (const auto count = number_at(report, "/skipped"); count > 0)
+  if (const auto count = core::json_number(report, "skipped"); count > 0)
     console.out << trf("Deleted files that were skipped: {}.", count) << '\n';
-  if (const auto count = number_at(report, "/left_out"); count > 0)
+  if (const auto count = core::json_number(report, "left_out"); count > 0)
     console.out
         << trf("Other files that were never backed up, because the folder was added without --all-files: {}.",
                count)
         << '\n';
-  if (const auto count = number_at(report, "/unlisted"); count > 0) {
+  if (const auto count = core::json_number(report, "unlisted"); count > 0) {
     console.out << trf("Files whose names were not backed up: {}. They go to “Kadenza recovered”, and may be "
                        "newer versions of restored files.",
                        count)
@@ -341,9 +342,9 @@ core::Result<boost::json::value> repair_files(const RestoreOptions& options, con
 
 RestoredFile restored_file(const boost::json::value& entry) {
   const auto path = base32_member(entry, "path_base32").value_or(std::vector<std::uint8_t>());
-  return {std::string(path.begin(), path.end()), number_at(entry, "/size"),
+  return {std::string(path.begin(), path.end()), core::json_number(entry, "size"),
           core::Digest::parse(text_of(entry, "hash")).value_or(core::Digest()),
-          static_cast<std::int64_t>(number_at(entry, "/modified_ns"))};
+          static_cast<std::int64_t>(core::json_number(entry, "modified_ns"))};
 }
 
 core::Result<boost::json::value> restore_items(const RestoreOptions& options, const RestoreTarget& target,
@@ -357,12 +358,12 @@ core::Result<boost::json::value> restore_items(const RestoreOptions& options, co
 }
 
 void print_restore_report(const boost::json::value& report, Console& console) {
-  const char* text = flag_at(report, "/dry_run")
+  const char* text = core::json_flag(report, "dry_run")
                          ? tr("{}: {} to restore ({}), {} already there, {} not restorable")
                          : tr("{}: {} restored ({}), {} already there, {} not restored");
-  console.out << fmt::format(fmt::runtime(text), text_of(report, "to"), number_at(report, "/restored"),
-                             format_bytes(static_cast<double>(number_at(report, "/bytes"))),
-                             number_at(report, "/present"), number_at(report, "/failed"))
+  console.out << fmt::format(fmt::runtime(text), text_of(report, "to"), core::json_number(report, "restored"),
+                             format_bytes(static_cast<double>(core::json_number(report, "bytes"))),
+                             core::json_number(report, "present"), core::json_number(report, "failed"))
               << '\n';
 }
 
@@ -370,7 +371,7 @@ ExitCode run_folder_restore(const RestoreOptions& options, Console& console) {
   const auto folder = ask_node(options.data, "folder.find", {{"folder", options.folder}});
   if (!folder) return failed(console, folder.error(), options.json);
   // A new machine may read the lost folder's path already, as a new and empty folder.
-  if (!options.at && flag_at(*folder, "/local") && number_at(*folder, "/bytes") == 0) {
+  if (!options.at && core::json_flag(*folder, "local") && core::json_number(*folder, "bytes") == 0) {
     const auto advice =
         trf("This node's folder {} has no known files. To restore a lost folder, give its id from “kadenza "
             "folder list”.",
@@ -388,18 +389,18 @@ ExitCode run_folder_restore(const RestoreOptions& options, Console& console) {
   summary["id"] = text_of(*folder, "id");
   summary["to"] = valid_utf8(to.string());
   summary["dry_run"] = options.dry_run;
-  if (!flag_at(*folder, "/complete")) summary["complete"] = false;
+  if (!core::json_flag(*folder, "complete")) summary["complete"] = false;
   const boost::json::value report = std::move(summary);
   if (options.json) {
     console.out << boost::json::serialize(report) << '\n';
   } else {
     print_restore_report(report, console);
     print_omissions(report, console);
-    if (options.at && options.to.empty() && number_at(report, "/failed") > 0)
+    if (options.at && options.to.empty() && core::json_number(report, "failed") > 0)
       console.out
           << tr("Restore overwrites nothing. To get every file of that date, give an empty folder with --to.")
           << '\n';
-    if (!options.dry_run && !flag_at(*folder, "/local")) {
+    if (!options.dry_run && !core::json_flag(*folder, "local")) {
       console.out << trf("To read it in place on this node, run: {}", add_command_for(options, report))
                   << '\n';
     } else if (!options.dry_run && !options.at &&
@@ -410,13 +411,13 @@ ExitCode run_folder_restore(const RestoreOptions& options, Console& console) {
                   << '\n';
     }
   }
-  if (!flag_at(report, "/complete")) {
+  if (!core::json_flag(report, "complete")) {
     console.err << tr("Too few nodes are online to be sure that these are all files. Run this again later.")
                 << '\n';
     return ExitCode::kFailed;
   }
-  return number_at(report, "/failed") + number_at(report, "/unlisted") > 0 ? ExitCode::kFailed
-                                                                           : ExitCode::kOk;
+  return core::json_number(report, "failed") + core::json_number(report, "unlisted") > 0 ? ExitCode::kFailed
+                                                                                         : ExitCode::kOk;
 }
 
 }  // namespace kadenza::interface

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "core/identity.hpp"
+#include "core/json_getters.hpp"
 #include "core/percent_encoding.hpp"
 #include "interface/client_command.hpp"
 #include "interface/command_line.hpp"
@@ -111,7 +112,7 @@ class PlaylistCommand {
       console_.out << boost::json::serialize(answer) << '\n';
       return;
     }
-    if (list_in(answer, "items").empty()) {
+    if (core::json_items(answer, "items").empty()) {
       console_.out << tr("No playlists yet. Import one with: kadenza playlist import FILE") << '\n';
       return;
     }
@@ -123,25 +124,25 @@ class PlaylistCommand {
                {tr("Visibility")},
                {tr("Smart")},
                {tr("Id")}});
-    for (const auto& item : list_in(answer, "items")) {
+    for (const auto& item : core::json_items(answer, "items")) {
       const auto* smart = item.is_object() ? item.get_object().if_contains("smart") : nullptr;
-      table.add({{printable(text_in(item, "name"))},
-                 {std::to_string(number_in(item, "song_count"))},
-                 {format_duration(number_in(item, "duration_ms") / 1000)},
-                 {printable(text_in(item, "owner"))},
-                 {printable(text_in(item, "visibility"))},
+      table.add({{printable(core::json_text(item, "name"))},
+                 {std::to_string(core::json_number(item, "song_count"))},
+                 {format_duration(core::json_number(item, "duration_ms") / 1000)},
+                 {printable(core::json_text(item, "owner"))},
+                 {printable(core::json_text(item, "visibility"))},
                  {smart != nullptr && *smart == true ? tr("yes") : ""},
-                 {printable(text_in(item, "id").substr(0, kShortId))}});
+                 {printable(core::json_text(item, "id").substr(0, kShortId))}});
     }
     table.print(console_, 0);
   }
 
   core::Result<std::string> find_playlist(const boost::json::value& answer) const {
     std::vector<std::string> ids;
-    for (const auto& item : list_in(answer, "items")) {
-      auto id = text_in(item, "id");
+    for (const auto& item : core::json_items(answer, "items")) {
+      auto id = core::json_text(item, "id");
       if (options_.name.size() >= kShortId && id.starts_with(options_.name)) return id;
-      if (core::normalise(text_in(item, "name")) == core::normalise(options_.name))
+      if (core::normalise(core::json_text(item, "name")) == core::normalise(options_.name))
         ids.push_back(std::move(id));
     }
     if (ids.size() == 1) return ids.front();
@@ -187,13 +188,15 @@ class PlaylistCommand {
       console_.err << trf("Cannot import {}: {}", printable(file), describe(answer.error())) << '\n';
       return entry;
     }
-    const auto unmatched = list_in(*answer, "unmatched");
+    const auto unmatched = core::json_items(*answer, "unmatched");
     console_.out << trf("Imported “{}”. Songs found: {}. Not found: {}.",
-                        printable(text_in(entry["playlist"], "name")), number_in(*answer, "matched"),
-                        unmatched.size())
+                        printable(core::json_text(entry["playlist"], "name")),
+                        core::json_number(*answer, "matched"), unmatched.size())
                  << '\n';
     for (const auto& line : unmatched) {
-      console_.out << "  " << trf("line {}: {}", number_in(line, "line"), printable(text_in(line, "text")))
+      console_.out << "  "
+                   << trf("line {}: {}", core::json_number(line, "line"),
+                          printable(core::json_text(line, "text")))
                    << '\n';
     }
     return entry;

@@ -13,6 +13,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "core/json_getters.hpp"
 #include "core/message_json.hpp"
 #include "core/music_library.hpp"
 #include "core/percent_encoding.hpp"
@@ -55,7 +56,7 @@ struct TrashListing {
       if (seen.insert(text_of(entry, "id")).second) entries.push_back(entry);
     }
     if (const auto* reason = page.as_object().if_contains("paused")) paused = core::message_in(*reason);
-    partial = partial || flag_at(page, "/partial");
+    partial = partial || core::json_flag(page, "partial");
     cursor = text_of(page, "next");
   }
 };
@@ -185,7 +186,7 @@ struct TrashEmptied {
 };
 
 std::optional<core::Message> reason_to_keep(const boost::json::value& entry, bool named) {
-  if (flag_at(entry, "/foreign")) {
+  if (core::json_flag(entry, "foreign")) {
     return core::message(
         "trash_entry_foreign",
         "It is from another member's folder. Empty it on that member's node, or wait for its expiry.");
@@ -205,9 +206,9 @@ TrashStep expire_entries(middleware::Client& client, const boost::json::array& e
     std::string target = "/api/v1/trash/empty";
     KADENZA_CO_TRY(const auto answer, co_await client.call_json(boost::beast::http::verb::post,
                                                                 std::move(target), std::move(body)));
-    emptied.files += middleware::whole_number(answer, "files");
-    emptied.bytes += middleware::whole_number(answer, "bytes");
-    for (const auto& skipped : middleware::items(answer, "skipped")) emptied.skipped.push_back(skipped);
+    emptied.files += core::json_number(answer, "files");
+    emptied.bytes += core::json_number(answer, "bytes");
+    for (const auto& skipped : core::json_items(answer, "skipped")) emptied.skipped.push_back(skipped);
   }
   co_return core::Result<void>();
 }

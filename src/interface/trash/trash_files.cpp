@@ -13,6 +13,7 @@
 #include <boost/json/serialize.hpp>
 #include <fmt/format.h>
 
+#include "core/json_getters.hpp"
 #include "core/song.hpp"
 #include "interface/export/file_names.hpp"
 #include "interface/folder/folder_view.hpp"
@@ -76,7 +77,7 @@ ExitCode write_trash_files(const RestoreOptions& options, const boost::json::arr
     for (const auto& file : list_of(*report, "files")) console.out << text_of(file, "path") << '\n';
     print_restore_report(*report, console);
   }
-  return number_at(*report, "/failed") > 0 ? ExitCode::kFailed : ExitCode::kOk;
+  return core::json_number(*report, "failed") > 0 ? ExitCode::kFailed : ExitCode::kOk;
 }
 
 }  // namespace kadenza::interface

@@ -6,6 +6,7 @@
 #include <set>
 #include <vector>
 
+#include "core/json_getters.hpp"
 #include "core/message_json.hpp"
 #include "interface/folder/folder_view.hpp"
 #include "interface/i18n.hpp"
@@ -52,7 +53,7 @@ void print_trash_entries(Console& console, const boost::json::array& entries, st
   table.add({{"ID"}, {tr("CAUSE")}, {tr("BY")}, {tr("SIZE")}, {tr("KEPT UNTIL")}, {tr("FILE")}});
   std::uint64_t bytes = 0;
   for (const auto& entry : entries) {
-    const auto size = number_at(entry, "/size");
+    const auto size = core::json_number(entry, "size");
     const auto day = text_of(entry, "expires").substr(0, 10);
     bytes += size;
     table.add({{text_of(entry, "id").substr(0, id_length)},
@@ -88,7 +89,7 @@ void print_trash(Console& console, const boost::json::value& trash) {
 
 void print_emptied(Console& console, const boost::json::value& emptied, const boost::json::array& entries) {
   console.out << trf("Deleted: {}.",
-                     files_and_size(number_at(emptied, "/files"), number_at(emptied, "/bytes")))
+                     files_and_size(core::json_number(emptied, "files"), core::json_number(emptied, "bytes")))
               << '\n';
   std::map<std::string, std::string> names;
   for (const auto& entry : entries) names[text_of(entry, "id")] = trash_entry_name(entry);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "core/json_getters.hpp"
 #include "core/message_json.hpp"
 #include "views/message_writer.hpp"
 #include "views/request.hpp"
@@ -37,30 +38,8 @@ std::uint64_t as_number(const boost::json::value& value) {
 
 }  // namespace
 
-std::string json_text(const boost::json::object& object, std::string_view name) {
-  const auto* value = object.if_contains(name);
-  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
-}
-
-std::uint64_t json_number(const boost::json::object& object, std::string_view name) {
-  const auto* value = object.if_contains(name);
-  return value != nullptr ? as_number(*value) : 0;
-}
-
-bool json_flag(const boost::json::object& object, std::string_view name) {
-  const auto* value = object.if_contains(name);
-  return value != nullptr && value->is_bool() && value->get_bool();
-}
-
-std::span<const boost::json::value> json_items(const boost::json::object& object, std::string_view name) {
-  const auto* value = object.if_contains(name);
-  if (value == nullptr || !value->is_array()) return {};
-  return {value->get_array().data(), value->get_array().size()};
-}
-
-const boost::json::object& json_object(const boost::json::value* value) {
-  static const boost::json::object empty;
-  return value != nullptr && value->is_object() ? value->get_object() : empty;
+std::uint64_t fact_number(const boost::json::object& object, std::string_view name) {
+  return as_number(core::json_member(object, name));
 }
 
 void write_error(JsonWriter& json, std::string_view name, const core::Error& error) {
@@ -84,16 +63,16 @@ void write_facts(JsonWriter& json, const rules::ingest::FileFacts& facts) {
 
 rules::ingest::FileFacts read_facts(const boost::json::object& object) {
   rules::ingest::FileFacts facts;
-  facts.tags = read_tag_values(json_object(object.if_contains("tags")));
-  facts.text = json_text(object, "text");
-  facts.legacy_text = json_flag(object, "legacy_text");
-  facts.lossless = json_flag(object, "lossless");
-  facts.has_cover = json_flag(object, "has_cover");
-  facts.duration = std::chrono::milliseconds(json_number(object, "duration_ms") & UINT32_MAX);
-  facts.channels = static_cast<std::uint8_t>(json_number(object, "channels"));
-  facts.print = json_text(object, "print").substr(0, kPrintBytesMax);
-  const auto& error = json_object(object.if_contains("error"));
-  if (const auto code = core::parse_errc(json_text(error, "code")))
+  facts.tags = read_tag_values(core::json_object(core::json_member(object, "tags")));
+  facts.text = core::json_text(object, "text");
+  facts.legacy_text = core::json_flag(object, "legacy_text");
+  facts.lossless = core::json_flag(object, "lossless");
+  facts.has_cover = core::json_flag(object, "has_cover");
+  facts.duration = std::chrono::milliseconds(fact_number(object, "duration_ms") & UINT32_MAX);
+  facts.channels = static_cast<std::uint8_t>(fact_number(object, "channels"));
+  facts.print = core::json_text(object, "print").substr(0, kPrintBytesMax);
+  const auto& error = core::json_object(core::json_member(object, "error"));
+  if (const auto code = core::parse_errc(core::json_text(error, "code")))
     facts.error = {*code, core::message_in(error)};
   return facts;
 }
@@ -123,24 +102,24 @@ void write_release(JsonWriter& json, const rules::ingest::Release& release) {
 
 rules::ingest::Release read_release(const boost::json::object& object) {
   rules::ingest::Release release;
-  release.name = core::AlbumId::parse(json_text(object, "name")).value_or(core::AlbumId{});
-  release.qualifier = json_text(object, "qualifier");
-  release.musicbrainz = json_text(object, "musicbrainz");
-  release.year = static_cast<std::uint16_t>(json_number(object, "year"));
-  release.version = json_text(object, "version");
-  auto tracks = json_items(object, "tracks");
-  for (const auto& position : json_items(object, "positions")) {
+  release.name = core::AlbumId::parse(core::json_text(object, "name")).value_or(core::AlbumId{});
+  release.qualifier = core::json_text(object, "qualifier");
+  release.musicbrainz = core::json_text(object, "musicbrainz");
+  release.year = static_cast<std::uint16_t>(fact_number(object, "year"));
+  release.version = core::json_text(object, "version");
+  auto tracks = core::json_items(object, "tracks");
+  for (const auto& position : core::json_items(object, "positions")) {
     auto& track = release.tracks[static_cast<std::uint32_t>(as_number(position))];
     track.year = release.year;
     if (tracks.empty()) continue;  // from an older node
-    const auto& item = json_object(&tracks.front());
+    const auto& item = core::json_object(tracks.front());
     tracks = tracks.subspan(1);
-    track = {json_text(item, "title"),
-             static_cast<std::uint16_t>(json_number(item, "year")),
-             {std::chrono::milliseconds(json_number(item, "duration_ms") & UINT32_MAX),
-              static_cast<std::uint8_t>(json_number(item, "channels")), json_flag(item, "lossless"),
-              json_text(item, "format"), static_cast<std::uint32_t>(json_number(item, "bit_rate")),
-              json_text(item, "print").substr(0, kPrintBytesMax)}};
+    track = {core::json_text(item, "title"),
+             static_cast<std::uint16_t>(fact_number(item, "year")),
+             {std::chrono::milliseconds(fact_number(item, "duration_ms") & UINT32_MAX),
+              static_cast<std::uint8_t>(fact_number(item, "channels")), core::json_flag(item, "lossless"),
+              core::json_text(item, "format"), static_cast<std::uint32_t>(fact_number(item, "bit_rate")),
+              core::json_text(item, "print").substr(0, kPrintBytesMax)}};
   }
   return release;
 }

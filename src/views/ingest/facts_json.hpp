@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <span>
 #include <string>
 #include <string_view>
 
@@ -16,12 +15,8 @@
 // wrong type counts as absent. Pure.
 namespace kadenza::views {
 
-std::string json_text(const boost::json::object& object, std::string_view name);
-std::uint64_t json_number(const boost::json::object& object, std::string_view name);
-bool json_flag(const boost::json::object& object, std::string_view name);
-std::span<const boost::json::value> json_items(const boost::json::object& object, std::string_view name);
-/// An empty object unless `value` is one.
-const boost::json::object& json_object(const boost::json::value* value);
+/// 0 unless it is a positive integer below 2^63, which is safe to use as a signed duration or offset.
+std::uint64_t fact_number(const boost::json::object& object, std::string_view name);
 
 void write_error(JsonWriter& json, std::string_view name, const core::Error& error);
 

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "core/json_getters.hpp"
 #include "rules/ingest/file_roles.hpp"
 #include "rules/ingest/library_plan.hpp"
 #include "views/ingest/facts_json.hpp"
@@ -31,10 +32,10 @@ std::unexpected<core::Error> bad_inspection(std::string_view why) {
 }
 
 core::Result<std::vector<core::ByteRange>> ranges_of(const boost::json::object& file) {
-  const std::uint64_t size = json_number(file, "size");
+  const std::uint64_t size = fact_number(file, "size");
   std::vector<core::ByteRange> ranges;
   std::uint64_t total = 0;
-  for (const auto& item : json_items(file, "ranges")) {
+  for (const auto& item : core::json_items(file, "ranges")) {
     const auto* const pair = item.if_array();
     if (pair == nullptr || pair->size() != 2 || !(*pair)[0].is_int64() || !(*pair)[1].is_int64())
       return bad_inspection("a range is [offset, length]");
@@ -93,11 +94,11 @@ class Inspector {
     KADENZA_CO_TRY(media_, media_reader(environment_));
     KADENZA_CO_TRY_VOID(request_.body.limit(environment_.options.limits.upload_bytes + kExcerptBytesMax));
     KADENZA_CO_TRY(const auto header, co_await read_header());
-    const auto files = json_items(header, "files");
+    const auto files = core::json_items(header, "files");
     if (files.size() > kInspectedFilesMax)
       co_return bad_inspection(fmt::format("send at most {} at once", kInspectedFilesMax));
     json_.begin_object().key("files").begin_array();
-    for (const auto& file : files) KADENZA_CO_TRY_VOID(co_await inspect_file(json_object(&file)));
+    for (const auto& file : files) KADENZA_CO_TRY_VOID(co_await inspect_file(core::json_object(file)));
     co_return json_.end_array().end_object().take();
   }
 
@@ -126,14 +127,14 @@ class Inspector {
     const auto memory = co_await budget.acquire(environment_.options.timeouts.store,
                                                 std::min<std::size_t>(sent, budget.capacity()));
     if (!memory) co_return std::unexpected(overloaded());
-    Excerpts excerpts{json_number(file, "size"), {}};
+    Excerpts excerpts{fact_number(file, "size"), {}};
     for (const core::ByteRange& range : ranges) {
       KADENZA_CO_TRY(auto bytes, co_await read(range.length));
       excerpts.parts.push_back({range.offset, std::move(bytes)});
     }
     const auto size = excerpts.file_size;
     Finding finding;
-    if (const auto role = rules::ingest::role_of(json_text(file, "path")); role == FileRole::kAudio) {
+    if (const auto role = rules::ingest::role_of(core::json_text(file, "path")); role == FileRole::kAudio) {
       KADENZA_CO_TRY(finding, co_await inspect_audio(std::move(excerpts)));
     } else {
       finding = inspect_text(std::move(excerpts), role);

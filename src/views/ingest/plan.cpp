@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "core/json_getters.hpp"
 #include "rules/ingest/known_files.hpp"
 #include "rules/ingest/library_plan.hpp"
 #include "views/ingest/facts_json.hpp"
@@ -27,30 +28,30 @@ constexpr std::size_t kPlannedPathBytesMax = 4096;
 constexpr std::size_t kVanishedSongsMax = 8;
 
 core::Result<Folder> read_folder(const boost::json::object& body) {
-  const auto files = json_items(body, "files");
+  const auto files = core::json_items(body, "files");
   if (files.size() > kPlannedFilesMax)
     return core::fail(core::Errc::kTooLarge,
                       fmt::format("Plan at most {} files in one request.", kPlannedFilesMax));
   UploadParameters parameters;
   for (const std::string_view name : {"title", "artist", "album", "encoding"}) {
-    if (auto value = json_text(body, name); !value.empty())
+    if (auto value = core::json_text(body, name); !value.empty())
       KADENZA_TRY_VOID(parameters.take(name, std::move(value)));
   }
   Folder folder{{},
                 {},
                 std::move(parameters.overrides),
-                json_flag(body, "guess"),
-                json_number(body, "skip"),
-                json_flag(body, "partial")};
+                core::json_flag(body, "guess"),
+                fact_number(body, "skip"),
+                core::json_flag(body, "partial")};
   for (const auto& item : files) {
-    const auto& object = json_object(&item);
-    folder.files.push_back({json_text(object, "path"), json_number(object, "size"),
-                            read_facts(json_object(object.if_contains("facts")))});
+    const auto& object = core::json_object(item);
+    folder.files.push_back({core::json_text(object, "path"), fact_number(object, "size"),
+                            read_facts(core::json_object(core::json_member(object, "facts")))});
     auto& file = folder.files.back();
     if (file.path.empty() || file.path.size() > kPlannedPathBytesMax)
       return core::fail(core::Errc::kInvalidArgument, "Each file needs a \"path\" of at most 4,096 bytes.");
-    file.song = core::SongId::parse(json_text(object, "song"));
-    for (const auto& id : json_items(object, "vanished")) {
+    file.song = core::SongId::parse(core::json_text(object, "song"));
+    for (const auto& id : core::json_items(object, "vanished")) {
       const auto song = id.is_string() ? core::SongId::parse(id.get_string()) : std::nullopt;
       if (song && file.vanished.size() < kVanishedSongsMax) file.vanished.push_back(*song);
     }
@@ -127,19 +128,19 @@ core::Task<core::Result<std::string>> make_plan(Environment& environment, Reques
   KADENZA_CO_TRY(const auto body, co_await read_json(request.body, kPlanBytesMax));
   KADENZA_CO_TRY(const auto folder, read_folder(body));
   std::vector<Release> earlier;
-  for (const auto& item : json_items(body, "earlier_albums"))
-    earlier.push_back(read_release(json_object(&item)));
+  for (const auto& item : core::json_items(body, "earlier_albums"))
+    earlier.push_back(read_release(core::json_object(item)));
   const auto deadline = environment.clock.now() + environment.options.timeouts.call;
   KADENZA_CO_TRY(const auto planned,
                  co_await rules::ingest::plan_for_library(environment.library, environment.clock, folder,
                                                           std::move(earlier), deadline));
   std::vector<std::optional<core::Song>> stored(planned.plan.songs.size());
-  if (json_flag(body, "predict")) {
-    KADENZA_CO_TRY(stored,
-                   co_await rules::ingest::predict_stored(environment.library, environment.clock, folder,
-                                                          planned.plan, json_flag(body, "update"), deadline));
+  if (core::json_flag(body, "predict")) {
+    KADENZA_CO_TRY(stored, co_await rules::ingest::predict_stored(environment.library, environment.clock,
+                                                                  folder, planned.plan,
+                                                                  core::json_flag(body, "update"), deadline));
   }
-  co_return plan_json(folder, planned.plan, planned.releases, stored, json_flag(body, "full"));
+  co_return plan_json(folder, planned.plan, planned.releases, stored, core::json_flag(body, "full"));
 }
 
 }  // namespace

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "core/json_getters.hpp"
 #include "views/handlers.hpp"
 #include "views/ingest/facts_json.hpp"
 #include "views/json.hpp"
@@ -44,7 +45,7 @@ core::Task<Response> delete_image(Environment& environment, Request& request) {
 }
 
 core::Result<core::LookupRequest> songs_to_check(const boost::json::object& body) {
-  const auto ids = json_items(body, "songs");
+  const auto ids = core::json_items(body, "songs");
   if (ids.size() > kCheckedSongsMax)
     return core::fail(core::Errc::kTooLarge,
                       fmt::format("Check at most {} songs in one request.", kCheckedSongsMax));
@@ -79,7 +80,7 @@ core::Task<core::Result<std::string>> check_songs(Environment& environment, Requ
           co_await environment.library.find_uploaded(files[i], std::move(none), request.deadline);
       stored = elsewhere.has_value();
     }
-    if (stored && json_flag(body, "full")) {
+    if (stored && core::json_flag(body, "full")) {
       write(json, *song);
     } else {
       json.value(stored);

@@ -13,6 +13,7 @@
 #include <boost/json/value.hpp>
 #include <fmt/format.h>
 
+#include "core/json_getters.hpp"
 #include "views/problem.hpp"
 #include "views/subsonic/endpoints.hpp"
 #include "views/subsonic/ids.hpp"
@@ -53,18 +54,6 @@ StreamDetails source_details(const core::AudioProperties& audio) {
 
 // Members of the wrong type count as absent.
 
-std::span<const json::value> array_at(const json::value& parent, std::string_view name) {
-  const auto* member = parent.is_object() ? parent.get_object().if_contains(name) : nullptr;
-  if (member == nullptr || !member->is_array()) return {};
-  return {member->get_array().data(), member->get_array().size()};
-}
-
-std::string_view string_at(const json::value& parent, std::string_view name) {
-  const auto* member = parent.is_object() ? parent.get_object().if_contains(name) : nullptr;
-  return member != nullptr && member->is_string() ? std::string_view(member->get_string())
-                                                  : std::string_view();
-}
-
 std::int64_t to_number(const json::value& value) {
   std::int64_t number = value.is_int64() ? value.get_int64() : 0;
   if (const auto* text = value.if_string()) std::from_chars(text->begin(), text->end(), number);
@@ -73,8 +62,7 @@ std::int64_t to_number(const json::value& value) {
 
 /// An upper bound; one that is absent or 0 allows everything.
 std::int64_t limit_at(const json::value& parent, std::string_view name) {
-  const auto* member = parent.is_object() ? parent.get_object().if_contains(name) : nullptr;
-  const auto limit = member != nullptr ? to_number(*member) : 0;
+  const auto limit = to_number(core::json_member(parent, name));
   return limit > 0 ? limit : std::numeric_limits<std::int32_t>::max();
 }
 
@@ -101,12 +89,12 @@ std::uint32_t limited_property(const StreamDetails& details, std::string_view na
 }
 
 bool satisfies(const StreamDetails& details, const json::value& limitation) {
-  const std::int64_t actual = limited_property(details, string_at(limitation, "name"));
-  const auto values = array_at(limitation, "values");
+  const std::int64_t actual = limited_property(details, core::json_text(limitation, "name"));
+  const auto values = core::json_items(limitation, "values");
   if (actual == 0 || values.empty()) return true;
   const auto* required = limitation.get_object().if_contains("required");
   if (required != nullptr && *required == false) return true;
-  const auto comparison = string_at(limitation, "comparison");
+  const auto comparison = core::json_text(limitation, "comparison");
   if (comparison == "LessThanEqual") return actual <= to_number(values.front());
   if (comparison == "GreaterThanEqual") return actual >= to_number(values.front());
   const bool listed =
@@ -115,11 +103,11 @@ bool satisfies(const StreamDetails& details, const json::value& limitation) {
 }
 
 /// The name of the first limitation of the codec that the stream violates; empty if there is none.
-std::string_view violated_limitation(const json::value& client, const StreamDetails& details) {
-  for (const auto& profile : array_at(client, "codecProfiles")) {
-    if (!iequals(string_at(profile, "name"), details.codec)) continue;
-    for (const auto& limitation : array_at(profile, "limitations")) {
-      if (!satisfies(details, limitation)) return string_at(limitation, "name");
+std::string violated_limitation(const json::value& client, const StreamDetails& details) {
+  for (const auto& profile : core::json_items(client, "codecProfiles")) {
+    if (!iequals(core::json_text(profile, "name"), details.codec)) continue;
+    for (const auto& limitation : core::json_items(profile, "limitations")) {
+      if (!satisfies(details, limitation)) return core::json_text(limitation, "name");
     }
   }
   return {};
@@ -128,9 +116,9 @@ std::string_view violated_limitation(const json::value& client, const StreamDeta
 /// Empty if the profile can play the stream.
 std::string why_not_direct(const json::value& client, const json::value& profile,
                            const StreamDetails& source) {
-  if (!allows(array_at(profile, "protocols"), "http")) return "protocol not supported";
-  if (!allows(array_at(profile, "containers"), source.container)) return "container not supported";
-  if (!allows(array_at(profile, "audioCodecs"), source.codec)) return "audio codec not supported";
+  if (!allows(core::json_items(profile, "protocols"), "http")) return "protocol not supported";
+  if (!allows(core::json_items(profile, "containers"), source.container)) return "container not supported";
+  if (!allows(core::json_items(profile, "audioCodecs"), source.codec)) return "audio codec not supported";
   if (source.channels > limit_at(profile, "maxAudioChannels")) return "audioChannels not supported";
   if (source.bit_rate > limit_at(client, "maxAudioBitrate")) return "audioBitrate not supported";
   const auto violated = violated_limitation(client, source);
@@ -145,15 +133,15 @@ struct Transcode {
 /// The transcode for one of the client's profiles, at the highest bit rate up to the default that it accepts.
 std::optional<Transcode> transcode_for(const json::value& client, const json::value& profile,
                                        const StreamDetails& source) {
-  if (string_at(profile, "protocol") != "http") return std::nullopt;
+  if (core::json_text(profile, "protocol") != "http") return std::nullopt;
   const auto limit =
       std::min(limit_at(client, "maxAudioBitrate"), limit_at(client, "maxTranscodingAudioBitrate"));
   for (const core::Encoding& encoding : core::kEncodings) {
     StreamDetails details = source;
     details.codec = encoding.name.substr(0, encoding.name.find('-'));
     details.container = encoding.extension == "opus" ? "ogg" : encoding.extension;
-    if (!iequals(string_at(profile, "audioCodec"), details.codec) ||
-        !same_name(string_at(profile, "container"), details.container))
+    if (!iequals(core::json_text(profile, "audioCodec"), details.codec) ||
+        !same_name(core::json_text(profile, "container"), details.container))
       continue;
     const bool lossless = encoding.kbit_max == 0;
     if (!lossless) {
@@ -182,11 +170,11 @@ void write_details(Document& out, std::string_view name, const StreamDetails& de
 
 void write_decision(Document& out, const json::value& client, const StreamDetails& source) {
   std::vector<std::string> reasons;
-  for (const auto& profile : array_at(client, "directPlayProfiles"))
+  for (const auto& profile : core::json_items(client, "directPlayProfiles"))
     reasons.push_back(why_not_direct(client, profile, source));
   const bool direct = std::ranges::any_of(reasons, &std::string::empty);
   std::optional<Transcode> transcode;
-  for (const auto& profile : array_at(client, "transcodingProfiles")) {
+  for (const auto& profile : core::json_items(client, "transcodingProfiles")) {
     if (!direct && !transcode) transcode = transcode_for(client, profile, source);
   }
   out.object("transcodeDecision").set("canDirectPlay", direct).set("canTranscode", transcode.has_value());
