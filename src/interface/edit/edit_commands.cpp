@@ -10,6 +10,7 @@
 
 #include "core/ids.hpp"
 #include "core/lyrics.hpp"
+#include "core/percent_encoding.hpp"
 #include "interface/client_command.hpp"
 #include "interface/command_line.hpp"
 #include "interface/edit/tag_options.hpp"
@@ -63,7 +64,7 @@ EditAnswer send_alternate(middleware::Client& client, const EditArguments& argum
   const auto if_none = trf("The song has no alternate {}. See “kadenza song show”.", arguments.hash);
   KADENZA_CO_TRY(const auto hash,
                  expand_prefix(song.at("alternates").as_array(), "hash", arguments.hash, if_none));
-  auto target = arguments.target("/alternates/" + middleware::percent_encoded(hash));
+  auto target = arguments.target("/alternates/" + core::percent_encoded(hash));
   if (arguments.choose) target += "/choose";
   const auto method = arguments.choose ? Verb::post : Verb::delete_;
   KADENZA_CO_TRY(auto answer, co_await client.call(method, std::move(target)));
@@ -138,7 +139,7 @@ EditAnswer list_removed(middleware::Client& client, const EditArguments& /*argum
     KADENZA_CO_TRY(const auto page, co_await client.call(Verb::get, target));
     for (const auto& song : middleware::items(page, "items")) songs.push_back(song);
     const auto next = middleware::text(page, "next");
-    target = next.empty() ? "" : "/api/v1/removed?limit=500&cursor=" + middleware::percent_encoded(next);
+    target = next.empty() ? "" : "/api/v1/removed?limit=500&cursor=" + core::percent_encoded(next);
   }
   boost::json::object list;
   list["songs"] = std::move(songs);

@@ -17,6 +17,7 @@
 #include <fmt/format.h>
 
 #include "core/identity.hpp"
+#include "core/text.hpp"
 #include "rules/ingest/text.hpp"
 
 namespace kadenza::rules::smart {
@@ -43,9 +44,7 @@ std::string_view operator_name(Operator op) {
 
 /// For error messages. Cuts between characters.
 std::string excerpt(std::string_view text) {
-  std::size_t size = std::min<std::size_t>(text.size(), 60);
-  while (size > 0 && size < text.size() && (static_cast<unsigned char>(text[size]) & 0xc0U) == 0x80U) --size;
-  return std::string(text.substr(0, size));
+  return std::string(core::utf8_prefix(text, 60));
 }
 
 std::unexpected<core::Error> bad_value(std::string_view name, std::string_view example) {
