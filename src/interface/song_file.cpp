@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "core/song.hpp"
+#include "core/text.hpp"
 #include "interface/console.hpp"
 #include "interface/i18n.hpp"
 
@@ -70,12 +71,6 @@ core::Error write_error(const std::filesystem::path& file, int number) {
   return {code, trf("Cannot write {}: {}.", file.string(), std::generic_category().message(number))};
 }
 
-std::string cut_to_bytes(std::string_view text, std::size_t limit) {
-  if (text.size() <= limit) return std::string(text);
-  while (limit > 0 && (static_cast<unsigned char>(text[limit]) >> 6U) == 2) --limit;
-  return std::string(text.substr(0, limit));
-}
-
 std::string file_name_for(const middleware::SongInfo& song) {
   std::string name = printable(fmt::format("{} - {}", song.artist, song.title));
   for (char& c : name) {
@@ -84,7 +79,8 @@ std::string file_name_for(const middleware::SongInfo& song) {
   if (name.starts_with('.') || name.starts_with('-')) name.front() = '_';
   const auto format = core::parse_audio_format(song.format);
   const std::string extension = format ? fmt::format(".{}", core::file_extension(*format)) : "";
-  return cut_to_bytes(name, kFileNameMax - extension.size() - kPartial.size()) + extension;
+  core::truncate_utf8(name, kFileNameMax - extension.size() - kPartial.size());
+  return name + extension;
 }
 
 SongFile::SongFile(std::filesystem::path target, std::filesystem::path partial, int descriptor)

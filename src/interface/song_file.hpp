@@ -18,9 +18,6 @@ namespace kadenza::interface {
 /// not hidden, at most 255 bytes.
 std::string file_name_for(const middleware::SongInfo& song);
 
-/// At most `limit` bytes of UTF-8, cut between characters.
-std::string cut_to_bytes(std::string_view text, std::size_t limit);
-
 /// kNoSpace or kInvalidArgument, for the errno `number`.
 core::Error write_error(const std::filesystem::path& file, int number);
 

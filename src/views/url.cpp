@@ -4,13 +4,13 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
-#include <charconv>
 
 #include <boost/url/parse.hpp>
 #include <boost/url/url_view.hpp>
 #include <fmt/format.h>
 #include <unicode/utf8.h>
 
+#include "core/percent_encoding.hpp"
 #include "core/text.hpp"
 
 namespace kadenza::views {
@@ -78,17 +78,9 @@ std::optional<Target> split_plain_path(std::string_view raw) {
 }
 
 std::string form_decoded(std::string_view text) {
-  std::string plain;
-  for (const char* at = text.begin(); at != text.end(); ++at) {
-    unsigned char byte = 0;
-    if (*at == '%' && text.end() - at > 2 && std::from_chars(at + 1, at + 3, byte, 16).ptr == at + 3) {
-      plain += static_cast<char>(byte);
-      at += 2;
-    } else {
-      plain += *at == '+' ? ' ' : *at;
-    }
-  }
-  return plain;
+  std::string spaced(text);
+  std::ranges::replace(spaced, '+', ' ');
+  return core::percent_decoded(spaced);
 }
 
 }  // namespace

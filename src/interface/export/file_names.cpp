@@ -5,6 +5,7 @@
 
 #include "core/identity.hpp"
 #include "core/song.hpp"
+#include "core/text.hpp"
 #include "interface/console.hpp"
 #include "interface/song_file.hpp"
 
@@ -25,7 +26,8 @@ bool is_device_name(std::string_view name) {
 }  // namespace
 
 std::string portable_name(std::string_view text) {
-  std::string name = cut_to_bytes(printable(text), kPortableNameBytes);
+  std::string name = printable(text);
+  core::truncate_utf8(name, kPortableNameBytes);
   for (char& c : name) {
     if (std::string_view("/\\:*?\"<>|").contains(c)) c = '_';
   }

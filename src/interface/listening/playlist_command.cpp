@@ -125,13 +125,12 @@ class PlaylistCommand {
                {tr("Smart")},
                {tr("Id")}});
     for (const auto& item : core::json_items(answer, "items")) {
-      const auto* smart = item.is_object() ? item.get_object().if_contains("smart") : nullptr;
       table.add({{printable(core::json_text(item, "name"))},
                  {std::to_string(core::json_number(item, "song_count"))},
                  {format_duration(core::json_number(item, "duration_ms") / 1000)},
                  {printable(core::json_text(item, "owner"))},
                  {printable(core::json_text(item, "visibility"))},
-                 {smart != nullptr && *smart == true ? tr("yes") : ""},
+                 {core::json_flag(item, "smart") ? tr("yes") : ""},
                  {printable(core::json_text(item, "id").substr(0, kShortId))}});
     }
     table.print(console_, 0);

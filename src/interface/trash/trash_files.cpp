@@ -15,6 +15,7 @@
 
 #include "core/json_getters.hpp"
 #include "core/song.hpp"
+#include "core/text.hpp"
 #include "interface/export/file_names.hpp"
 #include "interface/folder/folder_view.hpp"
 #include "interface/node_socket.hpp"
@@ -39,8 +40,8 @@ std::string versioned_path(const RestoredFile& file) {
   constexpr std::size_t kNameBytesMax = 255;
   std::filesystem::path path(file.path);
   const auto suffix = fmt::format(" [{:.8}]{}", file.hash.text(), path.extension().string());
-  const auto stem =
-      cut_to_bytes(path.stem().string(), kNameBytesMax - std::min(suffix.size(), kNameBytesMax));
+  const auto stem = std::string(
+      core::utf8_prefix(path.stem().string(), kNameBytesMax - std::min(suffix.size(), kNameBytesMax)));
   return path.replace_filename(stem + suffix).string();
 }
 
