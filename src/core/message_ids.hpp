@@ -17,6 +17,7 @@ inline constexpr MessageId kIncompletePersonalExport{"incomplete_personal_export
 inline constexpr MessageId kJoinOtherCluster{"join_other_cluster"};
 inline constexpr MessageId kLastfmApiKeyRejected{"lastfm_api_key_rejected"};
 inline constexpr MessageId kLastfmNotApproved{"lastfm_not_approved"};
+inline constexpr MessageId kLibraryFolderOffline{"library_folder_offline"};
 inline constexpr MessageId kRemovedNodeCannotRejoin{"removed_node_cannot_rejoin"};
 inline constexpr MessageId kServerCertificateUntrusted{"server_certificate_untrusted"};
 inline constexpr MessageId kSmartPlaylistReferenceUnknown{"smart_playlist_reference_unknown"};

@@ -14,6 +14,7 @@
 
 #include "core/features.hpp"
 #include "core/identity.hpp"
+#include "core/message_ids.hpp"
 #include "core/tag_fields.hpp"
 #include "core/text.hpp"
 
@@ -240,8 +241,10 @@ Result<Tags> checked_tags(Tags tags) {
   if (no_title && no_artist)
     return fail(Errc::kMissingTags,
                 core::message("title_and_artist_missing", "title and artist are missing"));
-  if (no_title) return fail(Errc::kMissingTags, core::message("title_missing", "title is missing"));
-  if (no_artist) return fail(Errc::kMissingTags, core::message("artist_missing", "artist is missing"));
+  if (no_title)
+    return fail(Errc::kMissingTags, core::message(core::message_ids::kTitleMissing, "title is missing"));
+  if (no_artist)
+    return fail(Errc::kMissingTags, core::message(core::message_ids::kArtistMissing, "artist is missing"));
   if (normalise(tags.album).empty()) tags.album.clear();
   if (normalise(tags.album_artist).empty()) tags.album_artist.clear();
   if (tags.album.empty()) tags.album_qualifier.clear();

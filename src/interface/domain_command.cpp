@@ -11,6 +11,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "core/message_ids.hpp"
 #include "core/message_json.hpp"
 #include "core/text.hpp"
 #include "interface/command_line.hpp"
@@ -141,7 +142,7 @@ ExitCode run_domain_set(const CommandLine& line, const DomainOptions& options, C
   auto params = domain_params(options, console);
   if (!params) return misused(console, params.error(), line.client.json);
   auto begun = ask_node(line.data_folder(), "domain.set", *params);
-  if (!begun && begun.error().detail.id() == "domain_terms_required") {
+  if (!begun && begun.error().detail.is(core::message_ids::kDomainTermsRequired)) {
     if (line.client.json || !agrees_to_terms(begun.error(), console)) {
       const ExitCode code = misused(console, begun.error(), line.client.json);
       if (!line.client.json) console.err << tr("Nothing was changed. To agree, add --yes.") << '\n';

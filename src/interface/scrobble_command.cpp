@@ -14,6 +14,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "core/json_getters.hpp"
+#include "core/message_ids.hpp"
 #include "core/message_json.hpp"
 #include "interface/client_command.hpp"
 #include "interface/command_line.hpp"
@@ -142,7 +143,8 @@ class ScrobbleCommand {
       timer.expires_after(kApprovalPoll);
       co_await timer.async_wait(boost::asio::use_awaitable);
       auto connected = co_await call(client, Verb::put, connection_path(), boost::json::serialize(body));
-      if (connected || connected.error().detail.id() != "lastfm_not_approved" || poll == kApprovalPolls)
+      if (connected || !connected.error().detail.is(core::message_ids::kLastfmNotApproved) ||
+          poll == kApprovalPolls)
         co_return connected;
     }
   }

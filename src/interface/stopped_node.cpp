@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "core/clock.hpp"
+#include "core/message_ids.hpp"
 #include "core/message_json.hpp"
 #include "core/plausible_time.hpp"
 #include "interface/i18n.hpp"
@@ -115,7 +116,7 @@ void record_start(const std::filesystem::path& data, const core::Result<void>& s
   std::error_code ignored;
   if (started) {
     remove(data / kStartErrorFile, ignored);
-  } else if (started.error().detail.id() != "storage_folder_locked") {  // the folder's node runs
+  } else if (!started.error().detail.is(core::message_ids::kStorageFolderLocked)) {  // the folder's node runs
     std::ofstream(data / kStartErrorFile) << core::with_message({}, started.error().detail) << '\n';
   }
 }

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "core/message_ids.hpp"
 #include "views/json_writer.hpp"
 #include "views/message_writer.hpp"
 
@@ -118,8 +119,8 @@ Response problem(const core::Error& error) {
 
 /// The ids are those of core::checked_tags.
 std::vector<std::string_view> missing_tags(const core::Error& error) {
-  if (error.detail.id() == "title_missing") return {"title"};
-  if (error.detail.id() == "artist_missing") return {"artist"};
+  if (error.detail.is(core::message_ids::kTitleMissing)) return {"title"};
+  if (error.detail.is(core::message_ids::kArtistMissing)) return {"artist"};
   return {"title", "artist"};
 }
 

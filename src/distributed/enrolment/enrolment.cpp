@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "core/blocking.hpp"
+#include "core/message_ids.hpp"
 #include "core/plausible_time.hpp"
 #include "core/replace_file.hpp"
 #include "core/sha256.hpp"
@@ -195,14 +196,14 @@ Task<Result<v1::JoinReply>> Enrolment::join(v1::JoinRequest request) {
     co_return fail(
         Errc::kForbidden,
         core::message(
-            "removed_node_cannot_rejoin",
+            core::message_ids::kRemovedNodeCannotRejoin,
             "This node was permanently removed from the cluster. Start it with a new data folder."));
   }
   auto issuer = co_await issuer_standing();
   if (!issuer) co_return std::unexpected(std::move(issuer).error());
   if (!request.only_cluster().empty() && request.only_cluster() != as_text(issuer->identity->cluster)) {
-    co_return fail(Errc::kConflict,
-                   core::message("join_other_cluster", "The join token is from another cluster."));
+    co_return fail(Errc::kConflict, core::message(core::message_ids::kJoinOtherCluster,
+                                                  "The join token is from another cluster."));
   }
 
   identity::JoinToken::Secret secret{};

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "core/log.hpp"
+#include "core/message_ids.hpp"
 #include "distributed/enrolment/cluster_change.hpp"
 
 namespace kadenza::distributed::enrolment {
@@ -90,7 +91,7 @@ Task<Result<NodeIdentity>> join_as(const TokenJoin& join, const identity::NodeKe
   const std::optional<core::Digest> only = free ? std::nullopt : join.current;
   auto joined =
       co_await enrol(join.files, key, *token, join.name, call, join.save_document, join.clock, only);
-  if (!joined && !free && joined.error().detail.id() == "join_other_cluster")
+  if (!joined && !free && joined.error().detail.is(core::message_ids::kJoinOtherCluster))
     co_return std::unexpected(free.error());
   co_return joined;
 }
@@ -125,7 +126,7 @@ Task<Result<NodeIdentity>> join_with_new_key(const TokenJoin& join) {
 Task<Result<NodeIdentity>> join_with_token(const TokenJoin& join, const identity::NodeKey& key) {
   if (!join.options.is_removed(key.id())) {
     auto joined = co_await join_as(join, key);
-    if (joined || joined.error().detail.id() != "removed_node_cannot_rejoin") co_return joined;
+    if (joined || !joined.error().detail.is(core::message_ids::kRemovedNodeCannotRejoin)) co_return joined;
   }
   auto joined = co_await join_with_new_key(join);
   if (joined) co_return joined;

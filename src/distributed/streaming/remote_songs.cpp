@@ -12,6 +12,7 @@
 #include "core/blocking.hpp"
 #include "core/holds.hpp"
 #include "core/log.hpp"
+#include "core/message_ids.hpp"
 #include "core/planted_bugs.hpp"
 #include "core/sha256.hpp"
 #include "distributed/placement/partition.hpp"
@@ -66,7 +67,7 @@ class Waiting {
 
 /// Asking again within one request would not help: a disk or mount does not come back that soon.
 bool is_folder_offline(const core::Error& error) {
-  return error.detail.id() == services::blobs::folder_offline_error().detail.id();
+  return error.detail.is(core::message_ids::kLibraryFolderOffline);
 }
 
 /// The answers of the sources that will not serve a song.
@@ -84,7 +85,7 @@ core::Error node_offline_error(const std::vector<core::NodeId>& nodes,
   std::ranges::sort(names);
   names.resize(std::min(names.size(), kNamesMax));
   return {Errc::kUnavailable,
-          core::message("song_node_offline",
+          core::message(core::message_ids::kSongNodeOffline,
                         "No online node has this song. Offline: {}. Start the missing nodes and try again.",
                         fmt::format("{}", fmt::join(names, ", ")))};
 }
@@ -267,7 +268,7 @@ core::Task<Result<Piece>> RemoteSongs::fetch_from_others(std::shared_ptr<const R
     }
     const bool final = piece.error().code == Errc::kNotFound ||
                        piece.error().code == Errc::kInvalidArgument || is_folder_offline(piece.error()) ||
-                       piece.error().detail.id() == "song_node_offline";
+                       piece.error().detail.is(core::message_ids::kSongNodeOffline);
     const bool too_late = parts_.clock.now() + kRoundPause >= request->deadline;
     if (final || (too_late && !core::planted(core::PlantedBug::kEndlessFetch))) co_return piece;
     co_await parts_.timers.sleep_until(parts_.clock.now() + kRoundPause);

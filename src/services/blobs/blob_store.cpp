@@ -10,6 +10,7 @@
 #include <sys/stat.h>
 
 #include "core/check.hpp"
+#include "core/message_ids.hpp"
 #include "core/sha256.hpp"
 #include "services/blobs/audio_folder.hpp"
 #include "services/blobs/posix_error.hpp"
@@ -229,9 +230,9 @@ core::Result<std::size_t> read_at(int file, std::uint64_t offset, std::span<std:
         ::pread(file, out.data() + filled, out.size() - filled, static_cast<off_t>(offset + filled));
     if (got < 0 && errno == EINTR) continue;
     if (got < 0 && errno == EIO)
-      return core::fail(
-          core::Errc::kCorrupted,
-          core::message("stored_file_unreadable", "a stored file cannot be read; its disk may be failing"));
+      return core::fail(core::Errc::kCorrupted,
+                        core::message(core::message_ids::kStoredFileUnreadable,
+                                      "a stored file cannot be read; its disk may be failing"));
     if (got < 0) return posix_failure(errno, "read a stored file");
     if (got == 0) break;
     filled += static_cast<std::size_t>(got);
@@ -247,7 +248,7 @@ core::Result<std::size_t> read_verified_chunk(int blob, std::uint64_t index, con
   if (length == 0 || core::sha256(chunk.first(length)) != expected) {
     return core::fail(
         core::Errc::kCorrupted,
-        core::message("stored_chunk_corrupt",
+        core::message(core::message_ids::kStoredChunkCorrupt,
                       "chunk {} of a stored file does not match its hash; its disk may be failing", index));
   }
   return length;

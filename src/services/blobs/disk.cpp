@@ -6,6 +6,7 @@
 #include <string>
 
 #include "core/log.hpp"
+#include "core/message_ids.hpp"
 #include "core/mount_table.hpp"
 
 namespace kadenza::services::blobs {
@@ -39,7 +40,7 @@ core::Error disk_error(DiskState state) {
 
 core::Error folder_offline_error() {
   return {core::Errc::kUnavailable,
-          core::message("library_folder_offline",
+          core::message(core::message_ids::kLibraryFolderOffline,
                         "the library folder is missing, empty or not responding; check its disk or mount")};
 }
 
@@ -94,7 +95,7 @@ core::Result<void> Disk::check(Access access) const {
 
 /// A file is absent or corrupt only if its disk is still there.
 core::Error Disk::explain(Access access, core::Error error) {
-  if (error.code == core::Errc::kInternal || error.detail.id() == "stored_file_unreadable") {
+  if (error.code == core::Errc::kInternal || error.detail.is(core::message_ids::kStoredFileUnreadable)) {
     probe(access == Access::kRead ? Probe::kAfterReadError : Probe::kSync);
   } else {
     probe(Probe::kLook);

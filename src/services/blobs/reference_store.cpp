@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
+#include "core/message_ids.hpp"
 #include "services/blobs/posix_error.hpp"
 
 namespace kadenza::services::blobs {
@@ -82,7 +83,7 @@ Result<std::size_t> ReferenceStore::Reader::read_chunk(std::uint64_t index, cons
     KADENZA_TRY(const auto opened, open());
     auto length = read_verified_chunk(opened.file, index, expected, out);
     if (length) return length;
-    if (length.error().detail.id() == "stored_chunk_corrupt") {
+    if (length.error().detail.is(core::message_ids::kStoredChunkCorrupt)) {
       // The file may have been written to since it was opened.
       store_.note_failed(tried_.back(), FileVersion::of(opened.file).value_or(opened.version));
     }

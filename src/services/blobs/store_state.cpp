@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
+#include "core/message_ids.hpp"
 #include "core/sha256.hpp"
 #include "services/blobs/posix_error.hpp"
 
@@ -119,7 +120,7 @@ core::Result<void> StoreState::open_folders(const std::filesystem::path& root) {
     if (errno != EWOULDBLOCK) return posix_failure(errno, fmt::format("lock the folder {}", root.string()));
     return core::fail(
         core::Errc::kConflict,
-        core::message("storage_folder_locked",
+        core::message(core::message_ids::kStorageFolderLocked,
                       "the folder {} is in use by another node; stop that node, or use a different folder",
                       root.string()));
   }

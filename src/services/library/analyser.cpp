@@ -23,6 +23,7 @@
 #include "core/blocking.hpp"
 #include "core/error.hpp"
 #include "core/log.hpp"
+#include "core/message_ids.hpp"
 #include "core/song.hpp"
 #include "core/spawn.hpp"
 #include "services/catalogue/database.hpp"
@@ -94,7 +95,8 @@ core::Task<bool> Analyser::State::analyse(core::SongId id) {
     facts = std::unexpected(blob.error());
   }
   // A decoder that this node lacks says nothing about the file.
-  if (!facts && facts.error().detail.id() == "decoder_not_available") facts.error().code = Errc::kUnavailable;
+  if (!facts && facts.error().detail.is(core::message_ids::kDecoderNotAvailable))
+    facts.error().code = Errc::kUnavailable;
   if (!facts) {
     switch (facts.error().code) {
       case Errc::kUnsupportedMedia:

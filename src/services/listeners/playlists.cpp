@@ -6,6 +6,7 @@
 
 #include "core/features.hpp"
 #include "core/identity.hpp"
+#include "core/message_ids.hpp"
 #include "rules/smart/nsp.hpp"
 #include "services/crdt/codec.hpp"
 #include "services/documents/edit.hpp"
@@ -120,7 +121,7 @@ Result<void> prepare_smart_edit(PlaylistEdit& edit, core::FeatureLevel level) {
 Result<void> check_smart_level(core::FeatureLevel level) {
   if (level >= core::kImportedHistory) return {};
   return core::fail(core::Errc::kUnavailable,
-                    core::message("smart_playlists_need_upgrade",
+                    core::message(core::message_ids::kSmartPlaylistsNeedUpgrade,
                                   "Smart playlists need Kadenza 0.5 or later on every node. “kadenza cluster "
                                   "members” names those to upgrade."));
 }

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string>
 
+#include "core/message_ids.hpp"
 #include "services/library/holds/alternates.hpp"
 #include "services/library/holds/expiry.hpp"
 
@@ -26,7 +27,7 @@ Result<void> check_admin(const core::Principal& by) {
 }
 
 std::unexpected<core::Error> not_in_trash() {
-  return core::fail(Errc::kNotFound, core::message("trash_entry_unknown",
+  return core::fail(Errc::kNotFound, core::message(core::message_ids::kTrashEntryUnknown,
                                                    "The trash has no such entry. See “kadenza trash list”."));
 }
 

@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include "core/message_ids.hpp"
 #include "services/media/worker/codecs.hpp"
 #include "services/media/worker/file_end.hpp"
 
@@ -79,7 +80,7 @@ std::optional<AudioFormat> format_of(Container container, AVCodecID codec) {
 std::unexpected<core::Error> missing_from_ffmpeg(const char* format) {
   return core::fail(
       Errc::kUnsupportedMedia,
-      core::message("decoder_not_available",
+      core::message(core::message_ids::kDecoderNotAvailable,
                     "this node's FFmpeg cannot decode {}; install a complete build of FFmpeg, or use "
                     "another node",
                     format));
