@@ -260,7 +260,7 @@ core::Task<void> Relay::supervise(std::shared_ptr<Circuit> circuit) {
 }
 
 core::Task<void> Relay::throttle(std::size_t bytes) {
-  const auto delay = rate_limiter_.delay(bytes, relay_now());
+  const auto delay = bandwidth_limiter_.delay(bytes, relay_now());
   if (delay.count() <= 0) co_return;
   boost::asio::steady_timer timer(parts_.tasks.strand(), delay);
   co_await timer.async_wait(boost::asio::use_awaitable);

@@ -20,8 +20,8 @@
 #include "core/background.hpp"
 #include "core/error.hpp"
 #include "core/ids.hpp"
+#include "distributed/connectivity/bandwidth_limiter.hpp"
 #include "distributed/connectivity/methods.hpp"
-#include "distributed/connectivity/rate_limiter.hpp"
 #include "distributed/connectivity/rendezvous.hpp"
 #include "distributed/peers/handlers.hpp"
 
@@ -87,7 +87,7 @@ class Relay {
   const Parts parts_;
   std::unordered_map<core::NodeId, Client> clients_;
   std::deque<std::pair<boost::asio::ip::address, rpc::TimePoint>> joins_;  ///< of the last minute
-  RateLimiter rate_limiter_{parts_.bytes_per_second};
+  BandwidthLimiter bandwidth_limiter_{parts_.bytes_per_second};
   bool closed_ = false;
   std::atomic<std::size_t> circuits_ = 0;
   std::atomic<std::uint64_t> bytes_ = 0;
