@@ -8,7 +8,6 @@
 #include <vector>
 
 #include <boost/json/parse.hpp>
-#include <boost/url/parse.hpp>
 #include <fmt/format.h>
 #include <openssl/evp.h>
 
@@ -17,6 +16,7 @@
 #include "interface/i18n.hpp"
 #include "interface/listening/requests.hpp"
 #include "middleware/client.hpp"
+#include "net/fetch.hpp"
 #include "rules/importing/reader.hpp"
 #include "rules/importing/subsonic.hpp"
 
@@ -38,20 +38,19 @@ std::string token_parameters(const std::string& password) {
 }
 
 /// People copy the address of the web interface. Without a port, it is HTTP's and not Kadenza's.
-core::Result<middleware::Endpoint> subsonic_endpoint(std::string url) {
+core::Result<net::Endpoint> subsonic_endpoint(std::string url) {
   url.erase(std::min(url.find('#'), url.size()));
   while (url.ends_with('/')) url.pop_back();
-  KADENZA_TRY(auto endpoint, middleware::parse_endpoint(url));
+  KADENZA_TRY(auto endpoint, net::parse_endpoint(url, net::kHttpPort));
   for (const std::string_view page : {"/app", "/rest"}) {
     if (endpoint.prefix.ends_with(page)) endpoint.prefix.resize(endpoint.prefix.size() - page.size());
   }
-  if (!endpoint.tls && !boost::urls::parse_uri(url)->has_port()) endpoint.port = 80;
   return endpoint;
 }
 
 class SubsonicFetch {
  public:
-  SubsonicFetch(middleware::Endpoint endpoint, SubsonicLogin login)
+  SubsonicFetch(net::Endpoint endpoint, SubsonicLogin login)
       : endpoint_(std::move(endpoint)), login_(std::move(login)), http_(http_config()) {}
 
   core::Task<core::Result<rules::importing::History>> run(bool server_play_counts) {
@@ -70,8 +69,8 @@ class SubsonicFetch {
   }
 
  private:
-  static middleware::HttpClient::Config http_config() {
-    middleware::HttpClient::Config config;
+  static net::HttpClient::Config http_config() {
+    net::HttpClient::Config config;
     config.timeouts.answer = kSubsonicTimeout;
     return config;
   }
@@ -86,24 +85,25 @@ class SubsonicFetch {
 
   /// As a form, so that no credentials end up in access logs. kForbidden for any refusal.
   core::Task<core::Result<boost::json::object>> call(std::string method, std::string parameters) {
-    middleware::TextBody body(fmt::format("u={}&{}&v=1.8.0&c=Kadenza&f=json{}",
-                                          middleware::percent_encoded(login_.user), credentials_,
-                                          parameters));
-    middleware::Request request(boost::beast::http::verb::post, "/rest/" + method + ".view");
-    request.head.set(boost::beast::http::field::content_type, "application/x-www-form-urlencoded");
-    request.body = &body;
-    request.repeatable = true;
-    KADENZA_CO_TRY(auto response, co_await http_.send(endpoint_, request));
-    KADENZA_CO_TRY(const auto text, co_await response.read_all(rules::importing::kImportBytesMax));
+    const net::Call request{
+        .method = boost::beast::http::verb::post,
+        .target = "/rest/" + method + ".view",
+        .content_type = "application/x-www-form-urlencoded",
+        .body = fmt::format("u={}&{}&v=1.8.0&c=Kadenza&f=json{}", middleware::percent_encoded(login_.user),
+                            credentials_, parameters),
+        .repeatable = true,
+        .reply_bytes_max = rules::importing::kImportBytesMax};
+    KADENZA_CO_TRY(auto response, co_await net::fetch(http_, endpoint_, request));
+    KADENZA_CO_TRY(const auto text, std::move(response.body));
     boost::system::error_code malformed;
     auto parsed = boost::json::parse(text, malformed);
     auto* content = parsed.is_object() ? parsed.get_object().if_contains("subsonic-response") : nullptr;
     if (content == nullptr || !content->is_object()) {
-      const bool refused = response.status() == 404 || response.status() == 410 || response.status() == 501;
+      const bool refused = response.status == 404 || response.status == 410 || response.status == 501;
       co_return core::fail(refused ? core::Errc::kForbidden : core::Errc::kUnavailable,
                            trf("{} did not answer {} as a Subsonic server (HTTP {}). Give the URL that your "
                                "Subsonic apps use.",
-                               endpoint_.url(), method, response.status()));
+                               endpoint_.url(), method, response.status));
     }
     const auto* error = content->get_object().if_contains("error");
     if (error == nullptr) co_return std::move(content->get_object());
@@ -155,9 +155,9 @@ class SubsonicFetch {
     co_return core::Result<void>();
   }
 
-  const middleware::Endpoint endpoint_;
+  const net::Endpoint endpoint_;
   const SubsonicLogin login_;
-  middleware::HttpClient http_;
+  net::HttpClient http_;
   std::string credentials_;
   std::uint64_t last_code_ = 0;  ///< of the last refusal
   rules::importing::History history_;
