@@ -5,6 +5,8 @@
 #include <chrono>
 #include <utility>
 
+#include "core/backoff.hpp"
+
 namespace kadenza::distributed::repair {
 namespace {
 
@@ -67,7 +69,8 @@ core::Duration Occasions::longest_pause() const {
 core::Task<void> Occasions::wait(bool more) {
   if (!more && !failed_) completed_ = request_seen_;
   const auto& schedule = parts_.schedule;
-  pause_ = members_changed_ || more ? schedule.soon : std::min(2 * pause_, longest_pause());
+  pause_ =
+      members_changed_ || more ? schedule.soon : core::Backoff{schedule.soon, longest_pause()}.next(pause_);
   const auto spread = static_cast<std::uint64_t>(pause_.count()) / 2 + 1;
   auto until = parts_.clock.now() + pause_ - pause_ / 4 +
                core::Duration(static_cast<std::int64_t>(parts_.random.below(spread)));

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/backoff.hpp"
 #include "core/features.hpp"
 #include "core/log.hpp"
 #include "services/library/editing/conflicts.hpp"
@@ -176,7 +177,7 @@ Task<void> maintain_songs(const Editing& editing, const core::Clock& clock, core
   const auto gates = [&] {
     return std::pair(editing.songs.has_holds(), editing.songs.check_expiry().has_value());
   };
-  for (auto pause = kFirstExpiryInterval;;) {
+  for (core::Duration pause = kFirstExpiryInterval;;) {
     if (!reread) reread = co_await reread_songs(editing, clock, timers);
     // While expiry waits for an upgrade, the next pass begins as soon as that has come.
     const auto before = gates();
@@ -190,7 +191,8 @@ Task<void> maintain_songs(const Editing& editing, const core::Clock& clock, core
     if (!marked) core::log::warn("cannot free removed songs: {}", marked.error().detail);
     const auto settled = co_await settle_alternates(editing);
     if (!settled) core::log::warn("cannot settle the alternates of songs: {}", settled.error().detail);
-    pause = marked.value_or(0) > 0 ? kFirstExpiryInterval : std::min(2 * pause, kExpiryInterval);
+    pause = marked.value_or(0) > 0 ? kFirstExpiryInterval
+                                   : core::Backoff{kFirstExpiryInterval, kExpiryInterval}.next(pause);
   }
 }
 
