@@ -23,7 +23,8 @@ SPEAKING = ["app", "middleware", "net", "operations", "services/accounts", "dist
 HTTP_ONLY = "middleware/proxy"
 
 ENTRY = re.compile(r'^msgid (".*"(?:\n".*")*)\n(?:msgid_plural (".*"(?:\n".*")*)\n)?((?:msgstr.*\n(?:".*"\n?)*)+)', re.MULTILINE)
-MESSAGE = re.compile(r'\bcore::message\(\s*"(\w+)",((?:\s*"(?:[^"\\]|\\.)*")+)')
+MESSAGE = re.compile(r'\bcore::message\(\s*(?:"(\w+)"|core::message_ids::(\w+)),((?:\s*"(?:[^"\\]|\\.)*")+)')
+ID_CONSTANTS = dict(re.findall(r'MessageId (\w+)\{"(\w+)"\}', (ROOT / "src/core/message_ids.hpp").read_text()))
 SOURCE_TEXT = re.compile(r'^#\. (.*)\nmsgid "(\w+)"$', re.MULTILINE)
 WORDS = re.compile(r"[A-Za-z]+ [a-z]+ [a-z]+")
 SENTENCE = re.compile(r"[A-Z“{].*[a-z}”)]\.$", re.DOTALL)
@@ -56,7 +57,8 @@ def strings_in(files, *keywords):
 
 def messages_in(files):
     """Pairs of id and English text."""
-    return {(name, ast.literal_eval(f"({english})")) for file in files for name, english in MESSAGE.findall(file.read_text())}
+    return {(name or ID_CONSTANTS[constant], ast.literal_eval(f"({english})"))
+            for file in files for name, constant, english in MESSAGE.findall(file.read_text())}
 
 
 def main():
