@@ -13,9 +13,10 @@ namespace kadenza::core {
 
 /// A token bucket for each key: it holds `burst` tokens and gains one in each `interval`. Only the keys that
 /// were used last are remembered. Thread-safe, but concurrent calls for one key may share a token.
-class RateLimiter {
+class KeyedRateLimiter {
  public:
-  RateLimiter(std::uint32_t burst, Duration interval) : interval_(interval), slack_(interval * (burst - 1)) {}
+  KeyedRateLimiter(std::uint32_t burst, Duration interval)
+      : interval_(interval), slack_(interval * (burst - 1)) {}
 
   /// Until the key has a token; zero or less if it has one.
   Duration wait(const std::string& key, Instant now) {

@@ -54,7 +54,7 @@ class ClusterSearch {
   const SearchParts parts_;
   ShardMap map_;
   SearchCounters counters_;
-  core::RateLimiter shard_lookups_;
+  core::KeyedRateLimiter shard_lookups_;
   core::Background background_;
 };
 

@@ -87,7 +87,7 @@ struct PasswordAccounts::State : std::enable_shared_from_this<State> {
   const std::string local_token;
   const core::Digest local_token_hash;
   core::Quota waiting_log_ins{kWaitingLogInsMax, kWaitingLogInsPerSourceMax};  ///< by source
-  core::RateLimiter failures{kFailureBurst, kFailureInterval};                 ///< likewise
+  core::KeyedRateLimiter failures{kFailureBurst, kFailureInterval};            ///< likewise
 
   mutable std::mutex mutex;  ///< guards backoff and codes; never held while hashing or writing
   Backoff backoff;

@@ -91,7 +91,7 @@ class Scrobbler final : public core::Scrobbling {
   Connections connections_;
   Queue queue_;
   std::array<Sender, core::kScrobbleServices.size()> senders_;
-  core::RateLimiter attempts_{30, std::chrono::seconds(2)};  ///< to connect, by account
+  core::KeyedRateLimiter attempts_{30, std::chrono::seconds(2)};  ///< to connect, by account
   std::mutex recent_mutex_;
   core::LruCache<std::string, core::WallTime> recent_{kRememberedPlays};  ///< by account and song
 };

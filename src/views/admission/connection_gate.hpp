@@ -30,7 +30,7 @@ class ConnectionGate {
 
  private:
   const HttpLimits& limits_;
-  core::RateLimiter anonymous_;
+  core::KeyedRateLimiter anonymous_;
   std::mutex mutex_;  // guards all below
   std::map<Address, std::size_t> by_source_;
   std::size_t open_ = 0;
