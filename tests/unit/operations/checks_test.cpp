@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: AGPL-3.0-or-later
+#include "operations/doctor/checks.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+
+#include <gtest/gtest.h>
+
+#include "problems.hpp"
+#include "unit/distributed/domain/fixture.hpp"
+
+namespace kadenza::operations {
+namespace {
+
+using distributed::domain::node;
+
+/// Node 1 of a healthy cluster of three.
+class DoctorChecks : public ::testing::Test {
+ protected:
+  DoctorChecks() {
+    facts_.now = distributed::domain::kStart;
+    cluster_.network.self = node(1);
+    cluster_.network.settings.replicas = 3;
+    cluster_.network.connectivity.reachability = core::Reachability::kReachable;
+    for (std::uint8_t number = 1; number <= 3; ++number) {
+      auto& member = cluster_.network.members.emplace_back();
+      member.id = node(number);
+      member.self = number == 1;
+      cluster_.versions[member.id] = "1.0.0";
+      cluster_.issuers.push_back(member.id);
+      ++cluster_.storing_members;
+    }
+  }
+
+  std::string problems() const { return problems_in(diagnose(facts_)); }
+
+  NodeFacts facts_;
+  ClusterFacts& cluster_ = facts_.cluster.emplace();
+};
+
+TEST_F(DoctorChecks, ErrorsComeFirst) {
+  EXPECT_EQ(problems(), "");
+  cluster_.versions[node(2)] = "1.1.0";
+  facts_.sandbox_problem = "no seccomp";
+  EXPECT_EQ(problems(), "error sandbox_check_failed, warning node_version_mismatch");
+}
+
+TEST_F(DoctorChecks, FreeSpaceLimitsShrinkWithTheDisk) {
+  constexpr std::uint64_t kMegabyte = 1'000'000;
+  facts_.disks = {{"data", 1999 * kMegabyte, 100'000 * kMegabyte}};
+  EXPECT_EQ(problems(), "warning disk_space_low");
+  facts_.disks[0].available = 99 * kMegabyte;
+  EXPECT_EQ(problems(), "error disk_space_low");
+  facts_.disks[0].size = 990 * kMegabyte;
+  EXPECT_EQ(problems(), "");
+}
+
+TEST_F(DoctorChecks, WarnsTwoWeeksBeforeTheCertificateExpires) {
+  facts_.https_end = facts_.now + std::chrono::days(14);
+  EXPECT_EQ(problems(), "");
+  facts_.now += std::chrono::seconds(1);
+  EXPECT_EQ(problems(), "warning https_certificate_expiring");
+  facts_.now += std::chrono::days(14);
+  EXPECT_EQ(problems(), "error https_certificate_expired");
+}
+
+TEST_F(DoctorChecks, TellsAnOfflineMemberFromAStalledOne) {
+  cluster_.versions.erase(node(2));
+  EXPECT_EQ(problems(), "warning member_not_responding");
+  cluster_.stalled[node(2)] = "timeout";
+  EXPECT_EQ(problems(), "warning member_connection_stalled");
+}
+
+TEST_F(DoctorChecks, NeedsAnIssuerOnline) {
+  cluster_.issuers = {node(2)};
+  EXPECT_EQ(problems(), "warning single_issuer_online");
+  cluster_.versions.erase(node(2));
+  EXPECT_EQ(problems(), "error no_issuer_online, warning member_not_responding");
+}
+
+TEST_F(DoctorChecks, ASmallClusterIsFineUnlessMoreReplicasWereAskedFor) {
+  facts_.health->by_copies = {0, 0, 5};
+  EXPECT_EQ(problems(), "warning songs_too_few_copies");
+  cluster_.storing_members = 2;
+  EXPECT_EQ(problems(), "");
+  cluster_.network.settings.replicas = 4;
+  EXPECT_EQ(problems(), "warning fewer_nodes_than_replicas");
+}
+
+TEST_F(DoctorChecks, UnavailableSongsMayBeOnANodeThatCannotListThem) {
+  facts_.health->unavailable.count = 1;
+  EXPECT_EQ(problems(), "error songs_unavailable");
+  auto& older = facts_.health->nodes.emplace_back();
+  older.stores = true;
+  older.status = core::NodeHealth::Status::kOutdated;
+  EXPECT_EQ(problems(), "");
+}
+
+TEST_F(DoctorChecks, ARemovedNodeDoesNotBlameTheOthers) {
+  cluster_.versions.erase(node(2));
+  cluster_.warnings.push_back({"removed", node(1), core::message("node_removed", "Removed.")});
+  EXPECT_EQ(problems(), "error node_removed");
+}
+
+}  // namespace
+}  // namespace kadenza::operations
