@@ -32,10 +32,11 @@ class Listeners;
 class Scrobbling;
 class Transcoder;
 class Users;
-namespace ingest {
+}  // namespace kadenza::core
+
+namespace kadenza::rules::ingest {
 class MediaReader;
 }
-}  // namespace kadenza::core
 
 namespace kadenza::views {
 
