@@ -23,7 +23,7 @@ kadenza_library(kadenza_interface
           upload/upload_command.cpp upload/upload_options.cpp upload/watch.cpp
           edit/edit_commands.cpp edit/tag_options.cpp export/sidecars.cpp
           id_prefix.cpp join_view.cpp trash/trash_command.cpp trash/trash_files.cpp trash/trash_view.cpp
-  LINK kadenza_middleware kadenza_rules_ingest_library kadenza_core Boost::json CLI11::CLI11 fmt::fmt tomlplusplus::tomlplusplus
+  LINK kadenza_middleware kadenza_rules_ingest_library kadenza_rules_scanning kadenza_core Boost::json CLI11::CLI11 fmt::fmt tomlplusplus::tomlplusplus
     kadenza_rules_import_readers SQLiteCpp PkgConfig::SQLITE3 PkgConfig::QRENCODE)
 
 # Translations lie where the program looks for them: share/locale beside its bin, built or installed.

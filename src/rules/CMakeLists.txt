@@ -1,3 +1,4 @@
 add_subdirectory(importing)
 add_subdirectory(ingest)
+add_subdirectory(scanning)
 add_subdirectory(smart)

@@ -20,11 +20,12 @@
 
 #include "core/await_tuple.hpp"
 #include "core/identity.hpp"
+#include "core/json_getters.hpp"
+#include "core/percent_encoding.hpp"
 #include "interface/i18n.hpp"
 #include "interface/upload/file_memory.hpp"
 #include "interface/upload/sender.hpp"
 #include "interface/upload/upload_cache.hpp"
-#include "middleware/json_answers.hpp"
 #include "rules/ingest/name_rules.hpp"
 #include "rules/ingest/text.hpp"
 
@@ -144,8 +145,8 @@ class UploadRun {
       };
       const auto answer = co_await retry_.run(attempt);
       if (!answer && stops_batch(answer.error().code)) stop(answer.error());
-      if (answer && middleware::items(*answer, "songs").size() == ids.size())
-        take_confirmed(files, middleware::items(*answer, "songs"));
+      if (answer && core::json_items(*answer, "songs").size() == ids.size())
+        take_confirmed(files, core::json_items(*answer, "songs"));
     }
   }
 
@@ -283,7 +284,7 @@ class UploadRun {
   std::string identity_of(const PlannedUpload& song, std::size_t index) {
     constexpr std::size_t kIdentityBytesMax = 4096;
     if (!song.source) return {};
-    std::string query = "match=" + middleware::percent_encoded(song.match);
+    std::string query = "match=" + core::percent_encoded(song.match);
     if (song.lossless && added_lossy_.contains(song.source->song)) query += "&upgrade=1";
     for (const auto& file :
          memory_.previous(song.file->path, index, song.source->tags, song.duration, batch_.options.update)) {

@@ -2,11 +2,8 @@
 #include "interface/upload/folder_scan.hpp"
 
 #include <algorithm>
-#include <cerrno>
 #include <fstream>
 #include <iterator>
-
-#include <sys/stat.h>
 
 #include "interface/i18n.hpp"
 #include "interface/listening/personal_export.hpp"
@@ -23,14 +20,12 @@ using rules::ingest::FileKind;
 using rules::ingest::IgnoreRules;
 using rules::ingest::is_hidden_folder;
 using rules::ingest::lower_extension;
+using rules::scanning::DirectoryReader;
+using rules::scanning::EntryStatus;
+using rules::scanning::FileStatus;
 
-FileStamp to_stamp(const struct stat& status) {
-  const auto nanoseconds = [](const timespec& time) {
-    return static_cast<std::uint64_t>(time.tv_sec) * 1'000'000'000U +
-           static_cast<std::uint64_t>(time.tv_nsec);
-  };
-  return {static_cast<std::uint64_t>(status.st_size), nanoseconds(status.st_mtim),
-          nanoseconds(status.st_ctim)};
+bool is_sidecar_name(const std::string& path) {
+  return rules::ingest::role_of(path) != rules::ingest::FileRole::kAudio;
 }
 
 /// The playlists of an export are left to `kadenza import`, which also knows their comments and visibility.
@@ -50,12 +45,6 @@ std::string absolute_path(const fs::path& path) {
 
 }  // namespace
 
-std::optional<FileStamp> file_stamp(const std::string& path) {
-  struct stat status {};
-  if (::stat(path.c_str(), &status) != 0) return std::nullopt;
-  return to_stamp(status);
-}
-
 FolderScan::FolderScan(const std::vector<std::string>& paths, std::vector<std::string> exclude)
     : roots_(paths.rbegin(), paths.rend()), exclude_(std::move(exclude)) {}
 
@@ -67,15 +56,13 @@ void FolderScan::step() {
   }
   auto [folder, rules] = std::move(folders_.back());
   folders_.pop_back();
-  std::error_code error;
   if (read_ignore_files(folder, absolute_root_ + folder.substr(std::min(root_length_, folder.size())),
                         rules)) {
-    for (fs::directory_iterator entry(folder, error); !error && entry != fs::directory_iterator();
-         entry.increment(error)) {
-      visit(*entry, rules);
-    }
+    DirectoryReader reader(folder);
+    while (const auto entry = reader.next())
+      visit(fs::path(folder) / entry->name, reader.status_of(*entry), rules);
+    if (reader.error() != 0) unreadable(folder, {reader.error(), std::generic_category()});
   }
-  if (error) unreadable(folder, error);
   if (folders_.empty())
     std::ranges::sort(files.begin() + root_first_file_, files.end(), {}, &UploadFile::path);
 }
@@ -148,11 +135,10 @@ void FolderScan::start_root(const fs::path& root) {
   }
 }
 
-void FolderScan::visit(const fs::directory_entry& entry, const IgnoreRules& rules) {
-  const std::string& path = entry.path().native();
+void FolderScan::visit(const std::string& path, const EntryStatus& status, const IgnoreRules& rules) {
   const std::string_view name = std::string_view(path).substr(path.rfind('/') + 1);
   std::error_code error;
-  const bool is_folder = entry.is_directory(error);
+  const bool is_folder = status.target.is_directory();
   const std::string below = path.substr(root_length_);
   if (root_exclusions_.ignores(below, is_folder) || rules.ignores(absolute_root_ + below, is_folder)) {
     if (is_folder || file_kind(name) == FileKind::kAudio || rules::ingest::is_playlist_name(name))
@@ -162,14 +148,14 @@ void FolderScan::visit(const fs::directory_entry& entry, const IgnoreRules& rule
   if (is_folder) {
     if (is_hidden_folder(name)) {
       excluded.hidden_folders.insert(path);
-    } else if (!entry.is_symlink(error) || link_targets_.insert(fs::canonical(path, error).native()).second) {
+    } else if (!status.is_link || link_targets_.insert(fs::canonical(path, error).native()).second) {
       folders_.emplace_back(path, rules);
     }
     return;
   }
   switch (file_kind(name)) {
     case FileKind::kAudio:
-      add_file(path);
+      add_file(path, status.target, false);
       break;
     case FileKind::kUnsupported:
       excluded.refused[path] = {
@@ -181,7 +167,7 @@ void FolderScan::visit(const fs::directory_entry& entry, const IgnoreRules& rule
       excluded.hidden_files.insert(path);
       break;
     case FileKind::kOther:
-      add_sidecar(path, false);
+      add_sidecar(path, status.target, false);
       break;
     case FileKind::kMetadata:
       break;
@@ -193,39 +179,35 @@ void FolderScan::add_loose_file(const fs::path& file) {
   const bool is_sheet = rules::ingest::role_of(file.native()) == rules::ingest::FileRole::kCueSheet;
   const bool is_new_folder = loose_folders_.insert(file.parent_path().native()).second;
   const std::size_t before = files.size();
-  std::error_code error;
   if (is_sheet || is_new_folder) {
-    for (fs::directory_iterator entry(file.parent_path() / ".", error);
-         !error && entry != fs::directory_iterator(); entry.increment(error)) {
-      const fs::path name = entry->path().filename(), path = file.parent_path() / name;
+    DirectoryReader reader(file.parent_path() / ".");
+    while (const auto entry = reader.next()) {
+      const fs::path name = entry->name, path = file.parent_path() / name;
       const FileKind kind = file_kind(name.native());
-      if (kind == FileKind::kOther && is_new_folder) add_sidecar(path.native(), true);
+      if (kind == FileKind::kOther && is_new_folder && is_sidecar_name(entry->name))
+        add_sidecar(path.native(), reader.status_of(*entry).target, true);
       if (kind == FileKind::kAudio && is_sheet && (name.stem() == file.stem() || name == file.stem()))
-        add_file(path.native(), true);
+        add_file(path.native(), reader.status_of(*entry).target, true);
     }
   }
-  if (files.size() == before) add_file(file.native(), true);
+  if (files.size() == before) add_file(file.native(), rules::scanning::file_status(file.native()), true);
 }
 
-void FolderScan::add_sidecar(const std::string& path, bool loose) {
-  const bool is_sidecar = rules::ingest::role_of(path) != rules::ingest::FileRole::kAudio;
-  struct stat status {};
-  if (is_sidecar && ::stat(path.c_str(), &status) == 0 && S_ISREG(status.st_mode)) {
-    sidecars.push_back({path, root_length_, to_stamp(status), loose});
-  } else if (!loose && is_own_playlist(path) && ::stat(path.c_str(), &status) == 0 &&
-             S_ISREG(status.st_mode)) {
-    playlists.push_back({path, root_length_, to_stamp(status), false});
+void FolderScan::add_sidecar(const std::string& path, const FileStatus& status, bool loose) {
+  if (is_sidecar_name(path) && status.is_regular()) {
+    sidecars.push_back({path, root_length_, status.stamp, loose});
+  } else if (!loose && is_own_playlist(path) && status.is_regular()) {
+    playlists.push_back({path, root_length_, status.stamp, false});
   } else if (!loose) {
     ++excluded.other_files[lower_extension(fs::path(path).filename().native())];
   }
 }
 
-void FolderScan::add_file(const std::string& path, bool loose) {
-  struct stat status {};
-  if (::stat(path.c_str(), &status) != 0) {
-    unreadable(path, {errno, std::generic_category()});
-  } else if (S_ISREG(status.st_mode)) {
-    files.push_back({path, root_length_, to_stamp(status), loose});
+void FolderScan::add_file(const std::string& path, const FileStatus& status, bool loose) {
+  if (status.error != 0) {
+    unreadable(path, {status.error, std::generic_category()});
+  } else if (status.is_regular()) {
+    files.push_back({path, root_length_, status.stamp, loose});
   } else {
     excluded.refused[path] = {core::Errc::kInvalidArgument,
                               core::message("not_a_file", "{} is not a file.", path)};

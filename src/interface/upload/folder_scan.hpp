@@ -13,13 +13,13 @@
 #include "core/error.hpp"
 #include "rules/ingest/ignore_rules.hpp"
 #include "rules/ingest/known_files.hpp"
+#include "rules/scanning/directory_reader.hpp"
+#include "rules/scanning/file_status.hpp"
 
 namespace kadenza::interface {
 
 using rules::ingest::FileStamp;
-
-/// None if the file is not accessible.
-std::optional<FileStamp> file_stamp(const std::string& path);
+using rules::scanning::file_stamp;
 
 struct UploadFile {
   std::string path;             ///< a std::filesystem::path takes several times the memory
@@ -59,10 +59,11 @@ class FolderScan {
                          rules::ingest::IgnoreRules& rules);
   /// The rules of the folders above the root; none if they exclude it.
   std::optional<rules::ingest::IgnoreRules> rules_above(const std::string& root);
-  void visit(const std::filesystem::directory_entry& entry, const rules::ingest::IgnoreRules& rules);
+  void visit(const std::string& path, const rules::scanning::EntryStatus& status,
+             const rules::ingest::IgnoreRules& rules);
   void add_loose_file(const std::filesystem::path& file);
-  void add_file(const std::string& path, bool loose = false);
-  void add_sidecar(const std::string& path, bool loose);
+  void add_file(const std::string& path, const rules::scanning::FileStatus& status, bool loose);
+  void add_sidecar(const std::string& path, const rules::scanning::FileStatus& status, bool loose);
   void unreadable(const std::string& path, const std::error_code& error);
 
   std::vector<std::string> roots_;  ///< a stack

@@ -11,6 +11,7 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "core/json_getters.hpp"
 #include "core/message_json.hpp"
 #include "core/unique_fd.hpp"
 #include "interface/i18n.hpp"
@@ -140,7 +141,7 @@ std::string inspect_body(std::deque<InspectedFile*>& queue, std::vector<Inspecte
 bool take_finding(InspectedFile& inspected, const boost::json::value& finding) {
   if (!finding.is_object()) return false;
   if (const auto* facts = finding.get_object().if_contains("facts")) inspected.facts = *facts;
-  const auto need = middleware::items(finding.get_object(), "need");
+  const auto need = core::json_items(finding.get_object(), "need");
   if (need.size() != 2 || !need[0].is_int64() || !need[1].is_int64()) return false;
   const core::ByteRange range{static_cast<std::uint64_t>(need[0].get_int64()),
                               static_cast<std::uint64_t>(need[1].get_int64())};
@@ -166,7 +167,7 @@ core::Task<core::Result<void>> inspect_files(middleware::Client& client, std::ve
     if (asked.empty()) continue;
     auto request = client.call(boost::beast::http::verb::post, "/api/v1/uploads/inspect", &body);
     KADENZA_CO_TRY(const auto answer, co_await std::move(request));
-    const auto findings = middleware::items(answer, "files");
+    const auto findings = core::json_items(answer, "files");
     if (findings.size() != asked.size()) co_return core::fail(core::Errc::kNotFound);
     for (std::size_t i = 0; i < asked.size(); ++i) {
       if (take_finding(*asked[i], findings[i])) queue.push_back(asked[i]);
@@ -178,7 +179,7 @@ core::Task<core::Result<void>> inspect_files(middleware::Client& client, std::ve
 std::optional<core::Error> planned_error(const boost::json::object& song, std::string_view key) {
   const auto* error = song.if_contains(key);
   if (error == nullptr || !error->is_object()) return std::nullopt;
-  const auto code = core::parse_errc(middleware::text(error->get_object(), "code"));
+  const auto code = core::parse_errc(core::json_text(error->get_object(), "code"));
   return core::Error{code.value_or(core::Errc::kInvalidArgument), core::message_in(*error)};
 }
 
@@ -189,60 +190,58 @@ const UploadFile* file_at(std::span<const UploadFile* const> files, const boost:
 }
 
 PlannedUpload read_planned_song(const boost::json::object& object, std::span<const UploadFile* const> files) {
-  using middleware::text;
-  using middleware::whole_number;
   PlannedUpload song;
   song.file = file_at(files, object.if_contains("file"));
   song.cover = file_at(files, object.if_contains("cover"));
   song.artist_picture = file_at(files, object.if_contains("artist_picture"));
-  song.query = text(object, "query");
-  song.match = text(object, "match");
-  if (auto source = rules::ingest::decode_previous_file(text(object, "source")))
+  song.query = core::json_text(object, "query");
+  song.match = core::json_text(object, "match");
+  if (auto source = rules::ingest::decode_previous_file(core::json_text(object, "source")))
     song.source = std::move(source->identity);
-  song.duration = std::chrono::milliseconds(whole_number(object, "duration_ms"));
-  song.lossless = middleware::flag(object, "lossless");
+  song.duration = std::chrono::milliseconds(core::json_number(object, "duration_ms"));
+  song.lossless = core::json_flag(object, "lossless");
   if (const auto* stored = object.if_contains("stored"); stored != nullptr && stored->is_object())
-    song.stored_lossless = middleware::flag(stored->get_object(), "lossless");
+    song.stored_lossless = core::json_flag(stored->get_object(), "lossless");
   song.audio = {song.duration,
                 0,
                 song.lossless,
-                text(object, "format"),
-                static_cast<std::uint32_t>(whole_number(object, "bit_rate")),
-                text(object, "print")};
-  song.lyrics = text(object, "lyrics");
-  song.title = text(object, "title");
-  song.artist = text(object, "artist");
-  song.album = text(object, "album");
-  song.album_artist = text(object, "album_artist");
-  song.album_qualifier = text(object, "album_qualifier");
-  song.disc = whole_number(object, "disc");
-  song.track = whole_number(object, "track");
-  song.year = whole_number(object, "year");
-  song.guessed = middleware::flag(object, "guessed");
-  song.cut = middleware::flag(object, "cut");
-  if (object.contains("after")) song.after = whole_number(object, "after");
+                core::json_text(object, "format"),
+                static_cast<std::uint32_t>(core::json_number(object, "bit_rate")),
+                core::json_text(object, "print")};
+  song.lyrics = core::json_text(object, "lyrics");
+  song.title = core::json_text(object, "title");
+  song.artist = core::json_text(object, "artist");
+  song.album = core::json_text(object, "album");
+  song.album_artist = core::json_text(object, "album_artist");
+  song.album_qualifier = core::json_text(object, "album_qualifier");
+  song.disc = core::json_number(object, "disc");
+  song.track = core::json_number(object, "track");
+  song.year = core::json_number(object, "year");
+  song.guessed = core::json_flag(object, "guessed");
+  song.cut = core::json_flag(object, "cut");
+  if (object.contains("after")) song.after = core::json_number(object, "after");
   song.warnings = middleware::messages(object, "warning_messages");
   song.error = planned_error(object, "error");
   song.expected_error = planned_error(object, "expected_error");
   if (const auto* tags = object.if_contains("tags"); tags != nullptr && tags->is_object()) {
     for (const auto& tag : tags->get_object())
-      song.tags.emplace(tag.key(), text(tags->get_object(), tag.key()));
+      song.tags.emplace(tag.key(), core::json_text(tags->get_object(), tag.key()));
   }
   return song;
 }
 
 GroupPlan read_plan(const boost::json::object& answer, std::span<const UploadFile* const> files) {
   GroupPlan plan;
-  for (const auto& item : middleware::items(answer, "songs")) {
+  for (const auto& item : core::json_items(answer, "songs")) {
     if (!item.is_object()) continue;
     auto song = read_planned_song(item.get_object(), files);
     if (song.after >= plan.songs.size()) song.after.reset();
     if (song.file != nullptr) plan.songs.push_back(std::move(song));
   }
-  for (const auto& index : middleware::items(answer, "used")) {
+  for (const auto& index : core::json_items(answer, "used")) {
     if (const auto* file = file_at(files, &index)) plan.used_sidecars.push_back(file);
   }
-  for (const auto& item : middleware::items(answer, "warnings")) {
+  for (const auto& item : core::json_items(answer, "warnings")) {
     const auto* file = item.is_object() ? file_at(files, item.get_object().if_contains("file")) : nullptr;
     if (file != nullptr) plan.warnings.emplace_back(file, core::message_in(item));
   }
@@ -266,10 +265,10 @@ core::Task<core::Result<boost::json::object>> UploadPlanner::request_plan(boost:
   const std::string target = "/api/v1/uploads/plan";
   KADENZA_CO_TRY(auto answer, co_await client_.call_json(boost::beast::http::verb::post, target, request));
   const auto name_of = [](const boost::json::value& album) {
-    return album.is_object() ? middleware::text(album.get_object(), "name") : std::string();
+    return album.is_object() ? core::json_text(album.get_object(), "name") : std::string();
   };
   boost::json::array earlier;
-  for (const auto& album : middleware::items(answer, "albums")) {
+  for (const auto& album : core::json_items(answer, "albums")) {
     for (auto [known, end] = albums_.equal_range(name_of(album)); known != end; ++known)
       earlier.push_back(boost::json::parse(known->second));
   }
@@ -278,7 +277,7 @@ core::Task<core::Result<boost::json::object>> UploadPlanner::request_plan(boost:
     KADENZA_CO_TRY(answer, co_await client_.call_json(boost::beast::http::verb::post, target, request));
   }
   constexpr std::size_t kRememberedPerNameMax = 1000;
-  for (const auto& album : middleware::items(answer, "albums")) {
+  for (const auto& album : core::json_items(answer, "albums")) {
     if (albums_.count(name_of(album)) < kRememberedPerNameMax)
       albums_.emplace(name_of(album), boost::json::serialize(album));
   }

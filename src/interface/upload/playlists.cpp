@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: AGPL-3.0-or-later
 #include "interface/upload/playlists.hpp"
 
-#include <algorithm>
 #include <cstddef>
 #include <filesystem>
 #include <map>
@@ -12,15 +11,18 @@
 
 #include <fmt/format.h>
 
+#include "core/json_getters.hpp"
+#include "core/percent_encoding.hpp"
 #include "interface/i18n.hpp"
 #include "middleware/file_body.hpp"
-#include "middleware/json_answers.hpp"
 #include "rules/ingest/encoding.hpp"
 #include "rules/ingest/m3u.hpp"
 #include "rules/ingest/name_rules.hpp"
 #include "rules/ingest/playlist_files.hpp"
 #include "rules/ingest/text.hpp"
-#include "rules/smart/rules.hpp"
+#include "rules/scanning/directory_reader.hpp"
+#include "rules/scanning/playlist_paths.hpp"
+#include "rules/scanning/playlist_queue.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -36,9 +38,9 @@ std::string as_spelt_on_disk(const std::filesystem::path& path) {
     if (!std::filesystem::exists(next, error)) {
       next.clear();
       const auto wanted = rules::ingest::path_key(name.native());
-      for (std::filesystem::directory_iterator entry(found, error), end; !error && entry != end;
-           entry.increment(error)) {
-        if (rules::ingest::path_key(entry->path().filename().native()) == wanted) next = entry->path();
+      rules::scanning::DirectoryReader reader(found.native());
+      while (const auto entry = reader.next()) {
+        if (rules::ingest::path_key(entry->name) == wanted) next = found / entry->name;
       }
       if (next.empty()) return path.native();
     }
@@ -47,7 +49,37 @@ std::string as_spelt_on_disk(const std::filesystem::path& path) {
   return found.native();
 }
 
-/// By the memory if the file is unchanged or gone, or else by its hash.
+/// Looks up playlist entries on the local disk. An uploaded file still counts after it has been deleted.
+class DiskLookup final : public rules::scanning::PathLookup {
+ public:
+  explicit DiskLookup(FileMemory& memory) : memory_(memory) {}
+
+  bool contains(const std::string& path) override {
+    return may_be_audio(path) && is_present_or_uploaded(path);
+  }
+
+  std::optional<std::string> find_equivalent(const std::string& path) override {
+    if (!may_be_audio(path)) return std::nullopt;
+    std::string found = as_spelt_on_disk(path);
+    if (!is_present_or_uploaded(found)) return std::nullopt;
+    return found;
+  }
+
+ private:
+  static bool may_be_audio(const std::string& path) {
+    return rules::ingest::file_kind(rules::ingest::name_of(path)) != rules::ingest::FileKind::kOther;
+  }
+
+  bool is_present_or_uploaded(const std::string& path) {
+    const auto* known = memory_.find(path);
+    return (known != nullptr && known->songs.size() == 1) || file_stamp(path).has_value();
+  }
+
+  FileMemory& memory_;
+};
+
+/// The song that the file was uploaded as. An unchanged or deleted file is looked up in `memory`. Any other
+/// file is hashed, and the node is asked for the song with that hash.
 core::Task<FoundSong> song_at(middleware::Client& client, FileMemory& memory, std::string path) {
   const auto* known = memory.find(path);
   const FoundSong remembered =
@@ -62,29 +94,14 @@ core::Task<FoundSong> song_at(middleware::Client& client, FileMemory& memory, st
   const auto answer = co_await std::move(request);
   const auto* song = answer ? answer->if_contains("song") : nullptr;
   if (song == nullptr || !song->is_object()) co_return remembered;
-  co_return core::SongId::parse(middleware::text(song->get_object(), "id"));
-}
-
-core::Task<FoundSong> song_of_entry(middleware::Client& client, FileMemory& memory, std::string playlist,
-                                    std::string location) {
-  auto paths = rules::ingest::entry_paths(playlist, location);
-  std::erase_if(paths, [](const std::string& path) {
-    return rules::ingest::file_kind(rules::ingest::name_of(path)) == rules::ingest::FileKind::kOther;
-  });
-  for (std::size_t i = 0; i < paths.size() * 2; ++i) {
-    const std::string& literal = paths[i % paths.size()];
-    const std::string path = i < paths.size() ? literal : as_spelt_on_disk(literal);
-    const auto song = co_await song_at(client, memory, path);
-    if (song || file_stamp(path)) co_return song;
-  }
-  co_return std::nullopt;
+  co_return core::SongId::parse(core::json_text(song->get_object(), "id"));
 }
 
 core::Task<core::Result<boost::json::object>> sync_playlist(middleware::Client& client, FileMemory& memory,
                                                             std::string path) {
   KADENZA_CO_TRY(auto text, co_await resolved_playlist(client, memory, path));
   middleware::TextBody body(std::move(text));
-  const auto source = middleware::percent_encoded(rules::ingest::utf8_name(memory.key(path), ""));
+  const auto source = core::percent_encoded(rules::ingest::utf8_name(memory.key(path), ""));
   auto request =
       client.call(boost::beast::http::verb::put, "/api/v1/playlists/import?source=" + source, &body);
   co_return co_await std::move(request);
@@ -109,9 +126,12 @@ core::Task<core::Result<std::string>> resolved_playlist(middleware::Client& clie
   const auto playlist = rules::ingest::parse_m3u(text);
   if (!playlist) co_return bytes;  // the node says what is wrong
   std::map<std::size_t, core::SongId> songs;
+  DiskLookup files(memory);
   for (const auto& entry : playlist->entries) {
     if (entry.id) continue;
-    const auto song = co_await song_of_entry(client, memory, memory.key(path), entry.location);
+    const auto target = rules::scanning::match_entry(memory.key(path), entry.location, files);
+    if (!target) continue;
+    const auto song = co_await song_at(client, memory, *target);
     if (song) songs.emplace(entry.line, *song);
   }
   co_return songs.empty() ? bytes : text + rules::ingest::resolved_lines(songs);
@@ -121,23 +141,19 @@ core::Task<void> sync_playlists(middleware::Client& client, std::span<const Uplo
                                 UploadReport& report) {
   if (playlists.empty()) co_return;
   FileMemory memory;
-  // Rules may refer to the other playlists.
-  std::vector<UploadFile> ordered(playlists.begin(), playlists.end());
-  std::ranges::stable_partition(
-      ordered, [](const UploadFile& file) { return !rules::ingest::is_nsp_name(file.path); });
-  std::map<std::string, std::size_t> retries;
-  for (std::size_t next = 0; next < ordered.size(); ++next) {
-    const UploadFile playlist = std::move(ordered[next]);
-    const auto answer = co_await sync_playlist(client, memory, playlist.path);
+  std::vector<std::string> paths;
+  paths.reserve(playlists.size());
+  for (const UploadFile& file : playlists) paths.push_back(file.path);
+  rules::scanning::PlaylistQueue queue(paths);
+  while (!queue.empty()) {
+    const std::string path = queue.pop();
+    const auto answer = co_await sync_playlist(client, memory, path);
     if (answer) {
-      report.add_playlist(playlist.path, *answer);
+      report.add_playlist(path, *answer);
     } else if (answer.error().code == core::Errc::kCancelled) {
       co_return;
-    } else if (answer.error().detail.id() == "smart_playlist_reference_unknown" &&
-               ++retries[playlist.path] <= rules::smart::kPlaylistDepthMax) {
-      ordered.push_back(playlist);  // it may refer to a smart playlist that comes later
-    } else {
-      report.warn(playlist.path,
+    } else if (!queue.retry(path, answer.error())) {
+      report.warn(path,
                   trf("it was not imported; try “kadenza playlist import”: {}", describe(answer.error())));
     }
   }

@@ -7,8 +7,8 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "core/json_getters.hpp"
 #include "interface/i18n.hpp"
-#include "middleware/json_answers.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -83,12 +83,12 @@ void UploadReport::add_playlist(const std::string& path, const json::object& ans
   const auto* playlist = answer.if_contains("playlist");
   if (json_) {
     playlists_.emplace_back(answer).get_object()["path"] = valid_utf8(path);
-  } else if (middleware::text(answer, "change") != "unchanged" && playlist != nullptr &&
+  } else if (core::json_text(answer, "change") != "unchanged" && playlist != nullptr &&
              playlist->is_object()) {
     messages_.push_back(trf("playlist: {}: imported as “{}”. Songs found: {}. Not found: {}.",
-                            printable(path), printable(middleware::text(playlist->get_object(), "name")),
-                            middleware::whole_number(answer, "matched"),
-                            middleware::items(answer, "unmatched").size()));
+                            printable(path), printable(core::json_text(playlist->get_object(), "name")),
+                            core::json_number(answer, "matched"),
+                            core::json_items(answer, "unmatched").size()));
   }
 }
 

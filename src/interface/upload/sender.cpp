@@ -3,7 +3,9 @@
 
 #include <algorithm>
 
-#include "middleware/json_answers.hpp"
+#include "core/json_getters.hpp"
+#include "core/message_ids.hpp"
+#include "core/percent_encoding.hpp"
 
 namespace kadenza::interface {
 namespace {
@@ -53,14 +55,15 @@ core::Task<core::Result<middleware::UploadAnswer>> FileSender::send(const Planne
   answer.guessed = answer.guessed || song.guessed;
   // It advises --guess.
   if (options.guess)
-    std::erase_if(answer.warnings, [](const auto& warning) { return warning.id() == "tag_is_placeholder"; });
+    std::erase_if(answer.warnings,
+                  [](const auto& warning) { return warning.is(core::message_ids::kTagIsPlaceholder); });
   co_return answer;
 }
 
 core::Task<core::Result<void>> FileSender::send_image() {
   auto request = batch_.client.call(boost::beast::http::verb::post, "/api/v1/uploads/images", body_.get());
   KADENZA_CO_TRY(const auto answer, co_await std::move(request));
-  image_ = middleware::text(answer, "image");
+  image_ = core::json_text(answer, "image");
   co_return core::Result<void>();
 }
 
@@ -81,7 +84,7 @@ core::Task<void> FileSender::finish(const UploadFile& file) {
   if (!sent_) progress_.skipped(file.stamp.size);
   if (image_.empty()) co_return;
   auto request = batch_.client.call(boost::beast::http::verb::delete_,
-                                    "/api/v1/uploads/images/" + middleware::percent_encoded(image_));
+                                    "/api/v1/uploads/images/" + core::percent_encoded(image_));
   (void)co_await std::move(request);  // otherwise the image expires
 }
 

@@ -2,8 +2,6 @@
 #include "interface/upload/watch.hpp"
 
 #include <algorithm>
-#include <cerrno>
-#include <csignal>
 #include <optional>
 #include <set>
 #include <utility>
@@ -12,11 +10,10 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
-#include <fcntl.h>
 #include <linux/magic.h>
 #include <sys/vfs.h>
-#include <unistd.h>
 
+#include "core/backoff.hpp"
 #include "interface/client_command.hpp"
 #include "interface/command_line.hpp"
 #include "interface/i18n.hpp"
@@ -24,25 +21,19 @@
 #include "interface/upload/change_tracker.hpp"
 #include "interface/upload/playlists.hpp"
 #include "rules/ingest/file_roles.hpp"
+#include "rules/scanning/file_status.hpp"
 
 namespace kadenza::interface {
 namespace {
 
 namespace asio = boost::asio;
 
-/// Linux denies a read lease with EAGAIN while a file has a writer. False if unknown: leases are only for a
-/// file's owner, and NFS and SMB give the same error for other reasons.
+/// False if unknown, which it always is on NFS and SMB.
 bool is_open_for_writing(const std::string& path) {
-  const int descriptor = ::open(path.c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-  if (descriptor < 0) return false;
   struct statfs mount {};
-  const auto type = ::fstatfs(descriptor, &mount) == 0 ? static_cast<std::uint32_t>(mount.f_type) : 0U;
+  const auto type = ::statfs(path.c_str(), &mount) == 0 ? static_cast<std::uint32_t>(mount.f_type) : 0U;
   const bool remote = type == NFS_SUPER_MAGIC || type == CIFS_SUPER_MAGIC || type == SMB2_SUPER_MAGIC;
-  // A writer that arrives during the lease raises a signal. SIGIO would end the process; SIGURG is ignored.
-  const bool has_writer = !remote && ::fcntl(descriptor, F_SETSIG, SIGURG) == 0 &&
-                          ::fcntl(descriptor, F_SETLEASE, F_RDLCK) != 0 && errno == EAGAIN;
-  ::close(descriptor);
-  return has_writer;
+  return !remote && rules::scanning::has_writer(path).value_or(false);
 }
 
 class FolderWatch {
@@ -79,7 +70,7 @@ class FolderWatch {
       if (!report_->empty() && (!files.empty() || report_->left == 0)) flush_report();
 
       const Steady::duration interval = std::chrono::milliseconds(500) * options_.settle_seconds;
-      const auto delay = std::max(std::max(interval, backoff_), scan_time * kIdleFactor);
+      const auto delay = std::max(std::max<Steady::duration>(interval, backoff_), scan_time * kIdleFactor);
       asio::steady_timer pause(executor, delay);
       co_await pause.async_wait(asio::use_awaitable);
     }
@@ -95,7 +86,7 @@ class FolderWatch {
   using Steady = std::chrono::steady_clock;
   /// Scanning a large or slow folder takes at most a tenth of the time.
   static constexpr int kIdleFactor = 9;
-  static constexpr std::chrono::seconds kBackoffMin{1}, kBackoffMax{30};
+  static constexpr core::Backoff kRetry{std::chrono::seconds(1), std::chrono::seconds(30)};
 
   /// The paths of the audio files to send. They wait for the sidecars of their folder, and are sent again
   /// when one of those changes.
@@ -180,7 +171,7 @@ class FolderWatch {
     }
     started_ = true;
     failure_ = sent.error().code;
-    backoff_ = std::clamp<Steady::duration>(backoff_ * 2, kBackoffMin, kBackoffMax);
+    backoff_ = kRetry.next(backoff_);
   }
 
   void flush_report() {
@@ -197,7 +188,7 @@ class FolderWatch {
   std::optional<UploadReport> report_;  ///< always set; replaced after printing
   std::set<std::string> open_files_;
   std::optional<core::Errc> failure_;
-  Steady::duration backoff_{};
+  core::Duration backoff_{};
   bool started_ = false;  ///< past the first request
 };
 

@@ -9,6 +9,7 @@
 #include <fmt/format.h>
 
 #include "core/identity.hpp"
+#include "core/text.hpp"
 #include "rules/ingest/albums.hpp"
 #include "rules/ingest/file_roles.hpp"
 #include "rules/ingest/pattern.hpp"
@@ -155,7 +156,7 @@ void choose_artist_pictures(const Folder& folder, FolderPlan& plan) {
   std::multimap<std::string_view, std::size_t, std::greater<>> pictures;  // inner folders first
   for (std::size_t i = 0; i < folder.files.size(); ++i) {
     const FolderFile& file = folder.files[i];
-    const auto stem = lower_ascii(stem_of(file.path));
+    const auto stem = core::lower_ascii(stem_of(file.path));
     if (role_of(file.path) == FileRole::kPicture && (stem == "artist" || stem == "artista") &&
         file.size > 0 && file.size <= kFolderCoverBytesMax)
       pictures.emplace(album_folder_of(file.path), i);

@@ -7,6 +7,7 @@
 
 #include <fmt/format.h>
 
+#include "core/text.hpp"
 #include "rules/ingest/text.hpp"
 
 namespace kadenza::rules::ingest {
@@ -14,7 +15,9 @@ namespace {
 
 /// Editors and web pages indent with no-break spaces.
 std::string_view skip_blanks(std::string_view text) {
-  for (text = trim(text); text.starts_with("\u00a0"); text = trim(text)) text.remove_prefix(2);
+  for (text = core::trimmed(text, core::kWhitespace); text.starts_with("\u00a0");
+       text = core::trimmed(text, core::kWhitespace))
+    text.remove_prefix(2);
   return text;
 }
 
@@ -22,14 +25,14 @@ std::string take_keyword(std::string_view& line) {
   line = skip_blanks(line);
   const auto word = line.substr(0, std::min(line.find_first_of(" \t\""), line.find("\u00a0")));
   line = skip_blanks(line.substr(word.size()));
-  return lower_ascii(word);
+  return core::lower_ascii(word);
 }
 
 /// Sheets have no escapes, so quotes within the outer ones belong to the text.
 std::string unquoted(std::string_view value) {
   if (!value.starts_with('"')) return std::string(value);
   value.remove_prefix(1);
-  return std::string(trim(value.substr(0, value.rfind('"'))));
+  return std::string(core::trimmed(value.substr(0, value.rfind('"')), core::kWhitespace));
 }
 
 std::uint16_t cue_number(std::string_view text) {
@@ -88,7 +91,9 @@ class CueParser {
     if (keyword == "index") return read_index(line);
     if (keyword == "file") {
       const auto type = line.find_last_of(" \t");
-      files_.push_back({unquoted(line.starts_with('"') ? line : trim(line.substr(0, type))), {}});
+      files_.push_back(
+          {unquoted(line.starts_with('"') ? line : core::trimmed(line.substr(0, type), core::kWhitespace)),
+           {}});
     } else if (keyword == "rem") {
       keyword = take_keyword(line);
       read_remark(keyword, unquoted(line));

@@ -5,13 +5,14 @@
 #include <array>
 #include <string>
 
+#include "core/text.hpp"
 #include "rules/ingest/pattern.hpp"
 #include "rules/ingest/text.hpp"
 
 namespace kadenza::rules::ingest {
 
 FileRole role_of(std::string_view path) {
-  const auto name = lower_ascii(name_of(path));
+  const auto name = core::lower_ascii(name_of(path));
   if (name == kManifestName) return FileRole::kManifest;
   if (name.ends_with(".cue")) return FileRole::kCueSheet;
   if (name.ends_with(".lrc") || name.ends_with(".txt")) return FileRole::kLyrics;
@@ -48,12 +49,12 @@ std::optional<NumberedFolder> numbered_folder(std::string_view name) {
   if (const auto parts = keyword_pattern.match(name)) {
     if (!parts->front().empty())
       return NumberedFolder{static_cast<std::uint16_t>(std::stoi(parts->front())), true};
-    const auto* numeral = std::ranges::find(kNumerals, lower_ascii(parts->back()));
+    const auto* numeral = std::ranges::find(kNumerals, core::lower_ascii(parts->back()));
     if (numeral != kNumerals.end())
       return NumberedFolder{static_cast<std::uint16_t>((numeral - kNumerals.begin()) % 10 + 1), true};
   }
   if (const auto parts = ordinal_pattern.match(name)) {
-    const auto* ordinal = std::ranges::find(kOrdinals, lower_ascii(parts->front()));
+    const auto* ordinal = std::ranges::find(kOrdinals, core::lower_ascii(parts->front()));
     return NumberedFolder{static_cast<std::uint16_t>(ordinal - kOrdinals.begin() + 1), true};
   }
   const auto parts = leading_pattern.match(name);

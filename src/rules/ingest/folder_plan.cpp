@@ -11,6 +11,7 @@
 #include "core/identity.hpp"
 #include "core/lyrics.hpp"
 #include "core/path_tags.hpp"
+#include "core/text.hpp"
 #include "rules/ingest/albums.hpp"
 #include "rules/ingest/covers.hpp"
 #include "rules/ingest/file_roles.hpp"
@@ -314,7 +315,7 @@ class Planner {
       plan_.warnings.emplace_back(*file,
                                   core::message("lyrics_too_large", "the lyrics are larger than {} KiB",
                                                 core::kLyricsBytesMax / 1024));
-    } else if (!trim(text).empty()) {
+    } else if (!core::trimmed(text, core::kWhitespace).empty()) {
       song.lyrics = std::move(text);
     }
   }
@@ -333,13 +334,14 @@ class Planner {
   /// The names that are missing or placeholders, from the path.
   core::Tags guessed_tags(const PlannedSong& song) const {
     core::Tags tags = without_placeholders(song.tags);
-    const bool lacks_title = trim(tags.title).empty(), lacks_artist = trim(tags.artist).empty();
+    const bool lacks_title = core::trimmed(tags.title, core::kWhitespace).empty(),
+               lacks_artist = core::trimmed(tags.artist, core::kWhitespace).empty();
     if (!lacks_title && !lacks_artist) return song.tags;
     std::string_view path = files_[song.file].path;
     for (std::size_t i = 0; i < folder_.skip && path.contains('/'); ++i)
       path.remove_prefix(path.find('/') + 1);
     core::Tags guess = core::tags_from_path(with_plain_disc(path, files_[song.file].path));
-    if (guess.artist.empty() && trim(song.tags.artist).empty()) {
+    if (guess.artist.empty() && core::trimmed(song.tags.artist, core::kWhitespace).empty()) {
       guess.artist = core::kUnknownArtist;
       // Without it, every "01.mp3" would have one id.
       if (guess.album.empty()) guess.album = name_of(album_folder_of(path));

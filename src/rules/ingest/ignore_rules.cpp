@@ -10,6 +10,7 @@
 #include <fnmatch.h>
 
 #include "core/identity.hpp"
+#include "core/text.hpp"
 #include "rules/ingest/encoding.hpp"
 #include "rules/ingest/text.hpp"
 
@@ -86,7 +87,7 @@ void add_ignore_line(std::string_view line, std::vector<IgnorePattern>& patterns
 std::string_view trim_ignore_line(std::string_view line) {
   for (std::size_t size = SIZE_MAX; line.size() < size;) {
     size = line.size();
-    line = trim(line);
+    line = core::trimmed(line, core::kWhitespace);
     for (const std::string_view blank : {"\xC2\xA0", "\xEF\xBB\xBF", "\x1A"}) {
       if (line.starts_with(blank)) line.remove_prefix(blank.size());
       if (line.ends_with(blank)) line.remove_suffix(blank.size());
@@ -131,7 +132,7 @@ IgnoreRules IgnoreRules::with_file(std::string_view folder, std::string_view byt
 
 IgnoreRules IgnoreRules::with_exclusion(std::string_view pattern) const {
   Layer layer{exclusions_, 0, {}};
-  add_ignore_line(trim(pattern), layer.patterns);
+  add_ignore_line(core::trimmed(pattern, core::kWhitespace), layer.patterns);
   IgnoreRules rules = *this;
   rules.exclusions_ = std::make_shared<const Layer>(std::move(layer));
   return rules;

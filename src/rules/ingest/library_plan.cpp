@@ -15,6 +15,7 @@
 
 #include "core/amendments.hpp"
 #include "core/identity.hpp"
+#include "core/json_getters.hpp"
 #include "rules/ingest/text.hpp"
 
 namespace kadenza::rules::ingest {
@@ -63,23 +64,18 @@ class Sampler {
   const core::Deadline deadline_;
 };
 
-std::string manifest_text(const boost::json::object& object, std::string_view name) {
-  const auto* value = object.if_contains(name);
-  return value != nullptr && value->is_string() ? std::string(value->get_string()) : std::string();
-}
-
 ManifestEntry manifest_entry(const boost::json::object& song, std::string_view folder) {
-  const auto name = manifest_text(song, "file");
+  const auto name = core::json_text(song, "file");
   ManifestEntry entry{folder.empty() ? name : fmt::format("{}/{}", folder, name),
                       0,
                       {},
-                      manifest_text(song, "cover"),
-                      manifest_text(song, "lyrics")};
+                      core::json_text(song, "cover"),
+                      core::json_text(song, "lyrics")};
   if (const auto* size = song.if_contains("size"); size != nullptr && size->is_int64())
     entry.size = static_cast<std::uint64_t>(size->get_int64());
   if (const auto* tags = song.if_contains("tags"); tags != nullptr && tags->is_object()) {
     for (const core::TagField& field : core::tag_fields()) {
-      const auto value = manifest_text(tags->get_object(), field.name);
+      const auto value = core::json_text(tags->get_object(), field.name);
       if (value.size() <= core::kTagTextBytesMax * core::kTagListMax) field.set(entry.tags, value);
     }
   }

@@ -9,20 +9,17 @@
 #include <boost/beast/core/string.hpp>
 #include <fmt/format.h>
 
+#include "core/text.hpp"
+
 namespace kadenza::rules::ingest {
 namespace {
 
 constexpr std::size_t kLineBytesMax = 4096;
 
-std::string_view without_blanks(std::string_view text) {
-  text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
-  return text.substr(0, text.find_last_not_of(" \t") + 1);
-}
-
 /// Removes `prefix`, in any case, if `text` has it.
 bool take_prefix(std::string_view& text, std::string_view prefix) {
   if (!boost::beast::iequals(text.substr(0, prefix.size()), prefix)) return false;
-  text = without_blanks(text.substr(prefix.size()));
+  text = core::trimmed(text.substr(prefix.size()));
   return true;
 }
 
@@ -35,7 +32,7 @@ void read_extinf(std::string_view text, M3uEntry& entry) {
   for (std::size_t i = 0; i < text.size(); ++i) {
     quoted ^= text[i] == '"';
     if (text[i] != ',' || quoted) continue;
-    entry.label = without_blanks(text.substr(i + 1));
+    entry.label = core::trimmed(text.substr(i + 1));
     return;
   }
 }
@@ -126,7 +123,7 @@ core::Result<M3u> parse_m3u(std::string_view text) {
   M3uEntry entry;
   for (std::size_t number = 1; !text.empty(); ++number) {
     const auto end = std::min(text.find('\n'), text.size());
-    auto line = without_blanks(text.substr(0, std::min(end, kLineBytesMax)));
+    auto line = core::trimmed(text.substr(0, std::min(end, kLineBytesMax)));
     text.remove_prefix(std::min(end + 1, text.size()));
     take_prefix(line, "\xEF\xBB\xBF");  // of concatenated files
     if (line.size() > 1 && line.starts_with('"') && line.ends_with('"'))

@@ -5,7 +5,7 @@
 #include <array>
 #include <span>
 
-#include "rules/ingest/text.hpp"
+#include "core/text.hpp"
 
 namespace kadenza::rules::ingest {
 namespace {
@@ -48,12 +48,12 @@ FileKind file_kind(std::string_view name) {
 }
 
 bool is_hidden_folder(std::string_view name) {
-  return has_hiding_dot(name) || is_listed(kSystemFolders, lower_ascii(name)) ||
+  return has_hiding_dot(name) || is_listed(kSystemFolders, core::lower_ascii(name)) ||
          is_listed(kExactSystemFolders, name);
 }
 
 std::string lower_extension(std::string_view name) {
-  return lower_ascii(name.substr(std::min(name.rfind('.'), name.size())));
+  return core::lower_ascii(name.substr(std::min(name.rfind('.'), name.size())));
 }
 
 }  // namespace kadenza::rules::ingest

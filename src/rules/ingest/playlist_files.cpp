@@ -2,16 +2,13 @@
 #include "rules/ingest/playlist_files.hpp"
 
 #include <algorithm>
-#include <filesystem>
 
 #include <fmt/format.h>
-#include <unicode/normalizer2.h>
-#include <unicode/unistr.h>
 
 #include "core/identity.hpp"
 #include "core/sha256.hpp"
+#include "core/text.hpp"
 #include "rules/ingest/encoding.hpp"
-#include "rules/ingest/m3u.hpp"
 #include "rules/ingest/name_rules.hpp"
 #include "rules/ingest/playlist_mark.hpp"
 #include "rules/ingest/playlist_merge.hpp"
@@ -32,22 +29,11 @@ std::string songs_mark(const std::vector<core::SongId>& songs, const std::option
 }
 
 std::string playlist_name(const PlaylistFile& file) {
-  auto name = utf8_name(std::string(trim(file.name.empty() ? stem_of(file.source) : file.name)), "");
-  name.resize(std::min(name.size(), core::kNameBytesMax));
-  while (!is_utf8(name)) name.pop_back();
+  auto name = utf8_name(
+      std::string(core::trimmed(file.name.empty() ? stem_of(file.source) : file.name, core::kWhitespace)),
+      "");
+  core::truncate_utf8(name, core::kNameBytesMax);
   return name.empty() ? "M3U" : name;
-}
-
-std::vector<std::string> spellings_of(std::string_view location) {
-  std::vector<std::string> spellings{std::string(location), percent_decoded(location)};
-  spellings.push_back(utf8_name(spellings.front(), ""));
-  UErrorCode status = U_ZERO_ERROR;
-  for (const auto* form :
-       {icu::Normalizer2::getNFCInstance(status), icu::Normalizer2::getNFDInstance(status)}) {
-    const auto text = icu::UnicodeString::fromUTF8(utf8_name(spellings[1], ""));
-    form->normalize(text, status).toUTF8String(spellings.emplace_back());
-  }
-  return spellings;
 }
 
 struct MarkedPlaylist {
@@ -122,35 +108,6 @@ bool is_nsp_name(std::string_view name) {
 
 std::string path_key(const std::string& path) {
   return core::normalise(utf8_name(path, ""));
-}
-
-std::vector<std::string> entry_paths(std::string_view playlist, std::string_view location) {
-  for (const std::string_view scheme : {"file://localhost", "file://", "file:"}) {
-    if (lower_ascii(location).starts_with(scheme)) location.remove_prefix(scheme.size());
-  }
-  std::vector<std::string> paths;
-  if (location.contains("://")) return paths;
-  const auto add = [&paths](std::string_view folder, std::string_view rest) {
-    auto path = (std::filesystem::path(folder) / rest).lexically_normal().string();
-    if (std::ranges::find(paths, path) == paths.end()) paths.push_back(std::move(path));
-  };
-  auto spellings = spellings_of(location);
-  spellings.erase(std::ranges::unique(spellings).begin(), spellings.end());
-  const std::string folder = std::string(folder_of(playlist)) + "/";
-  for (std::string& spelling : spellings) {
-    std::ranges::replace(spelling, '\\', '/');
-    add(folder, spelling);
-  }
-  // Written on another machine, or in another place: the end of the path may lead from here or from the
-  // parent folder. A file's name alone says too little.
-  for (const std::string& spelling : spellings) {
-    for (std::string_view rest = spelling; rest.contains('/'); rest.remove_prefix(rest.find('/') + 1)) {
-      if (rest.starts_with('/') || rest.starts_with("../")) continue;
-      add(folder, rest);
-      add(folder + "..", rest);
-    }
-  }
-  return paths;
 }
 
 core::Task<core::Result<std::optional<core::PlaylistInfo>>> find_synced_playlist(

@@ -20,10 +20,6 @@ bool is_playlist_name(std::string_view name);
 /// Also one for which is_playlist_name() holds.
 bool is_nsp_name(std::string_view name);
 
-/// The absolute paths that an entry of the playlist at the absolute path `playlist` may mean, the most
-/// literal first. `location` is as parse_m3u() gives it. None for a URL of another scheme than file. Pure.
-std::vector<std::string> entry_paths(std::string_view playlist, std::string_view location);
-
 /// The form in which paths are compared: Windows and macOS may spell one in another case or Unicode form.
 std::string path_key(const std::string& path);
 

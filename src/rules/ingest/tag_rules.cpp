@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "core/tag_fields.hpp"
+#include "core/text.hpp"
 #include "rules/ingest/pattern.hpp"
 #include "rules/ingest/text.hpp"
 
@@ -33,7 +34,7 @@ bool is_placeholder_title(std::string_view title) {
       u"audio)?|titel|traccia|faixa|"
       u"spår|spor|raita|ścieżka|дорожка|трек|トラック|曲目|音轨|트랙)[ ._#-]*(?:no\\.? ?)?\\d{1,3}|"
       u"unknown (?:title|track)|no title|título desconocido)[>\\])]?|<unknown>");
-  return title_pattern.match(trim(title)).has_value();
+  return title_pattern.match(core::trimmed(title, core::kWhitespace)).has_value();
 }
 
 bool is_placeholder_artist(std::string_view artist) {
@@ -43,7 +44,7 @@ bool is_placeholder_artist(std::string_view artist) {
       u"(?:künstler|interpret)|onbekende artiest|okänd artist|nieznany wykonawca|неизвестный исполнитель|"
       u"неизвестен|未知艺术家|未知的演出者|不明なアーティスト|アーティスト情報なし|알 수 없는 "
       u"(?:음악가|아티스트))[>\\])]?");
-  return artist_pattern.match(trim(artist)).has_value();
+  return artist_pattern.match(core::trimmed(artist, core::kWhitespace)).has_value();
 }
 
 /// Windows Media Player appends the time of the rip.
@@ -54,7 +55,7 @@ bool is_placeholder_album(std::string_view album) {
       u"nieznany album|неизвестный альбом|未知专辑|未知唱片集|不明なアルバム|アルバム情報なし|알 수 없는 "
       u"앨범)[>\\])]?"
       u"(?: \\(\\d[^)]*\\))?|[<\\[]unknown[>\\]]");
-  return album_pattern.match(trim(album)).has_value();
+  return album_pattern.match(core::trimmed(album, core::kWhitespace)).has_value();
 }
 
 }  // namespace
@@ -73,7 +74,8 @@ std::vector<std::string> legacy_lines(std::string_view text) {
   constexpr std::size_t kLinesMax = 30;
   std::vector<std::string> lines;
   while (!text.empty() && lines.size() < kLinesMax) {
-    if (auto bytes = legacy_bytes(trim(take_line(text)))) lines.push_back(std::move(*bytes));
+    if (auto bytes = legacy_bytes(core::trimmed(take_line(text), core::kWhitespace)))
+      lines.push_back(std::move(*bytes));
   }
   return lines;
 }
@@ -101,7 +103,7 @@ core::Tags without_placeholders(core::Tags tags) {
     tags.artists.clear();
   }
   std::erase_if(tags.genres, [](const std::string& genre) {
-    const auto name = lower_ascii(genre);
+    const auto name = core::lower_ascii(genre);
     return name == "unknown" || name == "<unknown>" || name == "unknown genre" || name == "genre";
   });
   return tags;

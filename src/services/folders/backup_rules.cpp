@@ -5,6 +5,7 @@
 #include <array>
 #include <string>
 
+#include "core/text.hpp"
 #include "rules/ingest/grouping.hpp"
 #include "rules/ingest/ignore_rules.hpp"
 #include "rules/ingest/name_rules.hpp"
@@ -35,7 +36,7 @@ bool stays_on_host(std::string_view path, bool is_directory) {
   if (!is_directory) return name.ends_with(".damaged") || name.starts_with(".kadenza-restore-");
   if (!name.starts_with('.'))
     return rules::ingest::is_hidden_folder(name) || path.ends_with(".local/share/Trash");
-  const auto lower = rules::ingest::lower_ascii(name);
+  const auto lower = core::lower_ascii(name);
   return lower.starts_with(".trash") || std::ranges::count(kHostDirectories, lower) > 0;
 }
 
@@ -93,7 +94,7 @@ bool is_backed_up(const FolderSettings& settings, const SeenFile& file, bool nea
       std::ranges::count(kOtherPlaylistExtensions, extension) > 0)
     return true;
   return near_music && (file.stamp.size == 0 || std::ranges::count(kCompanionExtensions, extension) > 0 ||
-                        std::ranges::count(kChecksumNames, rules::ingest::lower_ascii(name)) > 0);
+                        std::ranges::count(kChecksumNames, core::lower_ascii(name)) > 0);
 }
 
 core::Message gap_reason(rules::ingest::KnownFile::Gap gap) {

@@ -15,8 +15,10 @@
 #include "core/file_system.hpp"
 #include "core/holds.hpp"
 #include "core/log.hpp"
+#include "core/message_ids.hpp"
 #include "rules/ingest/name_rules.hpp"
 #include "rules/ingest/text.hpp"
+#include "rules/scanning/file_status.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
@@ -180,7 +182,7 @@ core::Message damage_reason(const Damage& damage) {
 }
 
 void note_read_error(FolderState& folder, const SeenFile& file, const core::Error& error) {
-  if (error.detail.id() != "stored_file_unreadable" &&
+  if (!error.detail.is(core::message_ids::kStoredFileUnreadable) &&
       error.detail != read_failure(folder.absolute(file.path), EIO))
     return;
   const KnownFile* known = folder.list->known().find(file.path);
@@ -333,7 +335,7 @@ Task<Result<DamageCheck::Checked>> DamageCheck::open(FolderState& folder, SeenFi
     kind = co_await compare_plain(folder, *good, file);
   }
   if (!kind) co_return checked;
-  auto look = [&] { return stamp_of(folder.absolute(file.path)); };
+  auto look = [&] { return rules::scanning::regular_file_stamp(folder.absolute(file.path)); };
   const auto stamp = co_await core::run_on(context.disk, std::move(look));
   if (stamp != file.stamp)
     co_return core::fail(core::Errc::kConflict,

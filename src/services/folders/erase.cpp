@@ -12,6 +12,7 @@
 #include "core/amendments.hpp"
 #include "core/blocking.hpp"
 #include "core/holds.hpp"
+#include "core/message_ids.hpp"
 #include "core/song_editor.hpp"
 #include "core/trash.hpp"
 #include "rules/ingest/text.hpp"
@@ -223,7 +224,7 @@ class Erasure {
       KADENZA_CO_TRY(const auto emptied, co_await context_.library.editor()->trash().empty(
                                              std::move(page), on_host, context_.deadline()));
       for (const auto& skipped : emptied.skipped) {
-        if (skipped.reason.id() == "trash_entry_unknown") continue;  // it went with another one
+        if (skipped.reason.is(core::message_ids::kTrashEntryUnknown)) continue;  // it went with another one
         result_.complete = false;
         name(skipped.reason);
       }

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <csignal>
 #include <filesystem>
 #include <system_error>
 
@@ -82,15 +81,6 @@ core::Result<std::vector<std::vector<std::uint8_t>>> read_ranges(const std::stri
     KADENZA_TRY_VOID(read_exactly(file.get(), path, range.offset, std::as_writable_bytes(part)));
   }
   return parts;
-}
-
-std::optional<bool> has_writer(const std::string& path) {
-  // The kernel refuses a read lease while the file is open for writing. A writer that arrives before the
-  // file is closed again sends a signal, so choose one that is ignored.
-  const auto file = open_for_reading(path);
-  if (!file || ::fcntl(file.get(), F_SETSIG, SIGURG) != 0) return std::nullopt;
-  if (::fcntl(file.get(), F_SETLEASE, F_RDLCK) == 0) return false;
-  return errno == EAGAIN ? std::optional(true) : std::nullopt;
 }
 
 }  // namespace kadenza::services::folders

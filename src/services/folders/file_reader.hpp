@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -25,9 +24,5 @@ core::Result<std::string> read_whole_file(const std::string& path, std::uint64_t
 /// The bytes of each range. kConflict if the file has become shorter.
 core::Result<std::vector<std::vector<std::uint8_t>>> read_ranges(const std::string& path,
                                                                  std::span<const core::ByteRange> ranges);
-
-/// Whether a process on this machine has the file open for writing. None if that cannot be told, as for
-/// another user's file without CAP_LEASE.
-std::optional<bool> has_writer(const std::string& path);
 
 }  // namespace kadenza::services::folders

@@ -12,6 +12,7 @@
 #include <fcntl.h>
 
 #include "core/await_tuple.hpp"
+#include "core/backoff.hpp"
 #include "core/blocking.hpp"
 #include "core/log.hpp"
 #include "core/mount_table.hpp"
@@ -30,7 +31,8 @@ using State = FolderProgress::State;
 
 constexpr core::Duration kEventDelay = std::chrono::milliseconds(300),
                          kUnsettledDelay = std::chrono::seconds(2);
-constexpr core::Duration kOfflineDelay = std::chrono::seconds(3), kRetryDelayMax = std::chrono::minutes(5);
+constexpr core::Duration kOfflineDelay = std::chrono::seconds(3);
+constexpr core::Backoff kScanRetry{kOfflineDelay, std::chrono::minutes(5)};
 constexpr core::Duration kWatchedPeriod = std::chrono::hours(1), kUnwatchedPeriod = std::chrono::minutes(5);
 constexpr core::Duration kSampleDelayMin = std::chrono::seconds(10);
 constexpr core::Duration kIdleCheckPeriod = std::chrono::seconds(3);
@@ -201,7 +203,7 @@ Task<void> Folder::scan_once() {
   const auto bytes_before = state_.new_bytes;
   const bool everything = request.scope.contains("");
   due_ = core::Instant::max();
-  if (everything) periodic_ = context_.clock.now() + kRetryDelayMax;  // if the scan throws
+  if (everything) periodic_ = context_.clock.now() + kScanRetry.longest;  // if the scan throws
   scanning_ = true;
   state_.counts = {};
   const auto outcome = co_await scan_as_owner(request);
@@ -216,8 +218,7 @@ Task<void> Folder::scan_once() {
   if (std::exchange(progress_.completed, ticket) != ticket) progress_.completed_counts = state_.counts;
   if (everything) periodic_ = now + scan_period();
   if (!outcome || outcome->failed) {
-    backoff_ = context_.in_place.check_level() ? std::clamp(2 * backoff_, kOfflineDelay, kRetryDelayMax)
-                                               : kOfflineDelay;
+    backoff_ = context_.in_place.check_level() ? kScanRetry.next(backoff_) : kOfflineDelay;
     periodic_ = std::min(periodic_, now + backoff_);
   } else if (everything) {
     backoff_ = {};

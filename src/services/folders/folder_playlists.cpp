@@ -17,7 +17,9 @@
 #include "rules/ingest/m3u.hpp"
 #include "rules/ingest/playlist_files.hpp"
 #include "rules/ingest/text.hpp"
-#include "rules/smart/rules.hpp"
+#include "rules/scanning/file_status.hpp"
+#include "rules/scanning/playlist_paths.hpp"
+#include "rules/scanning/playlist_queue.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/scan_progress.hpp"
@@ -58,6 +60,35 @@ std::vector<core::SongId> resolved_songs(const ResolvedEntries& entries) {
   return songs;
 }
 
+/// Looks up playlist entries in the folder's file list, without reading the disk.
+class FileListLookup final : public rules::scanning::PathLookup {
+ public:
+  explicit FileListLookup(FolderState& folder) : folder_(folder), root_(folder.absolute("")) {}
+
+  /// Null if the absolute `path` is not listed.
+  const rules::ingest::KnownFile* find(const std::string& path) const {
+    return path.starts_with(root_) ? folder_.list->known().find(path.substr(root_.size())) : nullptr;
+  }
+
+  bool contains(const std::string& path) override { return find(path) != nullptr; }
+
+  std::optional<std::string> find_equivalent(const std::string& path) override {
+    if (!path.starts_with(root_)) return std::nullopt;
+    if (path_by_key_.empty()) {
+      for (const auto& [listed, file] : folder_.list->known().files())
+        path_by_key_.emplace(rules::ingest::path_key(listed), listed);
+    }
+    const auto found = path_by_key_.find(rules::ingest::path_key(path.substr(root_.size())));
+    if (found == path_by_key_.end()) return std::nullopt;
+    return root_ + found->second;
+  }
+
+ private:
+  FolderState& folder_;
+  const std::string root_;
+  std::map<std::string, std::string> path_by_key_;  ///< filled on first use
+};
+
 class PlaylistImport {
  public:
   explicit PlaylistImport(ScanProgress& scan)
@@ -69,20 +100,14 @@ class PlaylistImport {
     std::erase_if(gone_, [this](const std::string& path) { return !scan_.walk.is_gone(path); });
     for (const std::string& path : gone_) scan_.results.playlists[path] = std::nullopt;
     KADENZA_CO_TRY(const auto playlists, co_await files_to_import());
-    // Rules may refer to the other playlists.
-    std::vector<std::pair<std::string, SeenFile>> ordered(playlists.begin(), playlists.end());
-    std::ranges::stable_partition(ordered,
-                                  [](const auto& one) { return !rules::ingest::is_nsp_name(one.first); });
-    std::map<std::string, std::size_t> retries;
-    for (std::size_t next = 0; next < ordered.size(); ++next) {
-      SeenFile file = std::move(ordered[next].second);
+    std::vector<std::string> paths;
+    paths.reserve(playlists.size());
+    for (const auto& [path, file] : playlists) paths.push_back(path);
+    rules::scanning::PlaylistQueue queue(paths);
+    while (!queue.empty()) {
+      SeenFile file = playlists.at(queue.pop());
       const auto complete = co_await import_playlist(file.path);
-      // It may refer to a smart playlist that comes later.
-      if (!complete && complete.error().detail.id() == "smart_playlist_reference_unknown" &&
-          ++retries[file.path] <= rules::smart::kPlaylistDepthMax) {
-        ordered.emplace_back(file.path, file);
-        continue;
-      }
+      if (!complete && queue.retry(file.path, complete.error())) continue;
       file.result = complete && !*complete ? SeenFile::Result::kOpenPlaylist : SeenFile::Result::kOther;
       if (complete) {
         scan_.results.files.push_back(std::move(file));
@@ -116,26 +141,6 @@ class PlaylistImport {
       }
     }
     co_return playlists;
-  }
-
-  /// Playlists from Windows and macOS may spell a path in another case or Unicode form.
-  const rules::ingest::KnownFile* first_known(std::vector<std::string> paths) {
-    const auto& known = folder_.list->known();
-    const auto root = folder_.absolute("");
-    std::erase_if(paths, [&root](const std::string& path) { return !path.starts_with(root); });
-    for (std::string& path : paths) {
-      path.erase(0, root.size());
-      if (const auto* file = known.find(path)) return file;
-    }
-    if (!paths.empty() && path_by_normal_form_.empty()) {
-      for (const auto& [path, file] : known.files())
-        path_by_normal_form_.emplace(rules::ingest::path_key(path), path);
-    }
-    for (const std::string& path : paths) {
-      const auto found = path_by_normal_form_.find(rules::ingest::path_key(path));
-      if (found != path_by_normal_form_.end()) return known.find(found->second);
-    }
-    return nullptr;
   }
 
   /// Blocking. Fills in what earlier scans knew of the file, and returns its entries of then. A new file
@@ -173,7 +178,8 @@ class PlaylistImport {
     ResolvedEntries entries;
     for (const auto& entry : parsed.entries) {
       const auto location = core::sha256(entry.location).text().substr(0, kLocationDigits);
-      const auto* known = first_known(rules::ingest::entry_paths(playlist.source, entry.location));
+      const auto path = rules::scanning::match_entry(playlist.source, entry.location, files_);
+      const auto* known = path ? files_.find(*path) : nullptr;
       if (known != nullptr && !known->songs.empty()) {
         for (const core::FileIdentity& song : known->songs) entries.push_back({location, song.song});
       } else {
@@ -208,7 +214,9 @@ class PlaylistImport {
     playlist.source = folder_.absolute(path);
     auto read = [&]() -> Result<std::string> {
       // The playlists of an export are left to `kadenza import`.
-      if (stamp_of(std::string(rules::ingest::folder_of(playlist.source)) + "/personal-data.json")) return "";
+      if (rules::scanning::regular_file_stamp(std::string(rules::ingest::folder_of(playlist.source)) +
+                                              "/personal-data.json"))
+        return "";
       return read_whole_file(playlist.source, rules::ingest::kPlaylistFileBytesMax,
                              context_.private_directories);
     };
@@ -241,9 +249,8 @@ class PlaylistImport {
   FolderState& folder_;
   const Context& context_;
   std::vector<std::string> gone_;  ///< remembered playlist files that this scan found gone
-  // Filled on first use:
-  std::optional<std::set<std::string>> other_folders_;
-  std::map<std::string, std::string> path_by_normal_form_;
+  std::optional<std::set<std::string>> other_folders_;  ///< filled on first use
+  FileListLookup files_{folder_};
 };
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "core/blocking.hpp"
+#include "core/message_ids.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/damage.hpp"
 #include "services/listeners/parallel.hpp"
@@ -128,7 +129,7 @@ class CoverageTally {
 
   FolderCoverage finish() {
     for (const auto& [hash, file] : seen_) {
-      const bool postponed = file.reason.id() == "folder_file_postponed";
+      const bool postponed = file.reason.is(core::message_ids::kFolderFilePostponed);
       if (file.result == SeenFile::Result::kRetry) ++(postponed ? result_.postponed : result_.retried);
       const auto reason = file.reason.empty() ? core::message("folder_not_audio", "not audio") : file.reason;
       count({file.path,

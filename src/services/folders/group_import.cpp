@@ -13,6 +13,7 @@
 #include "core/song_editor.hpp"
 #include "rules/ingest/file_roles.hpp"
 #include "rules/ingest/text.hpp"
+#include "rules/scanning/file_status.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/listeners/parallel.hpp"
@@ -262,7 +263,7 @@ Task<void> GroupImport::store_file(std::size_t index, std::vector<const Song*> s
     scan_.results.files.push_back(std::move(file));
     co_return;
   }
-  auto stat_again = [&] { return stamp_of(folder_.absolute(file.path)); };
+  auto stat_again = [&] { return rules::scanning::regular_file_stamp(folder_.absolute(file.path)); };
   const auto stamp = co_await core::run_on(context_.disk, std::move(stat_again));
   if (stamp == file.stamp) {
     scan_.record(std::move(file), added.error());
@@ -321,7 +322,7 @@ Task<std::vector<core::PreviousFile>> GroupImport::previous_files(std::string pa
   if (candidates.empty()) co_return previous;
   auto look = [&] {
     for (const std::string& other : candidates) {
-      if (!stamp_of(folder_.absolute(other))) gone.insert(other);
+      if (!rules::scanning::regular_file_stamp(folder_.absolute(other))) gone.insert(other);
     }
   };
   co_await core::run_on(context_.disk, std::move(look));

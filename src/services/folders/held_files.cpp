@@ -11,10 +11,12 @@
 #include <utility>
 #include <vector>
 
+#include "core/backoff.hpp"
 #include "core/blocking.hpp"
 #include "core/holds.hpp"
 #include "core/log.hpp"
 #include "core/replace_file.hpp"
+#include "rules/scanning/file_status.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/walk.hpp"
 #include "services/listeners/parallel.hpp"
@@ -30,7 +32,7 @@ using rules::ingest::KnownFile;
 /// A scan that is due waits for no more than these.
 constexpr std::size_t kHoldsAtOnce = 128;
 constexpr auto kHashTimeout = std::chrono::hours(6);
-constexpr core::Duration kListRetryMin = std::chrono::seconds(2), kListRetryMax = std::chrono::minutes(1);
+constexpr core::Backoff kListRetry{std::chrono::seconds(2), std::chrono::minutes(1)};
 
 bool needs_hold(const KnownFile& entry, const library::FileSong& file) {
   return std::ranges::any_of(holds_of(entry), [&file](const library::FileSong& held) {
@@ -99,7 +101,7 @@ Task<Result<core::Digest>> hash_file(FolderState& folder, std::string path, rule
   const Context& context = folder.context;
   KADENZA_CO_TRY(const auto opened, co_await context.in_place.open(folder.file(path), folder.settings.owner,
                                                                    context.clock.now() + kHashTimeout));
-  auto look = [&] { return stamp_of(folder.absolute(path)); };
+  auto look = [&] { return rules::scanning::regular_file_stamp(folder.absolute(path)); };
   const auto now = co_await core::run_on(context.disk, std::move(look));
   if (now != stamp)
     co_return core::fail(Errc::kConflict, core::message("folder_file_unsettled", "it is being written"));
@@ -164,7 +166,7 @@ Task<Result<bool>> queue_all_holds(FolderState& folder) {
   // If another node has forgotten the folder, its files must not leave the trash while no restore can find
   // it.
   const auto listed_now =
-      co_await file_lists::listed_folders(context.documents, context.clock.now() + kListRetryMin);
+      co_await file_lists::listed_folders(context.documents, context.clock.now() + kListRetry.first);
   const FolderSettings& settings = folder.settings;
   if (listed_now &&
       std::ranges::find(*listed_now, settings.id, &file_lists::ListedFolder::id) == listed_now->end()) {
@@ -224,9 +226,9 @@ Task<void> hold_listed_files(const Context& context) {
   std::error_code ignored;
   auto look = [&] { return std::filesystem::exists(marker, ignored); };
   bool done = co_await core::run_on(context.blocking, std::move(look));
-  for (auto delay = kListRetryMin; !done; delay = std::min(2 * delay, kListRetryMax)) {
+  for (auto delay = kListRetry.first; !done; delay = kListRetry.next(delay)) {
     while (!context.in_place.has_holds())
-      co_await context.timers.sleep_until(context.clock.now() + kListRetryMin);
+      co_await context.timers.sleep_until(context.clock.now() + kListRetry.first);
     const auto folders = co_await hold_all_lists(context);
     done = folders.has_value();
     if (!done) co_await context.timers.sleep_until(context.clock.now() + delay);

@@ -7,6 +7,7 @@
 
 #include "core/blocking.hpp"
 #include "rules/ingest/text.hpp"
+#include "rules/scanning/file_status.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/file_reader.hpp"
@@ -42,13 +43,13 @@ Task<Result<core::Semaphore::Permit>> ScanProgress::start_reading(const SeenFile
 
 bool ScanProgress::is_settled(const SeenFile& file) const {
   const auto path = folder.absolute(file.path);
-  if (stamp_of(path) != file.stamp) return false;
+  if (rules::scanning::regular_file_stamp(path) != file.stamp) return false;
   // A file server's clock may be wrong, and NFS refuses leases.
   if (is_within(file.path, walk.remote)) return true;
   const auto age =
       folder.context.clock.wall_now().time_since_epoch() - std::chrono::nanoseconds(file.stamp.changed_ns);
   return std::chrono::abs(age) > kOpenFileTimeout ||
-         !has_writer(path).value_or(folder.watcher.is_open(file.path));
+         !rules::scanning::has_writer(path).value_or(folder.watcher.is_open(file.path));
 }
 
 void ScanProgress::record(SeenFile file, const core::Error& error) {

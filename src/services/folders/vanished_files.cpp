@@ -13,6 +13,7 @@
 #include "core/blocking.hpp"
 #include "core/log.hpp"
 #include "rules/ingest/text.hpp"
+#include "rules/scanning/file_status.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/coverage.hpp"
 #include "services/folders/held_files.hpp"
@@ -93,7 +94,7 @@ Task<bool> seems_unmounted(const ScanProgress& scan, bool trust_strays) {
     }
   }
   if (gone.empty() || strays * kGonePerStray > gone.size()) co_return false;
-  auto is_absent = [&] { return !stamp_of(folder.absolute(example)); };
+  auto is_absent = [&] { return !rules::scanning::regular_file_stamp(folder.absolute(example)); };
   co_return co_await core::run_on(folder.context.disk, std::move(is_absent));
 }
 

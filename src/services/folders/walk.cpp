@@ -3,21 +3,19 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <cstdint>
 #include <filesystem>
 #include <memory>
 #include <system_error>
 #include <tuple>
 #include <utility>
 
-#include <dirent.h>
-#include <fcntl.h>
-#include <sys/stat.h>
+#include <sys/types.h>
 
 #include "core/file_system.hpp"
 #include "rules/ingest/ignore_rules.hpp"
 #include "rules/ingest/name_rules.hpp"
 #include "rules/ingest/text.hpp"
+#include "rules/scanning/directory_reader.hpp"
 #include "services/folders/backup_rules.hpp"
 #include "services/folders/file_reader.hpp"
 #include "services/folders/hung_paths.hpp"
@@ -27,21 +25,11 @@ namespace {
 
 using rules::ingest::FileKind;
 using rules::ingest::IgnoreRules;
+using rules::scanning::DirectoryEntry;
+using rules::scanning::DirectoryReader;
+using rules::scanning::FileStatus;
 
 constexpr std::size_t kWalkWarningsMax = 10;
-
-rules::ingest::FileStamp stamp_from(const struct stat& status) {
-  const auto nanoseconds = [](const timespec& time) {
-    return static_cast<std::uint64_t>(time.tv_sec) * 1'000'000'000U +
-           static_cast<std::uint64_t>(time.tv_nsec);
-  };
-  return {static_cast<std::uint64_t>(status.st_size), nanoseconds(status.st_mtim),
-          nanoseconds(status.st_ctim)};
-}
-
-struct CloseDirectory {
-  void operator()(DIR* directory) const { ::closedir(directory); }
-};
 
 /// May outlive walk_folder(), so it uses the cache and the request's callback only under Watchdog::pin().
 class Walker {
@@ -82,10 +70,6 @@ class Walker {
     dev_t parent_device = 0;
     std::string real;  ///< absolute, without links
   };
-  struct Entry {
-    std::string name;
-    unsigned char type = DT_UNKNOWN;
-  };
 
   std::string absolute(const std::string& path) const {
     return path.empty() ? request_.root : request_.root + '/' + path;
@@ -125,13 +109,13 @@ class Walker {
 
   /// A file server may follow links itself, so that a loop looks like ordinary directories. Device and inode
   /// alone do not prove one: over NFS, all Btrfs subvolumes have the same.
-  bool repeats_an_ancestor(const Directory& directory, const struct stat& status,
-                           const std::vector<Entry>& entries) {
+  bool repeats_an_ancestor(const Directory& directory, const FileStatus& status,
+                           const std::vector<DirectoryEntry>& entries) {
     ancestors_.resize(
         directory.path.empty() ? 0 : 1 + static_cast<std::size_t>(std::ranges::count(directory.path, '/')));
     std::string names;
-    for (const Entry& entry : entries) names.append(entry.name).append("/");
-    ancestors_.emplace_back(status.st_dev, status.st_ino, stamp_from(status), std::move(names));
+    for (const DirectoryEntry& entry : entries) names.append(entry.name).append("/");
+    ancestors_.emplace_back(status.device, status.inode, status.stamp, std::move(names));
     return std::ranges::count(ancestors_, ancestors_.back()) > 1;
   }
 
@@ -145,10 +129,11 @@ class Walker {
   /// For what was a mount point or a link. Programs write to a mount point while its disk is away, so it
   /// need not be empty.
   core::Result<bool> lacks_its_disk(const Directory& directory, dev_t device,
-                                    const std::vector<Entry>& entries) {
+                                    const std::vector<DirectoryEntry>& entries) {
     if (entries.empty()) return true;
-    const auto may_be_music = [](const Entry& entry) {
-      return entry.type != DT_REG || rules::ingest::file_kind(entry.name) == FileKind::kAudio;
+    const auto may_be_music = [](const DirectoryEntry& entry) {
+      return entry.type != FileStatus::Type::kRegular ||
+             rules::ingest::file_kind(entry.name) == FileKind::kAudio;
     };
     if (directory.linked ? std::ranges::any_of(entries, may_be_music) : device != directory.parent_device)
       return false;
@@ -157,7 +142,7 @@ class Walker {
     const auto child = walk_.cached_directories.lower_bound(prefix);
     if (files.empty() && (child == walk_.cached_directories.end() || !child->first.starts_with(prefix)))
       return false;
-    return std::ranges::none_of(entries, [&](const Entry& entry) {
+    return std::ranges::none_of(entries, [&](const DirectoryEntry& entry) {
       const auto path = prefix + entry.name;
       return walk_.cached_directories.contains(path) ||
              std::ranges::binary_search(files, path, {}, &SeenFile::path);
@@ -178,39 +163,35 @@ class Walker {
   core::Result<void> visit(const Directory& directory) {
     if (!responds(directory.path)) return {};
     const std::string whole = absolute(directory.path);
-    const std::unique_ptr<DIR, CloseDirectory> stream(::opendir(whole.c_str()));
-    if (!stream && errno == ENOENT &&
-        !directory.path.empty()) {  // it has just moved; the next scan will tell
+    DirectoryReader reader(whole);
+    if (reader.error() == ENOENT && !directory.path.empty()) {
+      // It was moved or deleted during the walk. The next scan finds out which.
       walk_.unreachable.insert(directory.path);
       return {};
     }
-    struct stat status {};
-    if (!stream || ::fstat(::dirfd(stream.get()), &status) != 0)
-      return skip(directory.path, read_failure(whole, errno));
+    if (reader.error() != 0) return skip(directory.path, read_failure(whole, reader.error()));
+    const FileStatus& status = reader.status();
     // Links to the folder's own directories are not followed, so only others can be reached twice.
     if (!is_below(directory.real, real_root_) && !entered_.insert(directory.real).second) return {};
-    if (status.st_dev != directory.parent_device) note_file_system(directory, status.st_dev);
+    if (status.device != directory.parent_device) note_file_system(directory, status.device);
     const auto announce = [&] {
       if (request_.entering) request_.entering(directory.path);
       return core::Result<void>();
     };
     KADENZA_TRY_VOID(pinned(announce));
-    std::vector<Entry> entries;
-    errno = 0;
-    while (const dirent* entry = ::readdir(stream.get())) {
-      const std::string_view name = entry->d_name;
-      if (name != "." && name != "..") entries.push_back({std::string(name), entry->d_type});
+    std::vector<DirectoryEntry> entries;
+    while (auto entry = reader.next()) {
+      entries.push_back(std::move(*entry));
       watchdog_.note_progress();
-      errno = 0;
     }
-    if (errno != 0) return skip(directory.path, read_failure(whole, errno));
-    std::ranges::sort(entries, {}, &Entry::name);
+    if (reader.error() != 0) return skip(directory.path, read_failure(whole, reader.error()));
+    std::ranges::sort(entries, {}, &DirectoryEntry::name);
     if (repeats_an_ancestor(directory, status, entries)) return {};
 
     const auto cached = walk_.cached_directories.find(directory.path);
     const bool is_cached = cached != walk_.cached_directories.end();
     if (is_cached && cached->second) {
-      KADENZA_TRY(const bool is_away, lacks_its_disk(directory, status.st_dev, entries));
+      KADENZA_TRY(const bool is_away, lacks_its_disk(directory, status.device, entries));
       if (is_away) {
         return skip(directory.path,
                     core::message("folder_mount_empty",
@@ -224,23 +205,24 @@ class Walker {
     if (!rules) return skip(directory.path, rules.error().detail);
     if (rules->ignores_everything()) {
       walk_.has_audio = true;
-      std::erase_if(entries,
-                    [this](const Entry& entry) { return !request_.hidden || !is_ignore_file(entry.name); });
+      std::erase_if(entries, [this](const DirectoryEntry& entry) {
+        return !request_.hidden || !is_ignore_file(entry.name);
+      });
     }
     if (!directory.path.empty() &&
-        std::ranges::binary_search(entries, kCacheTagName, std::less<>(), &Entry::name))
+        std::ranges::binary_search(entries, kCacheTagName, std::less<>(), &DirectoryEntry::name))
       entries.clear();
     const bool mount = !directory.path.empty() && !entries.empty() &&
-                       (directory.linked || status.st_dev != directory.parent_device);
+                       (directory.linked || status.device != directory.parent_device);
     if (!is_cached || cached->second != mount) walk_.structure.directories[directory.path] = mount;
     walk_.visited.insert(directory.path);
 
     std::vector<WalkedFile> files;
     const auto first_child = pending_.size();
-    const Directory parent{directory.path, *rules, false, status.st_dev, directory.real};
-    for (const Entry& entry : entries) {
-      take(::dirfd(stream.get()), parent, entry, files);
-      if (entry.type != DT_REG) watchdog_.enter(whole);
+    const Directory parent{directory.path, *rules, false, status.device, directory.real};
+    for (const DirectoryEntry& entry : entries) {
+      take(reader, parent, entry, files);
+      if (entry.type != FileStatus::Type::kRegular) watchdog_.enter(whole);
       watchdog_.note_progress();
     }
     std::reverse(pending_.begin() + static_cast<std::ptrdiff_t>(first_child), pending_.end());
@@ -248,10 +230,11 @@ class Walker {
   }
 
   /// An ignore file that cannot be read must not publish what it hides.
-  core::Result<IgnoreRules> rules_in(const Directory& directory, const std::vector<Entry>& entries) const {
+  core::Result<IgnoreRules> rules_in(const Directory& directory,
+                                     const std::vector<DirectoryEntry>& entries) const {
     IgnoreRules rules = directory.rules;
     for (const std::string_view name : rules::ingest::kIgnoreFileNames) {
-      if (!std::ranges::binary_search(entries, name, std::less<>(), &Entry::name)) continue;
+      if (!std::ranges::binary_search(entries, name, std::less<>(), &DirectoryEntry::name)) continue;
       KADENZA_TRY(const auto text, read_whole_file(absolute(directory.path) + '/' + std::string(name),
                                                    rules::ingest::kIgnoreFileBytesMax, {}));
       rules = rules.with_file(directory.path, text);
@@ -265,21 +248,16 @@ class Walker {
   }
 
   /// `parent` holds the rules and the device that apply to its entries.
-  void take(int descriptor, const Directory& parent, const Entry& entry, std::vector<WalkedFile>& files) {
+  void take(const DirectoryReader& reader, const Directory& parent, const DirectoryEntry& entry,
+            std::vector<WalkedFile>& files) {
     std::string path = parent.path.empty() ? entry.name : parent.path + '/' + entry.name;
-    struct stat status {};
-    bool readable = true;
-    if (entry.type == DT_DIR) {
-      status.st_mode = S_IFDIR;
-    } else {
-      if (entry.type != DT_REG && !responds(path)) return;
-      readable = ::fstatat(descriptor, entry.name.c_str(), &status, AT_SYMLINK_NOFOLLOW) == 0;
-      if (!readable && errno == ENOENT) return;
-    }
-    const bool linked = S_ISLNK(status.st_mode);
-    if (linked) readable = ::fstatat(descriptor, entry.name.c_str(), &status, 0) == 0;
-    const int error = errno;
-    const bool is_directory = readable && S_ISDIR(status.st_mode);
+    if (entry.type == FileStatus::Type::kOther && !responds(path)) return;
+    const auto found = reader.status_of(entry);
+    if (found.has_vanished()) return;
+    const FileStatus& status = found.target;
+    const bool linked = found.is_link;
+    const bool readable = status.error == 0;
+    const bool is_directory = status.is_directory();
     const auto kind = rules::ingest::file_kind(entry.name);
     const bool hidden = is_directory ? rules::ingest::is_hidden_folder(entry.name)
                                      : kind == FileKind::kHidden || kind == FileKind::kMetadata;
@@ -290,7 +268,8 @@ class Walker {
       return;
     }
     if (!readable) {
-      unreachable(path, linked ? broken_link(path, error) : read_failure(absolute(path), error));
+      unreachable(path,
+                  linked ? broken_link(path, status.error) : read_failure(absolute(path), status.error));
       return;
     }
     std::string real;
@@ -306,9 +285,9 @@ class Walker {
     if (is_directory) {
       if (is_within(path, walk_.scope) || on_the_way_.contains(path))
         pending_.push_back({std::move(path), parent.rules, linked, parent.parent_device, std::move(real)});
-    } else if (S_ISREG(status.st_mode)) {
+    } else if (status.is_regular()) {
       walk_.has_audio = walk_.has_audio || is_song_path(path);
-      files.push_back({{std::move(path), stamp_from(status)}, true});
+      files.push_back({{std::move(path), status.stamp}, true});
     }
   }
 
@@ -361,12 +340,6 @@ bool is_within(std::string_view path, const PathSet& directories) {
 bool is_below(std::string_view path, std::string_view directory) {
   return path.starts_with(directory) &&
          (path.size() == directory.size() || directory.ends_with('/') || path[directory.size()] == '/');
-}
-
-std::optional<rules::ingest::FileStamp> stamp_of(const std::string& absolute_path) {
-  struct stat status {};
-  if (::stat(absolute_path.c_str(), &status) != 0 || !S_ISREG(status.st_mode)) return std::nullopt;
-  return stamp_from(status);
 }
 
 bool Walk::is_gone(std::string_view file) const {

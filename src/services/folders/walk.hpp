@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <functional>
 #include <map>
-#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -21,9 +20,6 @@ using PathSet = std::set<std::string, std::less<>>;
 
 /// Whether `path` or a directory above it is among `directories`.
 bool is_within(std::string_view path, const PathSet& directories);
-
-/// None unless it is a regular file, perhaps through a link. Blocking.
-std::optional<rules::ingest::FileStamp> stamp_of(const std::string& absolute_path);
 
 /// Whether `path` is `directory` or lies in it. Both are absolute.
 bool is_below(std::string_view path, std::string_view directory);
