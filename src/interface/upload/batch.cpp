@@ -68,7 +68,7 @@ class UploadRun {
         changed_(executor, asio::steady_timer::time_point::max()) {}
   UploadRun(const UploadRun&) = delete;
   UploadRun& operator=(const UploadRun&) = delete;
-  /// Also after Ctrl-C.
+  /// Saves in the destructor, so that progress is kept after Ctrl-C too.
   ~UploadRun() {
     memory_.save();
     if (cache_) cache_->save(!complete_ || batch_.options.watch || batch_.options.update);
@@ -175,7 +175,8 @@ class UploadRun {
     }
   }
 
-  /// An update must not give a best-of the song of an album whose folder comes later and is not remembered.
+  /// Lets each new file claim its song before any is sent. Otherwise an update could retag an album's song
+  /// from a compilation that is uploaded earlier.
   core::Task<void> claim_songs() {
     UploadPlanner planner(batch_.client, batch_.options);
     const auto is_new = [this](const UploadFile* file) {
@@ -294,7 +295,7 @@ class UploadRun {
     return query;
   }
 
-  /// Whether the node may make more of the file than of the same file before.
+  /// Whether to send the file even if the node already stores its bytes, because the outcome may differ.
   bool must_send(const PlannedUpload& song) {
     if (memory_.find(song.file->path) == nullptr)
       return song.match == "exact" || song.artist_picture != nullptr;
@@ -318,7 +319,7 @@ class UploadRun {
     co_return answer;
   }
 
-  /// A file that was not sent is the song's own.
+  /// The identity that the node reports. A file that did not need sending is identical to the song's file.
   core::FileIdentity identity_from(const middleware::UploadAnswer& answer, const PlannedUpload& song) {
     if (auto source = rules::ingest::decode_previous_file(answer.source)) return std::move(source->identity);
     core::FileIdentity identity;

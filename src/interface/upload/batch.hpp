@@ -12,6 +12,9 @@
 #include "middleware/client.hpp"
 #include "middleware/token_store.hpp"
 
+/// Uploads the files that a scan found. A plain upload sends one batch, and `--watch` sends one for each scan
+/// with changes. A batch skips files that the UploadCache knows and the node confirms, and plans and sends
+/// the rest.
 namespace kadenza::interface {
 
 struct UploadOptions;

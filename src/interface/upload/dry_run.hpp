@@ -16,12 +16,13 @@ namespace kadenza::interface {
 struct PlannedUpload;
 struct UploadFile;
 
-/// The albums that an upload would give. Refers to the scan's files. One thread.
+/// Collects the planned songs of `upload --dry-run` and prints the albums and totals that a real upload would
+/// produce. It sends nothing. It points to the scan's files, which must outlive it. One thread.
 class DryRun {
  public:
   /// Returns the path of an earlier file of this upload that is the same song; then this one adds nothing.
   const std::string* add(const PlannedUpload& song);
-  /// A song that the library has.
+  /// Records a song that the library already has.
   void add_stored(const PlannedUpload& song, bool update);
 
   std::size_t stored() const { return stored_; }

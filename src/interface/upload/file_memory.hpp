@@ -17,14 +17,15 @@
 
 namespace kadenza::interface {
 
-/// Which of this user's files became which song, across uploads (docs/reference/formats/folders.md). The node
-/// checks every hint against the audio, so the memory of another library is harmless, and a lost one only
-/// leaves the node to judge a retag by the names. Blocking; one thread.
+/// Records which local file became which song, across uploads (docs/reference/formats/folders.md). Uploads
+/// send these records as hints, so that a moved or retagged file keeps its song. The node checks every hint
+/// against the audio, so records from another library are harmless. Without them the node matches by tags, so
+/// read and write errors are ignored. Blocking; one thread.
 class FileMemory {
  public:
   FileMemory();
 
-  /// Absolute, and without links among its folders.
+  /// The absolute path, with links resolved in its directories but not in the file name.
   std::string key(const std::string& path);
   /// Null if unknown. Valid until the next change.
   const rules::ingest::KnownFile* find(const std::string& path) { return known_.find(key(path)); }
@@ -37,19 +38,19 @@ class FileMemory {
   /// Notes that a file of this upload, which is not sent yet, has the names of this song.
   void claim(const std::string& path, core::FileIdentity planned, std::chrono::milliseconds duration);
 
-  /// For the upload of song `index` of the file. `with_present`: also similar files that still exist.
+  /// The hints to send with song `index` of the file. `with_present` adds similar files that still exist.
   std::vector<core::PreviousFile> previous(const std::string& path, std::size_t index,
                                            const core::TagPrint& tags, std::chrono::milliseconds duration,
                                            bool with_present);
 
-  /// For a dry run: the songs of vanished files that have exactly this length, or nearly and half of these
-  /// tags.
+  /// For a dry run: the songs of vanished files that have exactly this duration, or a similar duration and at
+  /// least half of these tags.
   std::vector<core::SongId> moved_from(const std::string& path, const core::TagPrint& tags,
                                        std::chrono::milliseconds duration);
 
-  /// Also forgets the vanished files that became these songs.
+  /// Records the file's songs, and forgets the vanished files that had the same songs.
   void remember(const std::string& path, rules::ingest::KnownFile file);
-  /// Keeps what other uploads have saved meanwhile.
+  /// Writes the changes, merging them with what other uploads have saved meanwhile.
   void save();
 
  private:

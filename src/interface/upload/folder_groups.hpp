@@ -7,6 +7,8 @@
 
 #include "interface/upload/folder_scan.hpp"
 
+/// Splits the files of a scan into the groups that the node plans together. The groups point into the scan's
+/// vectors, which must stay alive and unchanged. No I/O.
 namespace kadenza::interface {
 
 /// Files that are planned together: one folder with its disc and artwork folders. Refers to the scan's files.

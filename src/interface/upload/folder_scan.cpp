@@ -67,7 +67,7 @@ void FolderScan::step() {
     std::ranges::sort(files.begin() + root_first_file_, files.end(), {}, &UploadFile::path);
 }
 
-/// An ignore file that cannot be read may exclude anything.
+/// A folder with an unreadable ignore file is skipped, because that file might exclude anything in it.
 bool FolderScan::read_ignore_files(const std::string& folder, const std::string& absolute,
                                    IgnoreRules& rules) {
   for (const std::string_view name : rules::ingest::kIgnoreFileNames) {
@@ -75,7 +75,7 @@ bool FolderScan::read_ignore_files(const std::string& folder, const std::string&
     std::error_code error;
     const auto type = fs::symlink_status(path, error).type();
     if (error) continue;
-    // A folder of that name, as Windows users make, is an empty marker.
+    // Windows users often create a folder with this name. It counts as an empty ignore file.
     const auto size = type == fs::file_type::directory ? 0 : fs::file_size(path, error);
     if (!error && size > rules::ingest::kIgnoreFileBytesMax)
       error = std::make_error_code(std::errc::file_too_large);
@@ -174,7 +174,8 @@ void FolderScan::visit(const std::string& path, const EntryStatus& status, const
   }
 }
 
-/// A CUE sheet stands for the audio files of its name. Any other file is uploaded whatever its name.
+/// Adds a file given as an argument, whatever its extension. A CUE sheet selects the audio files with the
+/// same base name instead.
 void FolderScan::add_loose_file(const fs::path& file) {
   const bool is_sheet = rules::ingest::role_of(file.native()) == rules::ingest::FileRole::kCueSheet;
   const bool is_new_folder = loose_folders_.insert(file.parent_path().native()).second;

@@ -36,9 +36,10 @@ struct Exclusions {
   std::map<std::string, std::size_t> other_files;  ///< by extension
 };
 
-/// Finds the audio files below `paths`, following links. The name rules do not apply to `paths` themselves.
-/// Ignore files apply to folders, also those in the folders above.
-/// Blocking; one thread. Errors become exclusions.
+/// Finds the audio files, sidecars and playlists below `paths`, following links. It applies the upload's
+/// rules to what rules::scanning::DirectoryReader lists. Paths given as arguments are exempt from the rules
+/// for hidden names and extensions. Ignore files apply, including those above a folder argument. It never
+/// fails: unreadable paths are recorded in `excluded`. Blocking; one thread.
 class FolderScan {
  public:
   explicit FolderScan(const std::vector<std::string>& paths, std::vector<std::string> exclude = {});

@@ -42,8 +42,8 @@ std::vector<std::string> path_components(std::string_view path) {
   return names;
 }
 
-/// The node gets the folders below the argument, three at most, or else the names of the group's folder and
-/// its parent. It also gets the names of the folders above in which the group has pictures.
+/// Shortens local paths for the node. It keeps up to three folders below the argument, or else the group's
+/// folder and its parent, plus any higher folders that contain the group's pictures.
 class GroupPaths {
  public:
   GroupPaths(const FolderGroup& group, const std::string& encoding)

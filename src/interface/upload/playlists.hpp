@@ -10,7 +10,9 @@
 #include "interface/upload/report.hpp"
 #include "middleware/client.hpp"
 
-// M3U files whose entries are paths on this machine. All arguments outlive the calls.
+/// Imports playlist files whose entries are paths on this machine. The node cannot see those paths, so the
+/// client resolves them to song ids first. Runs on the client's thread; arguments passed by reference must
+/// outlive the calls.
 namespace kadenza::interface {
 
 /// The text of the playlist, with the songs of the entries whose paths lead to an uploaded file. The node

@@ -27,7 +27,7 @@ class UploadReport {
   UploadReport(Console& console, bool json) : console_(console), json_(json) {}
 
   void add(const std::string& path, const core::Result<middleware::UploadAnswer>& answer);
-  /// `answer`: the node's, to an import.
+  /// `answer` is the node's response to the import of the playlist.
   void add_playlist(const std::string& path, const boost::json::object& answer);
   void warn(const std::string& path, const core::Message& warning);
   void exclude(Exclusions excluded);
@@ -36,7 +36,7 @@ class UploadReport {
   /// Whether no file or folder has been added or excluded.
   bool empty() const;
   ExitCode exit_code() const;
-  /// Once.
+  /// Call it at most once.
   void print() const;
 
   std::size_t left = 0;     ///< files without an outcome

@@ -12,7 +12,9 @@ namespace kadenza::interface {
 /// Whether the remaining files would get this error too: no node, no login, no space.
 bool stops_batch(core::Errc code);
 
-/// Repeats the requests of an upload while its node restarts or is busy. One thread.
+/// Retries the requests of a batch while its node restarts or is busy, and reloads the local token after a
+/// restart. All requests share one retry period, after which the error is returned. The batch and the
+/// progress display must outlive it. One thread.
 class UploadRetry {
  public:
   UploadRetry(const UploadBatch& batch, Progress& progress) : batch_(batch), progress_(progress) {}

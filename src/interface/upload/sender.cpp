@@ -53,7 +53,7 @@ core::Task<core::Result<middleware::UploadAnswer>> FileSender::send(const Planne
   KADENZA_CO_TRY(auto answer, co_await retry_.run(attempt));
   sent_ = sent_ || answer.sent;
   answer.guessed = answer.guessed || song.guessed;
-  // It advises --guess.
+  // This warning recommends --guess, so drop it if that is already set.
   if (options.guess)
     std::erase_if(answer.warnings,
                   [](const auto& warning) { return warning.is(core::message_ids::kTagIsPlaceholder); });

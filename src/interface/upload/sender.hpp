@@ -9,8 +9,9 @@
 
 namespace kadenza::interface {
 
-/// Sends the songs of one file: the file itself, or its image once and then a request for each track. One
-/// call at a time, on the client's thread.
+/// Uploads the songs of one file. An ordinary file is sent as it is; a CUE image is sent once, followed by a
+/// request for each track. The constructor's arguments must outlive it. One call at a time, on the client's
+/// thread.
 class FileSender {
  public:
   FileSender(const UploadBatch& batch, Progress& progress, UploadRetry& retry)
@@ -19,7 +20,7 @@ class FileSender {
   /// `identity` and `always_send` are as in middleware::UploadDetails.
   core::Task<core::Result<middleware::UploadAnswer>> send(const PlannedUpload& song, std::string identity,
                                                           bool always_send);
-  /// After the last song.
+  /// Call it after the last song. Releases the image on the node, if there is one.
   core::Task<void> finish(const UploadFile& file);
 
  private:

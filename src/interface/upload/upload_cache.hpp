@@ -32,13 +32,14 @@ class UploadCache {
   /// There is one cache for each list of paths.
   explicit UploadCache(const UploadOptions& options);
 
-  /// What else decides the outcome of a group's files: the options and the sidecars.
+  /// A hash of the options and the group's sidecars. It is part of each key, so changing either is a cache
+  /// miss.
   std::string context(const FolderGroup& group);
   Key key(const std::string& context, const UploadFile& file);
 
   std::span<const Entry> find(const Key& key) const;
   void add(const Key& key, const core::SongId& song) { added_.push_back({key, song}); }
-  /// Replaces the file. After a run that saw only some files, `keep_others`.
+  /// Writes the added entries. Set `keep_others` after a partial run, to keep the entries of the other files.
   void save(bool keep_others);
 
  private:

@@ -4,6 +4,8 @@
 #include <string>
 #include <vector>
 
+/// The options of `kadenza upload`. The command line fills them in from flags and settings, and the steps of
+/// an upload only read them.
 namespace kadenza::interface {
 
 struct UploadOptions {

@@ -302,7 +302,8 @@ bool have_other_versions(const Release& a, const Release& b) {
   return !a.version.empty() && !b.version.empty() && core::normalise(a.version) != core::normalise(b.version);
 }
 
-/// Sketches and the lengths in headers can be wrong about a copy.
+/// kCertain needs a differing checksum to call the audio different, because sketches and header durations can
+/// make a copy look different.
 enum class Evidence : std::uint8_t { kAny, kCertain };
 
 bool is_other_release(const Release& a, const Release& b, Evidence evidence = Evidence::kAny) {
@@ -455,7 +456,8 @@ Edition choose_edition(const Release& release, std::span<const Release> known) {
     return Edition{std::move(qualifier), is_distinct};
   };
   for (const Release& other : known) {
-    // Its own files may be retagged in any way, but not be replaced by another edition.
+    // Files that already belong to a release stay in it after any retag, unless another edition replaced
+    // them.
     const bool is_own =
         std::ranges::any_of(release.songs, [&](const core::SongId& id) { return other.songs.contains(id); });
     const Clashes clashes(release, other);

@@ -12,7 +12,9 @@
 
 #include "rules/ingest/folder_plan.hpp"
 
-// Rules that look at all songs of an album. Pure.
+/// Tag rules that need all songs of an album: disc and track numbers, the album artist, and the qualifiers
+/// that separate editions with the same artist and title. The caller supplies the releases that the library
+/// already has. The functions do no I/O and change only their arguments.
 namespace kadenza::rules::ingest {
 
 /// Takes missing disc and track numbers and album versions from the paths, and "(Disc 2)" out of album
@@ -46,11 +48,12 @@ struct Release {
 
 /// The qualifiers that `release` may get, the preferred one first. After them come the numbered ones.
 std::vector<std::string> possible_qualifiers(const Release& release);
-/// From 2.
+/// The qualifier of a numbered edition. Numbers start at 2.
 std::string edition_qualifier(std::size_t number);
 
-/// For a release without disc numbers in `folder`: the disc that it is of the album with its plain name, if
-/// it has other titles than the discs before it. Otherwise 0. `known` are the releases with its name.
+/// For a release without disc numbers in `folder`: its disc number within the unqualified album of the same
+/// name, if its titles differ from those of the earlier discs. Otherwise 0. `known` are the releases with its
+/// name.
 std::uint16_t choose_disc(const Release& release, const core::Tags& names, std::string_view folder,
                           std::span<const Release> known);
 

@@ -53,7 +53,7 @@ CoverRank rank_of(const std::string& stem) {
   return thumbnail_pattern.match(stem) ? CoverRank::thumbnail_pattern : CoverRank::kUnnamed;
 }
 
-/// For a folder whose name does not say so, such as "Early Years" in "The Box".
+/// Whether the folder is a disc although its name has no number, such as "Early Years" in "The Box".
 bool is_disc_folder(std::string_view folder, const PlannedSong& song) {
   const core::Tags& tags = song.tags;
   if (folder != song.album_folder) return true;

@@ -3,6 +3,8 @@
 
 #include "rules/ingest/folder_plan.hpp"
 
+/// Chooses covers and artist pictures among the image files of a folder, without opening them. The choices
+/// are written to the plan as file indices; a song without a suitable picture gets none.
 namespace kadenza::rules::ingest {
 
 /// Gives each song without an embedded cover the best picture of its folder, by name. Pure.

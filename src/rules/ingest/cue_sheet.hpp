@@ -9,6 +9,8 @@
 #include "core/error.hpp"
 #include "core/song.hpp"
 
+/// Parses CUE sheets, which divide an album image (one audio file for a whole disc) into tracks. The caller
+/// decodes the text and finds the audio files that the sheet names.
 namespace kadenza::rules::ingest {
 
 inline constexpr std::uint32_t kCueFramesPerSecond = 75;

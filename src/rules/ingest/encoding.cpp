@@ -16,7 +16,7 @@ namespace {
 
 // In bits, like the costs.
 constexpr double kDoubtMargin = 3;
-constexpr double kWesternDoubtMargin = 2;  ///< leaving a text as it is declared needs less
+constexpr double kWesternDoubtMargin = 2;  ///< lower, as it keeps the declared encoding
 constexpr double kGarbledMargin = 20;
 constexpr double kFolderWeightMax = 12;
 constexpr double kPathWeight = 12;
@@ -74,7 +74,7 @@ std::string judged_part(std::string_view bytes) {
   return part;
 }
 
-/// How much a text speaks against each profile.
+/// The cost of each profile above that of the best one.
 std::vector<double> excess(std::vector<double> costs) {
   const double best = std::ranges::min(costs);
   for (double& cost : costs) cost = std::min(cost - best, kFolderWeightMax);

@@ -10,7 +10,9 @@
 
 #include "core/error.hpp"
 
-// Text in legacy code pages. Pure; docs/design/decisions/ingest.md explains the detection.
+/// Detects legacy code pages in tags, file names and text files, and converts them to UTF-8. Detection is
+/// statistical and returns candidates when in doubt (docs/design/decisions/ingest.md). The free functions are
+/// pure and thread-safe.
 namespace kadenza::rules::ingest {
 
 inline constexpr std::string_view kWesternEncoding = "windows-1252";

@@ -5,14 +5,16 @@
 #include <optional>
 #include <string_view>
 
-// What the name of a file or folder says about it. Pure.
+/// Classifies files and folders by name: which files are sidecars (pictures, lyrics, CUE sheets, manifests),
+/// and which folders are discs or artwork of the album above them. The functions are pure and thread-safe.
+/// Returned views point into the argument.
 namespace kadenza::rules::ingest {
 
 inline constexpr std::string_view kManifestName = "kadenza.json";
 
 enum class FileRole : std::uint8_t { kAudio, kCueSheet, kLyrics, kManifest, kPicture };
 
-/// kAudio for any name that is no sidecar's.
+/// Returns kAudio for any name that is not a sidecar, even one that is not audio; see file_kind().
 FileRole role_of(std::string_view path);
 
 /// Whether a folder of this name is planned together with its parent: "CD2", "Album (Disc 2)", "Scans".

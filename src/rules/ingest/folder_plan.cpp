@@ -30,7 +30,7 @@ core::Tags completed(core::Tags tags, const core::Tags& from) {
   return tags;
 }
 
-/// What the tags of an image say of all its tracks.
+/// The tags of a CUE image that apply to all its tracks.
 core::Tags album_tags(const core::Tags& image) {
   core::Tags tags;
   for (const std::string_view name :
@@ -174,7 +174,7 @@ class Planner {
       auto detail =
           core::message("cue_sheet_ignored", "the CUE sheet is not used: {}", parsed.error().detail);
       auto image = embedded ? std::nullopt : image_of(file, "", true);
-      // Only a file that the sheet would split has to wait for it.
+      // A broken sheet blocks only a file that it would have split.
       if (image && (!files_[*image].facts.lossless || files_[*image].facts.tags.track > 1)) image.reset();
       if (image)
         broken_sheets_.emplace(
@@ -245,7 +245,7 @@ class Planner {
       const std::string& path = files_[file].path;
       auto lyrics = find(path, fmt::format("{}.lrc", stem_of(path)));
       if (!lyrics) lyrics = find(path, fmt::format("{}.lrc", name_of(path)));
-      // Beside a mix with a sheet, a text is its track list.
+      // A .txt file next to a CUE sheet of the same name is a track list, not lyrics.
       if (!lyrics && !find(path, fmt::format("{}.cue", stem_of(path))))
         lyrics = find(path, fmt::format("{}.txt", stem_of(path)));
       attach_lyrics(song, lyrics);
@@ -343,7 +343,7 @@ class Planner {
     core::Tags guess = core::tags_from_path(with_plain_disc(path, files_[song.file].path));
     if (guess.artist.empty() && core::trimmed(song.tags.artist, core::kWhitespace).empty()) {
       guess.artist = core::kUnknownArtist;
-      // Without it, every "01.mp3" would have one id.
+      // Without an album, every "01.mp3" would get the same id.
       if (guess.album.empty()) guess.album = name_of(album_folder_of(path));
     }
     // A file that has one of the two names was tagged, and may lack an album on purpose.
@@ -378,7 +378,8 @@ class Planner {
            stem_of(ours) == stem_of(theirs);
   }
 
-  /// The first of equal names gets the plain id, and of two formats the lossless one is kept.
+  /// Order matters: among songs with equal names the first gets the unqualified id, and a lossless file must
+  /// win over its lossy copy.
   void order_songs() {
     std::ranges::stable_sort(plan_.songs, {}, [this](const PlannedSong& song) {
       return std::tuple(song.tags.disc, song.cut ? song.file + 1 : 0, song.tags.track,

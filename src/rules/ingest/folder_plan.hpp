@@ -14,8 +14,9 @@
 #include "rules/ingest/encoding.hpp"
 #include "rules/ingest/recordings.hpp"
 
-// Decides how the files of one folder and its disc folders are uploaded (docs/reference/music-files.md).
-// Pure.
+/// Plans how the files of one folder and its disc folders become songs: their tags, covers, lyrics, CUE
+/// tracks and order (docs/reference/music-files.md). Planning never fails as a whole; errors and warnings are
+/// attached to single files. The functions are pure and thread-safe.
 namespace kadenza::rules::ingest {
 
 inline constexpr std::uint64_t kFolderCoverBytesMax = 64U << 20U;

@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+/// Splits a list of paths into the groups that plan_folder() handles one at a time. Uploads and library
+/// folders both use it, so the same files produce the same albums. It looks only at names.
 namespace kadenza::rules::ingest {
 
 /// Files that are planned together: one folder with its disc and artwork folders.

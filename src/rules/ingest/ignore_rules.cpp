@@ -34,7 +34,7 @@ PathNames comparable_names(std::string_view path) {
   return names;
 }
 
-/// People write "Live [FLAC]" and mean the brackets.
+/// Also matches literally, because the brackets in "Live [FLAC]" are not meant as a character class.
 bool name_matches(const std::string& glob, const std::string& name) {
   if (glob == name || ::fnmatch(glob.c_str(), name.c_str(), 0) == 0) return true;
   if (!glob.contains('[')) return false;
@@ -83,7 +83,7 @@ void add_ignore_line(std::string_view line, std::vector<IgnorePattern>& patterns
   if (!line.starts_with("\\*")) add_pattern(slashed, negated, patterns);
 }
 
-/// Also without no-break spaces and stray byte order marks.
+/// Trims whitespace, no-break spaces and stray byte order marks.
 std::string_view trim_ignore_line(std::string_view line) {
   for (std::size_t size = SIZE_MAX; line.size() < size;) {
     size = line.size();

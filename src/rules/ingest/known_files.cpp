@@ -28,7 +28,7 @@ void put_bytes(std::string& out, std::string_view bytes) {
   out += bytes;
 }
 
-/// Without its trailing zeros.
+/// Writes the id without its trailing zero bytes.
 template <class Tag>
 void put_id(std::string& out, const core::Id<Tag>& id) {
   const std::string bytes(id.bytes.begin(), id.bytes.end());

@@ -14,7 +14,9 @@
 
 #include "core/file_identity.hpp"
 
-/// Which file became which song (docs/reference/formats/folders.md). No I/O.
+/// Records which file became which song, so that unchanged files are skipped and moved or retagged files keep
+/// their songs. The upload client stores these records locally, and a library folder in its replicated file
+/// list. The encoding is a stored format (docs/reference/formats/folders.md). No I/O.
 namespace kadenza::rules::ingest {
 
 /// Changes when a file is written, replaced or given other permissions.
@@ -86,7 +88,7 @@ class KnownFiles {
   const Files& files() const { return files_; }
   /// Null if unknown. Valid until the path is changed.
   const KnownFile* find(std::string_view path) const;
-  /// Without a shard, a file that replaces another stays in that one's.
+  /// Adds or replaces an entry. If `file` has no shard, it inherits that of the replaced entry.
   void put(std::string_view path, KnownFile file);
   void erase(std::string_view path);
 

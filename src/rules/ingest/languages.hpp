@@ -7,6 +7,8 @@
 
 #include <unicode/unistr.h>
 
+/// The language models behind encoding detection. The detector decodes a text with each profile's encoding
+/// and prefers the result with the lowest cost. The profiles are constant and live as long as the program.
 namespace kadenza::rules::ingest {
 
 enum class Writing : std::uint8_t { kLatin, kAlphabet, kIdeographic };

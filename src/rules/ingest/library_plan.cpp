@@ -39,7 +39,7 @@ class Sampler {
         clock_(clock),
         deadline_(std::min<core::Deadline>(deadline, clock.now() + kSamplingTimeout)) {}
 
-  /// With a print if that can tell the song from `file`.
+  /// The traits of a stored song. Its print is read only if that could distinguish it from `file`.
   core::Task<AudioTraits> audio_of(const core::Song& song, const AudioTraits& file) {
     auto audio = stored_audio(song);
     if (!audio.print.empty() || !file.print.starts_with('s') || audio.format != file.format || song.missing ||
@@ -121,7 +121,7 @@ std::set<std::string> rival_versions(const std::vector<std::pair<PlannedSong*, c
   return rivals;
 }
 
-/// In the order of their folders.
+/// Groups the planned songs into albums, ordered by folder.
 std::vector<PlannedAlbum> planned_albums(const Folder& folder, FolderPlan& plan) {
   std::map<std::pair<std::string, core::AlbumId>, std::vector<std::pair<PlannedSong*, core::Tags>>> by_name;
   for (PlannedSong& song : plan.songs) {
@@ -149,8 +149,8 @@ std::vector<PlannedAlbum> planned_albums(const Folder& folder, FolderPlan& plan)
   return albums;
 }
 
-/// The file of `album` that an earlier release stored as `song`, or null. Those releases kept no list of
-/// files, and read no discs and editions from the names of most folders.
+/// The file of `album` that an older version of Kadenza stored as `song`, or null. Those versions kept no
+/// file list, and ignored discs and editions in most folder names.
 PlannedSong* former_file(const PlannedAlbum& album, const core::Song& song) {
   const core::Song& record = core::as_stored(song);
   if (record.parser_version >= core::kParserVersion) return nullptr;
@@ -166,7 +166,8 @@ PlannedSong* former_file(const PlannedAlbum& album, const core::Song& song) {
   return nullptr;
 }
 
-/// Also tells `album` that these are its songs, if an earlier release made them of half of its files or more.
+/// Builds a Release from stored songs. If an older version of Kadenza created them from at least half of the
+/// files of `album`, also records them as its songs.
 Release stored_release(const std::vector<core::Song>& songs, PlannedAlbum& album) {
   Release release;
   const auto add = [&release](const core::Song& song, const core::Tags& tags) {
@@ -180,7 +181,7 @@ Release stored_release(const std::vector<core::Song>& songs, PlannedAlbum& album
     if (auto* file = former_file(album, song)) own.emplace_back(&song, file);
   }
   if (own.size() * 2 < album.songs.size()) own.clear();
-  // First, because other discs or concerts may have been merged into their positions.
+  // Add the album's own songs first, because other discs or concerts may share their positions.
   for (const auto& [song, file] : own) {
     core::Tags tags = song->tags;
     tags.disc = file->tags.disc;
@@ -247,7 +248,7 @@ core::Task<core::Result<std::vector<Release>>> stored_releases(core::MusicLibrar
   co_return releases;
 }
 
-/// A path may have been given to another song since.
+/// Guards against a known path that now holds an unrelated song.
 bool shares_a_name(const core::Tags& a, const core::Tags& b) {
   return a.title == b.title || (a.artist == b.artist && a.track == b.track) ||
          (!a.album.empty() && a.album == b.album);

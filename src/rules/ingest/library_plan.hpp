@@ -14,7 +14,9 @@
 #include "rules/ingest/folder_plan.hpp"
 #include "rules/ingest/media_reader.hpp"
 
-// From the files of a group to the overrides of its uploads, for `kadenza upload` and library folders alike.
+/// Completes a folder's plan with what the library already stores, and converts it to the tag overrides of
+/// each song. Uploads and library folders both use it. The coroutines only read the library; arguments passed
+/// by reference must outlive them.
 namespace kadenza::rules::ingest {
 
 /// A larger CUE sheet, lyrics file or manifest is not read.
@@ -43,8 +45,8 @@ core::Task<core::Result<std::vector<std::optional<core::Song>>>> predict_stored(
     core::MusicLibrary& library, const core::Clock& clock, const Folder& folder, const FolderPlan& plan,
     bool update, core::Deadline deadline);
 
-/// All but the pictures: read `song.cover` and `song.artist_picture` and pass them through
-/// MediaReader::prepare_cover(). Pure.
+/// The overrides for a planned song, without pictures: the caller reads `song.cover` and
+/// `song.artist_picture` and passes them through MediaReader::prepare_cover(). Pure.
 core::TagOverrides planned_overrides(const PlannedSong& song);
 
 }  // namespace kadenza::rules::ingest

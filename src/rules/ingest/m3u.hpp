@@ -12,7 +12,8 @@
 #include "core/error.hpp"
 #include "core/listeners.hpp"
 
-/// The M3U format. Pure.
+/// Reads and writes extended M3U playlists, including the #KADENZA directives that carry song ids. Unknown
+/// directives are ignored, and locations are not resolved to files. The functions are pure and thread-safe.
 namespace kadenza::rules::ingest {
 
 /// A path or URL, and what the directives before it say. Texts are in the encoding of the file.

@@ -48,8 +48,9 @@ class ImageUpload {
   virtual std::string finish() = 0;
 };
 
-/// What a folder upload needs of this node's media sandbox and disk. Thread-safe. Errors are those of an
-/// upload.
+/// The interface through which uploads and library folders use the node's media sandbox: reading tags,
+/// preparing covers and cutting CUE images into tracks. Implementations are thread-safe, and fail with the
+/// same errors as an upload.
 class MediaReader {
  public:
   virtual ~MediaReader() = default;

@@ -5,8 +5,9 @@
 #include <string>
 #include <string_view>
 
-// Pure rules for the entries of an uploaded folder. web/src/upload/names.ts has the same ones, and
-// tests/unit/interface/upload_names.json tests both.
+/// Classifies directory entries by name as audio, hidden or other, for uploads and library folders. The
+/// functions are pure and thread-safe. web/src/upload/names.ts has the same rules, and
+/// tests/unit/interface/upload_names.json tests both.
 namespace kadenza::rules::ingest {
 
 enum class FileKind : std::uint8_t {

@@ -11,7 +11,8 @@
 
 namespace kadenza::rules::ingest {
 
-/// A case-insensitive Unicode regular expression, given in the source. Thread-safe.
+/// A case-insensitive Unicode regular expression, compiled once by ICU. The expression must be a valid
+/// literal, because compile errors are not reported. Thread-safe.
 class NamePattern {
  public:
   explicit NamePattern(const char16_t* expression) {

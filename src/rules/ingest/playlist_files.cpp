@@ -18,7 +18,7 @@
 namespace kadenza::rules::ingest {
 namespace {
 
-/// Rippers leave a playlist in every album. They must not take the last places from the user's own.
+/// Rippers leave a playlist in every album, so reserve part of the limit for the user's own playlists.
 constexpr std::size_t kSyncedPlaylistsMax = core::kPlaylistsMax - 100;
 
 std::string songs_mark(const std::vector<core::SongId>& songs, const std::optional<std::string>& rules) {
@@ -91,7 +91,8 @@ std::vector<core::SongId> merged_songs(const PlaylistFile& file, const PlaylistM
   const FolderPlaylist& known = *file.in_folder;
   if (known.base) return merge_playlist(*known.base, file.songs, current);
   const bool is_unedited = songs_mark(current, std::nullopt) == mark.content;
-  // Otherwise a song that the file lacks may have been added by a person, or be that of a stale path.
+  // Without a base, replace only an unedited playlist by a fully resolved file. In other cases a song that
+  // the file lacks may have been added by the user, or belong to an entry with a stale path.
   return is_unedited && known.is_complete ? file.songs : merge_playlist({}, file.songs, current);
 }
 
@@ -200,7 +201,7 @@ core::Task<core::Result<SyncedPlaylist>> import_nsp(core::Listeners& listeners, 
   KADENZA_CO_TRY(const auto parsed, smart::parse_nsp(unify_text_file(file.text), playlists));
   core::PlaylistEdit edit;
   edit.name = file.name.value_or(parsed.name.empty() ? std::string(stem_of(file.source)) : parsed.name);
-  // With the mark of the playlist that it was exported from, a copy would follow that one's file.
+  // Drop an exported mark, which would link this copy to the original playlist's file.
   if (!parsed.comment.empty() && !PlaylistMark::parse(parsed.comment)) edit.comment = parsed.comment;
   edit.visibility = file.visibility;
   if (!edit.visibility && parsed.is_public) edit.visibility = core::Visibility::kShared;

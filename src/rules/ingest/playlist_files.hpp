@@ -11,13 +11,15 @@
 
 #include "core/listeners.hpp"
 
-/// The M3U and .nsp files that lie among the music.
+/// Creates and updates playlists from M3U and .nsp (Navidrome smart playlist) files. A PlaylistMark links a
+/// synced playlist to its file, so importing the file again creates no duplicate. The caller reads the file
+/// and resolves its entries. `listeners` must outlive the calls.
 namespace kadenza::rules::ingest {
 
 inline constexpr std::size_t kPlaylistFileBytesMax = 16U << 20U;
 
 bool is_playlist_name(std::string_view name);
-/// Also one for which is_playlist_name() holds.
+/// Whether it is a smart playlist file. Implies is_playlist_name().
 bool is_nsp_name(std::string_view name);
 
 /// The form in which paths are compared: Windows and macOS may spell one in another case or Unicode form.

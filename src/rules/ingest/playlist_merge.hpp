@@ -5,6 +5,8 @@
 
 #include "core/ids.hpp"
 
+/// Reconciles a playlist that was edited both in the library and in its file. The merge always succeeds;
+/// there are no conflicts for the user to resolve.
 namespace kadenza::rules::ingest {
 
 /// The three-way merge of a playlist and its file, which both had the songs `base`. An entry goes if either

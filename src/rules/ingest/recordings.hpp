@@ -10,7 +10,9 @@
 #include "core/song.hpp"
 #include "rules/ingest/media_reader.hpp"
 
-// The evidence that two files with equal tags are one recording (docs/reference/song-id.md). Pure.
+/// Estimates, without decoding, whether two files with equal tags are the same recording
+/// (docs/reference/song-id.md). It compares durations, formats and short fingerprints ("prints"), and answers
+/// kUnknown if they are inconclusive. The functions are pure and thread-safe.
 namespace kadenza::rules::ingest {
 
 /// Encoder delay and padding change the length of a copy by less.

@@ -10,7 +10,9 @@
 #include "core/song.hpp"
 #include "rules/ingest/encoding.hpp"
 
-// Rules for the tags of one file. Pure.
+/// Cleans up the tags of one file: decodes legacy text again in the right encoding, and removes the
+/// placeholders that rippers write. Rules that need a whole album are in albums.hpp. The functions are pure
+/// and thread-safe.
 namespace kadenza::rules::ingest {
 
 /// The bytes of every text that may be in a legacy encoding, the title first.

@@ -5,7 +5,8 @@
 #include <string>
 #include <string_view>
 
-// Small helpers for the paths and ASCII keywords of this folder. Paths use '/'.
+/// String helpers for paths and lines of text. Paths use '/' and may contain any bytes; the file system is
+/// never consulted. Returned views point into the argument.
 namespace kadenza::rules::ingest {
 
 inline std::string_view trim(std::string_view text) {

@@ -5,6 +5,8 @@
 
 #include "core/message.hpp"
 
+/// Explains a permission error on a library folder. The node often runs as a service user, so the cause may
+/// be a parent directory or a mount option rather than the folder itself. Keeps no state; any thread.
 namespace kadenza::services::folders {
 
 /// For an absolute path that this process may not read: names the first directory that blocks the way, with a

@@ -170,8 +170,8 @@ class AlbumImport : public std::enable_shared_from_this<AlbumImport> {
   };
 
   static Task<void> store(std::shared_ptr<StoreJob> job) {
-    // A file in place ends soon, and must reach the list once it is referenced. A track may wait for a slow
-    // link.
+    // Referencing a file is quick and must be followed by its list entry, so it is not cancelled. Storing a
+    // CUE track may wait for a slow link, so that stays cancellable.
     if (!job->group->has_cue_image()) {
       const boost::asio::disable_cancellation never;
       co_await boost::asio::this_coro::reset_cancellation_state(never);

@@ -6,6 +6,9 @@
 #include "core/background.hpp"
 #include "services/folders/scan_progress.hpp"
 
+/// The step of a scan that turns audio files into songs. It groups changed files by album, adds the unchanged
+/// files that affect their plan, and runs a GroupImport for each group. Errors of single files are recorded
+/// in the scan and do not fail the call.
 namespace kadenza::services::folders {
 
 /// Imports every album that the walk found changed, with checkpoints on the way. On the strand of `workers`.

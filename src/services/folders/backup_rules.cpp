@@ -21,7 +21,7 @@ constexpr auto kCompanionExtensions = std::to_array<std::string_view>(
      ".sha1",    ".sha256", ".sha512", ".srt", ".st5", ".tif",  ".tiff", ".toc",  ".ttml", ".txt",  ".webp"});
 constexpr auto kChecksumNames =
     std::to_array<std::string_view>({"md5sums", "sha1sums", "sha256sums", "sha512sums"});
-/// Besides those that are imported.
+/// Playlist formats that are backed up but not imported.
 constexpr auto kOtherPlaylistExtensions =
     std::to_array<std::string_view>({".asx", ".fpl", ".pls", ".wpl", ".xspf"});
 constexpr auto kHostDirectories = std::to_array<std::string_view>(

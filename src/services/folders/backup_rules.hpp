@@ -8,22 +8,25 @@
 #include "services/folders/registry.hpp"
 #include "services/folders/walk.hpp"
 
-/// Which files of a folder the library reads, and which the backup takes. Paths are relative. Pure.
+/// Decides which files of a library folder become songs, which are only backed up, and which never leave the
+/// host. A companion is a file that accompanies the music, such as a cover or a rip log. Paths are relative
+/// to the folder. Nothing here does I/O.
 namespace kadenza::services::folders {
 
 /// Marks a cache directory (https://bford.info/cachedir/).
 inline constexpr std::string_view kCacheTagName = "CACHEDIR.TAG";
 
-/// Trash, snapshots, caches, keys, and what `folder repair` and `folder restore` leave behind.
+/// True for what is never backed up: trash, snapshots, caches, keys, and the leftovers of `folder repair` and
+/// `folder restore`.
 bool stays_on_host(std::string_view path, bool is_directory);
 bool is_ignore_file(std::string_view name);
 /// Hidden files and those in hidden directories may be backed up, but the library takes nothing from them.
 bool is_hidden_path(std::string_view path);
 /// Audio that may become a song.
 bool is_song_path(std::string_view path);
-/// Also hidden and unsupported audio.
+/// True for any audio file name, including hidden files and unsupported formats.
 bool has_audio_name(std::string_view path);
-/// The directory itself, or the album that it is a disc or the artwork of.
+/// The parent of a disc or artwork directory; otherwise `directory` itself.
 std::string album_directory(std::string_view directory);
 
 /// The directories whose companions are backed up: those with audio, and those directly above and below one.
@@ -39,7 +42,7 @@ class MusicDirectories {
   PathSet with_audio_, above_;
 };
 
-/// For a file that is no song.
+/// Whether a file that is not a song belongs in the backup.
 bool is_backed_up(const FolderSettings& settings, const SeenFile& file, bool near_music);
 core::Message gap_reason(rules::ingest::KnownFile::Gap gap);
 

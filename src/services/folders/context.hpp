@@ -21,7 +21,8 @@
 
 namespace kadenza::services::folders {
 
-/// What the folders of a node share. All that it refers to outlives FolderService::stop().
+/// The services, executors and settings shared by all library folders of a node. FolderService owns the
+/// Context, but not the services that it refers to: they must live until FolderService::stop() has completed.
 struct Context {
   core::MusicLibrary& library;
   library::InPlaceSongs& in_place;

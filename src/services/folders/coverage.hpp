@@ -14,7 +14,8 @@
 #include "rules/ingest/known_files.hpp"
 #include "services/library/in_place.hpp"
 
-/// What a restore could do for a file, and how long the backup takes. Pure.
+/// Classifies a listed file by how well a restore could recover it, and estimates the speed of the backup.
+/// The caller queries the nodes and passes in their answers; nothing here does I/O or reads a clock.
 namespace kadenza::services::folders {
 
 enum class Coverage : std::uint8_t { kExact, kPending, kOtherRip, kNotCovered, kUnknown, kDeleted, kMissing };
@@ -26,8 +27,8 @@ struct FileCoverage {
   core::Message reason = {};
 };
 
-/// Scans list an image without a duration, because its songs are its tracks. A file without songs has none
-/// either.
+/// A CUE image is listed without a duration, because its songs are its tracks. This is also true for a file
+/// without songs, so check that separately.
 inline bool is_cue_image(const rules::ingest::KnownFile& file) {
   return file.duration.count() == 0;
 }

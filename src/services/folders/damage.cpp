@@ -67,7 +67,7 @@ bool is_read_error(const std::optional<Damage>& damage) {
   return damage && damage->hash == core::Digest{};
 }
 
-/// For a file whose bytes changed, but not its audio.
+/// Whether a change outside the audio stream looks like corruption rather than a retag.
 Task<bool> has_rotten_tags(const FolderState& folder, const KnownFile& good, const SeenFile& file,
                            library::InPlaceFile& opened) {
   if (!have_same_size_and_time(good.stamp, file.stamp)) co_return false;
@@ -85,8 +85,9 @@ Task<bool> has_rotten_tags(const FolderState& folder, const KnownFile& good, con
   co_return co_await core::run_on(folder.context.disk, std::move(has_change_times));
 }
 
-/// Blocking. For a file without songs, which may well shrink in an edit: a picture or PDF has lost its end
-/// marker, audio has lost more than its tags are likely to take, or one of them or a CUE sheet is empty.
+/// Whether a file without songs looks truncated. Shrinking alone may be an edit, so a picture or PDF must
+/// have lost its end marker, and audio more than the likely size of its tags. Any of these or a CUE sheet
+/// also counts if it is empty. Blocking.
 bool is_cut_short(const std::string& path, std::uint64_t size, std::uint64_t good_size) {
   struct Format {
     std::string_view extension, start, end;
@@ -119,7 +120,7 @@ bool is_scrambled(const std::string& path, std::uint64_t size) {
   constexpr auto kSignatures =
       std::to_array<std::string_view>({"\xFF\xD8", "\x89PNG", "GIF8", "RIFF", "BM", "\xFF\xFE", "\xFE\xFF"});
   constexpr std::uint64_t kStartBytes = 1024;
-  constexpr int kBytesPerControl = 25;  // noise has one in twelve
+  constexpr int kBytesPerControl = 25;  // one random byte in twelve is a control character
   if (std::ranges::count(kExtensions, rules::ingest::lower_extension(path)) == 0) return false;
   const std::array<core::ByteRange, 1> range{{{0, std::min(size, kStartBytes)}}};
   const auto start = read_ranges(path, range);
@@ -134,7 +135,7 @@ bool is_scrambled(const std::string& path, std::uint64_t size) {
 
 Task<std::optional<Damage::Kind>> compare_plain(const FolderState& folder, const KnownFile& good,
                                                 const SeenFile& file) {
-  // An edit of a rotten file may still have the rot.
+  // Editing a corrupt file may leave the corruption in it.
   const bool was_rotten = good.suspect && good.suspect->kind == Damage::Kind::kSameTime;
   if (was_rotten || have_same_size_and_time(good.stamp, file.stamp)) co_return Damage::Kind::kSameTime;
   auto check = [&]() -> std::optional<Damage::Kind> {
@@ -214,7 +215,7 @@ DamageCheck::DamageCheck(const rules::ingest::KnownFiles& known, const Walk& wal
   }
 }
 
-/// A move from another disk may have been cut short.
+/// Finds a longer listed file with the same name: this one may be left by an interrupted move.
 Task<const KnownFile*> DamageCheck::longer_namesake(FolderState& folder, const SeenFile& file,
                                                     library::InPlaceFile& opened) const {
   const core::TagOverrides none;
@@ -255,7 +256,8 @@ Task<std::optional<KnownFile>> DamageCheck::earlier_version(FolderState& folder,
                                                             library::InPlaceFile& opened) const {
   const auto& known = folder.list->known();
   const KnownFile* entry = known.find(file.path);
-  // A suspect file takes its good version along. Bytes that are not audio, such as zeros, may be anybody's.
+  // A moved suspect file keeps its good version. Content that is not audio, such as zeros, does not identify
+  // a file by its hash alone.
   if (const auto moved = suspects_.find(opened.audio()); moved != suspects_.end()) {
     const Damage& damage = *moved->second.suspect;
     const bool is_audio = damage.kind != Damage::Kind::kUnparsable && !moved->second.songs.empty();
@@ -355,7 +357,8 @@ Task<Result<void>> confirm_suspects(FolderState& folder) {
   std::map<std::string, KnownFile> suspects;
   std::vector<std::string> paths;
   std::vector<library::FileSong> good;
-  // The version before a retag that was never copied is good too. It does not expire while it is the last.
+  // If a retag was never backed up, the previous version serves as the good copy. It does not expire while it
+  // is the last one.
   const file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& version) {
     const auto suspect = suspects.find(path);
     const auto held = held_file(version);

@@ -58,7 +58,7 @@ class DamageCheck {
   core::Task<core::Result<Kind>> compare_audio(const Context& context, const rules::ingest::KnownFile& good,
                                                const SeenFile& file, library::InPlaceFile& opened) const;
 
-  // Of the entries whose files have changed or gone, and so may be at another path now.
+  // Hashes of the listed files that changed or vanished in this scan, and so may have been moved.
   std::set<core::Digest> song_files_, plain_files_, streams_;
   std::map<core::Digest, rules::ingest::KnownFile> suspects_;  ///< by the damaged version's hash
   /// The paths that have gone in this scan, by name, size and modification time, and by their audio.

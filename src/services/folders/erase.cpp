@@ -92,7 +92,7 @@ class Erasure {
  private:
   bool is_target(std::string_view key) const { return is_within(path_of_key(key), scope_); }
 
-  /// Whether a version at another path is of a file or song that has no path left but the erased ones.
+  /// Whether a version at another path belongs to a file or song whose remaining paths are all being erased.
   bool is_earlier_name(const KnownFile& version) const {
     const auto held = held_file(version);
     return held && ids_.contains(held->id) &&
@@ -176,7 +176,7 @@ class Erasure {
     co_return co_await folder_.list.save();
   }
 
-  /// Dooms a row that names an erased file if it is this folder's, and otherwise names it.
+  /// Marks a row of an erased file for deletion if it belongs to this folder, and otherwise reports it.
   Task<Result<void>> sort_out(const core::Song& row) {
     if (core::is_expired(row) || row.missing || needed_.contains(row.id)) co_return Result<void>();
     const auto hold = core::Hold::of(row);
@@ -224,7 +224,7 @@ class Erasure {
       KADENZA_CO_TRY(const auto emptied, co_await context_.library.editor()->trash().empty(
                                              std::move(page), on_host, context_.deadline()));
       for (const auto& skipped : emptied.skipped) {
-        if (skipped.reason.is(core::message_ids::kTrashEntryUnknown)) continue;  // it went with another one
+        if (skipped.reason.is(core::message_ids::kTrashEntryUnknown)) continue;  // already deleted
         result_.complete = false;
         name(skipped.reason);
       }

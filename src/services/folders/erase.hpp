@@ -6,7 +6,9 @@
 
 #include "services/folders/prune.hpp"
 
-/// Deletes a file from the backup for good, with all its versions. On the context's strand.
+/// Implements `folder erase`, which permanently deletes a file and all its versions from the backup. The file
+/// in the library folder is not touched. An erase that could not reach every node reports that and can be
+/// repeated. Runs on the context's strand.
 namespace kadenza::services::folders {
 
 struct Erased {

@@ -254,7 +254,7 @@ Task<Result<void>> Folder::release_copies() {
   co_return Result<void>();
 }
 
-/// Runs while a backup does, so that the estimate is there when somebody asks.
+/// Samples the progress of a running backup, so that a status request has a time estimate at once.
 Task<void> Folder::sample_backup() {
   for (bool running = true; running;) {
     const auto began = context_.clock.now();

@@ -31,9 +31,10 @@ struct FolderProgress {
   ScanCounts completed_counts;  ///< of the last scan that somebody asked for
 };
 
-/// One library folder that is being followed: decides when to scan. It scans at start, on request, after
-/// inotify events and periodically, and retries while the folder is offline or the library cannot take its
-/// files. Between scans it takes their holds. On the context's strand; lives until stop() has answered.
+/// Schedules the scans of one library folder and owns its FolderState. It scans at start, on request, after
+/// inotify events and periodically, and retries while the folder is offline or the library cannot accept its
+/// files. Between scans it creates the holds of listed files. Failures appear in progress(). Runs on the
+/// context's strand. Do not destroy it before stop() has completed.
 class Folder {
  public:
   Folder(const Context& context, const FolderSettings& settings);
@@ -41,7 +42,7 @@ class Folder {
   void start();
   core::Task<void> stop();
 
-  /// FolderProgress::completed reaches the result when a scan that began after this call has ended.
+  /// Returns a ticket. FolderProgress::completed reaches it once a scan that began after this call has ended.
   std::uint64_t request_scan(bool full, bool release_copies);
   /// Has a scan read this file soon, even if its stamp is unchanged.
   void read_again(const std::string& path);

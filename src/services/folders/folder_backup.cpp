@@ -49,7 +49,7 @@ void add_backup_entry(const std::string& path, const KnownFile& known, const Bac
   if (is_displaced(path) || (query.suspect && (known.deleted || !known.suspect)) ||
       (has_gap && known.deleted && !held))
     return;
-  // To the command, a time of zero is unknown.
+  // The client reads a time of zero as unknown.
   BackupFile file{path, std::max<std::uint64_t>(known.stamp.modified_ns, 1),
                   held.value_or(library::FileSong{{}, {}, known.stamp.size}), known.deleted};
   if (query.suspect && !known.suspect->has_good_copy) {
@@ -118,7 +118,8 @@ Task<Result<void>> add_unlisted_holds(const Context& context, SharedFileList& li
   co_return Result<void>();
 }
 
-/// For a song's file that no online node is known to have. `readable`: one has the song's current audio.
+/// Falls back to the song's stored audio when no online node is known to have the exact file. `readable`: an
+/// online node has the song's current audio.
 Task<Result<void>> fall_back_on_song(const Context& context, BackupFile& file, bool readable) {
   KADENZA_CO_TRY(auto song, co_await catalogued_song(context, file.stored.id));
   if (!song) {

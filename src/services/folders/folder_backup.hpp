@@ -11,8 +11,9 @@
 #include "core/audio_stream.hpp"
 #include "services/folders/folder_state.hpp"
 
-/// Restoring, which needs only a folder's file list. On the context's strand; the list must be
-/// loaded.
+/// Lists and reads the backup of a library folder, for restore and repair. It needs only the folder's
+/// replicated file list, so it works on any node, even after the folder's own node is lost. The caller loads
+/// the list first. Runs on the context's strand.
 namespace kadenza::services::folders {
 
 inline constexpr std::size_t kBackupPageFiles = 256;

@@ -143,8 +143,8 @@ class PlaylistImport {
     co_return playlists;
   }
 
-  /// Blocking. Fills in what earlier scans knew of the file, and returns its entries of then. A new file
-  /// has those of a vanished one with its name, which it may have been.
+  /// Fills in `file` from the scan cache and returns its cached entries. A new file inherits the entries of
+  /// the one vanished playlist with the same name, since it was probably moved. Blocking.
   Result<ResolvedEntries> recall(rules::ingest::FolderPlaylist& file) {
     using rules::ingest::name_of;
     KADENZA_TRY(const auto own, folder_.cache.playlist(file.path));
@@ -165,7 +165,7 @@ class PlaylistImport {
     return decode_resolved(moved.value_or(""));
   }
 
-  /// Gives `playlist` the songs of the entries: by their paths, or else as they were `before`.
+  /// Sets the songs of `playlist`. An entry whose path matches no file keeps the songs that it had `before`.
   Task<Result<ResolvedEntries>> resolve(const rules::ingest::M3u& parsed, const ResolvedEntries& before,
                                         rules::ingest::PlaylistFile& playlist) {
     constexpr std::size_t kLocationDigits = 16;

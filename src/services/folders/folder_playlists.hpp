@@ -4,6 +4,8 @@
 #include "core/error.hpp"
 #include "core/task.hpp"
 
+/// The step of a scan that imports M3U and .nsp files as playlists of the folder's owner. Entries are matched
+/// against the folder's file list, so only files in the same library folder are found.
 namespace kadenza::services::folders {
 
 struct ScanProgress;

@@ -62,7 +62,7 @@ std::unexpected<core::Error> unknown_folder(const std::string& selector) {
                                   "There is no library folder “{}”. See “kadenza folder list”.", selector));
 }
 
-/// Options die with a folder's node, but its list shows whether it had --all-files.
+/// Infers --all-files from the file list, because a folder's options are lost with its node.
 bool needs_all_files(const rules::ingest::KnownFiles& known) {
   FolderSettings usual;
   usual.companions = true;
@@ -374,7 +374,8 @@ Task<Result<std::shared_ptr<Folder>>> FolderService::reconfigure(FolderSettings 
   co_return folders_[settings.path] = std::make_shared<Folder>(context_, settings);
 }
 
-/// The cache goes first: if this is interrupted, the next scan references the files again.
+/// Drops the folder's references. The cache is cleared first, so after an interruption the next scan
+/// references the files again.
 Task<Result<void>> FolderService::release(std::shared_ptr<Folder> folder) {
   FolderState& state = folder->state();
   co_await folder->stop();

@@ -36,8 +36,10 @@ struct FoundFolder {
   std::shared_ptr<SharedFileList> list;
 };
 
-/// The library folders of this node (docs/guides/library-folders.md). All members but open() run on the
-/// context's strand. A `selector` is a folder's id or absolute path. Lives until stop() has answered.
+/// The entry point to this node's library folders (docs/guides/library-folders.md). It owns the registry and
+/// one Folder for each active entry, and implements the commands that change them. A `selector` is a folder's
+/// id or absolute path. All members except open() run on the context's strand. Do not destroy it before
+/// stop() has completed.
 class FolderService {
  public:
   /// Reads the registry and brings it in line with the `configured` paths. Blocking.
@@ -48,18 +50,19 @@ class FolderService {
   core::Task<void> stop();
 
   const Context& context() const { return context_; }
-  /// All for an empty selector. kNotFound.
+  /// The matching folders of this node, or all of them for an empty selector. Fails with kNotFound.
   core::Result<std::vector<std::shared_ptr<Folder>>> select(const std::string& selector) const;
   /// The folders of other nodes, and those that were removed here.
   core::Task<core::Result<std::vector<file_lists::ListedFolder>>> others();
-  /// Also among others(). An empty selector means the only one, preferring this node's. kNotFound; kConflict
-  /// if several match. Without `reload`, another node's list may be the one that the last call read.
+  /// Finds one folder of this node or of others(). An empty selector means the only folder, preferring this
+  /// node's. Fails with kNotFound, or kConflict if several match. Without `reload`, another node's list may
+  /// be cached from the last call.
   core::Task<core::Result<FoundFolder>> find(std::string selector, bool reload);
 
   /// Starts to read a folder, or changes the options of one. Its scan has been requested.
   core::Task<core::Result<std::shared_ptr<Folder>>> add(AddRequest request);
-  /// Stops reading it and forgets its references. With `forget` also its holds and file list, even of another
-  /// node.
+  /// Stops scanning the folder and drops its references. `forget` also drops its holds and file list, and
+  /// works for another node's folder too.
   core::Task<core::Result<file_lists::ListedFolder>> remove(std::string selector, bool forget);
   /// Scans first, so that a file which has moved or returned does not count as deleted. kConflict if the
   /// folder is offline.

@@ -41,7 +41,7 @@ Task<Result<void>> SharedFileList::load() {
 
 Task<Result<void>> SharedFileList::save() {
   KADENZA_CO_TRY(const auto turn, co_await busy_.acquire(kListTurnTimeout));
-  // First, so that a crash loses no version.
+  // Save the versions before the list, so that a crash loses none.
   if (const auto count = std::ssize(versions_); count > 0) {
     KADENZA_CO_TRY_VOID(
         co_await file_lists::add_versions(context_.documents, list_.id(), versions_, context_.deadline()));

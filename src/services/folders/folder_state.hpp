@@ -18,17 +18,19 @@
 #include "services/folders/scan_cache.hpp"
 #include "services/folders/watcher.hpp"
 
+/// The state of one library folder that lasts from scan to scan: its settings, the local scan cache, the
+/// replicated file list and the queues of pending work. A Folder owns it, and the steps of a scan borrow it.
 namespace kadenza::services::folders {
 
-/// Of the running or last scan.
+/// Counters of the running scan, or else of the last one.
 struct ScanCounts {
   std::uint64_t files = 0, files_done = 0, bytes = 0, bytes_done = 0;  ///< of new and changed audio files
   std::uint64_t added = 0, existing = 0, updated = 0, moved = 0, deleted = 0, refused = 0, unsettled = 0;
   std::uint64_t released_bytes = 0, suspect = 0;
 };
 
-/// The file list keeps a song that another one has displaced from its path under a key that is no path, so
-/// that a move can still find it and prune can remove it.
+/// The key of a song whose path now holds another song. It is not a valid path, but keeps the entry in the
+/// file list so that a move can still find it and a prune can remove it.
 inline std::string displaced_key(const std::string& path, const core::SongId& song) {
   return path + '\0' + song.text();
 }
@@ -55,14 +57,14 @@ class SharedFileList {
   /// False while nodes that may hold parts of the list are offline.
   bool is_complete() const { return complete_; }
 
-  /// Reads it again once it is old, and soon after a start: a node that was restored from a backup may
-  /// receive entries from the others at any time.
+  /// Loads the list unless it is fresh. It expires sooner after a start, because a node that was restored
+  /// from a backup may still be receiving entries.
   core::Task<core::Result<void>> load();
   /// Has the next load() read it again.
   void invalidate() { fresh_until_ = {}; }
   core::Task<core::Result<void>> save();
 
-  /// As those of FileList, but they date the entry, and keep the one that it replaces as a version.
+  /// Like FileList::put() and erase(), but they timestamp the entry and keep the replaced one as a version.
   void put(const std::string& path, rules::ingest::KnownFile file, core::WallTime now);
   void erase(const std::string& path, core::WallTime now);
 

@@ -30,7 +30,7 @@ struct CoverageCounter::Listing {
     std::optional<library::FileSong> held;
     std::uint32_t shard = 0;
     bool saved = true, has_songs = false;
-    /// Null for the usual entry, a present file of which the hold says everything.
+    /// The path and full entry. Null in the common case of a present file that its hold fully describes.
     std::unique_ptr<std::pair<std::string, KnownFile>> whole;
   };
 
@@ -275,7 +275,7 @@ void CoverageCounter::note_progress(FolderCoverage& coverage, std::uint64_t adde
   const auto now = folder_.context.clock.now();
   rate_.note(now, coverage.bytes_left, added);
   coverage.bytes_per_second = rate_.bytes_per_second();
-  // A node that returns gets its time to copy.
+  // Restart the stall timer when a node comes back online.
   const auto online =
       static_cast<std::uint64_t>(std::ranges::count(coverage.nodes, true, &core::NodeHealth::counted));
   const std::array<std::uint64_t, 5> left{coverage.bytes_left, coverage.retried, added, online,

@@ -15,7 +15,7 @@
 
 namespace kadenza::services::folders {
 
-/// What a restore could do now.
+/// The backup status of one folder: how many files a restore could recover now, and what is left to copy.
 struct FolderCoverage {
   struct Count {
     std::uint64_t files = 0, bytes = 0;
@@ -66,7 +66,7 @@ class CoverageCounter {
   void note_progress(FolderCoverage& coverage, std::uint64_t added);
 
   FolderState& folder_;
-  /// Stands in for a list that no scan has needed, in a fifth of the memory.
+  /// A compact copy, used while no scan has loaded the full list. It takes a fifth of the memory.
   std::shared_ptr<const Listing> unloaded_;
   BackupRate rate_;
   std::optional<std::array<std::uint64_t, 5>> work_left_;

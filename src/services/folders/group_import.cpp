@@ -31,7 +31,8 @@ constexpr std::uint64_t kHeadBytes = 32U << 10U, kTailBytes = 4U << 10U, kMoreBy
 constexpr std::uint64_t kImagePieceBytes = 1U << 20U;
 constexpr std::size_t kPicturesKeptMax = 4;
 
-/// The range to read next: more in each round, and backwards from the end, where parsers search that way.
+/// The range to read next. It grows each round, and extends backwards near the end of the file, where parsers
+/// search backwards.
 core::ByteRange widened(core::ByteRange missing, std::uint64_t size, std::size_t round) {
   const auto more = kMoreBytes << std::min<std::size_t>(round, 6);
   const auto end = std::min(size, missing.offset + missing.length + more);
@@ -110,7 +111,7 @@ Task<bool> GroupImport::read() {
   const auto read_all = co_await listeners::in_parallel(files_.size(), std::move(read_one));
   if (!read_all) co_return false;
 
-  // Without a text that could not be read for now, the plan would take lyrics or tracks away.
+  // Planning without a temporarily unreadable text file would remove lyrics or CUE tracks.
   const auto is_blocker = [](const Result<FileFacts>& one) {
     return !one && one.error().code == Errc::kUnavailable;
   };
@@ -189,7 +190,7 @@ Task<bool> GroupImport::has_damaged_sidecar() {
 }
 
 Task<void> GroupImport::store() {
-  // A first scan has to refer to the files, whatever the list says.
+  // A first scan must create the references, whatever the list says.
   if (!scan_.walk.is_first()) damaged_sidecar_ = co_await has_damaged_sidecar();
   std::map<std::size_t, std::vector<const Song*>> songs;
   std::vector<std::size_t> together, in_order;
@@ -225,7 +226,7 @@ Task<void> GroupImport::store_file(std::size_t index, std::vector<const Song*> s
   if (!slot || folder_.stopping) co_return;
 
   const Song& first = *songs.front();
-  // Also an unchanged file that is read for its new cover: it may have rotted.
+  // Check unchanged files too: one that is read for its new cover may have become corrupt.
   auto checked = co_await scan_.damage.open(folder_, file, core::owner_key(scan_.owner));
   Result<KnownFile> added;
   const auto* known = folder_.list->known().find(file.path);
@@ -338,8 +339,8 @@ void GroupImport::count(const core::UploadOutcome& outcome, bool moved, bool rew
   if (outcome.added || rewritten) folder_.new_bytes += outcome.song.size;
 }
 
-/// Takes away a cover or lyrics that the song had from its own file, or from one beside it. Not while those
-/// files are outside the backup, nor in the first scan after a restore: the library may have the only copy.
+/// Removes a song's cover or lyrics once they are deleted from its file or sidecar. Skipped if sidecars are
+/// not backed up, and in the first scan after a restore: the library may have the only copy.
 Task<Result<void>> GroupImport::drop_deleted_sidecars(library::InPlaceFile& opened,
                                                       const core::UploadOutcome& outcome,
                                                       const core::FileIdentity& was) {
@@ -393,7 +394,7 @@ Task<Result<KnownFile>> GroupImport::add_in_place(const SeenFile& file, const So
   bool was_uploaded = outcome.same_audio && outcome.song.owner == core::owner_key(scan_.owner) &&
                       !outcome.song.source && !context_.in_place.is_referenced(outcome.song.audio);
   if (was_uploaded && !outcome.song.removed && outcome.song.audio != opened.audio()) {
-    // A FLAC that has rotted since then still states the same audio.
+    // A corrupt FLAC file keeps the MD5 in its header, so decode it.
     const auto decoded = co_await opened.verify_audio(deadline);
     if (!decoded && !is_lasting(decoded.error())) co_return std::unexpected(decoded.error());
     was_uploaded = decoded.has_value();
@@ -439,7 +440,7 @@ Task<Result<core::UploadOutcome>> GroupImport::add_track(const SeenFile& file, s
   const auto deadline = context_.clock.now() + kFileTimeout;
   const auto owner = core::owner_key(scan_.owner);
   KADENZA_CO_TRY(auto overrides, co_await overrides_for(track));
-  overrides.receipt = core::Receipt(true);  // like a file in place, it needs no other node
+  overrides.receipt = core::Receipt(true);  // like a reference, it needs no other node
   const core::Digest unknown_stream;
   overrides.previous = co_await previous_files(file.path, unknown_stream);
   KADENZA_CO_TRY(auto tags, core::checked_tags(overrides.apply_to({})));
@@ -451,7 +452,7 @@ Task<Result<core::UploadOutcome>> GroupImport::add_track(const SeenFile& file, s
   co_return co_await upload->finish(std::move(overrides), deadline);
 }
 
-/// Tracks have no file to refer to, so they are stored as uploads are.
+/// CUE tracks have no file of their own to reference, so they are stored like uploads.
 Task<Result<KnownFile>> GroupImport::add_image(const SeenFile& file, core::Digest hash,
                                                std::vector<const Song*> tracks) {
   KADENZA_CO_TRY(const auto image, co_await receive_image(file));

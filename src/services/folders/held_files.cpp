@@ -29,7 +29,7 @@ using core::Result;
 using core::Task;
 using rules::ingest::KnownFile;
 
-/// A scan that is due waits for no more than these.
+/// The batch size, which bounds how long a due scan waits.
 constexpr std::size_t kHoldsAtOnce = 128;
 constexpr auto kHashTimeout = std::chrono::hours(6);
 constexpr core::Backoff kListRetry{std::chrono::seconds(2), std::chrono::minutes(1)};
@@ -176,7 +176,7 @@ Task<Result<bool>> queue_all_holds(FolderState& folder) {
   }
   std::set<std::string> images;
   std::map<std::string, library::FileSong> deleted;
-  // Not through the folder's own list, which an unchanged folder need not have in memory.
+  // Stream the saved entries, so that an unchanged folder need not load its list into memory.
   file_lists::FileVisitor note = [&](const std::string& path, const KnownFile& file) {
     if (const auto held = held_file(file); held && file.deleted)
       deleted[std::string(path_of_key(path))] = *held;

@@ -8,15 +8,15 @@
 
 #include "services/folders/folder_state.hpp"
 
-/// Keeps a folder's holds in step with its file list (docs/design/decisions/holds.md). A scan lists files and
-/// queues them in FolderState::unheld, and the holds follow. A hold is released only by an event that names
-/// its file: a newer version, a prune, or forgetting the folder. That the list lacks a file releases nothing.
-/// On the context's strand.
+/// Keeps a folder's holds consistent with its file list (docs/design/decisions/holds.md). A scan lists files
+/// and queues them in FolderState::unheld; their holds are created afterwards. Only an explicit event
+/// releases a hold: a newer version, a prune, or forgetting the folder. A missing list entry never does,
+/// because the list may be incomplete. Runs on the context's strand.
 namespace kadenza::services::folders {
 
 /// As held_file(), but the damaged version of a suspect file.
 std::optional<library::FileSong> file_on_disk(const rules::ingest::KnownFile& file);
-/// Both of them.
+/// The results of held_file() and file_on_disk().
 std::vector<library::FileSong> holds_of(const rules::ingest::KnownFile& file);
 
 /// Lists a present file and queues its hold. The list must be loaded.
@@ -25,7 +25,7 @@ void list_file(FolderState& folder, const std::string& path, rules::ingest::Know
 /// Hashes a file that is no song's audio. kConflict if it no longer has `stamp`.
 core::Task<core::Result<core::Digest>> hash_file(FolderState& folder, std::string path,
                                                  rules::ingest::FileStamp stamp);
-/// Ends the references of a listed file, except that to the bytes `kept`.
+/// Drops the references to a listed file, except the one with the hash `kept`.
 core::Task<core::Result<void>> forget_references(FolderState& folder, std::string path,
                                                  rules::ingest::KnownFile file, core::Digest kept = {});
 
@@ -44,7 +44,7 @@ core::Task<core::Result<void>> mark_lost_files(FolderState& folder,
 
 /// Queues every present file of the saved list. False if parts of the list may be missing.
 core::Task<core::Result<bool>> queue_all_holds(FolderState& folder);
-/// Takes some of the queued holds, and takes them off the queue even if that fails.
+/// Creates one batch of queued holds. The batch leaves the queue even on failure.
 core::Task<core::Result<void>> take_holds(FolderState& folder);
 
 /// Waits for feature level 8 and creates the holds of all folders' listed files that this node stores, since

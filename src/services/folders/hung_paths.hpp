@@ -24,7 +24,7 @@ namespace kadenza::services::folders {
 /// Long enough for a disk to spin up.
 inline constexpr std::chrono::seconds kMountTimeout{15};
 
-/// What the work tells the thread that waits for it.
+/// Runs blocking work on its own thread. The work reports progress through this object.
 class Watchdog {
  public:
   /// Blocks until `work` has ended, and rethrows its exception. False if it was abandoned, after `timeout`
@@ -35,7 +35,7 @@ class Watchdog {
   /// The next calls are about this path. Counts as progress.
   void enter(std::string path);
   void note_progress() { ++steps_; }
-  /// The work is not abandoned while this lock is held. It owns nothing if that has already happened.
+  /// Keeps the work from being abandoned while the lock is held. The lock is empty if it already was.
   std::unique_lock<std::mutex> pin();
 
  private:

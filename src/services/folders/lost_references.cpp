@@ -22,7 +22,7 @@ core::Task<core::Result<bool>> queue_unreferenced_files(FolderState& folder) {
   auto scanned = [&folder] { return folder.cache.directories(); };
   KADENZA_CO_TRY(const auto directories, co_await core::run_on(context.blocking, std::move(scanned)));
   if (directories.empty()) co_return true;
-  // Not through the folder's own list, which an unchanged folder need not have in memory.
+  // Stream the saved entries, so that an unchanged folder need not load its list into memory.
   std::map<std::string, core::FileIdentity> unreferenced;
   file_lists::FileVisitor note = [&](const std::string& path, const rules::ingest::KnownFile& known) {
     unreferenced.erase(path);

@@ -5,11 +5,13 @@
 #include "core/task.hpp"
 #include "services/folders/folder_state.hpp"
 
+/// Rebuilds references that the blob store has lost. The scan cache would report their files as unchanged, so
+/// an ordinary scan would never reference them again.
 namespace kadenza::services::folders {
 
-/// Has the next scan read again each file that is its song's audio and that the blob store does not refer to,
-/// as after the loss of references.log. False if the file list is incomplete, so that this has to be
-/// repeated. On the context's strand, between scans.
+/// Queues for the next scan each file that holds its song's audio but has no reference, as after the loss of
+/// references.log. False if the file list is incomplete; call it again later then. Call it on the context's
+/// strand, between scans.
 core::Task<core::Result<bool>> queue_unreferenced_files(FolderState& folder);
 
 }  // namespace kadenza::services::folders

@@ -65,7 +65,7 @@ Task<Result<std::optional<rules::ingest::Damage>>> list_plain_file(ScanProgress&
   co_return entry.suspect;
 }
 
-/// The changed files that no album has taken, and those left out so far to which music has come near.
+/// The changed files that were not imported as songs, plus previously excluded files that are now near music.
 Task<Result<std::vector<SeenFile>>> plain_candidates(ScanProgress& scan, const MusicDirectories& music) {
   std::vector<SeenFile> files;
   PathSet changed;

@@ -5,6 +5,8 @@
 
 #include "services/folders/scan_progress.hpp"
 
+/// The step of a scan that backs up files other than songs. It checks each one for damage and adds it to the
+/// file list. A file that is unreadable or too large is listed as a gap, so that a restore can report it.
 namespace kadenza::services::folders {
 
 /// Lists the files that are no songs and belong in the backup: companions, playlists, and hidden, refused and

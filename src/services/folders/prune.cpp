@@ -23,7 +23,7 @@ struct DroppedFile {
   library::FileSong held;
 };
 
-/// Gives each release its file's path and modification time.
+/// Releases the holds of the files, recording each one's path and modification time.
 core::Task<core::Result<void>> release_files(const Context& context, std::string folder,
                                              std::vector<DroppedFile> files, core::Release release,
                                              bool own) {
@@ -78,7 +78,7 @@ core::Task<core::Result<Pruned>> prune_list(const Context& context, SharedFileLi
   if (!request.dry_run) KADENZA_CO_TRY_VOID(co_await follow_copies(context, list, paths));
   std::set<core::SongId> candidates, seen, kept, gone;
   for (const library::FileSong& song : songs) candidates.insert(song.id);
-  // Before the removals, which hide playlist entries.
+  // Count uses first, because removing a song hides its playlist entries.
   KADENZA_CO_TRY(pruned.in_use, co_await uses_of(context, std::move(candidates)));
   const auto keep = [&](const core::Song& song, const core::Message& why) {
     if (pruned.warnings.size() < kPruneWarningsMax)

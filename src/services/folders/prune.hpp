@@ -9,8 +9,9 @@
 #include "services/folders/folder_state.hpp"
 #include "services/folders/song_uses.hpp"
 
-/// The two ways in which a person moves a folder's files to the trash. On the context's strand; the list must
-/// be loaded.
+/// Moves a folder's backed-up files to the trash when a user prunes or forgets the folder. Deleting a file on
+/// disk only marks its entry as deleted, so it can be restored until then. The caller loads the file list
+/// first. Runs on the context's strand.
 namespace kadenza::services::folders {
 
 struct PruneRequest {

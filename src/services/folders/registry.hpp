@@ -9,7 +9,9 @@
 
 #include "core/error.hpp"
 
-/// The library folders of this node, in folders/folders.json (docs/reference/formats/folders.md). Blocking.
+/// Stores the settings of this node's library folders in folders/folders.json
+/// (docs/reference/formats/folders.md). Saving replaces the file atomically. The functions block, and the
+/// caller serialises them.
 namespace kadenza::services::folders {
 
 inline constexpr std::size_t kFoldersMax = 64;
@@ -34,7 +36,7 @@ struct FolderSettings {
   friend bool operator==(const FolderSettings&, const FolderSettings&) = default;
 };
 
-/// None if the file is missing. kCorrupted if it cannot be understood.
+/// Empty if the file is missing. kCorrupted if it cannot be parsed.
 core::Result<std::vector<FolderSettings>> load_registry(const std::filesystem::path& file);
 core::Result<void> save_registry(const std::filesystem::path& file,
                                  const std::vector<FolderSettings>& folders);

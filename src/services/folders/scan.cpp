@@ -91,8 +91,9 @@ class Scan : public std::enable_shared_from_this<Scan> {
     return walk_folder(wanted, folder_.cache);
   }
 
-  /// Not while the folder is offline: it may have been restored on another node, which reads it now. Fails if
-  /// another node has taken it over, because two would undo each other's changes to the file list.
+  /// Registers this node as the folder's reader. Do not call it while the folder is offline: it may have been
+  /// restored on another node. Fails if another node has taken it over, because the two would undo each
+  /// other's changes to the file list.
   Task<Result<void>> announce(bool everything) {
     const bool has_no_news = folder_.listed && walk_.is_empty() && folder_.settings.epoch == 0;
     // Status and prune rely on a scan of everything to notice a takeover.
@@ -115,7 +116,7 @@ class Scan : public std::enable_shared_from_this<Scan> {
       }
     }
     if (folder_.taken_over) co_return std::unexpected(*folder_.taken_over);
-    // A node that is cut off reads on. If it overwrites a takeover, the other node's next scan repeats that.
+    // A partitioned node keeps scanning. If it overwrites a takeover, the other node's next scan restores it.
     if (folder_.listed) co_return Result<void>();
     KADENZA_CO_TRY_VOID(
         co_await file_lists::list_folder(context_.documents, std::move(own), context_.deadline()));
@@ -123,7 +124,8 @@ class Scan : public std::enable_shared_from_this<Scan> {
     co_return Result<void>();
   }
 
-  /// Without a file's entry its retag would become another song, and its deletion would never be noted.
+  /// Checks that an incomplete list has an entry for every cached song. Without its entry, a retagged file
+  /// would become a new song and a deletion would be missed.
   Task<Result<void>> check_partial_list() {
     auto read = [this] { return folder_.cache.files_with(SeenFile::Result::kSong); };
     KADENZA_CO_TRY(const auto songs, co_await core::run_on(context_.blocking, std::move(read)));

@@ -20,7 +20,7 @@ class Connection;
 
 namespace kadenza::services::folders {
 
-/// A file as a scan left it.
+/// The stamp of a file and the result of its last scan.
 struct SeenFile {
   /// Values are stored; never renumber.
   enum class Result : std::uint8_t {
@@ -39,8 +39,9 @@ struct SeenFile {
   core::Message reason = {};
 };
 
-/// What the last scans of one folder saw, so that an unchanged folder costs one stat per file and no
-/// memory. Losing it loses nothing: the files are read again. Blocking; thread-safe.
+/// A local SQLite database of the stamp and result of every file in one library folder. With it, a scan of an
+/// unchanged folder costs one stat per file and keeps no file list in memory. If it is lost, the files are
+/// just read again. SQLite failures are returned as errors. Blocking; thread-safe.
 class ScanCache {
  public:
   struct Changes {

@@ -18,10 +18,11 @@ inline constexpr auto kFileTimeout = std::chrono::hours(6);
 
 /// Whether reading the same bytes again would fail again.
 bool is_lasting(const core::Error& error);
-/// Also if the file is too large or unreadable, rather than the node unable to work.
+/// Whether the file caused the error, rather than the node: is_lasting(), too large, or unreadable.
 bool is_about_the_file(const core::Error& error);
 
-/// What the steps of one scan share. On the context's strand.
+/// The working state of one scan, passed from step to step: the walk's findings and the results that are not
+/// saved yet. `folder` must outlive it. Use it on the context's strand, unless a member says otherwise.
 struct ScanProgress {
   FolderState& folder;
   core::Principal owner;
@@ -33,7 +34,8 @@ struct ScanProgress {
   PathSet skipped = {};                ///< changed files that this scan does not read
   PathSet listed = {};                 ///< the paths that have got other audio than they had
   std::vector<SeenFile> refused = {};  ///< audio files that wait for list_plain_files()
-  /// Released last: such a file may turn up under another name, and no file could take its good hold again.
+  /// Released at the end of the scan: the file may reappear under another name, and the hold on its good
+  /// version could not be recreated.
   std::vector<file_lists::Version> replaced_suspects = {};
   std::optional<core::Error> failure = {};  ///< the last one that a retry may fix
   /// Bounds the files that are read at once, and their megabytes: a spinning disk is slow with many.
@@ -45,9 +47,9 @@ struct ScanProgress {
   void record(SeenFile file, const core::Error& error);
   void record_unsettled(SeenFile file);
 
-  /// Puts `successor` in the place of what the list has at `path`, which goes to the trash.
+  /// Replaces the entry at `path` with `successor`, and moves the old version to the trash.
   core::Task<core::Result<void>> retire(std::string path, rules::ingest::KnownFile successor);
-  /// What the list has at `path` is no longer there. It stays restorable until it is pruned.
+  /// Marks the entry at `path` as deleted. It stays restorable until it is pruned.
   core::Task<core::Result<void>> mark_deleted(std::string path);
   /// Makes the results so far durable.
   core::Task<core::Result<void>> checkpoint();

@@ -7,7 +7,8 @@
 
 #include "services/folders/folder_state.hpp"
 
-/// Finds changes that no file stamp shows. On the context's strand.
+/// Finds files that need a scan although their stamps are unchanged, above all because of silent corruption.
+/// It returns their paths, and the caller queues them for a scan. Runs on the context's strand.
 namespace kadenza::services::folders {
 
 /// Hashes the listed files that are due, and returns the paths of those that differ or cannot be read.

@@ -3,15 +3,17 @@
 
 #include "services/folders/scan_progress.hpp"
 
-/// Chooses the changed files that a scan leaves for later (ScanProgress::skipped). On the context's strand.
+/// Filters the changed files of a walk before they are read. A file is left for a later scan
+/// (ScanProgress::skipped) if it changes too often or the node has not caught up, and is withheld if it was
+/// erased. Runs on the context's strand.
 namespace kadenza::services::folders {
 
 /// Every version that is backed up stays for 30 days. So after ten versions in quick succession, a path gets
 /// a further one only a day after the last, provided that another node stores that one.
 core::Task<core::Result<void>> postpone_restless_files(ScanProgress& scan);
 
-/// For a node that has not caught up with the others, and so cannot tell whether a file is new or changed.
-/// Leaves only those whose entries and songs it has, so that they play meanwhile.
+/// Skips every file whose list entry or song this node lacks. A node that has not caught up cannot tell
+/// whether those are new or changed. The other files are read, so that they can be played meanwhile.
 core::Task<void> skip_unknown_files(ScanProgress& scan);
 
 /// The hashes of the files that were erased last, as keys.

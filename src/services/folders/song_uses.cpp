@@ -67,7 +67,7 @@ Task<Result<void>> pass_marks(const Context& context, core::Principal user, cons
   co_return Result<void>();
 }
 
-/// Entry by entry, so that concurrent edits and the entries of removed songs stay.
+/// Replaces playlist entries one at a time, to preserve concurrent edits and the entries of removed songs.
 Task<Result<void>> pass_entries(const Context& context, core::Principal user, const Heirs& heirs) {
   KADENZA_CO_TRY(const auto playlists, co_await own_playlists(context, user));
   for (const core::PlaylistInfo& info : playlists) {

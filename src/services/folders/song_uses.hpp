@@ -8,7 +8,9 @@
 
 #include "services/folders/folder_state.hpp"
 
-/// Who depends on the songs of a folder: listeners and other folders. On the context's strand.
+/// Finds the stars, playlist entries and other folders that depend on a folder's songs. A prune uses this to
+/// keep or report songs that are in use, and a scan to transfer personal data after a move. It reads the data
+/// of all users. Runs on the context's strand.
 namespace kadenza::services::folders {
 
 struct SongUse {

@@ -30,8 +30,8 @@ using rules::ingest::KnownFile;
 /// New audio files are strays if at least this many have gone for each.
 constexpr std::size_t kGonePerStray = 3;
 
-/// The present file that a deleted one has become: one with its bytes, or one with its audio that came in
-/// the scan in which it vanished. Any other is a file of its own, and does not end the deleted one's
+/// Where a deleted file has moved: a present file with the same bytes, or with the same audio if it appeared
+/// in the scan in which this one vanished. Any other file is independent, and the deleted one keeps its
 /// backup.
 std::optional<KnownFile> moved_to(const ScanProgress& scan, const std::string& path, const KnownFile& file,
                                   bool just_now) {

@@ -3,8 +3,9 @@
 
 #include "services/folders/scan_progress.hpp"
 
-/// What a scan concludes from files that are no longer there. On the context's strand; the list must be
-/// loaded.
+/// The step of a scan that handles listed files which are no longer on disk. It distinguishes a deletion from
+/// a move and from an unmounted disk. A deleted file keeps its backup until it is pruned. The caller loads
+/// the file list first. Runs on the context's strand.
 namespace kadenza::services::folders {
 
 /// Whether the folder looks like a mount point without its disk: every song's file is gone, none has moved or

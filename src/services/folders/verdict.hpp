@@ -10,7 +10,8 @@
 
 namespace kadenza::services::folders {
 
-/// The one answer to "is this folder safe?", for status, doctor, metrics and the admin page.
+/// Summarises whether a folder is backed up, and if not, why. Status, doctor, metrics and the admin page all
+/// use it, so they agree.
 ///
 /// A backup is stuck if it will not finish unless somebody acts or a node returns. Damage does not make it
 /// stuck, since the good version is backed up, but it is a cause all the same.

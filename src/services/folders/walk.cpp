@@ -77,7 +77,7 @@ class Walker {
 
   void unreachable(const std::string& path, const core::Message& warning) {
     walk_.unreachable.insert(path);
-    // No event tells that a disk is back.
+    // inotify does not report that a disk is mounted again, so poll.
     if (walk_.cached_directories.contains(path) || hung_.contains(absolute(path))) walk_.unwatched = true;
     if (walk_.warnings.size() < kWalkWarningsMax) walk_.warnings.push_back(warning);
   }
@@ -126,8 +126,8 @@ class Walker {
     if (!known->second.reports_all_changes()) walk_.unwatched = true;
   }
 
-  /// For what was a mount point or a link. Programs write to a mount point while its disk is away, so it
-  /// need not be empty.
+  /// Whether the disk behind a known mount point or link seems to be offline. The directory need not be
+  /// empty, because programs may write to a mount point while nothing is mounted.
   core::Result<bool> lacks_its_disk(const Directory& directory, dev_t device,
                                     const std::vector<DirectoryEntry>& entries) {
     if (entries.empty()) return true;
@@ -229,7 +229,7 @@ class Walker {
     return compare(directory.path, is_cached, std::move(files));
   }
 
-  /// An ignore file that cannot be read must not publish what it hides.
+  /// Fails if an ignore file is unreadable, because continuing could publish the files that it excludes.
   core::Result<IgnoreRules> rules_in(const Directory& directory,
                                      const std::vector<DirectoryEntry>& entries) const {
     IgnoreRules rules = directory.rules;

@@ -13,7 +13,9 @@
 #include "core/error.hpp"
 #include "services/folders/scan_cache.hpp"
 
-/// Compares a folder with its scan cache. Paths are relative to the folder, whose own path is empty.
+/// The first step of a scan: walks a library folder and compares it with the scan cache, which it does not
+/// modify. It applies the backup's rules for links, hidden files and mounts to what
+/// rules::scanning::DirectoryReader lists. Paths are relative to the folder, whose own path is empty.
 namespace kadenza::services::folders {
 
 using PathSet = std::set<std::string, std::less<>>;
@@ -41,8 +43,8 @@ struct WalkedFile {
   bool changed = false;  ///< new, changed, or to be retried
 };
 
-/// Absence deletes nothing: a file is gone only if the directory that would hold it, or the first missing
-/// directory above it, was missing from a listing that succeeded.
+/// The differences between a folder and its cache. A file counts as gone only if a successful listing lacked
+/// it or one of its parent directories, so a read error never looks like a deletion.
 struct Walk {
   /// The directories that differ from the cache, with all their files, sorted by path.
   std::map<std::string, std::vector<WalkedFile>, std::less<>> changed;

@@ -90,7 +90,7 @@ void Watcher::note(Changes& changes, const std::string& directory, const std::st
   if ((mask & IN_ISDIR) != 0) {
     changes.directories.insert(path);
   } else if ((mask & IN_MODIFY) != 0 && open_.size() < kOpenFilesMax) {
-    // One look is enough for a long write: the scan comes back for files that it had to leave.
+    // Report only the first write: the scan retries files that are still being written.
     if (open_.insert(path).second) changes.directories.insert(directory);
   } else {
     if ((mask & IN_ATTRIB) == 0) open_.erase(path);

@@ -24,19 +24,19 @@ class Watcher {
 
   explicit Watcher(std::string root);
 
-  /// Readable when take() has something to say; negative without inotify.
+  /// Becomes readable when events are pending. Negative without inotify.
   int descriptor() const { return inotify_.get(); }
   /// Call before the directory is listed, so that no later change is missed. Blocking.
   void watch(const std::string& directory);
   /// False once the system has refused a watch.
   bool is_complete() const;
-  /// Unless it is complete: which limit to raise.
+  /// Names the system limit to raise. None if is_complete().
   std::optional<core::Message> warning() const;
   /// Reads the pending events. Never blocks.
   Changes take();
   /// Whether the file was written to and has not been closed since.
   bool is_open(const std::string& path) const;
-  /// Until the next write.
+  /// Makes is_open() false until the next write.
   void assume_closed(const std::string& path);
 
  private:
